@@ -1,4 +1,4 @@
-import { alarmSeverities } from '../../contract/model/alarmSeverity.ts';
+import { alarmSeverities, countBySeverity } from '../../contract/model/alarmSeverity.ts';
 import type { Cluster } from '../../contract/model/cluster.ts';
 import type { FleetRecords } from '../../contract/model/fleet.ts';
 import type { FleetAlarm } from '../../contract/model/fleetAlarm.ts';
@@ -110,13 +110,13 @@ export const clusterMetrics: readonly Metric<ScrapedCluster>[] = [
   {
     name: 'proxbox_alarms',
     help: 'Current alarms, including acknowledged and silenced ones.',
-    samples: ({ alarms }) => countBySeverity(alarms),
+    samples: ({ alarms }) => severitySamples(alarms),
   },
   {
     name: 'proxbox_alarms_unacknowledged',
     help: 'Current alarms that are neither acknowledged nor silenced.',
     samples: ({ alarms }) =>
-      countBySeverity(alarms.filter(({ acknowledgement }) => acknowledgement === null)),
+      severitySamples(alarms.filter(({ acknowledgement }) => acknowledgement === null)),
   },
   {
     name: 'proxbox_nodes',
@@ -188,12 +188,9 @@ export const clusterMetrics: readonly Metric<ScrapedCluster>[] = [
 ];
 
 /** Returns the number of alarms of each severity. */
-export function countBySeverity(alarms: readonly FleetAlarm[]): Sample[] {
-  return countBy(
-    'severity',
-    alarms.map(({ severity }) => severity),
-    alarmSeverities,
-  );
+export function severitySamples(alarms: readonly FleetAlarm[]): Sample[] {
+  const counts = countBySeverity(alarms.map(({ severity }) => severity));
+  return alarmSeverities.map((severity) => [{ severity }, counts[severity]]);
 }
 
 function toleratesNodeFailure(tolerance: ReturnType<FleetModel['failureTolerance']>): boolean | null {

@@ -2,7 +2,7 @@ import { productVersion } from '../../base/productVersion.ts';
 import type { FleetAlarm } from '../../contract/model/fleetAlarm.ts';
 import type { StoreState } from '../../contract/routes.ts';
 import type { ChannelStatus } from '../notifications/channelWorker.ts';
-import { countBySeverity } from './clusterMetrics.ts';
+import { severitySamples } from './clusterMetrics.ts';
 import { type Metric, single, toSeconds } from './metric.ts';
 
 /** The aggregator itself at the time of a scrape. */
@@ -29,7 +29,7 @@ export const serverMetrics: readonly Metric<ScrapedServer>[] = [
   {
     name: 'proxbox_aggregator_alarms',
     help: 'Current alarms about the aggregator itself, such as a failing notification channel.',
-    samples: ({ alarms }) => countBySeverity(alarms),
+    samples: ({ alarms }) => severitySamples(alarms),
   },
   {
     name: 'proxbox_notification_channel_up',

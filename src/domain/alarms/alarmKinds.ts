@@ -1,3 +1,5 @@
+import type { AlarmSeverity } from '../../contract/model/alarmSeverity.ts';
+
 /**
  * Kinds of notifications. Each has its own setting, `proxbox.notifications.<kind>`. `margin` is for a cluster without
  * spare votes, `reading` for an unreachable cluster, `deletion` for approval requests, and `start` for the startup
@@ -49,6 +51,8 @@ export interface AlarmKindDefinition {
   readonly usesFirstSeenTime?: boolean;
   /** The alarm turns the status bar yellow even if it is only a warning. */
   readonly isUrgentWarning?: boolean;
+  /** The severity by which the alarm is sorted. Default: its own. */
+  readonly ranksAs?: AlarmSeverity;
   /** The alarm's guests are down. */
   readonly hasGuestsDown?: boolean;
   /** `cluster`: it affects every guest. `guests`: it applies to each of its guests separately. Default: its subject only. */
@@ -188,7 +192,14 @@ const definitions = {
   cephNotice: { isRisk: true, isPersistent: true, isInformational: true },
   // The cluster cannot tolerate a node failure.
   noSpare: { isRisk: true, isPersistent: true, isInformational: true },
-  connection: { isRisk: true, isUrgentWarning: true, scope: 'cluster', channelSettleMs: 30_000 },
+  // A failed connection can last until its settings are fixed, and must not hide new problems elsewhere.
+  connection: {
+    ranksAs: 'warning',
+    isRisk: true,
+    isUrgentWarning: true,
+    scope: 'cluster',
+    channelSettleMs: 30_000,
+  },
 } as const satisfies Record<string, AlarmKindDefinition>;
 
 export type AlarmKind = keyof typeof definitions;

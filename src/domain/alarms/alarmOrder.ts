@@ -7,12 +7,9 @@ import { needsAttention } from './alarmProminence.ts';
 
 const kindRanks = new Map(alarmKinds.map((kind, index) => [kind, index]));
 
-/**
- * Ranks an alarm by its severity and then its kind. A lower rank is more urgent. A failed connection can last until
- * its settings are fixed, so it ranks as a warning and does not hide new problems elsewhere.
- */
+/** Ranks an alarm by its severity and then its kind. A lower rank is more urgent. */
 function rankOf(alarm: Alarm): number {
-  const severity = alarm.kind === 'connection' ? 'warning' : severityOf(alarm);
+  const severity = alarmKind(alarm.kind).ranksAs ?? severityOf(alarm);
   return alarmSeverities.indexOf(severity) * alarmKinds.length + (kindRanks.get(alarm.kind) ?? 0);
 }
 

@@ -1,4 +1,3 @@
-import type { AlarmSeverity } from '../../contract/model/alarmSeverity.ts';
 import type { Tone } from '../../contract/stateView.ts';
 import { type Alarm, isPersistent, severityOf } from './alarm.ts';
 import { alarmKind } from './alarmKinds.ts';
@@ -22,11 +21,4 @@ export function toneOfAlarm(alarm: Alarm): Tone {
 /** Whether an alarm can be the headline of a row, a page or the status bar. */
 export function canBeHeadline(alarm: Alarm): boolean {
   return needsAttention(alarm) && !isPersistent(alarm);
-}
-
-/** Counts alarms by severity, as the aggregator's routes and metrics do. */
-export function countBySeverity(alarms: readonly Alarm[]): Record<AlarmSeverity, number> {
-  const counts = { critical: 0, warning: 0, info: 0 };
-  for (const alarm of alarms) counts[severityOf(alarm)] += 1;
-  return counts;
 }

@@ -1,14 +1,13 @@
 import { formatDay, formatTime } from '../../base/formatTime.ts';
 import { plainText } from '../../base/text.ts';
-import { alarmSeverities } from '../../contract/model/alarmSeverity.ts';
+import { alarmSeverities, countBySeverity } from '../../contract/model/alarmSeverity.ts';
 import type { Acknowledgement } from '../../domain/alarms/acknowledgement.ts';
-import type { Alarm } from '../../domain/alarms/alarm.ts';
-import { countBySeverity } from '../../domain/alarms/alarmProminence.ts';
+import { type Alarm, severityOf } from '../../domain/alarms/alarm.ts';
 import { alarmStatusMessages as messages } from './alarmStatusMessages.ts';
 
 /** Formats the number of alarms of each severity that has any: "1 critical, 2 warnings". */
 export function severityCountsText(alarms: readonly Alarm[]): string {
-  const counts = countBySeverity(alarms);
+  const counts = countBySeverity(alarms.map(severityOf));
   return alarmSeverities
     .flatMap((severity) => (counts[severity] === 0 ? [] : messages[severity]({ count: counts[severity] })))
     .join(', ');

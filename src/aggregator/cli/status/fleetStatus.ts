@@ -1,4 +1,4 @@
-import type { AlarmSeverity } from '../../../contract/model/alarmSeverity.ts';
+import { type AlarmSeverity, countBySeverity } from '../../../contract/model/alarmSeverity.ts';
 import type { Cluster } from '../../../contract/model/cluster.ts';
 import type { FleetRecords } from '../../../contract/model/fleet.ts';
 import type { FleetAlarm } from '../../../contract/model/fleetAlarm.ts';
@@ -53,15 +53,13 @@ export function toFleetStatus(reading: FleetReading, names: readonly string[]): 
   const clusters = reading.clusters
     .filter(({ key }) => isSelected(key))
     .map((cluster) => toClusterStatus(cluster, reading));
-  const count = (severity: AlarmSeverity): number =>
-    alarms.filter((alarm) => alarm.severity === severity).length;
   return {
     state: stateOf(
       alarms,
       clusters.some(({ error }) => error !== null),
     ),
     error: null,
-    counts: { critical: count('critical'), warning: count('warning'), info: count('info') },
+    counts: countBySeverity(alarms.map(({ severity }) => severity)),
     clusters,
     alarms,
   };
