@@ -14,10 +14,10 @@ import { type ClusterEntry, FleetModel, toFleetId } from '../../domain/fleet/fle
 import { FindingsMonitor } from '../../domain/prediction/findingsMonitor.ts';
 import { PredictionMonitor } from '../../domain/prediction/predictionMonitor.ts';
 import type { MutableFleetCollector } from '../collect/fleetCollector.ts';
-import { alarmEngineMessages } from './alarmEngineMessages.ts';
 import type { AlarmFeed, AlarmReference, AlarmUpdates } from './alarmFeed.ts';
 import { ClusterAlarmState } from './clusterAlarmState.ts';
 import { CollectorSource, ownConnectionId } from './collectorSource.ts';
+import { areBackupsPending, notReadAlarm } from './notReadAlarm.ts';
 import { PollingSession } from './pollingSession.ts';
 
 export interface AlarmEngineOptions {
@@ -173,15 +173,17 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
   }
 
   /**
-   * Returns the alarms for a reply, after {@link ensureCurrent}. A cluster that has not responded yet is reported with an
-   * alarm of the kind `notRead`, so that it never looks healthy. Such alarms are neither stored nor sent.
+   * Returns the alarms for a reply, after {@link ensureCurrent}. A cluster that has not responded yet, or whose backups
+   * have not been read, has an alarm of the kind `notRead`, so that it never looks healthy. Such alarms are neither
+   * stored nor sent.
    */
   async read(clusterKey?: string): Promise<readonly FleetAlarm[]> {
     await this.ensureCurrent(clusterKey);
     const sinceMs = this.#session?.startedMs ?? this.#options.clock.now();
-    const unread = this.#entries()
-      .filter((entry) => this.#isUnread(entry))
-      .map((entry) => notReadAlarm(entry, sinceMs));
+    const unread = this.#entries().flatMap((entry) => {
+      if (this.#isUnread(entry)) return notReadAlarm(entry.record, 'cluster', sinceMs);
+      return areBackupsPending(entry.record) ? notReadAlarm(entry.record, 'backups', sinceMs) : [];
+    });
     const alarms = unread.length === 0 ? this.all() : sortBySeverity([...this.all(), ...unread]);
     return clusterKey === undefined ? alarms : alarms.filter(({ cluster }) => cluster === clusterKey);
   }
@@ -295,20 +297,4 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
 /** Sorts by severity. The sort is stable, so the alarms of a cluster keep their order. */
 function sortBySeverity(alarms: FleetAlarm[]): FleetAlarm[] {
   return alarms.sort((a, b) => alarmSeverities.indexOf(a.severity) - alarmSeverities.indexOf(b.severity));
-}
-
-function notReadAlarm({ record }: ClusterEntry, sinceMs: number): FleetAlarm {
-  return {
-    id: `notRead ${record.id}`,
-    kind: 'notRead',
-    severity: 'warning',
-    cluster: record.key,
-    subject: record.name,
-    summary: alarmEngineMessages.notRead(),
-    explanation: alarmEngineMessages.notReadExplanation(),
-    nextStep: alarmEngineMessages.notReadNextStep(),
-    guests: [],
-    sinceMs,
-    acknowledgement: null,
-  };
 }

@@ -22,6 +22,7 @@ export function buildCluster(
   const quorumRow = haRow(parts, 'quorum');
   const flags = quorumFlags(parts);
   const localNode = nodes.find((node) => node.local === true)?.name ?? null;
+  const disabledReplications = [...(context.localResources.disabled ?? [])];
   const major = context.pveVersion === null ? null : Number.parseInt(context.pveVersion, 10);
   return {
     id: `cluster:${context.key}`,
@@ -59,6 +60,7 @@ export function buildCluster(
     missedStarts: [...context.metadata.missedStarts],
     failedReplications: context.localResources.failed == null ? null : [...context.localResources.failed],
     lateReplications: context.localResources.late == null ? null : [...context.localResources.late],
+    ...(disabledReplications.length > 0 && { disabledReplications }),
     replicationTargets: [...(context.localResources.targets ?? [])],
     replicationError: context.localResources.error ?? null,
     ...(context.localResources.progress && { configProgress: context.localResources.progress }),

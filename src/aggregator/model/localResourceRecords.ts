@@ -7,7 +7,7 @@ import type {
   GuestStorage,
   NodeStorage,
 } from '../../contract/model/guestLocalResources.ts';
-import type { LateReplication, Replica, ReplicationTarget } from '../../contract/model/replication.ts';
+import type { DisabledReplication, LateReplication, Replica, ReplicationTarget } from '../../contract/model/replication.ts';
 import type { PveStorageRow } from '../../pve/clusterResources.ts';
 import type { ConfiguredLocalResources } from '../../pve/localResources.ts';
 import type { KnownCapabilities } from '../placement/capabilityTracker.ts';
@@ -32,6 +32,7 @@ export interface KnownLocalResources {
   /** The failing replication jobs. `null` if their states are unknown. */
   readonly failed?: readonly FailedReplication[] | null;
   readonly late?: readonly LateReplication[] | null;
+  readonly disabled?: readonly DisabledReplication[];
   readonly targets?: readonly ReplicationTarget[];
   /** Why the replication jobs or their states could not be read. */
   readonly error?: string | null;

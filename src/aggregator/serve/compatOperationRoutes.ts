@@ -17,13 +17,14 @@ import { apiErrorMessages } from './apiErrorMessages.ts';
 import { idempotentRunId } from './idempotentRunId.ts';
 import { identityOf } from './identityRoutes.ts';
 import type { RouteRegistrar } from './routeRegistrar.ts';
-import { streamMigration } from './stream/migrationStream.ts';
+import type { RunEventStreams } from './stream/runEventStreams.ts';
 import { watchRun } from './stream/watchRun.ts';
 
 /** The guest operation routes of proxbox-api, which the NetBox plugin calls. */
 
 export interface CompatOperationsOptions {
   readonly intent: IntentService;
+  readonly streams: RunEventStreams;
   readonly actorOf: (request: FastifyRequest) => IntentActor;
   /** Resolves the cluster of a request from the IDs that its sender uses. */
   readonly chooseCluster: (
@@ -78,7 +79,7 @@ function registerRoutesFor(
   options: CompatOperationsOptions,
 ): void {
   const routes = compatOperationRoutes[kind];
-  const { intent, actorOf, chooseCluster, translateErrors } = options;
+  const { intent, streams, actorOf, chooseCluster, translateErrors } = options;
   const { runs } = intent.store;
 
   registrar.route(routes.verb, async (input, request, reply) =>
@@ -165,7 +166,7 @@ function registerRoutesFor(
       await translateErrors(() => findRunByTask(params.upid, request))(input, request)
     ).run;
     reply.hijack();
-    streamMigration(reply.raw, intent, { uuid, vmid: params.vmid, upid: params.upid });
+    streams.openMigration(reply.raw, identityOf(request).id, { uuid, vmid: params.vmid, upid: params.upid });
   });
 }
 

@@ -156,6 +156,7 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
 
   registerCompatOperationRoutes(registrar, {
     intent,
+    streams,
     actorOf,
     translateErrors,
     chooseCluster: async (selector, vmid, request) => {

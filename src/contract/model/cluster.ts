@@ -14,7 +14,7 @@ import { failedBackupSchema } from './failedBackup.ts';
 import { failedReplicationSchema } from './failedReplication.ts';
 import { fleetErrorSchema } from './fleetError.ts';
 import { missingPrivilegeSchema } from './missingPrivilege.ts';
-import { lateReplicationSchema, replicationTargetSchema } from './replication.ts';
+import { disabledReplicationSchema, lateReplicationSchema, replicationTargetSchema } from './replication.ts';
 import { type SectionName, sectionNames } from './sectionNames.ts';
 import { thresholdsSchema } from './thresholds.ts';
 import { unexpectedStopSchema } from './unexpectedStop.ts';
@@ -214,6 +214,8 @@ export const clusterSchema = z.object({
   failedReplications: z.array(failedReplicationSchema).nullable().catch(null).default(null),
   /** Stale, hanging and never completed replication jobs. `null` until their status has been loaded. */
   lateReplications: z.array(lateReplicationSchema).nullable().catch(null).default(null),
+  /** Absent if no replication job is disabled. */
+  disabledReplications: z.array(disabledReplicationSchema).optional().catch(undefined),
   /** The age of the copies on each target node. */
   replicationTargets: lenientRows(replicationTargetSchema),
   /** Why the replication jobs or their status could not be loaded. */

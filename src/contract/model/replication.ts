@@ -29,6 +29,10 @@ export const replicationTargetSchema = z.object({
 });
 export type ReplicationTarget = z.infer<typeof replicationTargetSchema>;
 
+/** A disabled replication job. Its copy remains, and HA may restart the guest from it. */
+export const disabledReplicationSchema = z.object({ vmid: z.number(), target: z.string() });
+export type DisabledReplication = z.infer<typeof disabledReplicationSchema>;
+
 /** An enabled replication job that has not failed, but does not keep its copy current. */
 export const lateReplicationSchema = z.object({
   id: z.string(),

@@ -96,14 +96,15 @@ const inputsByKind: Partial<Record<AlarmKind, AlarmInputs>> = {
   replicationHanging: lateReplicationInputs,
   replicationStale: lateReplicationInputs,
   replicationIncomplete: lateReplicationInputs,
+  replicationDisabled: { ...lateReplicationInputs, sections: guestSections },
   zfsPoolUnhealthy: diskInputs(({ zfsPools }) => zfsPools !== null),
   diskFailing: diskInputs(({ disks }) => disks !== null),
   diskWornOut: diskInputs(({ disks }) => disks !== null),
-  // A storage shows only its worst state, which may hide the other one.
   storageFull: {
     ...defaultInputs,
     isKnown: ({ source }, recordId) => source.storage(recordId ?? '')?.usedRatio !== null,
   },
+  // Another problem can hide that a node does not report the storage.
   storageAway: {
     ...defaultInputs,
     isKnown: ({ source, clusterId }, recordId) =>

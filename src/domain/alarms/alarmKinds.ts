@@ -150,6 +150,11 @@ const definitions = {
   backupTooOld: copyProblem,
   replicationHanging: copyProblem,
   replicationStale: copyProblem,
+  // The replication job of an HA guest is disabled. Jobs are often disabled briefly for maintenance.
+  replicationDisabled: {
+    isRisk: true,
+    notification: { kind: 'backup', settleMs: 30 * 60_000 },
+  },
   // A replication job has no copy yet. That is normal for a new job until its first sync completes.
   replicationIncomplete: {
     notification: { kind: 'backup', settleMs: 30 * 60_000 },

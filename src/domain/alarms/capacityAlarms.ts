@@ -1,12 +1,10 @@
 import { compareNatural } from '../../base/text.ts';
 import { hasUnknownZfsCache, usedMemoryBytes } from '../../contract/model/nodeMemory.ts';
 import type { ClusterStorage } from '../../contract/model/storage.ts';
-import { isPreallocated, nodesAtRisk } from '../../contract/model/storageRisk.ts';
+import { isPreallocated, mayHoldDisks } from '../../contract/model/storageRisk.ts';
 import { usageLevel } from '../../contract/model/usageLevel.ts';
 import type { StateView } from '../../contract/stateView.ts';
-import { blockedStorageState } from '../states/cephStates.ts';
 import { isNodeOffline } from '../states/nodeStates.ts';
-import { poolState } from '../states/poolStates.ts';
 import type { StateLabel } from '../states/states.ts';
 import { nameText, storageLabel } from '../text/labels.ts';
 import { drainButton, operationButton } from '../text/operationButtons.ts';
@@ -18,39 +16,46 @@ import { expectedGuests } from './expectedGuests.ts';
 import { describeStorageUsers, runningGuestsOn } from './storageUsers.ts';
 
 /** Returns alarms for storages that are almost full or unreachable. Guests stop when they cannot write. */
-export function storageAlarms({ source, entry }: AlarmContext): Alarm[] {
-  const { problems } = source.index(entry.id);
-  const ids = [...problems].filter((id) => id.startsWith('storage:')).sort(compareNatural);
-  return ids.flatMap((id) => {
+export function storageAlarms(input: AlarmContext): Alarm[] {
+  const { source, entry } = input;
+  const ids = [...source.index(entry.id).problems].filter((id) => id.startsWith('storage:'));
+  return ids.sort(compareNatural).flatMap((id) => {
     const storage = source.storage(id);
-    const state = source.health(id)?.state;
-    if (storage === undefined || state === undefined) return [];
-    const { thresholds } = entry.record;
-    // A problem of the storage's pool has its own alarm.
-    if (state.code === poolState(storage, thresholds)?.code || state.code === blockedStorageState.code)
-      return [];
-    const { guests, unknownCount } = runningGuestsOn({ source, entry }, nodesAtRisk(storage, thresholds), [
-      storage.name,
-    ]);
-    const isFull = state.params.percent !== undefined;
+    const { full = null, unavailable = null } = source.health(id)?.storageProblems ?? {};
+    if (storage === undefined) return [];
     return [
-      clusterAlarm(entry, {
-        kind: isFull ? 'storageFull' : 'storageAway',
-        ...fieldsFromState(state),
-        recordId: id,
-        subject: messages.storage({ storage: storageLabel(storage) }),
-        condition: storageCondition(state),
-        impact: storageImpact(storage, isFull, state.tone === 'fail', guests.length, unknownCount),
-        explanation: [state.explanation, ...describeStorageUsers(guests.length, unknownCount)].join(' '),
-        guests,
-        actions: [
-          ...(isFull && guests.length > 0
-            ? [{ ...operationButton('move_disk', idsOf(guests)), label: alarmMessages.moveDisk() }]
-            : []),
-          { label: alarmMessages.openStorage(), action: { kind: 'open', id } },
-        ],
-      }),
+      ...(full === null ? [] : [storageAlarm(input, id, storage, 'storageFull', full)]),
+      ...(unavailable === null ? [] : [storageAlarm(input, id, storage, 'storageAway', unavailable)]),
     ];
+  });
+}
+
+function storageAlarm(
+  input: AlarmContext,
+  id: string,
+  storage: ClusterStorage,
+  kind: 'storageFull' | 'storageAway',
+  state: StateView,
+): Alarm {
+  const isFull = kind === 'storageFull';
+  const nodes = isFull ? storage.nodes : storage.silentNodes;
+  const affectsGuests = mayHoldDisks(storage) && !(isFull && isPreallocated(storage));
+  const { guests, unknownCount } = runningGuestsOn(input, affectsGuests ? nodes : [], [storage.name]);
+  return clusterAlarm(input.entry, {
+    kind,
+    ...fieldsFromState(state),
+    recordId: id,
+    subject: messages.storage({ storage: storageLabel(storage) }),
+    condition: storageCondition(state),
+    impact: storageImpact(storage, isFull, state.tone === 'fail', guests.length, unknownCount),
+    explanation: [state.explanation, ...describeStorageUsers(guests.length, unknownCount)].join(' '),
+    guests,
+    actions: [
+      ...(isFull && guests.length > 0
+        ? [{ ...operationButton('move_disk', idsOf(guests)), label: alarmMessages.moveDisk() }]
+        : []),
+      { label: alarmMessages.openStorage(), action: { kind: 'open', id } },
+    ],
   });
 }
 

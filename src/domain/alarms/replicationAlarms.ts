@@ -9,12 +9,15 @@ import type { AlarmKind } from './alarmKinds.ts';
 import { guestsWithVmids } from './guestNames.ts';
 import { upkeepAlarmMessages as messages } from './upkeepAlarmMessages.ts';
 
-type Job = Pick<LateReplication, 'vmid' | 'target' | 'lastSyncMs'>;
+type Job = Pick<LateReplication, 'vmid' | 'target'>;
+type SyncedJob = Pick<LateReplication, 'lastSyncMs'>;
 
 /** How an alarm describes the jobs to one target that have the same problem. */
 interface Description {
   readonly kind: AlarmKind;
   readonly condition: StateLabel;
+  /** The sentences about the data that is at risk. */
+  readonly risk: readonly string[];
   readonly cause: string | null;
   readonly nextStep: string;
 }
@@ -27,26 +30,33 @@ export function replicationAlarms(input: AlarmContext): Alarm[] {
   const { source, entry } = input;
   const late = (problem: LateReplication['problem']): LateReplication[] =>
     (entry.record.lateReplications ?? []).filter((job) => job.problem === problem);
+  // Without HA, a guest is never started from its replica automatically.
+  const disabled = (entry.record.disabledReplications ?? []).filter(
+    ({ vmid }) => source.guest(source.guestId(entry.id, vmid))?.haManaged === 'managed',
+  );
   return [
-    ...alarmsByTarget(input, entry.record.failedReplications ?? [], ([job]) => ({
+    ...alarmsByTarget(input, entry.record.failedReplications ?? [], (jobs) => ({
       kind: 'replicationFailed',
+      risk: describeRisk(input, jobs),
       condition: messages.failed,
-      cause: job?.error == null ? null : messages.replicationError({ error: nameText(job.error) }),
+      cause: jobs[0]?.error == null ? null : messages.replicationError({ error: nameText(jobs[0].error) }),
       nextStep: messages.replicationNextStep(),
     })),
-    ...alarmsByTarget(input, late('hanging'), ([job]) => ({
+    ...alarmsByTarget(input, late('hanging'), (jobs) => ({
       kind: 'replicationHanging',
+      risk: describeRisk(input, jobs),
       condition: messages.replicationHanging,
       cause:
-        job?.runningSinceMs == null
+        jobs[0]?.runningSinceMs == null
           ? null
           : messages.syncRunningSince({
-              time: formatDayAndTime(source.toLocalTime(entry.connection.id, job.runningSinceMs)),
+              time: formatDayAndTime(source.toLocalTime(entry.connection.id, jobs[0].runningSinceMs)),
             }),
       nextStep: messages.replicationHangingNextStep(),
     })),
-    ...alarmsByTarget(input, late('stale'), () => ({
+    ...alarmsByTarget(input, late('stale'), (jobs) => ({
       kind: 'replicationStale',
+      risk: describeRisk(input, jobs),
       condition: messages.replicationStale,
       cause: messages.syncOverdue(),
       nextStep: messages.schedulerNextStep(),
@@ -55,11 +65,19 @@ export function replicationAlarms(input: AlarmContext): Alarm[] {
       const isRunning = jobs.some(({ runningSinceMs }) => runningSinceMs !== null);
       return {
         kind: 'replicationIncomplete',
+        risk: describeRisk(input, jobs),
         condition: messages.replicationIncomplete,
         cause: isRunning ? messages.firstSyncRunning() : null,
         nextStep: isRunning ? messages.firstSyncNextStep() : messages.schedulerNextStep(),
       };
     }),
+    ...alarmsByTarget(input, disabled, () => ({
+      kind: 'replicationDisabled',
+      risk: [messages.disabledRisk()],
+      condition: messages.replicationDisabled,
+      cause: null,
+      nextStep: messages.replicationDisabledNextStep(),
+    })),
   ];
 }
 
@@ -74,7 +92,7 @@ function alarmsByTarget<T extends Job>(
     .filter((target) => !source.isOffline(entry.id, target) && !isRecovering(input, target))
     .map((target) => {
       const jobs = allJobs.filter((job) => job.target === target);
-      const { kind, condition, cause, nextStep } = describe(jobs);
+      const { kind, condition, risk, cause, nextStep } = describe(jobs);
       return clusterAlarm(entry, {
         kind,
         id: `${kind} ${entry.id} ${target}`,
@@ -84,7 +102,7 @@ function alarmsByTarget<T extends Job>(
         subject: messages.replication({ node: nameText(target) }),
         condition,
         impact: messages.notReplicated.message({ count: jobs.length }),
-        explanation: [...describeRisk(input, jobs), ...(cause === null ? [] : [cause])].join(' '),
+        explanation: [...risk, ...(cause === null ? [] : [cause])].join(' '),
         nextStep,
         guests: guestsWithVmids(
           input,
@@ -100,7 +118,7 @@ function isRecovering({ source, entry }: AlarmContext, target: string): boolean 
   return source.nodeShutdown(nodeId) !== undefined || source.returnOf(nodeId) !== undefined;
 }
 
-function describeRisk({ source, entry, nowMs }: AlarmContext, jobs: readonly Job[]): string[] {
+function describeRisk({ source, entry, nowMs }: AlarmContext, jobs: readonly SyncedJob[]): string[] {
   const oldestMs = jobs.reduce(
     (oldest, { lastSyncMs }) => Math.min(oldest, lastSyncMs ?? 0),
     Number.POSITIVE_INFINITY,

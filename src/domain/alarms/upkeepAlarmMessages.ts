@@ -32,6 +32,10 @@ export const upkeepAlarmMessages = defineMessages('upkeepAlarm', {
   syncRunningSince: 'A sync has been running since {time}. It blocks the other jobs of its node.',
   replicationHangingNextStep:
     'Check the log of the job, the connection between the nodes, and "zpool status" on both.',
+  replicationDisabled: 'disabled',
+  disabledRisk:
+    "If a guest's node fails, HA may restart it from the outdated replica, and all data written since the last sync will be lost.",
+  replicationDisabledNextStep: 'Enable the job again, or remove it together with its replica.',
   replicationIncomplete: 'has never completed',
   firstSyncRunning: 'The first sync is running.',
   firstSyncNextStep: 'Wait for the first sync to complete before you rely on this replica.',

@@ -29,7 +29,7 @@ import { groupState, type PlacedMember, ruleState, ruleViolations } from '../sta
 import { rollUpCategory } from '../states/rollUpCategory.ts';
 import { rollUpMessages } from '../states/rollUpMessages.ts';
 import { isProblemTone, stateView, worstState } from '../states/states.ts';
-import { type StorageContext, storageState } from '../states/storageStates.ts';
+import { type StorageContext, type StorageProblems, storageProblems, storageState } from '../states/storageStates.ts';
 
 /** The kinds of records that belong to a cluster. */
 export type MemberKind = 'node' | 'group' | 'rule' | 'ha' | 'storage' | 'guest';
@@ -54,6 +54,8 @@ export interface Health {
   readonly isTimeDependent: boolean;
   /** Guests only: the label of the run state, even if `state` shows something else, such as a lock. */
   readonly runState?: string;
+  /** Storages with a problem only. */
+  readonly storageProblems?: StorageProblems;
 }
 
 /** The inputs for a node's health that its own record does not contain. */
@@ -167,6 +169,7 @@ export function evaluateStorage(storage: ClusterStorage, context: StorageContext
     state,
     category: storageCategory(isNearlyFull(storage, context.thresholds), state),
     isTimeDependent: storage.silentNodes.length > 0,
+    ...(isProblemTone(state.tone) && { storageProblems: storageProblems(storage, context) }),
   };
 }
 

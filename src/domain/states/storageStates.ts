@@ -28,57 +28,22 @@ export interface StorageContext {
 }
 
 /** Returns the state of a storage: its usage, whether its nodes can reach it, and the health of its pool. */
-export function storageState(
-  storage: ClusterStorage,
-  {
-    offlineNodes,
-    startingNodes,
-    thresholds,
-    mayBeOff = false,
-    areNodesOff = false,
-    isBlocked = false,
-  }: StorageContext,
-): StateView {
+export function storageState(storage: ClusterStorage, context: StorageContext): StateView {
+  const { offlineNodes, thresholds, mayBeOff = false, areNodesOff = false, isBlocked = false } = context;
   const { nodes, silentNodes, usedRatio } = storage;
   if (areNodesOff) return intentionallyOffState(intentionallyOffMessages.storageNodesExplanation());
   if (nodes.length > 0 && nodes.every((node) => offlineNodes.has(node)))
     return notReportedState(messages.nodesOffline({ count: nodes.length }));
-  const level = usageLevel(usedRatio, thresholds.storage);
-  if (usedRatio !== null && level !== null && !isPreallocated(storage))
-    return stateView(
-      messages.full.message({ percent: formatPercent(usedRatio) }),
-      level === 'critical' ? 'fail' : 'warn',
-      'database',
-      fullExplanation(storage, usedRatio >= 1),
-      messages.fullNextStep(),
-    );
+  const full = fullState(storage, thresholds);
+  if (full !== null && !isPreallocated(storage)) return full;
   if (isBlocked) return blockedStorageState;
   const unreported = silentNodes.filter((node) => !offlineNodes.has(node));
   if (mayBeOff && unreported.length > 0)
     return intentionallyOffState(intentionallyOffMessages.storageExplanation());
-  const unavailable = unreported.filter((node) => !startingNodes.has(node));
-  const names = plainText((unavailable.length > 0 ? unavailable : unreported).join(', '), 80);
-  if (unavailable.length > 0)
-    return stateView(
-      // The label of a local storage already includes its node.
-      storage.node === null ? messages.unavailableOn.message({ nodes: names }) : messages.unavailable,
-      'warn',
-      'debug-disconnect',
-      unavailableExplanation(storage),
-      messages.unavailableNextStep(),
-    );
-  const pool = poolState(storage, thresholds);
-  if (pool !== null) return pool;
-  if (usedRatio !== null && level !== null)
-    return stateView(
-      messages.full.message({ percent: formatPercent(usedRatio) }),
-      'warn',
-      'database',
-      messages.allocatedExplanation(),
-      messages.allocatedNextStep(),
-    );
+  const problem = unavailableState(storage, context) ?? poolState(storage, thresholds) ?? full;
+  if (problem !== null) return problem;
   if (unreported.length > 0)
-    return notReportedState(messages.nodesStarting({ nodes: names, count: unreported.length }));
+    return notReportedState(messages.nodesStarting({ nodes: listNodes(unreported), count: unreported.length }));
   if (usedRatio === null) return notReportedState(messages.usageNotReported());
   return stateView(
     messages.used.message({ percent: formatPercent(usedRatio) }),
@@ -86,6 +51,57 @@ export function storageState(
     'database',
     messages.usedExplanation(),
   );
+}
+
+/** The problems of a storage that raise alarms of their own. Both can apply at once, but its state shows only one. */
+export interface StorageProblems {
+  readonly full: StateView | null;
+  readonly unavailable: StateView | null;
+}
+
+/** Returns whether a storage is nearly full, and whether it is unavailable on a node that should have it. */
+export function storageProblems(storage: ClusterStorage, context: StorageContext): StorageProblems {
+  const isExplained = context.isBlocked === true || context.mayBeOff === true;
+  return {
+    full: fullState(storage, context.thresholds),
+    unavailable: isExplained ? null : unavailableState(storage, context),
+  };
+}
+
+function fullState(storage: ClusterStorage, thresholds: Thresholds): StateView | null {
+  const { usedRatio } = storage;
+  const level = usageLevel(usedRatio, thresholds.storage);
+  if (usedRatio === null || level === null) return null;
+  const label = messages.full.message({ percent: formatPercent(usedRatio) });
+  return isPreallocated(storage)
+    ? stateView(label, 'warn', 'database', messages.allocatedExplanation(), messages.allocatedNextStep())
+    : stateView(
+        label,
+        level === 'critical' ? 'fail' : 'warn',
+        'database',
+        fullExplanation(storage, usedRatio >= 1),
+        messages.fullNextStep(),
+      );
+}
+
+function unavailableState(
+  storage: ClusterStorage,
+  { offlineNodes, startingNodes }: StorageContext,
+): StateView | null {
+  const nodes = storage.silentNodes.filter((node) => !offlineNodes.has(node) && !startingNodes.has(node));
+  if (nodes.length === 0) return null;
+  return stateView(
+    // The label of a local storage already includes its node.
+    storage.node === null ? messages.unavailableOn.message({ nodes: listNodes(nodes) }) : messages.unavailable,
+    'warn',
+    'debug-disconnect',
+    unavailableExplanation(storage),
+    messages.unavailableNextStep(),
+  );
+}
+
+function listNodes(nodes: readonly string[]): string {
+  return plainText(nodes.join(', '), 80);
 }
 
 function unavailableExplanation(storage: ClusterStorage): string {

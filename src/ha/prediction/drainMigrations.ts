@@ -11,6 +11,8 @@ import type { SimulatedRound } from './simulatedRound.ts';
 export class DrainMigrations {
   /** One sentence for each live migration that can crash its guest. */
   readonly risks: string[] = [];
+  /** The resources that HA cannot move, but that a drain migrates to another node. */
+  readonly redirectable = new Set<string>();
   readonly #checker: LocalResourceChecker;
   readonly #reserved = new Reservations();
 
@@ -39,6 +41,7 @@ export class DrainMigrations {
       const { can, warnings } = this.#checker.move(sid, node);
       return node !== to && can === true && warnings.length === 0;
     });
+    if (predicted.fate === 'stuck' && others.length > 0) this.redirectable.add(sid);
     return others.length === 0
       ? predicted
       : {

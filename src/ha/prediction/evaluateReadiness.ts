@@ -1,6 +1,7 @@
 import type { MaintenanceReadiness } from '../../contract/model/maintenance.ts';
 import type { ResourceOutcome } from '../../contract/model/whatIf.ts';
 import type { ClusterSnapshot } from './clusterSnapshot.ts';
+import type { DrainMigrations } from './drainMigrations.ts';
 import { failoverStepMessages } from './failoverStepMessages.ts';
 import { sidOf } from './guestIds.ts';
 import { isMigrating } from './maintenanceState.ts';
@@ -15,18 +16,17 @@ type ReadinessFacts = Omit<MaintenanceReadiness, 'answer' | 'reasons'>;
  * results in `ready`.
  *
  * @param isComplete whether all data that affects the decision was reported.
- * @param risks one sentence for each migration that can harm its guest.
  */
 export function evaluateReadiness(
   facts: ReadinessFacts,
   { cluster, guests, resources: haResources }: ClusterSnapshot,
   isComplete: boolean,
-  risks: readonly string[],
+  { risks, redirectable }: Pick<DrainMigrations, 'risks' | 'redirectable'>,
 ): Pick<MaintenanceReadiness, 'answer' | 'reasons'> {
   const { node, quorum, resources, staying, targets, drain } = facts;
   const blockers: string[] = [];
   const uncertainties: string[] = [];
-  const warnings = [...risks];
+  const warnings: string[] = [];
   const withOutcome = (outcome: ResourceOutcome['fate']): readonly ResourceOutcome[] =>
     resources.filter((resource) => resource.fate === outcome);
 
@@ -45,9 +45,13 @@ export function evaluateReadiness(
   const storage = powerOffConcerns({ cluster }, node, facts);
   blockers.push(...storage.blockers);
   uncertainties.push(...storage.uncertainties);
-  warnings.push(...storage.warnings);
-  for (const { sid, why: reason } of withOutcome('stuck'))
-    blockers.push(readinessMessages.resourceCannotMove({ sid, reason: reason ?? '' }).trim());
+  for (const { sid, why: reason } of withOutcome('stuck')) {
+    // Once the node is in maintenance mode, HA keeps retrying its own target.
+    if (redirectable.has(sid) && drain.state === 'inUse')
+      warnings.push(readinessMessages.resourceNeedsDrain({ sid, reason: reason ?? '' }));
+    else blockers.push(readinessMessages.resourceCannotMove({ sid, reason: reason ?? '' }).trim());
+  }
+  warnings.push(...risks, ...storage.warnings);
   const waiting = withOutcome('waits');
   if (waiting.length > 0)
     blockers.push(

@@ -69,7 +69,7 @@ export function maintenanceReadiness(reported: ClusterSnapshot, node: string): M
       ? []
       : violatedRules(snapshot, outcomes, ignoredRules),
   };
-  return { ...facts, ...evaluateReadiness(facts, snapshot, gaps.length === 0, migrations.risks) };
+  return { ...facts, ...evaluateReadiness(facts, snapshot, gaps.length === 0, migrations) };
 }
 
 function nodeCaveats({ nodes, cluster }: ClusterSnapshot, name: string): string[] {

@@ -28,6 +28,7 @@ export const readinessMessages = defineMessages('haReadiness', {
   noQuorum: 'The cluster has no quorum.',
   losesQuorum: 'Without {node}, the cluster will lose quorum ({votes} of {needed} required votes).',
   resourceCannotMove: '{sid} cannot be migrated. {reason}',
+  resourceNeedsDrain: 'Maintenance mode alone will not move {sid}, so drain the node instead. {reason}',
   resourcesCannotMove: '{count} HA {count:resource|resources} cannot be migrated. {reason}',
   offlineBeforeDrained: '{node} went offline before it was drained. HA treats it as failed.',
   outcomeUnknown: 'The outcome for {count} HA {count:resource|resources} is unknown. {reason}',

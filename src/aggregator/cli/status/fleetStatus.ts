@@ -106,7 +106,7 @@ function errorOf(
   return hidden === undefined ? null : statusMessages.guestsHidden(hidden);
 }
 
-/** Whether an alarm only says that a cluster has not responded since polling started. */
+/** Whether an alarm only says that a cluster has not been read completely since polling started. */
 export function isNotRead({ kind }: FleetAlarm): boolean {
   return kind === 'notRead';
 }

@@ -40,7 +40,7 @@ export const statusMessages = defineMessages('cliStatus', {
   split: 'split',
   standalone: 'standalone',
   unreadable: 'Could not be read ({reason}).',
-  notRead: 'Has not responded yet.',
+  notRead: 'Has not been read completely yet.',
   quorumUnknown: 'Did not report its quorum.',
   guestsHidden: 'Guests are hidden because the credential lacks {privilege} on {path}.',
   alarmsHeading: 'Alarms:',

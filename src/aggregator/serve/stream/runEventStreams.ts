@@ -4,6 +4,7 @@ import type { Disposable } from '../../../base/lifecycle.ts';
 import type { Logger } from '../../../base/logger.ts';
 import type { IntentService } from '../../changes/intentService.ts';
 import { retryFrame } from './frames.ts';
+import { type StreamedMigration, streamMigration } from './migrationStream.ts';
 
 export interface RunEventStreamsOptions {
   readonly intent: IntentService;
@@ -20,6 +21,8 @@ const pollsPerHeartbeat = 10;
 export class RunEventStreams implements Disposable {
   readonly #options: RunEventStreamsOptions;
   readonly #open = new Set<RunStream>();
+  /** The key of each open migration stream. */
+  readonly #migrations = new Map<ServerResponse, string>();
   readonly #subscription: Disposable;
 
   constructor(options: RunEventStreamsOptions) {
@@ -42,14 +45,23 @@ export class RunEventStreams implements Disposable {
     stream.start();
   }
 
+  /** Streams the progress of a migration until it ends. */
+  openMigration(reply: ServerResponse, keyId: string, migration: StreamedMigration): void {
+    this.#migrations.set(reply, keyId);
+    reply.on('close', () => this.#migrations.delete(reply));
+    streamMigration(reply, this.#options.intent, migration);
+  }
+
   /** Ends the streams of a key that is no longer valid. */
   endStreamsOfKey(keyId: string): void {
     for (const stream of [...this.#open]) if (stream.keyId === keyId) stream.end();
+    for (const [reply, owner] of this.#migrations) if (owner === keyId) reply.end();
   }
 
   dispose(): void {
     this.#subscription.dispose();
     for (const stream of [...this.#open]) stream.end();
+    for (const reply of this.#migrations.keys()) reply.end();
   }
 }
 

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { alarmEngineMessages } from '../../../../src/aggregator/alarms/alarmEngineMessages.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 import { FakeProxmox, failure, healthyLists, never, rowsOf } from '../collect/harness.ts';
 import { changeResource, openEngine, setOnline } from './engineHarness.ts';
@@ -60,6 +61,17 @@ describe('alarm engine', () => {
     assert.equal(aggregator.engine.canConfirmEnd({ cluster: 'east', kind: 'nodeLost' }), true);
   });
 
+  it('says in a reply that the backups have not been read yet', async () => {
+    west.lists['/cluster/backup'] = new Promise((resolve) => clock.setTimeout(() => resolve([]), 8_000));
+    const first = await aggregator.read();
+    assert.deepEqual(
+      first.filter(({ kind }) => kind === 'notRead').map(({ cluster, summary }) => [cluster, summary]),
+      [['west', alarmEngineMessages.backupsNotRead()]],
+    );
+    await clock.advance(10_000);
+    assert.equal(kindsOf(await aggregator.read(), 'west').includes('notRead'), false);
+  });
+
   it('does not report old data as a failure when polling resumes', async () => {
     await aggregator.read();
     const seen = new Set<string>();
@@ -107,7 +119,7 @@ describe('alarm engine', () => {
     assert.equal(aggregator.engine.canConfirmEnd(halted), false);
   });
 
-  it("does not end a storage's alarm because its other problem hides it", async () => {
+  it("raises and ends the alarms of a full and unavailable storage independently", async () => {
     for (const node of ['n1', 'n2', 'n3']) changeResource(east, `node/${node}`, { uptime: 86_400, cpu: 0.1 });
     const local = {
       id: 'storage/n3/local',
@@ -130,16 +142,33 @@ describe('alarm engine', () => {
       await clock.advance(12_000);
     };
     aggregator.collector.watch();
-    await report(50, 50, null);
-    const away = aggregator.find('storageAway');
+    await report(92, 92, 92);
+    assert.equal(aggregator.find('storageAway'), undefined);
     await report(92, 92, null);
-    const full = aggregator.find('storageFull');
+    const [away, full] = [aggregator.find('storageAway'), aggregator.find('storageFull')];
     assert.ok(away !== undefined && full !== undefined);
     assert.equal(aggregator.engine.canConfirmEnd(away), false);
     await report(null, null, null);
     assert.equal(aggregator.engine.canConfirmEnd(full), false);
     await report(50, 50, 50);
     assert.ok([away, full].every((alarm) => aggregator.engine.canConfirmEnd(alarm)));
+  });
+
+  it('warns about a disabled replication job only if HA manages its guest', async () => {
+    const job = (guest: number, disable: number) => ({ id: `${guest}-0`, guest, target: 'n3', disable });
+    await aggregator.read();
+    const managed = aggregator.collector.records('east')?.guests.find((guest) => guest.haManaged === 'managed');
+    assert.ok(managed !== undefined);
+    const unmanaged = { id: 'qemu/900', type: 'qemu', vmid: 900, name: 'spare', node: 'n1', status: 'running' };
+    east.lists['/cluster/resources'] = [...rowsOf(east.lists['/cluster/resources']), unmanaged];
+    const reportedVmids = async (disable: number): Promise<number[] | undefined> => {
+      east.lists['/cluster/replication'] = [job(managed.vmid, disable), job(unmanaged.vmid, 1)];
+      void aggregator.collector.refresh('east', true);
+      await clock.advance(12_000);
+      return aggregator.find('replicationDisabled')?.guests.map(({ vmid }) => vmid);
+    };
+    assert.deepEqual(await reportedVmids(1), [managed.vmid]);
+    assert.equal(await reportedVmids(0), undefined);
   });
 
   it('does not end an alarm that depends on a pending prediction, or that is newer than its data', async () => {

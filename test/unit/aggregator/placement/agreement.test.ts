@@ -162,11 +162,14 @@ describe('What If, maintenance readiness and the drain plan', () => {
         // HA is stuck on the node that it selects, and the readiness check then names the one that the drain uses.
         if (move?.fate === 'stuck' && step?.verb === 'migrate') {
           const nodes = messagePattern(readinessMessages.otherNodesPossible).exec(move.why ?? '')?.[0] ?? '';
-          expect(nodes.includes(step.target ?? ''));
+          expect(nodes.includes(step.target ?? '') && readiness.answer !== 'ready');
+          seen.add('redirected');
         }
       }
+      if (plan.steps.every(({ verb }) => verb === 'migrate' || verb === 'maintenance'))
+        assert.notEqual(readiness.answer, 'blocked', `seed ${seed}`);
     }
-    for (const outcome of ['what-if recovers', 'what-if fails', 'readiness moves', 'readiness stuck'])
+    for (const outcome of ['what-if recovers', 'what-if fails', 'readiness moves', 'readiness stuck', 'redirected'])
       assert.ok(seen.has(outcome), outcome);
     for (const verb of ['migrate', 'maintenance', 'shutdown', 'undecided'])
       assert.ok(seen.has(`drain ${verb}`), verb);
