@@ -15,5 +15,5 @@ export function roundWithHysteresis(
   if (previous !== null && previous !== undefined && Math.abs(value - previous) < hysteresisSteps * step)
     return previous;
   const rounded = Math.round(value / step) * step;
-  return step < 1 ? Number(rounded.toFixed(6)) : Math.round(rounded);
+  return step < 1 ? Math.round(rounded * 1e6) / 1e6 : Math.round(rounded);
 }

@@ -5,7 +5,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { apiKeyHeader } from '../../src/contract/routes.ts';
 import type { Simulator } from '../../src/simulator/simulator.ts';
 import type { Figure } from './figure.ts';
-import { benchKey, startFleet, startServer } from './size/fleet.ts';
+import { benchKey, buildAggregator, startFleet, startServer } from './size/fleet.ts';
 
 const clusterCount = 5;
 const haGuests = Number(process.env.BENCH_HA_GUESTS ?? 2_000);
@@ -14,6 +14,7 @@ const timeoutMs = 300_000;
 /** Measures the time from the start of the aggregator's process until the failure tolerance of every cluster is known. */
 export async function measureRestart(): Promise<Figure[]> {
   const folder = mkdtempSync(path.join(tmpdir(), 'proxbox-bench-'));
+  buildAggregator();
   const fleet = await startFleet({
     clusters: clusterCount,
     nodes: 32,

@@ -55,6 +55,8 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
   readonly #updated: Emitter<AlarmUpdate>;
   readonly #disposables = new DisposableStore();
   readonly #clusters = new Map<string, ClusterAlarmState>();
+  /** Every evaluation looks up all clusters, and building an id costs more than that lookup. */
+  readonly #clusterIds = new Map<string, string>();
   readonly #ownAlarms = new Map<string, readonly FleetAlarm[]>();
   #ownUpdate: AlarmUpdate | null = null;
   #storedStarts: ReadonlyMap<string, number> = new Map();
@@ -137,7 +139,9 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
 
   /** Returns the id of a cluster in {@link model}. */
   clusterId(key: string): string {
-    return toFleetId(ownConnectionId, `cluster:${key}`);
+    const id = this.#clusterIds.get(key) ?? toFleetId(ownConnectionId, `cluster:${key}`);
+    this.#clusterIds.set(key, id);
+    return id;
   }
 
   /**
@@ -197,9 +201,9 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
   }
 
   #entries(): ClusterEntry[] {
-    return this.#options.collector.readers.flatMap(
-      ({ key }) => this.model.clusterEntry(this.clusterId(key)) ?? [],
-    );
+    return this.#options.collector.readers
+      .map(({ key }) => this.model.clusterEntry(this.clusterId(key)))
+      .filter((entry) => entry !== undefined);
   }
 
   #keepPolling(): void {
@@ -242,7 +246,7 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
 
   #evaluate(): void {
     const entries = this.#session === null ? null : this.#entries();
-    const updates = (entries ?? []).flatMap((entry) => this.#evaluateCluster(entry) ?? []);
+    const updates = (entries ?? []).map((entry) => this.#evaluateCluster(entry)).filter((update) => update !== null);
     // Predictions that were computed above have scheduled another evaluation, which is not needed.
     this.#batchTimer?.dispose();
     this.#batchTimer = null;

@@ -1,5 +1,4 @@
 import type { Clock } from '../../base/clock.ts';
-import { deepEqual } from '../../base/deepEqual.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { HistoryConfig } from '../../contract/aggregatorConfig.ts';
@@ -192,9 +191,9 @@ export class AlarmRecorder {
 
   #publishStarts(): void {
     const ongoing = [...this.#open.values()].filter(({ row }) => !this.#absentSince.has(row));
-    const starts = ongoing.map(({ alarm }) => [alarm.id, alarm.sinceMs] as const);
-    if (deepEqual(starts, [...this.#starts])) return;
-    this.#starts = new Map(starts);
+    const isKnown = ({ alarm }: AlarmOccurrence): boolean => this.#starts.get(alarm.id) === alarm.sinceMs;
+    if (ongoing.length === this.#starts.size && ongoing.every(isKnown)) return;
+    this.#starts = new Map(ongoing.map(({ alarm }) => [alarm.id, alarm.sinceMs]));
     this.#options.engine.setStoredStarts(this.#starts);
   }
 

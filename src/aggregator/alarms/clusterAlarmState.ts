@@ -43,8 +43,9 @@ export class ClusterAlarmState {
 
   /** Applies an evaluation, and returns whether the alarms changed. */
   apply({ entry, found, storedStarts, hasEnded, nowMs }: ClusterEvaluation): boolean {
-    if (found === this.#inputs?.found && storedStarts === this.#inputs.storedStarts) return false;
+    const before = this.#inputs;
     this.#inputs = { found, storedStarts };
+    if (found === before?.found && this.#haveSameStarts(before.storedStarts, storedStarts)) return false;
     this.#firstEvaluationMs ??= nowMs;
     const firstEvaluationMs = this.#firstEvaluationMs;
     const rows = found.map((alarm) => {
@@ -74,5 +75,10 @@ export class ClusterAlarmState {
     this.#alarms = rows.map(({ alarm }) => alarm);
     for (const alarm of this.#alarms) this.#open.set(alarm.id, alarm);
     return true;
+  }
+
+  /** The start times cover the whole fleet, so most of their changes concern other clusters. */
+  #haveSameStarts(a: ClusterEvaluation['storedStarts'], b: ClusterEvaluation['storedStarts']): boolean {
+    return a === b || this.#alarms.every(({ id }) => a.get(id) === b.get(id));
   }
 }

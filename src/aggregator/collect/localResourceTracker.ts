@@ -1,4 +1,5 @@
 import type { Clock } from '../../base/clock.ts';
+import { internJson } from '../../base/interner.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import { waitWithTimeout } from '../../base/waitWithTimeout.ts';
 import { emptyRecords, type FleetRecords } from '../../contract/model/fleet.ts';
@@ -11,12 +12,16 @@ import { type ConfiguredLocalResources, parseLocalResources } from '../../pve/lo
 import type { GuestConfigCache } from '../guestConfigs/guestConfigCache.ts';
 import type { GuestConfigView } from '../guestConfigs/guestConfigView.ts';
 import type { GuestLocation } from '../guestConfigs/guestQueue.ts';
+import { reuseIfEqual } from '../model/diff.ts';
 import type { KnownLocalResources } from '../model/localResourceRecords.ts';
 import { CapabilityTracker } from '../placement/capabilityTracker.ts';
 import type { PlacementArchive } from '../placement/placementArchive.ts';
 import { ReplicationPoller } from './replicationPoller.ts';
 
 const refreshAfterMs = 30 * 60_000;
+
+/** How often values are stored while reading continues. Each write visits all guests and waits for the disk. */
+const saveIntervalMs = 60_000;
 
 /**
  * A prediction that a user requests reads older data again, because Proxmox starts no task for most changes. It does
@@ -52,6 +57,7 @@ export class LocalResourceTracker implements Disposable {
   #archiveLoaded: Promise<void> = Promise.resolve();
   #isRestored = false;
   #hasUnsavedValues = false;
+  #savedAtMs = Number.NEGATIVE_INFINITY;
   #trackAllUntilMs = Number.NEGATIVE_INFINITY;
 
   constructor(cache: GuestConfigCache, events: LocalResourceEvents) {
@@ -69,11 +75,12 @@ export class LocalResourceTracker implements Disposable {
         this.#readCapabilities();
         events.guestsChanged();
       },
-      derive: (config, { kind }) => {
+      derive: (config, { kind, vmid }) => {
         const resources = parseLocalResources(kind, config);
-        if (resources !== null) this.#requireMappings(resources);
+        if (resources === null) return null;
+        this.#requireMappings(resources);
         this.#hasUnsavedValues = true;
-        return resources;
+        return reuseIfEqual(this.#configs.entries.get(vmid)?.value, internJson(resources));
       },
     });
     this.replication = new ReplicationPoller({
@@ -136,7 +143,7 @@ export class LocalResourceTracker implements Disposable {
     this.#restore();
     this.#configs.setGuests(tracked, { online, isReadable }, this.#unreadHaGuests());
     this.#readCapabilities();
-    this.#save();
+    if (this.#clock.monotonicMs() - this.#savedAtMs >= saveIntervalMs) this.#save();
   }
 
   /** Tracks all running guests for a while, because a prediction has found that their storage would block. */
@@ -214,6 +221,7 @@ export class LocalResourceTracker implements Disposable {
   #save(): void {
     if (!this.#isRestored || !this.#hasUnsavedValues) return;
     this.#hasUnsavedValues = false;
+    this.#savedAtMs = this.#clock.monotonicMs();
     void this.#archive?.save(this.#haGuests, this.#configs.entries, this.capabilities.known.byNode);
   }
 

@@ -19,7 +19,7 @@ export interface GuestConfigViewOptions<T> {
   readonly read: (path: string, guest: GuestLocation) => Promise<T>;
   readonly clock: Clock;
   readonly random: () => number;
-  /** Called after a batch of values was updated. */
+  /** Called after a batch of values was updated. A read that returns the identical value is no update. */
   readonly changed: () => void;
   /** The approximate time after which a guest is read again. */
   readonly refreshAfterMs: number | ((value: T) => number);
@@ -82,6 +82,7 @@ export class GuestConfigView<T> implements Disposable {
   #lastStartMs = Number.NEGATIVE_INFINITY;
   #timer: Disposable | null = null;
   #notifyTimer: Disposable | null = null;
+  #hasUnreportedChanges = false;
   #disposed = false;
   /** Shared by all clusters. */
   throttle = new GuestReadThrottle();
@@ -248,8 +249,9 @@ export class GuestConfigView<T> implements Disposable {
           typeof refreshAfterMs === 'number' ? refreshAfterMs : refreshAfterMs(value),
         )
       ) {
+        const hasChanged = this.#entries.get(guest.vmid)?.value !== value;
         this.#entries.set(guest.vmid, { value, readAtMs: clock.now() });
-        this.scheduleNotification();
+        if (hasChanged || this.#hasUnreportedChanges) this.scheduleNotification();
       }
     } catch (error) {
       this.#queue.recordFailure(task, scopeOf(error), (failures, scope) =>
@@ -270,9 +272,12 @@ export class GuestConfigView<T> implements Disposable {
    */
   scheduleNotification(): void {
     if (this.#disposed) return;
+    this.#hasUnreportedChanges = true;
     this.#notifyTimer ??= this.#options.clock.setTimeout(() => {
       this.#notifyTimer = null;
-      if (!this.#isReading) this.#options.changed();
+      if (this.#isReading) return;
+      this.#hasUnreportedChanges = false;
+      this.#options.changed();
     }, notifyDelayMs);
   }
 

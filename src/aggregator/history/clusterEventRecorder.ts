@@ -65,6 +65,11 @@ export class ClusterEventRecorder implements Disposable {
       const record = guests.get(id) ?? resources.get(id);
       if (record?.vmid != null && record.name !== null) removedNames.set(record.vmid, record.name);
     }
+    // Most guests change only in their load, which the timeline does not record.
+    const changedGuests = changed.guests.filter(({ id, status, node }) => {
+      const before = guests.get(id);
+      return before?.status !== status || before.node !== node;
+    });
     for (const name of fleetListNames) {
       const known: Map<string, { readonly id: string }> = this.#records[name];
       for (const record of changed[name]) known.set(record.id, record);
@@ -77,7 +82,7 @@ export class ClusterEventRecorder implements Disposable {
       this.#startLoading();
       return;
     }
-    this.#compare(this.#cluster, this.#lastStates, changed, removed, removedNames);
+    this.#compare(this.#cluster, this.#lastStates, { ...changed, guests: changedGuests }, removed, removedNames);
   }
 
   /** Resolves when all queued changes were written or the write has failed. */

@@ -30,12 +30,17 @@ function diffList<List extends FleetListName>(
   const old: readonly FleetRecords[List][number][] = before[name];
   const current: readonly FleetRecords[List][number][] = after[name];
   if (old === current) return;
-  // Most records are the same objects at the same index, so only the others are looked up.
-  const known = new Map(
-    old.filter((record, index) => record !== current[index]).map((record) => [record.id, record]),
-  );
   const target: FleetRecords[List][number][] = upserted[name];
-  for (const record of current.filter((candidate, index) => candidate !== old[index])) {
+  // Records rarely change their position, so only those after the first one that did are looked up.
+  let index = 0;
+  for (; index < current.length; index += 1) {
+    const record = current[index];
+    if (record === old[index]) continue;
+    if (record === undefined || record.id !== old[index]?.id) break;
+    if (!deepEqual(old[index], record)) target.push(record);
+  }
+  const known = new Map(old.slice(index).map((record) => [record.id, record]));
+  for (const record of current.slice(index)) {
     const counterpart = known.get(record.id);
     known.delete(record.id);
     if (counterpart === undefined || !deepEqual(counterpart, record)) target.push(record);

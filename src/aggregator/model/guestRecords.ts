@@ -1,4 +1,5 @@
 import { deepEqual } from '../../base/deepEqual.ts';
+import { internJson } from '../../base/interner.ts';
 import type { FleetRecords } from '../../contract/model/fleet.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
@@ -200,12 +201,15 @@ export function buildGuests(
     const known = guestLookup.find(row.vmid, index);
     const haManaged =
       managed.has(row.vmid) || row.hastate !== undefined ? 'managed' : configRead ? 'notManaged' : 'unknown';
-    const localResources = guestLocalResources(row.vmid, context.localResources, shared);
+    const localResources =
+      known !== undefined && changedVmids?.has(row.vmid) === false
+        ? known.ties
+        : reuseIfEqual(known?.ties, guestLocalResources(row.vmid, context.localResources, shared));
     const isSame =
       known !== undefined &&
       known.haManaged === haManaged &&
       ((rowsBefore[index] === row && previous.guests[index] === known) || matchesRow(known, row)) &&
-      deepEqual(known.ties, localResources);
+      known.ties === localResources;
     isSameList &&= isSame && previous.guests[index] === known;
     guests.push(
       isSame
@@ -222,7 +226,7 @@ export function buildGuests(
             haState: row.hastate ?? null,
             template: row.template ?? false,
             lock: row.lock,
-            tags: known !== undefined && tagsMatch(known.tags, row.tags) ? known.tags : splitTags(row.tags),
+            tags: known !== undefined && tagsMatch(known.tags, row.tags) ? known.tags : internJson(splitTags(row.tags)),
             pool: row.pool,
             cpuRatio: row.cpu,
             maxCpu: row.maxcpu,
@@ -309,5 +313,5 @@ function splitTags(tags: string | null): string[] {
 
 function tagsMatch(known: readonly string[], tags: string | null): boolean {
   if (known.length < 2 && (known[0] ?? '') === (tags ?? '')) return true;
-  return deepEqual(known, splitTags(tags));
+  return known.join(';') === tags || deepEqual(known, splitTags(tags));
 }

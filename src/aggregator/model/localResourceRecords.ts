@@ -1,4 +1,5 @@
 import { deepEqual } from '../../base/deepEqual.ts';
+import { internJson } from '../../base/interner.ts';
 import type { Cluster } from '../../contract/model/cluster.ts';
 import type { FailedReplication } from '../../contract/model/failedReplication.ts';
 import type { Guest } from '../../contract/model/guest.ts';
@@ -123,12 +124,13 @@ function buildLocalResources(
   shared: ReadonlyMap<string, boolean | null>,
 ): GuestLocalResources {
   const replicas = known.replicas === null ? null : [...(known.replicas.get(vmid) ?? [])];
+  const targets = replicas?.flatMap(({ target, isEnabled }) => (isEnabled ? [target] : [])).sort();
   return {
     readAtMs: entry.readAtMs,
     ...entry.value,
-    storages: withSharedFlags(entry.value.storages, (name) => shared.get(name) ?? null),
-    replicatedTo: replicas?.flatMap(({ target, isEnabled }) => (isEnabled ? [target] : [])).sort() ?? null,
-    replicas,
+    storages: internJson(withSharedFlags(entry.value.storages, (name) => shared.get(name) ?? null)),
+    replicatedTo: targets === undefined ? null : internJson(targets),
+    replicas: replicas?.length === 0 ? internJson(replicas) : replicas,
   };
 }
 

@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import type { Clock } from '../../base/clock.ts';
 import { deepEqual } from '../../base/deepEqual.ts';
+import { internJson } from '../../base/interner.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import { type NodeCapabilities, nodeCapabilitiesSchema } from '../../contract/model/nodeCapabilities.ts';
@@ -91,8 +92,9 @@ export class PlacementArchive {
         identityOf(guest).some((field, index) => field !== null && field !== stored.identity[index])
       )
         continue;
-      taken.guests.set(guest.vmid, { value: stored.resources, readAtMs: row.readAtMs });
-      this.#saved.set(row.subject, { value: stored.resources, atMs: row.readAtMs });
+      const value = internJson(stored.resources);
+      taken.guests.set(guest.vmid, { value, readAtMs: row.readAtMs });
+      this.#saved.set(row.subject, { value, atMs: row.readAtMs });
     }
     for (const node of nodes) {
       const stored = nodeCapabilitiesSchema.safeParse(this.#loaded.get(nodeSubject(node))?.value).data;

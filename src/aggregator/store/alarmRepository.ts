@@ -21,6 +21,8 @@ export function alarmRepository(db: Kysely<StoreSchema>): AlarmStore {
     const select = db.selectFrom('alarm_occurrences').select('id').orderBy('id', 'desc');
     return (await select.limit(1).offset(count).executeTakeFirst())?.id ?? 0;
   };
+  /** The open alarms of the last listing, by row. An alarm can name thousands of guests, so parsing it is expensive. */
+  let parsed = new Map<number, { readonly json: string; readonly alarm: FleetAlarm | undefined }>();
   return {
     backend: 'store',
 
@@ -30,7 +32,13 @@ export function alarmRepository(db: Kysely<StoreSchema>): AlarmStore {
         .selectAll()
         .where('ended_ms', 'is', null)
         .execute();
-      return rows.flatMap(toOccurrence);
+      parsed = new Map(
+        rows.map(({ id, alarm_json: json }) => {
+          const known = parsed.get(id);
+          return [id, known?.json === json ? known : { json, alarm: parseAlarm(json) }];
+        }),
+      );
+      return rows.flatMap((row) => toOccurrence(row, parsed.get(row.id)?.alarm));
     },
 
     async open(alarm, observedAtMs) {
@@ -81,7 +89,8 @@ export function alarmRepository(db: Kysely<StoreSchema>): AlarmStore {
         select = select.where((where) => where('ended_ms', 'is', null).or('ended_ms', '>=', sinceMs));
       if (untilMs !== undefined) select = select.where('since_ms', '<=', untilMs);
       if (beforeRow !== undefined) select = select.where('id', '<', beforeRow);
-      return (await select.orderBy('id', 'desc').limit(limit).execute()).flatMap(toOccurrence);
+      const rows = await select.orderBy('id', 'desc').limit(limit).execute();
+      return rows.flatMap((row) => toOccurrence(row, parseAlarm(row.alarm_json)));
     },
 
     async prune(beforeMs, maxRows) {
@@ -122,7 +131,10 @@ function alarmColumns(alarm: FleetAlarm) {
   return { cluster, severity, since_ms: Math.round(sinceMs), alarm_json: JSON.stringify(alarm) };
 }
 
-function toOccurrence(row: Selectable<AlarmOccurrencesTable>): AlarmOccurrence[] {
-  const { data: alarm } = fleetAlarmSchema.safeParse(parseStoredJson(row.alarm_json));
+function parseAlarm(json: string): FleetAlarm | undefined {
+  return fleetAlarmSchema.safeParse(parseStoredJson(json)).data;
+}
+
+function toOccurrence(row: Selectable<AlarmOccurrencesTable>, alarm: FleetAlarm | undefined): AlarmOccurrence[] {
   return alarm === undefined ? [] : [{ row: row.id, alarm, seenMs: row.seen_ms, endedMs: row.ended_ms }];
 }

@@ -1,6 +1,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { ExpressionBuilder, Kysely, Transaction } from 'kysely';
 import type { Clock } from '../../base/clock.ts';
+import { internText } from '../../base/interner.ts';
 import type { FleetEvent, FleetEventKind } from '../../contract/model/fleetEvent.ts';
 import type {
   StoreSchema,
@@ -368,7 +369,13 @@ function taskRow(cluster: string, task: ClusterTask): NewEvent {
 }
 
 function toLastState(row: TimelineLaneRow): LastState {
-  return { subject: row.lane, state: row.state, node: row.node, atMs: row.at_ms, seenAtMs: row.seen_at_ms };
+  return {
+    subject: row.lane,
+    state: internText(row.state),
+    node: row.node === null ? null : internText(row.node),
+    atMs: row.at_ms,
+    seenAtMs: row.seen_at_ms,
+  };
 }
 
 function toEvent(row: TimelineEventRow): FleetEvent {

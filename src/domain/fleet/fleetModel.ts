@@ -84,7 +84,7 @@ export class FleetModel extends ConnectedRecords implements JoinedRecords, Dispo
     this.#events.immediate((change) => this.alarms.invalidate(change));
     this.alarms.acknowledgements.onDidChange(() => {
       const change = newChange();
-      for (const { id } of this.clusters()) change.changed.add(id);
+      for (const id of this.clusterIds()) change.changed.add(id);
       for (const { id } of this.connections) change.connections.add(id);
       this.#events.publish(change);
     });
@@ -502,7 +502,7 @@ export class FleetModel extends ConnectedRecords implements JoinedRecords, Dispo
     const change = newChange();
     change.ticked = true;
     this.#indexer.reevaluateTimed(change);
-    for (const { id } of this.clusters()) this.#indexer.refreshContext(id, change);
+    for (const id of this.clusterIds()) this.#indexer.refreshContext(id, change);
     this.#events.publish(change);
   }
 }

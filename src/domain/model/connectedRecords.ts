@@ -47,6 +47,7 @@ export class ConnectedRecords {
   protected readonly openConnections = new Map<string, OpenConnection>();
   /** A cache by fleet id, because parsing an id is several times slower than this lookup. */
   protected readonly byId = new Map<string, FleetRecord>();
+  #ids: readonly string[] | null = null;
   #order: readonly ClusterEntry[] | null = null;
 
   get connections(): readonly ModelConnection[] {
@@ -63,14 +64,19 @@ export class ConnectedRecords {
     return this.#order;
   }
 
+  /** Returns the ids of all clusters in no particular order, which is much cheaper than sorting them. */
+  clusterIds(): readonly string[] {
+    this.#ids ??= [...this.openConnections.keys()].flatMap((id) => this.clusterIdsOf(id));
+    return this.#ids;
+  }
+
   clustersOf(connectionId: string): readonly ClusterEntry[] {
     return this.clusters().filter(({ connection }) => connection.id === connectionId);
   }
 
   clusterEntry(clusterId: string): ClusterEntry | undefined {
     const record = this.cluster(clusterId);
-    const parsed = parseFleetId(clusterId);
-    const connection = parsed === null ? undefined : this.connection(parsed.connectionId);
+    const connection = this.connection(clusterId.slice('cluster:'.length, clusterId.indexOf('.')));
     return record === undefined || connection === undefined
       ? undefined
       : { id: clusterId, record, connection };
@@ -174,5 +180,6 @@ export class ConnectedRecords {
   /** Invalidates the sorted cluster list. Call it when clusters may have been added, removed or renamed. */
   protected invalidateOrder(): void {
     this.#order = null;
+    this.#ids = null;
   }
 }

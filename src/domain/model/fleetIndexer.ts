@@ -1,4 +1,5 @@
 import type { Clock } from '../../base/clock.ts';
+import { internText } from '../../base/interner.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import { isNodeOffline } from '../states/nodeStates.ts';
@@ -235,7 +236,7 @@ export class FleetIndexer {
     if (record === undefined || !('cluster' in record)) return;
     const parsed = parseFleetId(id);
     if (parsed === null) return;
-    const clusterId = this.#clusterOf.get(id) ?? toFleetId(parsed.connectionId, `cluster:${record.cluster}`);
+    const clusterId = this.#clusterOf.get(id) ?? internText(toFleetId(parsed.connectionId, `cluster:${record.cluster}`));
     const index = this.#indexes.get(clusterId) ?? new ClusterIndex();
     this.#indexes.set(clusterId, index);
     const before = index.fields(id);

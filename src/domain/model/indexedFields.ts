@@ -43,9 +43,30 @@ export function indexedFieldsOf(kind: MemberKind, record: FleetRecord): IndexedF
   };
 }
 
-/** Whether two versions of a record are a guest whose load alone has changed, as in most updates. */
+/**
+ * Whether two versions of a record are a guest whose load alone has changed, as in most updates. Naming the fields is
+ * many times faster than a generic comparison.
+ */
 export function differsOnlyInLoad(before: FleetRecord | undefined, after: FleetRecord): boolean {
   if (before === undefined || before === after || !('haManaged' in after)) return false;
   const earlier = before as Guest;
-  return deepEqual(earlier, { ...after, cpuRatio: earlier.cpuRatio, memoryBytes: earlier.memoryBytes });
+  return (
+    earlier.id === after.id &&
+    earlier.cluster === after.cluster &&
+    earlier.vmid === after.vmid &&
+    earlier.kind === after.kind &&
+    earlier.name === after.name &&
+    earlier.node === after.node &&
+    earlier.status === after.status &&
+    earlier.haManaged === after.haManaged &&
+    earlier.haState === after.haState &&
+    earlier.template === after.template &&
+    earlier.lock === after.lock &&
+    earlier.pool === after.pool &&
+    earlier.maxCpu === after.maxCpu &&
+    earlier.maxMemoryBytes === after.maxMemoryBytes &&
+    earlier.maxDiskBytes === after.maxDiskBytes &&
+    deepEqual(earlier.tags, after.tags) &&
+    deepEqual(earlier.ties, after.ties)
+  );
 }

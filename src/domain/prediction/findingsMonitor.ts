@@ -83,9 +83,8 @@ export class FindingsMonitor implements Disposable {
   #handleChange(change: ModelChange): void {
     const clusters = this.#records.changedClusters(change);
     // A cluster whose data has become stale or current is checked immediately.
-    for (const { id } of this.#model.clusters())
-      if (this.#states.has(id) && this.#states.get(id)?.lastKnown !== this.#model.lastKnown(id))
-        this.#schedule(id, 0);
+    for (const [id, { lastKnown }] of this.#states)
+      if (lastKnown !== this.#model.lastKnown(id)) this.#schedule(id, 0);
     for (const id of clusters) this.#schedule(id, debounceMs);
   }
 

@@ -142,7 +142,7 @@ export class PredictionMonitor implements Disposable {
   }
 
   #isStarting(clusterId: string): boolean {
-    return this.#startupLeft.get(clusterId) !== 0 && this.#model.clusters().length <= smallFleetSize;
+    return this.#startupLeft.get(clusterId) !== 0 && this.#model.clusterIds().length <= smallFleetSize;
   }
 
   #enqueue(clusterId: string, delayMs: number, step: () => void, isUrgent = false): void {

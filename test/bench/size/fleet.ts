@@ -1,9 +1,11 @@
 // Starts a simulated fleet, an aggregator and the extension in separate processes, so that each can be measured
 // alone.
+import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { rootDir } from '../../../scripts/lib/base.mjs';
 import type { AggregatorConfigInput } from '../../../src/contract/aggregatorConfig.ts';
 import type { Simulator } from '../../../src/simulator/simulator.ts';
 import { type ReadyProgram, startProgram } from '../../support/processes.ts';
@@ -70,7 +72,16 @@ export async function startFleet(size: FleetSize): Promise<ReadyProgram & Pick<S
   return { ...program, clusters: (program.ready as Pick<Simulator, 'clusters'>).clusters };
 }
 
-/** Starts the aggregator for the clusters. Its configuration contains secrets and is deleted once it has been read. */
+let isBuilt = false;
+
+/** Builds the programs of the npm package, once per run, and returns the aggregator's command. */
+export function buildAggregator(): string {
+  if (!isBuilt) execFileSync(process.execPath, ['scripts/prepare.mjs'], { cwd: rootDir, stdio: 'ignore' });
+  isBuilt = true;
+  return 'bin/aggregator.cjs';
+}
+
+/** Starts the built aggregator for the clusters. Its configuration contains secrets and is deleted once it has been read. `BENCH_FROM_SOURCE` runs the sources instead, for readable profiles. */
 export async function startServer(
   clusters: Simulator['clusters'],
   more: Partial<AggregatorConfigInput> = {},
@@ -89,7 +100,7 @@ export async function startServer(
     };
     writeFileSync(file, JSON.stringify(config), { mode: 0o600 });
     const server = await startMeasured(
-      'src/aggregator/cli.ts',
+      process.env.BENCH_FROM_SOURCE === undefined ? buildAggregator() : 'src/aggregator/cli.ts',
       ['--config', file, '--port', '0', '--log-level', 'error'],
       60_000,
       { nodeOptions: serviceOptions, watched: 'use' },

@@ -321,7 +321,8 @@ function haveSameInputs(before: FleetRecords, after: FleetRecords): boolean {
   const settings = ({ clusters: [cluster], nodes }: FleetRecords): unknown => [
     cluster?.thresholds.backupAgeHours,
     cluster?.missingRights,
-    nodes.map(({ name, online }) => online === true && name),
+    // Proxmox lists the nodes in random order.
+    nodes.flatMap(({ name, online }) => (online === true ? [name] : [])).sort(),
   ];
   return (
     deepEqual(settings(before), settings(after)) &&

@@ -36,6 +36,9 @@ export const defaultStreamLimits: StreamLimits = {
 /** How long clients share one serialized snapshot. It is short because the snapshot includes the server time. */
 const snapshotShareMs = 200;
 
+/** How long deltas are kept for a client that may resume after the last stream has closed. Serializing them is expensive. */
+const resumeWindowMs = 60_000;
+
 export interface StreamHubOptions {
   readonly collector: StreamSource;
   /** Without it, the stream has no `alarms` events. */
@@ -75,6 +78,8 @@ export class StreamHub implements Disposable {
   readonly #parts = new Map<string, { readonly records: FleetRecords; readonly frames: SharedFrames }>();
   /** The last serialized alarm update, shared between clients. */
   #alarmFrame: { readonly update: AlarmUpdate; readonly seq: number; readonly frame: Buffer } | null = null;
+  /** When the last stream closed or the hub was created, on the monotonic clock. */
+  #lastClientMs: number;
   #position: { epoch: string; seq: number } | null = null;
 
   constructor(options: StreamHubOptions) {
@@ -83,6 +88,7 @@ export class StreamHub implements Disposable {
     this.#clock = options.clock;
     this.#logger = options.logger;
     this.#limits = { ...defaultStreamLimits, ...options.limits };
+    this.#lastClientMs = options.clock.monotonicMs();
     this.#ring = new DeltaRing(this.#limits);
     this.#disposables.add(options.collector.onDidChange((delta) => this.#onDelta(delta)));
     if (options.alarms !== undefined)
@@ -121,6 +127,7 @@ export class StreamHub implements Disposable {
     client.onDidClose = () => {
       watch.dispose();
       this.#clients.delete(client);
+      this.#lastClientMs = this.#clock.monotonicMs();
       if (this.#clients.size === 0) this.#stopHeartbeat();
     };
     client.onDidDrain = () => this.#pump(client);
@@ -178,7 +185,9 @@ export class StreamHub implements Disposable {
       for (const client of this.#clients) client.sentSeq = null;
     }
     this.#position = { epoch: delta.epoch, seq: delta.seq };
-    this.#ring.push(delta.seq, eventFrame('delta', delta));
+    if (this.#clients.size === 0 && this.#clock.monotonicMs() - this.#lastClientMs > resumeWindowMs)
+      this.#ring.clear();
+    else this.#ring.push(delta.seq, eventFrame('delta', delta));
     for (const client of [...this.#clients]) this.#pump(client);
   }
 

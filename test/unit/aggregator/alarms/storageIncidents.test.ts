@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict';
+import { mock } from 'node:test';
+import { BackupCoverage } from '../../../../src/aggregator/collect/backups/backupCoverage.ts';
 import { runBackupJob } from '../../../../src/simulator/world/backupJobs.ts';
 import type { DiskFaults, SimReplicationJob } from '../../../../src/simulator/world/model.ts';
 import { measureStorageRequests, withLocalPools } from '../../../support/alarmSimulation/storageRequests.ts';
@@ -162,6 +164,13 @@ describe('storage incidents', function () {
   it('report a backup that hangs', async () => {
     cluster.truth.tasks.start(node, 'vzdump', '', cluster.clock.now() - 2 * dayS * 1000);
     assert.deepEqual(await alarmsAfter(5_000), ['backupHanging warning']);
+  });
+
+  it('evaluate the backups again only when their inputs have changed', async () => {
+    await cluster.run(30_000);
+    const status = mock.method(BackupCoverage.prototype, 'status');
+    await cluster.run(minuteMs).finally(() => status.mock.restore());
+    assert.equal(status.mock.callCount(), 0);
   });
 
   it('list guests in no backup job as information', async () => {

@@ -189,6 +189,14 @@ describe('GET /fleet/stream', () => {
     });
   }
 
+  it('keeps no deltas once no client has been connected for a minute', async () => {
+    const { server, open } = await listen();
+    await server.clock.advance(61_000);
+    for (const id of ['1', '2']) server.collector.change(id);
+    const [first] = await (await open({ 'last-event-id': 'run-1.1' })).received(1);
+    assert.deepEqual([first?.id, first?.event], ['run-1.2', 'snapshot']);
+  });
+
   it('serializes a snapshot once for concurrent clients', async () => {
     const { server, open } = await listen();
     await (await open()).received(1);
