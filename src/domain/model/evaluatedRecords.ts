@@ -1,0 +1,248 @@
+import type { Clock } from '../../base/clock.ts';
+import { compareNatural } from '../../base/text.ts';
+import type { Guest } from '../../contract/model/guest.ts';
+import type { DrainProgress } from '../../contract/model/maintenance.ts';
+import type { HaRule } from '../../contract/model/placement.ts';
+import type { StateView } from '../../contract/stateView.ts';
+import type { Finding } from '../../ha/checks/finding.ts';
+import { BackgroundResults } from './backgroundResults.ts';
+import { type ClusterContext, clusterContext, type LastKnownReason } from './clusterContext.ts';
+import type { ClusterIndex } from './clusterIndex.ts';
+import { type ClusterEntry, ConnectedRecords } from './connectedRecords.ts';
+import { EvaluationErrors } from './evaluationErrors.ts';
+import { parseFleetId } from './fleetIds.ts';
+import { FleetIndexer } from './fleetIndexer.ts';
+import type { GuestTransition } from './guestTransitions.ts';
+import type { Health, MemberKind } from './health.ts';
+import type { JoinedRecords } from './joinedRecords.ts';
+import { staleRecordsOf } from './missingSections.ts';
+import type { NetBoxStatus } from './netboxStatus.ts';
+import type { NodeDepartures } from './nodeDepartures.ts';
+import type { NodeOutage, NodeShutdown } from './nodeOutages.ts';
+import type { NodeReturn } from './nodeReturn.ts';
+import type { RecoveryPrediction } from './recoveryPrediction.ts';
+import { type RestoredNodeState, type SavedNodeState, saveNodeState } from './savedNodeState.ts';
+import type { WritePermissions } from './writePermissions.ts';
+import type { FailureTolerance } from '../states/failureTolerance.ts';
+import { nodeStateWithoutQuorum, type ShutdownMode } from '../states/nodeStates.ts';
+import { isProblemTone, lastKnownState } from '../states/states.ts';
+
+/** Provides the records of all connections with their health, their relationships and the results computed for them. */
+export class EvaluatedRecords extends ConnectedRecords implements JoinedRecords {
+  /** The exceptions in the evaluation of each cluster. They are reported as alarms. */
+  readonly errors = new EvaluationErrors();
+  protected readonly clock: Clock;
+  protected readonly results = new BackgroundResults();
+  protected readonly indexer: FleetIndexer;
+
+  constructor(clock: Clock) {
+    super();
+    this.clock = clock;
+    this.indexer = new FleetIndexer(this, this.results, clock);
+  }
+
+  /** Returns the cluster that a record belongs to. It also accepts the id of a cluster. */
+  entryOf(id: string): ClusterEntry | undefined {
+    return this.clusterEntry(this.clusterIdOf(id) ?? '');
+  }
+
+  /** Returns the fleet id of the cluster that a record belongs to. It also accepts the id of a cluster. */
+  clusterIdOf(id: string): string | undefined {
+    return id.startsWith('cluster:') ? id : this.indexer.clusterOf(id);
+  }
+
+  /** Returns the indexes and counts of a cluster. */
+  index(clusterId: string): ClusterIndex {
+    return this.indexer.index(clusterId);
+  }
+
+  /** Returns the cluster-level states as of `nowMs`. */
+  context(clusterId: string, nowMs: number = this.clock.now()): ClusterContext | undefined {
+    const entry = this.clusterEntry(clusterId);
+    return entry === undefined ? undefined : this.#contextOf(entry, nowMs);
+  }
+
+  /** Returns why a cluster's data is not current, as of the last change or tick. */
+  lastKnown(clusterId: string): LastKnownReason {
+    return this.indexer.lastKnown(clusterId);
+  }
+
+  /**
+   * Returns the predicted outcomes for the nodes that are offline now; `undefined` if there are none or the
+   * prediction is pending.
+   */
+  recoveryPrediction(clusterId: string): RecoveryPrediction | undefined {
+    const offline = this.offlineNodes(clusterId);
+    const reported = this.results.recoveryPrediction(clusterId);
+    return reported !== undefined && reported.offlineNodes.join('\n') === offline.join('\n')
+      ? reported
+      : undefined;
+  }
+
+  /** Returns the sorted names of a cluster's offline nodes. */
+  offlineNodes(clusterId: string): string[] {
+    return [...this.index(clusterId).ids.node]
+      .filter((id) => this.indexer.outages.has(id))
+      .flatMap((id) => this.node(id)?.name ?? [])
+      .sort();
+  }
+
+  /**
+   * Returns whether the cluster tolerates the failure of any one node; `undefined` until computed, and for a
+   * standalone node.
+   */
+  failureTolerance(clusterId: string): FailureTolerance | undefined {
+    return this.results.failureTolerance(clusterId, this.lastKnown(clusterId));
+  }
+
+  /** Returns the drain progress of a node in maintenance mode; `undefined` for other nodes and until computed. */
+  drain(nodeId: string): DrainProgress | undefined {
+    return this.results.drain(nodeId);
+  }
+
+  /** Returns the findings of a cluster's HA configuration checks; `undefined` while a check is pending. */
+  findings(clusterId: string): readonly Finding[] | undefined {
+    return this.results.findings(clusterId, this.lastKnown(clusterId));
+  }
+
+  /** Returns the NetBox data of a cluster, node or guest, if any was reported. */
+  netbox(id: string): NetBoxStatus | undefined {
+    return this.results.netbox(id);
+  }
+
+  /** Returns the user's permissions on a connection's server; `undefined` until they are reported. */
+  permissions(connectionId: string): WritePermissions | undefined {
+    return this.results.permissions(connectionId);
+  }
+
+  /** Whether the server sent a newer version of a record that could not be parsed. */
+  #isOutdated(id: string): boolean {
+    const parsed = parseFleetId(id);
+    return (
+      parsed !== null &&
+      this.connection(parsed.connectionId)?.connection.store.isOutdated(parsed.recordId) === true
+    );
+  }
+
+  /** Returns the health of a record, regardless of the cluster's quorum and the age of the data. */
+  health(id: string): Health | undefined {
+    const clusterId = this.indexer.clusterOf(id);
+    return clusterId === undefined ? undefined : this.index(clusterId).health(id);
+  }
+
+  /** Returns the state of a record for display. It is marked as last known while the record is stale. */
+  state(id: string): StateView | undefined {
+    const health = this.health(id);
+    const clusterId = this.indexer.clusterOf(id);
+    if (health === undefined || clusterId === undefined) return undefined;
+    if (!this.isStale(id)) return health.state;
+    const node = this.node(id);
+    const isMembershipKnown =
+      this.lastKnown(clusterId) === 'noQuorum' && this.cluster(clusterId)?.sections.status.state === 'read';
+    return (
+      (node !== undefined && isMembershipKnown ? nodeStateWithoutQuorum(node) : null) ??
+      lastKnownState(health.state)
+    );
+  }
+
+  /** Whether a record's state is stale, because its cluster's data is not current or its section failed to load. */
+  isStale(id: string): boolean {
+    const clusterId = this.indexer.clusterOf(id);
+    const cluster = clusterId === undefined ? undefined : this.cluster(clusterId);
+    if (clusterId === undefined || cluster === undefined) return false;
+    if (this.lastKnown(clusterId) !== null || this.#isOutdated(id)) return true;
+    const staleRecords = staleRecordsOf(parseFleetId(id)?.kind as MemberKind, cluster);
+    return staleRecords === 'good'
+      ? !isProblemTone(this.health(id)?.state.tone ?? 'unknown')
+      : staleRecords === 'all';
+  }
+
+  /** Returns the guest of an HA resource. */
+  guestOf(resourceId: string): Guest | undefined {
+    const clusterId = this.indexer.clusterOf(resourceId);
+    const vmid = this.resource(resourceId)?.vmid;
+    return clusterId === undefined || vmid === undefined || vmid === null
+      ? undefined
+      : this.guest(this.guestId(clusterId, vmid));
+  }
+
+  /** Returns the id of a guest's HA resource, if it has one. */
+  resourceIdOf(guestId: string): string | undefined {
+    const clusterId = this.indexer.clusterOf(guestId);
+    const guest = this.guest(guestId);
+    if (clusterId === undefined || guest === undefined) return undefined;
+    const kinds = guest.kind === 'lxc' ? ['ct', 'vm'] : ['vm', 'ct'];
+    return kinds
+      .map((kind) => this.resourceId(clusterId, `${kind}:${guest.vmid}`))
+      .find((id) => this.indexer.clusterOf(id) !== undefined);
+  }
+
+  /** Returns the rules that refer to a resource, sorted by name. */
+  rulesReferencing(clusterId: string, sid: string): readonly HaRule[] {
+    return [...this.index(clusterId).rulesReferencing(sid)]
+      .flatMap((id) => this.rule(id) ?? [])
+      .sort((a, b) => compareNatural(a.name, b.name));
+  }
+
+  /** Returns the state of an offline node at the time it went offline; `undefined` for other nodes. */
+  outageOf(nodeId: string): NodeOutage | undefined {
+    return this.indexer.outages.get(nodeId);
+  }
+
+  /** Whether a node is offline or missing from the member list, which makes the states of its guests unreliable. */
+  isOffline(clusterId: string, node: string | null): boolean {
+    if (node === null) return false;
+    const id = this.nodeId(clusterId, node);
+    const members = this.index(clusterId).ids.node;
+    return this.indexer.outages.has(id) || (members.size > 0 && !members.has(id));
+  }
+
+  /** Returns the mode of a node's clean shutdown or reboot, from its start until its time limit; else `null`. */
+  shutdownOf(clusterId: string, node: string | null): ShutdownMode | null {
+    return node === null ? null : (this.nodeShutdown(this.nodeId(clusterId, node))?.mode ?? null);
+  }
+
+  /** Returns a node's clean shutdown or reboot, from its start until its time limit. */
+  nodeShutdown(nodeId: string): NodeShutdown | undefined {
+    return this.indexer.outages.shutdownOf(nodeId);
+  }
+
+  /** Returns a node's recent return from a reboot or an outage. */
+  returnOf(nodeId: string, asOfMs = this.clock.now()): NodeReturn | undefined {
+    return this.indexer.outages.returnOf(nodeId, asOfMs);
+  }
+
+  /** Returns a node's recent unplanned departures from its cluster. */
+  departuresOf(nodeId: string): NodeDepartures | undefined {
+    return this.indexer.departures.get(nodeId, this.clock.now());
+  }
+
+  /** Returns since when a guest is not running; `undefined` while it is. */
+  transitionOf(guestId: string): GuestTransition | undefined {
+    return this.indexer.transitions.get(guestId);
+  }
+
+  /** Returns what has been observed about a cluster's nodes and cannot be read again, by node id. */
+  saveNodeStates(clusterId: string): Record<string, SavedNodeState> {
+    const nowMs = this.clock.now();
+    const ids = [...this.index(clusterId).ids.node];
+    return Object.fromEntries(ids.map((id) => [id, saveNodeState(this.indexer, id, nowMs)]));
+  }
+
+  /** Restores a saved state. Call it before the node is first reported. */
+  restoreNodeState(nodeId: string, state: RestoredNodeState): void {
+    this.indexer.restoredNodes.set(nodeId, state);
+  }
+
+  #contextOf(entry: ClusterEntry, nowMs: number): ClusterContext {
+    return clusterContext(entry.record, {
+      connection: {
+        state: entry.connection.connection.state,
+        clockOffsetMs: this.clockOffsetMs(entry.connection.id),
+      },
+      resources: this.index(entry.id).tallies.ha.total,
+      isOutdated: this.#isOutdated(entry.id),
+      nowMs,
+    });
+  }
+}
