@@ -3,8 +3,7 @@ import { deepEqual } from '../../base/deepEqual.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import { waitWithTimeout } from '../../base/waitWithTimeout.ts';
 import type { Suppressions } from '../../contract/model/acknowledgement.ts';
-import type { Cluster, SectionName } from '../../contract/model/cluster.ts';
-import { fleetError } from '../../contract/model/createFleetError.ts';
+import type { Cluster } from '../../contract/model/cluster.ts';
 import { emptyRecords, type FleetRecords } from '../../contract/model/fleet.ts';
 import type { Thresholds } from '../../contract/model/thresholds.ts';
 import { cephIoOf } from '../../ha/ceph/cephIo.ts';
@@ -12,70 +11,24 @@ import { GuestConfigCache } from '../guestConfigs/guestConfigCache.ts';
 import { GuestReadThrottle } from '../guestConfigs/guestReadThrottle.ts';
 import { toClusterTasks } from '../history/taskEvents.ts';
 import { buildRecords } from '../model/buildRecords.ts';
-import type { RoundResults } from '../model/clusterParts.ts';
-import {
-  applyRound,
-  type ClusterParts,
-  clearManagerStatus,
-  emptyParts,
-  type SectionResult,
-} from '../model/clusterParts.ts';
 import { sharedStorages, withLocalResources } from '../model/localResourceRecords.ts';
-import { shiftBy, shiftRecords, shiftSections } from '../model/shiftTimestamps.ts';
+import { shiftBy, shiftRecords } from '../model/shiftTimestamps.ts';
 import type { JobObservation } from './backups/jobChanges.ts';
 import { CephPoller } from './ceph/cephPoller.ts';
-import { ClockJumpDetector } from './clockJumpDetector.ts';
 import type { RoundOutcome } from './clusterLoop.ts';
 import { ClusterMetadata } from './clusterMetadata.ts';
 import type { PveClusterReader } from './clusterReader.ts';
-import { collectMessages } from './collectMessages.ts';
+import { ClusterRounds } from './clusterRounds.ts';
 import { DiskHealthTracker } from './diskHealthTracker.ts';
-import { dueSections } from './dueSections.ts';
-import { FreshnessTracker } from './freshnessTracker.ts';
-import { LoadBalancerDetector } from './loadBalancerDetector.ts';
+import type { FreshnessTracker } from './freshnessTracker.ts';
 import { LocalResourceTracker } from './localResourceTracker.ts';
 import { MissedStartDetector } from './missedStartDetector.ts';
-import { PartitionFilter } from './partitionFilter.ts';
 import type { LastSync } from './replicationPoller.ts';
-import { reportedQuorum } from './reportedQuorum.ts';
-import { quorumSections, RoundReads } from './roundReads.ts';
-import { SerialQueue } from './serialQueue.ts';
-import { ShutdownDetector } from './shutdownDetector.ts';
 import { toFleetError } from './toFleetError.ts';
 import type { UnexpectedStopDetector } from './unexpectedStopDetector.ts';
 
-/** Lists that rarely change are read once in this many rounds. */
-const fullRoundInterval = 6;
-
-/** How long quorum data waits for the other lists, so that a fast cluster publishes one update per round. */
-const publishDelayMs = 250;
-
-/** How much longer the round waits for the other lists before it ends without them. */
-const lateAfterMs = 1_000;
-
-/** A list counts as failed once it has been in flight for this long and for twice its typical duration. */
-const overdueMs = 15_000;
-
-/** How long a refresh waits for requests from earlier rounds. */
-const settleTimeoutMs = 5_000;
-
-/**
- * The minimum time that a request waits for the previous one. Requests are sent one at a time because Proxmox closes idle
- * connections between rounds, and opening a connection costs more than a request.
- */
-const queueWaitMs = 200;
-
-/** How long to wait for the other endpoints to report their view of quorum. */
-const probeTimeoutMs = 1_000;
-
 /** How long the results of background reads are collected before they are published together. */
 const rebuildDelayMs = 250;
-
-/** How often a list is requested in one round while a load balancer sends it to the side of a split without quorum. */
-const maxAttemptsPerList = 4;
-
-/** How long the news of an offline node waits for the task list, which shows whether the node was shut down. */
-const taskListTimeoutMs = 500;
 
 /** The call that reboots or shuts down a node. */
 const nodePowerPath = /^\/nodes\/([^/]+)\/status$/;
@@ -102,7 +55,7 @@ export interface RoundResult {
   readonly records: FleetRecords;
 }
 
-/** Runs the polling rounds of one cluster and maintains its records. */
+/** Maintains the records of one cluster from its polling rounds and its background reads. */
 export class ClusterCollector {
   readonly reader: PveClusterReader;
   readonly guestConfigs: GuestConfigCache;
@@ -112,29 +65,15 @@ export class ClusterCollector {
   readonly ceph: CephPoller;
   readonly freshness: FreshnessTracker;
   readonly #missedStarts: MissedStartDetector;
-  readonly #loadBalancer: LoadBalancerDetector;
-  readonly #partitions: PartitionFilter;
-  readonly #shutdowns = new ShutdownDetector();
-  readonly #queue: SerialQueue;
+  readonly #rounds: ClusterRounds;
   readonly #clock: Clock;
-  readonly #clockJumps: ClockJumpDetector;
   readonly #intervalMs: () => number;
   readonly #events: CollectorEvents;
-  /** Lists from earlier rounds that are still in flight. */
-  readonly #lateSections = new Set<SectionName>();
-  #settled: Promise<void> = Promise.resolve();
-  /** Resolves when every list of the first round has been applied. `null` before and after that round. */
-  #firstLists: Promise<void> | null = null;
-  #parts: ClusterParts = emptyParts;
   #records: FleetRecords;
-  #round = 0;
   #areBackgroundReadsEnabled = false;
   /** The pending rebuild after background reads. */
   #rebuild: Disposable | null = null;
   #isDisposed = false;
-  #pveVersion: string | null = null;
-  /** The endpoint that reported the version. */
-  #versionSource: string | null = null;
   #duplicateOf: string | null = null;
 
   /** @param throttle limits guest configuration reads across all clusters. */
@@ -148,11 +87,21 @@ export class ClusterCollector {
   ) {
     this.reader = reader;
     this.#clock = clock;
-    this.#clockJumps = new ClockJumpDetector(clock);
     this.#intervalMs = intervalMs;
     this.#events = events;
-    this.#queue = new SerialQueue(queueWaitMs, clock);
-    this.freshness = new FreshnessTracker(clock);
+    this.#rounds = new ClusterRounds(reader, clock, intervalMs, {
+      records: () => this.#records,
+      readMetadata: () => this.metadata.readDue(),
+      clockSetBack: (backMs) => {
+        this.#records = shiftRecords(this.#records, shiftBy(-backMs));
+        this.metadata.stops.shift(-backMs);
+      },
+      listsChanged: () => this.#applyLists(),
+      lateListApplied: () => this.localResources.update(this.#records),
+      publish: () => events.changed(),
+      internalError: (error) => this.#recordInternalError(error),
+    });
+    this.freshness = this.#rounds.freshness;
     const get = (path: string, deadlineMs?: number): Promise<unknown> =>
       reader.endpoints.getWithoutFailover(path, deadlineMs);
     this.guestConfigs = new GuestConfigCache({ get, clock, random, throttle, isBusy: () => reader.isBusy });
@@ -174,17 +123,15 @@ export class ClusterCollector {
       },
     });
     this.#missedStarts = new MissedStartDetector(this.guestConfigs);
-    this.#loadBalancer = new LoadBalancerDetector(clock);
-    this.#partitions = new PartitionFilter(clock, intervalMs);
     reader.onDidRead(({ list, result }) => {
       if (list !== 'tasks') return;
       this.metadata.recordTaskListError(result.state === 'failed' ? result.error : null, clock.now());
-      if (result.state === 'read') this.#shutdowns.recordTasks(toClusterTasks(result.rows), clock.now());
+      if (result.state === 'read') this.#rounds.shutdowns.recordTasks(toClusterTasks(result.rows), clock.now());
     });
     reader.endpoints.onDidWrite((path) => {
       const node = nodePowerPath.exec(path)?.[1];
       if (node === undefined) return;
-      this.#shutdowns.recordRequest(decodeURIComponent(node), clock.now());
+      this.#rounds.shutdowns.recordRequest(decodeURIComponent(node), clock.now());
       // The node may be the only address, and stop responding before the next round.
       this.#records = this.#build();
       events.changed();
@@ -230,10 +177,12 @@ export class ClusterCollector {
    */
   async round(): Promise<RoundResult> {
     try {
-      const isFirst = this.#round === 0;
-      const outcome = this.#readRound();
-      if (isFirst) this.#trackFirstLists(outcome);
-      return { outcome: await outcome, records: this.#records };
+      const outcome = await this.#rounds.run();
+      this.localResources.update(this.#records);
+      this.#missedStarts.update(this.#records);
+      void this.ceph.poll();
+      this.#readStorageHealth();
+      return { outcome, records: this.#records };
     } catch (error) {
       this.#recordInternalError(error);
       return { outcome: 'failed', records: this.#records };
@@ -242,7 +191,7 @@ export class ClusterCollector {
 
   /** Resolves when all requests of the rounds so far have completed, including late ones, or after a timeout. */
   settled(): Promise<void> {
-    return waitWithTimeout(this.#settled, this.#clock, settleTimeoutMs);
+    return this.#rounds.settled();
   }
 
   /** Starts or stops reading guest configurations, replication, disks and backups in the background. */
@@ -266,7 +215,7 @@ export class ClusterCollector {
   ): Promise<void> {
     const needed = new Set(vmids);
     // The caller may have selected its guests before their list arrived.
-    if (await this.#waitForFirstLists(timeoutMs))
+    if (this.#isReadable && (await this.#rounds.waitForFirstLists(timeoutMs)))
       for (const { vmid, node } of this.#records.guests) if (lostNodes.includes(node ?? '')) needed.add(vmid);
     const readCeph = async (): Promise<void> => {
       await this.ceph.pollForPrediction();
@@ -294,7 +243,7 @@ export class ClusterCollector {
    * @param includesGuests whether to also read the guest configurations that alarms depend on, without throttling.
    */
   async loadBackgroundData(includesGuests: boolean, timeoutMs: number): Promise<void> {
-    if (await this.#waitForFirstLists(timeoutMs)) this.#readStorageHealth();
+    if (this.#isReadable && (await this.#rounds.waitForFirstLists(timeoutMs))) this.#readStorageHealth();
     const guests = includesGuests ? this.#records.guests : [];
     const vmids = guests.map(({ vmid }) => vmid);
     const load = async (): Promise<void> => {
@@ -355,24 +304,6 @@ export class ClusterCollector {
     return this.freshness.error === null && !this.#isDisposed;
   }
 
-  #trackFirstLists(round: Promise<unknown>): void {
-    const done = (): void => {
-      this.#firstLists = null;
-    };
-    this.#firstLists = round.then(() => this.#settled).then(done, done);
-  }
-
-  /**
-   * Waits for the remaining lists of the first round, which take seconds over a slow link. Resolves to whether there
-   * were any.
-   */
-  async #waitForFirstLists(timeoutMs: number): Promise<boolean> {
-    const lists = this.#firstLists;
-    if (lists === null || !this.#isReadable || this.freshness.lastSuccessMs === null) return false;
-    await waitWithTimeout(lists, this.#clock, timeoutMs);
-    return true;
-  }
-
   #readStorageHealth(): void {
     if (!this.#areBackgroundReadsEnabled || !this.#isReadable) return;
     void this.disks.readDue(this.#records);
@@ -413,7 +344,7 @@ export class ClusterCollector {
       const { guests } = this.#records;
       this.#records = {
         ...this.#records,
-        guests: withLocalResources(guests, this.localResources.known, sharedStorages(this.#parts.storages)),
+        guests: withLocalResources(guests, this.localResources.known, sharedStorages(this.#rounds.parts.storages)),
       };
     } catch (error) {
       this.#recordInternalError(error);
@@ -428,196 +359,26 @@ export class ClusterCollector {
     this.#events.internalError(error);
   }
 
-  async #readRound(): Promise<RoundOutcome> {
-    // Another node may run another version, for example during an upgrade.
-    const hasEndpointChanged = this.#versionSource !== this.reader.endpoints.source;
-    const isFullRound = this.#round % fullRoundInterval === 0 || hasEndpointChanged;
-    const due = dueSections({
-      parts: this.#parts,
-      records: this.#records,
-      late: this.#lateSections,
-      pveVersion: this.#pveVersion,
-      isFullRound,
-      hasEndpointChanged,
-    });
-    if (!due.includes('managerStatus')) this.#parts = clearManagerStatus(this.#parts);
-    const isFirst = this.#round === 0;
-    const quorumRead = this.#readQuorum(due.filter((name) => !this.#lateSections.has(name)));
-    // After the first round the version changes only with an upgrade, so it can wait in the queue.
-    const version =
-      isFullRound && (isFirst ? this.#readVersion() : this.#queue.run(() => this.#readVersion()));
-    const reads = await quorumRead;
-    const tasks = this.#hasNodeLeftUnannounced(reads.results)
-      ? waitWithTimeout(this.reader.read('tasks'), this.#clock, taskListTimeoutMs)
-      : null;
-    const privileges = this.metadata.readDue();
-    // The first round waits for the privileges, because an empty list is ambiguous without them.
-    await waitWithTimeout(
-      Promise.all([reads.all, version, isFirst ? privileges : null]),
-      this.#clock,
-      publishDelayMs,
-    );
-    if (tasks !== null) await tasks;
-    if (reads.pending.size > 0) {
-      this.#applyResults(reads);
-      this.#events.changed();
-      await waitWithTimeout(reads.all, this.#clock, lateAfterMs);
-    }
-    this.#round += 1;
-    for (const name of reads.pending) this.#lateSections.add(name);
-    this.#failOverdueLists();
-    const outcome = this.#applyResults(reads);
-    if (this.freshness.error !== null) {
-      // Rebuild, so that the records never show an error with a failure count of zero.
-      this.freshness.countFailure();
-      this.#records = this.#build();
-    }
-    reads.onLate((name) => this.#applyLateResult(reads, name));
-    this.#settled = Promise.all([this.#settled, reads.all]).then(() => undefined);
-    this.localResources.update(this.#records);
-    this.#missedStarts.update(this.#records);
-    void this.ceph.poll();
-    this.#readStorageHealth();
-    return outcome;
-  }
-
-  /**
-   * Starts the requests and waits for the quorum lists. Starts over once if the responses came from another cluster, or if the
-   * collector failed over to another endpoint meanwhile.
-   */
-  async #readQuorum(names: readonly SectionName[]): Promise<RoundReads> {
-    const { endpoints } = this.reader;
-    const read = <Name extends SectionName>(name: Name): Promise<SectionResult<Name> | undefined> =>
-      this.#queue.run(() => this.#readList(name), this.reader.timing(name).typicalMs);
-    for (let isLastAttempt = false; ; isLastAttempt = true) {
-      const { source } = endpoints;
-      const reads = new RoundReads(names, read);
-      await reads.quorum;
-      if (endpoints.count > 1 && endpoints.source === source) {
-        const { quorate, node } = reportedQuorum(reads.results);
-        await waitWithTimeout(endpoints.probeOthers(quorate, node), this.#clock, probeTimeoutMs);
-      }
-      if (isLastAttempt || endpoints.source === source) return reads;
-    }
-  }
-
-  /** Reads a list. Resolves with `undefined` if only the side of a split cluster without quorum responded. */
-  async #readList<Name extends SectionName>(name: Name): Promise<SectionResult<Name> | undefined> {
-    const { endpoints } = this.reader;
-    for (let attempt = 0; attempt < maxAttemptsPerList; attempt += 1) {
-      const response = await this.reader.read(name);
-      if (response.state !== 'read') return response;
-      const result = { state: 'read', parsed: response.parsed } as const;
-      if (this.#partitions.accepts(endpoints.preferredUrl, { [name]: result })) return result;
-    }
-    return undefined;
-  }
-
-  /** Whether the status shows a node as offline that was online, with no sign of a shutdown so far. */
-  #hasNodeLeftUnannounced({ status }: RoundResults): boolean {
-    if (status?.state !== 'read') return false;
-    return status.parsed.rows.some(
-      ({ name, online }) =>
-        online === false &&
-        this.#records.nodes.some((node) => node.name === name && node.online === true) &&
-        this.#shutdowns.sinceMs(name ?? '') === null,
-    );
-  }
-
-  /** Marks overdue lists as failed, so that their old rows are not shown as current. */
-  #failOverdueLists(): void {
-    for (const name of this.#lateSections) {
-      const timing = this.reader.timing(name);
-      const limitMs = Math.max(overdueMs, 2 * (timing.typicalMs ?? 0));
-      if (timing.inFlightMs === null || timing.inFlightMs <= limitMs) continue;
-      const error = fleetError(
-        'timeout',
-        collectMessages.listOverdue({ seconds: Math.round(limitMs / 1000) }),
-      );
-      this.#parts = applyRound(this.#parts, { [name]: { state: 'failed', error } }, this.#clock.now());
-    }
-  }
-
-  /** Applies the responses that have arrived so far to the records. */
-  #applyResults(reads: RoundReads): RoundOutcome {
-    this.#compensateClockJump();
-    const nowMs = this.#clock.now();
-    const results = reads.drain();
-    this.#parts = applyRound(this.#parts, results, nowMs);
-    if (results.status?.state === 'read') this.#shutdowns.recordMembers(this.#parts, nowMs);
-    this.#loadBalancer.recordGuests(this.#parts.guests ?? []);
-    const outcome = this.#evaluate(nowMs, reads.pending);
+  #applyLists(): void {
     this.#records = this.#build();
     this.ceph.observe(this.#records, this.reader.endpoints.source);
     if (this.#records.clusters[0]?.ceph !== this.ceph.record) this.#updateCluster({ ceph: this.ceph.record });
-    return outcome;
-  }
-
-  /** Shifts timestamps when the system clock is set back, so that durations stay correct. */
-  #compensateClockJump(): void {
-    const backMs = this.#clockJumps.check();
-    if (backMs === 0) return;
-    const shift = shiftBy(-backMs);
-    this.#parts = { ...this.#parts, sections: shiftSections(this.#parts.sections, shift) };
-    this.#records = shiftRecords(this.#records, shift);
-    this.freshness.shift(-backMs);
-    this.metadata.stops.shift(-backMs);
-  }
-
-  #applyLateResult(reads: RoundReads, name: SectionName): void {
-    try {
-      this.#lateSections.delete(name);
-      this.#applyResults(reads);
-      this.localResources.update(this.#records);
-    } catch (error) {
-      this.#recordInternalError(error);
-    }
-    this.#events.changed();
-  }
-
-  async #readVersion(): Promise<void> {
-    const { source } = this.reader.endpoints;
-    const result = await this.reader.read('version');
-    const version = result.state === 'read' ? result.parsed.rows[0]?.version : null;
-    if (version == null) return;
-    this.#pveVersion = version;
-    this.#versionSource = source;
-  }
-
-  /**
-   * Updates the freshness from the quorum lists alone. The guest list is the largest and slowest, so it has its own age and does
-   * not make the rest of the cluster stale.
-   *
-   * @param pending lists that are still in flight. A pending quorum list makes the round partial, not failed.
-   */
-  #evaluate(nowMs: number, pending: ReadonlySet<SectionName>): RoundOutcome {
-    const sections = quorumSections.map((name) => this.#parts.sections[name]);
-    const error = sections.find(({ state }) => state === 'failed')?.error ?? this.#loadBalancer.error;
-    if (error !== null) {
-      this.freshness.recordError(error, nowMs);
-      // If another list was read, the credential is valid.
-      if (sections.some(({ state }) => state === 'read')) return 'partial';
-      return error.code === 'unauthorized' ? 'refused' : 'failed';
-    }
-    const isComplete = !quorumSections.some((name) => pending.has(name) || this.#lateSections.has(name));
-    this.freshness.recordResponse(nowMs, isComplete);
-    return isComplete ? 'good' : 'partial';
   }
 
   #build(): FleetRecords {
     const { endpoints } = this.reader;
-    const conflictingViews = this.#partitions.conflictingViews;
+    const conflictingViews = this.#rounds.conflictingViews;
     const records = buildRecords(
-      this.#parts,
+      this.#rounds.parts,
       {
         key: this.reader.key,
         nowMs: this.#clock.now(),
-        pveVersion: this.#pveVersion,
+        pveVersion: this.#rounds.pveVersion,
         views: [
           ...endpoints.views.filter(({ node }) => !conflictingViews.some((view) => view.node === node)),
           ...conflictingViews,
         ],
-        shutdownSinceMs: (node) => this.#shutdowns.sinceMs(node),
+        shutdownSinceMs: (node) => this.#rounds.shutdowns.sinceMs(node),
         endpoints: endpoints.describe(),
         freshness: this.freshness.toRecord(this.#intervalMs()),
         duplicateOf: this.#duplicateOf,
@@ -631,7 +392,7 @@ export class ClusterCollector {
     this.metadata.stops.observe(
       records.guests,
       this.#clock.now(),
-      this.#parts.sections.resources.readAtMs,
+      this.#rounds.parts.sections.resources.readAtMs,
       records.nodes,
     );
     return records;

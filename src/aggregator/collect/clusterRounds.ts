@@ -1,0 +1,309 @@
+import type { Clock } from '../../base/clock.ts';
+import { waitWithTimeout } from '../../base/waitWithTimeout.ts';
+import type { SectionName } from '../../contract/model/cluster.ts';
+import { fleetError } from '../../contract/model/createFleetError.ts';
+import { type FleetRecords } from '../../contract/model/fleet.ts';
+import type { RoundResults } from '../model/clusterParts.ts';
+import { applyRound, type ClusterParts, clearManagerStatus, emptyParts, type SectionResult } from '../model/clusterParts.ts';
+import { shiftBy, shiftSections } from '../model/shiftTimestamps.ts';
+import { ClockJumpDetector } from './clockJumpDetector.ts';
+import type { RoundOutcome } from './clusterLoop.ts';
+import type { PveClusterReader } from './clusterReader.ts';
+import { collectMessages } from './collectMessages.ts';
+import { dueSections } from './dueSections.ts';
+import { FreshnessTracker } from './freshnessTracker.ts';
+import { LoadBalancerDetector } from './loadBalancerDetector.ts';
+import { PartitionFilter } from './partitionFilter.ts';
+import { reportedQuorum } from './reportedQuorum.ts';
+import { quorumSections, RoundReads } from './roundReads.ts';
+import { SerialQueue } from './serialQueue.ts';
+import { ShutdownDetector } from './shutdownDetector.ts';
+
+/** Lists that rarely change are read once in this many rounds. */
+const fullRoundInterval = 6;
+
+/** How long quorum data waits for the other lists, so that a fast cluster publishes one update per round. */
+const publishDelayMs = 250;
+
+/** How much longer the round waits for the other lists before it ends without them. */
+const lateAfterMs = 1_000;
+
+/** A list counts as failed once it has been in flight for this long and for twice its typical duration. */
+const overdueMs = 15_000;
+
+/** How long a refresh waits for requests from earlier rounds. */
+const settleTimeoutMs = 5_000;
+
+/**
+ * The minimum time that a request waits for the previous one. Requests are sent one at a time because Proxmox closes idle
+ * connections between rounds, and opening a connection costs more than a request.
+ */
+const queueWaitMs = 200;
+
+/** How long to wait for the other endpoints to report their view of quorum. */
+const probeTimeoutMs = 1_000;
+
+/** How often a list is requested in one round while a load balancer sends it to the side of a split without quorum. */
+const maxAttemptsPerList = 4;
+
+/** How long the news of an offline node waits for the task list, which shows whether the node was shut down. */
+const taskListTimeoutMs = 500;
+
+/** The owner of the records that the rounds feed. */
+export interface RoundHost {
+  records(): FleetRecords;
+  /** Reads the metadata that is due, and resolves when the privileges are known. */
+  readMetadata(): Promise<void>;
+  /** The system clock was set back by this many milliseconds. */
+  clockSetBack(backMs: number): void;
+  /** The lists or their freshness have changed, so the records must be rebuilt. */
+  listsChanged(): void;
+  /** A list has arrived after its round had ended. */
+  lateListApplied(): void;
+  /** The records must be published without waiting for the end of a round. */
+  publish(): void;
+  internalError(error: unknown): void;
+}
+
+/** Reads the cluster-wide lists of one cluster in rounds, and keeps their last known rows and their freshness. */
+export class ClusterRounds {
+  readonly freshness: FreshnessTracker;
+  readonly shutdowns = new ShutdownDetector();
+  readonly #reader: PveClusterReader;
+  readonly #clock: Clock;
+  readonly #host: RoundHost;
+  readonly #loadBalancer: LoadBalancerDetector;
+  readonly #partitions: PartitionFilter;
+  readonly #queue: SerialQueue;
+  readonly #clockJumps: ClockJumpDetector;
+  /** Lists from earlier rounds that are still in flight. */
+  readonly #lateSections = new Set<SectionName>();
+  #settled: Promise<void> = Promise.resolve();
+  /** Resolves when every list of the first round has been applied. `null` before and after that round. */
+  #firstLists: Promise<void> | null = null;
+  #parts: ClusterParts = emptyParts;
+  #round = 0;
+  #pveVersion: string | null = null;
+  /** The endpoint that reported the version. */
+  #versionSource: string | null = null;
+
+  constructor(reader: PveClusterReader, clock: Clock, intervalMs: () => number, host: RoundHost) {
+    this.#reader = reader;
+    this.#clock = clock;
+    this.#host = host;
+    this.freshness = new FreshnessTracker(clock);
+    this.#loadBalancer = new LoadBalancerDetector(clock);
+    this.#partitions = new PartitionFilter(clock, intervalMs);
+    this.#queue = new SerialQueue(queueWaitMs, clock);
+    this.#clockJumps = new ClockJumpDetector(clock);
+  }
+
+  get parts(): ClusterParts {
+    return this.#parts;
+  }
+
+  get pveVersion(): string | null {
+    return this.#pveVersion;
+  }
+
+  /** The quorum views of nodes behind one address that contradict each other. */
+  get conflictingViews(): PartitionFilter['conflictingViews'] {
+    return this.#partitions.conflictingViews;
+  }
+
+  /** Runs one round. It rejects only because of a bug. */
+  run(): Promise<RoundOutcome> {
+    const isFirst = this.#round === 0;
+    const outcome = this.#readRound();
+    const done = (): void => {
+      this.#firstLists = null;
+    };
+    if (isFirst) this.#firstLists = outcome.then(() => this.#settled).then(done, done);
+    return outcome;
+  }
+
+  /** Resolves when all requests of the rounds so far have completed, including late ones, or after a timeout. */
+  settled(): Promise<void> {
+    return waitWithTimeout(this.#settled, this.#clock, settleTimeoutMs);
+  }
+
+  /**
+   * Waits for the remaining lists of the first round, which take seconds over a slow link. Resolves to whether there
+   * were any.
+   */
+  async waitForFirstLists(timeoutMs: number): Promise<boolean> {
+    const lists = this.#firstLists;
+    if (lists === null || this.freshness.lastSuccessMs === null) return false;
+    await waitWithTimeout(lists, this.#clock, timeoutMs);
+    return true;
+  }
+
+  async #readRound(): Promise<RoundOutcome> {
+    // Another node may run another version, for example during an upgrade.
+    const hasEndpointChanged = this.#versionSource !== this.#reader.endpoints.source;
+    const isFullRound = this.#round % fullRoundInterval === 0 || hasEndpointChanged;
+    const due = dueSections({
+      parts: this.#parts,
+      records: this.#host.records(),
+      late: this.#lateSections,
+      pveVersion: this.#pveVersion,
+      isFullRound,
+      hasEndpointChanged,
+    });
+    if (!due.includes('managerStatus')) this.#parts = clearManagerStatus(this.#parts);
+    const isFirst = this.#round === 0;
+    const quorumRead = this.#readQuorum(due.filter((name) => !this.#lateSections.has(name)));
+    // After the first round the version changes only with an upgrade, so it can wait in the queue.
+    const version =
+      isFullRound && (isFirst ? this.#readVersion() : this.#queue.run(() => this.#readVersion()));
+    const reads = await quorumRead;
+    const tasks = this.#hasNodeLeftUnannounced(reads.results)
+      ? waitWithTimeout(this.#reader.read('tasks'), this.#clock, taskListTimeoutMs)
+      : null;
+    const privileges = this.#host.readMetadata();
+    // The first round waits for the privileges, because an empty list is ambiguous without them.
+    await waitWithTimeout(
+      Promise.all([reads.all, version, isFirst ? privileges : null]),
+      this.#clock,
+      publishDelayMs,
+    );
+    if (tasks !== null) await tasks;
+    if (reads.pending.size > 0) {
+      this.#applyResults(reads);
+      this.#host.publish();
+      await waitWithTimeout(reads.all, this.#clock, lateAfterMs);
+    }
+    this.#round += 1;
+    for (const name of reads.pending) this.#lateSections.add(name);
+    this.#failOverdueLists();
+    const outcome = this.#applyResults(reads);
+    if (this.freshness.error !== null) {
+      // Rebuild, so that the records never show an error with a failure count of zero.
+      this.freshness.countFailure();
+      this.#host.listsChanged();
+    }
+    reads.onLate((name) => this.#applyLateResult(reads, name));
+    this.#settled = Promise.all([this.#settled, reads.all]).then(() => undefined);
+    return outcome;
+  }
+
+  /**
+   * Starts the requests and waits for the quorum lists. Starts over once if the responses came from another cluster, or if the
+   * collector failed over to another endpoint meanwhile.
+   */
+  async #readQuorum(names: readonly SectionName[]): Promise<RoundReads> {
+    const { endpoints } = this.#reader;
+    const read = <Name extends SectionName>(name: Name): Promise<SectionResult<Name> | undefined> =>
+      this.#queue.run(() => this.#readList(name), this.#reader.timing(name).typicalMs);
+    for (let isLastAttempt = false; ; isLastAttempt = true) {
+      const { source } = endpoints;
+      const reads = new RoundReads(names, read);
+      await reads.quorum;
+      if (endpoints.count > 1 && endpoints.source === source) {
+        const { quorate, node } = reportedQuorum(reads.results);
+        await waitWithTimeout(endpoints.probeOthers(quorate, node), this.#clock, probeTimeoutMs);
+      }
+      if (isLastAttempt || endpoints.source === source) return reads;
+    }
+  }
+
+  /** Reads a list. Resolves with `undefined` if only the side of a split cluster without quorum responded. */
+  async #readList<Name extends SectionName>(name: Name): Promise<SectionResult<Name> | undefined> {
+    const { endpoints } = this.#reader;
+    for (let attempt = 0; attempt < maxAttemptsPerList; attempt += 1) {
+      const response = await this.#reader.read(name);
+      if (response.state !== 'read') return response;
+      const result = { state: 'read', parsed: response.parsed } as const;
+      if (this.#partitions.accepts(endpoints.preferredUrl, { [name]: result })) return result;
+    }
+    return undefined;
+  }
+
+  /** Whether the status shows a node as offline that was online, with no sign of a shutdown so far. */
+  #hasNodeLeftUnannounced({ status }: RoundResults): boolean {
+    if (status?.state !== 'read') return false;
+    return status.parsed.rows.some(
+      ({ name, online }) =>
+        online === false &&
+        this.#host.records().nodes.some((node) => node.name === name && node.online === true) &&
+        this.shutdowns.sinceMs(name ?? '') === null,
+    );
+  }
+
+  /** Marks overdue lists as failed, so that their old rows are not shown as current. */
+  #failOverdueLists(): void {
+    for (const name of this.#lateSections) {
+      const timing = this.#reader.timing(name);
+      const limitMs = Math.max(overdueMs, 2 * (timing.typicalMs ?? 0));
+      if (timing.inFlightMs === null || timing.inFlightMs <= limitMs) continue;
+      const error = fleetError(
+        'timeout',
+        collectMessages.listOverdue({ seconds: Math.round(limitMs / 1000) }),
+      );
+      this.#parts = applyRound(this.#parts, { [name]: { state: 'failed', error } }, this.#clock.now());
+    }
+  }
+
+  /** Applies the responses that have arrived so far to the records. */
+  #applyResults(reads: RoundReads): RoundOutcome {
+    this.#compensateClockJump();
+    const nowMs = this.#clock.now();
+    const results = reads.drain();
+    this.#parts = applyRound(this.#parts, results, nowMs);
+    if (results.status?.state === 'read') this.shutdowns.recordMembers(this.#parts, nowMs);
+    this.#loadBalancer.recordGuests(this.#parts.guests ?? []);
+    const outcome = this.#evaluate(nowMs, reads.pending);
+    this.#host.listsChanged();
+    return outcome;
+  }
+
+  /** Shifts timestamps when the system clock is set back, so that durations stay correct. */
+  #compensateClockJump(): void {
+    const backMs = this.#clockJumps.check();
+    if (backMs === 0) return;
+    const shift = shiftBy(-backMs);
+    this.#parts = { ...this.#parts, sections: shiftSections(this.#parts.sections, shift) };
+    this.freshness.shift(-backMs);
+    this.#host.clockSetBack(backMs);
+  }
+
+  #applyLateResult(reads: RoundReads, name: SectionName): void {
+    try {
+      this.#lateSections.delete(name);
+      this.#applyResults(reads);
+      this.#host.lateListApplied();
+    } catch (error) {
+      this.#host.internalError(error);
+    }
+    this.#host.publish();
+  }
+
+  async #readVersion(): Promise<void> {
+    const { source } = this.#reader.endpoints;
+    const result = await this.#reader.read('version');
+    const version = result.state === 'read' ? result.parsed.rows[0]?.version : null;
+    if (version == null) return;
+    this.#pveVersion = version;
+    this.#versionSource = source;
+  }
+
+  /**
+   * Updates the freshness from the quorum lists alone. The guest list is the largest and slowest, so it has its own age and does
+   * not make the rest of the cluster stale.
+   *
+   * @param pending lists that are still in flight. A pending quorum list makes the round partial, not failed.
+   */
+  #evaluate(nowMs: number, pending: ReadonlySet<SectionName>): RoundOutcome {
+    const sections = quorumSections.map((name) => this.#parts.sections[name]);
+    const error = sections.find(({ state }) => state === 'failed')?.error ?? this.#loadBalancer.error;
+    if (error !== null) {
+      this.freshness.recordError(error, nowMs);
+      // If another list was read, the credential is valid.
+      if (sections.some(({ state }) => state === 'read')) return 'partial';
+      return error.code === 'unauthorized' ? 'refused' : 'failed';
+    }
+    const isComplete = !quorumSections.some((name) => pending.has(name) || this.#lateSections.has(name));
+    this.freshness.recordResponse(nowMs, isComplete);
+    return isComplete ? 'good' : 'partial';
+  }
+}
