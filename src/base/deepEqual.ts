@@ -12,7 +12,8 @@ export function deepEqual(a: unknown, b: unknown): boolean {
   for (const key in a) {
     const own = (a as Record<string, unknown>)[key];
     const other = (b as Record<string, unknown>)[key];
-    if ((own !== other || own === undefined) && !(Object.hasOwn(b, key) && deepEqual(own, other))) return false;
+    if ((own !== other || own === undefined) && !(Object.hasOwn(b, key) && deepEqual(own, other)))
+      return false;
     keyCount += 1;
   }
   for (const _key in b) keyCount -= 1;

@@ -84,8 +84,25 @@ export function reuseGuestRow(row: PveGuestRow, previous: PveGuestRow | undefine
     previous.maxdisk === row.maxdisk;
   if (isSame) return previous;
   // A spread would create a larger object.
-  const { type, vmid, node, name, status, hastate, template, lock, tags, pool, maxcpu, maxmem, maxdisk } = row;
-  return { type, vmid, node, name, status, hastate, template, lock, tags, pool, cpu, maxcpu, mem, maxmem, maxdisk };
+  const { type, vmid, node, name, status, hastate, template, lock, tags, pool, maxcpu, maxmem, maxdisk } =
+    row;
+  return {
+    type,
+    vmid,
+    node,
+    name,
+    status,
+    hastate,
+    template,
+    lock,
+    tags,
+    pool,
+    cpu,
+    maxcpu,
+    mem,
+    maxmem,
+    maxdisk,
+  };
 }
 
 /** Node entry of `/cluster/resources`, and row of `/nodes`. */

@@ -246,7 +246,9 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
 
   #evaluate(): void {
     const entries = this.#session === null ? null : this.#entries();
-    const updates = (entries ?? []).map((entry) => this.#evaluateCluster(entry)).filter((update) => update !== null);
+    const updates = (entries ?? [])
+      .map((entry) => this.#evaluateCluster(entry))
+      .filter((update) => update !== null);
     // Predictions that were computed above have scheduled another evaluation, which is not needed.
     this.#batchTimer?.dispose();
     this.#batchTimer = null;

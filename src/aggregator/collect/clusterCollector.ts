@@ -126,7 +126,8 @@ export class ClusterCollector {
     reader.onDidRead(({ list, result }) => {
       if (list !== 'tasks') return;
       this.metadata.recordTaskListError(result.state === 'failed' ? result.error : null, clock.now());
-      if (result.state === 'read') this.#rounds.shutdowns.recordTasks(toClusterTasks(result.rows), clock.now());
+      if (result.state === 'read')
+        this.#rounds.shutdowns.recordTasks(toClusterTasks(result.rows), clock.now());
     });
     reader.endpoints.onDidWrite((path) => {
       const node = nodePowerPath.exec(path)?.[1];
@@ -344,7 +345,11 @@ export class ClusterCollector {
       const { guests } = this.#records;
       this.#records = {
         ...this.#records,
-        guests: withLocalResources(guests, this.localResources.known, sharedStorages(this.#rounds.parts.storages)),
+        guests: withLocalResources(
+          guests,
+          this.localResources.known,
+          sharedStorages(this.#rounds.parts.storages),
+        ),
       };
     } catch (error) {
       this.#recordInternalError(error);

@@ -2,9 +2,15 @@ import type { Clock } from '../../base/clock.ts';
 import { waitWithTimeout } from '../../base/waitWithTimeout.ts';
 import type { SectionName } from '../../contract/model/cluster.ts';
 import { fleetError } from '../../contract/model/createFleetError.ts';
-import { type FleetRecords } from '../../contract/model/fleet.ts';
+import type { FleetRecords } from '../../contract/model/fleet.ts';
 import type { RoundResults } from '../model/clusterParts.ts';
-import { applyRound, type ClusterParts, clearManagerStatus, emptyParts, type SectionResult } from '../model/clusterParts.ts';
+import {
+  applyRound,
+  type ClusterParts,
+  clearManagerStatus,
+  emptyParts,
+  type SectionResult,
+} from '../model/clusterParts.ts';
 import { shiftBy, shiftSections } from '../model/shiftTimestamps.ts';
 import { ClockJumpDetector } from './clockJumpDetector.ts';
 import type { RoundOutcome } from './clusterLoop.ts';

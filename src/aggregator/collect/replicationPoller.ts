@@ -4,7 +4,12 @@ import { forEachBounded } from '../../base/forEachBounded.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import { Poller } from '../../base/poller.ts';
 import type { FailedReplication } from '../../contract/model/failedReplication.ts';
-import type { DisabledReplication, LateReplication, Replica, ReplicationTarget } from '../../contract/model/replication.ts';
+import type {
+  DisabledReplication,
+  LateReplication,
+  Replica,
+  ReplicationTarget,
+} from '../../contract/model/replication.ts';
 import { type ReplicationState, readReplicationStates, readReplications } from '../../pve/clusterRecords.ts';
 import { collectMessages } from './collectMessages.ts';
 import { isFailing, lateReplication, summarizeTargets, toSyncMs } from './replicationState.ts';
@@ -71,7 +76,14 @@ export class ReplicationPoller implements Disposable {
   #restored: ReadonlyMap<string, LastSync> = new Map();
   /** The nodes of the replicated guests when the states were last requested. */
   #sources: ReadonlyMap<number, string> = new Map();
-  #known: KnownReplication = { replicas: null, failed: null, late: null, disabled: [], targets: [], error: null };
+  #known: KnownReplication = {
+    replicas: null,
+    failed: null,
+    late: null,
+    disabled: [],
+    targets: [],
+    error: null,
+  };
   #isEnabled = false;
   #isReadable = false;
   #requestedAtMs = Number.NEGATIVE_INFINITY;
@@ -232,7 +244,9 @@ export class ReplicationPoller implements Disposable {
     return {
       // A new map rebuilds the record of every guest.
       replicas: previous !== null && deepEqual([...previous], [...replicas]) ? previous : replicas,
-      disabled: jobs.flatMap(({ guest: vmid, target, disable }) => (disable === true ? { vmid, target } : [])),
+      disabled: jobs.flatMap(({ guest: vmid, target, disable }) =>
+        disable === true ? { vmid, target } : [],
+      ),
       targets: summarizeTargets([...replicas.values()].flat()),
       // Problems are reported at once. "No problems" is reported only when every job has a report.
       failed: failed.length > 0 || isComplete ? failed : null,

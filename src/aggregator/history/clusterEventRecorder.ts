@@ -82,7 +82,13 @@ export class ClusterEventRecorder implements Disposable {
       this.#startLoading();
       return;
     }
-    this.#compare(this.#cluster, this.#lastStates, { ...changed, guests: changedGuests }, removed, removedNames);
+    this.#compare(
+      this.#cluster,
+      this.#lastStates,
+      { ...changed, guests: changedGuests },
+      removed,
+      removedNames,
+    );
   }
 
   /** Resolves when all queued changes were written or the write has failed. */

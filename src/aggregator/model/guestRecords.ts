@@ -226,7 +226,10 @@ export function buildGuests(
             haState: row.hastate ?? null,
             template: row.template ?? false,
             lock: row.lock,
-            tags: known !== undefined && tagsMatch(known.tags, row.tags) ? known.tags : internJson(splitTags(row.tags)),
+            tags:
+              known !== undefined && tagsMatch(known.tags, row.tags)
+                ? known.tags
+                : internJson(splitTags(row.tags)),
             pool: row.pool,
             cpuRatio: row.cpu,
             maxCpu: row.maxcpu,

@@ -8,7 +8,12 @@ import type {
   GuestStorage,
   NodeStorage,
 } from '../../contract/model/guestLocalResources.ts';
-import type { DisabledReplication, LateReplication, Replica, ReplicationTarget } from '../../contract/model/replication.ts';
+import type {
+  DisabledReplication,
+  LateReplication,
+  Replica,
+  ReplicationTarget,
+} from '../../contract/model/replication.ts';
 import type { PveStorageRow } from '../../pve/clusterResources.ts';
 import type { ConfiguredLocalResources } from '../../pve/localResources.ts';
 import type { KnownCapabilities } from '../placement/capabilityTracker.ts';

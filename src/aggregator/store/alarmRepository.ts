@@ -135,6 +135,9 @@ function parseAlarm(json: string): FleetAlarm | undefined {
   return fleetAlarmSchema.safeParse(parseStoredJson(json)).data;
 }
 
-function toOccurrence(row: Selectable<AlarmOccurrencesTable>, alarm: FleetAlarm | undefined): AlarmOccurrence[] {
+function toOccurrence(
+  row: Selectable<AlarmOccurrencesTable>,
+  alarm: FleetAlarm | undefined,
+): AlarmOccurrence[] {
   return alarm === undefined ? [] : [{ row: row.id, alarm, seenMs: row.seen_ms, endedMs: row.ended_ms }];
 }

@@ -8,7 +8,7 @@ import { AlarmRegistry } from '../alarms/alarmRegistry.ts';
 import { AffectedRecords } from '../model/affectedRecords.ts';
 import { BackgroundQueue, type TimeBudget } from '../model/backgroundQueue.ts';
 import { ChangeEvents } from '../model/changeEvents.ts';
-import { type ClusterEntry, type ModelConnection, type OpenConnection } from '../model/connectedRecords.ts';
+import type { ClusterEntry, ModelConnection, OpenConnection } from '../model/connectedRecords.ts';
 import { EvaluatedRecords } from '../model/evaluatedRecords.ts';
 import { toFleetId } from '../model/fleetIds.ts';
 import { differsOnlyInLoad } from '../model/indexedFields.ts';
@@ -267,7 +267,8 @@ export class FleetModel extends EvaluatedRecords implements Disposable {
     const change = newChange();
     change.ticked = true;
     this.indexer.reevaluateTimed(change);
-    for (const id of this.clusterIds()) this.indexer.refreshContext(id, change);
+    // Listing the clusters also evaluates their alarms, which starts the delays even if no view reads them.
+    for (const { id } of this.clusters()) this.indexer.refreshContext(id, change);
     this.#events.publish(change);
   }
 }

@@ -5,6 +5,9 @@ import type { DrainProgress } from '../../contract/model/maintenance.ts';
 import type { HaRule } from '../../contract/model/placement.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import type { Finding } from '../../ha/checks/finding.ts';
+import type { FailureTolerance } from '../states/failureTolerance.ts';
+import { nodeStateWithoutQuorum, type ShutdownMode } from '../states/nodeStates.ts';
+import { isProblemTone, lastKnownState } from '../states/states.ts';
 import { BackgroundResults } from './backgroundResults.ts';
 import { type ClusterContext, clusterContext, type LastKnownReason } from './clusterContext.ts';
 import type { ClusterIndex } from './clusterIndex.ts';
@@ -23,9 +26,6 @@ import type { NodeReturn } from './nodeReturn.ts';
 import type { RecoveryPrediction } from './recoveryPrediction.ts';
 import { type RestoredNodeState, type SavedNodeState, saveNodeState } from './savedNodeState.ts';
 import type { WritePermissions } from './writePermissions.ts';
-import type { FailureTolerance } from '../states/failureTolerance.ts';
-import { nodeStateWithoutQuorum, type ShutdownMode } from '../states/nodeStates.ts';
-import { isProblemTone, lastKnownState } from '../states/states.ts';
 
 /** Provides the records of all connections with their health, their relationships and the results computed for them. */
 export class EvaluatedRecords extends ConnectedRecords implements JoinedRecords {

@@ -236,7 +236,8 @@ export class FleetIndexer {
     if (record === undefined || !('cluster' in record)) return;
     const parsed = parseFleetId(id);
     if (parsed === null) return;
-    const clusterId = this.#clusterOf.get(id) ?? internText(toFleetId(parsed.connectionId, `cluster:${record.cluster}`));
+    const clusterId =
+      this.#clusterOf.get(id) ?? internText(toFleetId(parsed.connectionId, `cluster:${record.cluster}`));
     const index = this.#indexes.get(clusterId) ?? new ClusterIndex();
     this.#indexes.set(clusterId, index);
     const before = index.fields(id);

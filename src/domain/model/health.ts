@@ -29,7 +29,12 @@ import { groupState, type PlacedMember, ruleState, ruleViolations } from '../sta
 import { rollUpCategory } from '../states/rollUpCategory.ts';
 import { rollUpMessages } from '../states/rollUpMessages.ts';
 import { isProblemTone, stateView, worstState } from '../states/states.ts';
-import { type StorageContext, type StorageProblems, storageProblems, storageState } from '../states/storageStates.ts';
+import {
+  type StorageContext,
+  type StorageProblems,
+  storageProblems,
+  storageState,
+} from '../states/storageStates.ts';
 
 /** The kinds of records that belong to a cluster. */
 export type MemberKind = 'node' | 'group' | 'rule' | 'ha' | 'storage' | 'guest';

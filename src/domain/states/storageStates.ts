@@ -43,7 +43,9 @@ export function storageState(storage: ClusterStorage, context: StorageContext): 
   const problem = unavailableState(storage, context) ?? poolState(storage, thresholds) ?? full;
   if (problem !== null) return problem;
   if (unreported.length > 0)
-    return notReportedState(messages.nodesStarting({ nodes: listNodes(unreported), count: unreported.length }));
+    return notReportedState(
+      messages.nodesStarting({ nodes: listNodes(unreported), count: unreported.length }),
+    );
   if (usedRatio === null) return notReportedState(messages.usageNotReported());
   return stateView(
     messages.used.message({ percent: formatPercent(usedRatio) }),
@@ -92,7 +94,9 @@ function unavailableState(
   if (nodes.length === 0) return null;
   return stateView(
     // The label of a local storage already includes its node.
-    storage.node === null ? messages.unavailableOn.message({ nodes: listNodes(nodes) }) : messages.unavailable,
+    storage.node === null
+      ? messages.unavailableOn.message({ nodes: listNodes(nodes) })
+      : messages.unavailable,
     'warn',
     'debug-disconnect',
     unavailableExplanation(storage),

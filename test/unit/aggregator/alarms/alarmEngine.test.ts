@@ -62,7 +62,9 @@ describe('alarm engine', () => {
   });
 
   it('says in a reply that the backups have not been read yet', async () => {
-    west.lists['/cluster/backup'] = new Promise((resolve) => clock.setTimeout(() => resolve([]), 8_000));
+    Object.assign(west.lists, {
+      '/cluster/backup': new Promise((resolve) => clock.setTimeout(() => resolve([]), 8_000)),
+    });
     const first = await aggregator.read();
     assert.deepEqual(
       first.filter(({ kind }) => kind === 'notRead').map(({ cluster, summary }) => [cluster, summary]),
@@ -119,7 +121,7 @@ describe('alarm engine', () => {
     assert.equal(aggregator.engine.canConfirmEnd(halted), false);
   });
 
-  it("raises and ends the alarms of a full and unavailable storage independently", async () => {
+  it('raises and ends the alarms of a full and unavailable storage independently', async () => {
     for (const node of ['n1', 'n2', 'n3']) changeResource(east, `node/${node}`, { uptime: 86_400, cpu: 0.1 });
     const local = {
       id: 'storage/n3/local',
@@ -157,12 +159,23 @@ describe('alarm engine', () => {
   it('warns about a disabled replication job only if HA manages its guest', async () => {
     const job = (guest: number, disable: number) => ({ id: `${guest}-0`, guest, target: 'n3', disable });
     await aggregator.read();
-    const managed = aggregator.collector.records('east')?.guests.find((guest) => guest.haManaged === 'managed');
+    const managed = aggregator.collector
+      .records('east')
+      ?.guests.find((guest) => guest.haManaged === 'managed');
     assert.ok(managed !== undefined);
-    const unmanaged = { id: 'qemu/900', type: 'qemu', vmid: 900, name: 'spare', node: 'n1', status: 'running' };
+    const unmanaged = {
+      id: 'qemu/900',
+      type: 'qemu',
+      vmid: 900,
+      name: 'spare',
+      node: 'n1',
+      status: 'running',
+    };
     east.lists['/cluster/resources'] = [...rowsOf(east.lists['/cluster/resources']), unmanaged];
     const reportedVmids = async (disable: number): Promise<number[] | undefined> => {
-      east.lists['/cluster/replication'] = [job(managed.vmid, disable), job(unmanaged.vmid, 1)];
+      Object.assign(east.lists, {
+        '/cluster/replication': [job(managed.vmid, disable), job(unmanaged.vmid, 1)],
+      });
       void aggregator.collector.refresh('east', true);
       await clock.advance(12_000);
       return aggregator.find('replicationDisabled')?.guests.map(({ vmid }) => vmid);

@@ -169,7 +169,13 @@ describe('What If, maintenance readiness and the drain plan', () => {
       if (plan.steps.every(({ verb }) => verb === 'migrate' || verb === 'maintenance'))
         assert.notEqual(readiness.answer, 'blocked', `seed ${seed}`);
     }
-    for (const outcome of ['what-if recovers', 'what-if fails', 'readiness moves', 'readiness stuck', 'redirected'])
+    for (const outcome of [
+      'what-if recovers',
+      'what-if fails',
+      'readiness moves',
+      'readiness stuck',
+      'redirected',
+    ])
       assert.ok(seen.has(outcome), outcome);
     for (const verb of ['migrate', 'maintenance', 'shutdown', 'undecided'])
       assert.ok(seen.has(`drain ${verb}`), verb);

@@ -15,7 +15,12 @@ describe('migration progress streams', () => {
       runs: { isWorkingOn: () => true },
       store: { runs: { find: async () => ({ items: [item] }) } },
     } as unknown as IntentService;
-    const streams = new RunEventStreams({ intent, clock: new FakeClock(), logger: nullLogger, maxStreams: 5 });
+    const streams = new RunEventStreams({
+      intent,
+      clock: new FakeClock(),
+      logger: nullLogger,
+      maxStreams: 5,
+    });
     const replies = ['revoked', 'valid'].map((keyId) => {
       const reply = Object.assign(new PassThrough().resume(), { writeHead: () => undefined });
       const migration = { uuid: 'run-1', vmid: 101, upid: item.upid };
