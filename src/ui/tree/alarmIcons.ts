@@ -1,5 +1,6 @@
 import { capitalized } from '../../base/text.ts';
 import { toneRank } from '../../contract/stateView.ts';
+import type { Alarm } from '../../domain/alarms/alarm.ts';
 import { needsAttention, toneOfAlarm } from '../../domain/alarms/alarmProminence.ts';
 import { staticHeadline } from '../../domain/alarms/alarmText.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
@@ -8,6 +9,14 @@ import { accessibleText, badgeLetter, toneLabels } from '../text/rowFormatting.t
 import { pairedIds } from './guestPairs.ts';
 import type { RenderedRow } from './treeRowParts.ts';
 
+/** Returns the most severe alarm that is about the record of a row and needs attention. */
+export function alarmOfRow(model: FleetModel, clusterId: string, rowId: string): Alarm | undefined {
+  const records = [rowId, ...pairedIds(rowId)];
+  return model.alarms
+    .forCluster(clusterId)
+    .find((alarm) => records.includes(alarm.recordId) && needsAttention(alarm));
+}
+
 /**
  * Shows an alarm on the row of a record that is otherwise healthy, such as a node with an expired certificate or a
  * failed backup. Returns any other row unchanged.
@@ -15,21 +24,18 @@ import type { RenderedRow } from './treeRowParts.ts';
 export function withAlarmIcon(model: FleetModel, clusterId: string, rendered: RenderedRow): RenderedRow {
   const { row } = rendered;
   if (isProblemTone(row.tone) || row.tone === 'unknown') return rendered;
-  const records = [row.id, ...pairedIds(row.id)];
-  const alarm = model.alarms
-    .forCluster(clusterId)
-    .find((candidate) => records.includes(candidate.recordId) && needsAttention(candidate));
+  const alarm = alarmOfRow(model, clusterId, row.id);
   if (alarm === undefined) return rendered;
   const tone = toneOfAlarm(alarm);
   if (toneRank[tone] <= toneRank[row.tone]) return rendered;
-  // Omit the subject if it is the record itself, whose name is already the label.
+  // Only a headline without a subject fits into the description. The tooltip has the others.
   const subject = alarm.subject === row.label ? null : alarm.subject;
-  const condition = staticHeadline({ ...alarm, subject, impact: null });
   return {
     isTimed: false,
     row: {
       ...row,
-      description: subject === null ? capitalized(condition) : condition,
+      description:
+        subject === null ? capitalized(staticHeadline({ ...alarm, subject, impact: null })) : row.description,
       icon: alarm.icon,
       tone,
       badgeLetter: row.badgeLetter === 'E' ? 'E' : badgeLetter(tone, false),

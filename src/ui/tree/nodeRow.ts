@@ -46,8 +46,9 @@ export function nodeRow(
     label: nameText(node.name),
     facts: [
       isNormal && count > 0 ? { text: '', accessibleText: state.label } : nodeRowLabel(node, state),
-      count === 0 ? null : commonMessages.guestCount({ count }),
+      // A narrow view cuts off the end, so the problem comes first.
       worst === undefined ? null : `${worst.count} ${worst.category}`,
+      count === 0 ? null : commonMessages.guestCount({ count }),
       isMaster && worst === undefined ? treeMessages.master() : null,
     ],
     contextValue: `node${isOffline ? '+lost' : ''}${maintenanceTag}${markTag(entry, 'node', node.name)}${base.demo}${hiddenTreeTags(disabledTags(model, id))}`,

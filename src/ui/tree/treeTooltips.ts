@@ -7,6 +7,8 @@ import type { Guest } from '../../contract/model/guest.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
 import type { StateView } from '../../contract/stateView.ts';
+import type { Alarm } from '../../domain/alarms/alarm.ts';
+import { staticHeadline } from '../../domain/alarms/alarmText.ts';
 import { failoverOf } from '../../domain/alarms/failover.ts';
 import { clusterCapacity, cpuText, freeCapacityText } from '../../domain/fleet/clusterCapacity.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
@@ -18,7 +20,7 @@ import { watchdogState } from '../../domain/states/haStackStates.ts';
 import { describeRule } from '../../domain/states/placementStates.ts';
 import { formatVoteCounts } from '../../domain/states/quorumStates.ts';
 import { stateMessages } from '../../domain/states/stateMessages.ts';
-import { stateText } from '../../domain/states/states.ts';
+import { isProblemTone, stateText } from '../../domain/states/states.ts';
 import { formatFreeSpace } from '../../domain/states/storageStates.ts';
 import { explainFleetError } from '../../domain/text/errorText.ts';
 import { describeMissingPrivilege } from '../../ha/checks/missingPrivileges.ts';
@@ -36,6 +38,7 @@ import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { escapeMarkdown } from '../text/markdown.ts';
 import { guestKindLabel } from '../text/rowFormatting.ts';
+import { alarmOfRow } from './alarmIcons.ts';
 import { guestInRow, primaryRecord, rowOf } from './guestPairs.ts';
 import { categories, categoryNames } from './treeCategories.ts';
 import { treeMessages } from './treeMessages.ts';
@@ -77,6 +80,7 @@ export function rowTooltip(
     markdown: [
       heading(row.label, recordId === clusterId ? null : stateText(state, nowMs)),
       explanation(state),
+      recordId === clusterId || isProblemTone(state.tone) ? '' : alarmText(alarmOfRow(model, clusterId, id)),
       facts([...lines, ...netboxLines(model, guestInRow(model, recordId) ?? recordId)]),
       ...disabledReasons(model, recordId).map((text) => escapeMarkdown(text, 400)),
       dataSourceText(model, context, clusterId),
@@ -97,6 +101,13 @@ function heading(label: string, state: string | null): string {
 function explanation(state: StateView): string {
   const explanation = escapeMarkdown(state.explanation, 600);
   return state.nextStep === null ? explanation : `${explanation} ${nextStepLine(state.nextStep)}`;
+}
+
+/** Describes an alarm that the state of its record does not reflect. */
+function alarmText(alarm: Alarm | undefined): string {
+  if (alarm === undefined) return '';
+  const text = `**${escapeMarkdown(staticHeadline(alarm), 200)}.** ${escapeMarkdown(alarm.explanation, 600)}`;
+  return alarm.nextStep === '' ? text : `${text} ${nextStepLine(alarm.nextStep)}`;
 }
 
 function nextStepLine(step: string): string {

@@ -130,7 +130,8 @@ describe('clusters tree', () => {
     const row = () => fixture.tree.row('node:demo.prod/pve2') ?? assert.fail();
     const condition = upkeepAlarmMessages.certificateExpired({ age: '12h' });
     const subject = upkeepAlarmMessages.certificate({ node: 'pve2' });
-    assert.deepEqual([row().tone, row().description], ['fail', headline(condition, { subject })]);
+    assert.deepEqual([row().tone, row().badgeLetter, row().description], ['fail', 'E', guestCount(1)]);
+    assertIncludes(fixture.tree.tooltip(row().id).markdown, escapeMarkdown(headline(condition, { subject })));
     const impact = upkeepAlarmMessages.certificateRejected();
     assertStartsWith(row().accessibleLabel, `pve2, ${headline(condition, { subject, impact })}`);
     onlyConnection(fixture).change({ clusters: [buildCluster('prod')] });
