@@ -5,7 +5,7 @@ import { renderDiagram } from './beforeAfterDiagram.ts';
 import { renderButtons } from './button.ts';
 import { renderCards, renderFacts } from './cards.ts';
 import { renderChanges } from './changeList.ts';
-import { renderChoices } from './controls.ts';
+import { renderChoices, renderFilter } from './controls.ts';
 import { heading } from './heading.ts';
 import { renderLine } from './line.ts';
 import { LineChart, renderChart } from './lineChart.ts';
@@ -38,7 +38,7 @@ export function renderBlock(block: Block | TableChange, level = 2): TemplateResu
       return block.isNumbered ? html`<ol>${items}</ol>` : html`<ul>${items}</ul>`;
     }
     case 'buttons':
-      return html`<div class="buttons">${block.choices?.map(renderChoices)}${renderButtons(block.buttons)}</div>`;
+      return html`<div class="buttons">${block.choices?.map(renderChoices)}${block.filter && renderFilter(block.filter)}${renderButtons(block.buttons)}</div>`;
     case 'list':
       return renderList(block, (details) => renderBlock(details, level + 1));
     case 'table':

@@ -15,6 +15,8 @@ import { webviewMessages } from './webviewMessages.ts';
 import './theme.css';
 import './page.css';
 import './frame.css';
+import './listTable.css';
+import './panels.css';
 import './table/grid.css';
 import './verdictPages.css';
 
@@ -93,8 +95,9 @@ function showHead(head: PageHead): void {
 }
 
 function renderHead(head: PageHead): TemplateResult {
+  const banners = head.banners.filter(({ badge }) => badge === undefined);
   return html`${renderTitleBar(head)}
-    ${renderBanners(head.banners, areBannersExpanded, () => {
+    ${renderBanners(banners, areBannersExpanded, () => {
       areBannersExpanded = !areBannersExpanded;
       draw('head', renderHead(head));
     })}

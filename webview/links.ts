@@ -1,11 +1,11 @@
-import { html, type TemplateResult } from 'lit';
+import { html, nothing, type TemplateResult } from 'lit';
 
 /**
  * Renders a link that runs an action. The click must not propagate, because VS Code would scroll to the top for the
  * "#" URL.
  */
-export function actionLink(content: unknown, onClick: () => void): TemplateResult {
-  return html`<a href="#" @click=${(event: Event) => handleClick(event, onClick)}>${content}</a>`;
+export function actionLink(content: unknown, onClick: () => void, isTabStop = true): TemplateResult {
+  return html`<a href="#" tabindex=${isTabStop ? nothing : -1} @click=${(event: Event) => handleClick(event, onClick)}>${content}</a>`;
 }
 
 /**

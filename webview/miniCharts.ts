@@ -10,9 +10,9 @@ const sparklineHeightPx = 16;
 
 /** Renders a usage bar. The text next to it must state the value. */
 export function meter(ratio: number, tone: Tone = 'busy'): TemplateResult {
-  const filledPx = Math.round(Math.min(1, Math.max(0, ratio)) * widthPx);
+  const filled = `${Math.round(Math.min(1, Math.max(0, ratio)) * 100)}%`;
   return html`<svg class="mini meter tone-${tone}" width=${widthPx} height="6" aria-hidden="true">
-    <rect class="track" width=${widthPx} height="6" rx="3" /><rect width=${filledPx} height="6" rx="3" />
+    <rect class="track" width="100%" height="6" rx="3" /><rect width=${filled} height="6" rx="3" />
   </svg>`;
 }
 

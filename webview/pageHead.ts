@@ -1,5 +1,7 @@
 import { html, nothing, type TemplateResult } from 'lit';
-import type { PageHead } from '../src/contract/page.ts';
+import { joinSentences } from '../src/base/text.ts';
+import type { PageHead, Span } from '../src/contract/page.ts';
+import type { Tone } from '../src/contract/stateView.ts';
 import { renderButtons } from './button.ts';
 import { renderChoices, renderFilter } from './controls.ts';
 import { sendAction } from './host.ts';
@@ -7,6 +9,7 @@ import { renderLine } from './line.ts';
 import { actionLink } from './links.ts';
 import { renderMenu } from './menuButton.ts';
 import { moveFocus } from './moveFocus.ts';
+import { toneIcon } from './stateBadge.ts';
 import { webviewMessages } from './webviewMessages.ts';
 
 /** Renders the frame that all pages share: breadcrumb, title with state, and actions. */
@@ -15,15 +18,26 @@ export function renderTitleBar(head: PageHead): TemplateResult {
   const links = breadcrumb.map(
     ({ label, action }) => html`<li>${actionLink(label, () => sendAction(action))}</li>`,
   );
+  const badges = head.banners.flatMap(({ badge, what, why }): Span[] =>
+    badge === undefined ? [] : [{ badge, tone: 'busy', hint: joinSentences(what, why) }],
+  );
+  const dropdowns = choices.map(renderChoices);
+  // Dropdowns share the title's line only if they leave room for the actions.
+  const place = links.length > 0 ? 'above' : choices.length > 2 ? 'below' : 'beside';
   return html`<header class="page-head">
-    ${links.length === 0 ? nothing : html`<nav aria-label=${webviewMessages.breadcrumb()}><ol>${links}</ol></nav>`}
+    ${
+      links.length === 0
+        ? nothing
+        : html`<div class="head-row"><nav aria-label=${webviewMessages.breadcrumb()}><ol>${links}<li aria-current="page">${title}</li></ol></nav>${dropdowns}</div>`
+    }
     <h1>${title}</h1>
     ${subtitle === '' ? nothing : html`<span class="subtitle">${subtitle}</span>`}
-    <span>${renderLine(state)}</span>
-    ${choices.map(renderChoices)}
+    <span class="head-state">${renderLine(state)}${renderLine(badges)}</span>
     <span class="spacer"></span>
+    ${place === 'beside' ? dropdowns : nothing}
     ${filter === undefined ? nothing : renderFilter(filter)}
     <span class="head-actions">${renderButtons(buttons)}${menus.map(renderMenu)}</span>
+    ${place === 'below' ? html`<div class="head-row">${dropdowns}</div>` : nothing}
   </header>`;
 }
 
@@ -33,8 +47,14 @@ export function renderTabs({ tabs }: PageHead): TemplateResult | typeof nothing 
   const handleKey = (event: KeyboardEvent): void =>
     moveFocus(event, document.querySelectorAll<HTMLElement>('[role="tab"]'), 'ArrowLeft', 'ArrowRight');
   return html`<div class="page-tabs" role="tablist" @keydown=${handleKey}>${tabs.options.map(
-    ({ value, label, isSelected }) =>
+    ({ value, label, isSelected, tone }) =>
       html`<button type="button" role="tab" aria-selected=${isSelected} aria-controls="blocks" tabindex=${isSelected ? 0 : -1}
-        @click=${() => sendAction({ kind: 'input', name: tabs.name, value })}>${label}</button>`,
+        @click=${() => sendAction({ kind: 'input', name: tabs.name, value })}>${label}${tone === undefined ? nothing : problemMark(tone)}</button>`,
   )}</div>`;
+}
+
+function problemMark(tone: Tone): TemplateResult {
+  const [icon, label] =
+    tone === 'fail' ? ['error', webviewMessages.hasCritical()] : ['warning', webviewMessages.hasWarning()];
+  return html`<span class="state" role="img" aria-label=${label} title=${label}>${toneIcon(icon, tone)}</span>`;
 }

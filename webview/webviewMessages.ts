@@ -11,6 +11,8 @@ export const webviewMessages = defineMessages('webview', {
   disabledButton: '{label} (unavailable): {reason}',
   linkTarget: 'of {target}',
   noData: 'No data',
+  hasCritical: 'Has a critical alarm',
+  hasWarning: 'Has a warning',
   breadcrumb: 'Breadcrumb',
   detailsOf: 'Details of {subject}',
   before: 'Before',

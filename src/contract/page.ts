@@ -113,6 +113,8 @@ export interface ButtonsBlock {
   readonly kind: 'buttons';
   /** Dropdowns in front of the buttons. */
   readonly choices?: readonly ChoicesBlock[];
+  /** A text field in front of the buttons. */
+  readonly filter?: FilterField;
   readonly buttons: readonly ActionButton[];
 }
 
@@ -426,7 +428,8 @@ export interface PageHead {
   readonly banners: readonly Banner[];
   /** Headline figures that stay above the tabs. */
   readonly tiles?: readonly Tile[];
-  readonly tabs?: Pick<ChoicesBlock, 'name' | 'options'>;
+  /** A tab with a `tone` is marked as showing a problem. */
+  readonly tabs?: { readonly name: string; readonly options: readonly (Choice & { readonly tone?: Tone })[] };
   /** The record that the page's context menu applies to. */
   readonly record?: string;
   /** Operations to hide from that menu. See {@link TableRow.unfit}. */

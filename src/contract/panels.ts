@@ -108,6 +108,8 @@ export interface Banner {
   readonly timedCondition?: TimedText;
   /** Keeps the banner on one line, and shows its buttons as links. */
   readonly isOneLine?: boolean;
+  /** At the top of a page, only this label is shown, as a badge next to the title. The text becomes its tooltip. */
+  readonly badge?: string;
 }
 
 /** A table cell: text with an optional icon and tone. */

@@ -96,7 +96,8 @@ export class NodeApi {
     const match = matchRoute('GET', path);
     if (match === null) throw new PveError(501, `Method 'GET ${path}' not implemented`);
     const { route, parameters } = match;
-    const view = this.#viewFor(parameters.node);
+    // Every node has a copy of the other nodes' statistics, so Proxmox does not proxy this request.
+    const view = route.template === '/nodes/{node}/rrddata' ? this.#view() : this.#viewFor(parameters.node);
     if (route.privilege !== undefined) {
       const privilegePath = route.privilege[0].replace(
         /\{(\w+)\}/g,

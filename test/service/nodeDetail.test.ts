@@ -60,6 +60,13 @@ describe('node details and tasks', function () {
     assert.equal(detail.log?.missingPrivilege, 'Sys.Syslog');
   });
 
+  it('has the load history of an offline node, because every node keeps a copy', async () => {
+    const path = `/fleet/clusters/zebra/nodes/${service.powerOffNode('zebra')}?parts=load`;
+    const { load } = nodeDetailSchema.parse((await get(path)).json());
+    assert.equal(load?.error, null);
+    assert.ok(load.data?.some(({ cpuRatio }) => cpuRatio !== null));
+  });
+
   it('names the person who started a task through the aggregator', async () => {
     const { vmid, node } =
       service.opened.collector

@@ -107,7 +107,7 @@ const pages: Readonly<Record<string, readonly [OpenPage, about: string, expected
   guestFacts: [
     openGuest,
     'guest:demo.prod/101',
-    inOrder('10.0.0.5/24', messagePattern(guestPageMessages.replicationFailed, { count: 2 })),
+    inOrder(messagePattern(guestPageMessages.replicationFailed, { count: 2 }), '10.0.0.5/24'),
   ],
 };
 
@@ -176,6 +176,7 @@ describe('capacity, task and guest pages in a browser', function () {
     await shown.show(page.build(builtAtMs), builtAtMs);
     await shown.page
       .getByRole('row', { name: /job errors/ })
+      .getByRole('rowheader')
       .getByRole('link')
       .click();
     assert.deepEqual((await shown.sent()).at(-1), {

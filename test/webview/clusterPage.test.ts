@@ -44,6 +44,15 @@ describe('the cluster page in a browser', function () {
     ]);
   });
 
+  it('links a local storage to its node', async () => {
+    await show('storage');
+    await shown.page.locator('#storages tbody td a').first().click();
+    assert.deepEqual((await shown.sent()).at(-1), {
+      type: 'action',
+      action: { kind: 'open', id: 'node:demo.prod/pve1' },
+    });
+  });
+
   const cases: readonly (readonly [ClusterTab, ThemeName])[] = [
     ['nodes', 'light'],
     ['nodes', 'highContrast'],

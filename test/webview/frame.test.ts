@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { ChartBlock, ListRow } from '../../src/contract/page.ts';
 import type { PageAction } from '../../src/contract/panels.ts';
-import { columns, section, tabs, text, tiles } from '../../src/ui/pages/blocks.ts';
+import { columns, section, tabs, text, tiles, verdictBanner } from '../../src/ui/pages/blocks.ts';
 import type { PageContent } from '../../src/ui/pages/pageController.ts';
 import { assertLayoutAndAccessibility } from './support/layoutChecks.ts';
 import { openPage, type PageHarness, type ThemeName, themes } from './support/pageHarness.ts';
@@ -51,7 +51,7 @@ const content = (filter = ''): PageContent => ({
       ],
     },
   ],
-  tabs: tabs('summary', { summary: 'Summary', tasks: 'Tasks' }),
+  tabs: tabs('summary', { summary: 'Summary', tasks: 'Tasks' }, { tasks: 'warn' }),
   blocks: [
     tiles(
       'figures',
@@ -120,6 +120,16 @@ describe('the page frame and the dashboard blocks', function () {
   it('request the details of a collapsed row', async () => {
     await shown.page.locator('tbody').getByRole('button', { expanded: false }).click();
     assert.deepEqual(await lastSent(), { type: 'action', action: input('expand', 'b') });
+  });
+
+  it('show a banner that has a badge only as that badge', async () => {
+    const banner = {
+      ...verdictBanner('demo', { tone: 'calm', icon: 'beaker' }, 'Simulated.'),
+      badge: 'Demo',
+    };
+    await shown.show({ ...content(), banners: [banner] }, 0);
+    assert.equal(await shown.page.locator('.banner').count(), 0);
+    assert.equal(await shown.page.getByTitle('Simulated.').innerText(), 'Demo');
   });
 
   for (const theme of Object.keys(themes) as ThemeName[])

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import type { FleetRecords } from '../../src/contract/model/fleet.ts';
 import { PredictionMonitor } from '../../src/domain/prediction/predictionMonitor.ts';
 import { openAlarmsPage } from '../../src/ui/alarms/alarmsPage.ts';
+import { columnIds } from '../../src/ui/overview/clusterTable.ts';
 import { openOverviewPage } from '../../src/ui/overview/overviewPage.ts';
 import { joinFleets } from '../support/fleetBuilders.ts';
 import { buildBackups, buildCeph, buildSite } from '../support/overviewFleet.ts';
@@ -48,7 +49,7 @@ describe('the Overview and the Alarms page in a browser', function () {
     shown.page.evaluate(() => document.documentElement.scrollWidth <= window.innerWidth);
 
   it('fit 18 clusters and three alarms into the editor area of a 1440 × 900 window', async () => {
-    await shown.page.setViewportSize({ width: 1090, height: 790 });
+    await shown.page.setViewportSize({ width: 1084, height: 790 });
     await show(openListPage(openOverviewPage, fixture));
     const bottoms = await shown.page
       .locator('#clusters tbody tr')
@@ -59,7 +60,7 @@ describe('the Overview and the Alarms page in a browser', function () {
 
   it('keep the names of clusters readable at every width, without scrolling sideways', async () => {
     await show(openListPage(openOverviewPage, fixture));
-    for (const width of [1090, 1040, 940, 680, 600]) {
+    for (const width of [1090, 1040, 940, 910, 680, 600]) {
       await shown.page.setViewportSize({ width, height: 790 });
       const cutOff = await shown.page
         .locator('#clusters tbody th')
@@ -67,6 +68,12 @@ describe('the Overview and the Alarms page in a browser', function () {
       assert.deepEqual([cutOff, await fitsWidth()], [1, true], `at ${width} px`);
     }
     assert.equal(await shown.page.locator('img').count(), 0);
+  });
+
+  it('show every column in the editor area of a 1280 px window', async () => {
+    await shown.page.setViewportSize({ width: 920, height: 790 });
+    await show(openListPage(openOverviewPage, fixture));
+    assert.equal(await shown.page.locator('#clusters thead th:visible').count(), columnIds.length);
   });
 
   for (const theme of Object.keys(themes) as ThemeName[])

@@ -1,6 +1,8 @@
 import { html, nothing, type TemplateResult } from 'lit';
 import type { Cell, TableModel, TableRow } from '../../src/contract/panels.ts';
 import { defaultTimedText } from '../../src/contract/timedText.ts';
+import { sendAction } from '../host.ts';
+import { actionLink } from '../links.ts';
 import { deletedRowContext, rowContext } from '../rowContext.ts';
 import { toneIcon } from '../stateBadge.ts';
 import { age, deadlineTimer, withAge } from '../timers.ts';
@@ -31,6 +33,9 @@ export interface RowActions {
   /** Expands or collapses a row or group. */
   readonly toggle: (id: string) => void;
 }
+
+/** The longest name of a row that stays on one line in a wide table. */
+const maxOneLineName = 28;
 
 /** Renders a group header, which expands and collapses the group. */
 export function groupRow(
@@ -82,11 +87,16 @@ export function tableRow(
           }${
             row.open === undefined
               ? renderCell(cell)
-              : html`<a href="#" tabindex="-1" @click=${(event: Event) => onLinkClick(event, row, actions)}>${renderCell(cell)}</a>`
+              : html`<a href="#" tabindex="-1" class=${cell.text.length <= maxOneLineName ? 'name' : nothing} @click=${(event: Event) => onLinkClick(event, row, actions)}>${renderCell(cell)}</a>`
           }${deleted ? html` <span class="word">${webviewMessages.removed()}</span>` : nothing}${position.isWide ? nothing : secondLine(columns, row)}</th>`
-        : html`<td class=${classNames}>${renderCell(cell, row.cells[columns[0]?.id ?? '']?.text)}</td>`;
+        : html`<td class=${classNames}>${linked(cell, renderCell(cell, row.cells[columns[0]?.id ?? '']?.text))}</td>`;
     })}
   </tr>`;
+}
+
+/** Makes a cell with an action a link. It is no tab stop, because the arrow keys move through the rows. */
+function linked({ action }: Cell, content: TemplateResult): TemplateResult {
+  return action === undefined ? content : actionLink(content, () => sendAction(action), false);
 }
 
 /** Renders the values of the hidden columns below the row's name. */

@@ -12,7 +12,7 @@ export const freshnessStateMessages = defineMessages('freshnessState', {
   stale: 'Stale',
   staleWithAge: 'Stale, updated {age} ago',
   staleExplanation: 'The data is out of date and might not reflect the current state.',
-  staleNextStep: 'Refresh, and see the banner for the cause.',
+  staleNextStep: 'Refresh. If no data arrives, test the connection.',
   unreachableSince: 'Unreachable since {time}',
   noResponseYet: 'No response yet',
   loading: 'Loading',

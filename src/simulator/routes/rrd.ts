@@ -26,10 +26,10 @@ export function guestSeries(
   return timesOf(timeframe, view).map((time) => pointAt(guest, time, view));
 }
 
-/** Returns a node's RRD series around its current values. Points from before its boot have only a time. */
+/** Returns a node's RRD series around its current values. Points from before its boot or after its loss have only a time. */
 export function nodeSeries(node: SimNode, timeframe: Timeframe, view: ClusterView): Record<string, number>[] {
   return timesOf(timeframe, view).map((time) => {
-    if (time * 1000 < node.bootedAtMs) return { time };
+    if (time * 1000 < node.bootedAtMs || time * 1000 > (node.lostAtMs ?? view.nowMs)) return { time };
     const factor = 0.8 + 0.4 * smoothNoise(node.loadSeed, time * 1000, 1_800_000);
     const point: Record<string, number> = {
       time,

@@ -1,5 +1,5 @@
 import { baseAlarmId } from '../../contract/model/suppressionScope.ts';
-import type { Block, Line, LineFact, ListBlock, ListRow, PageInput, Span } from '../../contract/page.ts';
+import type { Block, Line, ListBlock, ListRow, PageInput, Span } from '../../contract/page.ts';
 import type { ActionButton } from '../../contract/panels.ts';
 import { type Alarm, severityOf } from '../../domain/alarms/alarm.ts';
 import { toneOfAlarm } from '../../domain/alarms/alarmProminence.ts';
@@ -44,7 +44,7 @@ export class AlarmList {
         ...(isCompact ? [] : [object]),
         summary,
         { title: messages.age(), align: 'end', isTitleRequired: true },
-        { title: messages.acknowledgment(), priority: 2 },
+        { title: messages.acknowledgment() },
       ],
       rows: alarms.map((alarm) => this.#row(alarm, isCompact)),
     };
@@ -58,7 +58,7 @@ export class AlarmList {
 
   #row(alarm: Alarm, isCompact: boolean): ListRow {
     const { model } = this.#services;
-    const { clusterId, recordId, subject, explanation } = alarm;
+    const { clusterId, recordId, subject, acknowledged } = alarm;
     // An alarm that escalates keeps its row.
     const id = baseAlarmId(alarm.id);
     const headline = staticHeadline(alarm);
@@ -72,20 +72,29 @@ export class AlarmList {
       isCompact && subject !== null && headline.startsWith(subject)
         ? [object, headline.slice(subject.length)]
         : [headline];
+    const expander = this.#expanded.expander(id, title, () => alarmDetails(model, alarm));
     return {
       id,
-      tone: toneOfAlarm(alarm),
-      expander: this.#expanded.expander(id, title, () => detailBlocks(model, alarm)),
+      // An acknowledged alarm keeps its severity, but its row is no longer highlighted.
+      ...(acknowledged === null ? { tone: toneOfAlarm(alarm) } : {}),
+      expander,
       cells: [
         [severitySpan(severityOf(alarm))],
         [recordLink(model, clusterId, alarmSourceName(model, alarm))],
         ...(isCompact ? [] : [[object]]),
-        [...summary, ' ', { aside: explanation }],
+        [...summary, ...(expander.details === null ? preview(alarm) : [])],
         ageCell(alarm),
         [acknowledgmentSpan(alarm, title)],
       ],
     };
   }
+}
+
+/** Returns what a collapsed row shows after its headline: the explanation and, until it is acknowledged, the next step. */
+function preview(alarm: Alarm): Span[] {
+  const { explanation, nextStep: step, acknowledged } = alarm;
+  const hasNextStep = step !== '' && acknowledged === null && severityOf(alarm) !== 'info';
+  return [' ', { aside: explanation }, ...(hasNextStep ? [{ note: messages.nextStepLine({ step }) }] : [])];
 }
 
 /** Returns when an alarm started or, failing that, when it was first observed. */
@@ -112,14 +121,11 @@ function acknowledgmentSpan({ id, acknowledged }: Alarm, title: string): Span {
   };
 }
 
-function detailBlocks(model: FleetModel, alarm: Alarm): Block[] {
+/** Returns the explanation, the guests, the next step and the actions of an alarm. */
+export function alarmDetails(model: FleetModel, alarm: Alarm): Block[] {
   const { acknowledged } = alarm;
   const start = startOf(alarm);
-  // The row may have cut off the summary.
-  const facts: LineFact[] = [
-    { label: messages.summary(), line: staticHeadline(alarm) },
-    ...alarmFacts(model, alarm),
-  ];
+  const facts = alarmFacts(model, alarm);
   if (start !== null)
     facts.push({
       label: start.isExact ? messages.started() : messages.firstSeen(),

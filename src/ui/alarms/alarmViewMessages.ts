@@ -31,6 +31,7 @@ export const alarmViewMessages = defineMessages('alarmView', {
   silencedBy: 'Silenced by {user}',
   details: 'Details',
   nextStep: 'Next step',
+  nextStepLine: 'Next step: {step}',
   started: 'Started',
   firstSeen: 'First seen',
   silence: 'Silence…',

@@ -22,6 +22,7 @@ export const bannerMessages = defineMessages('banner', {
   useHttps: 'Use HTTPS if the server supports it.',
   enableHttps: 'Turn On HTTPS',
   demo: 'Demo data: These clusters are simulated on this machine.',
+  demoBadge: 'Demo data',
   demoExplanation: 'Actions do not affect any real Proxmox cluster.',
   removeDemo: 'Remove Demo',
 

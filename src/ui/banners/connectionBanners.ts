@@ -60,6 +60,7 @@ export function connectionBanners(connection: ModelConnection): Banner[] {
       id: `${id}/demo`,
       tone: 'calm',
       icon: 'beaker',
+      badge: bannerMessages.demoBadge(),
       what: bannerMessages.demo(),
       why: bannerMessages.demoExplanation(),
       next: null,

@@ -6,12 +6,10 @@ import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { backupJobState } from '../../domain/states/backupStates.ts';
 import { nameText } from '../../domain/text/labels.ts';
+import { tableNotice } from '../pages/readNotice.ts';
 import { countCell, healthCell } from '../table/tableCells.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { storageHealthMessages as messages } from './storageHealthMessages.ts';
-
-/** The notice names this many clusters at most. */
-const maxNotices = 5;
 
 /** Builds the table of backup jobs, worst first. Its notice states what is unknown, and how many guests are in no job. */
 export function backupJobTable(
@@ -45,7 +43,7 @@ export function backupJobTable(
       (entry.record.backups?.jobs ?? []).map((job) => jobRow(model, entry, job, isAllClusters)),
     ),
     empty: messages.noJobs(),
-    notice: notices.length === 0 ? null : notices.slice(0, maxNotices).join(' '),
+    notice: tableNotice(notices),
     sortedBy: 'state',
     groupings: [],
   };

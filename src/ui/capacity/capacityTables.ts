@@ -20,8 +20,9 @@ import {
   explainHiddenData,
   missingPrivilegeFor,
 } from '../../ha/checks/missingPrivileges.ts';
+import { tableNotice } from '../pages/readNotice.ts';
 import { clusterState } from '../quorum/clusterState.ts';
-import { healthCell, ratioCell, unknownCell } from '../table/tableCells.ts';
+import { healthCell, linkCell, ratioCell, unknownCell } from '../table/tableCells.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import type { AllocationCache } from './allocationCache.ts';
 import { capacityMessages } from './capacityMessages.ts';
@@ -149,7 +150,7 @@ function hiddenStoragesNotice(entries: readonly ClusterEntry[]): string | null {
     const privilege = missingPrivilegeFor(record, 'storages');
     return privilege === null ? [] : `${nameText(record.name)}: ${describeMissingPrivilege(privilege)}`;
   });
-  return sentences.length === 0 ? null : sentences.join(' ');
+  return tableNotice(sentences);
 }
 
 /** Returns the state without the percentage, which has its own column. */
@@ -166,7 +167,8 @@ function storageRow(
 ): TableRow | undefined {
   const storage = model.storage(id);
   const state = model.state(id);
-  if (storage === undefined || state === undefined) return undefined;
+  const clusterId = model.clusterIdOf(id);
+  if (storage === undefined || state === undefined || clusterId === undefined) return undefined;
   const name = nameText(storage.name);
   const node = storage.node === null ? capacityMessages.shared() : nameText(storage.node);
   const type = nameText(storage.type ?? commonMessages.notReported());
@@ -182,8 +184,11 @@ function storageRow(
     groups: { node, type, cluster },
     cells: {
       storage: { text: name, action: { kind: 'open', id } },
-      cluster: { text: cluster },
-      node: { text: node, ...(storage.node === null ? { hint: storage.nodes.join(', ') } : {}) },
+      cluster: linkCell(clusterId, cluster),
+      node:
+        storage.node === null
+          ? { text: node, hint: storage.nodes.join(', ') }
+          : linkCell(model.nodeId(clusterId, storage.node), node),
       use: ratioCell(storage.usedRatio, levels, free),
       free:
         free === null || freeBytes === null

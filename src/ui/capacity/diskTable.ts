@@ -7,7 +7,7 @@ import type { Cell, TableModel, TableRow } from '../../contract/panels.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { nameText } from '../../domain/text/labels.ts';
-import { listText, unknownCell } from '../table/tableCells.ts';
+import { linkCell, listText, unknownCell } from '../table/tableCells.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { storageHealthMessages as messages } from './storageHealthMessages.ts';
 
@@ -78,7 +78,7 @@ function nodeRow(
     id,
     tone,
     groups: {},
-    cells: { node: { text: nameText(node.name) }, cluster: { text: cluster }, ...cells },
+    cells: { node: { text: nameText(node.name) }, cluster: linkCell(entry.id, cluster), ...cells },
     open: { kind: 'open', id },
     problem: tone !== 'calm',
     haystack: `${node.name} ${cluster}`.toLowerCase(),

@@ -24,6 +24,7 @@ interface BackupProblem {
 export function backupProblemTable(model: FleetModel, entry: ClusterEntry | undefined): TableModel {
   const isComplete =
     entry?.record.backups?.isComplete === true &&
+    entry.record.backups.jobs?.every(({ state }) => state !== 'unknown') === true &&
     entry.record.failedBackups !== null &&
     model.lastKnown(entry.id) === null;
   return {

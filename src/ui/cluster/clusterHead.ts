@@ -4,14 +4,14 @@ import type { ActionMenu } from '../../contract/panels.ts';
 import type { StateView, Tone } from '../../contract/stateView.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { stateView, withLabel } from '../../domain/states/states.ts';
+import { withLabel } from '../../domain/states/states.ts';
 import { alarmAnnouncement } from '../banners/alarmBanners.ts';
 import { emptyConnectionBanners, pageBanners } from '../banners/pageBanners.ts';
 import type { ChangesSnapshot } from '../changes/changesPoller.ts';
 import { menuTags } from '../operations/hiddenOperations.ts';
 import { haStackButtons } from '../operations/operationButtons.ts';
-import { checkWriteAccess } from '../operations/operationChecks.ts';
 import { dropdown, pageButton, tabs } from '../pages/blocks.ts';
+import { readOnlyState } from '../pages/readOnlyState.ts';
 import { clusterState } from '../quorum/clusterState.ts';
 import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
@@ -20,6 +20,7 @@ import type { ClusterTab } from './clusterPageKey.ts';
 import { clusterPageMessages as messages } from './clusterPageMessages.ts';
 import type { ClusterView } from './clusterTabView.ts';
 import { clusterTiles } from './clusterTiles.ts';
+import { tabTones } from './tabTones.ts';
 
 /** The part of the cluster page that all tabs share. */
 
@@ -60,19 +61,19 @@ export function clusterHead(
   const { entry, context, nowMs } = view;
   const { id } = entry;
   const cluster = clusterDisplayName(model, entry);
+  const alarms = model.alarms.forCluster(id);
   // The alarm of an unreachable cluster already shows the elapsed time.
-  const isUnreachable = model.alarms.forCluster(id).some(({ kind }) => kind === 'unreachable');
+  const isUnreachable = alarms.some(({ kind }) => kind === 'unreachable');
   const states = [
     healthState(clusterState(model, context, id)),
     isUnreachable ? { ...context.freshness, sinceMs: null } : context.freshness,
-    ...readOnlyStates(entry, permissions),
   ];
   return {
     tab: messages.tab({ cluster }),
     breadcrumb,
     title: cluster,
     subtitle: '',
-    state: states.flatMap((state): Span[] => [{ state }, '\u2003']),
+    state: states.flatMap((state): Span[] => [{ state }, ' ']).concat(readOnlyState(model, id)),
     choices: clusterSwitcher(model, id),
     buttons: [
       ...(entry.record.mode === 'cluster'
@@ -83,7 +84,7 @@ export function clusterHead(
     menus: menusOf(entry, permissions),
     banners: pageBanners(model, [entry], nowMs),
     tiles: clusterTiles(model, view),
-    tabs: tabs(tab, tabLabels),
+    tabs: tabs(tab, tabLabels, tabTones(alarms)),
     record: id,
     unfit: menuTags(model, id),
     summary: alarmAnnouncement(model, [entry]),
@@ -112,13 +113,6 @@ function healthState(state: StateView): StateView {
   return label === undefined
     ? state
     : { ...withLabel(state, label), tone, icon: toneIcons[tone], sinceMs: null };
-}
-
-function readOnlyStates({ record }: ClusterEntry, permissions: ChangesSnapshot | undefined): StateView[] {
-  const rejection = checkWriteAccess(permissions, record.key);
-  return rejection === null || checkWriteAccess(permissions, record.key, 'manage_ha') === null
-    ? []
-    : [stateView(messages.readOnly, 'off', 'lock', rejection.text)];
 }
 
 /** Returns the dropdown of clusters in the order of their names, unless there is no other cluster to select. */

@@ -7,7 +7,6 @@ export const clusterPageMessages = defineMessages('clusterPage', {
   notLoaded:
     'This cluster is not loaded. Its connection may be starting or disabled, or it may have been removed.',
   healthy: 'Healthy',
-  readOnly: 'Read-only',
   ha: 'HA',
   backups: 'Backups',
   tasks: 'Tasks',
@@ -23,6 +22,7 @@ export const clusterPageMessages = defineMessages('clusterPage', {
   allOnline: 'All online',
   votes: '{count} / {total} votes',
   toleratesFailure: 'Tolerates a node failure',
+  anyOnlineNode: 'Any one online node',
   probably: 'Probably',
   guestsRunning: 'Guests running',
   guestsDown: '{count} down',
@@ -30,10 +30,12 @@ export const clusterPageMessages = defineMessages('clusterPage', {
   guestsHidden: 'Some guests are hidden',
   ofCores: 'of {count} {count:core|cores}',
   ofSize: 'of {size}',
+  listed: '{count} listed',
   lastKnown: 'Last known',
   cephState: 'Ceph: {state}',
 
   allocated: 'Allocated memory',
+  allocatedColumn: 'Allocated',
   rootDisk: 'Root disk',
   uptime: 'Uptime',
   details: 'Details',

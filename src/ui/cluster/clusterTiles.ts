@@ -1,7 +1,6 @@
 import { formatBytes, formatPercent } from '../../base/format.ts';
 import { capitalized } from '../../base/text.ts';
 import type { UsageLevels } from '../../contract/model/thresholds.ts';
-import { usageLevel } from '../../contract/model/usageLevel.ts';
 import type { Line, Span, Tile } from '../../contract/page.ts';
 import { type Tone, toneRank } from '../../contract/stateView.ts';
 import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
@@ -11,7 +10,7 @@ import { isProblemTone } from '../../domain/states/states.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
 import { cephCards } from '../haStatus/cephCard.ts';
 import { haFieldMessages } from '../haStatus/haFieldMessages.ts';
-import { haStatusMessages } from '../haStatus/haStatusMessages.ts';
+import { usageFigure, usageTone } from '../pages/usageSpans.ts';
 import { minorityNodes } from '../quorum/minorityNodes.ts';
 import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
@@ -29,8 +28,7 @@ export function clusterTiles(model: FleetModel, view: ClusterView): Tile[] {
     if (usage === null || ratio === null)
       return { label, value: unknown, detail: commonMessages.notReported() };
     if (!isCurrent) return { label, value: [{ quiet: formatPercent(ratio) }], detail: messages.lastKnown() };
-    const tone = usageLevel(ratio, levels) === null ? 'calm' : 'warn';
-    return { label, value: [toned(formatPercent(ratio), tone)], detail: total(usage) };
+    return { label, value: usageFigure(ratio, usageTone(ratio, levels)), detail: total(usage) };
   };
   const storageTile = usageTile(clusterLabelMessages.guestStorage(), storage, record.thresholds.storage);
   const [ceph] = cephCards(model, id).map(({ state }) => state);
@@ -65,8 +63,8 @@ function commaSeparated(spans: readonly Span[]): Line {
   return spans.flatMap((span, index) => (index === 0 ? [span] : [', ', span]));
 }
 
-function lastKnownCount(count: number): string {
-  return count === 0 ? commonMessages.notReported() : haStatusMessages.lastKnownCount({ count });
+function listedCount(count: number): string {
+  return count === 0 ? commonMessages.notReported() : messages.listed({ count });
 }
 
 function nodesTile(model: FleetModel, { entry, context }: ClusterView): Tile {
@@ -75,7 +73,7 @@ function nodesTile(model: FleetModel, { entry, context }: ClusterView): Tile {
   const total = ids.node.size;
   const isCurrent = context.lastKnown === null && entry.record.sections.status.state === 'read';
   const tally = minorityNodes(model, entry.id) ?? (isCurrent ? tallies.node : null);
-  if (tally === null || total === 0) return { label, value: unknown, detail: lastKnownCount(total) };
+  if (tally === null || total === 0) return { label, value: unknown, detail: listedCount(total) };
   const count = [...ids.node].filter((id) => model.node(id)?.online === true).length;
   const notable = tally.categories
     .filter(({ tone }) => toneRank[tone] >= toneRank.busy)
@@ -111,7 +109,7 @@ function toleranceTile(model: FleetModel, { entry, context }: ClusterView): Tile
       ...(context.lastKnown === null ? { detail: clusterLabelMessages.calculating() } : {}),
     };
   const { tone, badge, explanation } = tolerance;
-  if (tone === 'ok') return { label, value: commonMessages.yes() };
+  if (tone === 'ok') return { label, value: commonMessages.yes(), detail: messages.anyOnlineNode() };
   if (tone === 'held') return { label, value: messages.probably() };
   const value = isProblemTone(tone) ? [toned(commonMessages.no(), tone, explanation)] : unknown;
   return { label, value, detail: badge };
@@ -121,7 +119,7 @@ function guestsTile(model: FleetModel, { entry }: ClusterView, isCurrent: boolea
   const label = messages.guestsRunning();
   const { ids, guestCounts } = model.index(entry.id);
   if (!isCurrent)
-    return { label, value: unknown, detail: lastKnownCount(ids.guest.size - guestCounts.templates) };
+    return { label, value: unknown, detail: listedCount(ids.guest.size - guestCounts.templates) };
   const down = new Set(
     model.alarms
       .forCluster(entry.id)

@@ -14,20 +14,33 @@ import { emptyTableText, sectionsNotice } from '../haStatus/haTableNotices.ts';
 import { tableRow } from '../haStatus/haTables.ts';
 import { columns, liveTable, section } from '../pages/blocks.ts';
 import type { PageServices } from '../pages/pageController.ts';
+import { Rankings } from '../rankings/rankings.ts';
 import { DiffedTable } from '../table/diffedTable.ts';
 import { ratioCell } from '../table/tableCells.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { clusterPageMessages as messages } from './clusterPageMessages.ts';
 import type { ClusterTabView } from './clusterTabView.ts';
 
-/** Creates the Nodes tab: the load of each node, and the cluster's spare memory. */
-export function nodesTab({ model }: PageServices, clusterId: string): ClusterTabView {
+const topCpu = 'topCpu';
+
+/** Creates the Nodes tab: the load of each node, the busiest guests, and the cluster's spare memory. */
+export function nodesTab({ model, run }: PageServices, clusterId: string): ClusterTabView {
   const table = new DiffedTable(() => nodeTable(model, model.clusterEntry(clusterId)));
+  const rankings = new Rankings(model, {
+    location: 'node',
+    lists: [
+      { name: 'guestCpu', showAll: { kind: 'input', name: topCpu, value: '' } },
+      { name: 'guestMemory' },
+    ],
+  });
   return {
-    blocks: ({ entry, context }) => {
+    handle: ({ name }) =>
+      name === topCpu ? run('proxbox.showGuests', { preset: topCpu, clusterId }) : undefined,
+    blocks: ({ entry, context, nowMs }) => {
       const { title, state, facts } = clusterCard(model, entry, context);
       return [
         liveTable('nodeList', clusterId, table),
+        rankings.block([entry], nowMs),
         columns(
           'details',
           section('capacity', capacityMessages.title(), {
@@ -59,9 +72,9 @@ const nodeColumns: readonly Column[] = [
   { id: 'guests', title: commonMessages.guests(), priority: 1, align: 'end' },
   { id: 'cpu', title: commonMessages.cpu(), priority: 1, align: 'end' },
   { id: 'memory', title: commonMessages.memory(), priority: 1, align: 'end' },
-  { id: 'allocated', title: messages.allocated(), priority: 2, align: 'end' },
-  { id: 'disk', title: messages.rootDisk(), priority: 3, align: 'end' },
-  { id: 'uptime', title: messages.uptime(), priority: 3, align: 'end' },
+  { id: 'allocated', title: messages.allocatedColumn(), priority: 2, align: 'end' },
+  { id: 'disk', title: messages.rootDisk(), priority: 2, align: 'end' },
+  { id: 'uptime', title: messages.uptime(), priority: 2, align: 'end' },
 ];
 
 function nodeTable(model: FleetModel, entry: ClusterEntry | undefined): TableModel {

@@ -13,6 +13,7 @@ import { nodePageMessages as messages } from './nodePageMessages.ts';
 
 /** The commands behind the page's own buttons, by the name of the input. Each takes the node's ID. */
 export const nodeCommands: ReadonlyMap<string, string> = new Map([
+  ['overview', 'proxbox.showOverview'],
   ['shell', 'proxbox.row.openConsole'],
   ['checkMaintenance', 'proxbox.node.maintenanceReadiness'],
   ['enterMaintenance', 'proxbox.node.enterMaintenance'],

@@ -3,8 +3,9 @@ import type { NodeLoadPoint } from '../../contract/model/nodeDetail.ts';
 import { usedMemoryBytes } from '../../contract/model/nodeMemory.ts';
 import type { UsageLevels } from '../../contract/model/thresholds.ts';
 import type { ChartBlock, Line, Tile } from '../../contract/page.ts';
+import { usageTone } from '../pages/usageSpans.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { type NodeContext, notReported, usageText, usageTone } from './nodeContext.ts';
+import { type NodeContext, notReported, usageText } from './nodeContext.ts';
 import { nodePageMessages as messages } from './nodePageMessages.ts';
 
 type Values = readonly (number | null)[];

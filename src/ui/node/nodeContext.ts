@@ -1,13 +1,13 @@
 import { formatBytes, formatPercent } from '../../base/format.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import type { UsageLevels } from '../../contract/model/thresholds.ts';
-import { usageLevel } from '../../contract/model/usageLevel.ts';
 import type { Block, Line, Span, TextBlock } from '../../contract/page.ts';
-import { type StateView, type Tone, toneRank } from '../../contract/stateView.ts';
+import { type StateView, toneRank } from '../../contract/stateView.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { lastKnownState } from '../../domain/states/states.ts';
 import { text } from '../pages/blocks.ts';
 import { staleDataText, warningNotice } from '../pages/readNotice.ts';
+import { usageBar, usageTone } from '../pages/usageSpans.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { nodePageMessages as messages } from './nodePageMessages.ts';
 import type { Reading, ReadingOf } from './nodeReader.ts';
@@ -55,12 +55,6 @@ export function stateLine(state: StateView, isOutdated: boolean): Line {
   return [{ state: isOutdated && toneRank[state.tone] <= toneRank.busy ? lastKnownState(state) : state }];
 }
 
-/** Returns the tone of a usage that has reached an alarm threshold. */
-export function usageTone(ratio: number, levels: UsageLevels | null): Tone | null {
-  const level = levels === null ? null : usageLevel(ratio, levels);
-  return level === null ? null : level === 'critical' ? 'fail' : 'warn';
-}
-
 /** Returns a usage bar with its figures. */
 export function usageLine(
   usedBytes: number | null,
@@ -69,9 +63,7 @@ export function usageLine(
 ): readonly Span[] {
   if (usedBytes === null || !totalBytes) return notReported;
   const ratio = usedBytes / totalBytes;
-  const tone = usageTone(ratio, levels);
-  const meter: Span = tone === null ? { meter: ratio } : { meter: ratio, tone };
-  return [meter, usageText(usedBytes, totalBytes)];
+  return [usageBar(ratio, usageTone(ratio, levels)), usageText(usedBytes, totalBytes)];
 }
 
 export function usageText(usedBytes: number, totalBytes: number): string {

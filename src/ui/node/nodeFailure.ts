@@ -25,14 +25,9 @@ export function predictFailure({ model, entry, node, isOutdated }: NodeContext):
 
 /** Builds the section that summarizes what the node's failure would do. */
 export function failureSection(context: NodeContext, prediction: WhatIf | null): Block {
-  const { id, node, isOffline, isOutdated } = context;
+  const { id, node, isOutdated } = context;
   const title = messages.title({ node: nameText(node.name) });
-  if (prediction === null || isOutdated)
-    return section(
-      'failure',
-      title,
-      quietText(isOffline ? messages.alreadyOffline() : messages.unavailable()),
-    );
+  if (prediction === null || isOutdated) return section('failure', title, quietText(messages.unavailable()));
   const concerns = [
     ...reasonsFor(prediction.ceph, 'blocks', 'unsafe').map((reason) => plainText(reason)),
     ...prediction.targets.filter(isShortOfMemory).map((target) => lowMemoryWarning(nameText(target.node))),

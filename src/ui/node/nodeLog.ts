@@ -24,12 +24,16 @@ export function logBlocks({ reading }: NodeContext, filter: string): Block[] {
   return listContent(log, messages.empty(), (lines) => {
     const shown = matchingLines(lines, filter).slice(-maxRows).reverse();
     const total = lines.length;
-    if (shown.length === 0) return [quietText(messages.noMatches({ total }))];
-    return [
-      buttons(
+    const controls: Block = {
+      ...buttons(
         pageButton(logInputs.refresh, commonMessages.refresh()),
         pageButton(logInputs.copy, messages.copy()),
       ),
+      filter: { name: logInputs.filter, label: messages.filter(), value: filter },
+    };
+    if (shown.length === 0) return [controls, quietText(messages.noMatches({ total }))];
+    return [
+      controls,
       quietText(messages.scope({ count: shown.length, total, time: formatTime(log.readAtMs ?? 0) })),
       {
         kind: 'list',

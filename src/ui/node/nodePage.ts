@@ -11,13 +11,16 @@ import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
 import { pageBanners } from '../banners/pageBanners.ts';
 import type { ChangesPoller } from '../changes/changesPoller.ts';
 import { GuestTable } from '../guestTable/guestTable.ts';
+import { guestCountOn } from '../haStatus/guestCountCell.ts';
 import { menuTags } from '../operations/hiddenOperations.ts';
+import { overviewMessages } from '../overview/overviewMessages.ts';
 import { BasePage } from '../pages/basePage.ts';
-import { tabInput, tabs } from '../pages/blocks.ts';
+import { pageButton, tabInput, tabs } from '../pages/blocks.ts';
 import type { ContentBlock, PageContent, PageController, PageServices } from '../pages/pageController.ts';
 import { readOnlyState } from '../pages/readOnlyState.ts';
 import { RecentTasks } from '../tasks/recentTasks.ts';
 import { commonMessages } from '../text/commonMessages.ts';
+import { withHealthyTone } from '../text/healthyState.ts';
 import { nodeActions, nodeCommands } from './nodeActions.ts';
 import { type NodeContext, quietText } from './nodeContext.ts';
 import { diskBlocks } from './nodeDisks.ts';
@@ -27,8 +30,7 @@ import { networkBlocks } from './nodeNetwork.ts';
 import { nodePageMessages as messages } from './nodePageMessages.ts';
 import { NodeReader } from './nodeReader.ts';
 import { serviceBlocks } from './nodeServices.ts';
-import { summaryBlocks } from './nodeSummary.ts';
-import { nodeLogMessages } from './nodeTabMessages.ts';
+import { offlineSummaryBlocks, summaryBlocks } from './nodeSummary.ts';
 import { type NodeTab, nodeTabs } from './nodeTabs.ts';
 import { versionBlocks } from './nodeVersions.ts';
 
@@ -73,21 +75,22 @@ class NodePage extends BasePage implements PageController {
     const { model, entry, id, node } = context;
     const name = nameText(node.name);
     const cluster = clusterDisplayName(model, entry);
-    const state = model.state(id) ?? notReportedState();
-    const count = model.index(entry.id).guestsOn(node.name).size;
+    const state = withHealthyTone(model.state(id) ?? notReportedState());
+    const count = guestCountOn(model, entry.id, node.name);
     const isCountKnown =
       entry.record.sections.resources.state === 'read' && explainHiddenData(entry.record, 'guests') === null;
-    const filter = { name: logInputs.filter, label: nodeLogMessages.filter(), value: this.#logFilter };
     return {
       tab: messages.tab({ node: name, cluster }),
-      breadcrumb: [{ label: cluster, action: { kind: 'open', id: entry.id } }],
+      breadcrumb: [
+        pageButton('overview', overviewMessages.title()),
+        { label: cluster, action: { kind: 'open', id: entry.id } },
+      ],
       title: name,
       subtitle: '',
       state: [{ state }, ...stateDetails(context), ...readOnlyState(model, id)].flatMap((span, index) =>
         index === 0 ? [span] : [' ', span],
       ),
       ...nodeActions(context, this.#poller.snapshot(entry.connection.id)),
-      ...(this.#tab === 'log' ? { filter } : {}),
       banners: pageBanners(model, [entry], nowMs, id),
       tabs: tabs(this.#tab, {
         summary: messages.summaryTab(),
@@ -148,10 +151,11 @@ class NodePage extends BasePage implements PageController {
     const withIds = (blocks: readonly Block[]): PageBlock[] =>
       blocks.map((block, index) => ({
         ...block,
-        id: `${this.#tab}.${block.kind === 'list' ? 'list' : index}`,
+        id: `${this.#tab}.${block.kind === 'list' || block.kind === 'buttons' ? block.kind : index}`,
       }));
     switch (this.#tab) {
       case 'summary':
+        if (context.isOffline) return offlineSummaryBlocks(context, this.#reader.timeframe);
         this.#prediction ??= predictFailure(context);
         return summaryBlocks(context, this.#reader.timeframe, failureSection(context, this.#prediction));
       case 'guests':

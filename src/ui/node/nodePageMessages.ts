@@ -5,7 +5,7 @@ export const nodePageMessages = defineMessages('nodePage', {
   selectNode: 'Select a node to open',
   tab: '{node} on {cluster}',
   summary: '{node}: {state}',
-  uptime: '(up {duration})',
+  uptime: 'Uptime {duration}',
   notFound: 'Not found',
   notFoundExplanation:
     'This node is not listed. Its cluster may still be loading, or the node or its connection was removed.',
@@ -55,6 +55,7 @@ export const nodePageMessages = defineMessages('nodePage', {
   peakRates: 'Peak {incoming}/s / {outgoing}/s',
   noHistory: 'Proxmox has no load history for this time range.',
 
+  outage: 'Outage',
   system: 'System',
   resources: 'Usage',
   address: 'Address',
@@ -81,7 +82,6 @@ export const nodePageMessages = defineMessages('nodePage', {
 export const nodeFailureMessages = defineMessages('nodeFailure', {
   title: 'If {node} fails',
   details: 'Open What If',
-  alreadyOffline: 'The node is already offline. Its alarm lists the affected guests.',
   unavailable: 'No prediction is available, because the state of the cluster is not current.',
   quorum: 'Quorum',
   quorumHolds: 'Holds',

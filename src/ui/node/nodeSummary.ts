@@ -6,6 +6,7 @@ import { latestReportS } from '../../domain/model/recordHealth.ts';
 import { lrmState } from '../../domain/states/haStackStates.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
 import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
+import { alarmDetails } from '../alarms/alarmList.ts';
 import { columns, section, tabInput, tiles, timeframeDropdown } from '../pages/blocks.ts';
 import { drainStatusText } from '../prediction/drainStatus.ts';
 import { commonMessages } from '../text/commonMessages.ts';
@@ -23,14 +24,9 @@ import { nodePageMessages as messages } from './nodePageMessages.ts';
 /** Builds the Summary tab: the charts, the system's facts, the node's role, and the effect of its failure. */
 export function summaryBlocks(context: NodeContext, timeframe: LoadTimeframe, failure: Block): PageBlock[] {
   const [load, status] = [context.reading('load'), context.reading('status')];
-  const figures = loadTiles(context);
-  const hasNoHistory = load.data !== null && figures.every(({ chart }) => chart === undefined);
-  const [notice = hasNoHistory ? quietText(messages.noHistory()) : undefined] = readingNotices(load);
   const statusNotices = status.problem === load.problem ? [] : readingNotices(status);
   return [
-    { id: 'timeframe', ...timeframeDropdown(timeframe) },
-    tiles('load', ...figures),
-    ...(notice === undefined ? [] : [{ ...notice, id: 'loadNotice' }]),
+    ...loadBlocks(context, timeframe),
     columns(
       'facts',
       section('role', messages.role(), { kind: 'facts', facts: roleFacts(context) }),
@@ -38,6 +34,35 @@ export function summaryBlocks(context: NodeContext, timeframe: LoadTimeframe, fa
       section('system', messages.system(), ...statusNotices, { kind: 'facts', facts: systemFacts(context) }),
       section('usage', messages.resources(), { kind: 'facts', facts: usageFacts(context) }),
     ),
+  ];
+}
+
+/** Builds the Summary tab of an offline node, which leads with the affected guests and the next step. */
+export function offlineSummaryBlocks(context: NodeContext, timeframe: LoadTimeframe): PageBlock[] {
+  const { model, entry, id } = context;
+  const alarm = model.alarms.forCluster(entry.id).find(({ recordId }) => recordId === id);
+  const details = alarm === undefined ? [quietText(messages.nodeOffline())] : alarmDetails(model, alarm);
+  const known = systemFacts(context).filter(({ line }) => line !== notReported);
+  return [
+    columns('outage', section('outage', messages.outage(), ...details)),
+    ...loadBlocks(context, timeframe),
+    columns(
+      'facts',
+      section('role', messages.role(), { kind: 'facts', facts: roleFacts(context) }),
+      section('system', messages.system(), { kind: 'facts', facts: known }),
+    ),
+  ];
+}
+
+function loadBlocks(context: NodeContext, timeframe: LoadTimeframe): PageBlock[] {
+  const load = context.reading('load');
+  const figures = loadTiles(context);
+  const hasNoHistory = load.data !== null && figures.every(({ chart }) => chart === undefined);
+  const [notice = hasNoHistory ? quietText(messages.noHistory()) : undefined] = readingNotices(load);
+  return [
+    { id: 'timeframe', ...timeframeDropdown(timeframe) },
+    tiles('load', ...figures),
+    ...(notice === undefined ? [] : [{ ...notice, id: 'loadNotice' }]),
   ];
 }
 

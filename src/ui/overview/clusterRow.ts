@@ -1,10 +1,10 @@
 import { formatCount, formatPercent } from '../../base/format.ts';
 import { joinSentences } from '../../base/text.ts';
 import type { UsageLevels } from '../../contract/model/thresholds.ts';
-import { usageLevel } from '../../contract/model/usageLevel.ts';
 import type { Span } from '../../contract/page.ts';
 import type { PageAction } from '../../contract/panels.ts';
 import { type Tone, toneRank } from '../../contract/stateView.ts';
+import { timedText } from '../../contract/timedText.ts';
 import { needsAttention } from '../../domain/alarms/alarmProminence.ts';
 import { cpuText, freeCapacityText, ratioOf, type Usage } from '../../domain/fleet/clusterCapacity.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
@@ -12,6 +12,7 @@ import { nameText } from '../../domain/text/labels.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
 import { menuTags } from '../operations/hiddenOperations.ts';
 import { linkTo } from '../pages/blocks.ts';
+import { usageBar, usageTone } from '../pages/usageSpans.ts';
 import { severityCountsText } from '../text/alarmStatus.ts';
 import { toneIcons, toneLabels } from '../text/rowFormatting.ts';
 import type { ClusterFigures } from './clusterFigures.ts';
@@ -25,7 +26,14 @@ export interface ClusterRow extends ClusterFigures, ClusterTableRow {
 }
 
 /** The inputs that open the Guests page for a cluster. All but `all` are named after the preset that they select. */
-export const guestInputs = { all: 'guests', down: 'down', uncovered: 'noBackupJob' } as const;
+export const guestInputs = {
+  all: 'guests',
+  down: 'down',
+  uncovered: 'noBackupJob',
+  topCpu: 'topCpu',
+} as const;
+
+const dataAge = timedText((age) => messages.dataAge({ age }));
 
 /** A sparkline with fewer values would say less than a bar. */
 const minSparklineValues = 6;
@@ -60,6 +68,7 @@ export function clusterRow(
   return {
     ...figures,
     id,
+    tone: healthTone(figures),
     unfit: menuTags(model, id),
     hasBackupProblem: backups.tone === 'warn',
     cells: {
@@ -124,7 +133,10 @@ function countCell(count: number, tone: Tone, details: CellDetails): SortableCel
 }
 
 function nodesCell({ squares, nodes, context }: ClusterFigures): SortableCell {
-  if (squares.length === 0) return { line: [{ state: context.freshness }], key: null };
+  const { freshness, lastKnown } = context;
+  // The age of stale data says more than one unknown mark per node.
+  if (lastKnown === 'stale') return { line: [{ state: { ...freshness, timedLabel: dataAge } }], key: null };
+  if (squares.length === 0) return { line: [{ state: freshness }], key: null };
   const label = nodes === null ? messages.nodesUnknown() : messages.nodesSummary({ ...nodes });
   return { line: [{ squares, label }], key: squares.length };
 }
@@ -141,12 +153,11 @@ function usageCell(
   details: CellDetails,
   history: readonly (number | null)[] = [],
 ): SortableCell {
-  const level = usageLevel(ratio, levels);
-  const tone = level === null ? null : level === 'critical' ? 'fail' : 'warn';
+  const tone = usageTone(ratio, levels);
   const chart: Span =
     history.filter((value) => value !== null).length >= minSparklineValues
       ? { sparkline: history }
-      : { meter: ratio, ...(tone === null ? {} : { tone }) };
+      : usageBar(ratio, tone);
   return { line: [chart, { toned: formatPercent(ratio), tone: tone ?? 'calm', ...details }], key: ratio };
 }
 

@@ -1,5 +1,7 @@
 import { compareNatural } from '../../base/text.ts';
 import type { Line, ListBlock, ListColumn } from '../../contract/page.ts';
+import type { Tone } from '../../contract/stateView.ts';
+import { isProblemTone } from '../../domain/states/states.ts';
 import { alarmViewMessages } from '../alarms/alarmViewMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { overviewMessages as messages } from './overviewMessages.ts';
@@ -31,6 +33,7 @@ export interface SortableCell {
 export interface ClusterTableRow {
   readonly id: string;
   readonly name: string;
+  readonly tone: Tone;
   /** Operations to hide from the row's context menu. */
   readonly unfit: string;
   readonly cells: Readonly<Record<ColumnId, SortableCell>>;
@@ -72,8 +75,9 @@ export function clusterTable(
       isTitleRequired: id !== 'nodes',
       sort: { order: id === column ? order : null, action: { kind: 'input', name: 'sort', value: id } },
     })),
-    rows: sorted.map(({ id, unfit, cells }) => ({
+    rows: sorted.map(({ id, tone, unfit, cells }) => ({
       id,
+      ...(isProblemTone(tone) ? { tone } : {}),
       record: id,
       unfit,
       cells: columnIds.map((columnId) => cells[columnId].line),

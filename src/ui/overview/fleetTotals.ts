@@ -1,7 +1,8 @@
 import { formatBytes, formatCount, formatPercent } from '../../base/format.ts';
-import type { Span, Tile } from '../../contract/page.ts';
+import type { Line, Span, Tile } from '../../contract/page.ts';
 import type { Tone } from '../../contract/stateView.ts';
 import { ratioOf, type Usage } from '../../domain/fleet/clusterCapacity.ts';
+import { usageFigure } from '../pages/usageSpans.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { type ClusterRow, healthTone } from './clusterRow.ts';
 import { overviewMessages as messages } from './overviewMessages.ts';
@@ -68,7 +69,7 @@ function joined(spans: readonly Span[]): Span[] {
 function total<Key extends string>(
   label: string,
   figures: readonly (Readonly<Record<Key, number>> | null)[],
-  format: (sum: (key: Key) => number) => readonly [value: string, detail: readonly Span[]],
+  format: (sum: (key: Key) => number) => readonly [value: Line, detail: readonly Span[]],
 ): Tile {
   const known = figures.filter((figure) => figure !== null);
   if (known.length === 0) return { label, value: [{ quiet: commonMessages.unknown() }] };
@@ -105,7 +106,7 @@ function usageTile(
 ): Tile {
   return total(label, usages, (sum) => {
     const ratio = ratioOf({ used: sum('used'), max: sum('max') });
-    return [ratio === null ? commonMessages.unknown() : formatPercent(ratio), [describe(sum('max'))]];
+    return [ratio === null ? commonMessages.unknown() : usageFigure(ratio, null), [describe(sum('max'))]];
   });
 }
 
@@ -119,9 +120,10 @@ function backupTile(rows: readonly ClusterRow[]): Tile {
     // Rounded down, so that 100% means every guest.
     const value = sum('total') === 0 ? '–' : formatPercent(Math.floor((100 * covered) / sum('total')) / 100);
     const failing = rows.filter(({ hasBackupProblem }) => hasBackupProblem).length;
-    return [
-      value,
-      counts([failing, messages.backupProblems, 'warn'], [sum('uncovered'), messages.withoutJob]),
-    ];
+    const details = counts(
+      [failing, messages.backupProblems, 'warn'],
+      [sum('uncovered'), messages.withoutJob],
+    );
+    return [value, details.length > 0 ? details : [messages.ofGuests({ count: sum('total') })]];
   });
 }

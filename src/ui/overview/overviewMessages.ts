@@ -4,7 +4,6 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 export const overviewMessages = defineMessages('overview', {
   title: 'Overview',
   filter: 'Filter clusters',
-  demo: 'Demo data',
   stageFailure: 'Simulate Failure',
   notCurrent: '{count} {count:cluster|clusters} not up to date',
 
@@ -35,8 +34,9 @@ export const overviewMessages = defineMessages('overview', {
   stoppedCount: '{count} stopped',
   ofCores: 'of {cores} cores',
   ofTotal: 'of {total}',
-  inBackupJob: 'Guests in a backup job',
+  inBackupJob: 'Backup coverage',
   backupProblems: '{count} {count:cluster|clusters} with problems',
+  ofGuests: 'of {count} {count:guest|guests}',
   withoutJob: '{count} without a job',
   partial: 'No data from {count} {count:cluster|clusters}',
 
@@ -61,6 +61,7 @@ export const overviewMessages = defineMessages('overview', {
   healthy: 'Healthy',
   nodeState: '{node}: {state}',
   nodesSummary: '{online} of {total} nodes online',
+  dataAge: '{age} old',
   nodesUnknown: 'The state of the nodes is unknown.',
   voteCounts: '{votes}/{expected}',
   probably: 'Probably',

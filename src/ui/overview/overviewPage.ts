@@ -9,6 +9,7 @@ import { BasePage } from '../pages/basePage.ts';
 import { pageButton, section, text, tiles } from '../pages/blocks.ts';
 import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
 import { parsePageParams } from '../pages/pageParams.ts';
+import { type RankingOptions, Rankings } from '../rankings/rankings.ts';
 import { matchesWords } from '../text/matchesWords.ts';
 import { type ClusterRow, guestInputs } from './clusterRow.ts';
 import { ClusterRowCache } from './clusterRowCache.ts';
@@ -24,7 +25,18 @@ const commands: ReadonlyMap<string, string> = new Map([
   ['addConnection', 'proxbox.connection.add'],
   ['startDemo', 'proxbox.demo.start'],
   ['stageFailure', 'proxbox.demo.stageFailure'],
+  ['capacity', 'proxbox.cluster.capacity'],
 ]);
+
+const rankingOptions: RankingOptions = {
+  location: 'cluster',
+  lists: [
+    { name: 'guestCpu', showAll: { kind: 'input', name: guestInputs.topCpu, value: '' } },
+    { name: 'storage', showAll: { kind: 'input', name: 'capacity', value: '' } },
+    { name: 'nodeCpu' },
+    { name: 'nodeMemory' },
+  ],
+};
 
 /** Opens the Overview. Its key holds the order of the clusters, so that the order survives a reload. */
 export function openOverviewPage(pageKey: string, services: PageServices): PageController {
@@ -36,6 +48,7 @@ class OverviewPage extends BasePage implements PageController {
   readonly #services: PageServices;
   readonly #alarms: AlarmList;
   readonly #rows: ClusterRowCache;
+  readonly #rankings: Rankings;
   #order: ClusterOrder;
   #filter = '';
 
@@ -46,6 +59,7 @@ class OverviewPage extends BasePage implements PageController {
     this.#order = order;
     this.#alarms = new AlarmList(services);
     this.#rows = new ClusterRowCache(model, clock);
+    this.#rankings = new Rankings(model, rankingOptions);
     this.disposables.add(model.onDidChangeNow((change) => this.#rows.invalidate(change)));
     this.disposables.add(
       model.onDidChange(({ ticked }) => {
@@ -71,6 +85,10 @@ class OverviewPage extends BasePage implements PageController {
     if (model.connections.length === 0)
       return { ...head, state: '', buttons: [], summary: '', blocks: [welcomeSection()] };
     const rows = this.#rows.rows();
+    const shown = rows.filter(({ name, nodeNames, entry }) =>
+      matchesWords(this.#filter, () => [name, entry.record.name, ...nodeNames]),
+    );
+    const entries = shown.map(({ entry }) => entry);
     const alarms = model.alarms.all();
     const notices = [...noticeBanners(model, model.clusters(), nowMs), ...emptyConnectionBanners(model)];
     const hasDemo = model.connections.some(({ kind }) => kind === 'demo');
@@ -79,14 +97,16 @@ class OverviewPage extends BasePage implements PageController {
     );
     return {
       ...head,
-      state: headState(rows, notices, hasDemo),
+      state: headState(rows, notices),
+      banners: notices.filter(({ badge }) => badge !== undefined),
       filter: { name: 'filter', label: messages.filter(), value: this.#filter },
       buttons: hasDemo ? [{ ...pageButton('stageFailure', messages.stageFailure()), isPrimary: true }] : [],
       summary: announceAlarms(model, alarms),
       blocks: [
         ...(rows.length === 0 ? [] : [tiles('totals', ...fleetTotals(rows, missing.length))]),
         alarmSection(model, alarms, this.#alarms),
-        this.#clusterSection(rows, nowMs),
+        this.#clusterSection(rows, shown, nowMs),
+        ...(entries.length === 0 ? [] : [this.#rankings.block(entries, nowMs)]),
         ...(notices.length === 0 ? [] : [noticeSection(notices)]),
       ],
     };
@@ -98,6 +118,7 @@ class OverviewPage extends BasePage implements PageController {
     const command = commands.get(name);
     if (command !== undefined) return run(command);
     if (name === guestInputs.all) return run('proxbox.showGuests', { clusterId: value });
+    if (name === guestInputs.topCpu) return run('proxbox.showGuests', { preset: name });
     if (name === guestInputs.down || name === guestInputs.uncovered)
       return run('proxbox.showGuests', { clusterId: value, preset: name });
     const column = name === 'sort' ? columnIds.find((id) => id === value) : undefined;
@@ -107,14 +128,11 @@ class OverviewPage extends BasePage implements PageController {
     this.changed.fire();
   }
 
-  #clusterSection(rows: readonly ClusterRow[], nowMs: number): PageBlock {
-    const shown = rows.filter(({ name, nodeNames, entry }) =>
-      matchesWords(this.#filter, () => [name, entry.record.name, ...nodeNames]),
-    );
+  #clusterSection(rows: readonly ClusterRow[], shown: readonly ClusterRow[], nowMs: number): PageBlock {
     const empty = this.#services.model.connections.filter(
       ({ connection }) => connection.store.list('clusters').size === 0,
     );
-    return section(
+    const block = section(
       'clusters',
       shown.length === rows.length
         ? messages.clusters()
@@ -123,10 +141,12 @@ class OverviewPage extends BasePage implements PageController {
       shown.length === 0 && rows.length > 0 ? text(messages.noMatch()) : null,
       ...empty.map((connection) => text(emptyConnectionLine(connection, nowMs))),
     );
+    // The table's first heading says the same, and the space holds another cluster.
+    return { ...block, isTitleHidden: shown.length === rows.length && rows.length > 0 };
   }
 }
 
-function headState(rows: readonly ClusterRow[], notices: readonly Banner[], hasDemo: boolean): Span[] {
+function headState(rows: readonly ClusterRow[], notices: readonly Banner[]): Span[] {
   const current = rows.filter(({ context }) => context.lastKnown !== 'stale');
   const loaded = current.filter(({ context }) => context.lastKnown !== 'neverRead');
   const warnings = notices.filter(({ tone }) => tone !== 'calm');
@@ -148,6 +168,5 @@ function headState(rows: readonly ClusterRow[], notices: readonly Banner[], hasD
       .join('\n');
     spans.push({ badge: messages.noticeCount({ count: warnings.length }), tone: 'warn', hint });
   }
-  if (hasDemo) spans.push({ badge: messages.demo(), tone: 'busy' });
   return spans.flatMap((span) => [span, ' ']);
 }

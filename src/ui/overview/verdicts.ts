@@ -67,7 +67,7 @@ export function toleranceVerdict(model: FleetModel, { entry, context }: ClusterF
 }
 
 /** Returns the health of a cluster's Ceph. */
-export function cephVerdict(model: FleetModel, { entry, context }: ClusterFigures): Verdict {
+export function cephVerdict(model: FleetModel, { entry, context, storage }: ClusterFigures): Verdict {
   const { ceph } = entry.record;
   if (context.lastKnown !== null) return stale;
   if (ceph === null) {
@@ -75,7 +75,10 @@ export function cephVerdict(model: FleetModel, { entry, context }: ClusterFigure
     const hasCephStorage = [...model.index(entry.id).ids.storage].some((id) =>
       ['rbd', 'cephfs'].includes(model.storage(id)?.type ?? ''),
     );
-    return hasCephStorage ? unknown(messages.valueUnknown()) : notApplicable(messages.noCeph());
+    // Without the list of storages, the cluster may use Ceph too.
+    return hasCephStorage || storage === null
+      ? unknown(messages.valueUnknown())
+      : notApplicable(messages.noCeph());
   }
   const { code, label, tone, explanation: hint } = cephState(ceph, model.offlineNodes(entry.id));
   if (tone === 'unknown') return unknown(hint);

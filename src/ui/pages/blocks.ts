@@ -15,7 +15,7 @@ import type {
   TilesBlock,
 } from '../../contract/page.ts';
 import type { ActionButton, Banner } from '../../contract/panels.ts';
-import type { StateView } from '../../contract/stateView.ts';
+import type { StateView, Tone } from '../../contract/stateView.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import type { LiveTable, TableSource } from './pageController.ts';
 
@@ -114,14 +114,22 @@ export function columns(id: string, ...blocks: readonly (Block | null)[]): Colum
 /** The name of the input that selects a tab. */
 export const tabInput = 'tab';
 
-/** Creates the tabs of a page from their labels by value, skipping `null` labels. */
+/**
+ * Creates the tabs of a page from their labels by value, skipping `null` labels.
+ *
+ * @param tones marks the tabs that show a problem.
+ */
 export function tabs(
   selected: string,
   labels: Readonly<Record<string, string | null>>,
+  tones: Readonly<Partial<Record<string, Tone>>> = {},
 ): NonNullable<PageHead['tabs']> {
-  const options = Object.entries(labels).flatMap(([value, label]) =>
-    label === null ? [] : [{ value, label, isSelected: value === selected }],
-  );
+  const options = Object.entries(labels).flatMap(([value, label]) => {
+    const tone = tones[value];
+    return label === null
+      ? []
+      : { value, label, isSelected: value === selected, ...(tone === undefined ? {} : { tone }) };
+  });
   return { name: tabInput, options };
 }
 

@@ -15,6 +15,16 @@ export function warningNotice(...sentences: readonly (string | null)[]): TextBlo
   ]);
 }
 
+/** More would push a table off the screen when many clusters or nodes fail at once. */
+const maxNotices = 3;
+
+/** Joins the first notices of a table and counts the rest. Returns `null` if there are none. */
+export function tableNotice(notices: readonly string[]): string | null {
+  if (notices.length === 0) return null;
+  const count = notices.length - maxNotices;
+  return [...notices.slice(0, maxNotices), ...(count > 0 ? [messages.omitted({ count })] : [])].join(' ');
+}
+
 /** Explains why a page's request to the aggregator failed, and what to do. */
 export function requestErrorText(error: FleetError): string {
   if (error.code === 'notOffered') return messages.notOffered();

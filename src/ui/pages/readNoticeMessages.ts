@@ -5,5 +5,6 @@ export const readNoticeMessages = defineMessages('readNotice', {
   warning: 'Warning',
   notOffered:
     'This server does not provide this data. Update the aggregator, or connect to the cluster directly.',
+  omitted: '{count} more {count:notice is|notices are} not shown.',
   staleData: 'The data shown is from {time}.',
 });

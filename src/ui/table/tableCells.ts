@@ -1,12 +1,13 @@
 import { formatPercent } from '../../base/format.ts';
 import type { UsageLevels } from '../../contract/model/thresholds.ts';
-import { usageLevel } from '../../contract/model/usageLevel.ts';
 import type { Cell } from '../../contract/panels.ts';
 import { type StateView, toneRank } from '../../contract/stateView.ts';
 import { stateMessages } from '../../domain/states/stateMessages.ts';
 import { timedLabelOf } from '../../domain/states/states.ts';
 import { nameText } from '../../domain/text/labels.ts';
+import { usageTone } from '../pages/usageSpans.ts';
 import { commonMessages } from '../text/commonMessages.ts';
+import { withHealthyTone } from '../text/healthyState.ts';
 
 /** Factory functions for common table cells. */
 
@@ -24,7 +25,12 @@ export function stateCell(state: StateView): Cell {
 
 /** Creates a state cell whose icon is green in the normal state, for a column that shows a record's health. */
 export function healthCell(state: StateView): Cell {
-  return { ...stateCell(state), ...(state.tone === 'calm' ? { tone: 'ok' } : {}) };
+  return { ...stateCell(state), tone: withHealthyTone(state).tone };
+}
+
+/** Creates a cell that links to the page of a record. */
+export function linkCell(id: string, text: string): Cell {
+  return { text, action: { kind: 'open', id } };
 }
 
 /** Creates a cell for an unknown value, with the reason as its tooltip. */
@@ -32,14 +38,15 @@ export function unknownCell(hint: string): Cell {
   return { text: commonMessages.unknown(), hint, sort: -1 };
 }
 
-/** Creates a percentage cell, which gets the warning tone once the usage reaches a threshold. */
+/** Creates a percentage cell, which is colored once the usage reaches a threshold. */
 export function ratioCell(ratio: number | null, levels: UsageLevels, hint: string | null): Cell {
   if (ratio === null) return unknownCell(stateMessages.notReportedExplanation());
+  const tone = usageTone(ratio, levels);
   return {
     text: formatPercent(ratio),
     ratio,
     sort: ratio,
-    ...(usageLevel(ratio, levels) === null ? {} : { tone: 'warn' }),
+    ...(tone === null ? {} : { tone }),
     ...(hint === null ? {} : { hint }),
   };
 }

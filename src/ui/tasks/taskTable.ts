@@ -10,7 +10,8 @@ import { explainFleetError } from '../../domain/text/errorText.ts';
 import { guestLabel, nameText } from '../../domain/text/labels.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
 import { taskName, taskState } from '../changes/guestTasks.ts';
-import { stateCell } from '../table/tableCells.ts';
+import { tableNotice } from '../pages/readNotice.ts';
+import { linkCell, stateCell } from '../table/tableCells.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { formatTimestamp } from '../timeline/timeText.ts';
 import { failedTaskMessages } from './failedTaskMessages.ts';
@@ -59,7 +60,7 @@ export function failedTaskTable(
         : warnings.length === 0
           ? failedTaskMessages.empty()
           : failedTaskMessages.emptyIncomplete(),
-    notice: warnings.length === 0 ? null : warnings.join(' '),
+    notice: tableNotice(warnings),
     sortedBy: 'time',
     groupings: [
       { key: 'task', label: failedTaskMessages.task() },
@@ -89,8 +90,8 @@ function taskRow(model: FleetModel, entry: ClusterEntry, task: FailedTask, nowMs
       time: { text: formatTimestamp(startMs, nowMs), sort: startMs },
       task: { text: taskLabel },
       result: stateCell(state),
-      node: { text: node },
-      cluster: { text: cluster },
+      node: task.node === null ? { text: node } : linkCell(model.nodeId(entry.id, task.node), node),
+      cluster: linkCell(entry.id, cluster),
       took: task.endS === null ? { text: '' } : { text: formatAge((task.endS - (task.startS ?? 0)) * 1000) },
       user: { text: user },
     },

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { ClientError } from '../../../src/client/clientError.ts';
 import type { Block, LineFact } from '../../../src/contract/page.ts';
 import { stateMessages } from '../../../src/domain/states/stateMessages.ts';
+import { alarmViewMessages } from '../../../src/ui/alarms/alarmViewMessages.ts';
 import { logInputs } from '../../../src/ui/node/nodeLog.ts';
 import { nodeFailureMessages, nodePageMessages } from '../../../src/ui/node/nodePageMessages.ts';
 import {
@@ -14,6 +15,7 @@ import { nodeTabs } from '../../../src/ui/node/nodeTabs.ts';
 import type { ContentBlock, PageContent } from '../../../src/ui/pages/pageController.ts';
 import { readNoticeMessages } from '../../../src/ui/pages/readNoticeMessages.ts';
 import { taskListMessages } from '../../../src/ui/tasks/taskListMessages.ts';
+import { commonMessages } from '../../../src/ui/text/commonMessages.ts';
 import { buildError, buildGuest, buildOfflineNode, builtAtMs } from '../../support/fleetBuilders.ts';
 import { messagePattern } from '../../support/messagePattern.ts';
 import { nodePageFleet, showNodePage } from '../../support/nodePageHarness.ts';
@@ -42,7 +44,7 @@ describe('the node page', () => {
   it('has a breadcrumb, four actions and a chart for CPU, memory and network', async () => {
     const { content, input, commands } = await showNodePage();
     const { breadcrumb, buttons, menus = [], blocks } = content();
-    assert.deepEqual(breadcrumb?.[0]?.action, { kind: 'open', id: 'cluster:demo.prod' });
+    assert.deepEqual(breadcrumb?.at(-1)?.action, { kind: 'open', id: 'cluster:demo.prod' });
     assert.equal(buttons.length + menus.length, 4);
     const tiles = blocks.flatMap((block) => (block.kind === 'tiles' ? block.tiles : []));
     assert.deepEqual(
@@ -98,8 +100,17 @@ describe('the node page', () => {
     assert.match(text(), messagePattern(nodePageMessages.offline));
     assert.match(text(), messagePattern(readNoticeMessages.staleData));
     assert.ok(content().buttons.every(({ off }) => typeof off === 'string'));
-    await input('tab', 'summary');
-    assert.match(text(), messagePattern(nodeFailureMessages.alreadyOffline));
+  });
+
+  it('leads with the affected guests and the next step while the node is offline', async () => {
+    const { content, connection, model } = await showNodePage();
+    connection.change({ nodes: [buildOfflineNode('pve1', builtAtMs - 48_000)] });
+    model.flushChanges();
+    const outage = { ...content(), blocks: content().blocks.slice(0, 1) };
+    assert.match(fact(outage, commonMessages.guests()), /guest:demo.prod\/103/);
+    assert.ok(fact(outage, alarmViewMessages.nextStep()).includes(stateMessages.checkPowerAndNetwork()));
+    assert.throws(() => fact(content(), nodeFailureMessages.quorum()));
+    assert.ok(content().blocks.some(({ kind }) => kind === 'tiles'));
   });
 
   it('names the privilege that the system log needs', async () => {

@@ -23,6 +23,7 @@ export const themes = {
     border: '#454545',
     focus: '#0078d4',
     red: '#f14c4c',
+    error: '#f14c4c',
     yellow: '#cca700',
     blue: '#3794ff',
     green: '#89d185',
@@ -40,7 +41,8 @@ export const themes = {
     border: '#c8c8c8',
     focus: '#005fb8',
     red: '#c72e2f',
-    yellow: '#855f00',
+    error: '#e51400',
+    yellow: '#b26a00',
     blue: '#1a5cff',
     green: '#388a34',
     purple: '#652d90',
@@ -57,6 +59,7 @@ export const themes = {
     border: '#6fc3df',
     focus: '#f38518',
     red: '#f14c4c',
+    error: '#f48771',
     yellow: '#cca700',
     blue: '#3794ff',
     green: '#89d185',
@@ -75,6 +78,7 @@ export const themes = {
     border: '#0f4a85',
     focus: '#006bbd',
     red: '#b5200d',
+    error: '#b5200d',
     yellow: '#855f00',
     blue: '#1a5cff',
     green: '#374e06',
@@ -180,7 +184,7 @@ export async function openPage(width = 1280, bundle: BundleName = 'page'): Promi
     },
     async setTheme(theme) {
       const colors = themes[theme];
-      const css = `:root{--vscode-editor-background:${colors.background};--vscode-foreground:${colors.foreground};--vscode-descriptionForeground:${colors.description};--vscode-widget-border:${colors.border};--vscode-focusBorder:${colors.focus};--vscode-charts-red:${colors.red};--vscode-charts-yellow:${colors.yellow};--vscode-proxbox-warning:${colors.yellow};--vscode-charts-blue:${colors.blue};--vscode-charts-green:${colors.green};--vscode-charts-purple:${colors.purple};--vscode-textLink-foreground:${colors.link};--vscode-input-background:${colors.background};--vscode-input-foreground:${colors.foreground};--vscode-editorWidget-background:${colors.background};--vscode-dropdown-background:${colors.background};--vscode-dropdown-foreground:${colors.foreground};--vscode-settings-dropdownBackground:${colors.background};--vscode-settings-dropdownForeground:${colors.foreground};--vscode-font-family:sans-serif;--vscode-font-weight:400;--vscode-font-size:13px;--vscode-button-secondaryBackground:${colors.secondButton};--vscode-button-background:${colors.button};--vscode-button-foreground:${colors.buttonText};--vscode-button-secondaryForeground:${colors.foreground}${colors.danger === null ? '' : `;--vscode-statusBarItem-errorBackground:${colors.danger};--vscode-statusBarItem-errorForeground:#ffffff`}}`;
+      const css = `:root{--vscode-editor-background:${colors.background};--vscode-foreground:${colors.foreground};--vscode-descriptionForeground:${colors.description};--vscode-widget-border:${colors.border};--vscode-focusBorder:${colors.focus};--vscode-charts-red:${colors.red};--vscode-editorError-foreground:${colors.error};--vscode-charts-yellow:${colors.yellow};--vscode-proxbox-warning:${colors.yellow};--vscode-charts-blue:${colors.blue};--vscode-charts-green:${colors.green};--vscode-charts-purple:${colors.purple};--vscode-textLink-foreground:${colors.link};--vscode-input-background:${colors.background};--vscode-input-foreground:${colors.foreground};--vscode-editorWidget-background:${colors.background};--vscode-dropdown-background:${colors.background};--vscode-dropdown-foreground:${colors.foreground};--vscode-settings-dropdownBackground:${colors.background};--vscode-settings-dropdownForeground:${colors.foreground};--vscode-font-family:sans-serif;--vscode-font-weight:400;--vscode-font-size:13px;--vscode-button-secondaryBackground:${colors.secondButton};--vscode-button-background:${colors.button};--vscode-button-foreground:${colors.buttonText};--vscode-button-secondaryForeground:${colors.foreground}${colors.danger === null ? '' : `;--vscode-statusBarItem-errorBackground:${colors.danger};--vscode-statusBarItem-errorForeground:#ffffff`}}`;
       await page.evaluate(
         `document.getElementById('theme').textContent = ${JSON.stringify(css)}; document.body.className = 'theme-${theme}';`,
       );

@@ -56,6 +56,15 @@ describe('the active alarms on the Alarms page', () => {
     assert.deepEqual(view.commands, [['proxbox.alarm.silence', 'node:c0.prod/pve2']]);
   });
 
+  it('show the next step without being expanded, until they are acknowledged', () => {
+    const view = openAlarms();
+    const hasNextStep = () =>
+      view.column(messages.summary())[0]?.includes(stateMessages.checkPowerAndNetwork());
+    assert.equal(hasNextStep(), true);
+    view.model.alarms.acknowledgements.add(view.model.alarms.all().slice(0, 1), 'mira', builtAtMs);
+    assert.equal(hasNextStep(), false);
+  });
+
   it('keep their place and name the user when they are acknowledged', async () => {
     const view = openAlarms();
     view.model.alarms.acknowledgements.add(view.model.alarms.all().slice(0, 1), 'mira', builtAtMs);

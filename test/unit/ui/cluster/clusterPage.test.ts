@@ -20,6 +20,7 @@ import {
   builtAtMs,
   joinFleets,
 } from '../../../support/fleetBuilders.ts';
+import { buildBackups } from '../../../support/overviewFleet.ts';
 import { buildTroubledFleet, failedBackupUpid } from '../../../support/troubledCluster.ts';
 import { assertIncludes } from '../expectedTexts.ts';
 import { onlyConnection, openModel } from '../support.ts';
@@ -69,6 +70,21 @@ describe('the cluster page', () => {
     const page = openClusterPage(prod, setUp(buildFleet()).services);
     assert.ok(page);
     assert.equal(selectedTab(page.build(builtAtMs)), 'ha');
+  });
+
+  it('marks the tabs that show a problem', () => {
+    const marked = (fleet: FleetRecords) =>
+      open(fleet)
+        .build()
+        .tabs?.options.flatMap(({ value, tone }) => (tone === undefined ? [] : value));
+    assert.deepEqual(marked(buildTroubledFleet()), ['storage', 'backups']);
+    assert.deepEqual(marked(buildFleet()), []);
+  });
+
+  it('does not count templates as guests of a node', () => {
+    const guests = [buildGuest(101), buildGuest(900, { template: true, status: 'stopped' })];
+    const [row] = open({ ...buildFleet(), guests }).table('nodeList').rows;
+    assert.equal(row?.cells.guests?.text, '1');
   });
 
   it('opens the Overview in place of a saved page of all clusters', () => {
@@ -232,6 +248,18 @@ describe('the Backups tab', () => {
     );
     assertIncludes(text(), commonMessages.usedOfTotal({ used: 2, total: 3 }));
     assertIncludes(text(), 'guest-103');
+  });
+
+  it('gives no all-clear while the state of a job is unknown', () => {
+    const emptyText = (state: 'ok' | 'unknown'): string => {
+      const jobs = buildBackups().jobs?.map((job) => ({ ...job, state })) ?? [];
+      const fleet = buildFleet('prod', { backups: buildBackups({ jobs }), failedBackups: [] });
+      return open(fleet, 'backups').table('backupProblems').empty;
+    };
+    assert.deepEqual(
+      [emptyText('ok'), emptyText('unknown')],
+      [messages.noBackupProblems(), messages.backupProblemsUnknown()],
+    );
   });
 
   it('gives no all-clear if the server does not report backups', () => {

@@ -117,6 +117,9 @@ describe('the Overview', () => {
     ])
       assert.equal(view.column(title)[0], messages.valueStale(), title);
     assert.equal(view.column(messages.down())[0], messages.downUnknown());
+    const age = view.lists()[1]?.rows[0]?.cells[1]?.[0];
+    assert.ok(typeof age === 'object' && 'state' in age);
+    assert.equal(age.state.sinceMs, builtAtMs - 600_000);
     assert.deepEqual(view.tile(messages.nodesOnline()), [
       messages.onlineOfTotal({ online: 3, total: 3 }),
       messages.partial({ count: 1 }),
@@ -135,10 +138,19 @@ describe('the Overview', () => {
 
   it('distinguishes healthy, absent and unreported Ceph', () => {
     const unreported = { ...buildSite('c'), storages: [buildStorage('ceph', { cluster: 'c', node: null })] };
-    const view = openOverview(buildSite('a', { cluster: { ceph: buildCeph() } }), buildSite('b'), unreported);
+    const view = openOverview(
+      buildSite('a', { cluster: { ceph: buildCeph() } }),
+      buildSite('b'),
+      unreported,
+      {
+        ...buildSite('d'),
+        storages: [],
+      },
+    );
     assert.deepEqual(view.column(messages.ceph()), [
       cephStateMessages.healthy(),
       '–',
+      messages.valueUnknown(),
       messages.valueUnknown(),
     ]);
   });

@@ -1,0 +1,55 @@
+import { type Tone, toneRank } from '../../contract/stateView.ts';
+import type { Alarm } from '../../domain/alarms/alarm.ts';
+import type { AlarmKind } from '../../domain/alarms/alarmKinds.ts';
+import { toneOfAlarm } from '../../domain/alarms/alarmProminence.ts';
+import { isProblemTone } from '../../domain/states/states.ts';
+import { type ClusterTab, clusterTabs } from './clusterPageKey.ts';
+
+/** The alarms whose cause each tab shows. */
+const kindsByTab: Readonly<Record<ClusterTab, readonly AlarmKind[]>> = {
+  nodes: ['nodeLost', 'nodeFailing', 'nodeFlapping', 'nodeExhausted', 'nodeSilent', 'plannedOutage'],
+  guests: ['guestHalted', 'guestOff'],
+  ha: [
+    'quorumLost',
+    'splitView',
+    'deviceLost',
+    'resourceError',
+    'resourceStuck',
+    'haOff',
+    'managerSilent',
+    'ruleBroken',
+  ],
+  storage: [
+    'storageFull',
+    'storageAway',
+    'thinMetadataFull',
+    'zfsPoolUnhealthy',
+    'diskFailing',
+    'diskWornOut',
+    'cephBlocked',
+    'cephError',
+    'cephDegraded',
+    'cephWarning',
+    'replicationFailed',
+    'replicationHanging',
+    'replicationStale',
+    'replicationIncomplete',
+  ],
+  backups: ['backupFailed', 'backupHanging', 'backupMissed', 'backupTooOld'],
+  tasks: [],
+};
+
+/** Returns the tone of the most severe problem on each tab that has one. */
+export function tabTones(alarms: readonly Alarm[]): Partial<Record<ClusterTab, Tone>> {
+  return Object.fromEntries(
+    clusterTabs.flatMap((tab) =>
+      alarms
+        .filter(({ kind }) => kindsByTab[tab].includes(kind))
+        .map(toneOfAlarm)
+        .filter(isProblemTone)
+        .sort((a, b) => toneRank[b] - toneRank[a])
+        .slice(0, 1)
+        .map((tone) => [tab, tone]),
+    ),
+  );
+}

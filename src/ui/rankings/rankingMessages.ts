@@ -1,0 +1,15 @@
+import { defineMessages } from '../../base/messageCatalog.ts';
+
+/** Texts of the lists of the most used guests, nodes and storages. */
+export const rankingMessages = defineMessages('ranking', {
+  guestCpu: 'Guests with the highest CPU usage',
+  guestMemory: 'Guests with the highest memory usage',
+  nodeCpu: 'Nodes with the highest CPU usage',
+  nodeMemory: 'Nodes with the highest memory usage',
+  storage: 'Fullest storages',
+  showAll: 'Show All',
+  name: 'Name',
+  location: 'Location',
+  usage: 'Usage',
+  noData: 'No current data.',
+});

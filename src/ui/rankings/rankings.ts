@@ -1,0 +1,88 @@
+import { formatPercent } from '../../base/format.ts';
+import type { Block, ListRow, PageBlock, Span } from '../../contract/page.ts';
+import type { PageAction } from '../../contract/panels.ts';
+import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
+import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { nameText } from '../../domain/text/labels.ts';
+import { menuTags } from '../operations/hiddenOperations.ts';
+import { columns, linkTo, section, text } from '../pages/blocks.ts';
+import { usageBar } from '../pages/usageSpans.ts';
+import { type RankedRecord, type RankingName, rankers } from './rankedRecords.ts';
+import { rankingMessages as messages } from './rankingMessages.ts';
+
+/** Ranking after every poll would move the rows under the pointer. */
+export const rankingIntervalMs = 15_000;
+
+export interface RankingOptions {
+  /** What each row names besides its record. */
+  readonly location: 'cluster' | 'node';
+  /** The lists, in order, each with the action that shows all of its records. */
+  readonly lists: readonly { readonly name: RankingName; readonly showAll?: PageAction }[];
+}
+
+/** Short lists of the records with the highest usage. Clusters whose data is not current are left out. */
+export class Rankings {
+  readonly #model: FleetModel;
+  readonly #options: RankingOptions;
+  #cached: { readonly key: string; readonly atMs: number; readonly block: PageBlock } | null = null;
+
+  constructor(model: FleetModel, options: RankingOptions) {
+    this.#model = model;
+    this.#options = options;
+  }
+
+  /** Returns the lists. They are renewed at once if a cluster, node or guest appears or disappears. */
+  block(clusters: readonly ClusterEntry[], nowMs: number): PageBlock {
+    const model = this.#model;
+    const entries = clusters.filter(
+      ({ id, record }) => model.lastKnown(id) === null && record.sections.resources.state === 'read',
+    );
+    const key = entries
+      .map(({ id }) => [id, model.index(id).ids.guest.size, ...model.offlineNodes(id)].join())
+      .join('\n');
+    if (this.#cached?.key !== key || Math.abs(nowMs - this.#cached.atMs) >= rankingIntervalMs) {
+      const sections = this.#options.lists.map(({ name, showAll }) => this.#section(name, entries, showAll));
+      this.#cached = { key, atMs: nowMs, block: columns('rankings', ...sections) };
+    }
+    return this.#cached.block;
+  }
+
+  #section(name: RankingName, entries: readonly ClusterEntry[], showAll: PageAction | undefined): Block {
+    const title = messages[name]();
+    const rows = rankers[name](this.#model, entries).map((record) => this.#row(record));
+    const link: Span[] =
+      showAll === undefined ? [] : [' ', { link: messages.showAll(), about: title, action: showAll }];
+    const list: Block = {
+      kind: 'list',
+      caption: title,
+      isDense: true,
+      isHeaderHidden: true,
+      columns: [
+        { title: messages.name(), isWide: true },
+        { title: messages.location() },
+        { title: messages.usage(), align: 'end' },
+      ],
+      rows,
+    };
+    return {
+      ...section(name, title, rows.length === 0 ? text([{ quiet: messages.noData() }]) : list),
+      title: [title, ...link],
+    };
+  }
+
+  #row({ id, entry, label, node, ratio, tone }: RankedRecord): ListRow {
+    const model = this.#model;
+    const location =
+      this.#options.location === 'cluster' ? clusterDisplayName(model, entry) : nameText(node ?? '');
+    return {
+      id,
+      record: id,
+      unfit: menuTags(model, id),
+      cells: [
+        [linkTo(id, label)],
+        [{ quiet: location }],
+        [usageBar(ratio, tone), { toned: formatPercent(ratio), tone: tone ?? 'calm' }],
+      ],
+    };
+  }
+}
