@@ -33,7 +33,11 @@ export class LoadBalancerDetector {
   recordGuests(response: GuestNames): void {
     const before = this.#lastResponse;
     this.#lastResponse = response;
-    if (haveSameNames(before, response)) return;
+    if (haveSameNames(before, response)) {
+      // Otherwise the old rows would stay in memory.
+      if (this.#guests === before) this.#guests = response;
+      return;
+    }
     if (response.every(({ name }) => name === null)) return;
     if (!mayBeSameCluster(this.#guests, response)) {
       // A single change may be a reinstallation. A change back indicates a second cluster.
