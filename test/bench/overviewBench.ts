@@ -33,14 +33,21 @@ export async function measureOverview(): Promise<Figure[]> {
       run: async () => undefined,
       copy: async () => undefined,
     });
-    const update = JSON.stringify(new PageDiffer().next(page.about, page.build(clock.now()), clock.now()));
+    const differ = new PageDiffer();
+    const nextUpdate = () => JSON.stringify(differ.next(page.about, page.build(clock.now()), clock.now()));
+    const render = async (update: string): Promise<number> => {
+      await shown.page.evaluate(`window.update = ${update}; undefined`);
+      return (await shown.page.evaluate(rendering)) as number;
+    };
+    const first = nextUpdate();
     const buildMs = performance.now() - start;
-    await shown.page.evaluate(`window.update = ${update}; undefined`);
-    const renderMs = (await shown.page.evaluate(rendering)) as number;
+    const renderMs = await render(first);
+    const restMs = await render(nextUpdate());
     const name = 'Overview, 100 × 1,000 guests';
     return [
       { name: `${name}: building the page`, value: buildMs, unit: 'ms' },
       { name: `${name}: first rows`, value: buildMs + renderMs, unit: 'ms', goal: 200 },
+      { name: `${name}: all rows`, value: buildMs + renderMs + restMs, unit: 'ms' },
     ];
   } finally {
     await shown.close();

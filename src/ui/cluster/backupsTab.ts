@@ -3,9 +3,10 @@ import type { LineFact } from '../../contract/page.ts';
 import type { Fact } from '../../contract/panels.ts';
 import { selectedClusters } from '../../domain/fleet/clusterNames.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { operationButton } from '../../domain/text/operationButtons.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
 import { backupJobTable } from '../capacity/backupJobTable.ts';
-import { columns, liveTable, section } from '../pages/blocks.ts';
+import { buttons, columns, liveTable, pageButton, section } from '../pages/blocks.ts';
 import type { PageServices } from '../pages/pageController.ts';
 import { DiffedTable } from '../table/diffedTable.ts';
 import { commonMessages } from '../text/commonMessages.ts';
@@ -17,7 +18,8 @@ import { guestLink } from './recordLinks.ts';
 /** Further guests without a job are listed in the guest table. */
 const maxNamedGuests = 5;
 
-const showUncovered = 'uncovered';
+/** The inputs that open the Guests page, named after its presets. */
+const guestPresets = { noBackup: 'noBackup', noBackupJob: 'noBackupJob' };
 
 /** Creates the Backups tab: coverage, jobs, and the backups that need attention. */
 export function backupsTab({ model, run }: PageServices, clusterId: string): ClusterTabView {
@@ -27,13 +29,21 @@ export function backupsTab({ model, run }: PageServices, clusterId: string): Clu
     blocks: (view) => [
       columns(
         'coverage',
-        section('facts', messages.coverage(), { kind: 'facts', facts: coverageFacts(model, view) }),
+        section(
+          'facts',
+          messages.coverage(),
+          { kind: 'facts', facts: coverageFacts(model, view) },
+          buttons(
+            pageButton(guestPresets.noBackup, messages.showWithoutBackup()),
+            operationButton('restore', [clusterId]),
+          ),
+        ),
       ),
       liveTable('backupJobs', clusterId, jobs),
       liveTable('backupProblems', clusterId, problems),
     ],
     handle: ({ name }) =>
-      name === showUncovered ? run('proxbox.showGuests', { preset: 'noBackupJob', clusterId }) : undefined,
+      Object.hasOwn(guestPresets, name) ? run('proxbox.showGuests', { preset: name, clusterId }) : undefined,
   };
 }
 
@@ -71,7 +81,7 @@ function coverageFacts(model: FleetModel, { entry, context, nowMs }: ClusterView
                     ' ',
                     {
                       link: commonMessages.andMore({ count: uncovered - named.length }),
-                      action: { kind: 'input', name: showUncovered, value: '' },
+                      action: { kind: 'input', name: guestPresets.noBackupJob, value: '' },
                     } as const,
                   ]
                 : []),

@@ -74,6 +74,7 @@ export const clusterPageMessages = defineMessages('clusterPage', {
   withoutJob: 'Guests without a job',
   oldestBackup: 'Oldest last backup',
   coverage: 'Coverage (without templates)',
+  showWithoutBackup: 'Show Guests Without Backup',
   backupProblems: 'Backup problems',
   noBackupProblems: 'No backups have failed, been missed or become too old.',
   backupProblemsUnknown: 'No problems were found, but the backup status is incomplete or not current.',

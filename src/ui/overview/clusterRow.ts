@@ -138,7 +138,10 @@ function nodesCell({ squares, nodes, context }: ClusterFigures): SortableCell {
   if (lastKnown === 'stale') return { line: [{ state: { ...freshness, timedLabel: dataAge } }], key: null };
   if (squares.length === 0) return { line: [{ state: freshness }], key: null };
   const label = nodes === null ? messages.nodesUnknown() : messages.nodesSummary({ ...nodes });
-  return { line: [{ squares, label }], key: squares.length };
+  const count = nodes?.maintenance ?? 0;
+  const maintenance: Span[] =
+    count === 0 ? [] : [' ', { icon: 'tools', tone: 'held', label: messages.maintenanceCount({ count }) }];
+  return { line: [{ squares, label }, ...maintenance], key: squares.length };
 }
 
 function downCell(figures: ClusterFigures, count: number): SortableCell {

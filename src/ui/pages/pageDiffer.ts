@@ -1,4 +1,5 @@
 import type { HostToPageMessage, PageBlock, TableChange, UnchangedBlock } from '../../contract/page.ts';
+import { firstScreen } from './firstScreen.ts';
 import type { ContentBlock, PageContent } from './pageController.ts';
 
 type BlockChange = HostToPageMessage['blocks'][number];
@@ -16,7 +17,9 @@ export class PageDiffer {
   }
 
   /** Returns the update that makes the webview show this content, or `null` if it already does. */
-  next(about: string, { blocks, ...head }: PageContent, nowMs: number): HostToPageMessage | null {
+  next(about: string, { blocks: allBlocks, ...head }: PageContent, nowMs: number): HostToPageMessage | null {
+    const start = this.#head === '' ? firstScreen(allBlocks) : null;
+    const blocks = start ?? allBlocks;
     const headJson = JSON.stringify([about, head]);
     const isHeadUnchanged = headJson === this.#head;
     const previous = this.#blocks;
@@ -31,7 +34,7 @@ export class PageDiffer {
       about,
       head: isHeadUnchanged ? null : head,
       blocks: changes,
-      hasMore: blocks.some((block) => block.kind === 'liveTable' && block.source.hasMore()),
+      hasMore: start !== null || blocks.some((block) => block.kind === 'liveTable' && block.source.hasMore()),
     };
   }
 

@@ -3,17 +3,19 @@ import type { ClusterNode } from '../../contract/model/node.ts';
 import { usedMemoryBytes } from '../../contract/model/nodeMemory.ts';
 import type { Tone } from '../../contract/stateView.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { isNodeOffline } from '../../domain/states/nodeStates.ts';
 import { guestLabel, nameText, storageLabel } from '../../domain/text/labels.ts';
 import { usageTone } from '../pages/usageSpans.ts';
 
 /** Finds the guests, nodes and storages with the highest usage. */
 
-export const rankingLength = 5;
+const rankingLength = 5;
 
 export interface RankedRecord {
   readonly id: string;
   readonly entry: ClusterEntry;
-  readonly label: string;
+  /** Formatted only for the records that are shown. */
+  readonly label: () => string;
   /** The node of a guest. */
   readonly node: string | null;
   readonly ratio: number;
@@ -46,7 +48,10 @@ function rankGuests(ratioOf: (guest: Guest) => number | null): Rank {
         if (entry === undefined || guest.status !== 'running' || model.isOffline(entry.id, guest.node))
           continue;
         const id = model.guestId(entry.id, guest.vmid);
-        top = highest([...top, { id, entry, label: guestLabel(guest), node: guest.node, ratio, tone: null }]);
+        top = highest([
+          ...top,
+          { id, entry, label: () => guestLabel(guest), node: guest.node, ratio, tone: null },
+        ]);
       }
     }
     return top;
@@ -61,9 +66,9 @@ function rankNodes(
       entries.flatMap((entry) =>
         [...model.index(entry.id).ids.node].flatMap((id) => {
           const node = model.node(id);
-          if (node === undefined || model.isOffline(entry.id, node.name)) return [];
+          if (node === undefined || isNodeOffline(node) === true) return [];
           const usage = usageOf(node, entry);
-          return usage === null ? [] : { id, entry, label: nameText(node.name), node: null, ...usage };
+          return usage === null ? [] : { id, entry, label: () => nameText(node.name), node: null, ...usage };
         }),
       ),
     );
@@ -77,7 +82,7 @@ const rankStorages: Rank = (model, entries) =>
         if (storage?.usedRatio == null || model.isOffline(entry.id, storage.node)) return [];
         const ratio = storage.usedRatio;
         const tone = usageTone(ratio, entry.record.thresholds.storage);
-        return { id, entry, label: storageLabel(storage), node: null, ratio, tone };
+        return { id, entry, label: () => storageLabel(storage), node: null, ratio, tone };
       }),
     ),
   );

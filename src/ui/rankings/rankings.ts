@@ -79,7 +79,7 @@ export class Rankings {
       record: id,
       unfit: menuTags(model, id),
       cells: [
-        [linkTo(id, label)],
+        [linkTo(id, label())],
         [{ quiet: location }],
         [usageBar(ratio, tone), { toned: formatPercent(ratio), tone: tone ?? 'calm' }],
       ],

@@ -250,6 +250,14 @@ describe('the Backups tab', () => {
     assertIncludes(text(), 'guest-103');
   });
 
+  it('opens the guests of the cluster that have no backup', async () => {
+    const { input, commands, build } = open(buildTroubledFleet(), 'backups');
+    build();
+    await input('noBackup');
+    await input('constructor');
+    assert.deepEqual(commands, [['proxbox.showGuests', { preset: 'noBackup', clusterId: prod }]]);
+  });
+
   it('gives no all-clear while the state of a job is unknown', () => {
     const emptyText = (state: 'ok' | 'unknown'): string => {
       const jobs = buildBackups().jobs?.map((job) => ({ ...job, state })) ?? [];

@@ -7,6 +7,8 @@ import { alarmViewMessages } from '../../../../src/ui/alarms/alarmViewMessages.t
 import { bannerMessages } from '../../../../src/ui/banners/bannerMessages.ts';
 import { overviewMessages as messages } from '../../../../src/ui/overview/overviewMessages.ts';
 import { openOverviewPage } from '../../../../src/ui/overview/overviewPage.ts';
+import { firstScreenRows } from '../../../../src/ui/pages/firstScreen.ts';
+import { PageDiffer } from '../../../../src/ui/pages/pageDiffer.ts';
 import { lineText } from '../../../../src/ui/pages/pageText.ts';
 import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
 import {
@@ -196,6 +198,26 @@ describe('the Overview', () => {
     const view = openOverview(...[...'abcdefg'].map((key) => buildSite(key, { storageRatio: 0.93 })));
     assert.equal(view.lists()[0]?.rows.length, 5);
     assert.ok(view.text().includes(messages.moreAlarms({ count: 2 })));
+  });
+
+  it('sends the first screen of a large fleet before the rest', () => {
+    const view = openOverview(...Array.from({ length: 40 }, (_, index) => buildSite(`site-${index}`)));
+    const differ = new PageDiffer();
+    const next = () => {
+      const { blocks, hasMore } = differ.next('', view.content(), builtAtMs) ?? assert.fail();
+      const clusters = blocks.find(({ id }) => id === 'clusters');
+      const [list] = clusters?.kind === 'section' ? clusters.blocks : [];
+      return [list?.kind === 'list' && list.rows.length, blocks.at(-1)?.id, hasMore];
+    };
+    assert.deepEqual(next(), [firstScreenRows, 'clusters', true]);
+    assert.deepEqual(next(), [40, 'rankings', false]);
+  });
+
+  it('marks a cluster with a node in maintenance mode', () => {
+    const site = buildSite('a');
+    const nodes = site.nodes.map((node, index) => (index === 2 ? { ...node, haState: 'maintenance' } : node));
+    const [cell] = openOverview({ ...site, nodes }).column(commonMessages.nodes());
+    assert.ok(cell?.includes(messages.maintenanceCount({ count: 1 })), cell);
   });
 
   it('opens the guests that are down', async () => {
