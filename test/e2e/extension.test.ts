@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import type { Frame } from 'playwright-core';
 import { waitUntil } from '../../scripts/lib/processes.ts';
+import { recoveryMessages } from '../../src/domain/alarms/recoveryMessages.ts';
 import { guestStateMessages } from '../../src/domain/states/guestStateMessages.ts';
 import { haStackStateMessages } from '../../src/domain/states/haStackStateMessages.ts';
 import { nodeStateMessages } from '../../src/domain/states/nodeStateMessages.ts';
@@ -203,7 +204,10 @@ describe('the extension in a workbench', function () {
     const outage = withImpact(nodeOffline('px-01'), guestsDown);
     await waitForStatus(withCluster('prod', outage));
     const frame = await workbench.webviewFrame(clusterTab);
-    await waitForText(frame, outage);
+    await waitForText(
+      frame,
+      inSequence(outage, messagePattern(recoveryMessages.unmanaged, { names: 'backup-proxy' })),
+    );
     await workbench.screenshot('plug-pulled');
   });
 

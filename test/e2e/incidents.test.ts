@@ -140,9 +140,15 @@ describe('incidents in a 1024x768 window while another connection is failing', f
         const alarms = await workbench.webviewFrame(alarmViewMessages.title());
         const table = async () => (await alarms.locator('#alarms').innerText()).replaceAll(/\s+/g, ' ');
         await waitForPlace('the alarm table', table, explanation);
-        const summary = await alarms.locator('.row-details dd').first().innerText();
-        const [condition = summary] = summary.split(',');
-        await tree.waitForRow('prod', ({ description }) => description.includes(condition));
+        await waitUntil(
+          "the cluster's row to show the condition of the alarm",
+          async () => {
+            const summary = await alarms.locator('.row-details dd').first().innerText();
+            const [condition = summary] = summary.split(',');
+            return (await tree.row('prod').innerText()).includes(condition);
+          },
+          waitMs,
+        );
       } finally {
         await workbench.runCommand('View: Close All Editors');
         await end(simulator, workbench);

@@ -147,9 +147,14 @@ function reportedAsOffline(node: string): Pick<Incident, 'headline' | 'facts'> {
 const certificate = upkeepAlarmMessages.certificate({ node: 'px-02' });
 const cephStorage = capacityAlarmMessages.storage({ storage: 'ceph-vm' });
 const storageFull = withSubject(cephStorage, capacityAlarmMessages.storageFull({ percent: '100%' }));
-const willRestart = anyOf(
+/** HA continues while the test opens the pages, so a recovery may be in any of its phases. */
+const recovery = anyOf(
   messagePattern(recoveryMessages.willRestartAt, { count }),
   messagePattern(recoveryMessages.willRestart, { count }),
+  messagePattern(recoveryMessages.restartOverdue, { count }),
+  messagePattern(recoveryMessages.starting, { count }),
+  messagePattern(recoveryMessages.partlyRecovered, { count, running: count }),
+  messagePattern(recoveryMessages.recovered, { count }),
 );
 
 /** Ordered so that the cluster has recovered enough for each incident to start. */
@@ -229,7 +234,7 @@ export const incidents: readonly Incident[] = [
     begin: power(false, 'px-04'),
     ...reportedAsOffline('px-04'),
     explanation: inSequence(
-      willRestart,
+      recovery,
       messagePattern(recoveryMessages.unmanaged, { count, names: /ci-runner-1.*/ }),
     ),
     end: power(true, 'px-04'),
@@ -248,7 +253,7 @@ export const incidents: readonly Incident[] = [
     title: 'a node is offline while a storage is full',
     begin: allOf(fill(1), power(false, 'px-03')),
     ...reportedAsOffline('px-03'),
-    explanation: inSequence(willRestart, storageFull),
+    explanation: inSequence(recovery, storageFull),
     end: allOf(fill(0.5), power(true, 'px-03')),
   },
   {
@@ -260,7 +265,7 @@ export const incidents: readonly Incident[] = [
     ),
     explanation: inSequence(
       messagePattern(quorumAlarmMessages.partitionExplanation, { minority: 'px-04, px-05' }),
-      willRestart,
+      recovery,
     ),
     end: isolate(false, 'px-04', 'px-05'),
   },
