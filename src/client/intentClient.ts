@@ -49,6 +49,7 @@ import { routePath } from '../contract/routes.ts';
 import { contractCalls, longDeadlineMs, parse, ServerRejectionError } from './contractCalls.ts';
 import { EventStreamParser } from './eventStream.ts';
 import type { HttpClient } from './httpClient.ts';
+import { createRollingClient, type RollingClient } from './rollingClient.ts';
 
 /** The client for the aggregator's write API. */
 
@@ -73,6 +74,7 @@ export interface Page<T> {
  * response is invalid.
  */
 export interface IntentClient {
+  readonly rolling: RollingClient;
   me(): Promise<Me>;
   /** Acknowledges an alarm for all users of this server. */
   acknowledge(cluster: string, request: AcknowledgeRequest): Promise<SharedAcknowledgement>;
@@ -156,6 +158,7 @@ export interface IntentClient {
 export function createIntentClient(client: () => Promise<HttpClient>): IntentClient {
   const { call, callText } = contractCalls(client);
   return {
+    rolling: createRollingClient(client),
     me: () => call(identityRoutes.me),
     acknowledge: (cluster, body) => call(acknowledgementRoutes.acknowledge, { params: { cluster }, body }),
     async endAcknowledgement(cluster, body) {

@@ -27,6 +27,7 @@ export interface TestAccess {
   readonly services: Services;
   readonly treeView: FleetTreeView;
   readonly quorumItem: QuorumStatusBarItem;
+  readonly pages: PageManager;
   readonly intent: IntentFeature;
   readonly changes: ChangesFeature;
   readonly netbox: NetBoxFeature;
@@ -54,6 +55,8 @@ export function activate(context: vscode.ExtensionContext): TestAccess | undefin
     new PageManager(services, {
       poller: async () => (await changes.load()).poller,
       netbox: async () => (await netbox.load()).poller,
+      rolling: async () =>
+        (await import('./rolling/rollingActions.ts')).createRollingPort(await changes.load()),
       plans: async (pageKey) => (await intent.load()).documents.planSources(pageKey),
     }),
   );
@@ -81,6 +84,7 @@ export function activate(context: vscode.ExtensionContext): TestAccess | undefin
         services,
         treeView,
         quorumItem,
+        pages,
         intent,
         changes,
         netbox,

@@ -5,6 +5,7 @@ import { pageText } from '../../src/ui/pages/pageText.ts';
 import { onlyConnection, openModel } from '../unit/ui/support.ts';
 import { settle } from './fakeClock.ts';
 import { buildFleet, buildNode, buildStorage, builtAtMs } from './fleetBuilders.ts';
+import { buildNodeUpdates, pendingUpdate } from './updateFixtures.ts';
 
 const gib = 2 ** 30;
 const nowS = builtAtMs / 1000;
@@ -103,6 +104,12 @@ const partData: Readonly<Record<string, unknown>> = {
   ],
 };
 
+const updates = {
+  cluster: 'prod',
+  differences: [{ component: 'manager', versions: ['9.1.5', '9.1.4'] }],
+  nodes: [buildNodeUpdates('pve1', { pending: [pendingUpdate], newestKernel: '6.17.13-4-pve', reboot: 'needed' })],
+};
+
 const tasks = ['mira', undefined].map((actor, index) => ({
   ...{
     cluster: 'prod',
@@ -149,6 +156,7 @@ export async function showNodePage(records: Partial<FleetRecords> | null = nodeP
   connection.responder = (path, query) => {
     requests.push({ path, ...query });
     if (path.endsWith('tasks')) return { serverTimeMs: builtAtMs, tasks, ...overrides };
+    if (path.endsWith('updates')) return { serverTimeMs: builtAtMs, clusters: [updates] };
     const parts = (query.parts?.split(',') ?? []).map((name) => [name, { data: partData[name] }]);
     return {
       serverTimeMs: builtAtMs,

@@ -152,6 +152,7 @@ export const submenus: Readonly<
       item('guest.restoreBackup', '3_operate@1', rows('cluster|guest'), `${trusted} && ${writes}`),
       item('guest.change', '3_operate@3', notTemplate, writes),
       item('alarm.silence', '4_alarms', guests()),
+      item('rollingUpdate.start', '2_update', rows('cluster'), writes),
       item('cluster.setProtection', '3_operate@1', rows('cluster')),
       item(
         'intent.turnOffWrites',
@@ -191,6 +192,7 @@ export const submenus: Readonly<
       item('cluster.failedTasks', '1_pages@3', rows('cluster|node')),
       item('cluster.capacity', '1_pages@4', rows('cluster|storage')),
       item('cluster.openHaStatus', '1_pages@5', rows('group|rule|ha')),
+      item('showUpdates', '1_pages@5', rows('cluster|node')),
       item('guest.explainPlacement', '1_pages@6', managed),
       item('row.revealInTree', '2_tree@1', onPages(anyRecord)),
       item('row.revealNode', '2_tree@2', { ...guests(), page: `${rows('guest|ha').page} && hasNode` }),

@@ -6,6 +6,8 @@ import { cliHelpMessages } from './cliHelpMessages.ts';
 import { runInitCommand } from './init/initCommand.ts';
 import { initMessages } from './init/initMessages.ts';
 import { runKeysCommand } from './keysCommand.ts';
+import { rollingCliMessages } from './rolling/rollingCliMessages.ts';
+import { runRollingUpdateCommand } from './rolling/rollingCommand.ts';
 import { runStatusCommand } from './status/statusCommand.ts';
 import { statusMessages } from './status/statusMessages.ts';
 import { runSyncCommand } from './syncCommand.ts';
@@ -28,6 +30,7 @@ export const subcommands: ReadonlyMap<string, Subcommand> = new Map<string, Subc
   ['status', { summary: statusMessages.summary, run: runStatusCommand }],
   ['keys', { summary: cliHelpMessages.keysSummary, run: runKeysCommand }],
   ['writes', { summary: writesMessages.summary, run: runWritesCommand }],
+  ['rolling-update', { summary: rollingCliMessages.summary, run: runRollingUpdateCommand }],
   ['backup', { summary: backupMessages.summary, run: runBackupCommand }],
   ['sync', { summary: cliHelpMessages.syncSummary, run: runSyncCommand }],
   ['test-notification', { summary: testNotificationMessages.summary, run: runTestNotificationCommand }],

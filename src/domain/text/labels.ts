@@ -18,7 +18,7 @@ export function resourceLabel(resource: HaResource): string {
 }
 
 /** Returns the label of a guest: "105 db-01". */
-export function guestLabel(guest: Guest): string {
+export function guestLabel(guest: Pick<Guest, 'vmid' | 'name'>): string {
   return withName(String(guest.vmid), guest.name);
 }
 

@@ -7,6 +7,7 @@ import { activityRows } from '../../ui/activity/activityRows.ts';
 import { badgeText, deletionRows, pendingDecisionCount } from '../../ui/approvals/deletionRows.ts';
 import { RequestNotifier } from '../../ui/approvals/requestNotifier.ts';
 import { ChangesPoller } from '../../ui/changes/changesPoller.ts';
+import { RollingEventDetector } from '../../ui/rolling/rollingEvents.ts';
 import { notificationSettings } from '../notifications/notificationSettings.ts';
 import { showNotification } from '../notifications/showNotification.ts';
 import type { Services } from '../services.ts';
@@ -20,6 +21,9 @@ export class ChangeViews implements Disposable {
   readonly comparisons: RequestComparisons;
   readonly approvals: ListView;
   readonly activity: ListView;
+  /** The IDs of the rolling updates that were started in this window. */
+  readonly startedRollingUpdates = new Set<string>();
+  readonly #rollingEvents = new RollingEventDetector();
   readonly #disposables = new DisposableStore();
   readonly #requestNotifier = new RequestNotifier(notificationSettings);
 
@@ -91,11 +95,19 @@ export class ChangeViews implements Disposable {
     this.activity.refresh();
     for (const notification of this.#requestNotifier.check(snapshots))
       void showNotification(this.services.logger, notification);
+    for (const event of this.#rollingEvents.check(snapshots))
+      import('../rolling/rollingNotifications.ts')
+        .then(({ announceRollingEvent }) => announceRollingEvent(this, event))
+        .catch((error: unknown) =>
+          this.services.logger.error('Failed to announce a rolling update', { error }),
+        );
     const value = pendingDecisionCount(snapshots);
     this.approvals.view.badge = value === 0 ? undefined : { value, tooltip: badgeText(snapshots) };
     const supportsChanges = snapshots.some((snapshot) => snapshot.supportsChanges === true);
     void vscode.commands.executeCommand('setContext', 'proxbox.writesOffered', supportsChanges);
     const hasRequests = snapshots.some(({ requests }) => requests.length > 0);
     void vscode.commands.executeCommand('setContext', 'proxbox.has.request', hasRequests);
+    const hasRollingUpdates = snapshots.some(({ rollingUpdates = [] }) => rollingUpdates.length > 0);
+    void vscode.commands.executeCommand('setContext', 'proxbox.has.rollingUpdate', hasRollingUpdates);
   }
 }

@@ -107,6 +107,18 @@ export function registerCommands(services: Services, targets: CommandTargets): D
   register('proxbox.cluster.timeline', async (argument) =>
     (await import('./timeline/openTimeline.ts')).openTimeline(services, pages, argument),
   );
+  register('proxbox.showUpdates', async (argument) => {
+    await pages.open(
+      'proxbox.updates',
+      model.clusterIdOf(knownRecordId(model, argument) ?? '') ?? allClusters,
+    );
+  });
+  register('proxbox.rollingUpdate.start', async (argument) =>
+    (await import('./operations/rollingUpdate.ts')).startRollingUpdate(await changes.load(), pages, argument),
+  );
+  register('proxbox.rollingUpdate.open', async (argument) =>
+    (await import('./operations/rollingUpdate.ts')).openRollingUpdate(await changes.load(), pages, argument),
+  );
   register('proxbox.cluster.capacity', async (argument) => {
     const id = knownRecordId(model, argument);
     const scopeId = id === null || model.storage(id) !== undefined ? id : model.clusterIdOf(id);

@@ -12,7 +12,7 @@ import type { Services } from '../services.ts';
 import type { ConsoleOpener } from './consoleOpener.ts';
 import { consoleTabMessages } from './consoleTabMessages.ts';
 import { openScreen } from './screenPanel.ts';
-import { openTerminal } from './terminalConsole.ts';
+import { openTerminal, type TerminalOptions } from './terminalConsole.ts';
 
 /** The Open Console command. */
 
@@ -33,6 +33,7 @@ export async function openConsole(
   views: ChangeViews,
   recordId: string,
   display?: ConsoleDisplay,
+  terminalOptions: TerminalOptions = {},
 ): Promise<void> {
   const { services, poller } = views;
   const subject = consoleTarget(services.model, recordId);
@@ -50,7 +51,7 @@ export async function openConsole(
       () => opener.open(),
     );
     if (session.display === 'screen') openScreen(services, opener, session);
-    else openTerminal(opener, session);
+    else openTerminal(opener, session, terminalOptions);
   } catch (error) {
     const remedy = error instanceof ServerRejectionError ? remedies[error.reason ?? ''] : undefined;
     const message = formatIntentError(error, subject.connectionName);

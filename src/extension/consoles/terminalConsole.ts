@@ -9,16 +9,26 @@ import { consoleTabMessages } from './consoleTabMessages.ts';
 
 const keepAliveIntervalMs = 30_000;
 
+export interface TerminalOptions {
+  /** Typed without a line break at the first root prompt, which follows the user's login. */
+  readonly preparedCommand?: string;
+  readonly preserveFocus?: boolean;
+}
+
 /** Shows a text console in a VS Code terminal. */
-export function openTerminal(opener: ConsoleOpener, session: ConsoleSession): vscode.Terminal {
+export function openTerminal(
+  opener: ConsoleOpener,
+  session: ConsoleSession,
+  { preparedCommand, preserveFocus }: TerminalOptions = {},
+): vscode.Terminal {
   const terminal = vscode.window.createTerminal({
     name: opener.subject.title,
-    pty: new TerminalConsole(opener, session),
+    pty: new TerminalConsole(opener, session, preparedCommand),
     iconPath: new vscode.ThemeIcon('terminal'),
     // The console cannot be restored after a reload.
     isTransient: true,
   });
-  terminal.show();
+  terminal.show(preserveFocus);
   return terminal;
 }
 
@@ -30,10 +40,14 @@ export class TerminalConsole implements vscode.Pseudoterminal {
   #size: vscode.TerminalDimensions | undefined;
   #state: 'open' | 'opening' | 'ended' | 'closed' = 'open';
   #keepAliveTimer: Disposable | null = null;
+  #preparedCommand: string | undefined;
+  /** The end of the output, while a command waits for the prompt. */
+  #recentOutput = '';
 
   readonly onDidWrite = this.#writeEmitter.event;
 
-  constructor(opener: ConsoleOpener, session: ConsoleSession) {
+  constructor(opener: ConsoleOpener, session: ConsoleSession, preparedCommand?: string) {
+    this.#preparedCommand = preparedCommand;
     this.#opener = opener;
     this.#session = session;
   }
@@ -65,11 +79,21 @@ export class TerminalConsole implements vscode.Pseudoterminal {
     this.#state = 'open';
     const decoder = new TextDecoder();
     session.listen({
-      onBytes: (bytes) => this.#writeEmitter.fire(decoder.decode(bytes, { stream: true })),
+      onBytes: (bytes) => this.#write(decoder.decode(bytes, { stream: true })),
       onEnd: (reason) => this.#end(reason),
     });
     this.#sendSize();
     this.#scheduleKeepAlive();
+  }
+
+  #write(text: string): void {
+    this.#writeEmitter.fire(text);
+    const command = this.#preparedCommand;
+    if (command === undefined) return;
+    this.#recentOutput = (this.#recentOutput + text).slice(-200);
+    if (!/root@[^\r\n]*# $/.test(this.#recentOutput)) return;
+    this.#preparedCommand = undefined;
+    this.handleInput(command);
   }
 
   #sendSize(): void {

@@ -2,6 +2,7 @@ import type { ChangesPoller } from '../../ui/changes/changesPoller.ts';
 import type { NetBoxPoller } from '../../ui/netbox/netboxPoller.ts';
 import type { OpenPage } from '../../ui/pages/pageController.ts';
 import type { PlanSources } from '../../ui/plans/planPage.ts';
+import type { RollingPort } from '../../ui/rolling/rollingPort.ts';
 
 /** The table of page types and the code that loads each of them. */
 
@@ -13,6 +14,8 @@ export interface PageSources {
   netbox(): Promise<NetBoxPoller>;
   /** Intent documents and runs. The page's own document is loaded first, if it can be read. */
   plans(pageKey: string): Promise<PlanSources>;
+  /** The dialogs and terminals of rolling updates. */
+  rolling(): Promise<RollingPort>;
 }
 
 /**
@@ -60,6 +63,20 @@ export const pageKinds = {
       sources.netbox(),
     ]);
     return (pageKey, pageServices) => openNetBoxPage(pageKey, pageServices, poller);
+  },
+  'proxbox.updates': async (sources: PageSources): Promise<OpenPage> => {
+    const [{ openUpdatesPage }, poller] = await Promise.all([
+      import('../../ui/updates/updatesPage.ts'),
+      sources.poller(),
+    ]);
+    return (pageKey, pageServices) => openUpdatesPage(pageKey, pageServices, poller);
+  },
+  'proxbox.rollingUpdate': async (sources: PageSources): Promise<OpenPage> => {
+    const [{ openRollingUpdatePage }, port] = await Promise.all([
+      import('../../ui/rolling/rollingUpdatePage.ts'),
+      sources.rolling(),
+    ]);
+    return (pageKey, pageServices) => openRollingUpdatePage(pageKey, pageServices, port);
   },
   'proxbox.overview': async (): Promise<OpenPage> =>
     (await import('../../ui/overview/overviewPage.ts')).openOverviewPage,

@@ -14,6 +14,7 @@ import { taskOfRequest, taskOfRun } from '../changes/taskLogText.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { activityMessages } from './activityMessages.ts';
 import { journalActionLabel, journalState, taskOfEntry } from './journalStates.ts';
+import { rollingUpdateRow } from './rollingUpdateRows.ts';
 
 /**
  * Returns the rows of the Activity view: runs with their items, then the audit journal, newest first.
@@ -26,8 +27,18 @@ export function activityRows(
 ): ListRow[] {
   const supported = snapshots.filter(({ supportsChanges }) => supportsChanges !== false);
   const runs = supported
-    .flatMap((snapshot) => snapshot.runs.map((run) => ({ snapshot, run })))
-    .sort((a, b) => (b.run.created_at ?? 0) - (a.run.created_at ?? 0));
+    .flatMap((snapshot) => {
+      const nowMs = serverNowMs(snapshot.connectionId);
+      return [
+        ...snapshot.runs.map((run) => ({ atS: run.created_at ?? 0, row: runRow(snapshot, run, nowMs) })),
+        // A rolling update stays above the runs of its operations.
+        ...(snapshot.rollingUpdates ?? []).map((run) => ({
+          atS: run.ended_at ?? Number.MAX_SAFE_INTEGER,
+          row: rollingUpdateRow(snapshot, run, nowMs),
+        })),
+      ];
+    })
+    .sort((a, b) => b.atS - a.atS);
   const entries = supported
     .flatMap((snapshot) => snapshot.entries.map((entry) => ({ snapshot, entry })))
     .sort((a, b) => (b.entry.at ?? 0) - (a.entry.at ?? 0));
@@ -53,7 +64,7 @@ export function activityRows(
     return failures.length > 0 ? failures : [messageRow('activity/none', activityMessages.empty())];
   return [
     ...failures,
-    ...runs.map(({ snapshot, run }) => runRow(snapshot, run, serverNowMs(snapshot.connectionId))),
+    ...runs.map(({ row }) => row),
     ...(entries.length === 0 ? [] : [journalRow(entries, serverNowMs)]),
   ];
 }

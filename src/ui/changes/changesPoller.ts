@@ -4,6 +4,7 @@ import type { AuditEntry } from '../../contract/intent/audit.ts';
 import type { DeletionRequest } from '../../contract/intent/deletionRequest.ts';
 import type { Me } from '../../contract/intent/identity.ts';
 import type { IntentRun } from '../../contract/intent/run.ts';
+import type { RollingUpdate } from '../../contract/rolling/rollingUpdate.ts';
 import { type PolledServer, ServerPoller } from '../polling/serverPoller.ts';
 import { formatIntentError } from './intentErrors.ts';
 
@@ -24,6 +25,8 @@ export interface ChangesSnapshot {
   readonly me: Me | null;
   readonly requests: readonly DeletionRequest[];
   readonly runs: readonly IntentRun[];
+  /** The latest rolling updates, and all that have not ended. Absent if the server does not support changes. */
+  readonly rollingUpdates?: readonly RollingUpdate[];
   readonly entries: readonly AuditEntry[];
   /** Local time of the last successful poll; `null` before the first one. */
   readonly readAtMs: number | null;
@@ -34,13 +37,15 @@ export interface ChangesSnapshot {
 }
 
 /** Poll intervals: while a request or run is executing, while a view is visible, and in the background for the badge. */
-const busyIntervalMs = 1_500;
+const busyIntervalMs = 2_000;
 const visibleIntervalMs = 5_000;
 const idleIntervalMs = 30_000;
 
 /** Maximum length of each list. Open requests have a separate, higher limit, so that closed ones cannot displace them. */
 const maxRows = 100;
 const maxOpenRequests = 500;
+/** A rolling update lists all guests of its cluster. */
+const maxRollingUpdates = 5;
 
 const openStates = ['pending', 'approved', 'executing'];
 const closedStates = ['rejected', 'succeeded', 'failed'];
@@ -61,7 +66,12 @@ export class ChangesPoller extends ServerPoller<ChangesConnection, ChangesSnapsh
   }
 
   protected override intervalMs(isWatched: boolean): number {
-    return !isWatched ? idleIntervalMs : this.#isBusy() ? busyIntervalMs : visibleIntervalMs;
+    if (isWatched) return this.#isBusy() ? busyIntervalMs : visibleIntervalMs;
+    // A rolling update may need the user at any time.
+    const isRolling = this.snapshots.some(({ rollingUpdates = [] }) =>
+      rollingUpdates.some((run) => run.ended_at === null),
+    );
+    return isRolling ? visibleIntervalMs : idleIntervalMs;
   }
 
   #isBusy(): boolean {
@@ -89,7 +99,7 @@ export class ChangesPoller extends ServerPoller<ChangesConnection, ChangesSnapsh
       // Each list can fail independently. A failed list keeps its previous rows.
       const failures: string[] = [];
       const rowsOrPrevious = async <Row>(
-        request: Promise<Page<Row>>,
+        request: Promise<Pick<Page<Row>, 'rows'>>,
         previousRows: readonly Row[] = [],
       ): Promise<readonly Row[]> =>
         request.then(
@@ -101,7 +111,7 @@ export class ChangesPoller extends ServerPoller<ChangesConnection, ChangesSnapsh
         );
       // Older servers support only deletions and reject the `action` filter.
       const actionFilter = me.guarded_actions.length > 1 ? { action: 'any' as const } : {};
-      const [open, closed, runs, entries] = await Promise.all([
+      const [open, closed, runs, entries, rollingUpdates] = await Promise.all([
         rowsOrPrevious(
           intent.deletionRequests({ ...actionFilter, states: openStates, limit: maxOpenRequests }),
           previous?.requests.filter(isOpen),
@@ -112,12 +122,14 @@ export class ChangesPoller extends ServerPoller<ChangesConnection, ChangesSnapsh
         ),
         rowsOrPrevious(intent.runs({ limit: maxRows }), previous?.runs),
         rowsOrPrevious(intent.audit({ limit: maxRows }), previous?.entries),
+        rowsOrPrevious(readRollingUpdates(intent), previous?.rollingUpdates),
       ]);
       this.cached.set(id, {
         ...identity,
         me,
         requests: [...open, ...closed],
         runs,
+        rollingUpdates,
         entries,
         readAtMs: failures.length === 0 ? this.clock.now() : (previous?.readAtMs ?? null),
         failure: failures[0] ?? null,
@@ -131,6 +143,19 @@ export class ChangesPoller extends ServerPoller<ChangesConnection, ChangesSnapsh
         failure: supportsChanges === false ? null : formatIntentError(error, name),
       });
     }
+  }
+}
+
+/** Resolves to no rows if the server is too old for rolling updates. */
+async function readRollingUpdates({ rolling }: IntentClient): Promise<{ rows: RollingUpdate[] }> {
+  try {
+    const latest = await rolling.list({ limit: maxRollingUpdates });
+    const active =
+      latest.length < maxRollingUpdates ? [] : await rolling.list({ active: 'true', limit: maxRows });
+    return { rows: [...new Map([...latest, ...active].map((run) => [run.run_uuid, run])).values()] };
+  } catch (error) {
+    if (isUnsupportedRoute(error)) return { rows: [] };
+    throw error;
   }
 }
 

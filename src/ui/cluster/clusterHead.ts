@@ -16,6 +16,7 @@ import { clusterState } from '../quorum/clusterState.ts';
 import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { toneIcons } from '../text/rowFormatting.ts';
+import { updateMessages } from '../updates/updateMessages.ts';
 import type { ClusterTab } from './clusterPageKey.ts';
 import { clusterPageMessages as messages } from './clusterPageMessages.ts';
 import type { ClusterView } from './clusterTabView.ts';
@@ -30,6 +31,7 @@ export const headCommands: ReadonlyMap<string, string> = new Map([
   ['refresh', 'proxbox.view.refresh'],
   ['capacity', 'proxbox.cluster.capacity'],
   ['failedTasks', 'proxbox.cluster.failedTasks'],
+  ['updates', 'proxbox.showUpdates'],
   ['copySummary', 'proxbox.cluster.copySummary'],
 ]);
 
@@ -135,6 +137,7 @@ function menusOf(entry: ClusterEntry, permissions: ChangesSnapshot | undefined):
         [
           pageButton('capacity', messages.showCapacity()),
           pageButton('failedTasks', messages.showFailedTasks()),
+          pageButton('updates', updateMessages.showUpdates()),
         ],
         [
           { label: messages.openInProxmox(), action: { kind: 'openInProxmox', id: entry.id } },

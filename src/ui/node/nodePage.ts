@@ -21,6 +21,7 @@ import { readOnlyState } from '../pages/readOnlyState.ts';
 import { RecentTasks } from '../tasks/recentTasks.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { withHealthyTone } from '../text/healthyState.ts';
+import { UpdateStatusPoller } from '../updates/updateStatusPoller.ts';
 import { nodeActions, nodeCommands } from './nodeActions.ts';
 import { type NodeContext, quietText } from './nodeContext.ts';
 import { diskBlocks } from './nodeDisks.ts';
@@ -49,6 +50,7 @@ class NodePage extends BasePage implements PageController {
   readonly #poller: Pick<ChangesPoller, 'snapshot'>;
   readonly #reader: NodeReader;
   readonly #tasks: RecentTasks;
+  readonly #updates: UpdateStatusPoller;
   /** Created when its tab is first shown. */
   #guests: GuestTable | null = null;
   #tab: NodeTab = 'summary';
@@ -65,6 +67,10 @@ class NodePage extends BasePage implements PageController {
     this.#poller = poller;
     this.#reader = this.disposables.add(new NodeReader(services, nodeId, () => this.changed.fire()));
     this.#tasks = this.disposables.add(new RecentTasks(services, nodeId, () => this.changed.fire()));
+    const clusters = () => [services.model.entryOf(nodeId) ?? []].flat();
+    this.#updates = this.disposables.add(
+      new UpdateStatusPoller(services, clusters, () => this.changed.fire()),
+    );
     this.#reachability = this.#currentReachability();
     this.disposables.add(services.model.onDidChange((change) => this.#handleChange(change)));
   }
@@ -167,7 +173,7 @@ class NodePage extends BasePage implements PageController {
       case 'services':
         return withIds(serviceBlocks(context));
       case 'versions':
-        return withIds(versionBlocks(context));
+        return withIds(versionBlocks(context, this.#updates));
       case 'tasks':
         return this.#tasks.blocks(nowMs);
       case 'log':
@@ -218,12 +224,14 @@ class NodePage extends BasePage implements PageController {
     const tab = this.#isVisible ? this.#tab : null;
     this.#reader.setVisibleTab(tab);
     this.#tasks.setVisible(tab === 'tasks');
+    this.#updates.setVisible(tab === 'versions');
     this.#guests?.setVisible(tab === 'guests');
   }
 
   #refresh(): void {
     this.#reader.refresh();
     this.#tasks.refresh();
+    this.#updates.refresh();
     if (this.#tab === 'guests') this.#guests?.refresh();
   }
 

@@ -82,7 +82,7 @@ export const nodeServiceMessages = defineMessages('nodeService', {
 
 /** The Versions tab of the node page. */
 export const nodeVersionMessages = defineMessages('nodeVersion', {
-  packages: 'Packages',
+  packages: 'Main packages',
   empty: 'Proxmox lists no packages on this node.',
   package: 'Package',
   installed: 'Installed',
@@ -90,11 +90,6 @@ export const nodeVersionMessages = defineMessages('nodeVersion', {
   description: 'Description',
   notInstalled: 'Not installed',
   incomplete: 'Installation incomplete ({state})',
-  updates: 'Proxmox package updates',
-  updateCount: '{count} available',
-  noUpdates: 'None listed',
-  updatesScope: "As of the node's last package list refresh",
-  newerKernel: '{kernel} is installed but not running',
   efi: 'EFI',
   secureBoot: 'EFI with Secure Boot',
   legacyBios: 'Legacy BIOS',

@@ -1,71 +1,99 @@
-import { compareNatural, plainText } from '../../base/text.ts';
+import { plainText } from '../../base/text.ts';
 import type { NodePackage, NodeStatus } from '../../contract/model/nodeDetail.ts';
-import type { Block, Line, Tile } from '../../contract/page.ts';
+import type { PendingUpdate } from '../../contract/model/updateStatus.ts';
+import type { Block, Line, ListBlock, Tile } from '../../contract/page.ts';
+import type { StateView } from '../../contract/stateView.ts';
 import { nameText } from '../../domain/text/labels.ts';
-import { tiles } from '../pages/blocks.ts';
-import { listContent, type NodeContext, notReported, readingNotices } from './nodeContext.ts';
+import { section, text, tiles } from '../pages/blocks.ts';
+import { updateMessages } from '../updates/updateMessages.ts';
+import { newerVersionIn } from '../updates/updateStates.ts';
+import type { UpdateStatusPoller } from '../updates/updateStatusPoller.ts';
+import { toNodeView } from '../updates/updateTables.ts';
+import { listContent, type NodeContext, notReported, readingNotices, stateLine } from './nodeContext.ts';
 import { nodePageMessages } from './nodePageMessages.ts';
 import { nodeVersionMessages as messages } from './nodeTabMessages.ts';
 
-/** Builds the Versions tab: the running versions, and the packages that `pveversion -v` lists with their updates. */
-export function versionBlocks({ reading }: NodeContext): Block[] {
+/** Builds the Versions tab: the running versions, the update status, and the packages that `pveversion -v` lists. */
+export function versionBlocks(
+  { entry, node, isOutdated, reading }: NodeContext,
+  updates: UpdateStatusPoller,
+): Block[] {
   const [status, packages] = [reading('status'), reading('packages')];
+  const cluster = updates.reading(entry);
+  const own = cluster?.status.nodes.find(({ node: name }) => name === node.name);
+  const view = cluster === null || own === undefined ? null : toNodeView(own, cluster);
   const value = (version: string | null | undefined): Line =>
     version == null ? notReported : nameText(version);
-  const kernel = newerKernel(packages.data ?? [], status.data?.kernel ?? null);
+  const versionTile = (
+    label: string,
+    component: 'manager' | 'kernel',
+    version: string | null = null,
+  ): Tile => {
+    const newer = cluster === null ? null : newerVersionIn(cluster.status, component, version);
+    const detail = newer === null ? {} : { detail: updateMessages.olderVersion({ version: newer }) };
+    return { label, value: value(version), ...detail };
+  };
+  const stateTile = (label: string, state: StateView | undefined): Tile => ({
+    label,
+    value: state === undefined ? notReported : stateLine(state, isOutdated),
+  });
+  // A problem that prevents all reads is reported once, with the packages.
+  const explanations =
+    view === null || (own?.error != null && packages.problem !== null)
+      ? []
+      : [view.reboot, view.pending].filter(({ tone }) => tone !== 'ok').map(({ explanation }) => explanation);
   return [
     tiles(
       'versions',
-      { label: nodePageMessages.version(), value: value(status.data?.managerVersion) },
-      {
-        label: nodePageMessages.kernel(),
-        value: value(status.data?.kernel),
-        ...(kernel === null
-          ? {}
-          : { detail: [{ toned: messages.newerKernel({ kernel: nameText(kernel) }), tone: 'warn' }] }),
-      },
+      versionTile(nodePageMessages.version(), 'manager', status.data?.managerVersion),
+      versionTile(nodePageMessages.kernel(), 'kernel', status.data?.kernel),
+      stateTile(updateMessages.title(), view?.pending),
+      stateTile(updateMessages.reboot(), view?.reboot),
       { label: messages.bootMode(), value: value(bootMode(status.data)) },
-      updatesTile(packages.data),
     ),
+    ...[...new Set(explanations)].map(text),
     ...(status.problem === packages.problem ? [] : readingNotices(status)),
+    ...(packages.problem === null ? updates.notices() : []),
+    ...(own === undefined || own.pending.length === 0
+      ? []
+      : [section('pending', updateMessages.pendingUpdates(), pendingList(own.pending))]),
     ...listContent(packages, messages.empty(), (rows) => [
-      {
-        kind: 'list',
-        caption: messages.packages(),
-        columns: [
-          { title: messages.package() },
-          { title: messages.installed() },
-          { title: messages.update(), isTitleRequired: true },
-          { title: messages.description(), priority: 3 },
-        ],
-        // The updates come first. Otherwise Proxmox's order is kept, which starts with the main packages.
-        rows: rows
-          .toSorted((a, b) => Number(hasUpdate(b)) - Number(hasUpdate(a)))
-          .map((row) => ({
-            cells: [
-              nameText(row.name),
-              installedLine(row),
-              hasUpdate(row) ? [{ strong: nameText(row.candidateVersion ?? '') }] : '',
-              plainText(row.title ?? '', 200),
-            ],
-          })),
-      },
+      section('packages', messages.packages(), packageList(rows)),
     ]),
   ];
 }
 
-function hasUpdate({ installedVersion, candidateVersion }: NodePackage): boolean {
-  return installedVersion !== null && candidateVersion !== null && installedVersion !== candidateVersion;
+function pendingList(updates: readonly PendingUpdate[]): ListBlock {
+  return {
+    kind: 'list',
+    caption: updateMessages.pendingUpdates(),
+    columns: [
+      { title: messages.package() },
+      { title: messages.installed(), isTitleRequired: true },
+      { title: messages.update(), isTitleRequired: true },
+    ],
+    rows: updates.map(({ name, installedVersion, candidateVersion }) => ({
+      cells: [
+        nameText(name),
+        installedVersion === null ? [{ quiet: messages.notInstalled() }] : nameText(installedVersion),
+        candidateVersion === null ? notReported : nameText(candidateVersion),
+      ],
+    })),
+  };
 }
 
-function updatesTile(packages: readonly NodePackage[] | null): Tile {
-  const label = messages.updates();
-  if (packages === null || packages.length === 0) return { label, value: notReported };
-  const count = packages.filter(hasUpdate).length;
+function packageList(packages: readonly NodePackage[]): ListBlock {
   return {
-    label,
-    value: count === 0 ? messages.noUpdates() : messages.updateCount({ count }),
-    detail: messages.updatesScope(),
+    kind: 'list',
+    caption: messages.packages(),
+    columns: [
+      { title: messages.package() },
+      { title: messages.installed() },
+      { title: messages.description(), priority: 3 },
+    ],
+    rows: packages.map((row) => ({
+      cells: [nameText(row.name), installedLine(row), plainText(row.title ?? '', 200)],
+    })),
   };
 }
 
@@ -74,17 +102,6 @@ function installedLine({ installedVersion, state }: NodePackage): Line {
   if (state !== null && state !== 'Installed')
     return [{ toned: messages.incomplete({ state: nameText(state) }), tone: 'warn' }];
   return installedVersion === null ? notReported : nameText(installedVersion);
-}
-
-/** Returns the newest installed kernel, if it is newer than the running one. */
-function newerKernel(packages: readonly NodePackage[], running: string | null): string | null {
-  const newest = packages
-    .flatMap(
-      ({ name }) => /^(?:pve|proxmox)-kernel-(\d+\.\d+\.\d+-\d+-pve)(?:-signed)?$/.exec(name)?.[1] ?? [],
-    )
-    .sort(compareNatural)
-    .at(-1);
-  return newest !== undefined && running !== null && compareNatural(newest, running) > 0 ? newest : null;
 }
 
 function bootMode(status: NodeStatus | null): string | null {

@@ -16,8 +16,27 @@ const hostName = /^(?=.{1,253}$)[a-z\d](?:[a-z\d-]*[a-z\d])?(?:\.[a-z\d](?:[a-z\
  *
  * @param args the command and its arguments. Each must have the form of a host name, which no shell interprets.
  */
-export function sshCommand({ name, ip }: SshTarget, args: readonly string[]): string | null {
-  if (![name, ...args].every((arg) => hostName.test(arg))) return null;
+export function sshCommand(target: SshTarget, args: readonly string[]): string | null {
+  if (![target.name, ...args].every((arg) => hostName.test(arg))) return null;
+  return `ssh ${destination(target)} ${args.join(' ')}`;
+}
+
+/** Like {@link sshCommand}, for a command line that may ask questions. It must pass {@link isPlainCommand}. */
+export function interactiveSshCommand(target: SshTarget, command: string): string | null {
+  return hostName.test(target.name) && isPlainCommand(command)
+    ? `ssh -t ${destination(target)} "${command}"`
+    : null;
+}
+
+/**
+ * Whether a command line has only plain words and `&&`. No local shell interprets those inside double quotes, and
+ * typing them cannot run anything.
+ */
+export function isPlainCommand(command: string): boolean {
+  return command.length <= 400 && command.split(' ').every((word) => /^(?:[\w.:=/-]+|&&)$/.test(word));
+}
+
+function destination({ name, ip }: SshTarget): string {
   const isAddress = ip !== null && (z.regexes.ipv4.test(ip) || z.regexes.ipv6.test(ip));
-  return `ssh root@${isAddress ? ip : name} ${args.join(' ')}`;
+  return `root@${isAddress ? ip : name}`;
 }

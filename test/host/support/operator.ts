@@ -62,22 +62,36 @@ export async function runCommand(
   return shownMessages;
 }
 
-/** Returns the texts that commands type into new terminals while `body` runs. */
-export async function typedInTerminals(body: () => Promise<unknown>): Promise<string[]> {
+/** What commands have done with new terminals. */
+interface Terminals {
+  /** Each text, and whether it was sent with a line break. */
+  readonly typed: [text: string, isSent: boolean][];
+  readonly consoles: vscode.Pseudoterminal[];
+}
+
+/** Replaces new terminals with recorders while `body` runs. */
+export async function withTerminals(body: (terminals: Terminals) => Promise<unknown>): Promise<Terminals> {
   const original = vscode.window.createTerminal;
-  const texts: string[] = [];
-  const terminal = { show: () => undefined, sendText: (text: string) => void texts.push(text) };
+  const terminals: Terminals = { typed: [], consoles: [] };
   const set = (value: unknown): void =>
     void Object.defineProperty(vscode.window, 'createTerminal', {
       configurable: true,
       writable: true,
       value,
     });
-  set(() => terminal);
+  set(({ pty }: Partial<vscode.ExtensionTerminalOptions>) => {
+    if (pty !== undefined) terminals.consoles.push(pty);
+    return { show: () => undefined, sendText: (text: string, isSent = true) => void terminals.typed.push([text, isSent]) };
+  });
   try {
-    await body();
+    await body(terminals);
   } finally {
     set(original);
   }
-  return texts;
+  return terminals;
+}
+
+/** Returns the texts that commands type into new terminals while `body` runs. */
+export async function typedInTerminals(body: () => Promise<unknown>): Promise<string[]> {
+  return (await withTerminals(body)).typed.map(([text]) => text);
 }

@@ -9,7 +9,6 @@ import {
   nodeDiskMessages,
   nodeLogMessages,
   nodeServiceMessages,
-  nodeVersionMessages,
 } from '../../../src/ui/node/nodeTabMessages.ts';
 import { nodeTabs } from '../../../src/ui/node/nodeTabs.ts';
 import type { ContentBlock, PageContent } from '../../../src/ui/pages/pageController.ts';
@@ -17,6 +16,7 @@ import { readNoticeMessages } from '../../../src/ui/pages/readNoticeMessages.ts'
 import { taskListMessages } from '../../../src/ui/tasks/taskListMessages.ts';
 import { commonMessages } from '../../../src/ui/text/commonMessages.ts';
 import { buildError, buildGuest, buildOfflineNode, builtAtMs } from '../../support/fleetBuilders.ts';
+import { updateMessages } from '../../../src/ui/updates/updateMessages.ts';
 import { messagePattern } from '../../support/messagePattern.ts';
 import { nodePageFleet, showNodePage } from '../../support/nodePageHarness.ts';
 
@@ -153,8 +153,9 @@ describe('the node page', () => {
   it('counts updates and reports a kernel that is not running yet', async () => {
     const { text, input } = await showNodePage();
     await input('tab', 'versions');
-    assert.match(text(), messagePattern(nodeVersionMessages.updateCount, { count: 1 }));
-    assert.match(text(), messagePattern(nodeVersionMessages.newerKernel, { kernel: '6.17.13-4-pve' }));
+    assert.match(text(), messagePattern(updateMessages.available, { count: 1 }));
+    assert.match(text(), messagePattern(updateMessages.rebootNeededExplanation, { newest: '6.17.13-4-pve' }));
+    assert.match(text(), messagePattern(updateMessages.olderVersion, { version: '9.1.5' }));
   });
 
   it('filters and copies the system log', async () => {

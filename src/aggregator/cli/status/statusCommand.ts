@@ -3,7 +3,7 @@ import { cliMessages } from '../cliMessages.ts';
 import { CommandError, collect, createCommand, parseOptions, print, UsageError } from '../commandLine.ts';
 import { loadConfig } from '../configFile.ts';
 import { describeError } from '../describeError.ts';
-import { readSecretFile } from '../secretsFile.ts';
+import { addServerOptions, type ServerOptions } from '../serverConnection.ts';
 import {
   exitCodeOfState,
   type FleetReading,
@@ -18,16 +18,12 @@ import { statusMessages } from './statusMessages.ts';
 
 /** The `status` command, which is also a Nagios plugin. */
 
-interface StatusOptions {
-  readonly url?: string;
-  readonly keyFile?: string;
-  readonly caFile?: string;
+interface StatusOptions extends ServerOptions {
   readonly config?: string;
   readonly cluster?: readonly string[];
   readonly timeout?: string;
 }
 
-const keyVariable = 'PROXBOX_API_KEY';
 const defaultTimeoutS = 30;
 
 /** Runs `aggregator status …`. Every failure, even a wrong argument, is reported as UNKNOWN on standard output. */
@@ -45,11 +41,8 @@ export async function runStatusCommand(args: readonly string[]): Promise<number>
 }
 
 function parseStatusOptions(args: readonly string[]): StatusOptions | null {
-  const command = createCommand('proxbox-aggregator status', statusMessages.description())
+  const command = addServerOptions(createCommand('proxbox-aggregator status', statusMessages.description()))
     .usage('(--url URL | --config FILE) [options]')
-    .option('--url <URL>', statusMessages.urlOption())
-    .option('--key-file <FILE>', statusMessages.keyFileOption({ variable: keyVariable }))
-    .option('--ca-file <FILE>', statusMessages.caFileOption())
     .option('--config <FILE>', statusMessages.configOption())
     .option('--cluster <NAME>', statusMessages.clusterOption(), collect)
     .option('--timeout <SECONDS>', statusMessages.timeoutOption({ seconds: defaultTimeoutS }))
@@ -70,15 +63,12 @@ async function readWithTimeout(options: StatusOptions): Promise<FleetReading> {
 }
 
 async function read(options: StatusOptions, timeoutMs: number): Promise<FleetReading> {
-  const { url, config: file, keyFile, caFile = null, cluster: names = [] } = options;
+  const { url, config: file, cluster: names = [] } = options;
   if (url === undefined && file !== undefined) {
     const config = loadConfig(file);
     const clusters = config.clusters.filter(({ name }) => names.length === 0 || names.includes(name));
     return readDirectly({ ...config, clusters }, timeoutMs);
   }
   if (url === undefined || file !== undefined) throw new UsageError(statusMessages.sourceRequired());
-  if (!/^https?:\/\//i.test(url) || !URL.canParse(url)) throw new UsageError(statusMessages.invalidUrl());
-  const key = keyFile === undefined ? (process.env[keyVariable]?.trim() ?? '') : readSecretFile(keyFile);
-  if (!/^[ -~]+$/.test(key)) throw new UsageError(statusMessages.keyRequired({ variable: keyVariable }));
-  return readFromServer({ url: new URL(url), key, caFile }, timeoutMs);
+  return readFromServer(options, timeoutMs);
 }

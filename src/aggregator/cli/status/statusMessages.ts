@@ -5,9 +5,6 @@ export const statusMessages = defineMessages('cliStatus', {
   summary: 'print the fleet and its alarms, with Nagios exit codes',
   description:
     'Prints the state of each cluster and all alarms, from a running aggregator or directly from Proxmox. Acknowledged alarms count like any others.',
-  urlOption: 'address of a running aggregator, such as http://127.0.0.1:8800',
-  keyFileOption: 'file with the API key for --url (default: the variable {variable})',
-  caFileOption: 'PEM file with the CAs to trust for --url',
   configOption: 'read the clusters of this configuration directly; alarms that need a history are not raised',
   clusterOption: 'report only this cluster (repeatable)',
   timeoutOption: 'report UNKNOWN after this time (default: {seconds})',
@@ -15,16 +12,8 @@ export const statusMessages = defineMessages('cliStatus', {
     'Exit codes:\n  0  OK: no critical alarm and no warning\n  1  WARNING: at least one warning\n  2  CRITICAL: at least one critical alarm\n  3  UNKNOWN: no critical alarm, but a cluster or the aggregator could not be read; or invalid arguments',
 
   sourceRequired: 'Specify either --url URL or --config FILE.',
-  invalidUrl: '--url must be a URL such as http://127.0.0.1:8800.',
-  keyRequired:
-    '--url requires an API key. Set {variable}, or use --key-file with a file that contains only the key.',
   timedOut: 'The status could not be read within {seconds}s. Check the connections, or increase --timeout.',
-  unreachable: 'Cannot connect to {server} ({reason}). Check the address and that the aggregator is running.',
-  rejected:
-    '{server} responded with HTTP {status} ({reason}). Check the API key and the log of the aggregator.',
-  noReason: 'no reason given',
   notOffered: '{server} does not serve alarms. Check the address, or upgrade the aggregator.',
-  invalidReply: 'The response of {server} could not be read. Check the address, or upgrade this command.',
   unknownCluster: 'No cluster is named {cluster}. Check the name, and the clusters of the API key.',
   marksUnreadable: 'The nodes and storages that are marked as intentionally off could not be read. {reason}',
   noClusters: 'There are no clusters. Check the configuration, and the clusters of the API key.',

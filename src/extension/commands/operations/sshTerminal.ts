@@ -24,7 +24,12 @@ export function openSshTerminal(
   const command = sshCommand({ name: node, ip: nodeRecord?.ip ?? null }, args);
   if (command === null)
     throw new UserFacingError(operationCommandMessages.invalidTerminalTarget({ node: plainText(node, 80) }));
-  const terminal = vscode.window.createTerminal({ name: terminalName });
-  terminal.show();
-  terminal.sendText(command, false);
+  typeInTerminal(terminalName, command);
+}
+
+/** Opens a local terminal and types a line without sending it. */
+export function typeInTerminal(name: string, line: string, preserveFocus = false): void {
+  const terminal = vscode.window.createTerminal({ name });
+  terminal.show(preserveFocus);
+  terminal.sendText(line, false);
 }

@@ -9,7 +9,7 @@ import { pollingMessages } from '../../../../src/ui/polling/pollingMessages.ts';
 import { FakeClock, settle } from '../../../support/fakeClock.ts';
 import { meWith, requestWith } from './deletionSupport.ts';
 
-/** A server that implements the four requests of the poller. */
+/** A server that implements the requests of the poller. */
 class FakeServer {
   requestCount = 0;
   requests: DeletionRequest[] = [];
@@ -27,6 +27,7 @@ class FakeServer {
           rows: this.requests.filter(({ state }) => states.includes(state)),
           nextBefore: null,
         }),
+      rolling: { list: () => Promise.resolve([]) },
       runs: () => Promise.resolve({ rows: [], nextBefore: null }),
       audit: () => Promise.resolve({ rows: [], nextBefore: null }),
     } as unknown as IntentClient;
@@ -60,7 +61,7 @@ describe('ChangesPoller', () => {
     assert.equal(server.requestCount, 4);
     server.requests = [requestWith({ state: 'executing' })];
     await clock.advance(5_000);
-    await clock.advance(1_500);
+    await clock.advance(2_000);
     assert.equal(server.requestCount, 6);
     watch.dispose();
   });

@@ -1,0 +1,125 @@
+import { joinSentences, plainText } from '../../../base/text.ts';
+import type {
+  PlannedNode,
+  RollingMessage,
+  RollingPreview,
+} from '../../../contract/rolling/rollingPreview.ts';
+import type { RollingNode, RollingStep, RollingUpdate } from '../../../contract/rolling/rollingUpdate.ts';
+import { guestLabel, nameText } from '../../../domain/text/labels.ts';
+import { rollingLabelMessages } from '../../../domain/text/rollingLabelMessages.ts';
+import {
+  cephLabels,
+  downtimeLabels,
+  guestActionText,
+  guestStateLabels,
+  plannedStepText,
+  previewVerdict,
+  progressLabels,
+  quorumText,
+  rollingTitle,
+  runStateLabels,
+  serverText,
+  stepLabels,
+} from '../../../domain/text/rollingLabels.ts';
+import { rollingCliMessages as messages } from './rollingCliMessages.ts';
+
+/** Formats previews and runs as lines of text. */
+
+const indent = (lines: readonly string[]): string[] => lines.map((line) => `  ${line}`);
+
+function warningLines(warnings: readonly RollingMessage[]): string[] {
+  return warnings.map((warning) => messages.warning({ text: serverText(warning) }));
+}
+
+/** Returns the verdict, the problems, and what happens on each node. */
+export function previewLines(preview: RollingPreview): string[] {
+  return [
+    rollingTitle(preview.mode, nameText(preview.cluster)),
+    previewVerdict(preview),
+    ...preview.blockers.map((blocker) => messages.problem({ text: serverText(blocker) })),
+    ...warningLines(preview.warnings),
+    ...preview.nodes.flatMap((node, index) => [
+      '',
+      messages.nodeHeading({ position: index + 1, node: nameText(node.node) }),
+      ...indent(plannedNodeLines(node, preview.mode)),
+    ]),
+  ];
+}
+
+function plannedNodeLines(node: PlannedNode, mode: RollingPreview['mode']): string[] {
+  return [
+    messages.quorum({ result: quorumText(node.quorum) }),
+    messages.ceph({ result: cephLabels[node.ceph]() }),
+    ...(mode === 'reboot'
+      ? []
+      : [messages.pendingUpdates({ count: node.pending_updates ?? rollingLabelMessages.unknown() })]),
+    messages.steps({ steps: node.steps.map(plannedStepText).join(', ') }),
+    ...node.guests.map((guest) =>
+      joinSentences(messages.guest({ guest: guestLabel(guest), action: guestActionText(guest), downtime: downtimeLabels[guest.downtime]() }), guest.reason === null ? null : plainText(guest.reason, 400)),
+    ),
+  ];
+}
+
+/** Returns the title and state of a run. */
+export function stateLine({ mode, cluster, state }: RollingUpdate): string {
+  return messages.state({ title: rollingTitle(mode, nameText(cluster)), state: runStateLabels[state]() });
+}
+
+export function stepLine({ node }: RollingNode, { kind, state, message }: RollingStep): string {
+  const line = messages.step({
+    node: nameText(node),
+    step: stepLabels[kind](),
+    state: progressLabels[state](),
+  });
+  return message === null ? line : joinSentences(`${line}.`, serverText(message));
+}
+
+/** Returns every step of a run, and the guests that are not on their node. */
+export function detailLines({ nodes }: RollingUpdate): string[] {
+  return nodes.flatMap((node) => [
+    ...node.steps.map((step) => stepLine(node, step)),
+    ...indent(
+      node.guests
+        .filter(({ state }) => state !== 'pending' && state !== 'returned')
+        .map((guest) =>
+          messages.guestState({ guest: guestLabel(guest), state: guestStateLabels[guest.state]() }),
+        ),
+    ),
+  ]);
+}
+
+/**
+ * Returns the state of a run, what the user has to do, and what is not back to normal.
+ *
+ * @param commandFor returns the command line for an action on this run.
+ */
+export function statusLines(run: RollingUpdate, commandFor: (action: string) => string): string[] {
+  const { state, reason, current, manual_step: manual, leftovers } = run;
+  const suggest = (intro: string, command: string): string[] => [intro, `  ${command}`];
+  const onStep = (action: string, { node, step }: { readonly node: string; readonly step: string }): string =>
+    `${commandFor(action)} --node ${nameText(node)} --step ${step}`;
+  const isManual = state === 'waiting_for_user' && manual !== null;
+  return [
+    stateLine(run),
+    ...indent([
+      ...(reason === null ? [] : [serverText(reason)]),
+      ...(isManual
+        ? [
+            serverText(manual.instruction),
+            ...suggest(messages.runOnNode({ node: nameText(manual.node) }), plainText(manual.command)),
+            ...(manual.needs_confirmation ? suggest(messages.thenConfirm(), onStep('confirm', manual)) : []),
+          ]
+        : []),
+      ...(state === 'paused' ? suggest(messages.toResume(), commandFor('resume')) : []),
+      ...(current?.can_skip === true ? suggest(messages.toSkip(), onStep('skip', current)) : []),
+      ...warningLines(run.warnings),
+      ...(leftovers.length === 0 ? [] : [`${rollingLabelMessages.notBackToNormal()}:`]),
+      ...indent(
+        leftovers.flatMap(({ message, command }) =>
+          command === null ? [serverText(message)] : suggest(serverText(message), plainText(command)),
+        ),
+      ),
+      ...(run.ended_at !== null && leftovers.length === 0 ? [rollingLabelMessages.nothingLeft()] : []),
+    ]),
+  ];
+}

@@ -1,0 +1,122 @@
+import { plainText } from '../../base/text.ts';
+import type {
+  PlannedGuest,
+  PlannedNode,
+  PlannedStep,
+  RollingMessage,
+  RollingPreview,
+} from '../../contract/rolling/rollingPreview.ts';
+import type { RollingGuest, RollingStep, RollingUpdate } from '../../contract/rolling/rollingUpdate.ts';
+import { nameText } from './labels.ts';
+import { rollingLabelMessages as messages } from './rollingLabelMessages.ts';
+
+/** The wording of rolling updates that the editor and the command line share. */
+
+export const stepLabels = {
+  check: messages.check,
+  drain: messages.drain,
+  enter_maintenance: messages.enterMaintenance,
+  set_noout: messages.setNoout,
+  update: messages.update,
+  stop_guests: messages.stopGuests,
+  reboot: messages.reboot,
+  recover: messages.recover,
+  clear_noout: messages.clearNoout,
+  leave_maintenance: messages.leaveMaintenance,
+  return_guests: messages.returnGuests,
+  unknown: messages.unknownStep,
+} satisfies Record<RollingStep['kind'], unknown>;
+
+export const runStateLabels = {
+  running: messages.running,
+  waiting: messages.waiting,
+  waiting_for_user: messages.waitingForUser,
+  paused: messages.paused,
+  cancelling: messages.canceling,
+  succeeded: messages.completed,
+  cancelled: messages.canceled,
+  unknown: messages.unknown,
+} satisfies Record<RollingUpdate['state'], unknown>;
+
+/** The states of a node and of a step. */
+export const progressLabels = {
+  pending: messages.pending,
+  active: messages.active,
+  done: messages.done,
+  skipped: messages.skipped,
+  cancelled: messages.canceled,
+  unknown: messages.unknown,
+} satisfies Record<RollingStep['state'], unknown>;
+
+export const guestStateLabels = {
+  pending: messages.pending,
+  leaving: messages.guestLeaving,
+  away: messages.guestAway,
+  returning: messages.guestReturning,
+  returned: messages.guestReturned,
+  left: messages.guestLeft,
+  unknown: messages.unknown,
+} satisfies Record<RollingGuest['state'], unknown>;
+
+export const downtimeLabels = {
+  none: messages.noDowntime,
+  restart: messages.restartDowntime,
+  reboot: messages.rebootDowntime,
+  unknown: messages.unknown,
+} satisfies Record<PlannedGuest['downtime'], unknown>;
+
+export const cephLabels = {
+  not_used: messages.notUsed,
+  holds: messages.holds,
+  blocked: messages.blocked,
+  unknown: messages.unknown,
+} satisfies Record<PlannedNode['ceph'], unknown>;
+
+/** Returns "Rolling update of prod" or "Rolling reboot of prod". */
+export function rollingTitle(mode: RollingUpdate['mode'], cluster: string): string {
+  return (mode === 'reboot' ? messages.rebootTitle : messages.updateTitle)({ cluster });
+}
+
+/** Returns the text of a message from the aggregator. */
+export function serverText({ text }: RollingMessage): string {
+  return plainText(text, 1_000);
+}
+
+/** Returns the name of a step, and marks one that a user must do. */
+export function plannedStepText({ kind, is_manual: isManual }: PlannedStep): string {
+  return isManual ? messages.manualStep({ step: stepLabels[kind]() }) : stepLabels[kind]();
+}
+
+/** Returns where a guest goes while its node is down. */
+export function guestActionText({ action, target }: PlannedGuest): string {
+  if (action === 'shutdown') return messages.shutsDown();
+  if (action === 'ha')
+    return target === null ? messages.movedByHa() : messages.movedByHaTo({ target: nameText(target) });
+  return action === 'migrate' && target !== null
+    ? messages.migratesTo({ target: nameText(target) })
+    : messages.unknown();
+}
+
+/** Returns whether the cluster keeps its quorum while a node is down, with the votes if they are known. */
+export function quorumText({
+  holds,
+  votes_after: votes,
+  needed_votes: needed,
+}: PlannedNode['quorum']): string {
+  if (holds === null) return messages.unknown();
+  if (votes === null || needed === null) return holds ? messages.holds() : messages.lost();
+  return (holds ? messages.quorumHolds : messages.quorumLost)({ votes, needed });
+}
+
+/** Returns the guests that will have downtime, or whose downtime is unknown. */
+export function guestsWithDowntime({ nodes }: RollingPreview): PlannedGuest[] {
+  const guests = nodes.flatMap((node) => node.guests).filter(({ downtime }) => downtime !== 'none');
+  return [...new Map(guests.map((guest) => [guest.vmid, guest])).values()];
+}
+
+/** Returns the result of a preview in one sentence. */
+export function previewVerdict(preview: RollingPreview): string {
+  if (!preview.can_start) return messages.cannotStart();
+  const count = guestsWithDowntime(preview).length;
+  return count === 0 ? messages.ready() : messages.readyWithDowntime({ count });
+}

@@ -1,0 +1,51 @@
+import * as vscode from 'vscode';
+import { joinSentences } from '../../base/text.ts';
+import { nameText } from '../../domain/text/labels.ts';
+import { rollingTitle } from '../../domain/text/rollingLabels.ts';
+import type { RollingEvent } from '../../ui/rolling/rollingEvents.ts';
+import { runPageKey } from '../../ui/rolling/rollingPageKey.ts';
+import { rollingPageMessages } from '../../ui/rolling/rollingPageMessages.ts';
+import { rollingUpdateState } from '../../ui/rolling/rollingStates.ts';
+import type { ChangeViews } from '../changes/changeViews.ts';
+import { showInfo, showWarning } from '../dialogs.ts';
+import { openNodeShell } from './nodeShell.ts';
+import { rollingCommandMessages as messages } from './rollingCommandMessages.ts';
+
+/** Notifies the user of a manual step or of the end of a run. The window that started the run also opens the terminal. */
+export async function announceRollingEvent(
+  views: ChangeViews,
+  { kind, snapshot, run }: RollingEvent,
+): Promise<void> {
+  const { connectionId } = snapshot;
+  const title = rollingTitle(run.mode, snapshot.clusterNameOf(run.cluster));
+  const state = rollingUpdateState(run);
+  const step = kind === 'manualStep' ? run.manual_step : null;
+  const count = run.leftovers.length;
+  const text =
+    step === null
+      ? joinSentences(
+          messages.ended({ title, state: state.label }),
+          count === 0 ? null : rollingPageMessages.leftoverCount({ count }),
+        )
+      : messages.manualStep({ title, node: nameText(step.node) });
+  const choice = (state.tone === 'warn' ? showWarning : showInfo)(text, rollingPageMessages.showProgress());
+  const entry = views.services.model
+    .clusters()
+    .find(({ connection, record }) => connection.id === connectionId && record.key === run.cluster);
+  if (step !== null && entry !== undefined && views.startedRollingUpdates.has(run.run_uuid)) {
+    const via = entry.connection.kind === 'demo' ? 'console' : 'ssh';
+    // The page shows the reason if the user tries again there.
+    void openNodeShell(
+      views,
+      { clusterId: entry.id, node: step.node, command: step.command, via },
+      true,
+    ).catch((error: unknown) =>
+      views.services.logger.warn('Failed to open the terminal of a manual step', { error }),
+    );
+  }
+  if ((await choice) !== undefined)
+    await vscode.commands.executeCommand(
+      'proxbox.rollingUpdate.open',
+      runPageKey({ connectionId, runUuid: run.run_uuid }),
+    );
+}

@@ -1,0 +1,155 @@
+import { joinSentences, plainText } from '../../base/text.ts';
+import type { Block, Line, ListBlock, PageBlock } from '../../contract/page.ts';
+import type { Banner } from '../../contract/panels.ts';
+import type { PlannedGuest, PlannedNode, RollingPreview } from '../../contract/rolling/rollingPreview.ts';
+import { nameText } from '../../domain/text/labels.ts';
+import {
+  cephLabels,
+  guestsWithDowntime,
+  plannedStepText,
+  previewVerdict,
+  quorumText,
+} from '../../domain/text/rollingLabels.ts';
+import { bannerBlock, pageButton, section, text, verdictBanner } from '../pages/blocks.ts';
+import { commonMessages } from '../text/commonMessages.ts';
+import { guestList, messageLines, nodeExpander, type PageScope, recordLink } from './rollingBlocks.ts';
+import { rollingPageMessages as messages } from './rollingPageMessages.ts';
+
+/** The content of a preview: the verdict, the guests with downtime, and the nodes in their order. */
+
+/** With more guests than this, the nodes start collapsed. */
+const maxExpandedGuests = 40;
+
+const reasonColumn = {
+  column: { title: commonMessages.reason() },
+  cell: ({ reason }: PlannedGuest) => plainText(reason ?? '', 400),
+} as const;
+
+/** @param excluded the nodes that the user has left out. */
+export function previewBlocks(scope: PageScope, preview: RollingPreview, excluded: readonly string[]): PageBlock[] {
+  const affected = guestsWithDowntime(preview);
+  const policy = preview.shutdown_policy;
+  const notes = joinSentences(
+    excluded.length === 0 ? null : messages.excludedNodes({ nodes: excluded.map(nameText).join(', ') }),
+    preview.always_reboot ? null : messages.rebootIfNeeded(),
+    policy === null ? null : messages.shutdownPolicy({ policy: nameText(policy) }),
+  );
+  return [
+    bannerBlock(verdict(preview)),
+    ...messageLines('problem', preview.blockers),
+    ...messageLines('warning', preview.warnings),
+    ...(affected.length === 0
+      ? []
+      : [
+          section(
+            'downtime',
+            messages.downtimeSection(),
+            guestList(scope, messages.downtimeSection(), affected, reasonColumn),
+          ),
+        ]),
+    ...(preview.nodes.length === 0
+      ? []
+      : [
+          section(
+            'nodes',
+            messages.nodeOrder(),
+            nodeList(scope, preview),
+            notes === '' ? null : text([{ quiet: notes }]),
+          ),
+        ]),
+  ];
+}
+
+function verdict(preview: RollingPreview): Banner {
+  const { nodes, warnings } = preview;
+  const what = previewVerdict(preview);
+  if (!preview.can_start)
+    return {
+      ...verdictBanner('verdict', { tone: 'fail', icon: 'error' }, what, messages.resolveBlockers()),
+      buttons: preview.active_run_uuid === null ? [] : [pageButton('progress', messages.showProgress())],
+    };
+  const manualSteps = nodes.flatMap(({ steps }) => steps).filter((step) => step.is_manual).length;
+  const isClear =
+    warnings.length + guestsWithDowntime(preview).length === 0 &&
+    nodes.every(({ quorum, ceph }) => quorum.holds === true && (ceph === 'holds' || ceph === 'not_used'));
+  const why = joinSentences(
+    messages.scope({ count: nodes.length }),
+    manualSteps === 0 ? null : messages.manualSteps({ count: manualSteps }),
+    warnings.length === 0 ? null : messages.reviewWarnings({ count: warnings.length }),
+  );
+  return verdictBanner(
+    'verdict',
+    isClear ? { tone: 'ok', icon: 'pass' } : { tone: 'warn', icon: 'warning' },
+    what,
+    why,
+  );
+}
+
+function nodeList(scope: PageScope, { nodes, mode }: RollingPreview): ListBlock {
+  const isExpanded = nodes.flatMap(({ guests }) => guests).length <= maxExpandedGuests;
+  const hasCeph = nodes.some(({ ceph }) => ceph !== 'not_used');
+  const hasUpdates = mode !== 'reboot';
+  return {
+    kind: 'list',
+    caption: messages.nodeOrder(),
+    columns: [
+      { title: commonMessages.node() },
+      ...[
+        messages.runningGuests(),
+        messages.downtime(),
+        messages.quorum(),
+        ...(hasCeph ? [messages.ceph()] : []),
+        ...(hasUpdates ? [messages.pendingUpdates()] : []),
+      ].map((title) => ({ title, isTitleRequired: true })),
+    ],
+    rows: nodes.map((node, index) => {
+      const count = node.guests.filter(({ downtime }) => downtime !== 'none').length;
+      const label = messages.position({ position: index + 1, node: nameText(node.node) });
+      return {
+        id: node.node,
+        expander: nodeExpander(scope, node.node, isExpanded, () => nodeDetails(scope, node)),
+        cells: [
+          [recordLink(scope, node.node, label)],
+          String(node.guests.length),
+          count === 0
+            ? commonMessages.none()
+            : [{ toned: commonMessages.guestCount({ count }), tone: 'warn' }],
+          holdsLine(node.quorum.holds, quorumText(node.quorum)),
+          ...(hasCeph ? [cephLine(node)] : []),
+          ...(hasUpdates ? [updatesLine(node)] : []),
+        ],
+      };
+    }),
+  };
+}
+
+function holdsLine(holds: boolean | null, label: string): Line {
+  if (holds === null) return [{ toned: label, tone: 'unknown' }];
+  return holds ? label : [{ toned: label, tone: 'fail' }];
+}
+
+function cephLine({ ceph }: PlannedNode): Line {
+  return holdsLine(ceph === 'unknown' ? null : ceph !== 'blocked', cephLabels[ceph]());
+}
+
+function updatesLine({ pending_updates: count, needs_reboot: needsReboot }: PlannedNode): Line {
+  return [
+    count === null ? { quiet: commonMessages.unknown() } : String(count),
+    ...(needsReboot === true ? [' ', { badge: messages.rebootNeeded(), tone: 'warn' } as const] : []),
+  ];
+}
+
+function nodeDetails(
+  scope: PageScope,
+  { node, steps, guests, stopped_guests: stopped }: PlannedNode,
+): Block[] {
+  return [
+    text([{ quiet: steps.map(plannedStepText).join(' → ') }]),
+    ...(guests.length === 0
+      ? []
+      : [guestList(scope, messages.guestsOn({ node: nameText(node) }), guests, reasonColumn)]),
+    ...(stopped === null || stopped === 0
+      ? []
+      : [text([{ quiet: messages.stoppedGuests({ count: stopped }) }])]),
+  ];
+}

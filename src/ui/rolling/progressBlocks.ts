@@ -1,0 +1,207 @@
+import { formatDuration } from '../../base/format.ts';
+import { joinSentences, plainText } from '../../base/text.ts';
+import type { Block, Line, ListBlock, ListRow, PageBlock, Span } from '../../contract/page.ts';
+import type { ActionButton, Banner } from '../../contract/panels.ts';
+import type {
+  Leftover,
+  ManualStep,
+  RollingGuest,
+  RollingNode,
+  RollingStep,
+  RollingUpdate,
+} from '../../contract/rolling/rollingUpdate.ts';
+import { nameText } from '../../domain/text/labels.ts';
+import { rollingLabelMessages } from '../../domain/text/rollingLabelMessages.ts';
+import {
+  guestStateLabels,
+  plannedStepText,
+  serverText,
+  stepLabels,
+} from '../../domain/text/rollingLabels.ts';
+import { bannerBlock, buttons, pageButton, section, text, verdictBanner } from '../pages/blocks.ts';
+import { commonMessages } from '../text/commonMessages.ts';
+import { guestList, messageLines, nodeExpander, type PageScope, recordLink } from './rollingBlocks.ts';
+import { rollingPageMessages as messages } from './rollingPageMessages.ts';
+import { currentStepText, progressState, rollingUpdateState, stepKey } from './rollingStates.ts';
+
+/** The content of a run: its state, the manual step, what is not back to normal, and each node and step. */
+
+export interface ProgressScope extends PageScope {
+  /** Added to the aggregator's times to get local times. */
+  readonly clockOffsetMs: number;
+  /** Why the user cannot control the run, or `null` if they can. */
+  readonly controlRejection: string | null;
+  /** Whether the nodes can be reached with SSH, which those of the demo cannot. */
+  readonly hasSsh: boolean;
+  /** Whether the last request failed, so that the run may have advanced. */
+  readonly isStale: boolean;
+}
+
+export function progressBlocks(scope: ProgressScope, run: RollingUpdate): PageBlock[] {
+  const manualStep = run.state === 'waiting_for_user' && !scope.isStale ? run.manual_step : null;
+  return [
+    ...(scope.isStale ? [] : [bannerBlock(statusBanner(scope, run))]),
+    ...(manualStep === null ? [] : [manualStepSection(scope, manualStep)]),
+    ...messageLines('warning', run.warnings),
+    ...(run.leftovers.length === 0 ? [] : [leftoverSection(scope, run.leftovers)]),
+    section('nodes', commonMessages.nodes(), nodeList(scope, run)),
+  ];
+}
+
+/** The input names its step, so that a late click cannot affect the next one. */
+function stepButton(
+  scope: ProgressScope,
+  name: string,
+  label: string,
+  step: Pick<ManualStep, 'node' | 'step'>,
+): ActionButton {
+  return {
+    label,
+    off: scope.controlRejection,
+    isReasonShown: true,
+    action: { kind: 'input', name, value: stepKey(step) },
+  };
+}
+
+function statusBanner(scope: ProgressScope, run: RollingUpdate): Banner {
+  const { current, reason, leftovers } = run;
+  const state = rollingUpdateState(run);
+  const count = leftovers.length;
+  const result = count > 0 ? messages.leftoverCount({ count }) : rollingLabelMessages.nothingLeft();
+  const why =
+    run.ended_at !== null
+      ? result
+      : joinSentences(
+          reason === null ? null : serverText(reason),
+          run.state === 'running' ? null : state.explanation,
+        );
+  return {
+    ...verdictBanner('status', state, currentStepText(run) ?? state.explanation, why === '' ? null : why),
+    buttons: current?.can_skip === true ? [stepButton(scope, 'skip', messages.skip(), current)] : [],
+  };
+}
+
+function manualStepSection(scope: ProgressScope, step: ManualStep): PageBlock {
+  const command = plainText(step.command, 400);
+  return {
+    ...section(
+      'manualStep',
+      messages.commandOn({ node: nameText(step.node) }),
+      text(serverText(step.instruction)),
+      text([{ code: command }]),
+      buttons(
+        scope.hasSsh ? { ...pageButton('ssh', messages.openTerminal()), isPrimary: true } : null,
+        { ...pageButton('console', messages.openNodeShell()), isPrimary: !scope.hasSsh },
+        { label: messages.copyCommand(), action: { kind: 'copy', text: command } },
+        step.needs_confirmation ? stepButton(scope, 'confirm', messages.confirm(), step) : null,
+      ),
+      text([{ quiet: step.needs_confirmation ? messages.confirmHint() : messages.detectHint() }]),
+    ),
+    tone: 'warn',
+  };
+}
+
+function leftoverSection(scope: PageScope, leftovers: readonly Leftover[]): PageBlock {
+  const caption = rollingLabelMessages.notBackToNormal();
+  const rows = leftovers.map(({ message, vmid, command }): ListRow => {
+    const sentence = serverText(message);
+    const code = plainText(command ?? '', 400);
+    const copy: Span = { link: messages.copyCommand(), action: { kind: 'copy', text: code } };
+    return { cells: [[vmid === null ? sentence : recordLink(scope, vmid, sentence)], ...(command === null ? ['', ''] : [[{ code }], [copy]])] };
+  });
+  const columns = [{ title: messages.change() }, { title: messages.remedy() }, { title: '' }];
+  return { ...section('leftovers', caption, { kind: 'list', caption, columns, rows }), tone: 'warn' };
+}
+
+function nodeList(scope: ProgressScope, run: RollingUpdate): ListBlock {
+  return {
+    kind: 'list',
+    caption: commonMessages.nodes(),
+    columns: [
+      { title: commonMessages.node() },
+      { title: commonMessages.state() },
+      { title: messages.steps() },
+      { title: messages.duration(), align: 'end', priority: 2 },
+    ],
+    rows: run.nodes.map((node, index) => {
+      const started = node.steps.find((step) => step.started_at !== null)?.started_at ?? null;
+      const ended =
+        node.state === 'active'
+          ? null
+          : (node.steps.findLast((step) => step.ended_at !== null)?.ended_at ?? null);
+      return {
+        id: node.node,
+        expander: nodeExpander(scope, node.node, node.state === 'active', () =>
+          nodeDetails(scope, run, node),
+        ),
+        cells: [
+          [
+            recordLink(
+              scope,
+              node.node,
+              messages.position({ position: index + 1, node: nameText(node.node) }),
+            ),
+          ],
+          [{ state: progressState(node.state, run) }],
+          [stepSquares(run, node)],
+          durationLine(scope, { state: node.state, started_at: started, ended_at: ended }),
+        ],
+      };
+    }),
+  };
+}
+
+function stepSquares(run: RollingUpdate, { steps }: RollingNode): Span {
+  const done = steps.filter(({ state }) => state === 'done' || state === 'skipped').length;
+  return {
+    label: messages.stepsDone({ done, total: steps.length }),
+    squares: steps.map(({ kind, state }) => {
+      const { tone, label } = progressState(state, run);
+      return { tone, hint: messages.stepState({ step: stepLabels[kind](), state: label }) };
+    }),
+  };
+}
+
+function durationLine(
+  { clockOffsetMs }: ProgressScope,
+  { state, started_at: startS, ended_at: endS }: Pick<RollingStep, 'state' | 'started_at' | 'ended_at'>,
+): Line {
+  if (startS === null) return '';
+  if (state === 'active') return [{ sinceMs: startS * 1000 + clockOffsetMs }];
+  return endS === null ? '' : formatDuration(Math.max(0, endS - startS) * 1000);
+}
+
+function nodeDetails(
+  scope: ProgressScope,
+  run: RollingUpdate,
+  { node, steps, guests }: RollingNode,
+): Block[] {
+  const stateColumn = {
+    column: { title: commonMessages.state() },
+    cell: ({ state }: RollingGuest): Line =>
+      state === 'left' ? [{ toned: guestStateLabels.left(), tone: 'warn' }] : guestStateLabels[state](),
+  };
+  return [
+    {
+      kind: 'list',
+      caption: messages.stepsOn({ node: nameText(node) }),
+      columns: [
+        { title: messages.step() },
+        { title: commonMessages.state() },
+        { title: messages.details() },
+        { title: messages.duration(), align: 'end', priority: 2 },
+      ],
+      rows: steps.map((step) => ({
+        cells: [
+          plannedStepText(step),
+          [{ state: progressState(step.state, run) }],
+          step.message === null ? '' : serverText(step.message),
+          durationLine(scope, step),
+        ],
+      })),
+    },
+    ...(guests.length === 0
+      ? []
+      : [guestList(scope, messages.guestsOn({ node: nameText(node) }), guests, stateColumn)]),
+  ];
+}

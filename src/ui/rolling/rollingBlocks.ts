@@ -1,0 +1,82 @@
+import type { Block, Line, ListBlock, ListColumn, PageBlock, Span } from '../../contract/page.ts';
+import type { PlannedGuest, RollingMessage } from '../../contract/rolling/rollingPreview.ts';
+import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { guestLabel } from '../../domain/text/labels.ts';
+import { downtimeLabels, guestActionText, serverText } from '../../domain/text/rollingLabels.ts';
+import { linkTo, text } from '../pages/blocks.ts';
+import { commonMessages } from '../text/commonMessages.ts';
+import { rollingPageMessages as messages } from './rollingPageMessages.ts';
+
+/** Blocks that the preview and the progress page share. */
+
+/** The name of the input that expands or collapses a node's row. */
+export const expandInput = 'expand';
+
+/** The cluster that a page is about. `clusterId` is `undefined` while the cluster is not loaded. */
+export interface PageScope {
+  readonly model: FleetModel;
+  readonly clusterId: string | undefined;
+  /** The nodes whose rows the user has expanded (`true`) or collapsed. */
+  readonly expanded: ReadonlyMap<string, boolean>;
+}
+
+/** Links to a node or guest if it has a page. */
+export function recordLink({ model, clusterId }: PageScope, record: string | number, label: string): Span {
+  if (clusterId === undefined) return label;
+  const id = typeof record === 'string' ? model.nodeId(clusterId, record) : model.guestId(clusterId, record);
+  return model.record(id) === undefined ? label : linkTo(id, label);
+}
+
+/** Returns the expander of a node's row. The input's value is the node and the state to switch to. */
+export function nodeExpander(
+  scope: PageScope,
+  node: string,
+  isExpandedByDefault: boolean,
+  details: () => readonly Block[],
+) {
+  const isExpanded = scope.expanded.get(node) ?? isExpandedByDefault;
+  const action = { kind: 'input', name: expandInput, value: `${isExpanded ? '-' : '+'}${node}` } as const;
+  return { subject: node, action, details: isExpanded ? details() : null };
+}
+
+/** Returns one line per blocker or warning. */
+export function messageLines(kind: 'problem' | 'warning', list: readonly RollingMessage[]): PageBlock[] {
+  const icon: Span =
+    kind === 'problem'
+      ? { icon: 'error', tone: 'fail', label: messages.problem() }
+      : { icon: 'warning', tone: 'warn', label: messages.warning() };
+  return list.map((message, index) => ({
+    id: `${kind}.${index}`,
+    ...text([icon, ' ', serverText(message)]),
+  }));
+}
+
+/** Returns a table of guests with where they go, their downtime, and one more column unless it is empty. */
+export function guestList<Guest extends PlannedGuest>(
+  scope: PageScope,
+  caption: string,
+  guests: readonly Guest[],
+  last: { readonly column: ListColumn; readonly cell: (guest: Guest) => Line },
+): ListBlock {
+  const hasLast = guests.some((guest) => last.cell(guest) !== '');
+  return {
+    kind: 'list',
+    caption,
+    columns: [
+      { title: commonMessages.guest() },
+      { title: messages.action() },
+      { title: messages.downtime(), isTitleRequired: true },
+      ...(hasLast ? [last.column] : []),
+    ],
+    rows: guests.map((guest) => ({
+      cells: [
+        [recordLink(scope, guest.vmid, guestLabel(guest))],
+        guestActionText(guest),
+        guest.downtime === 'none'
+          ? [{ quiet: downtimeLabels.none() }]
+          : [{ toned: downtimeLabels[guest.downtime](), tone: 'warn' }],
+        ...(hasLast ? [last.cell(guest)] : []),
+      ],
+    })),
+  };
+}

@@ -1,0 +1,23 @@
+import type { RollingPreview } from '../../contract/rolling/rollingPreview.ts';
+import type { RollingUpdate } from '../../contract/rolling/rollingUpdate.ts';
+import type { ChangesPoller } from '../changes/changesPoller.ts';
+
+/** A shell command for a node. */
+export interface ShellRequest {
+  readonly clusterId: string;
+  readonly node: string;
+  readonly command: string;
+  /** `ssh` uses a local terminal, and `console` the node's shell through Proxmox. */
+  readonly via: 'ssh' | 'console';
+}
+
+/** What the pages of a rolling update need from the editor. Promises reject with errors that can be shown to the user. */
+export interface RollingPort {
+  readonly poller: Pick<ChangesPoller, 'snapshot' | 'connection' | 'refresh'>;
+  /** Asks for confirmation and starts the run. Resolves to `null` if the user declines. */
+  start(clusterId: string, preview: RollingPreview): Promise<RollingUpdate | null>;
+  /** Asks whether to cancel a run or to skip its current step. */
+  confirm(action: 'cancel' | 'skip', run: RollingUpdate, clusterName: string): Promise<boolean>;
+  /** Opens a terminal with the command typed but not run. */
+  openShell(request: ShellRequest): Promise<void>;
+}

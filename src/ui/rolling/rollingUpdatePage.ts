@@ -1,0 +1,65 @@
+import type { PageInput } from '../../contract/page.ts';
+import { BasePage } from '../pages/basePage.ts';
+import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
+import { PreviewPage } from './previewPage.ts';
+import { ProgressPage } from './progressPage.ts';
+import { type PreviewAddress, parseRollingPageKey } from './rollingPageKey.ts';
+import type { RollingPort } from './rollingPort.ts';
+
+/** Opens the preview of a rolling update, or the progress of a run. Returns `null` if the key is invalid. */
+export function openRollingUpdatePage(
+  pageKey: string,
+  services: PageServices,
+  port: RollingPort,
+): PageController | null {
+  const address = parseRollingPageKey(pageKey);
+  if (address === null) return null;
+  return 'runUuid' in address
+    ? new ProgressPage(address, services, port)
+    : new StartPage(address, services, port);
+}
+
+/** Shows a preview, and replaces it with the progress of the run once that has started. */
+class StartPage extends BasePage implements PageController {
+  #page: PageController;
+  #isVisible = false;
+
+  constructor(address: PreviewAddress, services: PageServices, port: RollingPort) {
+    super();
+    this.#page = this.#adopt(
+      new PreviewPage(address, services, port, (run) => {
+        this.#page.dispose();
+        this.#page = this.#adopt(new ProgressPage(run, services, port));
+        this.#page.setVisible?.(this.#isVisible);
+        this.changed.fire();
+      }),
+    );
+  }
+
+  get about(): string {
+    return this.#page.about;
+  }
+
+  build(nowMs: number): PageContent {
+    return this.#page.build(nowMs);
+  }
+
+  handle(input: PageInput): void | Promise<void> {
+    return this.#page.handle(input);
+  }
+
+  setVisible(isVisible: boolean): void {
+    this.#isVisible = isVisible;
+    this.#page.setVisible?.(isVisible);
+  }
+
+  override dispose(): void {
+    this.#isVisible = false;
+    super.dispose();
+  }
+
+  #adopt(page: PageController): PageController {
+    this.disposables.add(page.onDidChange(() => this.changed.fire()));
+    return this.disposables.add(page);
+  }
+}

@@ -1,0 +1,65 @@
+import { defineMessages } from '../../base/messageCatalog.ts';
+
+/** The update status on the Updates page and the node page. */
+export const updateMessages = defineMessages('updates', {
+  title: 'Updates',
+  proxmoxVersion: 'Proxmox VE',
+  kernel: 'Kernel',
+  reboot: 'Reboot',
+  refreshed: 'Package lists',
+  versions: 'Versions',
+  clusters: 'Clusters',
+  rollingUpdate: 'Rolling update',
+  noNodes: 'No nodes have been reported.',
+  summary:
+    'Nodes with updates: {updates}. Nodes that need a reboot: {reboots}. Nodes not fully checked: {unknown}.',
+  nodesWithUpdates: 'Nodes with updates',
+  nodesToReboot: 'Nodes to reboot',
+  mixedClusters: 'Clusters with mixed versions',
+  nodesNotChecked: 'Nodes not fully checked',
+  countOfTotal: '{count} of {total}',
+  countAndUnknown: '{count} of {total}, {unknown} unknown',
+  loadFailed: 'The update status of {connection} could not be loaded.',
+
+  loading: 'Loading…',
+  loadingExplanation: 'The node is being read.',
+  unknown: 'Unknown',
+  readFailed: 'The node could not be read: {reason}.',
+  privilegeMissing: 'The API token needs Sys.Audit on this node.',
+  available: '{count} {count:update|updates}',
+  availableExplanation: "Pending updates are based on the node's last refresh of its package lists.",
+  atLeast: 'At least {count} {count:update|updates}',
+  notVisible: 'Not visible',
+  needsSysModify:
+    "Only Proxmox's main packages were checked. To list all updates, the API token needs Sys.Modify on the node.",
+  listFailed: "Only Proxmox's main packages were checked, because the full list could not be read: {reason}.",
+  upToDate: 'Up to date',
+  upToDateExplanation: "The node's last refresh of its package lists found no updates.",
+  noneListed: 'None listed',
+  refreshFailedExplanation:
+    "Proxmox's last refresh of the package lists failed, so updates may be missing. Check the node's repositories.",
+  refreshOldExplanation:
+    'Proxmox has not refreshed the package lists recently, or the task is not visible, so updates may be missing.',
+  incomplete: 'Installation incomplete',
+  incompleteExplanation:
+    'These packages are not completely installed: {packages}. If no update is running, run "dpkg --configure -a" on the node.',
+  refreshFailed: 'Refresh failed',
+  refreshedAgo: 'Refreshed {age} ago',
+
+  rebootNeeded: 'Needed',
+  rebootNeededExplanation:
+    'Kernel {newest} is installed, but {running} is running. A reboot starts the new kernel unless another one is pinned.',
+  rebootNotNeeded: 'Not needed',
+  rebootNotNeededExplanation: 'The newest installed kernel is running.',
+  pinned: 'Kernel pinned',
+  pinnedExplanation:
+    'The node booted {running} although a newer kernel was installed, so a reboot will not start {newest}. Check the pin with "proxmox-boot-tool kernel list". After removing it, reboot the node.',
+  rebootUnknownExplanation: 'The running kernel cannot be compared with the installed Proxmox kernels.',
+
+  sameVersions: 'Same on all nodes',
+  mixedManager: 'Mixed Proxmox VE versions: {versions}',
+  mixedKernel: 'Mixed kernels: {versions}',
+  olderVersion: 'Newest in cluster: {version}',
+  pendingUpdates: 'Pending updates',
+  showUpdates: 'Show Updates',
+});

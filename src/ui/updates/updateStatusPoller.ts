@@ -1,0 +1,129 @@
+import type { Disposable } from '../../base/lifecycle.ts';
+import { plainText } from '../../base/text.ts';
+import type { ClusterUpdates, FleetUpdates } from '../../contract/model/updateStatus.ts';
+import type { TextBlock } from '../../contract/page.ts';
+import { routes } from '../../contract/routes.ts';
+import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
+import { fleetConnectionOf } from '../fleetConnectionOf.ts';
+import type { PageServices } from '../pages/pageController.ts';
+import { PagePoller } from '../pages/pagePoller.ts';
+import { requestErrorText, warningNotice } from '../pages/readNotice.ts';
+import { updateMessages as messages } from './updateMessages.ts';
+
+const intervalMs = 30_000;
+const loadingIntervalMs = 1_000;
+
+/** The accepted age of a node's status. Package lists are expensive for a node, and change about once a day. */
+const maxAgesS = { refreshed: 0, shown: 60, polled: 600 };
+
+/** The status of one cluster as a page shows it. */
+export interface ClusterReading {
+  readonly status: ClusterUpdates;
+  readonly serverTimeMs: number;
+  /** Whether the last request failed. */
+  readonly isStale: boolean;
+}
+
+interface ServerState {
+  readonly name: string;
+  readonly poller: PagePoller<FleetUpdates>;
+  /** The requested cluster, or `null` for all. */
+  readonly cluster: string | null;
+  maxAgeS: number;
+}
+
+/** Polls the update status of some clusters while a page shows it, with one independent request per server. */
+export class UpdateStatusPoller implements Disposable {
+  readonly #services: PageServices;
+  readonly #clusters: () => readonly ClusterEntry[];
+  readonly #onChange: () => void;
+  readonly #servers = new Map<string, ServerState>();
+  #isVisible = false;
+
+  constructor(services: PageServices, clusters: () => readonly ClusterEntry[], onChange: () => void) {
+    this.#services = services;
+    this.#clusters = clusters;
+    this.#onChange = onChange;
+  }
+
+  /** Returns `null` until the cluster's server has responded. */
+  reading({ connection, record }: ClusterEntry): ClusterReading | null {
+    const poller = this.#servers.get(connection.id)?.poller;
+    const status = poller?.value?.clusters.find(({ cluster }) => cluster === record.key);
+    return poller?.value == null || status === undefined
+      ? null
+      : { status, serverTimeMs: poller.value.serverTimeMs, isStale: poller.error !== null };
+  }
+
+  /** Returns a notice for each server whose last request failed. */
+  notices(): TextBlock[] {
+    return [...this.#servers.values()].flatMap(({ name, poller: { error } }) =>
+      error === null
+        ? []
+        : [warningNotice(messages.loadFailed({ connection: plainText(name, 60) }), requestErrorText(error))],
+    );
+  }
+
+  setVisible(isVisible: boolean): void {
+    if (isVisible && !this.#isVisible)
+      for (const server of this.#servers.values()) server.maxAgeS = maxAgesS.shown;
+    this.#isVisible = isVisible;
+    this.update();
+  }
+
+  /** Starts and stops requests to match the clusters. Call it when they may have changed. */
+  update(): void {
+    const wanted = new Map<string, { readonly entry: ClusterEntry; readonly cluster: string | null }>();
+    for (const entry of this.#clusters())
+      wanted.set(entry.connection.id, {
+        entry,
+        cluster: wanted.has(entry.connection.id) ? null : entry.record.key,
+      });
+    for (const [id, { cluster, poller }] of this.#servers) {
+      if (wanted.get(id)?.cluster === cluster) continue;
+      poller.dispose();
+      this.#servers.delete(id);
+    }
+    for (const [id, { entry, cluster }] of wanted) {
+      const server = this.#servers.get(id) ?? this.#open(entry, cluster);
+      this.#servers.set(id, server);
+      server.poller.setVisible(this.#isVisible);
+    }
+  }
+
+  /** Makes the servers read their nodes again. */
+  refresh(): void {
+    for (const server of this.#servers.values()) {
+      server.maxAgeS = maxAgesS.refreshed;
+      server.poller.refreshIfVisible();
+    }
+    this.update();
+  }
+
+  dispose(): void {
+    for (const { poller } of this.#servers.values()) poller.dispose();
+  }
+
+  #open({ connection }: ClusterEntry, cluster: string | null): ServerState {
+    const read = (): Promise<FleetUpdates> => {
+      const query = { maxAgeS: String(server.maxAgeS), ...(cluster === null ? {} : { cluster }) };
+      server.maxAgeS = maxAgesS.polled;
+      // A connection is replaced when its settings change.
+      const current = this.#services.model.connections.find(({ id }) => id === connection.id) ?? connection;
+      return fleetConnectionOf(current).read(routes.fleetUpdates, {}, query);
+    };
+    const server: ServerState = {
+      name: connection.name,
+      cluster,
+      maxAgeS: maxAgesS.shown,
+      poller: new PagePoller({
+        clock: this.#services.clock,
+        read,
+        intervalMs: (value) =>
+          value?.clusters.some(({ isLoading }) => isLoading) ? loadingIntervalMs : intervalMs,
+        onChange: this.#onChange,
+      }),
+    };
+    return server;
+  }
+}

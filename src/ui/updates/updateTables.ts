@@ -1,0 +1,219 @@
+import { formatAge } from '../../base/format.ts';
+import type { NodeUpdates } from '../../contract/model/updateStatus.ts';
+import type { Line, ListBlock, Tile } from '../../contract/page.ts';
+import type { Cell, TableModel, TableRow } from '../../contract/panels.ts';
+import { type StateView, type Tone, toneRank } from '../../contract/stateView.ts';
+import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
+import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { lastKnownState } from '../../domain/states/states.ts';
+import { nameText } from '../../domain/text/labels.ts';
+import { linkTo } from '../pages/blocks.ts';
+import { commonMessages } from '../text/commonMessages.ts';
+import { updateMessages as messages } from './updateMessages.ts';
+import { differenceTexts, newerVersionIn, pendingState, readErrorText, rebootState } from './updateStates.ts';
+import type { ClusterReading } from './updateStatusPoller.ts';
+
+/** The figures and tables of the Updates page. */
+
+/** A node with its evaluated states. */
+export interface NodeView {
+  readonly status: NodeUpdates;
+  readonly pending: StateView;
+  readonly reboot: StateView;
+}
+
+export interface ClusterView {
+  readonly entry: ClusterEntry;
+  readonly name: string;
+  readonly reading: ClusterReading | null;
+  readonly nodes: readonly NodeView[];
+  /** Includes the nodes whose status has not arrived. */
+  readonly nodeCount: number;
+}
+
+/** Evaluates a node. If the last request failed, its states become "last known". */
+export function toNodeView(status: NodeUpdates, { serverTimeMs, isStale }: ClusterReading): NodeView {
+  const shown = (state: StateView): StateView => (isStale ? lastKnownState(state) : state);
+  return { status, pending: shown(pendingState(status, serverTimeMs)), reboot: shown(rebootState(status)) };
+}
+
+export function toClusterView(
+  model: FleetModel,
+  entry: ClusterEntry,
+  reading: ClusterReading | null,
+): ClusterView {
+  const nodes = reading?.status.nodes.map((status) => toNodeView(status, reading)) ?? [];
+  const nodeCount = Math.max(nodes.length, model.index(entry.id).ids.node.size);
+  return { entry, name: clusterDisplayName(model, entry), reading, nodes, nodeCount };
+}
+
+/** Counts the nodes of these clusters. A node whose state is unknown is never counted as fine. */
+export function countNodes(clusters: readonly ClusterView[]) {
+  const nodes = clusters.flatMap((cluster) => cluster.nodes);
+  const total = clusters.reduce((sum, { nodeCount }) => sum + nodeCount, 0);
+  const count = (test: (node: NodeView) => boolean): number => nodes.filter(test).length;
+  const isKnown = ({ tone }: StateView): boolean => tone !== 'unknown';
+  return {
+    total,
+    updates: count(({ status, pending }) => isKnown(pending) && status.pending.length > 0),
+    updatesUnknown: total - count(({ pending }) => isKnown(pending)),
+    reboots: count(({ status, reboot }) => isKnown(reboot) && status.reboot === 'needed'),
+    rebootsUnknown: total - count(({ reboot }) => isKnown(reboot)),
+    unknown:
+      total -
+      count(
+        ({ status, pending, reboot }) => isKnown(pending) && isKnown(reboot) && status.pendingScope === 'all',
+      ),
+  };
+}
+
+/** Returns the headline figures. */
+export function updateTiles(clusters: readonly ClusterView[]): Tile[] {
+  const { total, updates, reboots, unknown } = countNodes(clusters);
+  const isRead = clusters.some(({ nodes }) => nodes.some(({ status }) => status.readAtMs !== null));
+  const figure = (count: number, of: number): Line =>
+    isRead ? messages.countOfTotal({ count, total: of }) : [{ quiet: commonMessages.unknown() }];
+  const mixed = clusters.filter(({ reading }) => (reading?.status.differences.length ?? 0) > 0).length;
+  return [
+    { label: messages.nodesWithUpdates(), value: figure(updates, total) },
+    { label: messages.nodesToReboot(), value: figure(reboots, total) },
+    { label: messages.mixedClusters(), value: figure(mixed, clusters.length) },
+    { label: messages.nodesNotChecked(), value: figure(unknown, total) },
+  ];
+}
+
+/** @param rollingUpdateOf returns the cluster's running rolling update, or the link that starts one. */
+export function clusterList(
+  clusters: readonly ClusterView[],
+  rollingUpdateOf: (entry: ClusterEntry) => Line,
+): ListBlock {
+  return {
+    kind: 'list',
+    caption: messages.clusters(),
+    columns: [
+      { title: commonMessages.cluster() },
+      { title: messages.versions() },
+      { title: messages.nodesWithUpdates(), isTitleRequired: true, priority: 2 },
+      { title: messages.nodesToReboot(), isTitleRequired: true, priority: 2 },
+      { title: messages.rollingUpdate() },
+    ],
+    rows: clusters.map((cluster) => {
+      const { total, updates, updatesUnknown, reboots, rebootsUnknown } = countNodes([cluster]);
+      const figure = (count: number, unknown: number): Line => {
+        if (unknown === total) return [{ quiet: commonMessages.unknown() }];
+        return unknown === 0
+          ? messages.countOfTotal({ count, total })
+          : messages.countAndUnknown({ count, total, unknown });
+      };
+      return {
+        id: cluster.entry.id,
+        record: cluster.entry.id,
+        cells: [
+          [linkTo(cluster.entry.id, cluster.name)],
+          versionsLine(cluster),
+          figure(updates, updatesUnknown),
+          figure(reboots, rebootsUnknown),
+          rollingUpdateOf(cluster.entry),
+        ],
+      };
+    }),
+  };
+}
+
+function versionsLine({ reading, nodes }: ClusterView): Line {
+  if (reading?.status.error != null)
+    return [{ toned: commonMessages.unknown(), tone: 'unknown', hint: readErrorText(reading.status.error) }];
+  const [first, ...others] = reading === null ? [] : differenceTexts(reading.status);
+  if (first !== undefined) return [{ toned: first, tone: 'warn' }, ...others.map((note) => ({ note }))];
+  const isKnown =
+    reading?.isStale === false &&
+    nodes.length > 0 &&
+    nodes.every(
+      ({ status }) =>
+        status.error === null && status.managerVersion !== null && status.runningKernel !== null,
+    );
+  return isKnown ? messages.sameVersions() : [{ quiet: commonMessages.unknown() }];
+}
+
+/** Returns one row per node. */
+export function nodeTable(model: FleetModel, clusters: readonly ClusterView[]): TableModel {
+  return {
+    id: 'updates',
+    title: commonMessages.nodes(),
+    columns: [
+      { id: 'node', title: commonMessages.node(), priority: 1 },
+      { id: 'cluster', title: commonMessages.cluster(), priority: 2 },
+      { id: 'version', title: messages.proxmoxVersion(), priority: 2 },
+      { id: 'kernel', title: messages.kernel(), priority: 2 },
+      { id: 'updates', title: messages.title(), priority: 1 },
+      { id: 'reboot', title: messages.reboot(), priority: 1 },
+      { id: 'refreshed', title: messages.refreshed(), priority: 3 },
+    ],
+    rows: clusters.flatMap((cluster) => {
+      const { reading } = cluster;
+      return reading === null ? [] : cluster.nodes.map((node) => nodeRow(model, cluster, reading, node));
+    }),
+    empty: clusters.some(({ reading }) => reading === null) ? messages.loading() : messages.noNodes(),
+    notice: null,
+    sortedBy: 'cluster',
+    isAscending: true,
+    groupings: [{ key: 'cluster', label: commonMessages.cluster() }],
+  };
+}
+
+function nodeRow(
+  model: FleetModel,
+  { entry, name: cluster }: ClusterView,
+  reading: ClusterReading,
+  { status, pending, reboot }: NodeView,
+): TableRow {
+  const id = model.nodeId(entry.id, status.node);
+  const open = { kind: 'open', id, tab: 'versions' } as const;
+  const versionCell = (component: 'manager' | 'kernel', version: string | null): Cell => {
+    const newer = newerVersionIn(reading.status, component, version);
+    const text = version === null ? commonMessages.unknown() : nameText(version);
+    return newer === null
+      ? { text }
+      : { text, icon: 'arrow-down', tone: 'warn', hint: messages.olderVersion({ version: newer }) };
+  };
+  const cells = {
+    node: { text: nameText(status.node), action: open },
+    cluster: { text: cluster },
+    version: versionCell('manager', status.managerVersion),
+    kernel: versionCell('kernel', status.runningKernel),
+    updates: { ...stateCell(pending), sort: status.pending.length },
+    reboot: stateCell(reboot),
+    refreshed: refreshCell(status, reading.serverTimeMs),
+  };
+  const tone: Tone =
+    toneRank[reboot.tone] > toneRank[pending.tone] && reboot.tone !== 'ok' ? reboot.tone : pending.tone;
+  return {
+    id,
+    tone,
+    groups: { cluster },
+    cells,
+    open,
+    problem: pending.tone !== 'ok' || reboot.tone !== 'ok',
+    haystack: Object.values(cells)
+      .map(({ text }) => text)
+      .join(' ')
+      .toLowerCase(),
+  };
+}
+
+function stateCell({ label, icon, tone, explanation }: StateView): Cell {
+  return { text: label, icon, tone, hint: explanation };
+}
+
+function refreshCell({ refreshedAtMs, hasRefreshFailed }: NodeUpdates, serverTimeMs: number): Cell {
+  if (hasRefreshFailed === true)
+    return {
+      text: messages.refreshFailed(),
+      icon: 'warning',
+      tone: 'warn',
+      hint: messages.refreshFailedExplanation(),
+    };
+  return refreshedAtMs === null
+    ? { text: commonMessages.unknown() }
+    : { text: messages.refreshedAgo({ age: formatAge(serverTimeMs - refreshedAtMs) }), sort: refreshedAtMs };
+}

@@ -1,0 +1,124 @@
+import { compareNatural } from '../../base/text.ts';
+import type { Line, PageInput } from '../../contract/page.ts';
+import { allClusters, selectedClusters } from '../../domain/fleet/clusterNames.ts';
+import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
+import { headerBanners, watchBanners } from '../banners/headerBanners.ts';
+import type { ChangesPoller } from '../changes/changesPoller.ts';
+import { BasePage } from '../pages/basePage.ts';
+import { liveTable, pageButton, tiles } from '../pages/blocks.ts';
+import { clusterDropdown } from '../pages/clusterDropdown.ts';
+import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
+import { rollingPageMessages } from '../rolling/rollingPageMessages.ts';
+import { activeRollingUpdate, rollingUpdateState } from '../rolling/rollingStates.ts';
+import { DiffedTable } from '../table/diffedTable.ts';
+import { commonMessages } from '../text/commonMessages.ts';
+import { updateMessages as messages } from './updateMessages.ts';
+import { UpdateStatusPoller } from './updateStatusPoller.ts';
+import {
+  type ClusterView,
+  clusterList,
+  countNodes,
+  nodeTable,
+  toClusterView,
+  updateTiles,
+} from './updateTables.ts';
+
+type Changes = Pick<ChangesPoller, 'snapshot' | 'onDidChange'>;
+
+const startInput = 'start';
+
+/** Opens the Updates page for one cluster or for {@link allClusters}. */
+export function openUpdatesPage(pageKey: string, services: PageServices, changes: Changes): PageController {
+  return new UpdatesPage(pageKey === '' ? allClusters : pageKey, services, changes);
+}
+
+class UpdatesPage extends BasePage implements PageController {
+  readonly #services: PageServices;
+  readonly #changes: Changes;
+  readonly #status: UpdateStatusPoller;
+  readonly #nodes: DiffedTable;
+  #selected: string;
+
+  constructor(selected: string, services: PageServices, changes: Changes) {
+    super();
+    const { model } = services;
+    this.#services = services;
+    this.#changes = changes;
+    this.#selected = selected;
+    const fire = (): void => this.changed.fire();
+    this.#status = this.disposables.add(new UpdateStatusPoller(services, () => this.#entries(), fire));
+    this.#nodes = new DiffedTable(() => nodeTable(model, this.#clusters()));
+    this.disposables.add(changes.onDidChange(fire));
+    this.disposables.add(watchBanners(model, () => headerBanners(model, this.#selected), fire));
+    this.disposables.add(model.onDidChange(() => this.#status.update()));
+  }
+
+  get about(): string {
+    return this.#selected;
+  }
+
+  navigateTo(pageKey: string): void {
+    this.#selected = pageKey;
+    this.#status.update();
+    this.changed.fire();
+  }
+
+  build(): PageContent {
+    const { model } = this.#services;
+    const clusters = this.#clusters();
+    const { updates, reboots, unknown } = countNodes(clusters);
+    const start = { kind: 'input', name: startInput, value: this.#selected } as const;
+    return {
+      tab: messages.title(),
+      title: messages.title(),
+      subtitle: '',
+      state: '',
+      choices: [clusterDropdown(model, this.#selected)],
+      buttons: [
+        { label: rollingPageMessages.startCommand(), action: start, isPrimary: true },
+        pageButton('refresh', commonMessages.refresh()),
+      ],
+      banners: headerBanners(model, this.#selected),
+      summary: messages.summary({ updates, reboots, unknown }),
+      blocks: [
+        ...this.#status.notices().map((notice, index) => ({ ...notice, id: `notice.${index}` })),
+        tiles('totals', ...updateTiles(clusters)),
+        { id: 'clusters', ...clusterList(clusters, (entry) => this.#rollingUpdateLine(entry)) },
+        liveTable('nodes', this.#selected, this.#nodes),
+      ],
+    };
+  }
+
+  handle({ name, value }: PageInput): void | Promise<void> {
+    if (name === startInput) return this.#services.run('proxbox.rollingUpdate.start', value);
+    if (name === 'progress') return this.#services.run('proxbox.rollingUpdate.open', value);
+    if (name === 'refresh') this.#status.refresh();
+    if (name === 'cluster') this.navigateTo(value);
+  }
+
+  setVisible(isVisible: boolean): void {
+    this.#status.setVisible(isVisible);
+  }
+
+  #entries(): readonly ClusterEntry[] {
+    return selectedClusters(this.#services.model, this.#selected);
+  }
+
+  #clusters(): ClusterView[] {
+    return this.#entries()
+      .map((entry) => toClusterView(this.#services.model, entry, this.#status.reading(entry)))
+      .sort((a, b) => compareNatural(a.name, b.name));
+  }
+
+  #rollingUpdateLine({ id, connection, record }: ClusterEntry): Line {
+    const run = activeRollingUpdate(this.#changes.snapshot(connection.id), record.key);
+    const action = { kind: 'input', name: run === undefined ? startInput : 'progress', value: id } as const;
+    return run === undefined
+      ? [{ link: rollingPageMessages.previewLink(), about: record.name, action }]
+      : [
+          { state: rollingUpdateState(run) },
+          ' ',
+          { link: rollingPageMessages.showProgress(), about: record.name, action },
+        ];
+  }
+}

@@ -1,0 +1,137 @@
+import assert from 'node:assert/strict';
+import { ServerRejectionError } from '../../../src/client/contractCalls.ts';
+import { rollingLabelMessages as labels } from '../../../src/domain/text/rollingLabelMessages.ts';
+import { activityRows } from '../../../src/ui/activity/activityRows.ts';
+import { interactiveSshCommand } from '../../../src/ui/operations/sshCommand.ts';
+import type { PageContent } from '../../../src/ui/pages/pageController.ts';
+import { RollingEventDetector } from '../../../src/ui/rolling/rollingEvents.ts';
+import { runPageKey } from '../../../src/ui/rolling/rollingPageKey.ts';
+import { rollingUpdateState } from '../../../src/ui/rolling/rollingStates.ts';
+import { builtAtMs } from '../../support/fleetBuilders.ts';
+import { buildPreview, buildRollingUpdate, canceledFields, serverMessage } from '../../support/updateFixtures.ts';
+import { previewAddress, runAddress, showRollingPage } from '../../support/updatePageHarness.ts';
+import { snapshotWith } from './changes/deletionSupport.ts';
+
+function bannerOf({ blocks }: PageContent) {
+  return blocks.flatMap((block) => (block.kind === 'banner' ? [block.banner] : []))[0];
+}
+
+describe('the preview of a rolling update', () => {
+  const quietNode = { ...buildPreview().nodes[2] };
+
+  it('leads with the number of guests that have downtime', async () => {
+    const banner = bannerOf((await showRollingPage(previewAddress)).content());
+    assert.deepEqual([banner?.what, banner?.tone], [labels.readyWithDowntime({ count: 2 }), 'warn']);
+  });
+
+  it('is green only if quorum and Ceph are known to hold', async () => {
+    const toneWith = async (fields: object) =>
+      bannerOf((await showRollingPage(previewAddress, { preview: { nodes: [{ ...quietNode, ...fields }] } })).content())?.tone;
+    assert.deepEqual(
+      [await toneWith({}), await toneWith({ ceph: 'unknown' }), await toneWith({ quorum: { holds: null } })],
+      ['ok', 'warn', 'warn'],
+    );
+  });
+
+  it('does not start a run that has blockers', async () => {
+    const preview = { can_start: false, blockers: [serverMessage('No quorum.')] };
+    const { input, calls, text } = await showRollingPage(previewAddress, { preview });
+    await input('start');
+    assert.deepEqual(calls.map(([name]) => name), ['preview']);
+    assert.ok(text().includes('No quorum.'));
+  });
+
+  it("keeps the aggregator's order when a node is excluded", async () => {
+    const { input, calls } = await showRollingPage(previewAddress);
+    await input('mode', 'reboot');
+    await input('node', 'pve3');
+    assert.deepEqual(calls.at(-1), ['preview', { cluster: 'prod', mode: 'reboot', nodes: ['pve2', 'pve1'] }]);
+  });
+
+  it('becomes the progress page only after the user has confirmed', async () => {
+    const { page, input, server } = await showRollingPage(previewAddress);
+    server.isConfirmed = false;
+    await input('start');
+    assert.notEqual(page.about, runPageKey(runAddress));
+    server.isConfirmed = true;
+    await input('start');
+    assert.equal(page.about, runPageKey(runAddress));
+  });
+
+  it('is computed again if the start is rejected', async () => {
+    const { input, server, calls } = await showRollingPage(previewAddress);
+    server.error = new ServerRejectionError(409, 'preview_expired', 'The preview has expired.');
+    await assert.rejects(input('start'), server.error);
+    assert.deepEqual(calls.map(([name]) => name), ['preview', 'start', 'preview']);
+  });
+});
+
+describe('the progress of a rolling update', () => {
+  it('opens a terminal for the manual step, and confirms only the step that was shown', async () => {
+    const { input, calls } = await showRollingPage(runAddress);
+    await input('ssh');
+    await input('confirm', 'update/pve2');
+    await input('confirm', 'update/pve3');
+    assert.deepEqual(calls, [
+      ['shell', { clusterId: 'cluster:api.prod', node: 'pve3', command: 'apt update && apt dist-upgrade', via: 'ssh' }],
+      ['confirm', { node: 'pve3', step: 'update' }],
+    ]);
+  });
+
+  it('pauses at once, but cancels and skips only after confirmation', async () => {
+    const { input, calls, server } = await showRollingPage(runAddress);
+    server.isConfirmed = false;
+    for (const name of ['cancel', 'skip', 'pause']) await input(name, 'update/pve3');
+    server.isConfirmed = true;
+    await input('cancel');
+    assert.deepEqual(calls, [['pause'], ['cancel']]);
+  });
+
+  it('lists what a cancellation has left', async () => {
+    const { text, content } = await showRollingPage(runAddress, { run: canceledFields });
+    for (const { message } of canceledFields.leftovers) assert.ok(text().includes(message.text));
+    assert.equal(bannerOf(content())?.tone, 'warn');
+  });
+
+  it('withdraws the manual step while the aggregator does not respond', async () => {
+    const { content, clock, server } = await showRollingPage(runAddress);
+    server.error = new Error('connection refused');
+    await clock.advance(2_000);
+    assert.deepEqual(content().blocks.map(({ id }) => id), ['notice', 'nodes']);
+  });
+
+  it('does not show a run as a plain success if it left something', () => {
+    const ended = { ...canceledFields, state: 'succeeded' };
+    const tones = [ended, { ...ended, leftovers: [] }].map((fields) => rollingUpdateState(buildRollingUpdate(fields)).tone);
+    assert.deepEqual(tones, ['warn', 'ok']);
+  });
+
+  it('can be opened from the Activity view', () => {
+    const [row] = activityRows([snapshotWith({ rollingUpdates: [buildRollingUpdate()] })], () => builtAtMs);
+    assert.deepEqual(row?.open, { command: 'proxbox.rollingUpdate.open', argument: runPageKey(runAddress) });
+  });
+});
+
+describe('RollingEventDetector', () => {
+  it("reports each manual step and the end of the user's own runs once", () => {
+    const detector = new RollingEventDetector();
+    const check = (fields: Record<string, unknown>) =>
+      detector.check([snapshotWith({ rollingUpdates: [buildRollingUpdate(fields)] })]).map(({ kind }) => kind);
+    const polls = [{ actor: 'other' }, {}, { state: 'running' }, {}, canceledFields, canceledFields];
+    assert.deepEqual(polls.map(check), [[], ['manualStep'], [], [], ['ended'], []]);
+  });
+});
+
+describe('interactiveSshCommand', () => {
+  const node = { name: 'pve1', ip: '192.0.2.11' };
+
+  it('runs the whole command line on the node', () => {
+    assert.equal(interactiveSshCommand(node, 'apt update && apt dist-upgrade'), 'ssh -t root@192.0.2.11 "apt update && apt dist-upgrade"');
+  });
+
+  it('rejects anything that a local shell would interpret or run', () => {
+    for (const command of ['', 'a\nb', 'a\r', 'a "b"', 'a $(b)', 'a `b`', 'a; b', 'a %B%', 'a !b', 'a & b'])
+      assert.equal(interactiveSshCommand(node, command), null, command);
+    assert.equal(interactiveSshCommand({ name: '-oProxyCommand=x', ip: null }, 'pveupgrade'), null);
+  });
+});
