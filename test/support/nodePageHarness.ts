@@ -107,7 +107,9 @@ const partData: Readonly<Record<string, unknown>> = {
 const updates = {
   cluster: 'prod',
   differences: [{ component: 'manager', versions: ['9.1.5', '9.1.4'] }],
-  nodes: [buildNodeUpdates('pve1', { pending: [pendingUpdate], newestKernel: '6.17.13-4-pve', reboot: 'needed' })],
+  nodes: [
+    buildNodeUpdates('pve1', { pending: [pendingUpdate], newestKernel: '6.17.13-4-pve', reboot: 'needed' }),
+  ],
 };
 
 const tasks = ['mira', undefined].map((actor, index) => ({

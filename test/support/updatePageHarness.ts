@@ -4,7 +4,7 @@ import type { RollingClient } from '../../src/client/rollingClient.ts';
 import { fleetError } from '../../src/contract/model/createFleetError.ts';
 import type { PageController } from '../../src/ui/pages/pageController.ts';
 import { pageText } from '../../src/ui/pages/pageText.ts';
-import { type PreviewAddress, type RunAddress } from '../../src/ui/rolling/rollingPageKey.ts';
+import type { PreviewAddress, RunAddress } from '../../src/ui/rolling/rollingPageKey.ts';
 import type { RollingPort } from '../../src/ui/rolling/rollingPort.ts';
 import { openRollingUpdatePage } from '../../src/ui/rolling/rollingUpdatePage.ts';
 import { openUpdatesPage } from '../../src/ui/updates/updatesPage.ts';
@@ -41,14 +41,20 @@ export async function showUpdatesPage() {
   const nodes = [
     buildNodeUpdates('pve1', { pending: [pendingUpdate] }),
     buildNodeUpdates('pve2', { managerVersion: '9.1.5', newestKernel: '6.17.13-4-pve', reboot: 'needed' }),
-    buildNodeUpdates('pve3', { pendingScope: 'main', pendingError: fleetError('forbidden', 'Permission check failed') }),
+    buildNodeUpdates('pve3', {
+      pendingScope: 'main',
+      pendingError: fleetError('forbidden', 'Permission check failed'),
+    }),
   ];
   const differences = [{ component: 'manager', versions: ['9.1.5', '9.1.4'] }];
   const server = { isLoading: false, isDown: false, maxAges: [] as unknown[] };
   onlyConnection(fixture).responder = (_path, query) => {
     server.maxAges.push(query.maxAgeS);
     if (server.isDown) throw new Error('connection refused');
-    return { serverTimeMs: builtAtMs, clusters: [{ cluster: 'prod', isLoading: server.isLoading, differences, nodes }] };
+    return {
+      serverTimeMs: builtAtMs,
+      clusters: [{ cluster: 'prod', isLoading: server.isLoading, differences, nodes }],
+    };
   };
   const changes = { snapshot: () => snapshotWith(), onDidChange: () => ({ dispose: () => undefined }) };
   return { ...(await show(openUpdatesPage('', services, changes))), clock: fixture.clock, server, calls };
@@ -58,9 +64,17 @@ export const previewAddress: PreviewAddress = { clusterId: 'cluster:api.prod', c
 export const runAddress: RunAddress = { connectionId: 'api', runUuid: 'r1' };
 
 /** Opens the page of a rolling update. `server` holds the later replies, and `calls` lists what the page has requested. */
-export async function showRollingPage(address: PreviewAddress | RunAddress, replies: { preview?: Record<string, unknown>; run?: Record<string, unknown> } = {}) {
+export async function showRollingPage(
+  address: PreviewAddress | RunAddress,
+  replies: { preview?: Record<string, unknown>; run?: Record<string, unknown> } = {},
+) {
   const { fixture, calls, services } = openFleet();
-  const server = { preview: buildPreview(replies.preview), run: buildRollingUpdate(replies.run), error: null as Error | null, isConfirmed: true };
+  const server = {
+    preview: buildPreview(replies.preview),
+    run: buildRollingUpdate(replies.run),
+    error: null as Error | null,
+    isConfirmed: true,
+  };
   const reply = async <T>(value: T, ...call: unknown[]): Promise<T> => {
     if (call.length > 0) calls.push(call);
     if (server.error !== null) throw server.error;
@@ -72,10 +86,17 @@ export async function showRollingPage(address: PreviewAddress | RunAddress, repl
     control: (_id, action) => reply(server.run, action),
     endStep: (_id, action, step) => reply(server.run, action, step),
   };
-  const connection = { id: 'api', name: 'api', isLive: true, clusterNameOf: String, intent: { rolling } as IntentClient };
+  const connection = {
+    id: 'api',
+    name: 'api',
+    isLive: true,
+    clusterNameOf: String,
+    intent: { rolling } as IntentClient,
+  };
   const port: RollingPort = {
     poller: { snapshot: () => undefined, connection: () => connection, refresh: async () => undefined },
-    start: async (_clusterId, { preview_id: id }) => (server.isConfirmed ? reply(server.run, 'start', id) : null),
+    start: async (_clusterId, { preview_id: id }) =>
+      server.isConfirmed ? reply(server.run, 'start', id) : null,
     confirm: async () => server.isConfirmed,
     openShell: (request) => reply(undefined, 'shell', request),
   };

@@ -1,11 +1,19 @@
 import assert from 'node:assert/strict';
 import { builtAtMs } from '../support/fleetBuilders.ts';
 import { canceledFields, serverMessage } from '../support/updateFixtures.ts';
-import { previewAddress, runAddress, showRollingPage, showUpdatesPage } from '../support/updatePageHarness.ts';
+import {
+  previewAddress,
+  runAddress,
+  showRollingPage,
+  showUpdatesPage,
+} from '../support/updatePageHarness.ts';
 import { assertLayoutAndAccessibility } from './support/layoutChecks.ts';
 import { openPage, type PageHarness } from './support/pageHarness.ts';
 
-const blocked = { can_start: false, blockers: [serverMessage('The cluster would lose quorum without pve2.')] };
+const blocked = {
+  can_start: false,
+  blockers: [serverMessage('The cluster would lose quorum without pve2.')],
+};
 
 describe('the pages of updates in a browser', function () {
   this.timeout(120_000);

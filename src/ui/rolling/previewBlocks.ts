@@ -26,7 +26,11 @@ const reasonColumn = {
 } as const;
 
 /** @param excluded the nodes that the user has left out. */
-export function previewBlocks(scope: PageScope, preview: RollingPreview, excluded: readonly string[]): PageBlock[] {
+export function previewBlocks(
+  scope: PageScope,
+  preview: RollingPreview,
+  excluded: readonly string[],
+): PageBlock[] {
   const affected = guestsWithDowntime(preview);
   const policy = preview.shutdown_policy;
   const notes = joinSentences(

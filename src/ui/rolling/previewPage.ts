@@ -144,11 +144,13 @@ export class PreviewPage extends BasePage implements PageController {
   #optionsMenu(): ActionMenu {
     const nodes = this.#allNodes()
       .sort(compareNatural)
-      .map((node): ActionButton => ({
-        label: messages.includeNode({ node: nameText(node) }),
-        isChecked: !this.#excluded.has(node),
-        action: { kind: 'input', name: 'node', value: node },
-      }));
+      .map(
+        (node): ActionButton => ({
+          label: messages.includeNode({ node: nameText(node) }),
+          isChecked: !this.#excluded.has(node),
+          action: { kind: 'input', name: 'node', value: node },
+        }),
+      );
     const risks = { ...pageButton('risks', messages.acceptRisks()), isChecked: this.#acceptsRisks };
     return { label: messages.options(), groups: [nodes, [risks]] };
   }

@@ -107,7 +107,12 @@ function leftoverSection(scope: PageScope, leftovers: readonly Leftover[]): Page
     const sentence = serverText(message);
     const code = plainText(command ?? '', 400);
     const copy: Span = { link: messages.copyCommand(), action: { kind: 'copy', text: code } };
-    return { cells: [[vmid === null ? sentence : recordLink(scope, vmid, sentence)], ...(command === null ? ['', ''] : [[{ code }], [copy]])] };
+    return {
+      cells: [
+        [vmid === null ? sentence : recordLink(scope, vmid, sentence)],
+        ...(command === null ? ['', ''] : [[{ code }], [copy]]),
+      ],
+    };
   });
   const columns = [{ title: messages.change() }, { title: messages.remedy() }, { title: '' }];
   return { ...section('leftovers', caption, { kind: 'list', caption, columns, rows }), tone: 'warn' };

@@ -76,8 +76,10 @@ export const rollingPageMessages = defineMessages('rollingPage', {
   openNodeShell: 'Open Node Shell',
   copyCommand: 'Copy Command',
   confirm: 'Verify and Continue',
-  confirmHint: 'The terminal opens with the command typed but not run. After it has finished, select Verify and Continue.',
-  detectHint: 'The terminal opens with the command typed but not run. The run continues automatically when it has taken effect.',
+  confirmHint:
+    'The terminal opens with the command typed but not run. After it has finished, select Verify and Continue.',
+  detectHint:
+    'The terminal opens with the command typed but not run. The run continues automatically when it has taken effect.',
   change: 'Change',
   remedy: 'Command to revert it',
   step: 'Step',

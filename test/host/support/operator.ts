@@ -81,7 +81,10 @@ export async function withTerminals(body: (terminals: Terminals) => Promise<unkn
     });
   set(({ pty }: Partial<vscode.ExtensionTerminalOptions>) => {
     if (pty !== undefined) terminals.consoles.push(pty);
-    return { show: () => undefined, sendText: (text: string, isSent = true) => void terminals.typed.push([text, isSent]) };
+    return {
+      show: () => undefined,
+      sendText: (text: string, isSent = true) => void terminals.typed.push([text, isSent]),
+    };
   });
   try {
     await body(terminals);

@@ -17,7 +17,10 @@ function defineTests({ aggregator, pve }: Lab): void {
     for (const { node, error, managerVersion, runningKernel, pendingScope, pendingError } of nodes) {
       const { version } = await pve.get<{ version: string }>(`/nodes/${node}/version`);
       const status = await pve.get<{ 'current-kernel': { release: string } }>(`/nodes/${node}/status`);
-      assert.deepEqual([error, managerVersion, runningKernel], [null, version, status['current-kernel'].release]);
+      assert.deepEqual(
+        [error, managerVersion, runningKernel],
+        [null, version, status['current-kernel'].release],
+      );
       assert.equal(pendingScope, pendingError?.code === 'forbidden' ? 'main' : 'all');
     }
   });

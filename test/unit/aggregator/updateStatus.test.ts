@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict';
 import { readNodeUpdates } from '../../../src/aggregator/updates/nodeUpdates.ts';
-import { createMemoryKernelObservations, withPinnedKernel } from '../../../src/aggregator/updates/pinnedKernel.ts';
+import {
+  createMemoryKernelObservations,
+  withPinnedKernel,
+} from '../../../src/aggregator/updates/pinnedKernel.ts';
 import { UpdateStatusReader } from '../../../src/aggregator/updates/updateStatusReader.ts';
 import { nullLogger } from '../../../src/base/logger.ts';
 import type { NodeUpdates } from '../../../src/contract/model/updateStatus.ts';
@@ -8,7 +11,12 @@ import { FakeClock, settle } from '../../support/fakeClock.ts';
 import { buildFleet, buildNode, buildOfflineNode, builtAtMs } from '../../support/fleetBuilders.ts';
 import { buildNodeUpdates } from '../../support/updateFixtures.ts';
 
-const row = (Package: string, CurrentState = 'Installed') => ({ Package, CurrentState, OldVersion: '1', Version: '1' });
+const row = (Package: string, CurrentState = 'Installed') => ({
+  Package,
+  CurrentState,
+  OldVersion: '1',
+  Version: '1',
+});
 
 /** Returns a node's API. A response that is not listed is an empty list. */
 function nodeApi(responses: Readonly<Record<string, unknown>>) {
@@ -16,18 +24,30 @@ function nodeApi(responses: Readonly<Record<string, unknown>>) {
 }
 
 describe('readNodeUpdates', () => {
-  const read = (responses: Record<string, unknown>) => readNodeUpdates(nodeApi(responses), 'pve1', new FakeClock());
+  const read = (responses: Record<string, unknown>) =>
+    readNodeUpdates(nodeApi(responses), 'pve1', new FakeClock());
 
   for (const [running, packages, expected] of [
     ['6.8.12-9-pve', ['proxmox-kernel-6.8.12-10-pve-signed', 'proxmox-kernel-6.8.12-9-pve-signed'], 'needed'],
-    ['6.14.8-2-pve', ['proxmox-kernel-6.8.12-13-pve', 'proxmox-kernel-6.14.8-2-pve', 'proxmox-kernel-6.17'], 'notNeeded'],
+    [
+      '6.14.8-2-pve',
+      ['proxmox-kernel-6.8.12-13-pve', 'proxmox-kernel-6.14.8-2-pve', 'proxmox-kernel-6.17'],
+      'notNeeded',
+    ],
     ['5.15.158-2-pve', ['pve-kernel-5.15.158-2-pve', 'proxmox-kernel-6.8.4-3-pve'], 'needed'],
-    ['6.14.11-4-bpo12-pve', ['proxmox-kernel-6.14.11-4-bpo12-pve-signed', 'proxmox-kernel-6.8.12-9-pve'], 'notNeeded'],
+    [
+      '6.14.11-4-bpo12-pve',
+      ['proxmox-kernel-6.14.11-4-bpo12-pve-signed', 'proxmox-kernel-6.8.12-9-pve'],
+      'notNeeded',
+    ],
     ['6.1.0-18-amd64', ['proxmox-kernel-6.8.12-9-pve'], 'unknown'],
     ['6.8.12-9-pve', ['proxmox-kernel-helper'], 'unknown'],
   ] as const)
     it(`reports the reboot as ${expected} for ${running} with ${packages.join(' and ')}`, async () => {
-      const status = await read({ '/status': { kversion: `Linux ${running} #1` }, '/apt/versions': packages.map((name) => row(name)) });
+      const status = await read({
+        '/status': { kversion: `Linux ${running} #1` },
+        '/apt/versions': packages.map((name) => row(name)),
+      });
       assert.equal(status.reboot, expected);
     });
 
@@ -39,9 +59,20 @@ describe('readNodeUpdates', () => {
   });
 
   it('reports a failed refresh and a package that is not configured yet', async () => {
-    const task = { upid: 'UPID:1', type: 'aptupdate', starttime: 100, status: "command 'apt-get update' failed: exit code 100" };
-    const status = await read({ '/apt/versions': [row('pve-manager', 'UnPacked'), row('ceph', 'NotInstalled')], '/tasks': [task] });
-    assert.deepEqual([status.hasRefreshFailed, status.refreshedAtMs, status.incompletePackages], [true, 100_000, ['pve-manager']]);
+    const task = {
+      upid: 'UPID:1',
+      type: 'aptupdate',
+      starttime: 100,
+      status: "command 'apt-get update' failed: exit code 100",
+    };
+    const status = await read({
+      '/apt/versions': [row('pve-manager', 'UnPacked'), row('ceph', 'NotInstalled')],
+      '/tasks': [task],
+    });
+    assert.deepEqual(
+      [status.hasRefreshFailed, status.refreshedAtMs, status.incompletePackages],
+      [true, 100_000, ['pve-manager']],
+    );
   });
 });
 
@@ -51,7 +82,11 @@ describe('withPinnedKernel', () => {
     const observations = createMemoryKernelObservations();
     const states = [];
     for (const fields of reads) {
-      const status = buildNodeUpdates('pve1', { reboot: 'needed', bootedAtMs: builtAtMs - hourMs, ...fields });
+      const status = buildNodeUpdates('pve1', {
+        reboot: 'needed',
+        bootedAtMs: builtAtMs - hourMs,
+        ...fields,
+      });
       states.push((await withPinnedKernel(observations, 'prod', status)).reboot);
     }
     return states;
@@ -67,7 +102,10 @@ describe('withPinnedKernel', () => {
   });
 
   it('remembers a pin across failed reads, until another kernel runs', async () => {
-    const states = await statesOf({}, rebooted, { reboot: 'unknown' }, rebooted, { ...rebooted, runningKernel: '6.17.4-1-pve' });
+    const states = await statesOf({}, rebooted, { reboot: 'unknown' }, rebooted, {
+      ...rebooted,
+      runningKernel: '6.17.4-1-pve',
+    });
     assert.deepEqual(states, ['needed', 'pinned', 'unknown', 'pinned', 'needed']);
   });
 });
@@ -82,9 +120,23 @@ describe('UpdateStatusReader', () => {
       requests.push(path);
       return key === 'silent' ? new Promise<never>(() => undefined) : api(path);
     };
-    const collector = { records: () => fleet, apiClient: (key: string) => ({ key, get: (path: string) => get(key, path) }) };
-    const reader = new UpdateStatusReader({ collector, kernels: createMemoryKernelObservations(), clock, logger: nullLogger });
-    return { clock, fleet, requests, reader, readNode: async () => (await reader.read(['prod'], 300_000)).clusters[0]?.nodes[0] };
+    const collector = {
+      records: () => fleet,
+      apiClient: (key: string) => ({ key, get: (path: string) => get(key, path) }),
+    };
+    const reader = new UpdateStatusReader({
+      collector,
+      kernels: createMemoryKernelObservations(),
+      clock,
+      logger: nullLogger,
+    });
+    return {
+      clock,
+      fleet,
+      requests,
+      reader,
+      readNode: async () => (await reader.read(['prod'], 300_000)).clusters[0]?.nodes[0],
+    };
   }
 
   it('reads a node again only on request, when its status is old or it has rebooted', async () => {
@@ -104,7 +156,10 @@ describe('UpdateStatusReader', () => {
     assert.equal((await readNode())?.pendingScope, 'all');
     fleet.nodes = [buildOfflineNode('pve1', builtAtMs)];
     const status = await readNode();
-    assert.deepEqual([status?.managerVersion, status?.pendingScope, status?.error?.code], ['9.1.4', 'unknown', 'nodeUnreachable']);
+    assert.deepEqual(
+      [status?.managerVersion, status?.pendingScope, status?.error?.code],
+      ['9.1.4', 'unknown', 'nodeUnreachable'],
+    );
   });
 
   it('returns the other clusters while one does not respond', async () => {
@@ -113,6 +168,9 @@ describe('UpdateStatusReader', () => {
     await settle();
     await clock.advance(4_000);
     const summary = (await reply).clusters.map(({ isLoading, nodes }) => [isLoading, nodes[0]?.pendingScope]);
-    assert.deepEqual(summary, [[true, 'unknown'], [false, 'all']]);
+    assert.deepEqual(summary, [
+      [true, 'unknown'],
+      [false, 'all'],
+    ]);
   });
 });

@@ -15,8 +15,8 @@ import type { ContentBlock, PageContent } from '../../../src/ui/pages/pageContro
 import { readNoticeMessages } from '../../../src/ui/pages/readNoticeMessages.ts';
 import { taskListMessages } from '../../../src/ui/tasks/taskListMessages.ts';
 import { commonMessages } from '../../../src/ui/text/commonMessages.ts';
-import { buildError, buildGuest, buildOfflineNode, builtAtMs } from '../../support/fleetBuilders.ts';
 import { updateMessages } from '../../../src/ui/updates/updateMessages.ts';
+import { buildError, buildGuest, buildOfflineNode, builtAtMs } from '../../support/fleetBuilders.ts';
 import { messagePattern } from '../../support/messagePattern.ts';
 import { nodePageFleet, showNodePage } from '../../support/nodePageHarness.ts';
 

@@ -8,7 +8,12 @@ import { RollingEventDetector } from '../../../src/ui/rolling/rollingEvents.ts';
 import { runPageKey } from '../../../src/ui/rolling/rollingPageKey.ts';
 import { rollingUpdateState } from '../../../src/ui/rolling/rollingStates.ts';
 import { builtAtMs } from '../../support/fleetBuilders.ts';
-import { buildPreview, buildRollingUpdate, canceledFields, serverMessage } from '../../support/updateFixtures.ts';
+import {
+  buildPreview,
+  buildRollingUpdate,
+  canceledFields,
+  serverMessage,
+} from '../../support/updateFixtures.ts';
 import { previewAddress, runAddress, showRollingPage } from '../../support/updatePageHarness.ts';
 import { snapshotWith } from './changes/deletionSupport.ts';
 
@@ -26,7 +31,11 @@ describe('the preview of a rolling update', () => {
 
   it('is green only if quorum and Ceph are known to hold', async () => {
     const toneWith = async (fields: object) =>
-      bannerOf((await showRollingPage(previewAddress, { preview: { nodes: [{ ...quietNode, ...fields }] } })).content())?.tone;
+      bannerOf(
+        (
+          await showRollingPage(previewAddress, { preview: { nodes: [{ ...quietNode, ...fields }] } })
+        ).content(),
+      )?.tone;
     assert.deepEqual(
       [await toneWith({}), await toneWith({ ceph: 'unknown' }), await toneWith({ quorum: { holds: null } })],
       ['ok', 'warn', 'warn'],
@@ -37,7 +46,10 @@ describe('the preview of a rolling update', () => {
     const preview = { can_start: false, blockers: [serverMessage('No quorum.')] };
     const { input, calls, text } = await showRollingPage(previewAddress, { preview });
     await input('start');
-    assert.deepEqual(calls.map(([name]) => name), ['preview']);
+    assert.deepEqual(
+      calls.map(([name]) => name),
+      ['preview'],
+    );
     assert.ok(text().includes('No quorum.'));
   });
 
@@ -62,7 +74,10 @@ describe('the preview of a rolling update', () => {
     const { input, server, calls } = await showRollingPage(previewAddress);
     server.error = new ServerRejectionError(409, 'preview_expired', 'The preview has expired.');
     await assert.rejects(input('start'), server.error);
-    assert.deepEqual(calls.map(([name]) => name), ['preview', 'start', 'preview']);
+    assert.deepEqual(
+      calls.map(([name]) => name),
+      ['preview', 'start', 'preview'],
+    );
   });
 });
 
@@ -73,7 +88,15 @@ describe('the progress of a rolling update', () => {
     await input('confirm', 'update/pve2');
     await input('confirm', 'update/pve3');
     assert.deepEqual(calls, [
-      ['shell', { clusterId: 'cluster:api.prod', node: 'pve3', command: 'apt update && apt dist-upgrade', via: 'ssh' }],
+      [
+        'shell',
+        {
+          clusterId: 'cluster:api.prod',
+          node: 'pve3',
+          command: 'apt update && apt dist-upgrade',
+          via: 'ssh',
+        },
+      ],
       ['confirm', { node: 'pve3', step: 'update' }],
     ]);
   });
@@ -97,12 +120,17 @@ describe('the progress of a rolling update', () => {
     const { content, clock, server } = await showRollingPage(runAddress);
     server.error = new Error('connection refused');
     await clock.advance(2_000);
-    assert.deepEqual(content().blocks.map(({ id }) => id), ['notice', 'nodes']);
+    assert.deepEqual(
+      content().blocks.map(({ id }) => id),
+      ['notice', 'nodes'],
+    );
   });
 
   it('does not show a run as a plain success if it left something', () => {
     const ended = { ...canceledFields, state: 'succeeded' };
-    const tones = [ended, { ...ended, leftovers: [] }].map((fields) => rollingUpdateState(buildRollingUpdate(fields)).tone);
+    const tones = [ended, { ...ended, leftovers: [] }].map(
+      (fields) => rollingUpdateState(buildRollingUpdate(fields)).tone,
+    );
     assert.deepEqual(tones, ['warn', 'ok']);
   });
 
@@ -116,7 +144,9 @@ describe('RollingEventDetector', () => {
   it("reports each manual step and the end of the user's own runs once", () => {
     const detector = new RollingEventDetector();
     const check = (fields: Record<string, unknown>) =>
-      detector.check([snapshotWith({ rollingUpdates: [buildRollingUpdate(fields)] })]).map(({ kind }) => kind);
+      detector
+        .check([snapshotWith({ rollingUpdates: [buildRollingUpdate(fields)] })])
+        .map(({ kind }) => kind);
     const polls = [{ actor: 'other' }, {}, { state: 'running' }, {}, canceledFields, canceledFields];
     assert.deepEqual(polls.map(check), [[], ['manualStep'], [], [], ['ended'], []]);
   });
@@ -126,7 +156,10 @@ describe('interactiveSshCommand', () => {
   const node = { name: 'pve1', ip: '192.0.2.11' };
 
   it('runs the whole command line on the node', () => {
-    assert.equal(interactiveSshCommand(node, 'apt update && apt dist-upgrade'), 'ssh -t root@192.0.2.11 "apt update && apt dist-upgrade"');
+    assert.equal(
+      interactiveSshCommand(node, 'apt update && apt dist-upgrade'),
+      'ssh -t root@192.0.2.11 "apt update && apt dist-upgrade"',
+    );
   });
 
   it('rejects anything that a local shell would interpret or run', () => {

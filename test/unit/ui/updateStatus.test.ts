@@ -12,13 +12,29 @@ describe('the update state of a node', () => {
   const cases: readonly [string, Partial<NodeUpdates>, { code: string }][] = [
     ['is up to date if all packages are visible and recent', {}, messages.upToDate],
     ['counts the pending updates', { pending: [pendingUpdate] }, messages.available],
-    ['is not visible without Sys.Modify', { pendingScope: 'main', pendingError: denied }, messages.notVisible],
-    ['is a lower bound without Sys.Modify', { pendingScope: 'main', pending: [pendingUpdate] }, messages.atLeast],
+    [
+      'is not visible without Sys.Modify',
+      { pendingScope: 'main', pendingError: denied },
+      messages.notVisible,
+    ],
+    [
+      'is a lower bound without Sys.Modify',
+      { pendingScope: 'main', pending: [pendingUpdate] },
+      messages.atLeast,
+    ],
     ['is not up to date after a failed refresh', { hasRefreshFailed: true }, messages.noneListed],
-    ['is not up to date with old package lists', { refreshedAtMs: builtAtMs - 4 * 864e5 }, messages.noneListed],
+    [
+      'is not up to date with old package lists',
+      { refreshedAtMs: builtAtMs - 4 * 864e5 },
+      messages.noneListed,
+    ],
     ['is not up to date without a known refresh', { refreshedAtMs: null }, messages.noneListed],
     ['reports an interrupted installation', { incompletePackages: ['pve-manager'] }, messages.incomplete],
-    ['is unknown after a failed read', { pendingScope: 'unknown', error: fleetError('timeout', 'late') }, messages.unknown],
+    [
+      'is unknown after a failed read',
+      { pendingScope: 'unknown', error: fleetError('timeout', 'late') },
+      messages.unknown,
+    ],
   ];
   for (const [title, fields, expected] of cases)
     it(title, () => {
@@ -27,7 +43,9 @@ describe('the update state of a node', () => {
     });
 
   it('is green only if no reboot is needed', () => {
-    const tones = (['notNeeded', 'needed', 'pinned', 'unknown'] as const).map((reboot) => rebootState(buildNodeUpdates('pve1', { reboot })).tone);
+    const tones = (['notNeeded', 'needed', 'pinned', 'unknown'] as const).map(
+      (reboot) => rebootState(buildNodeUpdates('pve1', { reboot })).tone,
+    );
     assert.deepEqual(tones, ['ok', 'warn', 'held', 'unknown']);
   });
 });

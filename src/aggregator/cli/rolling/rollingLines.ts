@@ -55,7 +55,14 @@ function plannedNodeLines(node: PlannedNode, mode: RollingPreview['mode']): stri
       : [messages.pendingUpdates({ count: node.pending_updates ?? rollingLabelMessages.unknown() })]),
     messages.steps({ steps: node.steps.map(plannedStepText).join(', ') }),
     ...node.guests.map((guest) =>
-      joinSentences(messages.guest({ guest: guestLabel(guest), action: guestActionText(guest), downtime: downtimeLabels[guest.downtime]() }), guest.reason === null ? null : plainText(guest.reason, 400)),
+      joinSentences(
+        messages.guest({
+          guest: guestLabel(guest),
+          action: guestActionText(guest),
+          downtime: downtimeLabels[guest.downtime](),
+        }),
+        guest.reason === null ? null : plainText(guest.reason, 400),
+      ),
     ),
   ];
 }
