@@ -36,6 +36,7 @@ import { registerConsoleRoutes } from './serve/consoleRoutes.ts';
 import { ConsoleSockets } from './serve/consoleSockets.ts';
 import { registerDetailRoutes } from './serve/detailRoutes.ts';
 import { registerFleetRoutes } from './serve/fleetRoutes.ts';
+import { registerGuidedChangeRoutes } from './serve/guidedChangeRoutes.ts';
 import { registerHaRoutes } from './serve/haRoutes.ts';
 import { registerHistoryRoutes } from './serve/historyRoutes.ts';
 import { registerIdentityRoutes } from './serve/identityRoutes.ts';
@@ -260,15 +261,18 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
   });
   if (writeServices !== null && runStreams !== null) {
     const { intent, store } = writeServices;
+    const snapshotSource = {
+      collector,
+      maxAgeMs: options.maxAgeMs ?? 5_000,
+      waitMs: options.fleetTimeoutMs ?? 2_000,
+    };
+    intent.readSnapshot = (key, vmids) =>
+      readPredictionSnapshot(snapshotSource, key, [], ({ vmid }) => vmids.has(vmid));
+    registerGuidedChangeRoutes(registrar, intent);
     registerIntentRoutes(registrar, {
       intent,
       streams: runStreams,
-      readSnapshot: (key, node) =>
-        readPredictionSnapshot(
-          { collector, maxAgeMs: options.maxAgeMs ?? 5_000, waitMs: options.fleetTimeoutMs ?? 2_000 },
-          key,
-          [node],
-        ),
+      readSnapshot: (key, node) => readPredictionSnapshot(snapshotSource, key, [node]),
       pluginChanges: plugin?.changes,
       pluginDeletions: plugin?.deletions,
       reverifyIdentity: async ({ headers }) => {

@@ -18,6 +18,14 @@ import type {
   DeletionTarget,
 } from '../contract/intent/deletionRequest.ts';
 import type { IntentDiff } from '../contract/intent/diff.ts';
+import type { GuestKind } from '../contract/intent/guestPayload.ts';
+import {
+  type CreationSources,
+  type GuestSettings,
+  guidedChangeRoutes,
+  type PlacementRequest,
+  type PlacementSuggestion,
+} from '../contract/intent/guidedChanges.ts';
 import { identityRoutes, type Me } from '../contract/intent/identity.ts';
 import { intentRoutes } from '../contract/intent/intentRoutes.ts';
 import type { PlanReply } from '../contract/intent/plan.ts';
@@ -111,6 +119,11 @@ export interface IntentClient {
     option: string,
     chosen?: Readonly<Record<string, string>>,
   ): Promise<OptionChoices>;
+  creationSources(cluster: string, kind: GuestKind): Promise<CreationSources>;
+  /** Ranks the nodes for a new guest, and returns the next free VMID. */
+  suggestPlacement(cluster: string, request: PlacementRequest): Promise<PlacementSuggestion>;
+  /** Reads the editable settings of a guest from its node. */
+  guestSettings(cluster: string, vmid: number): Promise<GuestSettings>;
   /** Checks the preconditions of steps without running them. */
   checkSteps(cluster: string, steps: readonly OperateStep[]): Promise<readonly StepCheck[]>;
   /** Returns the steps that would drain a node, without changing anything. */
@@ -197,6 +210,16 @@ export function createIntentClient(client: () => Promise<HttpClient>): IntentCli
     backups: (cluster, query) =>
       call(operateRoutes.backups, { params: { cluster }, query, deadlineMs: longDeadlineMs }),
     restorePreview: (body) => call(operateRoutes.restorePreview, { body, deadlineMs: longDeadlineMs }),
+    creationSources: (cluster, kind) =>
+      call(guidedChangeRoutes.creationSources, {
+        params: { cluster },
+        query: { kind },
+        deadlineMs: longDeadlineMs,
+      }),
+    suggestPlacement: (cluster, body) =>
+      call(guidedChangeRoutes.suggestPlacement, { params: { cluster }, body, deadlineMs: longDeadlineMs }),
+    guestSettings: (cluster, vmid) =>
+      call(guidedChangeRoutes.guestSettings, { params: { cluster, vmid }, deadlineMs: longDeadlineMs }),
     checkSteps: async (cluster, steps) =>
       (await call(operateRoutes.check, { body: { cluster, steps }, deadlineMs: longDeadlineMs })).results,
     optionChoices: ({ cluster, vmid }, verb, option, chosen = {}) =>

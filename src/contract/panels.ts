@@ -30,6 +30,13 @@ export const pageActionSchema = z.discriminatedUnion('kind', [
     verb: z.enum(operationNames),
     ids: z.array(z.string().max(400)).min(1).max(1_000),
   }),
+  /** Edits a setting of a guest, or the tags of several, through a plan. `disk` names the disk to resize. */
+  z.strictObject({
+    kind: z.literal('editGuest'),
+    setting: z.enum(['tags', 'notes', 'name', 'onboot', 'cpu', 'memory', 'disk']),
+    ids: z.array(z.string().max(400)).min(1).max(1_000),
+    disk: z.string().max(16).optional(),
+  }),
   /** Drains a node, after showing the plan for each guest. */
   z.strictObject({ kind: z.literal('drain'), id: z.string().max(400) }),
   /** Clears the HA error state of guests, after showing what failed. */

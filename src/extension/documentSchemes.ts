@@ -1,7 +1,11 @@
-/** URI schemes of the extension's read-only documents. */
+/** URI schemes of the extension's virtual documents. */
 
 /** Both sides of a planned change. */
 export const planScheme = 'proxbox-plan';
+/** The changes of a guided flow. They have a plan page, but no editor. */
+export const draftScheme = 'proxbox-draft';
+/** The notes of a guest while they are edited. */
+export const notesScheme = 'proxbox-notes';
 /** Both sides of a deletion request's diff: the guest at the time of the request, and now. */
 export const deletionScheme = 'proxbox-deletion';
 export const journalScheme = 'proxbox-journal';

@@ -17,7 +17,7 @@ import type { ActorLookup, IntentActor, PermissionCheck } from './intentActor.ts
 import type { IntentCluster } from './intentCluster.ts';
 import type { ReadIntentSettings } from './intentSettings.ts';
 import { OperateService } from './operations/operateService.ts';
-import { fingerprintOf, makePlan, planSummary } from './plan/makePlan.ts';
+import { fingerprintOf, makePlan, planSummary, type ReadSnapshot } from './plan/makePlan.ts';
 import { readTaskLog } from './readTaskLog.ts';
 import { RunEngine } from './runs/runEngine.ts';
 import { TaskRunner } from './tasks/taskRunner.ts';
@@ -64,6 +64,8 @@ export class IntentService {
   readonly cleanup: CleanupScheduler;
   readonly store: IntentStore;
   readonly settings: ReadIntentSettings;
+  /** The source of predictions for plans. The server sets it, because it owns the collector. */
+  readSnapshot: ReadSnapshot | undefined;
   readonly #options: IntentServiceOptions;
   readonly #runChanged = new Emitter<string>();
 
@@ -191,6 +193,7 @@ export class IntentService {
       actor,
       settings,
       openRequest: (vmid) => store.deletions.findOpen(cluster.key, vmid),
+      readSnapshot: this.readSnapshot,
     });
     const createdMs = clock.now();
     const expiresMs = createdMs + planTtlMs;

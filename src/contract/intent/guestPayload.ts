@@ -114,6 +114,19 @@ const tags = z
   .array(z.string().regex(/^[A-Za-z0-9_][A-Za-z0-9_+.-]*$/, intentValidationMessages.invalidTag()))
   .max(64);
 
+/** The length of notes that Proxmox allows. */
+export const maxNotesLength = 8192;
+
+/** The values that an edit started from. `null` means that the setting was not set. */
+const expectedSettingsSchema = z.strictObject({
+  name: z.string().max(255).nullable().optional().describe('Current name.'),
+  description: z.string().max(65_536).optional().describe('Current notes, with secrets redacted.'),
+  onboot: z.boolean().optional().describe('Whether the guest currently starts at boot.'),
+  cores: z.number().nullable().optional().describe('Current number of cores.'),
+  memory_mib: z.number().optional().describe('Current memory in MiB.'),
+  disks: z.record(z.string().max(16), z.number()).optional().describe('Current sizes in GiB, by disk.'),
+});
+
 /**
  * The desired configuration of a guest. Omitted fields stay unchanged in an update and get Proxmox's defaults in a
  * creation. The aliases (`memory`, `name` of a container, `iso`, …) come from the NetBox plugin.
@@ -134,7 +147,7 @@ export const guestPayloadSchema = z.strictObject({
     .max(255)
     .optional()
     .describe('Name in NetBox, which may differ from the name in Proxmox.'),
-  description: z.string().max(8192).optional().describe('Notes of the guest, in Markdown.'),
+  description: z.string().max(maxNotesLength).optional().describe('Notes of the guest, in Markdown.'),
   notes_title: z.string().max(8192).optional().describe('First line of the notes, as stored in NetBox.'),
   template_vmid: vmidSchema.optional().describe('VMID of the template to clone.'),
   full_clone: z
@@ -191,6 +204,8 @@ export const guestPayloadSchema = z.strictObject({
     .optional()
     .describe('Network interfaces. Interfaces that are not listed stay unchanged.'),
   tags: tags.optional().describe('All tags of the guest; an empty list clears them.'),
+  add_tags: tags.optional().describe('Tags to add. The other tags of the guest stay unchanged.'),
+  remove_tags: tags.optional().describe('Tags to remove. The other tags of the guest stay unchanged.'),
   netbox_tags: tags.optional().describe('All tags in NetBox, including those added by the sync.'),
   onboot: z
     .boolean()
@@ -200,6 +215,30 @@ export const guestPayloadSchema = z.strictObject({
     .boolean()
     .optional()
     .describe('Run the container without root privileges on its node. Defaults to true.'),
+  nesting: z
+    .boolean()
+    .optional()
+    .describe('Allow nesting in a new unprivileged container, which recent versions of systemd need.'),
+  cpu_type: z
+    .string()
+    .regex(/^[A-Za-z0-9][\w.-]{0,62}$/, intentValidationMessages.invalidName())
+    .optional()
+    .describe('CPU type of a new VM, such as `x86-64-v2-AES` or `host`. Defaults to `kvm64`.'),
+  os_type: z
+    .enum(['l26', 'win11', 'win10', 'other'])
+    .optional()
+    .describe(
+      'Operating system of a new VM. `l26` is Linux, and `win11` includes Windows Server 2022 and later.',
+    ),
+  allow_pending: z
+    .boolean()
+    .optional()
+    .describe(
+      'Save the cores and memory of a running VM for its next start, instead of blocking the change.',
+    ),
+  expect: expectedSettingsSchema
+    .optional()
+    .describe('Settings that the guest must have before the update. If one differs, the update is blocked.'),
   /** Root password of a new container. It is never stored or logged. Prefer public keys. */
   password: z.string().min(5).max(128).optional(),
   cloud_init: cloudInitSchema.optional().describe('Cloud-init settings. Passwords are not allowed.'),

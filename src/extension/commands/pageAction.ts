@@ -4,6 +4,7 @@ import type { PageInput } from '../../contract/page.ts';
 import type { PageAction } from '../../contract/panels.ts';
 import { taskAddressOf } from '../../domain/model/taskAddress.ts';
 import { operationLabels } from '../../domain/text/operationLabels.ts';
+import { guestEdits } from '../../ui/drafts/editActions.ts';
 import { tlsPromptMessages } from '../connections/tlsPromptMessages.ts';
 import { prepareDisableHttps, withoutVerification } from '../connections/tlsSettings.ts';
 import { showError, showModal } from '../dialogs.ts';
@@ -30,6 +31,9 @@ export async function runPageAction(
       return;
     case 'operate':
       await run(operationLabels[action.verb].command, action.ids[0], action.ids);
+      return;
+    case 'editGuest':
+      await run(guestEdits[action.setting].command, { id: action.ids[0], disk: action.disk }, action.ids);
       return;
     case 'recover':
       await run('proxbox.ha.recover', action.ids[0], action.ids);

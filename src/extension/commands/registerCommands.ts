@@ -11,6 +11,7 @@ import type { FleetTreeView } from '../trees/fleetTreeView.ts';
 import type { PageManager } from '../webviews/pageManager.ts';
 import { chooseGuests, guestIdFor, pickGuest } from './chooseGuests.ts';
 import { type CommandId, registerCommand, rowIdOf, UserFacingError } from './commandRegistry.ts';
+import { draftCommands } from './drafts/draftCommands.ts';
 import { knownRecordId } from './knownRecord.ts';
 import { pickerMessages } from './pickerMessages.ts';
 import { groupGuests, pickGuestGrouping } from './view/groupGuests.ts';
@@ -305,6 +306,7 @@ export function registerCommands(services: Services, targets: CommandTargets): D
     register(`proxbox.off.${reason}`, async (argument) =>
       (await import('./operations/explainUnavailable.ts')).explainUnavailable(services, argument),
     );
+  for (const [id, handler] of draftCommands(services, targets, disposables)) register(id, handler);
   register('proxbox.guest.change', async (argument) => {
     const id =
       guestIdFor(services, argument) ??

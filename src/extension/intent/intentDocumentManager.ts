@@ -5,12 +5,13 @@ import { systemClock } from '../../base/clock.ts';
 import { Emitter, type Event } from '../../base/event.ts';
 import { type Disposable, DisposableStore, toDisposable } from '../../base/lifecycle.ts';
 import { intentLanguageOf } from '../../ui/documents/intentFile.ts';
-import { IntentSession } from '../../ui/plans/intentSession.ts';
+import { IntentSession, type IntentSessionOptions } from '../../ui/plans/intentSession.ts';
 import type { PlannedDocument, PlanSources } from '../../ui/plans/planPage.ts';
+import { draftScheme } from '../documentSchemes.ts';
 import type { Services } from '../services.ts';
 import { goToChange, openComparison } from './comparison.ts';
 import { DocumentRunStore } from './documentRunStore.ts';
-import type { IntentDocument } from './intentDocument.ts';
+import type { DraftOptions, IntentDocument } from './intentDocument.ts';
 import { createIntentPort } from './intentPorts.ts';
 
 /** Tracks the open intent documents and owns their sessions. */
@@ -28,6 +29,8 @@ export class IntentDocumentManager implements Disposable {
   readonly #timers = new Map<string, Disposable>();
   /** Documents that have an open plan or run page, whose sessions must be kept. */
   readonly #keysWithPage = new Set<string>();
+  /** The number of commands that are using each draft. */
+  readonly #retainCounts = new Map<string, number>();
   readonly #changed = new Emitter<IntentDocument>();
 
   /** Fires when a document's diagnostics, plan or run change. */
@@ -89,6 +92,33 @@ export class IntentDocumentManager implements Disposable {
     if (connectionId !== undefined) this.sessionOf(document)?.session.chooseConnection(connectionId);
   }
 
+  /** Creates an empty document for a guided flow. The caller must {@link retain} it. */
+  openDraft(title: string, connectionId: string, draft: DraftOptions): IntentDocument {
+    const uri = vscode.Uri.from({ scheme: draftScheme, path: `/${randomUUID()}/${title}` });
+    const session = this.#createSession({
+      fileName: title,
+      language: 'yaml',
+      hasEditor: false,
+      addSecrets: draft.addSecrets,
+    });
+    session.chooseConnection(connectionId);
+    const intentDocument = { uri, session, draft };
+    this.#sessions.set(uri.toString(), intentDocument);
+    return intentDocument;
+  }
+
+  /** Keeps a session that has no editor and no page until the result is disposed. */
+  retain({ uri }: IntentDocument): Disposable {
+    const documentKey = uri.toString();
+    this.#retainCounts.set(documentKey, (this.#retainCounts.get(documentKey) ?? 0) + 1);
+    return toDisposable(() => {
+      const count = (this.#retainCounts.get(documentKey) ?? 1) - 1;
+      if (count > 0) this.#retainCounts.set(documentKey, count);
+      else this.#retainCounts.delete(documentKey);
+      this.#release(documentKey);
+    });
+  }
+
   find(documentKey: string): IntentDocument | undefined {
     return this.#sessions.get(documentKey);
   }
@@ -98,7 +128,10 @@ export class IntentDocumentManager implements Disposable {
    * editor.
    */
   async planSources(documentKey: string): Promise<PlanSources> {
-    if (!this.#sessions.has(documentKey) && !documentKey.startsWith('run:'))
+    if (
+      !this.#sessions.has(documentKey) &&
+      !['run', draftScheme].includes(documentKey.split(':', 1)[0] ?? '')
+    )
       try {
         this.sessionOf(await vscode.workspace.openTextDocument(vscode.Uri.parse(documentKey, true)));
       } catch {
@@ -120,6 +153,7 @@ export class IntentDocumentManager implements Disposable {
     this.#keysWithPage.add(documentKey);
     return {
       session: intentDocument.session,
+      actions: intentDocument.draft?.actions ?? [],
       compare: (index) => openComparison(intentDocument, index),
       revealChange: (index) => goToChange(intentDocument, index),
       release: () => {
@@ -135,15 +169,7 @@ export class IntentDocumentManager implements Disposable {
     const documentKey = document.uri.toString();
     const existing = this.#sessions.get(documentKey);
     if (existing !== undefined) return existing;
-    const session = new IntentSession({
-      fileName: path.posix.basename(document.uri.path),
-      language,
-      model: this.#services.model,
-      clock: systemClock,
-      portOf: (connectionId) => createIntentPort(this.#services, connectionId),
-      isTrusted: () => vscode.workspace.isTrusted,
-      newUuid: randomUUID,
-    });
+    const session = this.#createSession({ fileName: path.posix.basename(document.uri.path), language });
     const intentDocument: IntentDocument = { uri: document.uri, session };
     this.#sessions.set(documentKey, intentDocument);
     session.onDidChange(() => {
@@ -160,10 +186,28 @@ export class IntentDocumentManager implements Disposable {
     return intentDocument;
   }
 
-  /** Disposes a session that has no editor, no page and no run in progress. */
+  #createSession(
+    options: Pick<IntentSessionOptions, 'fileName' | 'language' | 'hasEditor' | 'addSecrets'>,
+  ): IntentSession {
+    return new IntentSession({
+      ...options,
+      model: this.#services.model,
+      clock: systemClock,
+      portOf: (connectionId) => createIntentPort(this.#services, connectionId),
+      isTrusted: () => vscode.workspace.isTrusted,
+      newUuid: randomUUID,
+    });
+  }
+
+  /** Disposes a session that has no editor, no page, no command and no run in progress. */
   #release(documentKey: string): void {
     const intentDocument = this.#sessions.get(documentKey);
-    if (intentDocument === undefined || this.#keysWithPage.has(documentKey)) return;
+    if (
+      intentDocument === undefined ||
+      this.#keysWithPage.has(documentKey) ||
+      this.#retainCounts.has(documentKey)
+    )
+      return;
     const isDocumentOpen = vscode.workspace.textDocuments.some(({ uri }) => uri.toString() === documentKey);
     const { follower } = intentDocument.session;
     if (isDocumentOpen || (follower !== null && !follower.isFinished)) return;

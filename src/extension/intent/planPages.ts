@@ -26,9 +26,9 @@ export class PlanPages {
     return this.#pages.isVisible(planPageType, uri.toString());
   }
 
-  /** Opens the plan page next to its document. */
-  async openPlan({ uri }: IntentDocument): Promise<void> {
-    await this.#pages.open(planPageType, uri.toString(), { isBeside: true });
+  /** Opens the plan page, next to its document if that has an editor. */
+  async openPlan({ uri, draft }: IntentDocument): Promise<void> {
+    await this.#pages.open(planPageType, uri.toString(), { isBeside: draft === undefined });
   }
 
   /** Opens a run, on its document's plan page if there is one. */

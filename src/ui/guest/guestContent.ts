@@ -1,4 +1,5 @@
 import type { Span } from '../../contract/page.ts';
+import { tagsLink } from '../drafts/editActions.ts';
 import { pageButton, tabs } from '../pages/blocks.ts';
 import type { ContentBlock, PageContent } from '../pages/pageController.ts';
 import { commonMessages } from '../text/commonMessages.ts';
@@ -51,7 +52,7 @@ export function guestHead(
     breadcrumb: guest.breadcrumb,
     title: header.title,
     subtitle: '',
-    state: stateLine(guest),
+    state: stateLine(guest, actions !== null),
     ...(actions === null ? { buttons: [refresh] } : headActions(actions, [...inProxmox, refresh])),
     banners: header.banners,
     tabs: tabs(tab, {
@@ -72,7 +73,7 @@ export function guestHead(
 }
 
 /** Returns the state, lock and tags. The age of the data appears only if the data is not current. */
-function stateLine({ guest, header, readOnly }: GuestPageModel): Span[] {
+function stateLine({ id, guest, header, readOnly }: GuestPageModel, isEditable: boolean): Span[] {
   const { state, uptime, lock, tags } = guest;
   const { freshness } = header;
   const parts: readonly (readonly Span[])[] = [
@@ -80,6 +81,7 @@ function stateLine({ guest, header, readOnly }: GuestPageModel): Span[] {
     uptime === null ? [] : [{ quiet: uptime }],
     lock === null ? [] : [{ state: lock }],
     ...tags.map((tag): Span[] => [{ badge: tag, tone: 'calm' }]),
+    isEditable ? [tagsLink(id)] : [],
     freshness.tone === 'calm' || freshness.tone === 'ok' ? [] : [{ state: freshness }],
     readOnly,
   ];

@@ -3,6 +3,7 @@ import { type PropertyString, parsePropertyString } from '../../base/propertyStr
 import { compareNatural, plainText } from '../../base/text.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import { sizeOf } from '../changes/disksText.ts';
+import type { EditedSetting } from '../drafts/editActions.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { hardwareMessages as messages } from './hardwareMessages.ts';
 
@@ -21,6 +22,8 @@ export interface HardwareRow {
   readonly details: string;
   /** A fact that is easy to miss among the options. */
   readonly warning?: string;
+  /** The edit that changes it, with the key of the disk to resize. */
+  readonly edit?: { readonly setting: EditedSetting; readonly disk?: string };
 }
 
 /** Proxmox's default for the memory of VMs and containers, and for the swap of containers. */
@@ -36,10 +39,22 @@ export function hardwareRows(config: Config, kind: Guest['kind']): HardwareRow[]
         .filter((key) => pattern.test(key))
         .map((key) => {
           const row = describe(parsePropertyString(config[key] ?? ''), key);
-          return { ...row, device: messages.device({ type: row.device, key }) };
+          const edit = isResizable(key, config[key] ?? '')
+            ? { edit: { setting: 'disk', disk: key } as const }
+            : {};
+          return { ...row, ...edit, device: messages.device({ type: row.device, key }) };
         }),
     ),
   ].map((row) => ({ ...row, value: plainText(row.value, 200), details: plainText(row.details, 400) }));
+}
+
+/** Whether a device is a disk on a storage. CD drives, cloud-init drives and host paths have no size to change. */
+function isResizable(key: string, value: string): boolean {
+  return (
+    /^(rootfs|(scsi|virtio|sata|ide|mp)\d+)$/.test(key) &&
+    /^[^/:,]+:.*,size=/.test(value) &&
+    !/media=cdrom/.test(value)
+  );
 }
 
 function vmRows(config: Config): HardwareRow[] {
@@ -54,6 +69,7 @@ function vmRows(config: Config): HardwareRow[] {
       device: messages.processors(),
       value: messages.vmProcessors({ count: sockets * cores, sockets, cores }),
       details: join(otherOptions(cpu), settings(config, 'vcpus', 'cpulimit', 'cpuunits', 'numa')),
+      edit: { setting: 'cpu' },
     },
     {
       icon: 'circuit-board',
@@ -65,6 +81,7 @@ function vmRows(config: Config): HardwareRow[] {
           : balloon === '0'
             ? messages.ballooningOff()
             : messages.minimumMemory({ size: mibText(balloon) }),
+      edit: { setting: 'memory' },
     },
     {
       icon: 'settings',
@@ -96,12 +113,14 @@ function containerRows(config: Config): HardwareRow[] {
       value:
         config.cores === undefined ? messages.allCores() : messages.cores({ count: Number(config.cores) }),
       details: settings(config, 'cpulimit', 'cpuunits'),
+      edit: { setting: 'cpu' },
     },
     {
       icon: 'circuit-board',
       device: commonMessages.memory(),
       value: mibText(config.memory ?? defaultMib),
       details: '',
+      edit: { setting: 'memory' },
     },
     { icon: 'arrow-swap', device: messages.swap(), value: mibText(config.swap ?? defaultMib), details: '' },
   ];

@@ -131,7 +131,6 @@ class GuestPage extends BasePage implements PageController {
     if (name === 'rollBack') return this.#services.run('proxbox.guest.rollBack', this.about);
     if (name === 'restore')
       return this.#services.run('proxbox.guest.restoreBackup', { id: this.about, backup: value });
-    if (name === 'change') return this.#services.run('proxbox.guest.change', this.about);
     if (name === 'unlock') return this.#services.run('proxbox.guest.unlock', this.about);
     if (name !== 'refresh') return;
     for (const pagePoller of [this.#detail, this.#facts, this.#backups]) void pagePoller.readNow();

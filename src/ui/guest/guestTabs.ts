@@ -4,6 +4,7 @@ import { plainText } from '../../base/text.ts';
 import type { Block, Line, ListBlock, PageBlock } from '../../contract/page.ts';
 import type { ActionButton } from '../../contract/panels.ts';
 import { nameText } from '../../domain/text/labels.ts';
+import { editButton, editLink } from '../drafts/editActions.ts';
 import { buttons, columns, pageButton, section, text } from '../pages/blocks.ts';
 import { placementBlock } from '../prediction/placementBlock.ts';
 import { commonMessages } from '../text/commonMessages.ts';
@@ -33,7 +34,7 @@ function timeCell(timeS: number | null): Line {
 }
 
 /** Lays out the pending changes, the devices, the options and the unprocessed settings. */
-export function hardwareTab({ config }: GuestPageModel, actions: GuestActions | null): PageBlock[] {
+export function hardwareTab({ id, config }: GuestPageModel, actions: GuestActions | null): PageBlock[] {
   const { hardware, options, sections, pending, notice } = config;
   const settings = (entries: typeof pending): Block => ({
     kind: 'facts',
@@ -55,7 +56,10 @@ export function hardwareTab({ config }: GuestPageModel, actions: GuestActions | 
     ...toolbar(
       actions === null
         ? []
-        : [pageButton('change', hardwareMessages.change()), ...buttonsFor(actions, 'move_disk')],
+        : [
+            ...(['name', 'onboot', 'notes'] as const).map((setting) => editButton(setting, [id])),
+            ...buttonsFor(actions, 'move_disk'),
+          ],
     ),
     ...noticeBlocks('notice', notice),
     ...(pending.length === 0 ? [] : [{ ...pendingSection, tone: 'warn' as const }]),
@@ -65,12 +69,14 @@ export function hardwareTab({ config }: GuestPageModel, actions: GuestActions | 
         { title: hardwareMessages.deviceColumn() },
         { title: hardwareMessages.valueColumn() },
         { title: hardwareMessages.detailsColumn(), priority: 2 },
+        { title: hardwareMessages.editColumn() },
       ],
-      rows: hardware.map(({ icon, device, value, details, warning }) => ({
+      rows: hardware.map(({ icon, device, value, details, warning, edit }) => ({
         cells: [
           [{ icon, tone: 'off', label: '' }, ` ${device}`],
           warning === undefined ? value : [`${value} `, { badge: warning, tone: 'warn' }],
           [{ quiet: details }],
+          edit === undefined || actions === null ? '' : [editLink(id, edit, device)],
         ],
       })),
     }),

@@ -52,5 +52,5 @@ export const hardwareMessages = defineMessages('hardware', {
   unprivileged: 'Unprivileged',
   features: 'Features',
   allSettings: 'All settings',
-  change: 'Change Cores, Memory or Disks…',
+  editColumn: 'Edit',
 });

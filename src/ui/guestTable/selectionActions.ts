@@ -2,6 +2,7 @@ import type { ActionButton, ActionMenu } from '../../contract/panels.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { operationButton } from '../../domain/text/operationButtons.ts';
 import { operationLabels } from '../../domain/text/operationLabels.ts';
+import { editButton } from '../drafts/editActions.ts';
 import { availabilityOf } from '../operations/availability.ts';
 import {
   type GuestRowOperation,
@@ -52,7 +53,14 @@ export function selectionActions(
     return { ...button, label: button.label.replace(title, partial) };
   };
   return {
-    buttons: buttonOperations.map(toButton),
+    buttons: [
+      ...buttonOperations.map(toButton),
+      editButton(
+        'tags',
+        guests.map(({ id }) => id),
+        guests.length === 0 ? noSelection : null,
+      ),
+    ],
     menu: { label: messages.more(), groups: menuOperations.map((group) => group.map(toButton)) },
   };
 }

@@ -1,6 +1,7 @@
 import type { Clock } from '../../base/clock.ts';
 import { Emitter, type Event } from '../../base/event.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
+import type { IntentDiff } from '../../contract/intent/diff.ts';
 import { documentToDiffs, type IntentDocument } from '../../contract/intent/intentDocument.ts';
 import type { PlanReply, PlanVerdict } from '../../contract/intent/plan.ts';
 import { clusterDisplayName, clusterNameByKey } from '../../domain/fleet/clusterNames.ts';
@@ -29,6 +30,10 @@ export interface IntentSessionOptions extends IntentTargetOptions {
   readonly clock: Clock;
   readonly isTrusted: () => boolean;
   readonly newUuid: () => string;
+  /** `false` if the user cannot see the text, so that nothing refers to its lines. */
+  readonly hasEditor?: boolean;
+  /** Adds what a document must not contain to a change before it is sent. */
+  readonly addSecrets?: (diff: IntentDiff) => IntentDiff;
 }
 
 /** Identifies a run by its connection and UUID. */
@@ -84,6 +89,11 @@ export class IntentSession implements Disposable {
 
   get plan(): PlanReply | null {
     return this.#storedPlan?.plan ?? null;
+  }
+
+  /** The error of the last plan request. */
+  get failure(): string | null {
+    return this.#failure;
   }
 
   get follower(): RunFollower | null {
@@ -175,7 +185,7 @@ export class IntentSession implements Disposable {
       const { entry, port } = this.#target.server(this.#parsed);
       this.#planningSinceMs = this.#options.clock.now();
       this.#changed.fire();
-      const plan = await port.plan(document.cluster, documentToDiffs(document));
+      const plan = await port.plan(document.cluster, this.#diffsOf(document));
       if (generation !== this.#generation) return;
       this.#storePlan(plan, document, entry);
     } catch (error) {
@@ -242,7 +252,7 @@ export class IntentSession implements Disposable {
     const { runUuid } = location;
     const request = {
       runUuid,
-      diffs: documentToDiffs(planned.document),
+      diffs: this.#diffsOf(planned.document),
       planHash: planned.plan.plan_hash,
     };
     this.#storedPlan = { ...planned, usage: 'sending' };
@@ -309,7 +319,7 @@ export class IntentSession implements Disposable {
       expiresAtMs: planned?.expiresAtMs ?? null,
       lineOf: (index) => {
         const offset = this.offsetOf(index);
-        return offset === null ? null : this.lineAt(offset);
+        return offset === null || this.#options.hasEditor === false ? null : this.lineAt(offset);
       },
       run: this.#follower?.snapshot() ?? null,
       requests,
@@ -340,6 +350,10 @@ export class IntentSession implements Disposable {
    */
   get #isRunning(): boolean {
     return this.#storedPlan?.usage === 'sending' || (this.#follower !== null && !this.#follower.isFinished);
+  }
+
+  #diffsOf(document: IntentDocument): IntentDiff[] {
+    return documentToDiffs(document).map((diff) => this.#options.addSecrets?.(diff) ?? diff);
   }
 
   #startFollowing(

@@ -9,6 +9,7 @@ import type { TaskAddress } from '../../domain/model/taskAddress.ts';
 import type { ChangesPoller } from '../changes/changesPoller.ts';
 import type { IntentPort } from '../changes/intentPort.ts';
 import { itemStatus, type PolledRequests } from '../changes/itemStatus.ts';
+import { pageButton } from '../pages/blocks.ts';
 import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
 import type { IntentSession } from './intentSession.ts';
 import { planContent } from './planContent.ts';
@@ -20,9 +21,17 @@ import { toPlanView } from './toPlanView.ts';
 
 /** The page that shows the plan of an intent document, or a run. */
 
+/** A further button of a plan that has not been applied. */
+export interface PlanAction {
+  readonly name: string;
+  readonly label: string;
+  run(): Promise<void>;
+}
+
 /** An open intent document, and the editor actions that its plan page needs. */
 export interface PlannedDocument {
   readonly session: IntentSession;
+  readonly actions?: readonly PlanAction[];
   /** Opens the diff of the change at an index of the plan. */
   compare(index: number): Promise<void>;
   /** Reveals the source line of a change. */
@@ -72,6 +81,7 @@ export function openPlanPage(
 /** The data source of a page: a document's plan, or a run without a document. */
 interface PageSource {
   readonly onDidChange: Event<void>;
+  readonly actions?: readonly PlanAction[];
   view(requests: PolledRequests | null): PlanView;
   /** Returns the IDs of the connection and the cluster, if known. */
   location(): { readonly connectionId: string | undefined; readonly clusterId: string | undefined };
@@ -114,7 +124,13 @@ class PlanPage implements PageController {
   }
 
   build(): PageContent {
-    return planContent(this.#source.view(this.#requests()));
+    const view = this.#source.view(this.#requests());
+    const content = planContent(view);
+    const actions = view.run === null ? (this.#source.actions ?? []) : [];
+    return {
+      ...content,
+      buttons: [...actions.map(({ name, label }) => pageButton(name, label)), ...(content.buttons ?? [])],
+    };
   }
 
   setVisible(isVisible: boolean): void {
@@ -184,8 +200,9 @@ function requireGuestId(model: FleetModel, clusterId: string, vmid: number): str
 }
 
 function planSource(about: string, { run }: PageServices, document: PlannedDocument): PageSource {
-  const { session } = document;
+  const { session, actions = [] } = document;
   return {
+    actions,
     onDidChange: session.onDidChange,
     view: (requests) => session.view(requests),
     location: () => ({
@@ -195,6 +212,7 @@ function planSource(about: string, { run }: PageServices, document: PlannedDocum
     run: () => session.follower?.run ?? null,
     vmidOf: (index) => session.verdict(index)?.vmid ?? null,
     async handle({ name, value }) {
+      await actions.find((action) => action.name === name)?.run();
       if (name === 'planAgain') await run('proxbox.intent.plan', about);
       if (name === 'apply' || name === 'cancelRest') await run(`proxbox.intent.${name}`, about);
       if (name === 'openDiff') await document.compare(Number(value));

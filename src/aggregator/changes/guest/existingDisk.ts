@@ -96,6 +96,7 @@ export function changeableOptions(options: string): string {
     .join(',');
 }
 
-function hasFixedSize(key: string, live: string): boolean {
+/** Returns whether a drive cannot be resized. */
+export function hasFixedSize(key: string, live: string): boolean {
   return /^(?:efidisk|tpmstate)/.test(key) || /media=cdrom|cloudinit/.test(live);
 }

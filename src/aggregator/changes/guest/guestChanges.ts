@@ -8,6 +8,7 @@ import { changeableOptions, planDiskChange } from './existingDisk.ts';
 import { desiredDisks, desiredName, desiredNics, settingParams } from './guestParams.ts';
 import { guestSettingMessages } from './guestSettingMessages.ts';
 import { mergeDisk, mergeNic } from './mergeDevice.ts';
+import type { GuestSize } from './preparedChange.ts';
 import { parseTags, preservePendingTag } from './tags.ts';
 
 /** Computes the difference between the desired and the actual configuration of a guest. */
@@ -41,7 +42,7 @@ export function guestChanges(
   const resized = new Map<string, number>();
   const set = (key: string, value: string | number): void => {
     const before = live[key] ?? null;
-    if (isEqual(key, before ?? defaults[kind][key] ?? null, String(value))) return;
+    if (isEqual(key, before ?? defaultSettings[kind][key] ?? null, String(value))) return;
     changes.push({ key, before: displayValue(key, before), after: displayValue(key, String(value)) });
     if (value === '') cleared.push(key);
     else params[key] = value;
@@ -82,7 +83,7 @@ export function guestChanges(
 }
 
 /** Proxmox's defaults for unset settings. A container without `cores` can use all cores of its node. */
-const defaults: Readonly<Record<ParsedDiff['kind'], Readonly<Record<string, string>>>> = {
+export const defaultSettings: Readonly<Record<ParsedDiff['kind'], Readonly<Record<string, string>>>> = {
   qemu: { cores: '1', memory: '512', onboot: '0' },
   lxc: { memory: '512', swap: '512', onboot: '0' },
 };
@@ -92,6 +93,15 @@ const numericKeys = new Set(['cores', 'swap', 'onboot']);
 /** Parses a memory setting in MiB: `4096`, or `current=4096` in newer versions. */
 export function parseMemoryMib(text: string): number {
   return Number(text.replace(/^current=/, ''));
+}
+
+/** Returns the memory and vCPUs that a configuration gives a guest. */
+export function guestSize(kind: ParsedDiff['kind'], config: PveParams): GuestSize {
+  const { memory, cores, sockets = 1 } = { ...defaultSettings[kind], ...config };
+  return {
+    memoryBytes: parseMemoryMib(String(memory)) * 1024 ** 2,
+    vcpus: kind === 'qemu' ? Number(sockets) * Number(cores) : null,
+  };
 }
 
 function isEqual(key: string, before: string | null, after: string): boolean {

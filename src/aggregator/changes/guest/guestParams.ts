@@ -65,6 +65,8 @@ export function createQemuParams(payload: GuestPayload): PveParams {
   const disks = desiredDisks('qemu', payload);
   for (const disk of disks) params[disk.key] = disk.value;
   if (disks.some(({ key }) => key.startsWith('scsi'))) params.scsihw = 'virtio-scsi-single';
+  if (payload.cpu_type !== undefined) params.cpu = payload.cpu_type;
+  if (payload.os_type !== undefined) params.ostype = payload.os_type;
   if (payload.iso !== undefined) params.ide2 = `${payload.iso},media=cdrom`;
   return params;
 }
@@ -87,6 +89,7 @@ export function createLxcParams(diff: Pick<ParsedDiff, 'kind' | 'payload'>): Pve
   const root = desiredRoot(payload);
   if (root !== null) params.rootfs = root.value;
   for (const disk of desiredDisks('lxc', payload)) params[disk.key] = disk.value;
+  if (payload.nesting === true) params.features = 'nesting=1';
   if (payload.password !== undefined) params.password = payload.password;
   const keys = payload.cloud_init?.ssh_keys;
   if (keys !== undefined) params['ssh-public-keys'] = keys.join('\n');

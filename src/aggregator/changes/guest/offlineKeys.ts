@@ -22,11 +22,16 @@ export function requiresStop(
 ): boolean {
   if (!offlineKeyPatterns[kind].test(key)) return false;
   return (
-    config[key] !== undefined || !hotpluggable[kind].test(key) || (kind === 'qemu' && !hasDiskHotplug(config))
+    config[key] !== undefined ||
+    !hotpluggable[kind].test(key) ||
+    (kind === 'qemu' && !hasHotplug(config, 'disk'))
   );
 }
 
-/** Returns whether a VM has disk hotplug, which is enabled when `hotplug` is unset or `1`. */
-function hasDiskHotplug({ hotplug = '1' }: Readonly<Record<string, string>>): boolean {
-  return hotplug === '1' || hotplug.split(/[,; ]+/).includes('disk');
+/** Returns whether a VM has a kind of hotplug. The default, `1`, includes disks but not memory. */
+export function hasHotplug(
+  { hotplug = '1' }: Readonly<Record<string, string>>,
+  feature: 'disk' | 'memory',
+): boolean {
+  return hotplug === '1' ? feature === 'disk' : hotplug.split(/[,; ]+/).includes(feature);
 }

@@ -22,6 +22,13 @@ export function changedKeysOf({ path, params, cleared = [] }: PreparedCall): str
     : [...Object.keys(params).filter((key) => key !== 'digest'), ...cleared];
 }
 
+/** What a guest takes from its node when it runs. */
+export interface GuestSize {
+  readonly memoryBytes: number;
+  /** `null` for a container, which can start with more cores than its node has. */
+  readonly vcpus: number | null;
+}
+
 /**
  * A change after all checks. The plan's verdict and the apply's calls come from the same reads, so an apply does
  * exactly what the plan showed.
@@ -33,6 +40,8 @@ export interface PreparedChange {
   readonly calls: readonly PreparedCall[];
   /** The diff with its disks resolved, if the original left them implicit. */
   readonly resolved?: ParsedDiff;
+  /** The size afterward. Absent unless the change creates a guest, or sets its memory or cores. */
+  readonly size?: GuestSize;
   readonly isNoChange: boolean;
   /** The guest's name and node for display, which the diff may omit. */
   readonly name: string | null;

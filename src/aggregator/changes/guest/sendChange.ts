@@ -17,8 +17,8 @@ const settings: Readonly<Record<Kind, readonly string[]>> = {
   lxc: ['hostname', 'cores', 'memory', 'swap', 'description', 'tags', 'onboot'],
 };
 const createParameters: Readonly<Record<Kind, readonly string[]>> = {
-  qemu: ['vmid', 'scsihw'],
-  lxc: ['vmid', 'unprivileged', 'ostemplate', 'storage', 'password', 'ssh-public-keys'],
+  qemu: ['vmid', 'scsihw', 'cpu', 'ostype'],
+  lxc: ['vmid', 'unprivileged', 'features', 'ostemplate', 'storage', 'password', 'ssh-public-keys'],
 };
 const cloneParameters: Readonly<Record<Kind, readonly string[]>> = {
   qemu: ['newid', 'target', 'full', 'storage', 'name'],

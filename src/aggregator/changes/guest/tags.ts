@@ -1,3 +1,5 @@
+import type { ParsedDiff } from '../../../contract/intent/diff.ts';
+
 /** The Proxmox tag of a guest with an open deletion request. Only the aggregator sets it. */
 export const pendingTag = 'proxbox-pending-deletion';
 
@@ -13,4 +15,17 @@ export function parseTags(text: string): string[] {
 export function preservePendingTag(live: string, desired: string): string {
   const others = parseTags(desired).filter((tag) => tag !== pendingTag);
   return (parseTags(live).includes(pendingTag) ? [...others, pendingTag] : others).join(';');
+}
+
+/** Replaces `add_tags` and `remove_tags` with the resulting list. Tags are matched without case, as Proxmox does by default. */
+export function resolveTagEdits(diff: ParsedDiff, live: string): ParsedDiff {
+  const { add_tags: added = [], remove_tags: removed = [], ...payload } = diff.payload;
+  if (added.length + removed.length === 0 || payload.tags !== undefined) return { ...diff, payload };
+  const current = parseTags(live);
+  // A datacenter with case-sensitive tags can have both `Web` and `web`.
+  const matches = (given: string, tag: string): boolean =>
+    current.includes(given) ? tag === given : tag.toLowerCase() === given.toLowerCase();
+  const kept = current.filter((tag) => !removed.some((given) => matches(given, tag)));
+  const missing = added.filter((given) => !kept.some((tag) => matches(given, tag)));
+  return { ...diff, payload: { ...payload, tags: [...new Set([...kept, ...missing])] } };
 }

@@ -1,6 +1,7 @@
 import { formatBytes } from '../../../base/format.ts';
-import type { OptionChoices } from '../../../contract/operate/optionChoices.ts';
+import type { OptionChoice, OptionChoices } from '../../../contract/operate/optionChoices.ts';
 import type { ClusterApi } from '../intentCluster.ts';
+import type { StorageFacts } from '../probe/clusterFacts.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { guestStepMessages } from './guestStepMessages.ts';
 
@@ -22,14 +23,23 @@ export async function listStorages(
   neededBytes: number | null = null,
 ): Promise<OptionChoices> {
   const { storages } = await new ClusterProbe(api).facts();
-  const eligible = storages
-    .filter(
-      (candidate) => candidate.node === node && candidate.available && candidate.content.includes(content),
-    )
-    .sort((a, b) => (b.freeBytes ?? -1) - (a.freeBytes ?? -1));
+  const eligible = storages.filter(
+    (candidate) => candidate.node === node && candidate.available && candidate.content.includes(content),
+  );
   return {
     obstacle: eligible.length === 0 ? noStorageFormats[content]({ node }) : null,
-    choices: eligible.map(({ storage, freeBytes }) => {
+    choices: storageChoices(eligible, neededBytes),
+  };
+}
+
+/** Describes storages as choices, those with the most free space first. */
+export function storageChoices(
+  storages: readonly StorageFacts[],
+  neededBytes: number | null,
+): OptionChoice[] {
+  return [...storages]
+    .sort((a, b) => (b.freeBytes ?? -1) - (a.freeBytes ?? -1))
+    .map(({ storage, freeBytes }) => {
       // Only a warning, because a thin-provisioned disk may still fit.
       const isTooSmall = freeBytes !== null && neededBytes !== null && freeBytes < neededBytes;
       return {
@@ -46,6 +56,5 @@ export async function listStorages(
         is_doubtful: isTooSmall,
         obstacle: null,
       };
-    }),
-  };
+    });
 }

@@ -1,8 +1,6 @@
 import type { Disposable } from '../../../base/lifecycle.ts';
-import { HttpFailure } from '../../../http/httpFailure.ts';
 import type { IntentCluster } from '../intentCluster.ts';
-import { clusterProbeMessages } from '../probe/clusterProbeMessages.ts';
-import { isVmidFree } from '../probe/vmidAvailability.ts';
+import { isVmidFree, readNextVmid } from '../probe/vmidAvailability.ts';
 
 /** Allocates VMIDs for clones. */
 
@@ -17,10 +15,7 @@ export class VmidAllocator {
 
   /** Reserves the lowest VMID that is free. Rejects with `HttpFailure`. */
   async reserve({ key, api }: IntentCluster): Promise<VmidReservation> {
-    const first = Number(await api.get('/cluster/nextid'));
-    if (!Number.isSafeInteger(first) || first < 100)
-      throw new HttpFailure('unexpectedShape', 'the cluster', clusterProbeMessages.noFreeVmid());
-    for (let vmid = first; ; vmid += 1) {
+    for (let vmid = await readNextVmid(api); ; vmid += 1) {
       const id = `${key}/${vmid}`;
       if (this.#reserved.has(id)) continue;
       this.#reserved.add(id);

@@ -1,8 +1,13 @@
-import type { MemoryBudget } from './nodeFindings.ts';
-import type { StorageBudget } from './storageFindings.ts';
+import { MemoryBudget } from './nodeFindings.ts';
+import { StorageBudget } from './storageFindings.ts';
 
 /** The running totals of memory and storage that all changes of one plan share. */
 export interface PlanBudgets {
   readonly memory: MemoryBudget;
   readonly storage: StorageBudget;
+}
+
+/** Returns the totals of a plan that has no changes yet. */
+export function createBudgets(): PlanBudgets {
+  return { memory: new MemoryBudget(), storage: new StorageBudget() };
 }

@@ -1,7 +1,7 @@
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import type { PveParams } from '../../../pve/pveClient.ts';
 import { isDiskKey } from '../guest/deviceRules.ts';
-import { blocked } from '../preflight/findings.ts';
+import { blocked, warning } from '../preflight/findings.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
 
 /**
@@ -16,19 +16,32 @@ export function existingSettingFindings(
   config: Readonly<Record<string, string>>,
   params: PveParams,
 ): PlanFinding[] {
-  const balloon = Number(config.balloon ?? 0);
-  if (kind === 'qemu')
-    return params.memory !== undefined && balloon > Number(params.memory)
-      ? [
-          blocked(
-            'memory_below_balloon',
-            planFindingMessages.memoryBelowBalloon({ guest: owner, balloon }),
-            'memory_mib',
-          ),
-        ]
-      : [];
+  if (kind === 'qemu') return vmSettingFindings(owner, config, params);
   // Resized disks are not in `params`, and protection does not prevent resizing.
   return config.protection === '1' && Object.keys(params).some((key) => isDiskKey(kind, key))
     ? [blocked('guest_protected', planFindingMessages.protectedVolumes({ guest: owner }), 'disks')]
     : [];
+}
+
+function vmSettingFindings(
+  guest: string,
+  config: Readonly<Record<string, string>>,
+  params: PveParams,
+): PlanFinding[] {
+  const findings: PlanFinding[] = [];
+  const [balloon, vcpus] = [Number(config.balloon ?? 0), Number(config.vcpus ?? 0)];
+  if (params.memory !== undefined && balloon > Number(params.memory))
+    findings.push(
+      blocked(
+        'memory_below_balloon',
+        planFindingMessages.memoryBelowBalloon({ guest, balloon }),
+        'memory_mib',
+      ),
+    );
+  const total = Number(config.sockets ?? 1) * Number(params.cores);
+  if (params.cores !== undefined && vcpus > total)
+    findings.push(
+      warning('cores_below_vcpus', planFindingMessages.coresBelowVcpus({ guest, vcpus, total }), 'cores'),
+    );
+  return findings;
 }

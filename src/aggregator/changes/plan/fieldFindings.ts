@@ -18,18 +18,39 @@ const commonFields: readonly Field[] = [
 /** Fields that carry values in NetBox's representation. */
 const netBoxFields: readonly Field[] = ['cpu_total', 'notes_title', 'netbox_name', 'netbox_tags'];
 
+/** Fields that refer to the settings that a guest already has. */
+const editFields: readonly Field[] = ['add_tags', 'remove_tags', 'expect'];
+
 /** Additional fields that take effect, by guest type and kind of change. `make` creates a guest from scratch. */
 const effectiveFields: Readonly<Record<ParsedDiff['kind'], Readonly<Record<ChangeMode, readonly Field[]>>>> =
   {
     qemu: {
-      make: ['storage', 'disk_gb', 'iso', 'cloud_init'],
+      make: ['storage', 'disk_gb', 'iso', 'cpu_type', 'os_type', 'cloud_init'],
       clone: ['template_vmid', 'full_clone', 'storage', 'disk_gb', 'disk_total_mb', 'cloud_init'],
-      update: ['storage', 'disk_gb', 'disk_total_mb', ...netBoxFields, 'cloud_init'],
+      update: [
+        'storage',
+        'disk_gb',
+        'disk_total_mb',
+        ...netBoxFields,
+        ...editFields,
+        'allow_pending',
+        'cloud_init',
+      ],
     },
     lxc: {
-      make: ['swap', 'storage', 'disk_gb', 'ostemplate', 'rootfs', 'unprivileged', 'password', 'cloud_init'],
+      make: [
+        'swap',
+        'storage',
+        'disk_gb',
+        'ostemplate',
+        'rootfs',
+        'unprivileged',
+        'nesting',
+        'password',
+        'cloud_init',
+      ],
       clone: ['swap', 'template_vmid', 'full_clone', 'storage', 'disk_gb', 'disk_total_mb'],
-      update: ['swap', 'storage', 'disk_gb', 'disk_total_mb', ...netBoxFields],
+      update: ['swap', 'storage', 'disk_gb', 'disk_total_mb', ...netBoxFields, ...editFields],
     },
   };
 
@@ -80,6 +101,17 @@ export function fieldFindings({
   if (has('netbox_name') && (has('name') || has('hostname')))
     reportOverridden('netbox_name', has('name') ? 'name' : 'hostname');
   if (has('netbox_tags') && has('tags')) reportOverridden('netbox_tags', 'tags');
+  for (const field of ['add_tags', 'remove_tags'] as const)
+    for (const other of ['tags', 'netbox_tags'] as const)
+      if (has(field) && has(other)) reportOverridden(field, other);
+  if (payload.add_tags?.some((tag) => payload.remove_tags?.includes(tag)) === true)
+    reportIgnored(
+      'remove_tags',
+      planFindingMessages.fieldConflict({ field: 'remove_tags', other: 'add_tags' }),
+    );
+  // Proxmox lets only root@pam set the features of a privileged container.
+  if (payload.nesting === true && payload.unprivileged === false)
+    reportIgnored('nesting', planFindingMessages.fieldConflict({ field: 'nesting', other: 'unprivileged' }));
   if (has('notes_title') && has('description')) reportOverridden('notes_title', 'description');
 
   // The default storage applies only to disks that specify no storage of their own.

@@ -5,6 +5,7 @@ import {
   parseDiff,
 } from '../../../contract/intent/diff.ts';
 import type { PlanBlocker, PlanFinding, PlanVerdict } from '../../../contract/intent/plan.ts';
+import type { ClusterSnapshot } from '../../../ha/prediction/clusterSnapshot.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import type { DeletionRecord } from '../../store/deletionRepository.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
@@ -19,20 +20,22 @@ import { blocked, mostSevere } from '../preflight/findings.ts';
 import { privilegeFindings } from '../preflight/privilegeFindings.ts';
 import type { ClusterFacts } from '../probe/clusterFacts.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
-import type { PlanBudgets } from './budgets.ts';
+import { createBudgets, type PlanBudgets } from './budgets.ts';
+import { failoverCapacityFindings } from './failoverCapacity.ts';
 import { fieldFindings } from './fieldFindings.ts';
 import { mtuFindings } from './mtuFindings.ts';
-import { MemoryBudget } from './nodeFindings.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
 import { diffsHash, planHash } from './planHash.ts';
 import { prepareCreate } from './prepareCreate.ts';
 import { prepareDelete } from './prepareDelete.ts';
 import { prepareUpdate } from './prepareUpdate.ts';
-import { StorageBudget } from './storageFindings.ts';
 
 /** Builds a plan by checking each requested change against the live cluster. */
 
 export type OpenRequest = Pick<DeletionRecord, 'id' | 'action'>;
+
+/** Returns the inputs of predictions with the configurations of these guests, or `null` if the cluster has no records. */
+export type ReadSnapshot = (cluster: string, vmids: ReadonlySet<number>) => Promise<ClusterSnapshot | null>;
 
 /** The inputs of a plan other than its changes. */
 export interface PlanContext {
@@ -41,6 +44,8 @@ export interface PlanContext {
   readonly settings: IntentSettings;
   /** Finds the open approval request for a guest in this cluster. */
   readonly openRequest: (vmid: number) => Promise<OpenRequest | null>;
+  /** Enables the warning about failover capacity. An apply omits it, because warnings do not affect the plan's hash. */
+  readonly readSnapshot?: ReadSnapshot | undefined;
 }
 
 /** One change with the results of its checks. */
@@ -91,7 +96,7 @@ export async function makePlan(diffs: readonly IntentDiff[], context: PlanContex
       message: `${changeServiceMessages.clusterUnreadable({ cluster: cluster.key, error: connectionError })} ${changeServiceMessages.retryWhenReachable()}`,
     });
   }
-  const budgets: PlanBudgets = { memory: new MemoryBudget(), storage: new StorageBudget() };
+  const budgets = createBudgets();
   const indexByVmid = new Map<number, number>();
   const changes: PlannedChange[] = [];
   for (const [index, diff] of parsed.entries()) {
@@ -104,7 +109,7 @@ export async function makePlan(diffs: readonly IntentDiff[], context: PlanContex
   }
   const diffsDigest = diffsHash(cluster.key, diffs);
   return {
-    changes,
+    changes: await withCapacityFindings(changes, context),
     blockers,
     permitted: blockers.length === 0 && changes.every(({ verdict }) => verdict.verdict !== 'blocked'),
     quorate,
@@ -115,6 +120,27 @@ export async function makePlan(diffs: readonly IntentDiff[], context: PlanContex
       quorate,
     ),
   };
+}
+
+/** Adds the warnings that depend on all changes together. */
+async function withCapacityFindings(
+  changes: readonly PlannedChange[],
+  { cluster, readSnapshot }: PlanContext,
+): Promise<readonly PlannedChange[]> {
+  const sized = changes.flatMap(({ prepared: { size }, verdict: { verdict, vmid, node } }) =>
+    size === undefined || verdict === 'blocked' || vmid === null || node === null
+      ? []
+      : [{ ...size, vmid, node }],
+  );
+  if (sized.length === 0 || readSnapshot === undefined) return changes;
+  const snapshot = await readSnapshot(cluster.key, new Set(sized.map(({ vmid }) => vmid)));
+  const findings = await failoverCapacityFindings(snapshot, sized);
+  return changes.map((change) => {
+    const finding = change.verdict.verdict === 'blocked' ? undefined : findings.get(change.verdict.vmid ?? 0);
+    if (finding === undefined) return change;
+    const prepared = { ...change.prepared, findings: [...change.prepared.findings, finding] };
+    return { ...change, prepared, verdict: toVerdict(change.diff, prepared) };
+  });
 }
 
 /** Returns the fingerprint that must be unchanged when the change is applied: the live state and the verdict. */
@@ -203,7 +229,8 @@ async function prepare(
       return blockedChange([...earlyFindings, ...devices], 'devices', desiredName(diff), node);
     earlyFindings.push(...fieldFindings(diff), ...networkFindings(diff));
   }
-  const prepared = await prepareValid(diff, probe, budgets, context);
+  const request = diff.op === 'delete' ? await context.openRequest(vmid) : null;
+  const prepared = await prepareChange(diff, probe, budgets, context.settings.warnPlaintextPassword, request);
   if (earlyFindings.length === 0) return prepared;
   return {
     ...prepared,
@@ -213,15 +240,19 @@ async function prepare(
   };
 }
 
-/** Prepares a valid diff. A failed read blocks only the change that needs it, not the whole plan. */
-async function prepareValid(
+/**
+ * Prepares a valid diff. A failed read blocks only the change that needs it, not the whole plan.
+ *
+ * @param request for a deletion, the guest's open approval request
+ */
+export async function prepareChange(
   diff: ParsedDiff,
   probe: ClusterProbe,
   budgets: PlanBudgets,
-  { settings: { warnPlaintextPassword }, openRequest }: PlanContext,
+  warnPlaintextPassword: boolean,
+  request: OpenRequest | null = null,
 ): Promise<PreparedChange> {
-  const { vmid, node } = diff.payload;
-  const request = diff.op === 'delete' ? await openRequest(vmid) : null;
+  const { node } = diff.payload;
   try {
     if (diff.op === 'delete') return await prepareDelete(diff, probe, request);
     const prepared = await (diff.op === 'create' ? prepareCreate : prepareUpdate)(

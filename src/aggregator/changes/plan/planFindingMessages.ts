@@ -39,6 +39,14 @@ export const planFindingMessages = defineMessages('planFinding', {
   memoryShort: '{node} will be {gib} GiB short of memory when this guest runs.',
   memoryTight: '{node} will have only {gib} GiB of free memory when this guest runs.',
 
+  usesFailoverCapacity:
+    'This plan uses up the capacity needed to tolerate a node failure. If {failed} fails, {node} will be {size} short of memory for its guests and those that HA moves there.',
+  failoverShortageGrows:
+    'The cluster already lacks the capacity to tolerate a node failure, and this plan adds to the shortage. If {failed} fails, {node} will be {size} short of memory.',
+  cannotFailOver: 'After this change, HA cannot restart the guest if {failed} fails. {reason}',
+  failoverCapacityUnknown:
+    'It is unknown whether the cluster will still tolerate a node failure, because the load or the HA state was not fully reported.',
+
   bridgesUnknown: 'Proxmox did not report the bridges of {node}, so they were not checked.',
   bridgeMissing:
     '{key}: node {node} has no bridge {bridge} that the API token can use. Available bridges: {available}.',
@@ -130,6 +138,13 @@ export const planFindingMessages = defineMessages('planFinding', {
   templateDiskFixed: 'The disks of a template cannot be resized. Resize the disks of its clones instead.',
   requiresStop:
     '{keys} can only be changed while the guest is stopped, but it is {status}. Shut it down, then create a new plan.',
+  savedAsPending:
+    'The VM is running, so {key} will be saved as a pending change. It will take effect when the VM is stopped and started, or rebooted through Proxmox.',
+  memoryHotplugged: 'The VM has memory hotplug enabled, so Proxmox will change its memory immediately.',
+  changedMeanwhile:
+    'Guest {vmid} has changed since this edit began ({fields}). Nothing was overwritten. Check its current settings, then edit it again.',
+  coresBelowVcpus:
+    '{guest} is set to start with {vcpus} vCPUs, so it will not start with only {total}. Lower its vCPUs in Proxmox.',
   alreadyPending: '{keys} {count:is|are} already saved and will take effect the next time the guest starts.',
   haMembershipUnknown: 'Proxmox did not report whether the guest is managed by HA.',
   pendingValue: '{current} ({pending} after the next start)',

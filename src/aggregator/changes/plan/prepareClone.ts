@@ -9,9 +9,9 @@ import { isDiskKey } from '../guest/deviceRules.ts';
 import { parseGib } from '../guest/devices.ts';
 import { duplicateDeviceFindings } from '../guest/duplicateDevices.ts';
 import { planDiskChange } from '../guest/existingDisk.ts';
-import { parseMemoryMib } from '../guest/guestChanges.ts';
+import { guestSize, parseMemoryMib } from '../guest/guestChanges.ts';
 import { cloneParams, desiredDisks, settingParams } from '../guest/guestParams.ts';
-import type { PreparedCall } from '../guest/preparedChange.ts';
+import type { GuestSize, PreparedCall } from '../guest/preparedChange.ts';
 import { resizeCalls } from '../guest/resizeCalls.ts';
 import { guestPath } from '../intentCluster.ts';
 import { blocked } from '../preflight/findings.ts';
@@ -34,6 +34,7 @@ interface PreparedClone {
   readonly resolved: ParsedDiff;
   /** All settings of the new guest, for display. */
   readonly params: PveParams;
+  readonly size?: GuestSize;
   readonly templateDigest: string;
 }
 
@@ -212,7 +213,14 @@ export async function prepareClone(
       );
     const { findings: diskProblems, newSizeGib } = planDiskChange(disk, live);
     findings.push(...diskProblems);
-    if (newSizeGib !== null) resized.set(disk.key, newSizeGib);
+    if (newSizeGib === null) continue;
+    resized.set(disk.key, newSizeGib);
+    const { head, pairs } = parsePropertyString(live);
+    const storage = payload.storage ?? head?.split(':', 1)[0] ?? '';
+    const addedGib = newSizeGib - (parseGib(pairs.get('size')) ?? 0);
+    // The copy was counted above, and one finding about its storage is enough.
+    if (!findings.some(({ field }) => field === 'storage'))
+      findings.push(...budgets.storage.add(facts, payload.node, storage, kind === 'lxc' ? 'rootdir' : 'images', addedGib, 'disks'));
   }
   const mergedConfig = { ...config.values, ...overrides };
   findings.push(
@@ -244,6 +252,7 @@ export async function prepareClone(
     calls,
     resolved: resolved ?? diff,
     params: { ...cloneParams(diff), template: templateVmid, ...overrides, ...Object.fromEntries(sizes) },
+    size: guestSize(kind, mergedConfig),
     templateDigest: config.digest ?? JSON.stringify(config.values),
   };
 }

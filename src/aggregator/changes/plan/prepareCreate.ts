@@ -2,7 +2,7 @@ import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import type { PlanChange, PlanFinding } from '../../../contract/intent/plan.ts';
 import type { PveParams } from '../../../pve/pveClient.ts';
 import { duplicateDeviceFindings } from '../guest/duplicateDevices.ts';
-import { displayValue } from '../guest/guestChanges.ts';
+import { displayValue, guestSize } from '../guest/guestChanges.ts';
 import {
   createLxcParams,
   createQemuParams,
@@ -78,6 +78,7 @@ export async function prepareCreate(
       ha: [],
       calls: clone.calls,
       resolved: clone.resolved,
+      ...(clone.size === undefined ? {} : { size: clone.size }),
       isNoChange: false,
       name,
       node,
@@ -114,6 +115,7 @@ export async function prepareCreate(
     changes: changesOf(params),
     ha: [],
     calls: [{ method: 'POST', path: `/nodes/${encodeURIComponent(node)}/${kind}`, params }],
+    size: guestSize(kind, params),
     isNoChange: false,
     name,
     node,

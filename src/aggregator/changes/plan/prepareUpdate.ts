@@ -8,12 +8,13 @@ import { changeServiceMessages } from '../changeServiceMessages.ts';
 import { withBootDisk } from '../guest/bootDisk.ts';
 import { isNicKey } from '../guest/deviceRules.ts';
 import { parseGib } from '../guest/devices.ts';
-import { displayValue, guestChanges } from '../guest/guestChanges.ts';
+import { displayValue, guestChanges, guestSize } from '../guest/guestChanges.ts';
 import { desiredDisks } from '../guest/guestParams.ts';
 import { resolveNetBoxFields } from '../guest/netBoxFields.ts';
 import { requiresStop } from '../guest/offlineKeys.ts';
 import { blockedChange, type PreparedChange } from '../guest/preparedChange.ts';
 import { resizeCalls } from '../guest/resizeCalls.ts';
+import { resolveTagEdits } from '../guest/tags.ts';
 import { guestPath } from '../intentCluster.ts';
 import { blocked, warning } from '../preflight/findings.ts';
 import { haConsequencesOfUpdate } from '../preflight/haConsequences.ts';
@@ -25,10 +26,12 @@ import type { PlanBudgets } from './budgets.ts';
 import { cloudInitFindings, driveFindings, snippetFindings } from './cloudInitFindings.ts';
 import { newDiskFindings } from './diskFindings.ts';
 import { existingSettingFindings } from './existingSettingFindings.ts';
+import { expectationFindings } from './expectationFindings.ts';
 import { nodeFindings, processorFindings } from './nodeFindings.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
 import { replicationFindings } from './replicationFindings.ts';
 import { sideEffectFindings } from './sideEffectFindings.ts';
+import { stopFindings } from './stopFindings.ts';
 import { tagFindings } from './tagFindings.ts';
 
 /** Plans the update of an existing guest. */
@@ -92,7 +95,11 @@ export async function prepareUpdate(
       node,
     );
   }
-  const netBoxResolved = resolveNetBoxFields(requested, state.next, guest.cpus);
+  const netBoxResolved = resolveNetBoxFields(
+    resolveTagEdits(requested, state.next.tags ?? ''),
+    state.next,
+    guest.cpus,
+  );
   findings.push(...netBoxResolved.findings);
   const diff = withBootDisk(netBoxResolved.diff, state.next);
   if (diff === null)
@@ -115,7 +122,7 @@ export async function prepareUpdate(
   findings.push(...cloudInitFindings(kind, payload, warnPlainPassword));
   const { changes, params, cleared, resized, findings: deviceFindings } = guestChanges(resolved, state.next);
   const alreadyPending = pendingKeysOf(resolved, state);
-  findings.push(...deviceFindings);
+  findings.push(...expectationFindings(requested, state.next, changes), ...deviceFindings);
   const context = { probe, facts, storage: budgets.storage };
   const added = desiredDisks(kind, resolved.payload).filter(({ key }) => state.next[key] === undefined);
   for (const disk of added) findings.push(...(await newDiskFindings(resolved, disk, context)));
@@ -141,9 +148,12 @@ export async function prepareUpdate(
   const readStatus = () => readCurrentStatus(probe, node, kind, payload.vmid);
   const status = needsStatus ? ((await readStatus())?.status ?? null) : null;
   const isStopped = status === 'stopped';
-  // A running guest's memory is already counted in the node's usage.
-  const memory = changes.find(({ key }) => key === 'memory')?.after ?? null;
-  if (isStopped && memory !== null) findings.push(...(await budgets.memory.add(probe, node, Number(memory))));
+  // A running guest's current memory is already counted in the node's usage, and a container's is only a limit.
+  const countedMib = isStopped ? 0 : guestSize(kind, state.live).memoryBytes / 1024 ** 2;
+  const addedMib = Number(params.memory ?? 0) - countedMib;
+  if (addedMib > 0 && (isStopped || payload.allow_pending === true))
+    findings.push(...(await budgets.memory.add(probe, node, addedMib)));
+  const isResized = !guest.template && (params.memory ?? params.cores) !== undefined;
   findings.push(
     ...driveFindings(resolved, { ...state.next, ...params }),
     ...(kind === 'qemu' && params.cores !== undefined
@@ -153,16 +163,7 @@ export async function prepareUpdate(
   findings.push(
     ...existingSettingFindings(kind, planFindingMessages.guest({ vmid: payload.vmid }), state.next, params),
   );
-  if (!isStopped && offlineKeys.length > 0)
-    findings.push(
-      blocked(
-        'update_requires_vm_stop',
-        planFindingMessages.requiresStop({
-          keys: offlineKeys.join(', '),
-          status: status ?? changeServiceMessages.unknownState(),
-        }),
-      ),
-    );
+  findings.push(...stopFindings(requested, offlineKeys, status, state.live));
   if (alreadyPending.length > 0)
     findings.push(
       warning(
@@ -195,6 +196,7 @@ export async function prepareUpdate(
       ...resizeCalls({ node, kind, vmid: payload.vmid }, resized, state.next),
     ],
     resolved,
+    ...(isResized ? { size: guestSize(kind, { ...state.next, ...params }) } : {}),
     isNoChange: changes.length === 0 && !findings.some(({ verdict }) => verdict === 'blocked'),
     name: state.live.name ?? state.live.hostname ?? guest.name,
     node,

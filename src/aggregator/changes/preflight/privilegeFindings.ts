@@ -27,13 +27,14 @@ const nonSettingParams: ReadonlySet<string> = new Set([
 /** The privileges that Proxmox requires per setting. All other settings require `VM.Config.Options`. */
 const privilegesBySetting: Readonly<Record<Kind, readonly (readonly [RegExp, readonly string[]])[]>> = {
   qemu: [
-    [/^cores$/, ['VM.Config.CPU']],
+    [/^(?:cores|cpu)$/, ['VM.Config.CPU']],
     [/^memory$/, ['VM.Config.Memory']],
     [/^scsihw$/, ['VM.Config.HWType']],
     [/^(?:ci\w+|ipconfig\d+|nameserver|searchdomain|sshkeys)$/, ['VM.Config.Cloudinit', 'VM.Config.Network']],
   ],
   lxc: [
     [/^cores$/, ['VM.Config.CPU']],
+    [/^features$/, ['VM.Allocate']],
     [/^(?:memory|swap)$/, ['VM.Config.Memory']],
     [/^(?:hostname|nameserver|searchdomain)$/, ['VM.Config.Network']],
   ],

@@ -18,3 +18,10 @@ export async function isVmidFree(api: Pick<ClusterApi, 'get'>, vmid: number): Pr
   }
   throw new HttpFailure('unexpectedShape', 'the cluster', clusterProbeMessages.invalidVmidCheck({ vmid }));
 }
+
+/** Reads the lowest free VMID within the datacenter's range. It is not reserved. Rejects with `HttpFailure`. */
+export async function readNextVmid(api: Pick<ClusterApi, 'get'>): Promise<number> {
+  const vmid = Number(await api.get('/cluster/nextid'));
+  if (Number.isSafeInteger(vmid) && vmid >= 100) return vmid;
+  throw new HttpFailure('unexpectedShape', 'the cluster', clusterProbeMessages.noFreeVmid());
+}

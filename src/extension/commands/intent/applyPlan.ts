@@ -1,5 +1,7 @@
 import * as vscode from 'vscode';
 import { plainText } from '../../../base/text.ts';
+import type { PlanReply } from '../../../contract/intent/plan.ts';
+import type { IntentRun } from '../../../contract/intent/run.ts';
 import { applyConfirmation } from '../../../ui/changes/applyConfirmation.ts';
 import { changeLabel } from '../../../ui/changes/planText.ts';
 import { isItemFinished, isRunSuccessful } from '../../../ui/changes/runStates.ts';
@@ -42,10 +44,24 @@ export async function applyPlan(workbench: IntentWorkbench, argument: unknown): 
     session.plannedClusterName() ?? undefined,
   );
   if (!(await requestConfirmation(confirmation))) return;
+  const run = await applyConfirmedPlan(workbench, intentDocument, plan);
+  if (run !== null) await showRunResult(workbench, intentDocument, run);
+}
+
+/**
+ * Applies the plan that the user has confirmed, and shows its progress. Resolves to the finished run. Resolves to `null`
+ * if the plan was rejected or the user stopped watching, in which case the page continues to track the run.
+ */
+export async function applyConfirmedPlan(
+  workbench: IntentWorkbench,
+  intentDocument: IntentDocument,
+  plan: PlanReply,
+): Promise<IntentRun | null> {
+  const { session } = intentDocument;
   // The plan may have been replaced while the dialog was open. Apply only the plan that was confirmed.
   if (session.plan !== plan)
     throw new PlanError(intentCommandMessages.planReplaced({ document: documentLabel(intentDocument) }));
-  if (await reportIfBlocked(intentDocument)) return;
+  if (await reportIfBlocked(intentDocument)) return null;
   let follower: RunFollower;
   try {
     follower = await session.apply();
@@ -54,9 +70,9 @@ export async function applyPlan(workbench: IntentWorkbench, argument: unknown): 
       intentDocument,
       error instanceof Error ? error.message : extensionMessages.unexpectedError(),
     );
-    return;
+    return null;
   }
-  await showRunProgress(workbench, intentDocument, follower);
+  return showRunProgress(workbench, intentDocument, follower);
 }
 
 /** Cancels the steps of a document's run that have not started yet. */
@@ -80,7 +96,7 @@ async function showRunProgress(
   workbench: IntentWorkbench,
   intentDocument: IntentDocument,
   follower: RunFollower,
-): Promise<void> {
+): Promise<IntentRun | null> {
   const connectionId = intentDocument.session.plannedCluster()?.connection.id;
   const watchResult = await watchWithProgress(
     intentCommandMessages.applying({ cluster: plainText(follower.snapshot().cluster, 60) }),
@@ -107,9 +123,7 @@ async function showRunProgress(
   );
   // Show any new approval requests and activity immediately.
   void vscode.commands.executeCommand('proxbox.deletion.refresh');
-  // Report a result only if the run finished while it was being watched. Otherwise the page continues to track it.
-  if (watchResult === 'ended' && follower.run?.state === 'done')
-    await showRunResult(workbench, intentDocument, follower);
+  return watchResult === 'ended' && follower.run?.state === 'done' ? follower.run : null;
 }
 
 /** Returns a progress message, such as "1 of 3, VM 141", and the percentage completed. */
@@ -131,13 +145,11 @@ function progressOf(follower: RunFollower): { readonly message: string; readonly
 }
 
 /** Shows the result in a notification, unless the run succeeded and its page is visible. */
-async function showRunResult(
+export async function showRunResult(
   workbench: IntentWorkbench,
   intentDocument: IntentDocument,
-  follower: RunFollower,
+  run: IntentRun,
 ): Promise<void> {
-  const { run } = follower;
-  if (run === null) return;
   const text = `${documentLabel(intentDocument)}: ${runResultText(run)}`;
   const hasSucceeded = isRunSuccessful(run);
   if (hasSucceeded && workbench.pages.isVisible(intentDocument)) return;

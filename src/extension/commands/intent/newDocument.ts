@@ -36,7 +36,7 @@ export async function changeGuest(
 }
 
 /** Returns an unused URI for an untitled document, in the first workspace folder if there is one. */
-async function unusedUri(documents: IntentDocumentManager): Promise<vscode.Uri> {
+export async function unusedUri(documents: IntentDocumentManager): Promise<vscode.Uri> {
   const folder = vscode.workspace.workspaceFolders?.[0]?.uri;
   for (let number = 1; ; number += 1) {
     const name = `${number === 1 ? 'new' : `new-${number}`}.proxbox-intent.yaml`;

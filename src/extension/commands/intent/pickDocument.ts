@@ -1,6 +1,7 @@
 import path from 'node:path';
 import * as vscode from 'vscode';
 import { intentFileGlob, intentLanguageOf } from '../../../ui/documents/intentFile.ts';
+import { draftScheme } from '../../documentSchemes.ts';
 import type { IntentDocument } from '../../intent/intentDocument.ts';
 import type { IntentWorkbench } from '../../intent/intentWorkbench.ts';
 import { showQuickPick } from '../../quickPick.ts';
@@ -21,6 +22,7 @@ export async function pickDocument(
   const uri =
     uriOf(argument) ?? activeUri() ?? workbench.pages.activeDocument() ?? (await promptForUri(placeholder));
   if (uri === undefined) return undefined;
+  if (uri.scheme === draftScheme) return workbench.documents.find(uri.toString());
   const intentDocument = workbench.documents.sessionOf(await vscode.workspace.openTextDocument(uri));
   if (intentDocument === null)
     throw new UserFacingError(

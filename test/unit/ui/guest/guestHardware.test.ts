@@ -28,8 +28,18 @@ describe("a guest's hardware table", () => {
       device: messages.device({ type: messages.hardDisk(), key: 'scsi0' }),
       value: messages.sizeOnStorage({ size: '32 GiB', storage: 'ceph' }),
       details: 'vm-101-disk-0, discard=on',
+      edit: { setting: 'disk', disk: 'scsi0' },
     });
     assert.equal(deviceOf('scsi1', '/dev/disk/by-path/pci-0:1')?.value, '/dev/disk/by-path/pci-0:1');
+  });
+
+  it('offers to resize only disks on a storage', () => {
+    for (const [key, value] of [
+      ['ide2', 'local:iso/debian.iso,media=cdrom,size=700M'],
+      ['scsi1', '/dev/disk/by-path/pci-0:1,size=1T'],
+      ['efidisk0', 'ceph:vm-101-disk-1,size=528K'],
+    ] as const)
+      assert.equal(deviceOf(key, value)?.edit, undefined, key);
   });
 
   it('distinguishes CD drives and cloud-init drives', () => {

@@ -1,0 +1,18 @@
+import type { GuestSettings } from '../../../contract/intent/guidedChanges.ts';
+import { ChangeRejectedError } from '../changeRejectedError.ts';
+import { editableSettings } from '../guest/editableSettings.ts';
+import type { ClusterApi } from '../intentCluster.ts';
+import { planFindingMessages } from '../plan/planFindingMessages.ts';
+import { findGuest, readGuestState, readGuestStatus } from '../probe/guestState.ts';
+
+/** Reads a guest's editable settings. Rejects with `HttpFailure`, or with a 404 if the guest is not listed. */
+export async function readGuestSettings(api: ClusterApi, vmid: number): Promise<GuestSettings> {
+  const guest = await findGuest(api, vmid);
+  if (guest?.node == null)
+    throw new ChangeRejectedError(404, 'guest_missing', planFindingMessages.guestMissing({ vmid }));
+  const [{ next }, { status }] = await Promise.all([
+    readGuestState(api, guest.node, guest.type, vmid),
+    readGuestStatus(api, guest.node, guest.type, vmid),
+  ]);
+  return { ...editableSettings(guest.type, next), status };
+}

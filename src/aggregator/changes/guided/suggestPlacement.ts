@@ -1,0 +1,119 @@
+import { formatBytes } from '../../../base/format.ts';
+import { joinSentences } from '../../../base/text.ts';
+import type { ParsedDiff } from '../../../contract/intent/diff.ts';
+import type {
+  NodeSuggestion,
+  PlacementRequest,
+  PlacementSuggestion,
+} from '../../../contract/intent/guidedChanges.ts';
+import { freeMemoryAfter } from '../../../ha/localResources/checkMemory.ts';
+import { finding } from '../../../ha/localResources/placementQuery.ts';
+import { deviceFindings } from '../guest/deviceRules.ts';
+import { blockedChange, type PreparedChange } from '../guest/preparedChange.ts';
+import type { ClusterApi } from '../intentCluster.ts';
+import { storageChoices } from '../operations/storageChoices.ts';
+import { type CheckedTarget, rankTargets } from '../operations/targetRanking.ts';
+import { createBudgets } from '../plan/budgets.ts';
+import { prepareChange } from '../plan/makePlan.ts';
+import { planQuery } from '../plan/planPlacement.ts';
+import type { StorageFacts } from '../probe/clusterFacts.ts';
+import { ClusterProbe } from '../probe/clusterProbe.ts';
+import { liveNode } from '../probe/liveNodes.ts';
+import { readNextVmid } from '../probe/vmidAvailability.ts';
+import { guidedChangeMessages } from './guidedChangeMessages.ts';
+
+/**
+ * Ranks the nodes for a new guest. Each node gets the checks of a plan, so a node without an obstacle yields a plan that
+ * can be applied. Rejects with `HttpFailure` when the cluster cannot be read.
+ */
+export async function suggestPlacement(
+  api: ClusterApi,
+  request: PlacementRequest,
+): Promise<PlacementSuggestion> {
+  const probe = new ClusterProbe(api);
+  const [vmid, { nodes }] = await Promise.all([readNextVmid(api), probe.facts()]);
+  const checked = await Promise.all(
+    nodes.map(({ name, online }) => checkNode(probe, request, { vmid, node: name }, online === true)),
+  );
+  return { vmid, nodes: rankTargets(checked).map(({ suggestion }) => suggestion) };
+}
+
+async function checkNode(
+  probe: ClusterProbe,
+  request: PlacementRequest,
+  place: { readonly vmid: number; readonly node: string },
+  isOnline: boolean,
+): Promise<CheckedTarget & { readonly suggestion: NodeSuggestion }> {
+  const { node } = place;
+  const facts = await probe.facts();
+  const content = request.kind === 'qemu' ? 'images' : 'rootdir';
+  const storages = facts.storages.filter(
+    (row) => row.node === node && row.available && row.content.includes(content),
+  );
+  const attempts: { readonly storage: string | undefined; readonly prepared: PreparedChange }[] = [];
+  const { kind, ...settings } = request;
+  for (const storage of storageCandidates(request, storages)) {
+    const payload = { ...settings, ...place, name: 'new-guest', storage };
+    const diff: ParsedDiff = { index: 0, op: 'create', kind, netboxId: null, reason: null, payload };
+    const invalid = deviceFindings(diff);
+    const prepared =
+      invalid.length > 0
+        ? blockedChange(invalid, '', null, node)
+        : await prepareChange(diff, probe, createBudgets(), false);
+    attempts.push({ storage, prepared });
+    if (!isBlocked(prepared)) break;
+  }
+  const { storage, prepared } = attempts.find((attempt) => !isBlocked(attempt.prepared)) ?? attempts[0] ?? {};
+  const messagesOf = (level: string): string[] =>
+    prepared?.findings.filter(({ verdict }) => verdict === level).map(({ message }) => message) ?? [];
+  const [blockers, warnings] = [messagesOf('blocked'), messagesOf('warning')];
+  const [cacheBytes, networks] = isOnline
+    ? await Promise.all([probe.zfsCacheBytes(node), probe.bridges(node)])
+    : [null, null];
+  const memoryBytes = prepared?.size?.memoryBytes ?? null;
+  const freeMemoryBytes = freeMemoryAfter(
+    planQuery(liveNode(facts, node, cacheBytes), { kind, memoryBytes, needs: {} }),
+  );
+  const free =
+    freeMemoryBytes === null || freeMemoryBytes < 0
+      ? []
+      : [guidedChangeMessages.freeMemory({ size: formatBytes(freeMemoryBytes) })];
+  return {
+    node,
+    freeMemoryBytes,
+    findings: [
+      ...blockers.map((text) => finding('blocker', 'config', text)),
+      ...warnings.map((text) => finding('warning', 'config', text)),
+    ],
+    suggestion: {
+      value: node,
+      detail: [...free, ...warnings].join(' · ') || null,
+      is_doubtful: warnings.length > 0,
+      obstacle: joinSentences(...blockers.slice(0, 2)) || null,
+      storage: storage ?? null,
+      storages: storageChoices(storages, request.disk_gb === undefined ? null : request.disk_gb * 1024 ** 3),
+      bridges: networks?.bridges ?? [],
+    },
+  };
+}
+
+/**
+ * Returns the storages to try, best first. `undefined` keeps the storage of the template. Shared storage lets the guest
+ * migrate and fail over, but one that also holds backups should not hold the guest if there is another.
+ */
+function storageCandidates(
+  { storage, template_vmid: templateVmid, full_clone: isFull }: PlacementRequest,
+  storages: readonly StorageFacts[],
+): (string | undefined)[] {
+  if (storage !== undefined || isFull === false || storages.length === 0) return [storage];
+  const rank = ({ shared, content }: StorageFacts): number =>
+    (shared ? 0 : 2) + (content.includes('backup') ? 1 : 0);
+  const names = [...storages]
+    .sort((a, b) => rank(a) - rank(b) || (b.freeBytes ?? -1) - (a.freeBytes ?? -1))
+    .map((row) => row.storage);
+  return templateVmid === undefined ? names : [undefined, ...names];
+}
+
+function isBlocked({ findings }: PreparedChange): boolean {
+  return findings.some(({ verdict }) => verdict === 'blocked');
+}

@@ -1,0 +1,43 @@
+import type { ParsedDiff } from '../../../contract/intent/diff.ts';
+import type { PlanChange, PlanFinding } from '../../../contract/intent/plan.ts';
+import { editableSettings } from '../guest/editableSettings.ts';
+import { blocked } from '../preflight/findings.ts';
+import { planFindingMessages } from './planFindingMessages.ts';
+
+/**
+ * Blocks an update whose `expect` no longer matches the guest. The plan's hash protects only the time after planning,
+ * and a user can spend minutes in a prompt or in the notes before that.
+ *
+ * @param config the guest's configuration, including pending changes
+ * @param changes what the update would change. If it changes nothing, it overwrites nothing.
+ */
+export function expectationFindings(
+  { kind, payload: { vmid, expect } }: ParsedDiff,
+  config: Readonly<Record<string, string>>,
+  changes: readonly PlanChange[],
+): PlanFinding[] {
+  if (expect === undefined || changes.length === 0) return [];
+  const actual = editableSettings(kind, config);
+  const { disks = {}, description, ...others } = expect;
+  const expected = { ...others, description: description?.trimEnd() };
+  const differing = [
+    ...(['name', 'description', 'onboot', 'cores', 'memory_mib'] as const).filter(
+      (field) => expected[field] !== undefined && expected[field] !== actual[field],
+    ),
+    ...Object.keys(disks).filter(
+      (disk) => actual.disks.find(({ key }) => key === disk)?.size_gib !== disks[disk],
+    ),
+  ];
+  return differing.length === 0
+    ? []
+    : [
+        blocked(
+          'changed_meanwhile',
+          planFindingMessages.changedMeanwhile({
+            vmid,
+            fields: differing.join(', ')
+          }),
+          'expect',
+        ),
+      ];
+}

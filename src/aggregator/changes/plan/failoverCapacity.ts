@@ -1,0 +1,146 @@
+import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
+import { formatBytes } from '../../../base/format.ts';
+import type { PlanFinding } from '../../../contract/intent/plan.ts';
+import type { Guest } from '../../../contract/model/guest.ts';
+import type { TargetNode, WhatIf } from '../../../contract/model/whatIf.ts';
+import { nodesToSimulate } from '../../../domain/states/failureTolerance.ts';
+import type { ClusterSnapshot } from '../../../ha/prediction/clusterSnapshot.ts';
+import { sidOf } from '../../../ha/prediction/guestIds.ts';
+import { isShortOfMemory } from '../../../ha/prediction/targetLoads.ts';
+import { createFailurePredictor } from '../../../ha/prediction/whatIf.ts';
+import type { GuestSize } from '../guest/preparedChange.ts';
+import { warning } from '../preflight/findings.ts';
+import { planFindingMessages } from './planFindingMessages.ts';
+
+/** Checks whether a plan uses up the capacity that HA needs when a node fails, by running What If with and without it. */
+
+/** A guest that a plan creates or resizes. */
+export interface SizedGuest extends GuestSize {
+  readonly vmid: number;
+  readonly node: string;
+}
+
+/** Returns whether a plan gives a guest more memory or vCPUs than it has. */
+function isGrowing({ memoryBytes, vcpus }: SizedGuest, current: Guest | undefined): boolean {
+  return memoryBytes > (current?.maxMemoryBytes ?? 0) || (vcpus ?? 0) > (current?.maxCpu ?? 0);
+}
+
+/**
+ * Returns a warning for each guest that takes part of that capacity, by VMID. New and enlarged guests count as running.
+ *
+ * @param snapshot the cluster before the plan; `null` if it has not been read
+ */
+export async function failoverCapacityFindings(
+  snapshot: ClusterSnapshot | null,
+  planned: readonly SizedGuest[],
+): Promise<ReadonlyMap<number, PlanFinding>> {
+  const unknown = warning('failover_capacity_unknown', planFindingMessages.failoverCapacityUnknown());
+  if (snapshot === null) return new Map(planned.map(({ vmid }) => [vmid, unknown]));
+  const current = new Map(snapshot.guests.map((guest) => [guest.vmid, guest]));
+  const growing = planned.filter((guest) => isGrowing(guest, current.get(guest.vmid)));
+  const findings = new Map<number, PlanFinding>();
+  if (growing.length === 0 || snapshot.resources.length === 0) return findings;
+  const predictBefore = createFailurePredictor(snapshot);
+  const predictAfter = createFailurePredictor(withPlannedSizes(snapshot, current, planned));
+  const worst = new Map<number, number>();
+  const report = (vmid: number, severity: number, finding: PlanFinding): void => {
+    if (severity <= (worst.get(vmid) ?? -1)) return;
+    worst.set(vmid, severity);
+    findings.set(vmid, finding);
+  };
+  for (const failed of nodesToSimulate(snapshot)) {
+    await yieldToEventLoop();
+    const [before, after] = [predictBefore([failed]), predictAfter([failed])];
+    const outcomes = new Map(after.resources.map((outcome) => [outcome.sid, outcome]));
+    for (const { vmid, node } of growing) {
+      const guest = current.get(vmid);
+      const outcome = guest === undefined ? undefined : outcomes.get(sidOf(guest));
+      if (
+        outcome?.fate === 'fails' &&
+        before.resources.find(({ sid }) => sid === outcome.sid)?.fate !== 'fails'
+      )
+        report(
+          vmid,
+          Number.POSITIVE_INFINITY,
+          warning(
+            'failover_capacity',
+            planFindingMessages.cannotFailOver({ failed, reason: outcome.why ?? '' }),
+            'cores',
+          ),
+        );
+      const target = after.targets.find((candidate) => candidate.node === (outcome?.to ?? node));
+      if (target === undefined || target.arriving === 0) continue;
+      if (target.afterBytes === null || target.maxBytes === null) report(vmid, 0, unknown);
+      else if (isShortOfMemory(target)) {
+        const shortBytes = target.afterBytes - target.maxBytes;
+        const finding = shortageFinding(target, shortBytes, before);
+        if (finding !== null) report(vmid, shortBytes, finding);
+      }
+    }
+  }
+  return findings;
+}
+
+/** Describes a node that will lack memory after a failure; `null` if the plan adds nothing to that. */
+function shortageFinding(target: TargetNode, shortBytes: number, before: WhatIf): PlanFinding | null {
+  const earlier = before.targets.find(({ node }) => node === target.node);
+  const wasShort = earlier !== undefined && isShortOfMemory(earlier);
+  if (wasShort && (earlier.afterBytes ?? 0) >= (target.afterBytes ?? 0)) return null;
+  const describe = wasShort
+    ? planFindingMessages.failoverShortageGrows
+    : planFindingMessages.usesFailoverCapacity;
+  const message = describe({
+    failed: before.lost.join(', '),
+    node: target.node,
+    size: formatBytes(shortBytes),
+  });
+  return warning('failover_capacity', message, 'memory_mib');
+}
+
+/** Returns the cluster once the guests have their planned sizes, and those that are new or enlarged are running. */
+function withPlannedSizes(
+  snapshot: ClusterSnapshot,
+  current: ReadonlyMap<number, Guest>,
+  planned: readonly SizedGuest[],
+): ClusterSnapshot {
+  const guests = new Map(current);
+  const addedBytes = new Map<string, number>();
+  const started = new Set<string>();
+  for (const sized of planned) {
+    const { vmid, node, memoryBytes, vcpus } = sized;
+    const guest = current.get(vmid);
+    const isStopped = guest === undefined || guest.status === 'stopped';
+    if (isStopped && !isGrowing(sized, guest)) continue;
+    // A lower limit does not free memory that the guest never used.
+    const growthBytes = isStopped ? memoryBytes : Math.max(0, memoryBytes - (guest.maxMemoryBytes ?? 0));
+    addedBytes.set(node, (addedBytes.get(node) ?? 0) + growthBytes);
+    if (guest === undefined) continue;
+    if (isStopped) started.add(sidOf(guest));
+    guests.set(vmid, {
+      ...guest,
+      status: 'running',
+      memoryBytes: isStopped
+        ? memoryBytes
+        : guest.memoryBytes === null
+          ? null
+          : guest.memoryBytes + growthBytes,
+      maxMemoryBytes: memoryBytes,
+      maxCpu: vcpus ?? guest.maxCpu,
+      ties: guest.ties === null || vcpus === null ? guest.ties : { ...guest.ties, vcpus },
+    });
+  }
+  return {
+    ...snapshot,
+    guests: [...guests.values()],
+    nodes: snapshot.nodes.map((node) =>
+      node.memoryBytes === null
+        ? node
+        : { ...node, memoryBytes: node.memoryBytes + (addedBytes.get(node.name) ?? 0) },
+    ),
+    resources: snapshot.resources.map((resource) =>
+      started.has(resource.sid) && resource.requestState === 'stopped'
+        ? { ...resource, requestState: 'started', crmState: 'started', state: 'started' }
+        : resource,
+    ),
+  };
+}

@@ -1,0 +1,41 @@
+import type { ParsedDiff } from '../../../contract/intent/diff.ts';
+import type { PlanFinding } from '../../../contract/intent/plan.ts';
+import { changeServiceMessages } from '../changeServiceMessages.ts';
+import { hasHotplug } from '../guest/offlineKeys.ts';
+import { blocked, warning } from '../preflight/findings.ts';
+import { planFindingMessages } from './planFindingMessages.ts';
+
+/**
+ * Checks the settings that do not take effect in a running guest. They block the update, except that `allow_pending`
+ * lets Proxmox save the cores and memory of a VM for its next start.
+ *
+ * @param keys the changed settings that require a stop
+ * @param status the guest's status; `null` if it could not be read
+ * @param config the guest's active configuration
+ */
+export function stopFindings(
+  { payload }: ParsedDiff,
+  keys: readonly string[],
+  status: string | null,
+  config: Readonly<Record<string, string>>,
+): PlanFinding[] {
+  if (status === 'stopped') return [];
+  const canWait = (key: string): boolean =>
+    payload.allow_pending === true && status !== null && (key === 'cores' || key === 'memory');
+  const refused = keys.filter((key) => !canWait(key));
+  if (refused.length > 0)
+    return [
+      blocked(
+        'update_requires_vm_stop',
+        planFindingMessages.requiresStop({
+          keys: refused.join(', '),
+          status: status ?? changeServiceMessages.unknownState(),
+        }),
+      ),
+    ];
+  return keys.map((key) =>
+    key === 'memory' && hasHotplug(config, 'memory')
+      ? warning('memory_hotplugged', planFindingMessages.memoryHotplugged(), 'memory_mib')
+      : warning('saved_as_pending', planFindingMessages.savedAsPending({ key }), 'allow_pending'),
+  );
+}

@@ -1,0 +1,117 @@
+import * as z from 'zod';
+import { lenientFlag, lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
+import { optionChoiceSchema } from '../operate/optionChoices.ts';
+import { noQuery, route } from '../routes.ts';
+import { guestKindSchema, guestPayloadSchema, vmidSchema } from './guestPayload.ts';
+
+/** The reads behind the guided flows that create and edit guests. The changes themselves are ordinary plans. */
+
+/** Something that a guest can be created from. */
+export const creationSourceSchema = z.discriminatedUnion('type', [
+  z.object({ type: z.literal('template'), vmid: z.number(), name: lenientText, node: lenientText }),
+  z.object({
+    type: z.enum(['iso', 'ostemplate']),
+    /** Such as `local:iso/debian-13.iso`. */
+    volume: z.string(),
+    size_bytes: lenientNumber,
+    /** The nodes that have the file. */
+    nodes: lenientRows(z.string()),
+  }),
+]);
+export type CreationSource = z.infer<typeof creationSourceSchema>;
+
+export const creationSourcesSchema = z.object({
+  sources: lenientRows(creationSourceSchema),
+  /** One sentence for each storage whose files could not be listed. */
+  gaps: lenientRows(z.string()),
+});
+export type CreationSources = z.infer<typeof creationSourcesSchema>;
+
+/** Describes a new guest as far as its placement depends on it. */
+export const placementRequestSchema = z.strictObject({
+  kind: guestKindSchema,
+  ...guestPayloadSchema.pick({
+    template_vmid: true,
+    full_clone: true,
+    iso: true,
+    ostemplate: true,
+    cores: true,
+    memory_mib: true,
+    disk_gb: true,
+    storage: true,
+    nics: true,
+  }).shape,
+});
+export type PlacementRequest = z.infer<typeof placementRequestSchema>;
+
+/** A node for a new guest, with what it offers. */
+export const nodeSuggestionSchema = z.object({
+  ...optionChoiceSchema.shape,
+  /** The storage that was checked; `null` for the storage of the template, or if the node has none. */
+  storage: lenientText,
+  storages: lenientRows(optionChoiceSchema),
+  bridges: lenientRows(z.string()),
+});
+export type NodeSuggestion = z.infer<typeof nodeSuggestionSchema>;
+
+export const placementSuggestionSchema = z.object({
+  /** The cluster's next free VMID. It is not reserved. */
+  vmid: z.number(),
+  /** Best first. */
+  nodes: lenientRows(nodeSuggestionSchema),
+});
+export type PlacementSuggestion = z.infer<typeof placementSuggestionSchema>;
+
+/** The settings that can be edited, including pending changes. Secrets in the notes are redacted. */
+export const guestSettingsSchema = z.object({
+  kind: openEnum(['qemu', 'lxc']),
+  status: lenientText,
+  name: lenientText,
+  description: z.string(),
+  tags: z.array(z.string()),
+  onboot: z.boolean(),
+  /** Per socket. `null` for a container without a limit. */
+  cores: z.number().nullable(),
+  sockets: z.number(),
+  memory_mib: z.number(),
+  has_cloud_init: lenientFlag,
+  /** The disks that can be enlarged. */
+  disks: lenientRows(z.object({ key: z.string(), storage: z.string(), size_gib: z.number() })),
+});
+export type GuestSettings = z.infer<typeof guestSettingsSchema>;
+
+const cluster = z.string().min(1).max(63);
+
+export const guidedChangeRoutes = {
+  creationSources: route({
+    method: 'GET',
+    path: '/intent/clusters/{cluster}/creation-sources',
+    keyless: false,
+    scope: 'cluster',
+    summary: 'Lists the templates, ISO images and container templates that a guest can be created from',
+    params: z.strictObject({ cluster }),
+    query: z.strictObject({ kind: guestKindSchema }),
+    reply: creationSourcesSchema,
+  }),
+  suggestPlacement: route({
+    method: 'POST',
+    path: '/intent/clusters/{cluster}/placement',
+    keyless: false,
+    scope: 'cluster',
+    summary: 'Suggests a VMID, a node and a storage for a new guest; nothing is changed or reserved',
+    params: z.strictObject({ cluster }),
+    query: noQuery,
+    body: placementRequestSchema,
+    reply: placementSuggestionSchema,
+  }),
+  guestSettings: route({
+    method: 'GET',
+    path: '/intent/clusters/{cluster}/guests/{vmid}/settings',
+    keyless: false,
+    scope: 'cluster',
+    summary: 'Returns the editable settings of a guest, read from its node',
+    params: z.strictObject({ cluster, vmid: z.coerce.number().pipe(vmidSchema) }),
+    query: noQuery,
+    reply: guestSettingsSchema,
+  }),
+} as const;

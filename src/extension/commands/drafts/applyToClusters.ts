@@ -1,0 +1,77 @@
+import * as vscode from 'vscode';
+import { Emitter } from '../../../base/event.ts';
+import { joinSentences, plainText } from '../../../base/text.ts';
+import { isItemFinished, isRunSuccessful } from '../../../ui/changes/runStates.ts';
+import { draftMessages as messages } from '../../../ui/drafts/draftMessages.ts';
+import { effectiveChanges, type ReviewedPlan } from '../../../ui/drafts/draftReview.ts';
+import { messageOf } from '../../../ui/plans/planError.ts';
+import { runResultText } from '../../../ui/plans/runSection.ts';
+import { showInfo, showWarning } from '../../dialogs.ts';
+import { extensionMessages } from '../../extensionMessages.ts';
+import { watchWithProgress } from '../../intent/watchWithProgress.ts';
+import { type Draft, withDrafts } from './draft.ts';
+
+/** A draft with the plan that the user confirms. */
+export interface PlannedDraft extends ReviewedPlan {
+  readonly draft: Draft;
+}
+
+/**
+ * Applies one plan per cluster, with one progress notification and one result. No cluster waits for another. Resolves to
+ * whether every change was made.
+ */
+export async function applyToClusters(planned: readonly PlannedDraft[]): Promise<boolean> {
+  const changed = new Emitter<void>();
+  const rejections = new Map<Draft, string>();
+  const ended = Promise.all(
+    planned.map(async ({ draft }) => {
+      try {
+        const follower = await draft.document.session.apply();
+        follower.onDidChange(() => changed.fire());
+        await follower.ended();
+      } catch (error) {
+        rejections.set(draft, messageOf(error));
+      }
+    }),
+  );
+  const runOf = ({ draft }: PlannedDraft) => draft.document.session.follower?.run ?? null;
+  const items = () => planned.flatMap((one) => runOf(one)?.results ?? []);
+  const read = () => {
+    const [done, total] = [
+      items().filter(isItemFinished).length,
+      planned.flatMap(({ plan }) => plan.verdicts).length,
+    ];
+    return { message: extensionMessages.progressCount({ done, total }), percent: (100 * done) / total };
+  };
+  await watchWithProgress(messages.applyingToClusters({ count: planned.length }), {
+    label: planned[0]?.draft.title ?? '',
+    ended,
+    task: () => null,
+    progress: { read, onDidChange: changed.event },
+  });
+  changed.dispose();
+  void vscode.commands.executeCommand('proxbox.deletion.refresh');
+  const failures = planned.flatMap((one) => {
+    const run = runOf(one);
+    if (run?.state === 'done' && isRunSuccessful(run)) return [];
+    const reason =
+      rejections.get(one.draft) ?? (run?.state === 'done' ? runResultText(run) : messages.noResult());
+    return [{ draft: one.draft, text: messages.skipped({ subject: plainText(one.cluster, 60), reason }) }];
+  });
+  const count = items().filter(({ status }) => status === 'succeeded').length;
+  if (failures.length === 0) {
+    void showInfo(messages.appliedToClusters({ count, clusters: planned.length }));
+    return true;
+  }
+  const total = planned.flatMap(({ plan }) => effectiveChanges(plan)).length;
+  const problems = joinSentences(...failures.slice(0, 3).map(({ text }) => text));
+  const drafts = failures.map(({ draft }) => draft);
+  void withDrafts(drafts, async () => {
+    if (
+      (await showWarning(messages.failedOnClusters({ count, total, problems }), messages.showPlan())) !==
+      undefined
+    )
+      for (const draft of drafts) await draft.showPlan();
+  });
+  return false;
+}

@@ -1,0 +1,202 @@
+import * as vscode from 'vscode';
+import { joinSentences, plainText } from '../../../base/text.ts';
+import type { GuestKind } from '../../../contract/intent/guestPayload.ts';
+import type { CreationSource } from '../../../contract/intent/guidedChanges.ts';
+import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
+import type { ClusterEntry, FleetModel } from '../../../domain/fleet/fleetModel.ts';
+import { operationLabels } from '../../../domain/text/operationLabels.ts';
+import { changeLabel } from '../../../ui/changes/planText.ts';
+import { creationMessages as messages } from '../../../ui/drafts/creationMessages.ts';
+import {
+  creationSettings,
+  creationSummary,
+  describeSource,
+  type SettingPrompt,
+} from '../../../ui/drafts/creationSettings.ts';
+import { draftMessages } from '../../../ui/drafts/draftMessages.ts';
+import {
+  creationEntry,
+  defaultsFor,
+  type NewGuest,
+  type PlacedGuest,
+  placeGuest,
+  placementRequest,
+} from '../../../ui/drafts/newGuest.ts';
+import { parseName } from '../../../ui/drafts/settingInputs.ts';
+import { fleetConnectionOf } from '../../../ui/fleetConnectionOf.ts';
+import { escapeIcons } from '../../../ui/text/markdown.ts';
+import type { ChangeViews } from '../../changes/changeViews.ts';
+import { showInfo } from '../../dialogs.ts';
+import type { IntentWorkbench } from '../../intent/intentWorkbench.ts';
+import { showQuickPick } from '../../quickPick.ts';
+import { UserFacingError } from '../commandRegistry.ts';
+import { knownRecordId } from '../knownRecord.ts';
+import { type ClusterAccess, checkClusterAccess } from '../operations/clusterAccess.ts';
+import { pickClusterId } from '../pickCluster.ts';
+import { Draft, withDrafts } from './draft.ts';
+import { promptForValue, readForPrompt } from './prompts.ts';
+import { reviewDrafts } from './reviewDrafts.ts';
+
+/** Create VM and Create Container: a source, a name, and then a plan with suggested settings that the user can change. */
+
+/** The cluster that a guest is created on. */
+interface Target {
+  readonly model: FleetModel;
+  readonly entry: ClusterEntry;
+  readonly access: ClusterAccess;
+  /** The display name of the cluster. */
+  readonly cluster: string;
+  /** The title of the prompts. */
+  readonly title: string;
+}
+
+/** @param argument a cluster, or the node to create the guest on */
+export async function createGuest(
+  views: ChangeViews,
+  workbench: IntentWorkbench,
+  kind: GuestKind,
+  argument: unknown,
+): Promise<void> {
+  const { model } = views.services;
+  if (model.clusters().length === 0) throw new UserFacingError(messages.noClusters());
+  const entry = model.clusterEntry((await pickClusterId(model, argument, messages.selectCluster())) ?? '');
+  if (entry === undefined) return;
+  const flowName = kind === 'qemu' ? messages.vmTitle() : messages.containerTitle();
+  const access = await checkClusterAccess(
+    views,
+    entry.id,
+    flowName,
+    kind === 'qemu' ? 'intent_create_vm' : 'intent_create_lxc',
+  );
+  if (access === null) return;
+  const cluster = plainText(clusterDisplayName(model, entry), 60);
+  const target = { model, entry, access, cluster, title: messages.titleOn({ title: flowName, cluster }) };
+  const source = await pickSource(target, kind);
+  const name =
+    source && (await promptForValue({ title: target.title, prompt: messages.namePrompt() }, parseName));
+  if (source === undefined || name == null) return;
+  const template =
+    source.type === 'template'
+      ? await readForPrompt(access, messages.choosingNode({ cluster }), (client, key) =>
+          client.guestSettings(key, source.vmid),
+        )
+      : null;
+  const node = model.node(knownRecordId(model, argument) ?? '')?.name;
+  const guest = { ...defaultsFor(source), kind, source, template, name: name.value, node };
+  await new CreationFlow(workbench, target, flowName, guest).run(false);
+}
+
+async function pickSource(
+  { access, cluster, title }: Target,
+  kind: GuestKind,
+): Promise<CreationSource | undefined> {
+  const { sources, gaps } = await readForPrompt(access, messages.listingSources({ cluster }), (client, key) =>
+    client.creationSources(key, kind),
+  );
+  const gap = gaps.length === 0 ? null : messages.listIncomplete({ reason: plainText(gaps[0] ?? '') });
+  if (sources.length === 0)
+    throw new UserFacingError(
+      joinSentences((kind === 'qemu' ? messages.noVmSources : messages.noContainerSources)({ cluster }), gap),
+    );
+  const items = sources.map((source) => {
+    const { name, location } = describeSource(source);
+    return { label: escapeIcons(name), description: escapeIcons(location), source };
+  });
+  const prompt = kind === 'qemu' ? messages.selectVmSource() : messages.selectContainerSource();
+  const placeHolder = gap === null ? prompt : `${prompt}. ${gap}`;
+  return (await showQuickPick(items, { title, placeHolder, matchOnDescription: true }))?.source;
+}
+
+/** Alternates between the plan and the settings until the user applies, saves or leaves. The plan page can resume it. */
+class CreationFlow {
+  readonly #target: Target;
+  readonly #draft: Draft;
+  #guest: NewGuest;
+
+  constructor(workbench: IntentWorkbench, target: Target, flowName: string, guest: NewGuest) {
+    this.#target = target;
+    this.#guest = guest;
+    this.#draft = new Draft(workbench, target.entry, flowName, [
+      { name: 'revise', label: draftMessages.changeSettings(), run: () => this.run(true) },
+    ]);
+  }
+
+  run(startsWithSettings: boolean): Promise<void> {
+    return withDrafts([this.#draft], async () => {
+      for (let showsSettings = startsWithSettings; ; showsSettings = true) {
+        if (showsSettings && !(await this.#changeSettings())) return;
+        // Asking again at the last moment makes it unlikely that the suggested VMID has been taken.
+        const placed = await this.#place();
+        await Promise.all([
+          this.#draft.plan([creationEntry(placed)], placed.guest.password),
+          this.#draft.showPlan(),
+        ]);
+        const guest = changeLabel({ ...placed.guest, vmid: placed.vmid });
+        const result = await reviewDrafts([this.#draft], {
+          question: messages.question({ guest, cluster: this.#target.cluster }),
+          summary: creationSummary(placed),
+          applyButton: this.#draft.title,
+          reviseButton: draftMessages.changeSettings(),
+          reportSuccess: () => this.#offerStart(guest, placed),
+        });
+        if (result !== 'revise') return;
+      }
+    });
+  }
+
+  async #place(): Promise<PlacedGuest> {
+    const { access, cluster } = this.#target;
+    const suggestion = await readForPrompt(access, messages.choosingNode({ cluster }), (client, key) =>
+      client.suggestPlacement(key, placementRequest(this.#guest)),
+    );
+    const placed = placeGuest(this.#guest, suggestion);
+    if (placed === null) throw new UserFacingError(messages.noNodes({ cluster }));
+    return placed;
+  }
+
+  /** Shows the list of settings until the user continues. Resolves to `false` if the user cancels. */
+  async #changeSettings(): Promise<boolean> {
+    const { title } = this.#target;
+    for (;;) {
+      const settings = creationSettings(await this.#place());
+      const chosen = await showQuickPick(
+        [
+          { label: `$(check) ${messages.reviewPlan()}`, change: null },
+          ...settings.map(({ label, value, change }) => ({ label, description: escapeIcons(value), change })),
+        ],
+        { title, placeHolder: messages.selectSetting() },
+      );
+      if (chosen === undefined || chosen.change === null) return chosen !== undefined;
+      this.#guest = { ...this.#guest, ...(await promptForPatch(title, chosen.label, chosen.change)) };
+    }
+  }
+
+  async #offerStart(guest: string, { vmid, node }: PlacedGuest): Promise<void> {
+    const { model, entry } = this.#target;
+    const choice = await showInfo(
+      messages.created({ guest, node: plainText(node.value, 60) }),
+      messages.start(),
+      messages.openGuest(),
+    );
+    if (choice === undefined) return;
+    const guestId = model.guestId(entry.id, vmid);
+    // A failed refresh is reported below.
+    if (model.guest(guestId) === undefined)
+      await fleetConnectionOf(entry.connection)
+        .refresh()
+        .catch(() => undefined);
+    if (model.guest(guestId) === undefined) return void showInfo(messages.notListedYet({ guest }));
+    const command = choice === messages.start() ? operationLabels.start.command : 'proxbox.guest.open';
+    await vscode.commands.executeCommand(command, guestId);
+  }
+}
+
+async function promptForPatch(
+  title: string,
+  label: string,
+  change: SettingPrompt,
+): Promise<Partial<NewGuest> | undefined> {
+  if ('choices' in change) return (await showQuickPick(change.choices, { title, placeHolder: label }))?.patch;
+  const { prompt, initial: value, isSecret: password = false, parse } = change;
+  return (await promptForValue({ title, prompt, value, password }, parse))?.value;
+}

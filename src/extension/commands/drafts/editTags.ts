@@ -1,0 +1,125 @@
+import { maxDiffs } from '../../../contract/intent/diff.ts';
+import type { Guest } from '../../../contract/model/guest.ts';
+import type { ClusterEntry } from '../../../domain/fleet/fleetModel.ts';
+import { changeLabel } from '../../../ui/changes/planText.ts';
+import { draftMessages } from '../../../ui/drafts/draftMessages.ts';
+import { blockedReason } from '../../../ui/drafts/draftReview.ts';
+import { editMessages as messages } from '../../../ui/drafts/editMessages.ts';
+import { type TagEdit, tagEdit } from '../../../ui/drafts/settingInputs.ts';
+import type { ChangeViews } from '../../changes/changeViews.ts';
+import { showInfo, withProgressNotification } from '../../dialogs.ts';
+import type { IntentWorkbench } from '../../intent/intentWorkbench.ts';
+import { UserFacingError } from '../commandRegistry.ts';
+import { intentCommandMessages } from '../intent/intentCommandMessages.ts';
+import { Draft, withDrafts } from './draft.ts';
+import { beginEdit, type EditedFields, finishEdit, updateEntry } from './editedGuest.ts';
+import { promptForValue } from './prompts.ts';
+import { reviewDrafts } from './reviewDrafts.ts';
+
+/** Edit Tags. It sends the tags to add and remove instead of a list, so that each guest keeps its other tags. */
+
+/** Edits the tags of guests in any number of clusters, with one plan per cluster and one confirmation. */
+export async function editTags(
+  views: ChangeViews,
+  workbench: IntentWorkbench,
+  guestIds: readonly string[],
+): Promise<void> {
+  const [only, ...others] = guestIds;
+  if (others.length > 0) return editSeveral(views, workbench, guestIds);
+  const edited = only === undefined ? null : await beginEdit(views, only, messages.tagsTitle());
+  const edit =
+    edited && (await promptForTags(edited.promptTitle, messages.tagsPrompt(), edited.settings.tags));
+  if (edited !== null && edit !== null)
+    await finishEdit(workbench, edited, fieldsOf(edit), () => ({ summary: summaryOf(edit) }));
+}
+
+async function editSeveral(
+  { services: { model } }: ChangeViews,
+  workbench: IntentWorkbench,
+  guestIds: readonly string[],
+): Promise<void> {
+  if (guestIds.length > maxDiffs) throw new UserFacingError(messages.tooManyGuests({ max: maxDiffs }));
+  const clusters = new Map<string, { readonly entry: ClusterEntry; readonly guests: Guest[] }>();
+  for (const id of guestIds) {
+    const [guest, entry] = [model.guest(id), model.entryOf(id)];
+    if (guest === undefined || entry === undefined) continue;
+    const group = clusters.get(entry.id) ?? { entry, guests: [] };
+    group.guests.push(guest);
+    clusters.set(entry.id, group);
+  }
+  const all = [...clusters.values()].flatMap(({ guests }) => guests);
+  const shared = all[0]?.tags.filter((tag) => all.every(({ tags }) => tags.includes(tag))) ?? [];
+  const subject = messages.guestCount({ count: all.length });
+  const edit = await promptForTags(
+    messages.titleFor({ title: messages.tagsTitle(), subject }),
+    messages.sharedTagsPrompt(),
+    shared,
+  );
+  if (edit === null) return;
+  const groups = [...clusters.values()].map(({ entry, guests }) => ({
+    guests,
+    draft: new Draft(workbench, entry, messages.tagsTitle()),
+  }));
+  const drafts = groups.map(({ draft }) => draft);
+  await withDrafts(drafts, async () => {
+    const skipped = await withProgressNotification(intentCommandMessages.planning(), () =>
+      Promise.all(groups.map(({ draft, guests }) => planWithoutBlocked(draft, guests, fieldsOf(edit)))),
+    );
+    await reviewDrafts(drafts, { summary: summaryOf(edit), skipped: skipped.flat() });
+  });
+}
+
+/** Plans an edit, and again without the guests that block it, such as a locked one. Returns a line for each of those. */
+async function planWithoutBlocked(
+  draft: Draft,
+  guests: readonly Guest[],
+  fields: EditedFields,
+): Promise<string[]> {
+  const plan = (list: readonly Guest[]): Promise<void> =>
+    draft.plan(list.map((guest) => updateEntry(guest, fields)));
+  await plan(guests);
+  const { session } = draft.document;
+  const blocked = session.plan?.verdicts.filter(({ verdict }) => verdict === 'blocked') ?? [];
+  if (blocked.length === 0 || blocked.length === guests.length) return [];
+  const vmids = new Set(blocked.map(({ vmid }) => vmid));
+  await plan(guests.filter(({ vmid }) => !vmids.has(vmid)));
+  const cluster = session.plannedClusterName() ?? '';
+  return blocked.map((verdict) =>
+    draftMessages.skipped({
+      subject: draftMessages.guestOnCluster({ guest: changeLabel(verdict), cluster }),
+      reason: blockedReason(verdict),
+    }),
+  );
+}
+
+/** Resolves to `null` if the user cancels or changes nothing. */
+async function promptForTags(
+  title: string,
+  prompt: string,
+  shown: readonly string[],
+): Promise<TagEdit | null> {
+  const value = shown.map((tag) => `${tag} `).join('');
+  // Without a selection, typing adds a tag instead of replacing all of them.
+  const answer = await promptForValue(
+    { title, prompt, value, valueSelection: [value.length, value.length] },
+    tagEdit(shown),
+  );
+  if (answer === null) return null;
+  if (answer.value.added.length + answer.value.removed.length > 0) return answer.value;
+  void showInfo(draftMessages.nothingToChange());
+  return null;
+}
+
+function fieldsOf({ added, removed }: TagEdit): EditedFields {
+  return {
+    add_tags: added.length === 0 ? undefined : [...added],
+    remove_tags: removed.length === 0 ? undefined : [...removed],
+  };
+}
+
+function summaryOf({ added, removed }: TagEdit): string[] {
+  return [
+    ...(added.length === 0 ? [] : [messages.tagsAdded({ tags: added.join(', ') })]),
+    ...(removed.length === 0 ? [] : [messages.tagsRemoved({ tags: removed.join(', ') })]),
+  ];
+}

@@ -1,0 +1,86 @@
+import type { GuestSettings } from '../../../contract/intent/guidedChanges.ts';
+import type { DocumentGuest } from '../../../contract/intent/intentDocument.ts';
+import type { Guest } from '../../../contract/model/guest.ts';
+import type { ClusterEntry } from '../../../domain/fleet/fleetModel.ts';
+import { changeLabel } from '../../../ui/changes/planText.ts';
+import { editMessages } from '../../../ui/drafts/editMessages.ts';
+import type { ChangeViews } from '../../changes/changeViews.ts';
+import { withProgressNotification } from '../../dialogs.ts';
+import type { IntentWorkbench } from '../../intent/intentWorkbench.ts';
+import { intentCommandMessages } from '../intent/intentCommandMessages.ts';
+import { type ClusterAccess, checkClusterAccess } from '../operations/clusterAccess.ts';
+import { Draft, withDrafts } from './draft.ts';
+import { readForPrompt } from './prompts.ts';
+import { type ReviewOptions, type ReviewResult, reviewDrafts } from './reviewDrafts.ts';
+
+/** The beginning and the end of an edit of one guest. */
+
+type Update = Extract<DocumentGuest, { op: 'update' }>;
+
+/** The fields that an edit sets. All others stay unchanged. */
+export type EditedFields = Omit<Update, 'op' | 'kind' | 'vmid'>;
+
+/** A guest that the user may edit, with its settings when the edit began. */
+export interface EditedGuest {
+  readonly guest: Guest;
+  readonly entry: ClusterEntry;
+  readonly access: ClusterAccess;
+  readonly settings: GuestSettings;
+  /** The name of the edit, such as "Edit Memory". */
+  readonly title: string;
+  /** The title of its prompts. */
+  readonly promptTitle: string;
+}
+
+/** Returns the entry of an intent document that updates a guest. */
+export function updateEntry({ kind, vmid }: Guest, fields: EditedFields): Update {
+  return { op: 'update', kind: kind === 'lxc' ? 'lxc' : 'qemu', vmid, ...fields };
+}
+
+/** Checks that the user may edit a guest, and reads its settings. Resolves to `null` after showing why not. */
+export async function beginEdit(
+  views: ChangeViews,
+  guestId: string,
+  title: string,
+): Promise<EditedGuest | null> {
+  const { model } = views.services;
+  const [guest, entry] = [model.guest(guestId), model.entryOf(guestId)];
+  if (guest === undefined || entry === undefined) return null;
+  const access = await checkClusterAccess(
+    views,
+    entry.id,
+    title,
+    guest.kind === 'lxc' ? 'intent_update_lxc' : 'intent_update_vm',
+  );
+  if (access === null) return null;
+  const promptTitle = editMessages.titleFor({ title, subject: changeLabel(guest) });
+  return { guest, entry, access, title, promptTitle, settings: await readSettings(access, guest) };
+}
+
+/** Reads a guest's settings from its node. Rejects with a user-facing error. */
+export function readSettings(access: ClusterAccess, guest: Guest): Promise<GuestSettings> {
+  return readForPrompt(access, editMessages.reading({ guest: changeLabel(guest) }), (client, cluster) =>
+    client.guestSettings(cluster, guest.vmid),
+  );
+}
+
+/**
+ * Plans an edit, and applies it once the user has confirmed the plan.
+ *
+ * @param optionsFor returns the dialog's texts, given the codes of the plan's findings
+ */
+export function finishEdit(
+  workbench: IntentWorkbench,
+  { guest, entry, title }: EditedGuest,
+  fields: EditedFields,
+  optionsFor: (findingCodes: readonly string[]) => ReviewOptions,
+): Promise<ReviewResult> {
+  const draft = new Draft(workbench, entry, title);
+  return withDrafts([draft], async () => {
+    await withProgressNotification(intentCommandMessages.planning(), () =>
+      draft.plan([updateEntry(guest, fields)]),
+    );
+    const findings = draft.document.session.verdict(0)?.findings ?? [];
+    return reviewDrafts([draft], optionsFor(findings.map(({ code }) => code)));
+  });
+}

@@ -1,0 +1,46 @@
+import type * as vscode from 'vscode';
+import { plainText } from '../../../base/text.ts';
+import { isUnsupportedRoute, ServerRejectionError } from '../../../client/contractCalls.ts';
+import type { IntentClient } from '../../../client/intentClient.ts';
+import { formatIntentError } from '../../../ui/changes/intentErrors.ts';
+import { draftMessages } from '../../../ui/drafts/draftMessages.ts';
+import type { InputParser } from '../../../ui/drafts/settingInputs.ts';
+import { promptForText, withProgressNotification } from '../../dialogs.ts';
+import { UserFacingError } from '../commandRegistry.ts';
+import type { ClusterAccess } from '../operations/clusterAccess.ts';
+
+/** The prompts and reads that the guided flows share. */
+
+/** Prompts until the text is valid. Resolves to `null` if the user cancels. */
+export async function promptForValue<T>(
+  options: vscode.InputBoxOptions,
+  parse: InputParser<T>,
+): Promise<{ readonly value: T } | null> {
+  const text = await promptForText({
+    ...options,
+    validateInput: (typed) => {
+      const parsed = parse(typed);
+      return 'error' in parsed ? parsed.error : null;
+    },
+  });
+  const parsed = text === undefined ? null : parse(text);
+  return parsed === null || 'error' in parsed ? null : parsed;
+}
+
+/** Reads from a cluster's server, with a progress notification. Rejects with a user-facing error. */
+export async function readForPrompt<T>(
+  { active, connection, cluster }: ClusterAccess,
+  title: string,
+  read: (client: IntentClient, cluster: string) => Promise<T>,
+): Promise<T> {
+  try {
+    return await withProgressNotification(title, () => read(active.intent, cluster));
+  } catch (error) {
+    const hasReason = error instanceof ServerRejectionError && error.reason !== null;
+    throw new UserFacingError(
+      isUnsupportedRoute(error) && !hasReason
+        ? `${plainText(connection.name, 60)}: ${draftMessages.serverTooOld()}`
+        : formatIntentError(error, connection.name),
+    );
+  }
+}

@@ -1,0 +1,264 @@
+import { formatBytes, formatNameList } from '../../base/format.ts';
+import { plainText } from '../../base/text.ts';
+import { maxDiskGib } from '../../contract/intent/guestPayload.ts';
+import type { CreationSource } from '../../contract/intent/guidedChanges.ts';
+import { optionRows } from '../operations/optionRows.ts';
+import { commonMessages } from '../text/commonMessages.ts';
+import { creationMessages as messages } from './creationMessages.ts';
+import { draftMessages } from './draftMessages.ts';
+import { editMessages } from './editMessages.ts';
+import { bridgeOf, type NewGuest, type PlacedGuest } from './newGuest.ts';
+import {
+  formatGib,
+  formatMib,
+  type InputParser,
+  optional,
+  parseAddress,
+  parseCores,
+  parseMemory,
+  parseName,
+  parsePassword,
+  parseSshKey,
+  parseTagList,
+  parseUser,
+  wholeNumber,
+} from './settingInputs.ts';
+
+/** The settings of a new guest as the user sees them, each with the prompt that changes it. */
+
+type Patch = Partial<NewGuest>;
+
+/** One answer of a prompt with a fixed list. */
+export interface SettingChoice {
+  readonly label: string;
+  readonly description?: string;
+  readonly patch: Patch;
+}
+
+export type SettingPrompt =
+  | { readonly choices: readonly SettingChoice[] }
+  | {
+      readonly prompt: string;
+      readonly initial: string;
+      readonly isSecret?: boolean;
+      readonly parse: InputParser<Patch>;
+    };
+
+export interface CreationSetting {
+  readonly label: string;
+  readonly value: string;
+  /** Whether the summary omits it, because it is off or inherited. */
+  readonly isUnremarkable: boolean;
+  readonly change: SettingPrompt;
+}
+
+/** Returns the name of a source and where it is stored. */
+export function describeSource(source: CreationSource): { readonly name: string; readonly location: string } {
+  if (source.type === 'template') {
+    const { vmid, name, node } = source;
+    return {
+      name: plainText(name ?? String(vmid), 100),
+      location:
+        node === null
+          ? messages.template({ vmid })
+          : messages.templateOn({ vmid, node: plainText(node, 60) }),
+    };
+  }
+  const { volume, nodes, size_bytes: sizeBytes } = source;
+  const location = (source.type === 'iso' ? messages.isoOn : messages.containerTemplateOn)({
+    storage: plainText(volume.split(':', 1)[0] ?? '', 60),
+    nodes: plainText(formatNameList(nodes, 3), 100),
+  });
+  return {
+    name: plainText(volume.slice(volume.indexOf('/') + 1), 100),
+    location: sizeBytes === null ? location : `${location} · ${formatBytes(sizeBytes)}`,
+  };
+}
+
+/** Returns the lines that describe a guest in the dialog that confirms its plan. */
+export function creationSummary(placed: PlacedGuest): string[] {
+  const { source, sshKey, password } = placed.guest;
+  const settings = creationSettings(placed).filter(({ isUnremarkable }) => !isUnremarkable);
+  return [
+    ...[{ label: messages.source(), value: describeSource(source).name }, ...settings].map(
+      ({ label, value }) => draftMessages.setting({ label, value }),
+    ),
+    '',
+    messages.staysStopped(),
+    ...(source.type === 'ostemplate' && (sshKey ?? password) === undefined ? [messages.noLogin()] : []),
+  ];
+}
+
+/** Returns the settings that apply to a guest's source, in display order. */
+export function creationSettings(placed: PlacedGuest): CreationSetting[] {
+  const { guest } = placed;
+  const { template } = guest;
+  const onboot = guest.onboot ?? template?.onboot ?? false;
+  const tags = (guest.tags ?? template?.tags ?? []).join(' ');
+  return [
+    minor(editMessages.name(), guest.name, typed('name', messages.namePrompt(), guest.name, parseName)),
+    minor(
+      messages.vmid(),
+      String(placed.vmid),
+      typed('vmid', messages.vmidPrompt(), placed.vmid, wholeNumber(100, 999_999_999)),
+    ),
+    ...locationSettings(placed),
+    ...sizeSettings(guest),
+    ...(template === null ? networkSettings(placed) : []),
+    ...loginSettings(guest),
+    (onboot ? major : minor)(editMessages.onboot(), onboot ? commonMessages.yes() : commonMessages.no(), {
+      choices: [
+        { label: commonMessages.yes(), patch: { onboot: true } },
+        { label: commonMessages.no(), patch: { onboot: false } },
+      ],
+    }),
+    ifSet(messages.tags(), tags || undefined, typed('tags', editMessages.tagsPrompt(), tags, parseTagList)),
+  ];
+}
+
+function locationSettings({ guest, node, nodes }: PlacedGuest): CreationSetting[] {
+  const { template, isLinkedClone = false, system } = guest;
+  const name = plainText(node.value, 60);
+  const systems = { linux: messages.linux(), windows: messages.windows(), other: messages.otherSystem() };
+  const modes = [
+    { label: messages.fullClone(), patch: { isLinkedClone: false } },
+    { label: messages.linkedClone(), patch: { isLinkedClone: true } },
+  ];
+  const storages = [
+    ...(template === null ? [] : [{ label: messages.asTemplate(), patch: { storage: undefined } }]),
+    ...optionRows(node.storages).map((row) => ({ ...row, patch: { storage: row.value } })),
+  ];
+  const storage = node.storage ?? (template === null ? messages.none() : messages.asTemplate());
+  return [
+    major(messages.node(), guest.node === undefined ? messages.suggested({ value: name }) : name, {
+      choices: optionRows(nodes).map((row) => ({ ...row, patch: { node: row.value } })),
+    }),
+    ...(template === null
+      ? []
+      : [
+          major(messages.cloneMode(), isLinkedClone ? messages.linkedClone() : messages.fullClone(), {
+            choices: modes,
+          }),
+        ]),
+    ...(isLinkedClone ? [] : [major(messages.storage(), plainText(storage, 60), { choices: storages })]),
+    ...(system === undefined
+      ? []
+      : [
+          major(messages.system(), systems[system], {
+            choices: (['linux', 'windows', 'other'] as const).map((id) => ({
+              label: systems[id],
+              patch: { system: id },
+            })),
+          }),
+        ]),
+  ];
+}
+
+function sizeSettings({ template, cores, memoryMib, diskGib }: NewGuest): CreationSetting[] {
+  const [onlyDisk] = template?.disks.length === 1 ? template.disks : [];
+  const shown = (
+    own: number | undefined,
+    inherited: number | null | undefined,
+    format: (value: number) => string,
+  ) => {
+    if (own !== undefined) return format(own);
+    return inherited == null ? messages.asTemplate() : messages.inherited({ value: format(inherited) });
+  };
+  const minDiskGib = Math.ceil(onlyDisk?.size_gib ?? 1);
+  return [
+    major(
+      (template?.sockets ?? 1) > 1 ? editMessages.coresPerSocket() : editMessages.cores(),
+      shown(cores, template?.cores, String),
+      typed('cores', editMessages.coresPrompt(), cores ?? template?.cores, parseCores),
+    ),
+    major(
+      editMessages.memory(),
+      shown(memoryMib, template?.memory_mib, formatMib),
+      typed('memoryMib', editMessages.memoryPrompt(), memoryMib ?? template?.memory_mib, parseMemory),
+    ),
+    major(
+      messages.diskSize(),
+      shown(diskGib, onlyDisk?.size_gib, formatGib),
+      typed('diskGib', messages.diskSizePrompt(), diskGib ?? minDiskGib, wholeNumber(minDiskGib, maxDiskGib)),
+    ),
+  ];
+}
+
+function networkSettings(placed: PlacedGuest): CreationSetting[] {
+  const { vlan } = placed.guest;
+  return [
+    major(messages.bridge(), plainText(bridgeOf(placed), 60), {
+      choices: placed.node.bridges.map((bridge) => ({ label: plainText(bridge, 60), patch: { bridge } })),
+    }),
+    ifSet(
+      messages.vlan(),
+      vlan?.toString(),
+      typed('vlan', messages.vlanPrompt(), vlan, optional(wholeNumber(1, 4094))),
+    ),
+  ];
+}
+
+/** A new container has its own login settings, and a cloned VM has those of cloud-init. */
+function loginSettings({ source, template, address, user, sshKey, password }: NewGuest): CreationSetting[] {
+  const isContainer = source.type === 'ostemplate';
+  if (!isContainer && template?.has_cloud_init !== true) return [];
+  const unset = isContainer ? messages.none() : messages.asTemplate();
+  const { ip, gw } = address ?? {};
+  const addressText =
+    ip === 'dhcp'
+      ? messages.dhcp()
+      : ip === undefined || gw === undefined
+        ? ip
+        : messages.addressWithGateway({ address: ip, gateway: gw });
+  const isSet = (secret: string | undefined) => (secret === undefined ? undefined : messages.isSet());
+  return [
+    ifSet(
+      messages.address(),
+      addressText,
+      typed('address', messages.addressPrompt(), `${ip ?? 'dhcp'} ${gw ?? ''}`.trim(), parseAddress),
+      unset,
+    ),
+    isContainer
+      ? ifSet(messages.password(), isSet(password), {
+          ...typed('password', messages.passwordPrompt(), '', optional(parsePassword)),
+          isSecret: true,
+        })
+      : ifSet(messages.user(), user, typed('user', messages.userPrompt(), user, optional(parseUser)), unset),
+    ifSet(
+      messages.sshKey(),
+      isSet(sshKey),
+      typed('sshKey', messages.sshKeyPrompt(), sshKey, optional(parseSshKey)),
+      unset,
+    ),
+  ];
+}
+
+function major(label: string, value: string, change: SettingPrompt): CreationSetting {
+  return { label, value, change, isUnremarkable: false };
+}
+
+function minor(label: string, value: string, change: SettingPrompt): CreationSetting {
+  return { label, value, change, isUnremarkable: true };
+}
+
+function ifSet(
+  label: string,
+  value: string | undefined,
+  change: SettingPrompt,
+  unset = messages.none(),
+): CreationSetting {
+  return value === undefined ? minor(label, unset, change) : major(label, plainText(value, 200), change);
+}
+
+function typed<Key extends keyof NewGuest>(
+  key: Key,
+  prompt: string,
+  initial: string | number | null | undefined,
+  parseValue: InputParser<NewGuest[Key]>,
+) {
+  const parse: InputParser<Patch> = (text) => {
+    const parsed = parseValue(text);
+    return 'error' in parsed ? parsed : { value: { [key]: parsed.value } };
+  };
+  return { prompt, initial: String(initial ?? ''), parse };
+}

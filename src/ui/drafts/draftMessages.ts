@@ -1,0 +1,39 @@
+import { defineMessages } from '../../base/messageCatalog.ts';
+
+/** Texts for reviewing, applying and saving the plan of a guided flow. */
+export const draftMessages = defineMessages('draft', {
+  showPlan: 'Show Plan',
+  saveAsDocument: 'Save as Intent Document',
+  changeSettings: 'Change Settings…',
+  applyQuestionForClusters: 'Apply {count} {count:change|changes} to {clusters} clusters?',
+  guestOnCluster: '{guest} on {cluster}',
+  setting: '{label}: {value}',
+  settingChange: '{label}: {before} → {after}',
+  warning: 'Warning: {message}',
+  guestWarning: 'Warning for {guest}: {message}',
+  skippedHeading: 'These will be skipped:',
+  skipped: '{subject}: {reason}',
+  notPossible: '{title} is not possible. {reason}',
+  nothingToChange: 'Nothing was changed, because the settings already have these values.',
+  serverTooOld: 'The aggregator is too old for this command. Update it, or use an intent document.',
+  savedComment: 'Select Plan above to check this document against the cluster.',
+  passwordOmitted: 'The root password was left out, because documents must not contain passwords.',
+  secretInNotes:
+    'The notes seem to contain a password or key, so they were not saved as a document. Remove it, or apply the plan directly.',
+  applyingToClusters: 'Applying changes to {count} clusters',
+  appliedToClusters: 'Applied {count} {count:change|changes} to {clusters} clusters.',
+  failedOnClusters: 'Applied {count} of {total} changes. {problems}',
+  noResult: 'The result is not known yet.',
+
+  invalidNumber: 'Enter a whole number from {min} to {max}.',
+  invalidMemory: 'Enter at least 16 MiB, such as 512 or 4 GiB.',
+  invalidName: 'Enter a DNS name with only letters, digits, hyphens and dots, such as db-2.',
+  invalidDiskSize: 'Enter a size in GiB, such as 64, or an increase, such as +10.',
+  diskTooSmall: 'The disk has {size}, and disks cannot be shrunk. Enter a larger size.',
+  invalidTag: '"{tag}" is not a valid tag. Use only letters, digits and the characters _ + . -',
+  tooManyTags: 'Enter at most {max} tags.',
+  invalidAddress: 'Enter dhcp, or an IPv4 address with an optional gateway, such as 10.0.0.5/24 10.0.0.1.',
+  invalidKey: 'Enter one public key, such as "ssh-ed25519 AAAA… name".',
+  invalidUser: 'Enter a user name without spaces.',
+  invalidPassword: 'Enter 5 to 128 characters.',
+});

@@ -1,0 +1,92 @@
+import { plainText } from '../../base/text.ts';
+import type { PlanReply, PlanVerdict } from '../../contract/intent/plan.ts';
+import { changeTextMessages } from '../changes/changeTextMessages.ts';
+import { changeLabel } from '../changes/planText.ts';
+import type { IntentSession } from '../plans/intentSession.ts';
+import { draftMessages as messages } from './draftMessages.ts';
+
+/** Summarizes the plans of drafts for the dialog that confirms them. */
+
+/** A plan that can be applied. */
+export interface ReviewedPlan {
+  /** The display name of its cluster. */
+  readonly cluster: string;
+  readonly plan: PlanReply;
+}
+
+const maxListedLines = 8;
+
+/** Returns the changes of a plan that would do something. */
+export function effectiveChanges({ verdicts }: PlanReply): PlanVerdict[] {
+  return verdicts.filter(({ verdict, no_change }) => verdict !== 'blocked' && !no_change);
+}
+
+/** Returns why a change is blocked. A draft is always valid, so only an older server rejects its payload. */
+export function blockedReason({ reason, message }: PlanVerdict): string {
+  return reason === 'payload_invalid' ? messages.serverTooOld() : plainText(message ?? '', 400);
+}
+
+/** Returns why a draft's plan cannot be applied; `null` if it can, or if it has nothing to do. */
+export function draftProblem(session: Pick<IntentSession, 'plan' | 'blockers' | 'failure'>): string | null {
+  if (session.failure !== null) return session.failure;
+  const [blocker] = session.blockers();
+  const blocked = session.plan?.verdicts.find(({ verdict }) => verdict === 'blocked');
+  if (blocked !== undefined) return blockedReason(blocked);
+  return blocker === undefined || blocker.code === 'noChanges' ? null : blocker.text;
+}
+
+/** Returns the question for applying plans: "Apply 2 changes to lab?". */
+export function reviewQuestion(plans: readonly ReviewedPlan[]): string {
+  const count = plans.flatMap(({ plan }) => effectiveChanges(plan)).length;
+  return plans.length === 1
+    ? changeTextMessages.applyQuestion({ count, cluster: plainText(plans[0]?.cluster ?? '', 60) })
+    : messages.applyQuestionForClusters({ count, clusters: plans.length });
+}
+
+/**
+ * Returns the text below the question: the existing guests that change, what changes, every warning, and what is skipped.
+ *
+ * @param summary what the user asked for, one line each
+ * @param skipped the guests and clusters that are left out, with their reasons
+ */
+export function reviewDetail(
+  plans: readonly ReviewedPlan[],
+  summary: readonly string[],
+  skipped: readonly string[],
+): string {
+  const changes = plans.flatMap(({ cluster, plan }) =>
+    effectiveChanges(plan).map((verdict) => {
+      const guest = changeLabel(verdict);
+      return {
+        verdict,
+        guest:
+          plans.length === 1 ? guest : messages.guestOnCluster({ guest, cluster: plainText(cluster, 60) }),
+      };
+    }),
+  );
+  const findings = changes.flatMap(({ verdict, guest }) =>
+    verdict.findings.map((finding) => {
+      const message = plainText(finding.message, 400);
+      if (finding.verdict === 'permitted') return message;
+      return changes.length === 1 ? messages.warning({ message }) : messages.guestWarning({ guest, message });
+    }),
+  );
+  return [
+    shorten(changes.filter(({ verdict }) => verdict.op !== 'create').map(({ guest }) => guest)),
+    summary,
+    shorten(findings),
+    skipped.length === 0 ? [] : [messages.skippedHeading(), ...shorten(skipped)],
+  ]
+    .filter((paragraph) => paragraph.length > 0)
+    .map((paragraph) => paragraph.join('\n'))
+    .join('\n\n');
+}
+
+function shorten(lines: readonly string[]): readonly string[] {
+  return lines.length <= maxListedLines
+    ? lines
+    : [
+        ...lines.slice(0, maxListedLines),
+        changeTextMessages.andMore({ count: lines.length - maxListedLines }),
+      ];
+}

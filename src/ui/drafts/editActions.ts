@@ -1,0 +1,56 @@
+import type { Span } from '../../contract/page.ts';
+import type { ActionButton, PageAction } from '../../contract/panels.ts';
+import { editMessages as messages } from './editMessages.ts';
+
+/** The links and buttons with which pages start an edit. */
+
+/** A setting that has an edit command. */
+export type EditedSetting = Extract<PageAction, { kind: 'editGuest' }>['setting'];
+
+/** The command and the title of each edit, in menu order. */
+export const guestEdits = {
+  tags: { command: 'proxbox.guest.editTags', title: messages.tagsTitle() },
+  notes: { command: 'proxbox.guest.editNotes', title: messages.notesTitle() },
+  name: { command: 'proxbox.guest.rename', title: messages.nameTitle() },
+  onboot: { command: 'proxbox.guest.editStartAtBoot', title: messages.onbootTitle() },
+  cpu: { command: 'proxbox.guest.editCpu', title: messages.cpuTitle() },
+  memory: { command: 'proxbox.guest.editMemory', title: messages.memoryTitle() },
+  disk: { command: 'proxbox.guest.resizeDisk', title: messages.diskTitle() },
+} as const satisfies Record<EditedSetting, { readonly command: string; readonly title: string }>;
+
+/** Returns the button that edits a setting of guests. Only tags can be edited for more than one. */
+export function editButton(
+  setting: EditedSetting,
+  ids: readonly string[],
+  off: string | null = null,
+): ActionButton {
+  return {
+    label: messages.opensPrompt({ title: guestEdits[setting].title }),
+    action: { kind: 'editGuest', setting, ids: [...ids] },
+    off,
+    isReasonShown: true,
+  };
+}
+
+/** Returns the link that follows the tags of a guest. */
+export function tagsLink(id: string): Span {
+  const { label, action } = editButton('tags', [id]);
+  return { link: label, action };
+}
+
+/**
+ * Returns the link in a row of the hardware table.
+ *
+ * @param device the row's label, for screen readers
+ */
+export function editLink(
+  id: string,
+  edit: { readonly setting: EditedSetting; readonly disk?: string },
+  device: string,
+): Span {
+  return {
+    link: edit.setting === 'disk' ? messages.resizeLink() : messages.editLink(),
+    about: device,
+    action: { kind: 'editGuest', ids: [id], ...edit },
+  };
+}

@@ -1,0 +1,130 @@
+import type { GuestKind } from '../../contract/intent/guestPayload.ts';
+import type {
+  CreationSource,
+  GuestSettings,
+  NodeSuggestion,
+  PlacementRequest,
+  PlacementSuggestion,
+} from '../../contract/intent/guidedChanges.ts';
+import type { DocumentGuest } from '../../contract/intent/intentDocument.ts';
+import type { Address } from './settingInputs.ts';
+
+/** The answers of Create VM and Create Container, their defaults, and the change that they describe. */
+
+/** A guest to create. An unset value is suggested by the server, inherited from the template, or off. */
+export interface NewGuest {
+  readonly kind: GuestKind;
+  readonly source: CreationSource;
+  /** The settings of the source, if it is a template. */
+  readonly template: GuestSettings | null;
+  readonly name: string;
+  readonly vmid?: number | undefined;
+  readonly node?: string | undefined;
+  readonly storage?: string | undefined;
+  readonly isLinkedClone?: boolean;
+  readonly system?: 'linux' | 'windows' | 'other';
+  readonly cores?: number;
+  readonly memoryMib?: number;
+  readonly diskGib?: number;
+  readonly bridge?: string;
+  readonly vlan?: number | undefined;
+  readonly address?: Address;
+  readonly user?: string | undefined;
+  readonly sshKey?: string | undefined;
+  /** Sent with the plan, but never part of its document. */
+  readonly password?: string | undefined;
+  readonly onboot?: boolean;
+  readonly tags?: readonly string[];
+}
+
+/** A guest with its VMID and its node. */
+export interface PlacedGuest {
+  readonly guest: NewGuest;
+  readonly vmid: number;
+  readonly node: NodeSuggestion;
+  /** All nodes, best first. */
+  readonly nodes: readonly NodeSuggestion[];
+}
+
+const vmDiskGib = 32;
+
+/** Returns the defaults for a source. A clone keeps the settings of its template. */
+export function defaultsFor(source: CreationSource): Partial<NewGuest> {
+  if (source.type === 'template') return {};
+  if (source.type === 'ostemplate') return { cores: 1, memoryMib: 512, diskGib: 8, address: { ip: 'dhcp' } };
+  return /\/(?:[a-z_-]*[_-])?(?:windows|win[_-]?\d|server_eval)/i.test(source.volume) &&
+    !/virtio/i.test(source.volume)
+    ? { system: 'windows', cores: 2, memoryMib: 4096, diskGib: 64 }
+    : { system: 'linux', cores: 2, memoryMib: 2048, diskGib: vmDiskGib };
+}
+
+/** Returns what the server needs to suggest a node. */
+export function placementRequest(guest: NewGuest): PlacementRequest {
+  const { kind, source, bridge, vlan, isLinkedClone } = guest;
+  return {
+    kind,
+    ...(source.type === 'template' ? { template_vmid: source.vmid } : { [source.type]: source.volume }),
+    full_clone: isLinkedClone === true ? false : undefined,
+    cores: guest.cores,
+    memory_mib: guest.memoryMib,
+    storage: isLinkedClone === true ? undefined : guest.storage,
+    disk_gb: guest.diskGib,
+    nics: bridge === undefined ? undefined : [{ bridge, ...(vlan === undefined ? {} : { tag: vlan }) }],
+  };
+}
+
+/** Fills in the VMID and the node that the user left open. Returns `null` if the server listed no node. */
+export function placeGuest(guest: NewGuest, { vmid, nodes }: PlacementSuggestion): PlacedGuest | null {
+  const node = guest.node === undefined ? nodes[0] : nodes.find(({ value }) => value === guest.node);
+  return node === undefined ? null : { guest, vmid: guest.vmid ?? vmid, node, nodes };
+}
+
+/** Returns the bridge of a guest that is not a clone. */
+export function bridgeOf({ guest, node: { bridges } }: PlacedGuest): string {
+  return guest.bridge ?? (bridges.includes('vmbr0') ? 'vmbr0' : (bridges[0] ?? 'vmbr0'));
+}
+
+/** Returns the entry of an intent document that creates the guest. */
+export function creationEntry(placed: PlacedGuest): DocumentGuest {
+  const { guest, vmid, node } = placed;
+  const { kind, nics: _nics, ...request } = placementRequest(guest);
+  const entry = {
+    ...({ op: 'create', kind, vmid, node: node.value, name: guest.name } as const),
+    ...request,
+    storage: node.storage ?? undefined,
+    onboot: guest.onboot,
+    tags: guest.tags === undefined ? undefined : [...guest.tags],
+  };
+  const { address, user, sshKey, vlan, system } = guest;
+  const keys = sshKey === undefined ? undefined : [sshKey];
+  if (guest.source.type === 'template') {
+    const ipconfig0 = Object.entries(address ?? {})
+      .map(([option, value]) => `${option}=${value}`)
+      .join(',');
+    const network = address === undefined ? undefined : { ipconfig0 };
+    return {
+      ...entry,
+      cloud_init: (user ?? keys ?? network) === undefined ? undefined : { user, ssh_keys: keys, network },
+    };
+  }
+  const nic = { bridge: bridgeOf(placed), ...(vlan === undefined ? {} : { tag: vlan }), firewall: true };
+  // These follow the defaults of Proxmox's own wizard, which differ from those of its API.
+  if (kind === 'lxc')
+    return {
+      ...entry,
+      nics: [{ ...nic, ...address }],
+      unprivileged: true,
+      nesting: true,
+      cloud_init: keys === undefined ? undefined : { ssh_keys: keys },
+    };
+  const vm = { ...entry, cpu_type: 'x86-64-v2-AES' };
+  if (system === 'linux') return { ...vm, os_type: 'l26', nics: [nic] };
+  // Other installers have no VirtIO drivers.
+  return {
+    ...vm,
+    os_type: system === 'windows' ? 'win11' : 'other',
+    disk_gb: undefined,
+    disks: [{ key: 'sata0', size_gib: guest.diskGib ?? vmDiskGib }],
+    nics: [{ model: 'e1000', ...nic }],
+  };
+}

@@ -1,0 +1,142 @@
+import { plainText } from '../../base/text.ts';
+import {
+  cloudInitSchema,
+  guestNameSchema,
+  guestPayloadSchema,
+  maxDiskGib,
+} from '../../contract/intent/guestPayload.ts';
+import { draftMessages as messages } from './draftMessages.ts';
+
+/** Parses what the user types for a setting. The limits are those of a plan. */
+
+/** A value, or why the text is invalid. */
+export type Parsed<T> = { readonly value: T } | { readonly error: string };
+export type InputParser<T> = (text: string) => Parsed<T>;
+
+const { shape } = guestPayloadSchema;
+const maxTags = 64;
+
+/** Lets a parser accept an empty text, which means "not set". */
+export function optional<T>(parse: InputParser<T>): InputParser<T | undefined> {
+  return (text) => (text.trim() === '' ? { value: undefined } : parse(text));
+}
+
+/** Returns a parser for a whole number within limits. */
+export function wholeNumber(min: number, max: number): InputParser<number> {
+  return (text) => {
+    const value = /^\d+$/.test(text.trim()) ? Number(text) : Number.NaN;
+    return value >= min && value <= max ? { value } : { error: messages.invalidNumber({ min, max }) };
+  };
+}
+
+export const parseCores = wholeNumber(1, 8192);
+
+/** Parses a guest's name, which must be a DNS name. */
+export function parseName(text: string): Parsed<string> {
+  const value = text.trim();
+  return guestNameSchema.safeParse(value).success ? { value } : { error: messages.invalidName() };
+}
+
+/** Parses a size to MiB. `unit` applies to a number without one. Returns NaN for any other text. */
+function toMib(text: string, unit: 'M' | 'G'): number {
+  const [, amount, given = unit] = /^(\d+(?:\.\d+)?)\s*(?:([MGT])(?:i?B)?)?$/i.exec(text.trim()) ?? [];
+  return Math.round(Number(amount) * 1024 ** 'MGT'.indexOf(given.toUpperCase()));
+}
+
+/** Parses memory to MiB: `512`, `4 GiB`. */
+export function parseMemory(text: string): Parsed<number> {
+  const value = toMib(text, 'M');
+  return shape.memory_mib.safeParse(value).success ? { value } : { error: messages.invalidMemory() };
+}
+
+/** Returns a parser for the new size of a disk in GiB: `64`, `1T`, or `+10` for an increase. */
+export function diskSize(currentGib: number): InputParser<number> {
+  return (text) => {
+    const isIncrease = text.trim().startsWith('+');
+    const value = toMib(text.trim().replace(/^\+/, ''), 'G') / 1024 + (isIncrease ? currentGib : 0);
+    if (!(value <= maxDiskGib)) return { error: messages.invalidDiskSize() };
+    return value > currentGib ? { value } : { error: messages.diskTooSmall({ size: formatGib(currentGib) }) };
+  };
+}
+
+/** Parses tags that are separated by spaces, commas or semicolons. */
+export function parseTagList(text: string): Parsed<string[]> {
+  const value = [...new Set(splitWords(text))];
+  const invalid = value.find((tag) => !shape.tags.safeParse([tag]).success);
+  if (invalid !== undefined) return { error: messages.invalidTag({ tag: plainText(invalid, 40) }) };
+  return value.length > maxTags ? { error: messages.tooManyTags({ max: maxTags }) } : { value };
+}
+
+/** The tags to add to and remove from each guest. */
+export interface TagEdit {
+  readonly added: readonly string[];
+  readonly removed: readonly string[];
+}
+
+/**
+ * Returns a parser that compares the edited list with the one that was shown, so that tags which the user never saw are
+ * kept. `-tag` removes a tag that was not shown.
+ */
+export function tagEdit(shown: readonly string[]): InputParser<TagEdit> {
+  return (text) => {
+    const words = splitWords(text);
+    const named = words.filter((word) => /^-./.test(word)).map((word) => word.slice(1));
+    const listed = words.filter((word) => !/^-./.test(word) && !named.includes(word));
+    const added = parseTagList(listed.filter((tag) => !shown.includes(tag)).join(' '));
+    const removed = parseTagList([...shown.filter((tag) => !listed.includes(tag)), ...named].join(' '));
+    if ('error' in added) return added;
+    return 'error' in removed ? removed : { value: { added: added.value, removed: removed.value } };
+  };
+}
+
+function splitWords(text: string): string[] {
+  return text.split(/[\s,;]+/).filter((word) => word !== '');
+}
+
+/** The IPv4 configuration of a guest's first interface. `ip` is `dhcp` or an address with its prefix length. */
+export interface Address {
+  readonly ip: string;
+  readonly gw?: string;
+}
+
+/** Parses `dhcp`, or an address with its prefix length and an optional gateway. */
+export function parseAddress(text: string): Parsed<Address> {
+  if (/^dhcp$/i.test(text.trim())) return { value: { ip: 'dhcp' } };
+  const [ip = '', gw, ...rest] = splitWords(text);
+  const [, host = '', prefix] = /^(.*)\/(\d{1,2})$/.exec(ip) ?? [];
+  const isValid =
+    isIpv4(host) && Number(prefix) <= 32 && (gw === undefined || isIpv4(gw)) && rest.length === 0;
+  return isValid ? { value: gw === undefined ? { ip } : { ip, gw } } : { error: messages.invalidAddress() };
+}
+
+function isIpv4(text: string): boolean {
+  return /^\d{1,3}(\.\d{1,3}){3}$/.test(text) && text.split('.').every((part) => Number(part) <= 255);
+}
+
+/** Parses one SSH public key. */
+export function parseSshKey(text: string): Parsed<string> {
+  const value = text.trim();
+  return cloudInitSchema.safeParse({ ssh_keys: [value] }).success
+    ? { value }
+    : { error: messages.invalidKey() };
+}
+
+/** Parses the user that cloud-init creates. */
+export function parseUser(text: string): Parsed<string> {
+  return /^[\w.@-]{1,64}$/.test(text.trim()) ? { value: text.trim() } : { error: messages.invalidUser() };
+}
+
+/** Parses a root password. Spaces at its ends are part of it. */
+export function parsePassword(value: string): Parsed<string> {
+  return shape.password.safeParse(value).success ? { value } : { error: messages.invalidPassword() };
+}
+
+/** Formats a size in MiB without rounding, because a confirmation must show the exact value. */
+export function formatMib(mib: number): string {
+  return mib >= 1024 && mib % 256 === 0 ? `${mib / 1024} GiB` : `${mib} MiB`;
+}
+
+/** Like {@link formatMib}, for a size in GiB. */
+export function formatGib(gib: number): string {
+  return formatMib(Math.round(gib * 1024));
+}

@@ -1,0 +1,124 @@
+import assert from 'node:assert/strict';
+import { listCreationSources } from '../../../../src/aggregator/changes/guided/creationSources.ts';
+import { suggestPlacement } from '../../../../src/aggregator/changes/guided/suggestPlacement.ts';
+import { makePlan } from '../../../../src/aggregator/changes/plan/makePlan.ts';
+import { planFindingMessages } from '../../../../src/aggregator/changes/plan/planFindingMessages.ts';
+import { preflightMessages } from '../../../../src/aggregator/changes/preflight/preflightMessages.ts';
+import { ClusterProbe } from '../../../../src/aggregator/changes/probe/clusterProbe.ts';
+import { HttpFailure } from '../../../../src/http/httpFailure.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
+import { actorNamed, FakeCluster, settingsWith } from './fakeCluster.ts';
+
+describe('guided changes', () => {
+  let cluster: FakeCluster;
+  beforeEach(() => {
+    cluster = new FakeCluster();
+    cluster.set('/cluster/nextid', '140');
+  });
+
+  describe('the suggested placement', () => {
+    const suggest = async (request: object) => (await suggestPlacement(cluster.api, { kind: 'qemu', disk_gb: 8, ...request })).nodes;
+
+    it('puts a node with enough memory first, and an offline node last', async () => {
+      assert.deepEqual(
+        (await suggest({ memory_mib: 8192 })).map(({ value, is_doubtful, obstacle }) => [value, is_doubtful, obstacle !== null]),
+        [
+          ['pve1', false, false],
+          ['pve2', true, false],
+          ['pve3', false, true],
+        ],
+      );
+    });
+
+    it('prefers shared storage, unless it is full', async () => {
+      assert.equal((await suggest({}))[0]?.storage, 'ceph');
+      assert.equal((await suggest({ disk_gb: 80 }))[0]?.storage, 'local-lvm');
+      const [best] = await suggest({ disk_gb: 80, storage: 'ceph' });
+      assert.match(best?.obstacle ?? '', messagePattern(planFindingMessages.storageFull, { storage: 'ceph' }));
+    });
+
+    it('counts the space by which a clone is enlarged', async () => {
+      cluster.setConfig('pve1', 'qemu', 9000, { template: 1, scsi0: 'ceph:base-9000-disk-0,size=8G' });
+      assert.equal((await suggest({ template_vmid: 9000, disk_gb: 40 }))[0]?.storage, null);
+      assert.equal((await suggest({ template_vmid: 9000, disk_gb: 41 }))[0]?.storage, 'local-lvm');
+    });
+
+    it('rules out a node that lacks the image', async () => {
+      const nodes = await suggest({ iso: 'local:iso/debian-13.iso' });
+      assert.deepEqual(nodes.filter(({ obstacle }) => obstacle === null).map(({ value }) => value), ['pve1']);
+    });
+
+    it('names a missing privilege', async () => {
+      cluster.set('/access/permissions', { '/vms': { 'VM.Audit': 1 } });
+      const [best] = await suggest({});
+      assert.match(best?.obstacle ?? '', messagePattern(preflightMessages.privilegeMissing, { privileges: 'VM.Allocate' }));
+    });
+  });
+
+  it('reports a storage that cannot be listed, and keeps the other sources', async () => {
+    const api = {
+      ...cluster.api,
+      get: (path: string) => (path.includes('/content') ? Promise.reject(new HttpFailure('timeout', 'pve1', 'no answer')) : cluster.api.get(path)),
+    };
+    const { sources, gaps } = await listCreationSources(new ClusterProbe(api), 'qemu');
+    assert.deepEqual(sources, [{ type: 'template', vmid: 9000, name: 'debian', node: 'pve1' }]);
+    assert.match(gaps.join(), messagePattern(planFindingMessages.filesUnreadable, { storage: 'local' }));
+  });
+
+  describe('an edit', () => {
+    const plan = async (vmid: number, fields: object) => {
+      const { changes } = await makePlan([{ op: 'update', kind: 'qemu', payload: { vmid, ...fields } }], {
+        cluster,
+        actor: actorNamed('mira'),
+        settings: settingsWith(),
+        openRequest: () => Promise.resolve(null),
+      });
+      const [{ verdict, prepared } = assert.fail()] = changes;
+      const { digest: _digest, ...params } = prepared.calls[0]?.params ?? {};
+      return { reason: verdict.reason, codes: verdict.findings.map(({ code }) => code), params, cleared: prepared.calls[0]?.cleared };
+    };
+
+    it('adds and removes tags, and keeps the others', async () => {
+      cluster.setConfig('pve1', 'qemu', 105, { tags: 'Web;web;db;proxbox-pending-deletion' });
+      const { params } = await plan(105, { add_tags: ['new', 'DB'], remove_tags: ['web', 'proxbox-pending-deletion'] });
+      assert.deepEqual(params, { tags: 'Web;db;new;proxbox-pending-deletion' });
+    });
+
+    it('clears the last tag, and skips a guest that needs no change', async () => {
+      assert.deepEqual((await plan(105, { remove_tags: ['PROD', 'db'] })).cleared, ['tags']);
+      assert.equal((await plan(105, { add_tags: ['db'], remove_tags: ['absent'] })).reason, 'no_change');
+    });
+
+    it('rejects contradictory tag fields', async () => {
+      for (const fields of [{ tags: ['a'] }, { remove_tags: ['b'] }])
+        assert.equal((await plan(105, { add_tags: ['b'], ...fields })).reason, 'field_not_applied');
+    });
+
+    it('is blocked if an expected value differs, unless it would change nothing', async () => {
+      const current = { name: 'db-01', description: '', onboot: false, cores: 2, memory_mib: 2048, disks: { scsi0: 32 } };
+      assert.equal((await plan(105, { cores: 4, expect: current })).reason, 'default_permit');
+      const stale = { name: null, description: 'old', onboot: true, cores: 1, memory_mib: 512, disks: { scsi0: 16 } };
+      for (const [field, value] of Object.entries(stale))
+        assert.equal((await plan(105, { cores: 4, expect: { [field]: value } })).reason, 'changed_meanwhile', field);
+      assert.equal((await plan(105, { cores: 2, expect: { cores: 1 } })).reason, 'no_change');
+    });
+
+    it('saves only cores and memory of a running VM as pending, and only when asked', async () => {
+      cluster.setConfig('pve1', 'qemu', 106, { scsi0: 'ceph:vm-106-disk-0,size=8G' });
+      assert.equal((await plan(106, { cores: 4 })).reason, 'update_requires_vm_stop');
+      assert.deepEqual((await plan(106, { cores: 4, allow_pending: true })).codes, ['saved_as_pending']);
+      const disks = [{ key: 'scsi0', discard: 'on' }];
+      assert.equal((await plan(106, { cores: 4, disks, allow_pending: true })).reason, 'update_requires_vm_stop');
+    });
+
+    it('does not call memory pending if Proxmox will hot-plug it', async () => {
+      cluster.setConfig('pve1', 'qemu', 106, { memory: 2048, hotplug: 'disk,memory' });
+      assert.deepEqual((await plan(106, { memory_mib: 4096, allow_pending: true })).codes, ['memory_hotplugged']);
+    });
+
+    it('warns when a VM would have fewer cores than the vCPUs that it starts with', async () => {
+      cluster.setConfig('pve1', 'qemu', 105, { sockets: 2, cores: 4, vcpus: 6 });
+      assert.deepEqual([(await plan(105, { cores: 2 })).codes, (await plan(105, { cores: 3 })).codes], [['cores_below_vcpus'], []]);
+    });
+  });
+});
