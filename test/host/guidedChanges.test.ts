@@ -10,7 +10,14 @@ import { editMessages } from '../../src/ui/drafts/editMessages.ts';
 import { applyBlockerMessages } from '../../src/ui/plans/applyBlockerMessages.ts';
 import { commonMessages } from '../../src/ui/text/commonMessages.ts';
 import { messagePattern } from '../support/messagePattern.ts';
-import { access, closePages, eventually, openTabs, setConnections, withStubbedPrompt } from './support/access.ts';
+import {
+  access,
+  closePages,
+  eventually,
+  openTabs,
+  setConnections,
+  withStubbedPrompt,
+} from './support/access.ts';
 import { runCommand } from './support/operator.ts';
 import { connectSimulator, type Simulated, showSimulator } from './support/simulated.ts';
 
@@ -65,7 +72,8 @@ describe('creating and editing guests in a real extension host', () => {
     parts = await access();
     simulated = await connectSimulator('guided', { speed: 200, clusters: ['lab', 'prod'] });
     await showSimulator(simulated);
-    for (const typed of ['lab', 'prod']) await runCommand('proxbox.intent.turnOnWrites', `cluster:guided.${typed}`, { typed });
+    for (const typed of ['lab', 'prod'])
+      await runCommand('proxbox.intent.turnOnWrites', `cluster:guided.${typed}`, { typed });
   });
   afterEach(closePages);
   after(async () => {
@@ -73,8 +81,10 @@ describe('creating and editing guests in a real extension host', () => {
     await simulated.simulator.close();
   });
 
-  const guestsOf = (cluster = 'lab') => simulated.simulator.world.clusters.get(cluster)?.world.guests ?? assert.fail();
-  const guest = (vmid: number, cluster = 'lab') => guestsOf(cluster).get(vmid) ?? assert.fail(`no guest ${vmid}`);
+  const guestsOf = (cluster = 'lab') =>
+    simulated.simulator.world.clusters.get(cluster)?.world.guests ?? assert.fail();
+  const guest = (vmid: number, cluster = 'lab') =>
+    guestsOf(cluster).get(vmid) ?? assert.fail(`no guest ${vmid}`);
   const named = (name: string) => [...guestsOf().values()].find((candidate) => candidate.name === name);
   const id = (vmid: number, cluster = 'lab'): string => `guest:guided.${cluster}/${vmid}`;
   const command =
@@ -84,16 +94,30 @@ describe('creating and editing guests in a real extension host', () => {
   const admin = async (route: string, body: object): Promise<void> => {
     const { url, token } = simulated.simulator.admin;
     const headers = { authorization: `Bearer ${token}` };
-    const reply = await fetch(`${url}/clusters/lab${route}`, { method: 'POST', headers, body: JSON.stringify(body) });
+    const reply = await fetch(`${url}/clusters/lab${route}`, {
+      method: 'POST',
+      headers,
+      body: JSON.stringify(body),
+    });
     assert.ok(reply.ok, await reply.text());
   };
 
   it('creates a VM from a template in five steps, including the choice of the cluster', async () => {
-    const { steps, shown } = await perform(command('createVm'), 'lab', 'debian-12-template', 'web-9', creationMessages.vmTitle());
+    const { steps, shown } = await perform(
+      command('createVm'),
+      'lab',
+      'debian-12-template',
+      'web-9',
+      creationMessages.vmTitle(),
+    );
     assert.equal(steps, 5);
     assert.equal(named('web-9')?.config.get('ciuser'), 'debian', shown);
     assert.match(shown, messagePattern(creationMessages.suggested));
-    assert.ok(openTabs().some(({ input }) => input instanceof vscode.TabInputWebview && input.viewType.endsWith('proxbox.plan')));
+    assert.ok(
+      openTabs().some(
+        ({ input }) => input instanceof vscode.TabInputWebview && input.viewType.endsWith('proxbox.plan'),
+      ),
+    );
   });
 
   it('saves a container as a valid document without its root password, and creates nothing', async () => {
@@ -113,22 +137,52 @@ describe('creating and editing guests in a real extension host', () => {
   it('offers the settings when the plan is blocked, and applies the corrected one', async () => {
     const { shown } = await perform(
       command('createVm', lab),
-      ...['ubuntu-24.04.3', 'iso-1', draftMessages.changeSettings(), creationMessages.vmid(), '101', creationMessages.reviewPlan()],
-      ...[draftMessages.changeSettings(), creationMessages.vmid(), '700', creationMessages.reviewPlan(), creationMessages.vmTitle()],
+      ...[
+        'ubuntu-24.04.3',
+        'iso-1',
+        draftMessages.changeSettings(),
+        creationMessages.vmid(),
+        '101',
+        creationMessages.reviewPlan(),
+      ],
+      ...[
+        draftMessages.changeSettings(),
+        creationMessages.vmid(),
+        '700',
+        creationMessages.reviewPlan(),
+        creationMessages.vmTitle(),
+      ],
     );
     assert.match(shown, messagePattern(planFindingMessages.vmidTaken, { vmid: 101 }));
     assert.deepEqual([guest(101).name, guest(700).name], ['web-1', 'iso-1']);
   });
 
   it('creates nothing if the VMID is taken while the dialog is open', async () => {
-    const settings = [draftMessages.changeSettings(), creationMessages.vmid(), '701', creationMessages.reviewPlan()];
-    const { shown } = await perform(command('createVm', lab), 'debian-12-template', 'late', ...settings, async () => {
-      const { intent } = parts.services.registry.active.get('guided') ?? assert.fail();
-      const diffs = [{ op: 'create', kind: 'qemu', payload: { vmid: 701, node: 'pve1', name: 'early' } } as const];
-      await intent.apply('lab', { runUuid: 'early', diffs, planHash: (await intent.plan('lab', diffs)).plan_hash ?? '' });
-      await eventually('the other guest', () => parts.services.model.guest(id(701)));
-      return creationMessages.vmTitle();
-    });
+    const settings = [
+      draftMessages.changeSettings(),
+      creationMessages.vmid(),
+      '701',
+      creationMessages.reviewPlan(),
+    ];
+    const { shown } = await perform(
+      command('createVm', lab),
+      'debian-12-template',
+      'late',
+      ...settings,
+      async () => {
+        const { intent } = parts.services.registry.active.get('guided') ?? assert.fail();
+        const diffs = [
+          { op: 'create', kind: 'qemu', payload: { vmid: 701, node: 'pve1', name: 'early' } } as const,
+        ];
+        await intent.apply('lab', {
+          runUuid: 'early',
+          diffs,
+          planHash: (await intent.plan('lab', diffs)).plan_hash ?? '',
+        });
+        await eventually('the other guest', () => parts.services.model.guest(id(701)));
+        return creationMessages.vmTitle();
+      },
+    );
     assert.match(shown, messagePattern(applyBlockerMessages.guestCreated, { vmid: 701 }));
     assert.deepEqual([guest(701).name, named('late')], ['early', undefined]);
   });
@@ -143,10 +197,17 @@ describe('creating and editing guests in a real extension host', () => {
 
   it('tags guests of two clusters with one confirmation, and skips a locked one', async () => {
     await admin('/guests/111/lock', { lock: 'backup' });
-    const other = [...guestsOf('prod').values()].find(({ lock, template, tags }) => lock === null && !template && tags.length > 0) ?? assert.fail();
+    const other =
+      [...guestsOf('prod').values()].find(
+        ({ lock, template, tags }) => lock === null && !template && tags.length > 0,
+      ) ?? assert.fail();
     const ids = [id(110), id(111), id(other.vmid, 'prod')];
     const otherTags = other.tags;
-    const { steps, shown } = await perform(command('editTags', ids[0], ids), 'audit -ci', changeTextMessages.applyButton({ count: 2 }));
+    const { steps, shown } = await perform(
+      command('editTags', ids[0], ids),
+      'audit -ci',
+      changeTextMessages.applyButton({ count: 2 }),
+    );
     assert.equal(steps, 3);
     assert.match(shown, messagePattern(planFindingMessages.guestLocked, { vmid: 111 }));
     assert.deepEqual([guest(110).tags, guest(111).tags], [['audit'], ['ci']]);
@@ -163,8 +224,15 @@ describe('creating and editing guests in a real extension host', () => {
   it('edits the name, start at boot, cores and disk size', async () => {
     const { diskBytes, onboot } = guest(250);
     await perform(command('rename', id(250)), 'toolbox', applyOne);
-    await eventually('the new name', () => parts.services.model.guest(id(250))?.name === 'toolbox' || undefined);
-    await perform(command('editStartAtBoot', id(250)), onboot ? commonMessages.no() : commonMessages.yes(), applyOne);
+    await eventually(
+      'the new name',
+      () => parts.services.model.guest(id(250))?.name === 'toolbox' || undefined,
+    );
+    await perform(
+      command('editStartAtBoot', id(250)),
+      onboot ? commonMessages.no() : commonMessages.yes(),
+      applyOne,
+    );
     await perform(command('editCpu', id(250)), '3', applyOne);
     await perform(command('resizeDisk', id(250)), '+2', applyOne);
     const after = guest(250);
@@ -185,7 +253,9 @@ describe('creating and editing guests in a real extension host', () => {
     const editor = vscode.window.activeTextEditor ?? assert.fail();
     const { document } = editor;
     const notes = () => guest(251).config.get('description')?.trimEnd();
-    await editor.edit((edit) => edit.replace(new vscode.Range(0, 0, document.lineCount, 0), '# Owner\n\nops'));
+    await editor.edit((edit) =>
+      edit.replace(new vscode.Range(0, 0, document.lineCount, 0), '# Owner\n\nops'),
+    );
     guest(251).config.set('description', 'theirs');
     await perform(command('editNotes', document.uri), editMessages.compareNotes());
     assert.equal(notes(), 'theirs');

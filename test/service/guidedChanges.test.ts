@@ -17,15 +17,22 @@ describe('the routes behind the guided flows', () => {
   });
   after(() => service.stop());
 
-  const ask = (method: string, route: string, body?: object) => service.request('mira', method, `/intent/clusters/lab${route}`, body);
-  const suggest = async (request: object) => placementSuggestionSchema.parse((await ask('POST', '/placement', request)).body);
+  const ask = (method: string, route: string, body?: object) =>
+    service.request('mira', method, `/intent/clusters/lab${route}`, body);
+  const suggest = async (request: object) =>
+    placementSuggestionSchema.parse((await ask('POST', '/placement', request)).body);
   const plan = async (op: string, payload: object) => {
-    const { body } = await service.request('mira', 'POST', '/intent/plan', { cluster: 'lab', diffs: [{ op, kind: 'qemu', payload }] });
+    const { body } = await service.request('mira', 'POST', '/intent/plan', {
+      cluster: 'lab',
+      diffs: [{ op, kind: 'qemu', payload }],
+    });
     return planReplySchema.parse(body).verdicts[0] ?? assert.fail();
   };
 
   it('list templates first, and each image once with the nodes that have it', async () => {
-    const { sources, gaps } = creationSourcesSchema.parse((await ask('GET', '/creation-sources?kind=qemu')).body);
+    const { sources, gaps } = creationSourcesSchema.parse(
+      (await ask('GET', '/creation-sources?kind=qemu')).body,
+    );
     assert.deepEqual(gaps, []);
     assert.deepEqual(
       sources.map((source) => (source.type === 'template' ? source.vmid : source.nodes.join())),
@@ -38,19 +45,32 @@ describe('the routes behind the guided flows', () => {
     const { vmid, nodes } = await suggest({ kind: 'qemu', ...request });
     const [{ value: node, storage } = assert.fail()] = nodes;
     assert.deepEqual([vmid, storage], [100, 'nas']);
-    assert.equal((await plan('create', { ...request, vmid, node, storage, name: 'new' })).verdict, 'permitted');
+    assert.equal(
+      (await plan('create', { ...request, vmid, node, storage, name: 'new' })).verdict,
+      'permitted',
+    );
   });
 
   it('return settings, and a 404 for a guest that does not exist', async () => {
     const settings = guestSettingsSchema.parse((await ask('GET', '/guests/103/settings')).body);
-    assert.deepEqual(settings, { ...settings, name: 'db-01', status: 'running', cores: 4, memory_mib: 16_384 });
+    assert.deepEqual(settings, {
+      ...settings,
+      name: 'db-01',
+      status: 'running',
+      cores: 4,
+      memory_mib: 16_384,
+    });
     assert.deepEqual(settings.disks, [{ key: 'scsi0', storage: 'nas', size_gib: 120 }]);
     const { status, body } = await ask('GET', '/guests/999/settings');
     assert.deepEqual([status, body.reason], [404, 'guest_missing']);
   });
 
   it('warn in an ordinary plan when an HA guest would no longer fit on its failover node', async () => {
-    const { findings, verdict } = await plan('update', { vmid: 103, memory_mib: 128 * 1024, allow_pending: true });
+    const { findings, verdict } = await plan('update', {
+      vmid: 103,
+      memory_mib: 128 * 1024,
+      allow_pending: true,
+    });
     assert.equal(verdict, 'warning');
     assert.match(
       findings.find(({ code }) => code === 'failover_capacity')?.message ?? '',

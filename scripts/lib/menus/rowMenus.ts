@@ -68,7 +68,12 @@ export const rowMenu: readonly MenuItem[] = [
   item('menu.ha', '3_operate@4', rows('cluster|guest|ha|rule|group', without('template')), writes),
   item('guest.restoreBackup', '3_operate@5', rows('storage'), `${trusted} && ${writes}`),
   // On a read-only cluster, the entry that enables write access takes its place.
-  item('menu.edit', '3_operate@5', guests(without('why_writesOff'), 'why_writesOff'), `${trusted} && ${writes}`),
+  item(
+    'menu.edit',
+    '3_operate@5',
+    guests(without('why_writesOff'), 'why_writesOff'),
+    `${trusted} && ${writes}`,
+  ),
   item('menu.create', '3_operate@5', rows('cluster|node'), `${trusted} && ${writes}`),
   item('menu.manage', '3_operate@6', rows('cluster|guest|ha')),
   item('menu.alarms', '3_operate@7', rows('cluster|node|storage')),

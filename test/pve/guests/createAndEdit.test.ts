@@ -9,7 +9,13 @@ import {
 } from '../../../src/contract/intent/guidedChanges.ts';
 import { documentToDiffs } from '../../../src/contract/intent/intentDocument.ts';
 import { planReplySchema } from '../../../src/contract/intent/plan.ts';
-import { creationEntry, defaultsFor, type NewGuest, placeGuest, placementRequest } from '../../../src/ui/drafts/newGuest.ts';
+import {
+  creationEntry,
+  defaultsFor,
+  type NewGuest,
+  placeGuest,
+  placementRequest,
+} from '../../../src/ui/drafts/newGuest.ts';
 import { publicKey } from '../../support/publicKey.ts';
 import { assertSucceeded } from '../support/aggregatorApi.ts';
 import { Guest } from '../support/guest.ts';
@@ -39,13 +45,21 @@ function defineTests(lab: Lab): void {
     planReplySchema.parse(await aggregator.ok('POST', '/intent/plan', { cluster, diffs }));
   const settingsOf = async ({ vmid }: Guest) =>
     guestSettingsSchema.parse(await aggregator.ok('GET', `${base}/guests/${vmid}/settings`));
-  const update = ({ kind, vmid }: Guest, fields: object): IntentDiff => ({ op: 'update', kind, payload: { vmid, ...fields } });
+  const update = ({ kind, vmid }: Guest, fields: object): IntentDiff => ({
+    op: 'update',
+    kind,
+    payload: { vmid, ...fields },
+  });
 
   async function apply(...diffs: IntentDiff[]) {
     const { permitted, plan_hash, verdicts, blockers } = await plan(...diffs);
     assert.ok(permitted, JSON.stringify({ blockers, verdicts }));
     const run_uuid = randomUUID();
-    await aggregator.ok('POST', `/intent/apply?cluster=${cluster}&wait=false`, { run_uuid, plan_hash, diffs });
+    await aggregator.ok('POST', `/intent/apply?cluster=${cluster}&wait=false`, {
+      run_uuid,
+      plan_hash,
+      diffs,
+    });
     return (await aggregator.finished(run_uuid)).results;
   }
 
@@ -56,31 +70,56 @@ function defineTests(lab: Lab): void {
 
   /** Returns the change that the editor makes from these answers, and the node that was suggested. */
   async function guidedChange({ kind, vmid }: Guest, source: CreationSource, answers: Partial<NewGuest>) {
-    const guest = { ...defaultsFor(source), kind, vmid, source, template: null, name: 'guided', tags: [lab.tag], ...answers };
-    const suggestion = placementSuggestionSchema.parse(await aggregator.ok('POST', `${base}/placement`, placementRequest(guest)));
+    const guest = {
+      ...defaultsFor(source),
+      kind,
+      vmid,
+      source,
+      template: null,
+      name: 'guided',
+      tags: [lab.tag],
+      ...answers,
+    };
+    const suggestion = placementSuggestionSchema.parse(
+      await aggregator.ok('POST', `${base}/placement`, placementRequest(guest)),
+    );
     const placed = placeGuest(guest, suggestion) ?? assert.fail('no node was suggested');
     const [diff = assert.fail()] = documentToDiffs({ version: 1, cluster, guests: [creationEntry(placed)] });
     return { diff, node: placed.node };
   }
 
   const containerSource = async (guest: Guest) =>
-    (await findSource(guest, (source) => source.type === 'ostemplate' && source.volume === settings.ctTemplate)) ??
-    assert.fail(`${settings.ctTemplate} is not listed`);
+    (await findSource(
+      guest,
+      (source) => source.type === 'ostemplate' && source.volume === settings.ctTemplate,
+    )) ?? assert.fail(`${settings.ctTemplate} is not listed`);
 
   it('suggests the node of a template on local storage, and clones it there', async () => {
     const scsi0 = await lab.newDisk(settings.localStorage);
-    const template = track(await lab.createVm(layout.nodeB, { scsi0, ide2: `${settings.localStorage}:cloudinit` }));
+    const template = track(
+      await lab.createVm(layout.nodeB, { scsi0, ide2: `${settings.localStorage}:cloudinit` }),
+    );
     await template.write('POST', '/template');
     const vm = track(lab.reserve('qemu'));
     const source = await pve.until('the template to be listed', () =>
-      findSource(vm, (candidate) => candidate.type === 'template' && candidate.vmid === template.vmid).then((found) => found ?? null),
+      findSource(vm, (candidate) => candidate.type === 'template' && candidate.vmid === template.vmid).then(
+        (found) => found ?? null,
+      ),
     );
     const address = { ip: '192.0.2.5/24', gw: '192.0.2.1' };
-    const { diff, node } = await guidedChange(vm, source, { diskGib: 2, user: 'ops', sshKey: publicKey, address });
+    const { diff, node } = await guidedChange(vm, source, {
+      diskGib: 2,
+      user: 'ops',
+      sshKey: publicKey,
+      address,
+    });
     assert.deepEqual([node.value, node.obstacle], [layout.nodeB, null]);
     assertSucceeded(await apply(diff));
     const config = await vm.config();
-    assert.deepEqual([config.name, config.ciuser, config.ipconfig0], ['guided', 'ops', 'ip=192.0.2.5/24,gw=192.0.2.1']);
+    assert.deepEqual(
+      [config.name, config.ciuser, config.ipconfig0],
+      ['guided', 'ops', 'ip=192.0.2.5/24,gw=192.0.2.1'],
+    );
     assert.match(String(config.scsi0), /size=2G/);
   });
 
@@ -90,7 +129,9 @@ function defineTests(lab: Lab): void {
   ] as const)
     it(`creates a ${system} VM from an ISO image on the suggested node`, async function () {
       const vm = track(lab.reserve('qemu'));
-      const source = (await findSource(vm, ({ type }) => type === 'iso')) ?? lab.skip(this, 'the cluster has no ISO image');
+      const source =
+        (await findSource(vm, ({ type }) => type === 'iso')) ??
+        lab.skip(this, 'the cluster has no ISO image');
       const { diff, node } = await guidedChange(vm, source, { system, diskGib: 1, memoryMib: 64 });
       assertSucceeded(await apply(diff));
       const config = await vm.config();
@@ -102,7 +143,10 @@ function defineTests(lab: Lab): void {
 
   it('creates an unprivileged container with nesting and DHCP', async () => {
     const container = track(lab.reserve('lxc'));
-    const { diff, node } = await guidedChange(container, await containerSource(container), { diskGib: 1, memoryMib: 64 });
+    const { diff, node } = await guidedChange(container, await containerSource(container), {
+      diskGib: 1,
+      memoryMib: 64,
+    });
     assertSucceeded(await apply(diff));
     const { unprivileged, features, net0 } = await container.config();
     assert.deepEqual([await container.node(), Number(unprivileged), features], [node.value, 1, 'nesting=1']);
@@ -113,7 +157,11 @@ function defineTests(lab: Lab): void {
     const container = lab.reserve('lxc');
     const { diff } = await guidedChange(container, await containerSource(container), { diskGib: 1 });
     const { plan_hash } = await plan(diff);
-    await pve.write('POST', `/nodes/${layout.nodeA}/qemu`, { vmid: container.vmid, name: 'first', tags: lab.tag });
+    await pve.write('POST', `/nodes/${layout.nodeA}/qemu`, {
+      vmid: container.vmid,
+      name: 'first',
+      tags: lab.tag,
+    });
     const vm = track(new Guest(pve, 'qemu', container.vmid));
     const body = { run_uuid: randomUUID(), plan_hash, diffs: [diff] };
     assert.equal((await aggregator.send('POST', `/intent/apply?cluster=${cluster}`, body)).status, 409);
@@ -122,7 +170,10 @@ function defineTests(lab: Lab): void {
   });
 
   it('edits the tags of two guests, and keeps a tag that was added meanwhile', async () => {
-    const [vm, container] = [track(await lab.createVm(layout.nodeA)), track(await lab.createContainer(layout.nodeB))];
+    const [vm, container] = [
+      track(await lab.createVm(layout.nodeA)),
+      track(await lab.createContainer(layout.nodeB)),
+    ];
     await vm.write('PUT', '/config', { tags: `${lab.tag};old;theirs` });
     const edit = { add_tags: ['new'], remove_tags: ['old'] };
     assertSucceeded(await apply(update(vm, edit), update(container, edit)));
@@ -133,15 +184,29 @@ function defineTests(lab: Lab): void {
   for (const kind of ['qemu', 'lxc'] as const)
     it(`edits each setting of a ${kind === 'qemu' ? 'VM' : 'container'}, but not over a concurrent change`, async () => {
       const options = { description: '# Owner\n\nops: 100% ä\npassword: hunter22\n' };
-      const guest = track(await (kind === 'qemu' ? lab.createVm(layout.nodeA, options) : lab.createContainer(layout.nodeA, options)));
+      const guest = track(
+        await (kind === 'qemu'
+          ? lab.createVm(layout.nodeA, options)
+          : lab.createContainer(layout.nodeA, options)),
+      );
       const { name, description, onboot, cores, memory_mib, disks } = await settingsOf(guest);
       const [{ key, size_gib } = assert.fail()] = disks;
       const expect = { name, description, onboot, cores, memory_mib, disks: { [key]: size_gib } };
       const desired = { name: 'renamed', onboot: true, cores: 2, memory_mib: 192 };
-      const fields = { ...desired, description: `${description}\nmore`, disks: [{ key, size_gib: 2 }], expect };
+      const fields = {
+        ...desired,
+        description: `${description}\nmore`,
+        disks: [{ key, size_gib: 2 }],
+        expect,
+      };
       assertSucceeded(await apply(update(guest, fields)));
       const after = await settingsOf(guest);
-      assert.deepEqual(after, { ...after, ...desired, tags: [lab.tag], disks: [{ ...disks[0], size_gib: 2 }] });
+      assert.deepEqual(after, {
+        ...after,
+        ...desired,
+        tags: [lab.tag],
+        disks: [{ ...disks[0], size_gib: 2 }],
+      });
       assert.equal(String((await guest.config()).description).trimEnd(), `${options.description}more`);
       await guest.write('PUT', '/config', { description: 'theirs' });
       const stale = update(guest, { description: 'mine', expect: { description: after.description } });

@@ -168,7 +168,9 @@ describe('a row menu disables operations that are currently unavailable', () => 
       const menu = manifest.contributes.menus[side === 0 ? 'view/item/context' : 'webview/context'] ?? [];
       const reasons = menu.flatMap(({ command, when = '' }) => {
         const source = /\/(\S*why_\S*)\/$/.exec(when)?.[1];
-        return command !== undefined && source !== undefined && new RegExp(source).test(value) ? [command.slice(8)] : [];
+        return command !== undefined && source !== undefined && new RegExp(source).test(value)
+          ? [command.slice(8)]
+          : [];
       });
       return `${operations.join(' ')}: ${reasons.join(' ')}`;
     });

@@ -35,7 +35,7 @@ export function expectationFindings(
           'changed_meanwhile',
           planFindingMessages.changedMeanwhile({
             vmid,
-            fields: differing.join(', ')
+            fields: differing.join(', '),
           }),
           'expect',
         ),

@@ -220,7 +220,16 @@ export async function prepareClone(
     const addedGib = newSizeGib - (parseGib(pairs.get('size')) ?? 0);
     // The copy was counted above, and one finding about its storage is enough.
     if (!findings.some(({ field }) => field === 'storage'))
-      findings.push(...budgets.storage.add(facts, payload.node, storage, kind === 'lxc' ? 'rootdir' : 'images', addedGib, 'disks'));
+      findings.push(
+        ...budgets.storage.add(
+          facts,
+          payload.node,
+          storage,
+          kind === 'lxc' ? 'rootdir' : 'images',
+          addedGib,
+          'disks',
+        ),
+      );
   }
   const mergedConfig = { ...config.values, ...overrides };
   findings.push(

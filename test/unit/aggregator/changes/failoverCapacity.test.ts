@@ -1,15 +1,26 @@
 import assert from 'node:assert/strict';
-import { failoverCapacityFindings, type SizedGuest } from '../../../../src/aggregator/changes/plan/failoverCapacity.ts';
+import {
+  failoverCapacityFindings,
+  type SizedGuest,
+} from '../../../../src/aggregator/changes/plan/failoverCapacity.ts';
 import { planFindingMessages } from '../../../../src/aggregator/changes/plan/planFindingMessages.ts';
 import type { ClusterSnapshot } from '../../../../src/ha/prediction/clusterSnapshot.ts';
-import { buildCluster, buildGuest, buildLocalResources, buildNode, buildNodeRule, buildResource } from '../../../support/fleetBuilders.ts';
+import {
+  buildCluster,
+  buildGuest,
+  buildLocalResources,
+  buildNode,
+  buildNodeRule,
+  buildResource,
+} from '../../../support/fleetBuilders.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 
 const gib = 1024 ** 3;
 
 /** Three nodes with 64 GiB, of which 30 are used. HA moves VM 101, which has 20 GiB, from pve1 to pve2. */
 function snapshotWith({ usedBytes = (30 * gib) as number | null, isStopped = false } = {}): ClusterSnapshot {
-  const node = (name: string, maxCpu: number) => buildNode(name, { maxMemoryBytes: 64 * gib, memoryBytes: usedBytes, maxCpu });
+  const node = (name: string, maxCpu: number) =>
+    buildNode(name, { maxMemoryBytes: 64 * gib, memoryBytes: usedBytes, maxCpu });
   const state = isStopped ? 'stopped' : 'started';
   const ties = buildLocalResources({ storages: [], vcpus: 2 });
   return {
@@ -19,16 +30,29 @@ function snapshotWith({ usedBytes = (30 * gib) as number | null, isStopped = fal
     rules: [buildNodeRule('pair', ['pve1', 'pve2'], ['vm:101'])],
     resources: [buildResource(101, { node: 'pve1', requestState: state, crmState: state, state })],
     guests: [
-      buildGuest(101, { node: 'pve1', maxMemoryBytes: 20 * gib, maxCpu: 2, ties, status: isStopped ? 'stopped' : 'running' }),
+      buildGuest(101, {
+        node: 'pve1',
+        maxMemoryBytes: 20 * gib,
+        maxCpu: 2,
+        ties,
+        status: isStopped ? 'stopped' : 'running',
+      }),
       buildGuest(102, { node: 'pve2', maxMemoryBytes: 4 * gib, maxCpu: 2, haManaged: 'notManaged' }),
     ],
   };
 }
 
-const sized = (vmid: number, node: string, memoryGib: number, vcpus = 2): SizedGuest => ({ vmid, node, memoryBytes: memoryGib * gib, vcpus });
+const sized = (vmid: number, node: string, memoryGib: number, vcpus = 2): SizedGuest => ({
+  vmid,
+  node,
+  memoryBytes: memoryGib * gib,
+  vcpus,
+});
 
 describe('the failover capacity of a plan', () => {
-  const warned = async (...planned: SizedGuest[]) => [...(await failoverCapacityFindings(snapshotWith(), planned)).keys()];
+  const warned = async (...planned: SizedGuest[]) => [
+    ...(await failoverCapacityFindings(snapshotWith(), planned)).keys(),
+  ];
   const messageFor = async (snapshot: ClusterSnapshot | null, guest: SizedGuest) =>
     (await failoverCapacityFindings(snapshot, [guest])).get(guest.vmid)?.message ?? '';
 
@@ -36,16 +60,26 @@ describe('the failover capacity of a plan', () => {
     assert.deepEqual(await warned(sized(140, 'pve2', 14)), []);
     assert.match(
       await messageFor(snapshotWith(), sized(140, 'pve2', 16)),
-      messagePattern(planFindingMessages.usesFailoverCapacity, { failed: 'pve1', node: 'pve2', size: '2 GiB' }),
+      messagePattern(planFindingMessages.usesFailoverCapacity, {
+        failed: 'pve1',
+        node: 'pve2',
+        size: '2 GiB',
+      }),
     );
   });
 
   it('adds up the changes, and warns only about those that take the capacity', async () => {
-    assert.deepEqual(await warned(sized(140, 'pve2', 8), sized(141, 'pve2', 8), sized(142, 'pve3', 30)), [140, 141]);
+    assert.deepEqual(
+      await warned(sized(140, 'pve2', 8), sized(141, 'pve2', 8), sized(142, 'pve3', 30)),
+      [140, 141],
+    );
   });
 
   it('counts only the growth of a running guest', async () => {
-    assert.deepEqual([await warned(sized(102, 'pve2', 18)), await warned(sized(102, 'pve2', 19))], [[], [102]]);
+    assert.deepEqual(
+      [await warned(sized(102, 'pve2', 18)), await warned(sized(102, 'pve2', 19))],
+      [[], [102]],
+    );
   });
 
   it('lets a smaller HA guest make room for a new one', async () => {
@@ -54,18 +88,30 @@ describe('the failover capacity of a plan', () => {
 
   it('warns when an HA guest outgrows its failover node, even if it is stopped now', async () => {
     for (const isStopped of [false, true])
-      assert.match(await messageFor(snapshotWith({ isStopped }), sized(101, 'pve1', 40)), messagePattern(planFindingMessages.usesFailoverCapacity));
-    assert.match(await messageFor(snapshotWith(), sized(101, 'pve1', 20, 16)), messagePattern(planFindingMessages.cannotFailOver, { failed: 'pve1' }));
+      assert.match(
+        await messageFor(snapshotWith({ isStopped }), sized(101, 'pve1', 40)),
+        messagePattern(planFindingMessages.usesFailoverCapacity),
+      );
+    assert.match(
+      await messageFor(snapshotWith(), sized(101, 'pve1', 20, 16)),
+      messagePattern(planFindingMessages.cannotFailOver, { failed: 'pve1' }),
+    );
   });
 
   it('distinguishes a shortage that already exists, and ignores a change that adds nothing to it', async () => {
     const tight = snapshotWith({ usedBytes: 50 * gib });
-    assert.match(await messageFor(tight, sized(140, 'pve2', 1)), messagePattern(planFindingMessages.failoverShortageGrows));
+    assert.match(
+      await messageFor(tight, sized(140, 'pve2', 1)),
+      messagePattern(planFindingMessages.failoverShortageGrows),
+    );
     assert.equal(await messageFor(tight, sized(102, 'pve2', 4, 4)), '');
   });
 
   it('does not pass a plan silently if the load is unknown', async () => {
     for (const snapshot of [null, snapshotWith({ usedBytes: null })])
-      assert.equal(await messageFor(snapshot, sized(140, 'pve2', 1)), planFindingMessages.failoverCapacityUnknown());
+      assert.equal(
+        await messageFor(snapshot, sized(140, 'pve2', 1)),
+        planFindingMessages.failoverCapacityUnknown(),
+      );
   });
 });

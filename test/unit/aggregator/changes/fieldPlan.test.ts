@@ -68,7 +68,13 @@ describe('the fields of a plan', () => {
       { ...lxc, id: 'lxc/202', vmid: 202, name: 'mail', template: 0 },
       { ...lxc, id: 'lxc/9001', vmid: 9001, name: 'small', template: 1 },
     ]);
-    cluster.setConfig('pve1', 'lxc', 202, { hostname: 'mail', tags: 'db', cores: 1, memory: 512, digest: 'd202' });
+    cluster.setConfig('pve1', 'lxc', 202, {
+      hostname: 'mail',
+      tags: 'db',
+      cores: 1,
+      memory: 512,
+      digest: 'd202',
+    });
     cluster.setConfig('pve1', 'lxc', 9001, { hostname: 'small', digest: 'd9001' });
   });
   const planned = async (kind: Kind, mode: ChangeMode, payload: object) => {
@@ -105,7 +111,8 @@ describe('the fields of a plan', () => {
           if (field in base[kind][mode] || (field === 'unprivileged' && kind === 'lxc' && mode === 'make'))
             continue;
           // These are conditions for other fields.
-          if (mode === 'update' && (field === 'expect' || (field === 'allow_pending' && kind === 'qemu'))) continue;
+          if (mode === 'update' && (field === 'expect' || (field === 'allow_pending' && kind === 'qemu')))
+            continue;
           const verdict = await planned(kind, mode, { [field]: value });
           if (verdict.verdict === 'blocked') {
             assert.match(verdict.message ?? '', /\w/);

@@ -17,11 +17,16 @@ describe('guided changes', () => {
   });
 
   describe('the suggested placement', () => {
-    const suggest = async (request: object) => (await suggestPlacement(cluster.api, { kind: 'qemu', disk_gb: 8, ...request })).nodes;
+    const suggest = async (request: object) =>
+      (await suggestPlacement(cluster.api, { kind: 'qemu', disk_gb: 8, ...request })).nodes;
 
     it('puts a node with enough memory first, and an offline node last', async () => {
       assert.deepEqual(
-        (await suggest({ memory_mib: 8192 })).map(({ value, is_doubtful, obstacle }) => [value, is_doubtful, obstacle !== null]),
+        (await suggest({ memory_mib: 8192 })).map(({ value, is_doubtful, obstacle }) => [
+          value,
+          is_doubtful,
+          obstacle !== null,
+        ]),
         [
           ['pve1', false, false],
           ['pve2', true, false],
@@ -34,7 +39,10 @@ describe('guided changes', () => {
       assert.equal((await suggest({}))[0]?.storage, 'ceph');
       assert.equal((await suggest({ disk_gb: 80 }))[0]?.storage, 'local-lvm');
       const [best] = await suggest({ disk_gb: 80, storage: 'ceph' });
-      assert.match(best?.obstacle ?? '', messagePattern(planFindingMessages.storageFull, { storage: 'ceph' }));
+      assert.match(
+        best?.obstacle ?? '',
+        messagePattern(planFindingMessages.storageFull, { storage: 'ceph' }),
+      );
     });
 
     it('counts the space by which a clone is enlarged', async () => {
@@ -45,20 +53,29 @@ describe('guided changes', () => {
 
     it('rules out a node that lacks the image', async () => {
       const nodes = await suggest({ iso: 'local:iso/debian-13.iso' });
-      assert.deepEqual(nodes.filter(({ obstacle }) => obstacle === null).map(({ value }) => value), ['pve1']);
+      assert.deepEqual(
+        nodes.filter(({ obstacle }) => obstacle === null).map(({ value }) => value),
+        ['pve1'],
+      );
     });
 
     it('names a missing privilege', async () => {
       cluster.set('/access/permissions', { '/vms': { 'VM.Audit': 1 } });
       const [best] = await suggest({});
-      assert.match(best?.obstacle ?? '', messagePattern(preflightMessages.privilegeMissing, { privileges: 'VM.Allocate' }));
+      assert.match(
+        best?.obstacle ?? '',
+        messagePattern(preflightMessages.privilegeMissing, { privileges: 'VM.Allocate' }),
+      );
     });
   });
 
   it('reports a storage that cannot be listed, and keeps the other sources', async () => {
     const api = {
       ...cluster.api,
-      get: (path: string) => (path.includes('/content') ? Promise.reject(new HttpFailure('timeout', 'pve1', 'no answer')) : cluster.api.get(path)),
+      get: (path: string) =>
+        path.includes('/content')
+          ? Promise.reject(new HttpFailure('timeout', 'pve1', 'no answer'))
+          : cluster.api.get(path),
     };
     const { sources, gaps } = await listCreationSources(new ClusterProbe(api), 'qemu');
     assert.deepEqual(sources, [{ type: 'template', vmid: 9000, name: 'debian', node: 'pve1' }]);
@@ -75,12 +92,20 @@ describe('guided changes', () => {
       });
       const [{ verdict, prepared } = assert.fail()] = changes;
       const { digest: _digest, ...params } = prepared.calls[0]?.params ?? {};
-      return { reason: verdict.reason, codes: verdict.findings.map(({ code }) => code), params, cleared: prepared.calls[0]?.cleared };
+      return {
+        reason: verdict.reason,
+        codes: verdict.findings.map(({ code }) => code),
+        params,
+        cleared: prepared.calls[0]?.cleared,
+      };
     };
 
     it('adds and removes tags, and keeps the others', async () => {
       cluster.setConfig('pve1', 'qemu', 105, { tags: 'Web;web;db;proxbox-pending-deletion' });
-      const { params } = await plan(105, { add_tags: ['new', 'DB'], remove_tags: ['web', 'proxbox-pending-deletion'] });
+      const { params } = await plan(105, {
+        add_tags: ['new', 'DB'],
+        remove_tags: ['web', 'proxbox-pending-deletion'],
+      });
       assert.deepEqual(params, { tags: 'Web;db;new;proxbox-pending-deletion' });
     });
 
@@ -95,11 +120,29 @@ describe('guided changes', () => {
     });
 
     it('is blocked if an expected value differs, unless it would change nothing', async () => {
-      const current = { name: 'db-01', description: '', onboot: false, cores: 2, memory_mib: 2048, disks: { scsi0: 32 } };
+      const current = {
+        name: 'db-01',
+        description: '',
+        onboot: false,
+        cores: 2,
+        memory_mib: 2048,
+        disks: { scsi0: 32 },
+      };
       assert.equal((await plan(105, { cores: 4, expect: current })).reason, 'default_permit');
-      const stale = { name: null, description: 'old', onboot: true, cores: 1, memory_mib: 512, disks: { scsi0: 16 } };
+      const stale = {
+        name: null,
+        description: 'old',
+        onboot: true,
+        cores: 1,
+        memory_mib: 512,
+        disks: { scsi0: 16 },
+      };
       for (const [field, value] of Object.entries(stale))
-        assert.equal((await plan(105, { cores: 4, expect: { [field]: value } })).reason, 'changed_meanwhile', field);
+        assert.equal(
+          (await plan(105, { cores: 4, expect: { [field]: value } })).reason,
+          'changed_meanwhile',
+          field,
+        );
       assert.equal((await plan(105, { cores: 2, expect: { cores: 1 } })).reason, 'no_change');
     });
 
@@ -108,17 +151,25 @@ describe('guided changes', () => {
       assert.equal((await plan(106, { cores: 4 })).reason, 'update_requires_vm_stop');
       assert.deepEqual((await plan(106, { cores: 4, allow_pending: true })).codes, ['saved_as_pending']);
       const disks = [{ key: 'scsi0', discard: 'on' }];
-      assert.equal((await plan(106, { cores: 4, disks, allow_pending: true })).reason, 'update_requires_vm_stop');
+      assert.equal(
+        (await plan(106, { cores: 4, disks, allow_pending: true })).reason,
+        'update_requires_vm_stop',
+      );
     });
 
     it('does not call memory pending if Proxmox will hot-plug it', async () => {
       cluster.setConfig('pve1', 'qemu', 106, { memory: 2048, hotplug: 'disk,memory' });
-      assert.deepEqual((await plan(106, { memory_mib: 4096, allow_pending: true })).codes, ['memory_hotplugged']);
+      assert.deepEqual((await plan(106, { memory_mib: 4096, allow_pending: true })).codes, [
+        'memory_hotplugged',
+      ]);
     });
 
     it('warns when a VM would have fewer cores than the vCPUs that it starts with', async () => {
       cluster.setConfig('pve1', 'qemu', 105, { sockets: 2, cores: 4, vcpus: 6 });
-      assert.deepEqual([(await plan(105, { cores: 2 })).codes, (await plan(105, { cores: 3 })).codes], [['cores_below_vcpus'], []]);
+      assert.deepEqual(
+        [(await plan(105, { cores: 2 })).codes, (await plan(105, { cores: 3 })).codes],
+        [['cores_below_vcpus'], []],
+      );
     });
   });
 });

@@ -17,7 +17,9 @@ describe('the document of a guided flow', () => {
   });
 
   it('is saved without the values that the edit started from', () => {
-    assert.deepEqual(parse(save({ ...update, cores: 4, expect: { cores: 2 } }))?.guests, [{ ...update, cores: 4 }]);
+    assert.deepEqual(parse(save({ ...update, cores: 4, expect: { cores: 2 } }))?.guests, [
+      { ...update, cores: 4 },
+    ]);
   });
 
   it('is not saved if the notes contain a password, unless it is redacted', () => {
@@ -26,16 +28,39 @@ describe('the document of a guided flow', () => {
   });
 
   it('never contains the root password of a container', () => {
-    const source = { type: 'ostemplate' as const, volume: 'local:vztmpl/a.tar.xz', size_bytes: null, nodes: [] };
-    const guest = { ...defaultsFor(source), kind: 'lxc', source, template: null, name: 'a', password: 'hunter22' } as const;
-    const node = { value: 'pve1', detail: null, is_doubtful: false, obstacle: null, storage: 'nas', storages: [], bridges: ['lan'] };
+    const source = {
+      type: 'ostemplate' as const,
+      volume: 'local:vztmpl/a.tar.xz',
+      size_bytes: null,
+      nodes: [],
+    };
+    const guest = {
+      ...defaultsFor(source),
+      kind: 'lxc',
+      source,
+      template: null,
+      name: 'a',
+      password: 'hunter22',
+    } as const;
+    const node = {
+      value: 'pve1',
+      detail: null,
+      is_doubtful: false,
+      obstacle: null,
+      storage: 'nas',
+      storages: [],
+      bridges: ['lan'],
+    };
     const text = save(creationEntry({ guest, vmid: 140, node, nodes: [node] }));
     assert.ok(parse(text) !== null && !text?.includes('hunter22'));
   });
 
   it('gives only a Windows installer the defaults for Windows', () => {
-    const systemOf = (name: string) => defaultsFor({ type: 'iso', volume: `local:iso/${name}.iso`, size_bytes: null, nodes: [] }).system;
-    for (const name of ['Win11_24H2', 'en-us_windows_server_2022', 'SERVER_EVAL_x64']) assert.equal(systemOf(name), 'windows', name);
-    for (const name of ['virtio-win-0.1', 'darwin9', 'ubuntu-live-server']) assert.equal(systemOf(name), 'linux', name);
+    const systemOf = (name: string) =>
+      defaultsFor({ type: 'iso', volume: `local:iso/${name}.iso`, size_bytes: null, nodes: [] }).system;
+    for (const name of ['Win11_24H2', 'en-us_windows_server_2022', 'SERVER_EVAL_x64'])
+      assert.equal(systemOf(name), 'windows', name);
+    for (const name of ['virtio-win-0.1', 'darwin9', 'ubuntu-live-server'])
+      assert.equal(systemOf(name), 'linux', name);
   });
 });

@@ -1,18 +1,45 @@
 import assert from 'node:assert/strict';
-import { diskSize, formatMib, type InputParser, parseAddress, parseMemory, parseName, tagEdit } from '../../../../src/ui/drafts/settingInputs.ts';
+import {
+  diskSize,
+  formatMib,
+  type InputParser,
+  parseAddress,
+  parseMemory,
+  parseName,
+  tagEdit,
+} from '../../../../src/ui/drafts/settingInputs.ts';
 
-function assertParses<T>(parse: InputParser<T>, valid: Readonly<Record<string, T>>, invalid: readonly string[]): void {
+function assertParses<T>(
+  parse: InputParser<T>,
+  valid: Readonly<Record<string, T>>,
+  invalid: readonly string[],
+): void {
   for (const [text, value] of Object.entries(valid)) assert.deepEqual(parse(text), { value }, text);
   for (const text of invalid) assert.ok('error' in parse(text), text);
 }
 
 describe('the values that a user types', () => {
   it('accept memory in MiB or with a unit', () => {
-    assertParses(parseMemory, { 512: 512, '4 GiB': 4096, '1.5g': 1536, ' 64M ': 64 }, ['', '4', '-1', '1e3', '4 GiB more', '99999T']);
+    assertParses(parseMemory, { 512: 512, '4 GiB': 4096, '1.5g': 1536, ' 64M ': 64 }, [
+      '',
+      '4',
+      '-1',
+      '1e3',
+      '4 GiB more',
+      '99999T',
+    ]);
   });
 
   it('accept only a larger disk, as a size or an increase', () => {
-    assertParses(diskSize(32), { 40: 40, '+8': 40, '1T': 1024, '+512M': 32.5 }, ['', '32', '16', '-8', '+0', '4+0', '34359738368']);
+    assertParses(diskSize(32), { 40: 40, '+8': 40, '1T': 1024, '+512M': 32.5 }, [
+      '',
+      '32',
+      '16',
+      '-8',
+      '+0',
+      '4+0',
+      '34359738368',
+    ]);
   });
 
   it('accept DNS names', () => {
@@ -34,6 +61,11 @@ describe('the values that a user types', () => {
   });
 
   it('are shown without rounding', () => {
-    assert.deepEqual([512, 1536, 2049, 131_072].map(formatMib), ['512 MiB', '1.5 GiB', '2049 MiB', '128 GiB']);
+    assert.deepEqual([512, 1536, 2049, 131_072].map(formatMib), [
+      '512 MiB',
+      '1.5 GiB',
+      '2049 MiB',
+      '128 GiB',
+    ]);
   });
 });
