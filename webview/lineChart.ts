@@ -9,7 +9,7 @@ import './lineChart.css';
 
 /** The `<line-chart>` element, a chart of values over time. */
 
-const heightPx = 110;
+const heightPx = 116;
 
 /** Labels midnight with its date, so that a week does not show 00:00 seven times. */
 function formatAxisTime(timeS: number): string {
@@ -107,7 +107,7 @@ export class LineChart extends HTMLElement {
     return {
       width: this.#width(),
       height: heightPx,
-      padding: [8, 2, 0, 0],
+      padding: [14, 2, 0, 0],
       cursor: { y: false, drag: { x: false, y: false } },
       hooks: { setCursor: [(plot) => this.#showValues(plot, format)] },
       legend: { show: false },

@@ -1,19 +1,18 @@
 import { loadavg } from 'node:os';
 import { setTimeout as pause } from 'node:timers/promises';
 import { systemClock } from '../../src/base/clock.ts';
-import { FleetModel } from '../../src/domain/fleet/fleetModel.ts';
+import type { FleetModel } from '../../src/domain/fleet/fleetModel.ts';
 import { guestColumns } from '../../src/ui/guestTable/guestColumns.ts';
 import { GuestExport } from '../../src/ui/guestTable/guestExport.ts';
 import { openGuestsPage } from '../../src/ui/guestTable/guestsPage.ts';
 import { PageDiffer } from '../../src/ui/pages/pageDiffer.ts';
 import { searchInSteps } from '../../src/ui/search/search.ts';
 import { SearchRunner } from '../../src/ui/search/searchRunner.ts';
-import { buildCluster, FakeConnection, joinFleets } from '../support/fleetBuilders.ts';
-import { buildGuestFleet, serveGuestDetails } from '../support/guestFleet.ts';
 import { openPage, type PageHarness } from '../webview/support/pageHarness.ts';
+import { watchEventLoop } from './eventLoopWatch.ts';
 import type { Figure } from './figure.ts';
+import { createLargeFleet, size } from './largeFleet.ts';
 
-const size = { clusters: 100, guests: 1_000 };
 const queries = ['web-12', 'tag:db', 'is:running node:pve2', '10.20.3.', 'cluster:c4 !mail'];
 
 /** Makes the page record how long each message takes to render, including layout. */
@@ -24,59 +23,12 @@ const timingScript = `window.draw = (message) => {
   return performance.now() - start;
 }; undefined`;
 
-/** Records the longest time between two turns of the event loop, and the most CPU time between two. */
-function watchEventLoop(): () => { readonly delayMs: number; readonly cpuMs: number } {
-  const sample = () => {
-    const { user, system } = process.threadCpuUsage();
-    return { delayMs: performance.now(), cpuMs: (user + system) / 1_000 };
-  };
-  const longest = { delayMs: 0, cpuMs: 0 };
-  let last = sample();
-  const timer = setInterval(() => {
-    const now = sample();
-    for (const key of ['delayMs', 'cpuMs'] as const)
-      longest[key] = Math.max(longest[key], now[key] - last[key]);
-    last = now;
-  }, 1);
-  return () => {
-    clearInterval(timer);
-    return longest;
-  };
-}
-
-/** Creates the fleet. Its server responds in a later turn of the event loop, as a real one does. */
-function createFleet() {
-  const keys = Array.from({ length: size.clusters }, (_unused, index) => `c${index}`);
-  const connection = new FakeConnection();
-  const clusters = () =>
-    keys.map((key) => buildCluster(key, { freshness: { lastSuccessMs: Date.now(), intervalMs: 600_000 } }));
-  connection.show(
-    { ...joinFleets(...keys.map((key) => buildGuestFleet(key, size.guests))), clusters: clusters() },
-    Date.now(),
-  );
-  serveGuestDetails(connection);
-  const read = connection.read.bind(connection);
-  connection.read = (...args) => pause(5).then(() => read(...args));
-  const model = new FleetModel(systemClock);
-  model.setConnections([{ id: 'bench', name: 'bench', kind: 'aggregator', tls: null, connection }]);
-  /** Changes the load of every third guest, one cluster at a time. */
-  const changeLoad = async (): Promise<void> => {
-    for (const key of keys) {
-      const guests = connection.store.recordsOf(key, 'guests').filter(({ vmid }) => vmid % 3 === 0);
-      const changed = guests.map((guest) => ({ ...guest, cpuRatio: ((guest.cpuRatio ?? 0) + 0.37) % 1 }));
-      connection.change({ guests: changed }, [], Date.now());
-      await pause(20);
-    }
-  };
-  return { model, changeLoad };
-}
-
 /**
  * Measures the Guests page with 100,000 guests. A time is the extension's work plus the rendering in a real browser,
  * without the editor's message transport.
  */
 export async function measureGuestTable(): Promise<Figure[]> {
-  const { model, changeLoad } = createFleet();
+  const { model, changeLoad } = createLargeFleet();
   const shown = await openPage(1090);
   try {
     await shown.page.evaluate(timingScript);

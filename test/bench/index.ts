@@ -8,6 +8,7 @@ import { measureAlarms } from './alarmBench.ts';
 import { measureConnections } from './connectionBench.ts';
 import { measureConsole } from './consoleBench.ts';
 import { measureDelivery } from './deliveryBench.ts';
+import { measureEventLoop } from './eventLoopBench.ts';
 import { measureFailover } from './failoverBench.ts';
 import type { Figure } from './figure.ts';
 import { measureFindings } from './findingsBench.ts';
@@ -48,6 +49,7 @@ const measures = {
   storage: measureStorageRequestRate,
   page: measurePage,
   guests: measureGuestTable,
+  'event-loop': measureEventLoop,
   overview: measureOverview,
   activation: measureActivation,
   fleet: measureFleetSize,

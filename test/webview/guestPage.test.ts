@@ -32,6 +32,15 @@ describe('guest page in a browser', function () {
     assert.match(await text('#loadTable table'), messagePattern(messages.noData));
   });
 
+  it('shows the values of a chart under the pointer', async () => {
+    await show('summary');
+    await shown.page.locator('#load .u-over').nth(2).hover();
+    const tooltip = shown.page.locator('.chart-tooltip:visible');
+    assert.match(await tooltip.innerText(), new RegExp(`${messages.networkOut()}: [\\d.]+ [KM]iB/s`));
+    await shown.page.mouse.move(0, 0);
+    await tooltip.waitFor({ state: 'detached' });
+  });
+
   it('runs an operation from the power menu', async () => {
     await show('summary');
     await shown.page.getByRole('button', { name: messages.power() }).click();

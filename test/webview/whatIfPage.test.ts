@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { freshnessStateMessages } from '../../src/domain/states/freshnessStateMessages.ts';
-import { stateView } from '../../src/domain/states/states.ts';
+import { lastKnownState, stateView } from '../../src/domain/states/states.ts';
 import { failoverStepMessages } from '../../src/ha/prediction/failoverStepMessages.ts';
 import { predictionMessages } from '../../src/ha/prediction/predictionMessages.ts';
 import { readinessMessages } from '../../src/ha/prediction/readinessMessages.ts';
@@ -97,6 +97,16 @@ describe('what-if page in a browser', function () {
     assert.ok(before !== undefined && after !== undefined);
     assert.equal(before.y, after.y);
     assert.ok(before.x < after.x);
+  });
+
+  it('shows nothing in green while the data is stale', async () => {
+    const green = shown.page.locator('#blocks .tone-ok');
+    await post(['pve3']);
+    assert.ok((await green.count()) > 0);
+    const stale = { ...context, freshness: lastKnownState(freshness) };
+    const report = failureReport(snapshot, 'prod', ['pve3']);
+    await shown.show(predictionContent({ nodes: ['pve3'], mode: 'failure' }, report, stale), Date.now());
+    assert.equal(await green.count(), 0);
   });
 
   it('can be copied as text', async () => {

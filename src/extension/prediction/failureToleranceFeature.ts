@@ -25,7 +25,11 @@ export class FailureToleranceFeature implements Disposable {
   }
 
   async #startMonitoring(): Promise<void> {
-    const { PredictionMonitor } = await import('../../domain/prediction/predictionMonitor.ts');
+    const [{ PredictionMonitor }, { precomputeExpectedGuests }] = await Promise.all([
+      import('../../domain/prediction/predictionMonitor.ts'),
+      import('../../domain/prediction/precomputeExpectedGuests.ts'),
+    ]);
     this.#disposables.add(new PredictionMonitor(this.#services.model, systemClock));
+    this.#disposables.add(precomputeExpectedGuests(this.#services.model, systemClock));
   }
 }

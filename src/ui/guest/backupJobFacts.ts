@@ -2,16 +2,21 @@ import { plainText } from '../../base/text.ts';
 import type { GuestBackupJob, GuestCoverage } from '../../contract/model/backupCoverage.ts';
 import type { Fact } from '../../contract/panels.ts';
 import { backupJobState } from '../../domain/states/backupStates.ts';
-import { withLabel } from '../../domain/states/states.ts';
+import { stateView, withLabel } from '../../domain/states/states.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { listText } from '../table/tableCells.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { guestPageMessages as messages } from './guestPageMessages.ts';
 
-/** Returns a guest's backup jobs with their last success, and the disks that its backups omit. */
+/**
+ * Returns a guest's backup jobs with their last success, and the disks that its backups omit.
+ *
+ * @param hasNoBackup whether it is certain that no storage has a backup of the guest
+ */
 export function backupJobFacts(
   { state, reason, jobs, excludedDisks }: GuestCoverage,
   formatAgo: (seconds: number) => string,
+  hasNoBackup: boolean,
 ): Fact[] {
   const label = messages.backupJob();
   const noJob: Fact =
@@ -24,13 +29,16 @@ export function backupJobFacts(
         };
   const excluded = excludedDisks?.map(({ key }) => key) ?? [];
   return [
-    ...(jobs.length === 0 ? [noJob] : jobs.map((job) => jobFact(job, formatAgo))),
+    ...(jobs.length === 0 ? [noJob] : jobs.map((job) => jobFact(job, formatAgo, hasNoBackup))),
     ...(excluded.length === 0 ? [] : [{ label: messages.excludedDisks(), value: listText(excluded) }]),
   ];
 }
 
-function jobFact(job: GuestBackupJob, formatAgo: (seconds: number) => string): Fact {
-  const state = backupJobState(job);
+function jobFact(job: GuestBackupJob, formatAgo: (seconds: number) => string, hasNoBackup: boolean): Fact {
+  const state =
+    hasNoBackup && job.state === 'ok'
+      ? stateView(messages.backupMissing, 'warn', 'warning', messages.backupMissingExplanation())
+      : backupJobState(job);
   const value =
     job.lastSuccessMs === null
       ? state.label

@@ -118,11 +118,7 @@ export function guestTasksPart(input: GuestPageInput): GuestPageModel['tasks'] {
       : partNotice(input, 'tasks', joinSentences(hiddenReason, ageNotice(cachedAt(result, 'tasks'))));
   return {
     list: entry === undefined ? null : taskList(model, entry, tasks, { nowMs, showsNode: true }),
-    // In an incomplete list, the newest task may not be the last one.
-    recent:
-      notice === null && entry !== undefined
-        ? recentTasks(tasks, entry.id, nowMs - clockOffsetMs(input))
-        : [],
+    recent: entry !== undefined ? recentTasks(tasks, entry.id, nowMs - clockOffsetMs(input)) : [],
     notice,
   };
 }
@@ -180,7 +176,7 @@ function clockOffsetMs({ model, entry }: GuestPageInput): number {
  * @param emptyText what to say about a part that was loaded; `null` if it has content
  */
 function partNotice(
-  { detail, result, entry, model, guest }: GuestPageInput,
+  { detail, result, entry, model, guest, context }: GuestPageInput,
   part: GuestPart,
   emptyText: string | null,
 ): string | null {
@@ -190,6 +186,8 @@ function partNotice(
   const node = guest?.node ?? null;
   if (error !== null && node !== null && entry !== undefined && model.isOffline(entry.id, node))
     return joinSentences(guestPageMessages.nodeOffline({ node: nameText(node) }), ageNotice(cachedAtMs));
+  if (error !== null && context?.lastKnown === 'stale')
+    return joinSentences(guestPageMessages.clusterStale(), ageNotice(cachedAtMs));
   if (error !== null) return errorNotice(error, cachedAtMs);
   return detail.guest === null ? notListedText(entry) : (emptyText ?? ageNotice(cachedAtMs));
 }

@@ -38,10 +38,9 @@ export const emptyFactsResult: FactsResult = {
 
 /** Returns a guest's addresses, hostname, operating system and agent status. */
 export function networkFacts({ facts: { value, error } }: FactsResult): Fact[] {
-  if (value === null) return [{ label: guestPageMessages.addresses(), value: unavailableText(error) }];
+  if (value === null) return [unavailableFact(guestPageMessages.addresses(), error)];
   const { nics, agent, hostName, osName, insideError } = value;
-  if (insideError !== null)
-    return [{ label: guestPageMessages.addresses(), value: unavailableText(insideError) }];
+  if (insideError !== null) return [unavailableFact(guestPageMessages.addresses(), insideError)];
   const state = agent === null ? null : agentStates[agent];
   return [
     ...nics.map(({ name, mac, addresses }) => ({
@@ -103,13 +102,14 @@ export function dataProtectionFacts(
 ): Fact[] {
   const formatAgo = (seconds: number): string =>
     commonMessages.ago({ age: formatAge(nowMs - seconds * 1000 - clockOffsetMs) });
+  const hasNoBackup = backups.value?.hasAllBackups === true && backups.value.backups?.length === 0;
   return [
     backups.value === null
-      ? { label: guestPageMessages.lastBackup(), value: unavailableText(backups.error) }
+      ? unavailableFact(guestPageMessages.lastBackup(), backups.error)
       : backupFact(backups.value, formatAgo),
-    ...(backups.value?.coverage ? backupJobFacts(backups.value.coverage, formatAgo) : []),
+    ...(backups.value?.coverage ? backupJobFacts(backups.value.coverage, formatAgo, hasNoBackup) : []),
     ...(facts.value === null
-      ? [{ label: guestPageMessages.replication(), value: unavailableText(facts.error) }]
+      ? [unavailableFact(guestPageMessages.replication(), facts.error)]
       : replicationFacts(facts.value, formatAgo)),
   ];
 }
@@ -161,7 +161,11 @@ export function backupsPart(
     takenS: row.takenS === null ? null : row.takenS + clockOffsetMs / 1000,
   }));
   if (value === null || error !== null)
-    return { rows, count: null, notice: value === null ? null : unavailableText(error) };
+    return {
+      rows,
+      count: null,
+      notice: value === null || error === null ? null : unavailableState(error).label,
+    };
   if (value.hasAllBackups !== true) {
     const explain =
       value.isHidden === true
@@ -208,10 +212,9 @@ function replicationFacts(
   const label = guestPageMessages.replication();
   if (replications === null)
     return [
-      {
-        label,
-        value: replicationError === null ? commonMessages.notReported() : unavailableText(replicationError),
-      },
+      replicationError === null
+        ? { label, value: commonMessages.notReported() }
+        : unavailableFact(label, replicationError),
     ];
   if (replications.length === 0) return [{ label, value: commonMessages.none() }];
   return replications.map((job) => {
@@ -269,8 +272,14 @@ function replicationState(job: GuestReplication, formatAgo: (seconds: number) =>
   );
 }
 
-function unavailableText(error: FleetError | null): string {
-  return error === null
-    ? guestPageMessages.loading()
-    : guestPageMessages.unavailable({ reason: explainFleetError(error, proxmoxErrorContext).summary });
+/** Returns the fact for a value that is still loading, or that could not be loaded. */
+export function unavailableFact(label: string, error: FleetError | null): Fact {
+  if (error === null) return { label, value: guestPageMessages.loading() };
+  const state = unavailableState(error);
+  return { label, value: state.label, state };
+}
+
+function unavailableState(error: FleetError): StateView {
+  const { summary: reason } = explainFleetError(error, proxmoxErrorContext);
+  return stateView(guestPageMessages.unavailable.message({ reason }), 'unknown', 'question', reason);
 }

@@ -1,18 +1,16 @@
 import { formatAge, formatBytes, formatPercent } from '../../base/format.ts';
 import { formatTime } from '../../base/formatTime.ts';
-import type { FleetError } from '../../contract/model/fleetError.ts';
-import type { Fact } from '../../contract/panels.ts';
 import { staleRecordsOf } from '../../domain/model/missingSections.ts';
 import { guestState, lockState } from '../../domain/states/guestStates.ts';
 import { lastKnownState, notReportedState, stateView } from '../../domain/states/states.ts';
-import { explainFleetError } from '../../domain/text/errorText.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
 import { downGuests, downState } from '../guestTable/downGuests.ts';
 import { netboxFacts } from '../netbox/netboxFacts.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { withHealthyTone } from '../text/healthyState.ts';
-import { cachedAt, proxmoxErrorContext } from './guestDetailParts.ts';
+import { cachedAt } from './guestDetailParts.ts';
+import { unavailableFact } from './guestFactsPart.ts';
 import type { GuestPageModel } from './guestModel.ts';
 import type { GuestPageInput } from './guestPageInput.ts';
 import { guestPageMessages } from './guestPageMessages.ts';
@@ -96,7 +94,9 @@ export function guestStatusPart(input: GuestPageInput): GuestPageModel['guest'] 
         value: disk === null ? commonMessages.notReported() : formatBytes(disk),
       },
       ...(guest.pool === null ? [] : [{ label: guestPageMessages.pool(), value: nameText(guest.pool) }]),
-      ...errorFact(guestPageMessages.liveStatus(), isNodeOffline ? null : (detail?.statusError ?? null)),
+      ...(isLastKnown || detail?.statusError == null
+        ? []
+        : [unavailableFact(guestPageMessages.liveStatus(), detail.statusError)]),
     ],
   };
 }
@@ -115,17 +115,4 @@ function uptimeText(uptimeS: number | null, cachedAtMs: number | null): string |
   return cachedAtMs === null
     ? guestPageMessages.uptime({ uptime })
     : guestPageMessages.uptimeAt({ uptime, time: formatTime(cachedAtMs) });
-}
-
-function errorFact(label: string, error: FleetError | null): Fact[] {
-  return error === null
-    ? []
-    : [
-        {
-          label,
-          value: guestPageMessages.unavailable({
-            reason: explainFleetError(error, proxmoxErrorContext).summary,
-          }),
-        },
-      ];
 }

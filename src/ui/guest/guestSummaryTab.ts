@@ -1,6 +1,6 @@
 import type { Block, PageBlock } from '../../contract/page.ts';
 import type { Fact } from '../../contract/panels.ts';
-import { columns, section, text, timeframeDropdown } from '../pages/blocks.ts';
+import { columns, section, timeframeDropdown } from '../pages/blocks.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { chartTiles, loadTable } from './guestCharts.ts';
 import type { GuestPageModel } from './guestModel.ts';
@@ -23,9 +23,10 @@ export function summaryTab(page: GuestPageModel): PageBlock[] {
       group('ha', messages.haTitle(), ha.keyFacts),
       group('protection', messages.protectionTitle(), [...page.dataProtection, snapshots.oldest]),
       group('guest', commonMessages.guest(), [...page.network, ...guest.facts, page.lastMove]),
-      tasks.notice === null
-        ? group('recent', messages.recentTasks(), tasks.recent)
-        : section('recent', messages.recentTasks(), text([{ quiet: tasks.notice }])),
+      section('recent', messages.recentTasks(), ...noticeBlocks('notice', tasks.notice), {
+        kind: 'facts',
+        facts: tasks.recent,
+      }),
       group('netbox', messages.netboxTitle(), guest.netbox),
     ),
     ...(load.points.length === 0 ? [] : [loadTable(load.points)]),

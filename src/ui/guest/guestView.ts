@@ -17,6 +17,7 @@ import { changeLabel } from '../changes/planText.ts';
 import { readOnlyState } from '../pages/readOnlyState.ts';
 import { PlacementCache } from '../prediction/placementCache.ts';
 import { hasWebInterface } from '../proxmoxUrl.ts';
+import { commonMessages } from '../text/commonMessages.ts';
 import { withHealthyTone } from '../text/healthyState.ts';
 import { guestConfigPart, guestLoadPart, guestSnapshotsPart, guestTasksPart } from './guestDetailParts.ts';
 import {
@@ -113,7 +114,9 @@ export class GuestView {
     const status = guestStatusPart(input);
     const ha = guestHaPart(input, clusterId, this.#model.resourceIdOf(this.id));
     const markFacts = (facts: readonly Fact[], error: FleetError | null): Fact[] =>
-      facts.map(status.isLastKnown || error !== null ? asLastKnown : asCurrent);
+      status.isLastKnown
+        ? facts.map(asLastKnown).map(withoutCause)
+        : facts.map(error === null ? asCurrent : asLastKnown);
     return {
       id: this.id,
       // Include the cluster, because VMIDs and names are not unique across clusters.
@@ -204,6 +207,13 @@ function asLastKnown(fact: Fact): Fact {
   if (fact.state?.tone !== 'calm') return fact;
   const state = lastKnownState(withLabel(fact.state, fact.value));
   return { ...fact, value: state.label, state };
+}
+
+/** During an outage the header gives the cause, so the facts repeat it only in their tooltips. */
+function withoutCause(fact: Fact): Fact {
+  return fact.state?.code === guestPageMessages.unavailable.code
+    ? { ...fact, value: commonMessages.unknown() }
+    : fact;
 }
 
 /** @param failover replaces the alarm's explanation during an outage of the node, which is mostly about other guests */

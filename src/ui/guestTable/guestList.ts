@@ -13,11 +13,11 @@ import { countOf, filtersByProtection, undecidedNotices } from './guestNotices.t
 import type { GuestRow } from './guestRow.ts';
 import { type GuestView, guestViewSchema, sortOf, termsOf } from './guestView.ts';
 
-/** The number of rows that are rebuilt before the event loop gets a turn. */
-const rowsPerTurn = 3_000;
+/** Up to this many rows are rebuilt, sorted and filtered in one turn of the event loop. */
+const maxRowsAtOnce = 3_000;
 
-/** A longer list starts with this many rows, so that they appear quickly. */
-const firstRows = 200;
+/** More rows than that are rebuilt in steps of this size. */
+const rowsPerTurn = 500;
 
 /** Longer lists wait 1 ms for this many rows before they apply new data, which bounds their share of the CPU. */
 const rowsPerDelayMs = 50;
@@ -122,7 +122,7 @@ export class GuestList implements Disposable {
   #invalidate(): void {
     this.#isOutdated = true;
     if (!this.#isVisible || this.#timer !== null) return;
-    if (this.#sorted.length <= rowsPerTurn) this.#onChange();
+    if (this.#sorted.length <= maxRowsAtOnce) this.#onChange();
     else this.#scheduleUpdate();
   }
 
@@ -149,9 +149,9 @@ export class GuestList implements Disposable {
 
   #rebuild(): void {
     const isNew = this.#phase === 'new';
-    const limit = isNew && this.index.outdatedCount > rowsPerTurn ? firstRows : rowsPerTurn;
+    const limit = this.index.outdatedCount > maxRowsAtOnce ? rowsPerTurn : maxRowsAtOnce;
     const isDone = this.index.rebuild(limit, this.#services.clock.now());
-    if (isDone && this.index.rows.length > rowsPerTurn) {
+    if (isDone && this.index.rows.length > maxRowsAtOnce) {
       this.#schedule(0, () => {
         this.#sort();
         this.#schedule(0, () => this.#showRows('loaded'));

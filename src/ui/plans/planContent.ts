@@ -2,6 +2,7 @@ import type { ChangeLine, ChangesBlock, Line, PageBlock, Span } from '../../cont
 import type { ActionButton } from '../../contract/panels.ts';
 import { buttons, pageButton, text } from '../pages/blocks.ts';
 import type { PageContent } from '../pages/pageController.ts';
+import { withHealthyTone } from '../text/healthyState.ts';
 import { planPageMessages } from './planPageMessages.ts';
 import type { PlanButton, PlanGroup, PlanRow, PlanView, RunSection } from './planView.ts';
 
@@ -51,16 +52,14 @@ function runBlock({ title, state, done, total, end, cancel, report }: RunSection
   return {
     id: 'run',
     kind: 'section',
-    title,
+    title: end ?? state.label,
     tone: state.tone,
     blocks: [
       text([
-        { state },
-        ' ',
         { ratio: total === 0 ? 0 : done / total, label: planPageMessages.runProgressLabel() },
         ` ${progress}`,
+        { aside: title },
       ]),
-      ...(end === null ? [] : [text([{ strong: end }])]),
       ...(cancel === null
         ? []
         : [
@@ -113,11 +112,14 @@ function runLine(row: PlanRow): ChangeLine {
     subject: subjectOf(row),
     summary: hasWarning ? changes : summary,
     end: [
-      ...(run === null ? [] : [{ state: run.state }, ' ']),
+      ...(run === null ? [] : [{ state: withHealthyTone(run.state) }, ' ']),
       ...(run?.ratio == null ? [] : [{ ratio: run.ratio, label: planPageMessages.taskProgressLabel() }, ' ']),
       ...rowLinks(row),
     ],
-    notes: [...(message === '' ? [] : [message]), ...quiet(hasWarning ? [summary, ...notes] : notes)],
+    notes: [
+      ...(message === '' ? [] : [message]),
+      ...quiet(hasWarning && run?.requestId == null ? [summary, ...notes] : notes),
+    ],
   };
 }
 

@@ -35,7 +35,7 @@ export function failureReport(
   const nodes = [...snapshot.nodes].sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
   return {
     subtitle: subtitleText(failedNodes, plainText(name, 60)),
-    ...failureVerdict(prediction, explainHiddenData(snapshot.cluster, 'guests') === null),
+    ...failureVerdict(prediction, areGuestsKnown(snapshot, prediction)),
     reasons: [
       ...reasonsFor(prediction.ceph, 'blocks', 'unsafe').map((reason) => plainText(reason, 300)),
       ...prediction.targets.filter(isShortOfMemory).map(({ node }) => lowMemoryWarning(plainText(node, 60))),
@@ -56,6 +56,17 @@ export function failureReport(
     ),
     notes: [...prediction.unknowns, ...prediction.brokenRules].map((text) => plainText(text, 200)),
   };
+}
+
+/** Whether the prediction covers every guest of the nodes that go down. */
+function areGuestsKnown({ cluster, guests }: ClusterSnapshot, { lost, resets }: WhatIf): boolean {
+  const down = new Set<string | null>([...lost, ...resets.map(({ node }) => node)]);
+  return (
+    explainHiddenData(cluster, 'guests') === null &&
+    !guests.some(
+      ({ node, status, haManaged }) => haManaged === 'unknown' && status === 'running' && down.has(node),
+    )
+  );
 }
 
 function nodeColumn(
@@ -100,7 +111,7 @@ function unmanagedGuestRows({ unmanaged }: WhatIf, { resources }: ClusterSnapsho
     const reason = configured.has(id)
       ? predictionPageMessages.guestIgnored()
       : predictionPageMessages.guestUnmanaged();
-    const state = stateView(predictionPageMessages.guestDown, 'warn', 'circle-slash', reason);
+    const state = stateView(predictionPageMessages.guestDown, 'fail', 'circle-slash', reason);
     return {
       id,
       name: plainText(name ?? '', 60),

@@ -16,11 +16,11 @@ import type { PredictionReport } from './predictionReport.ts';
 /**
  * Summarizes a predicted node failure as its worst consequence and as figures.
  *
- * @param areGuestsVisible false if the token cannot list all guests, so that more of them may stay down
+ * @param areGuestsKnown false if guests are hidden or their HA status is unknown, so that more of them may stay down
  */
 export function failureVerdict(
   prediction: WhatIf,
-  areGuestsVisible: boolean,
+  areGuestsKnown: boolean,
 ): Pick<PredictionReport, 'verdict' | 'tiles'> {
   const { quorum, resources, unmanaged, isExact } = prediction;
   const count = (fate: Parameters<typeof countFate>[1]): number => countFate(resources, fate);
@@ -31,7 +31,7 @@ export function failureVerdict(
     [count('waits'), messages.resourcesWait],
     [unmanaged.length, messages.unmanagedDown],
   ];
-  const isComplete = areGuestsVisible && quorum.holds !== null && count('unknown') === 0;
+  const isComplete = areGuestsKnown && quorum.holds !== null && count('unknown') === 0;
   const [tone, headline] = worstConsequence(prediction, totalOf(down), isComplete);
   const isQuorumLost = quorum.holds === false;
   const details = outcomeSentences([

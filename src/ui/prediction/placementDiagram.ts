@@ -53,7 +53,7 @@ function outcomeState(predicted: ResourceOutcome | undefined): StateView {
     case 'fails':
       return stateView(predictionPageMessages.guestFails.message({ node }), 'fail', 'error', reason);
     case 'down':
-      return stateView(predictionPageMessages.guestDown, 'warn', 'circle-slash', reason);
+      return stateView(predictionPageMessages.guestDown, 'fail', 'circle-slash', reason);
     case 'waits':
       return stateView(predictionPageMessages.guestWaits, 'warn', 'watch', reason);
     case 'stays':

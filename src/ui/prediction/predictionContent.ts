@@ -1,5 +1,5 @@
 import { formatBytes, formatPercent } from '../../base/format.ts';
-import type { Block, Line, PageHead, Span } from '../../contract/page.ts';
+import type { Block, Line, PageHead, Span, Tile } from '../../contract/page.ts';
 import type { ActionButton } from '../../contract/panels.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { notReportedState } from '../../domain/states/states.ts';
@@ -79,7 +79,7 @@ export function predictionContent(
     summary: [headline, ...details].join(' '),
     blocks: [
       bannerBlock(verdictBanner('verdict', { tone, icon: toneIcons[tone] }, headline, details.join(' '))),
-      tiles('figures', ...figures),
+      tiles('figures', ...(isCurrent(context) ? figures : figures.map(withoutAllClear))),
       ...list('reasons', messages.concerns(), reasons),
       ...list('notes', messages.notes(), notes),
       section('fates', messages.affectedGuests(), guestList(outcomes, context)),
@@ -103,6 +103,19 @@ export function predictionContent(
   };
 }
 
+function isCurrent({ freshness }: PredictionContext): boolean {
+  return freshness.tone === 'calm' || freshness.tone === 'ok';
+}
+
+/** A good result that is based on stale data is not shown in green. */
+function withoutAllClear(tile: Tile): Tile {
+  if (typeof tile.value === 'string') return tile;
+  const stale = { icon: 'history', tone: 'unknown', label: messages.basedOnStaleData() } as const;
+  const isAllClear = (span: Span): boolean =>
+    typeof span === 'object' && 'icon' in span && span.tone === 'ok';
+  return { ...tile, value: tile.value.map((span) => (isAllClear(span) ? stale : span)) };
+}
+
 function guestList(outcomes: readonly GuestOutcome[], { guestId }: PredictionContext): Block {
   if (outcomes.length === 0) return text(messages.noGuestsAffected());
   const guestLink = ({ id, name }: GuestOutcome): Line => {
@@ -124,7 +137,8 @@ function guestList(outcomes: readonly GuestOutcome[], { guestId }: PredictionCon
   };
 }
 
-function nodeList(columns: readonly NodeColumn[], { nodeId }: PredictionContext): Block {
+function nodeList(columns: readonly NodeColumn[], context: PredictionContext): Block {
+  const { nodeId } = context;
   const percent = (ratio: number | null): string =>
     ratio === null ? messages.unknownValue() : formatPercent(ratio);
   return {
@@ -140,7 +154,7 @@ function nodeList(columns: readonly NodeColumn[], { nodeId }: PredictionContext)
     rows: columns.map(({ node, state, load }) => ({
       cells: [
         [linkTo(nodeId(node), nameText(node))],
-        [{ state: withHealthyTone(state) }],
+        [{ state: isCurrent(context) ? withHealthyTone(state) : state }],
         ...(load === null
           ? ['–', '–', '–']
           : [

@@ -10,6 +10,7 @@ export const predictionPageMessages = defineMessages('predictionPage', {
   clusterNotConnected: 'No prediction is available because this cluster is not connected.',
   clusterUnknown: 'No data is available for this cluster.',
   ageNotReported: 'The age of this data was not reported.',
+  basedOnStaleData: 'Based on stale data',
   copyAsText: 'Copy as Text',
   concerns: 'Concerns',
   selectMaintenanceNode: 'Node to take out of service',

@@ -96,13 +96,24 @@ describe('the summary of the guest page', () => {
     ]);
   });
 
-  it('names who last changed the guest, unless tasks may be missing', async () => {
+  it('names who last changed the guest, and says if tasks may be missing', async () => {
     const lastTask = messagePattern(messages.taskByUser, {
       task: guestTaskMessages.reboot(),
       user: /mira.*/,
     });
     assert.match(pageText(await open()), lastTask);
-    assert.doesNotMatch(pageText(await open({ detail: { tasksError: buildError() } })), lastTask);
+    assert.match(
+      pageText(await open({ detail: { tasksError: buildError() } })),
+      messagePattern(messages.sectionUnavailable),
+    );
+  });
+
+  it('does not show a backup job as OK if its backups are gone', async () => {
+    const jobs = [{ id: 'nightly', state: 'ok', storage: 'pbs' }];
+    const coverage = { cluster: 'prod', vmid: 101, state: 'ok', jobs };
+    const missing = messagePattern(messages.backupMissing);
+    assert.match(pageText(await open({ backups: { coverage, backups: [] } })), missing);
+    assert.doesNotMatch(pageText(await open({ backups: { coverage } })), missing);
   });
 });
 

@@ -1,0 +1,100 @@
+import { setTimeout as pause } from 'node:timers/promises';
+import { systemClock } from '../../src/base/clock.ts';
+import { DisposableStore } from '../../src/base/lifecycle.ts';
+import { meSchema } from '../../src/contract/intent/identity.ts';
+import type { FleetModel } from '../../src/domain/fleet/fleetModel.ts';
+import { FindingsMonitor } from '../../src/domain/prediction/findingsMonitor.ts';
+import { precomputeExpectedGuests } from '../../src/domain/prediction/precomputeExpectedGuests.ts';
+import { PredictionMonitor } from '../../src/domain/prediction/predictionMonitor.ts';
+import { openAlarmsPage } from '../../src/ui/alarms/alarmsPage.ts';
+import { openGuestsPage } from '../../src/ui/guestTable/guestsPage.ts';
+import { openOverviewPage } from '../../src/ui/overview/overviewPage.ts';
+import type { OpenPage } from '../../src/ui/pages/pageController.ts';
+import { PageDiffer } from '../../src/ui/pages/pageDiffer.ts';
+import { paletteContext } from '../../src/ui/palette/paletteContext.ts';
+import { summarizeQuorum } from '../../src/ui/quorum/quorumSummary.ts';
+import { createFleetTree } from '../../src/ui/tree/fleetTree.ts';
+import { buildError, buildOfflineNode } from '../support/fleetBuilders.ts';
+import { watchEventLoop } from './eventLoopWatch.ts';
+import type { Figure } from './figure.ts';
+import { createLargeFleet } from './largeFleet.ts';
+
+/** How long the event loop is watched after each event, which covers the work that the event has deferred. */
+const settleMs = 5_000;
+
+/** Starts what runs in every window: the tree, the status bar, the Command Palette's context and the predictions. */
+function startViews(model: FleetModel, disposables: DisposableStore): void {
+  const tree = disposables.add(createFleetTree(model, systemClock));
+  const drawTree = (): void => {
+    for (const id of tree.children(null)) tree.row(id);
+  };
+  tree.onDidChange(drawTree);
+  model.onDidChange(() => {
+    summarizeQuorum(model, Date.now());
+    paletteContext(model, Date.now());
+  });
+  disposables.add(precomputeExpectedGuests(model, systemClock));
+  disposables.add(new PredictionMonitor(model, systemClock));
+  disposables.add(new FindingsMonitor(model, systemClock, () => 60_000));
+  drawTree();
+}
+
+function showPage(open: OpenPage, pageKey: string, model: FleetModel, disposables: DisposableStore): void {
+  const page = open(pageKey, { model, clock: systemClock, run: async () => {}, copy: async () => {} });
+  if (page === null) throw new Error(`The page key ${pageKey} is invalid.`);
+  const differ = new PageDiffer();
+  const send = (): unknown => JSON.stringify(differ.next(page.about, page.build(Date.now()), Date.now()));
+  disposables.add(page).onDidChange(send);
+  page.setVisible?.(true);
+  send();
+}
+
+/**
+ * Measures how long the extension blocks the event loop with 100 clusters of 1,000 guests while three pages are open.
+ * The `fleet` benchmark covers loading the fleet from a real aggregator.
+ */
+export async function measureEventLoop(): Promise<Figure[]> {
+  const { model, connection, keys, changeLoad } = createLargeFleet();
+  const disposables = new DisposableStore();
+  const { state: live } = connection;
+  const events: Readonly<Record<string, () => unknown>> = {
+    'opening the Overview': () => showPage(openOverviewPage, '', model, disposables),
+    'opening Alarms': () => showPage(openAlarmsPage, '', model, disposables),
+    'opening Guests': () => showPage(openGuestsPage, '{"preset":"topCpu"}', model, disposables),
+    'a change of permissions': () =>
+      model.setPermissions('bench', {
+        me: meSchema.parse({ permissions: ['operate_guests'], writable_clusters: keys }),
+        supportsChanges: true,
+        connectionName: 'bench',
+        clusterNameOf: (key) => key,
+      }),
+    'load updates': changeLoad,
+    'a node failure in 20 clusters': async () => {
+      for (const cluster of keys.slice(0, 20)) {
+        connection.change({ nodes: [buildOfflineNode('pve4', Date.now(), { cluster })] }, [], Date.now());
+        await pause(20);
+      }
+    },
+    'losing the aggregator': () => connection.setState({ kind: 'halted', error: buildError() }),
+    'reconnecting to it': () => connection.setState(live),
+  };
+  try {
+    startViews(model, disposables);
+    await pause(3 * settleMs);
+    const figures: Figure[] = [];
+    for (const [name, run] of Object.entries(events)) {
+      const stopWatching = watchEventLoop();
+      await run();
+      await pause(settleMs);
+      const { delayMs, cpuMs } = stopWatching();
+      figures.push(
+        { name: `100 × 1,000 guests: event-loop delay, ${name}`, value: delayMs, unit: 'ms', goal: 200 },
+        { name: '  most CPU time in one turn', value: cpuMs, unit: 'ms' },
+      );
+    }
+    return figures;
+  } finally {
+    disposables.dispose();
+    model.dispose();
+  }
+}

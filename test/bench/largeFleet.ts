@@ -1,0 +1,35 @@
+import { setTimeout as pause } from 'node:timers/promises';
+import { systemClock } from '../../src/base/clock.ts';
+import { FleetModel } from '../../src/domain/fleet/fleetModel.ts';
+import { buildCluster, FakeConnection, joinFleets } from '../support/fleetBuilders.ts';
+import { buildGuestFleet, serveGuestDetails } from '../support/guestFleet.ts';
+
+/** The size that the extension is designed for. */
+export const size = { clusters: 100, guests: 1_000 };
+
+/** Creates the fleet. Its server responds in a later turn of the event loop, as a real one does. */
+export function createLargeFleet() {
+  const keys = Array.from({ length: size.clusters }, (_unused, index) => `c${index}`);
+  const connection = new FakeConnection();
+  const clusters = () =>
+    keys.map((key) => buildCluster(key, { freshness: { lastSuccessMs: Date.now(), intervalMs: 600_000 } }));
+  connection.show(
+    { ...joinFleets(...keys.map((key) => buildGuestFleet(key, size.guests))), clusters: clusters() },
+    Date.now(),
+  );
+  serveGuestDetails(connection);
+  const read = connection.read.bind(connection);
+  connection.read = (...args) => pause(5).then(() => read(...args));
+  const model = new FleetModel(systemClock);
+  model.setConnections([{ id: 'bench', name: 'bench', kind: 'aggregator', tls: null, connection }]);
+  /** Changes the load of every third guest, one cluster at a time. */
+  const changeLoad = async (): Promise<void> => {
+    for (const key of keys) {
+      const guests = connection.store.recordsOf(key, 'guests').filter(({ vmid }) => vmid % 3 === 0);
+      const changed = guests.map((guest) => ({ ...guest, cpuRatio: ((guest.cpuRatio ?? 0) + 0.37) % 1 }));
+      connection.change({ guests: changed }, [], Date.now());
+      await pause(20);
+    }
+  };
+  return { model, connection, keys, changeLoad };
+}
