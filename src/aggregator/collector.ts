@@ -1,6 +1,7 @@
 import type { Event } from '../base/event.ts';
 import type { Disposable } from '../base/lifecycle.ts';
 import type { Suppressions } from '../contract/model/acknowledgement.ts';
+import type { Cluster } from '../contract/model/cluster.ts';
 import type { ClusterAddresses } from '../contract/model/clusterAddresses.ts';
 import type { FleetDelta, FleetRecords, FleetSnapshot } from '../contract/model/fleet.ts';
 import type { FleetError } from '../contract/model/fleetError.ts';
@@ -111,6 +112,8 @@ export interface FleetCollector extends Disposable {
   recordTasks(clusterKey: string, result: ListResult): void;
   /** Stores acknowledgements, silences and marks in a cluster's record. */
   setSuppressions(clusterKey: string, suppressions: Suppressions): void;
+  /** Stores the rolling update that needs a user in a cluster's record, or removes it. */
+  setStoppedRollingUpdate(clusterKey: string, run: Cluster['stoppedRollingUpdate']): void;
   /**
    * Reads a guest's details from the node in its record, so call `ensureFresh` first. Returns `null` for an unknown
    * key.

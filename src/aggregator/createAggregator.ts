@@ -24,6 +24,7 @@ import type { KeyRing } from './identity/keyRing.ts';
 import type { NotificationService } from './notifications/notificationService.ts';
 import type { Plugin } from './plugin/plugin.ts';
 import { registerPluginRoutes } from './plugin/registerPluginRoutes.ts';
+import type { RollingService } from './rolling/rollingService.ts';
 import { AccessCheck } from './serve/access/accessCheck.ts';
 import { requireRouteScope } from './serve/access/clusterScope.ts';
 import { presentedKey } from './serve/access/presentedKey.ts';
@@ -46,6 +47,7 @@ import { registerMetricsRoutes } from './serve/metricsRoutes.ts';
 import { type FindSyncService, registerNetBoxRoutes } from './serve/netboxRoutes.ts';
 import { readPredictionSnapshot } from './serve/readPredictionSnapshot.ts';
 import { notFound, permissionMissing, ReplyError, storeFailure } from './serve/replyError.ts';
+import { registerRollingRoutes } from './serve/rollingRoutes.ts';
 import { type AnyRoute, RouteRegistrar } from './serve/routeRegistrar.ts';
 import { registerSettingsRoutes } from './serve/settingsRoutes.ts';
 import { registerOffMarkRoutes, registerSilenceRoutes } from './serve/silenceRoutes.ts';
@@ -93,6 +95,8 @@ export interface AggregatorOptions {
   readonly keys: ApiKeyVerifier;
   /** The services that can make changes. `null` on a read-only aggregator. */
   readonly writeServices: WriteServices | null;
+  /** Without it, there are no routes for rolling updates. The caller disposes of it. */
+  readonly rolling?: RollingService | null;
   /** Returns the NetBox sync service. Omit it if NetBox cannot be configured. The caller disposes of the service. */
   readonly netbox?: FindSyncService | null;
   /** The backend for the NetBox plugin. Omit it if there is no store. */
@@ -269,17 +273,25 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
     intent.readSnapshot = (key, vmids) =>
       readPredictionSnapshot(snapshotSource, key, [], ({ vmid }) => vmids.has(vmid));
     registerGuidedChangeRoutes(registrar, intent);
+    const reverifyIdentity = async ({ headers }: FastifyRequest): Promise<KeyIdentity | null> => {
+      const presented = presentedKey(headers);
+      return presented === undefined ? null : options.keys.verify(presented, true);
+    };
     registerIntentRoutes(registrar, {
       intent,
       streams: runStreams,
       readSnapshot: (key, node) => readPredictionSnapshot(snapshotSource, key, [node]),
       pluginChanges: plugin?.changes,
       pluginDeletions: plugin?.deletions,
-      reverifyIdentity: async ({ headers }) => {
-        const presented = presentedKey(headers);
-        return presented === undefined ? null : options.keys.verify(presented, true);
-      },
+      reverifyIdentity,
     });
+    if (options.rolling != null)
+      registerRollingRoutes(registrar, {
+        rolling: options.rolling,
+        store: store.rolling,
+        intent,
+        reverifyIdentity,
+      });
     registerSettingsRoutes(registrar, store.settings, intent.clusters);
     registerAuditRoutes(registrar, store.audit);
     if (alarms !== undefined && options.suppressions !== undefined) {

@@ -43,7 +43,10 @@ import { transientOutboxStore } from './notifications/outboxStore.ts';
 import { Plugin } from './plugin/plugin.ts';
 import type { RegisteredNetBox } from './plugin/pluginNetBox.ts';
 import { RegisteredSyncService } from './plugin/registeredSyncService.ts';
+import { createClusterLookup } from './rolling/rollingClusters.ts';
+import { RollingService } from './rolling/rollingService.ts';
 import type { HostPolicy } from './serve/access/sameSite.ts';
+import { readPredictionSnapshot } from './serve/readPredictionSnapshot.ts';
 import { warmUpPrediction } from './serve/warmUpPrediction.ts';
 import { AcknowledgementCleaner } from './silences/acknowledgementCleaner.ts';
 import { SuppressionPublisher } from './silences/suppressionPublisher.ts';
@@ -222,6 +225,28 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
     configuredSync === null || writeServices === null
       ? null
       : syncAfterRuns(writeServices.intent, configuredSync, logger);
+  const rolling =
+    writeServices &&
+    new RollingService({
+      intent: writeServices.intent,
+      store: writeServices.store.rolling,
+      journal: writeServices.store.audit,
+      findActorByKey: createActorLookup(configuredKeys, writeServices.store.keys, clock),
+      clusterOf: createClusterLookup({
+        ...{ intent: writeServices.intent, kernels: writeServices.store.kernels, collector, alarms, clock },
+        readSnapshot: (key, node) =>
+          readPredictionSnapshot(
+            { collector, maxAgeMs: config.pollIntervalMs, waitMs: input.fleetTimeoutMs ?? 2_000 },
+            key,
+            [node],
+          ),
+      }),
+      owner: writeServices.store.processId,
+      pollMs: Math.min(config.pollIntervalMs / 2, 2 * (input.taskPollIntervalMs ?? 1_000)),
+      ...{ collector, clock, logger },
+    });
+  // A paused run must raise its alarm before the first notification is evaluated.
+  await rolling?.continueRuns();
   const notifications = new NotificationService({
     alarms,
     polling: fleetPolling(collector, clock, () => config.pollIntervalMs),
@@ -234,6 +259,7 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
   await notifications.update(config.notifications);
   const aggregator = createAggregator({
     ...options,
+    rolling,
     notifications,
     clock,
     collector,
@@ -292,6 +318,7 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
       configuredSync?.dispose();
       registeredSync?.dispose();
       await Promise.all([notifications.dispose(), aggregator.dispose()]);
+      await rolling?.dispose();
       await writeServices?.intent.dispose();
       writeServices?.keyRing.dispose();
       writeServices?.bootstrapSecret?.dispose();

@@ -25,6 +25,7 @@ import { measureOverview } from './overviewBench.ts';
 import { measurePage } from './pageBench.ts';
 import { measurePredictions } from './predictionBench.ts';
 import { measureRestart } from './restartBench.ts';
+import { measureRollingUpdates } from './rollingBench.ts';
 import { measureSizes } from './sizeBench.ts';
 import { measureStorageRequestRate } from './storageRequestBench.ts';
 
@@ -35,6 +36,7 @@ const measures = {
   connections: measureConnections,
   intent: measureIntent,
   operate: measureOperate,
+  rolling: measureRollingUpdates,
   limits: measureLimits,
   netbox: measureNetBox,
   ha: measureHaEngine,

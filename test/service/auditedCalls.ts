@@ -132,6 +132,7 @@ export const auditedCalls: Readonly<Record<string, AuditedCall>> = {
   'DELETE /nodes/{node}/tasks/{upid}': {},
   'POST /nodes/{node}/status': { sends: ['command'] },
   'POST /nodes/{node}/wakeonlan': {},
+  'PUT /cluster/ceph/flags/{flag}': { sends: ['value'] },
 
   'POST /cluster/ha/resources': {
     sends: ['sid', ...resourceSettings],

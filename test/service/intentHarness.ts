@@ -11,6 +11,8 @@ import type { AggregatorConfigInput } from '../../src/contract/aggregatorConfig.
 import { permissions } from '../../src/contract/intent/permissions.ts';
 import { enableWritesPhrase } from '../../src/contract/intent/settings.ts';
 import { type Simulator, startSimulator } from '../../src/simulator/simulator.ts';
+import { defaultClusterSpecs } from '../../src/simulator/world/defaultWorld.ts';
+import { generateClusterSpecs } from '../../src/simulator/world/generatedClusters.ts';
 import { configFor } from './harness.ts';
 
 export const people = {
@@ -52,6 +54,8 @@ export interface IntentServiceOptions {
   readonly logger?: Logger;
   /** Simulated clusters; `admin` and `guest` are for the first. Default: lab. */
   readonly clusters?: readonly ['lab', ...string[]];
+  /** Adds the cluster `rack`: three nodes with Ceph, and one VM on `rack-n01`. */
+  readonly hasRack?: boolean;
   /** The NetBox that the aggregators sync to. */
   readonly netbox?: AggregatorConfigInput['netbox'];
   readonly pollIntervalMs?: number;
@@ -63,11 +67,15 @@ export interface IntentServiceOptions {
   readonly taskTimeoutMs?: number;
 }
 
+const rack = generateClusterSpecs({ clusterNames: ['rack'], nodes: 3, guests: 1, ha: 0, releases: ['9.2'] });
+
 export async function startIntentService(options: IntentServiceOptions = {}): Promise<IntentService> {
   const folder = mkdtempSync(path.join(tmpdir(), 'proxbox-intent-'));
   const store = options.store ?? { kind: 'sqlite', file: path.join(folder, 'store.db') };
+  const clusters: readonly string[] = options.clusters ?? ['lab'];
   const simulator = await startSimulator({
-    clusters: [...(options.clusters ?? ['lab'])],
+    clusters: [...clusters],
+    ...(options.hasRack === true ? { specs: [...defaultClusterSpecs(false).filter(({ name }) => clusters.includes(name)), ...rack] } : {}),
     calm: true,
     speed: 200,
   });

@@ -57,6 +57,7 @@ class WriteExerciser {
     await this.#interruptions();
     await this.#haGroups();
     await this.#consoles();
+    await this.#rollingUpdate();
     await this.#nodes();
   }
 
@@ -172,6 +173,19 @@ class WriteExerciser {
     }
   }
 
+  /** Runs a rolling reboot of an empty node with Ceph. */
+  async #rollingUpdate(): Promise<void> {
+    const request = { cluster: 'rack', mode: 'reboot', nodes: ['rack-n02'] };
+    const { body } = await this.#service.request('mira', 'POST', '/rolling-updates/preview', request);
+    const start = { run_uuid: 'audit', cluster: 'rack', preview_id: body.preview_id };
+    const { status, text } = await this.#service.request('mira', 'POST', '/rolling-updates', start);
+    assert.equal(status, 202, text);
+    await eventually(
+      () => this.#service.request('mira', 'GET', '/rolling-updates/audit'),
+      (run) => run.body.state === 'succeeded',
+    );
+  }
+
   async #nodes(): Promise<void> {
     const node = 'pve3';
     Object.assign(worldOf(this.#service, 'lab').nodes.get(node) ?? {}, { wakeOnLanMac: '02:00:00:00:00:03' });
@@ -217,8 +231,8 @@ describe('the write calls that Proxmox receives', () => {
   let exerciser: WriteExerciser;
   before(async function () {
     this.timeout(240_000);
-    service = await startIntentService({ clusters: ['lab', 'prod'] });
-    await enableWrites(service, ['lab', 'prod']);
+    service = await startIntentService({ clusters: ['lab', 'prod'], hasRack: true });
+    await enableWrites(service, ['lab', 'prod', 'rack']);
     exerciser = new WriteExerciser(service);
     await exerciser.run();
   });

@@ -167,6 +167,13 @@ export class ClusterCollector {
       this.#updateCluster(suppressions);
   }
 
+  /** Sets the rolling update that needs a user. It persists across rounds. Returns whether it has changed. */
+  setStoppedRollingUpdate(stoppedRollingUpdate: Cluster['stoppedRollingUpdate']): boolean {
+    if (deepEqual(this.#records.clusters[0]?.stoppedRollingUpdate, stoppedRollingUpdate)) return false;
+    this.#updateCluster({ stoppedRollingUpdate });
+    return true;
+  }
+
   /** Sets the alarm thresholds. They persist across rounds. */
   setThresholds(thresholds: Thresholds): void {
     if (!deepEqual(this.#records.clusters[0]?.thresholds, thresholds)) this.#updateCluster({ thresholds });

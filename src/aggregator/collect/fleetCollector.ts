@@ -368,6 +368,10 @@ export function createFleetCollector(options: FleetCollectorOptions): MutableFle
       member.collector.setSuppressions(suppressions);
       publish(member);
     },
+    setStoppedRollingUpdate(clusterKey, run) {
+      const member = memberOf(clusterKey);
+      if (member?.collector.setStoppedRollingUpdate(run) === true) publish(member);
+    },
     async guestDetail(clusterKey, vmid, timeframe) {
       const member = memberOf(clusterKey);
       return member === undefined ? null : readGuestDetail(member.collector, vmid, timeframe, clock);

@@ -370,6 +370,21 @@ export interface AlarmOccurrencesTable {
   alarm_json: string;
 }
 
+/** The rolling updates. At most one per cluster has no end. */
+export interface RollingUpdatesTable {
+  run_uuid: string;
+  cluster: string;
+  /** Distinguishes a repeated request from a different one with the same ID. */
+  request_hash: string;
+  state_json: string;
+  /** Increases with every change of the state or the owner. */
+  version: number;
+  lease_owner: string | null;
+  lease_expires_at_ms: number;
+  created_at_ms: number;
+  ended_at_ms: number | null;
+}
+
 export interface StoreSchema {
   alarm_occurrences: AlarmOccurrencesTable;
   /** What the alarm rules have observed about each cluster and need after a restart. */
@@ -384,6 +399,7 @@ export interface StoreSchema {
   intent_run_items: IntentRunItemsTable;
   intent_run_events: IntentRunEventsTable;
   migration_claims: MigrationClaimsTable;
+  rolling_updates: RollingUpdatesTable;
   deletion_requests: DeletionRequestsTable;
   deletion_history: DeletionHistoryTable;
   timeline_lanes: TimelineLanesTable;

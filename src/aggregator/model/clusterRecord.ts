@@ -67,6 +67,7 @@ export function buildCluster(
     ceph: context.ceph ?? null,
     certificateEndMs: context.metadata.certificates?.endMs ?? null,
     certificateNode: context.metadata.certificates?.endNode ?? null,
+    ...(previous?.stoppedRollingUpdate && { stoppedRollingUpdate: previous.stoppedRollingUpdate }),
     thresholds: previous?.thresholds ?? defaultThresholds,
     acknowledgements: previous?.acknowledgements ?? [],
     silences: previous?.silences ?? [],

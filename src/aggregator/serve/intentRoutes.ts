@@ -74,15 +74,6 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
   const { intent, streams, reverifyIdentity } = options;
   const actorOf = (request: FastifyRequest): IntentActor =>
     toActor(identityOf(request), () => reverifyIdentity(request));
-  const translateErrors =
-    <Input, Result>(handler: (input: Input, request: FastifyRequest) => Promise<Result>) =>
-    async (input: Input, request: FastifyRequest): Promise<Result> => {
-      try {
-        return await handler(input, request);
-      } catch (error) {
-        throw error instanceof ChangeRejectedError ? toReplyError(error) : error;
-      }
-    };
   const clusterOf = (selector: ClusterSelector, request: FastifyRequest): IntentCluster =>
     intent.resolveCluster(selector, identityOf(request));
   /** Returns the plugin's handler for a request from the NetBox plugin, unless the request selects its cluster by key. */
@@ -375,6 +366,19 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
   );
 }
 
+/** Wraps a handler, so that a rejected change becomes its response. */
+export function translateErrors<Input, Result>(
+  handler: (input: Input, request: FastifyRequest) => Promise<Result>,
+): (input: Input, request: FastifyRequest) => Promise<Result> {
+  return async (input, request) => {
+    try {
+      return await handler(input, request);
+    } catch (error) {
+      throw error instanceof ChangeRejectedError ? toReplyError(error) : error;
+    }
+  };
+}
+
 /** Whether the NetBox plugin sent a request. Its changes name NetBox objects in any cluster, so a limited key is rejected. */
 function isFromPlugin(request: FastifyRequest): boolean {
   const identity = identityOf(request);
@@ -384,7 +388,7 @@ function isFromPlugin(request: FastifyRequest): boolean {
 }
 
 /** Builds the actor from the API key alone. Nothing else in a request affects it. */
-function toActor(identity: KeyIdentity, reverify: () => Promise<KeyIdentity | null>): IntentActor {
+export function toActor(identity: KeyIdentity, reverify: () => Promise<KeyIdentity | null>): IntentActor {
   const { actor, id, permissions, issuedBy, issuers } = identity;
   return {
     actor,

@@ -1,7 +1,7 @@
 import type { Guest } from '../../contract/model/guest.ts';
 import type { ClusterSnapshot } from '../../ha/prediction/clusterSnapshot.ts';
 import type { FleetCollector } from '../collector.ts';
-import { toClusterSnapshot } from './toClusterSnapshot.ts';
+import { toClusterSnapshot } from '../model/toClusterSnapshot.ts';
 
 /** How long a prediction waits for guest configurations and Ceph. Late data counts as unknown. */
 const inputsTimeoutMs = 1_500;

@@ -4,7 +4,7 @@ import type { ClusterSnapshot } from '../../ha/prediction/clusterSnapshot.ts';
 import { sidOf } from '../../ha/prediction/guestIds.ts';
 import { whatIf } from '../../ha/prediction/whatIf.ts';
 import type { FleetCollector } from '../collector.ts';
-import { toClusterSnapshot } from './toClusterSnapshot.ts';
+import { toClusterSnapshot } from '../model/toClusterSnapshot.ts';
 
 /**
  * The number of HA resources in the sample, small enough for a few milliseconds per run. Smaller clusters need no

@@ -23,6 +23,7 @@ import { silenceTables } from './migrations/018Silences.ts';
 import { notificationTables } from './migrations/019Notifications.ts';
 import { keyClusters } from './migrations/020KeyClusters.ts';
 import { placementInputTable } from './migrations/021PlacementInputs.ts';
+import { rollingUpdateTable } from './migrations/022RollingUpdates.ts';
 import { kernelObservationTable } from './migrations/025KernelObservations.ts';
 import { StoreError } from './storeError.ts';
 import { storeMessages } from './storeMessages.ts';
@@ -51,6 +52,7 @@ function migrationsOf(dialect: Dialect): Record<string, Migration> {
     '019Notifications': { up: notificationTables },
     '020KeyClusters': { up: keyClusters },
     '021PlacementInputs': { up: placementInputTable },
+    '022RollingUpdates': { up: rollingUpdateTable },
     '025KernelObservations': { up: kernelObservationTable },
   };
 }

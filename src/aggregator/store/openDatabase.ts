@@ -14,10 +14,9 @@ import { kernelRepository } from './kernelRepository.ts';
 import { migrate } from './migrations.ts';
 import { outboxRepository } from './outboxRepository.ts';
 import { placementRepository } from './placementRepository.ts';
-
 import { planRepository } from './planRepository.ts';
-
 import { pluginRepository } from './pluginRepository.ts';
+import { rollingRepository } from './rollingRepository.ts';
 import { runRepository } from './runRepository.ts';
 import { settingsRepository } from './settingsRepository.ts';
 import { silenceRepository } from './silenceRepository.ts';
@@ -63,6 +62,7 @@ export async function openDatabase(
     history: historyRepository(db, clock),
     alarms: alarmRepository(db),
     placement: placementRepository(db),
+    rolling: rollingRepository(db),
     kernels: kernelRepository(db),
     plugin: pluginRepository({ db, clock, audit }),
     acknowledgements: acknowledgementRepository(db),

@@ -13,6 +13,7 @@ import type { KernelObservations } from '../updates/pinnedKernel.ts';
 import type { AcknowledgementRepository } from './acknowledgementRepository.ts';
 import type { IntentStore } from './intentStore.ts';
 import type { PluginRepository } from './pluginRecord.ts';
+import type { RollingStore } from './rollingRepository.ts';
 import type { SettingsRepository } from './settingsRepository.ts';
 import type { SilenceRepository } from './silenceRepository.ts';
 import type { StoreClock } from './storeClock.ts';
@@ -44,6 +45,7 @@ export interface Store extends IntentStore {
   readonly alarms: AlarmStore;
   readonly placement: PlacementRepository;
   readonly kernels: KernelObservations;
+  readonly rolling: RollingStore;
   readonly plugin: PluginRepository;
   readonly outbox: OutboxStore;
   readonly acknowledgements: AcknowledgementRepository;

@@ -228,6 +228,17 @@ export const clusterSchema = z.object({
   configProgress: z.object({ loaded: z.number(), total: z.number() }).optional().catch(undefined),
   /** `null` if the cluster does not use Ceph. */
   ceph: cephSchema.nullable().catch(null).default(null),
+  /** Present while a rolling update is paused, or has been waiting for long. */
+  stoppedRollingUpdate: z
+    .object({
+      runUuid: z.string(),
+      node: z.string(),
+      isPaused: z.boolean(),
+      reason: z.string(),
+      sinceMs: z.number(),
+    })
+    .optional()
+    .catch(undefined),
   /** The alarm thresholds from the server's configuration. */
   thresholds: thresholdsSchema.catch(defaultThresholds).default(defaultThresholds),
   ...suppressionsSchema.shape,

@@ -22,6 +22,12 @@ export const rollingPreviewRequestSchema = z.strictObject({
     .boolean()
     .optional()
     .describe('Also reboots the nodes that need no reboot after their update. Implied by the mode `reboot`.'),
+  accept_risks: z
+    .boolean()
+    .optional()
+    .describe(
+      'Migrates the guests whose best target has a risk, such as little memory, instead of shutting them down.',
+    ),
 });
 export type RollingPreviewRequest = z.infer<typeof rollingPreviewRequestSchema>;
 

@@ -77,6 +77,7 @@ const inputsByKind: Partial<Record<AlarmKind, AlarmInputs>> = {
   nodeLost: { sections: ['status', 'haStatus'], coversOfflineNodes: true },
   plannedOutage: { sections: ['status', 'haStatus'], coversOfflineNodes: true },
   evaluationFailed: { sections: [] },
+  rollingUpdatePaused: { sections: [], worksWithoutQuorum: true },
   nodeFlapping: { sections: ['status'], coversOfflineNodes: true },
   partUnread: { sections: [...haSections, 'haRules', 'haGroups'] },
   statusUnavailable: { sections: ['resources'] },

@@ -133,6 +133,8 @@ const definitions = {
   nodeExhausted: { escalates: true, notification: { kind: 'capacity', settleMs: 0 } },
   // An online node reports no statistics or no LRM status.
   nodeSilent: { channelSettleMs: 60_000 },
+  // A rolling update is paused, or has been waiting for long.
+  rollingUpdatePaused: { isUrgentWarning: true, notification: { kind: 'node', settleMs: 0 } },
   // A bug in a rule or a prediction prevented part of the cluster's evaluation.
   evaluationFailed: { isUrgentWarning: true },
   // An alarm that a server raised about itself, or one of a kind that only a newer server knows.

@@ -18,6 +18,7 @@ import { quorumAlarms, voteAlarms } from './quorumAlarms.ts';
 import { replicationAlarms } from './replicationAlarms.ts';
 import { returnedNodeAlarms } from './returnedNodeAlarms.ts';
 import { riskAlarms } from './riskAlarms.ts';
+import { rollingUpdateAlarms } from './rollingUpdateAlarms.ts';
 import { stackAlarms, unhealthyNodeAlarms } from './stackAlarms.ts';
 import { backupAlarms, certificateAlarms } from './upkeepAlarms.ts';
 
@@ -54,6 +55,7 @@ export function clusterAlarms(source: AlarmSource, clusterId: string, nowMs: num
     quorumAlarms,
     connectivityAlarms,
     flappingAlarms,
+    rollingUpdateAlarms,
     ...(input?.context.lastKnown === null ? currentDataRules : []),
   ];
   const alarms =

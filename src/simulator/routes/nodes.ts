@@ -92,7 +92,7 @@ export const nodeRoutes: readonly Route[] = [
     if (!hasPrivilege('/', 'Sys.Audit')) return reply(options);
     options.mac_prefix = 'BC:24:11';
     options.migration = { type: 'secure' };
-    options.ha = { shutdown_policy: 'conditional' };
+    options.ha = { shutdown_policy: cluster.shutdownPolicy };
     if (cluster.scheduler !== 'basic') options.crs = { ha: cluster.scheduler };
     return reply(options);
   }),

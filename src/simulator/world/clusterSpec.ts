@@ -46,6 +46,7 @@ export interface ClusterSpec {
   readonly configVersion?: number;
   readonly utcOffsetMinutes?: number;
   readonly scheduler?: SimCluster['scheduler'];
+  readonly shutdownPolicy?: SimCluster['shutdownPolicy'];
   readonly tagColors?: SimCluster['tagColors'];
   readonly nodeVlans?: SimCluster['nodeVlans'];
   /** The initial HA master. Defaults to the first node. */
@@ -77,6 +78,7 @@ export function buildCluster(spec: ClusterSpec, random: Random, nowMs: number, s
     utcOffsetMinutes: spec.utcOffsetMinutes ?? 0,
     authority: '',
     scheduler: spec.scheduler ?? 'basic',
+    shutdownPolicy: spec.shutdownPolicy ?? 'conditional',
     tagColors: spec.tagColors ?? {},
     nodeVlans: spec.nodeVlans ?? [],
     bridgeNodes: new Map(),

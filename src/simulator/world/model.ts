@@ -291,6 +291,8 @@ export interface SimCluster {
   authority: string;
   /** Cluster resource scheduler: `basic`, `static` or `dynamic`. */
   readonly scheduler: 'basic' | 'static' | 'dynamic';
+  /** What HA does with its resources when their node shuts down. */
+  shutdownPolicy: 'conditional' | 'freeze' | 'failover' | 'migrate';
   /** Tag color overrides: `rrggbb`, optionally followed by a colon and the text color. */
   readonly tagColors: Readonly<Record<string, string>>;
   /** VLANs in which every node has an interface of its own. */

@@ -2,6 +2,7 @@ import { consoleRoutes } from '../consoles/consoleRoutes.ts';
 import { findRoute, prepareRoutes, type RouteMatch } from '../routes/routeTable.ts';
 import { backupRoute } from './backup.ts';
 import { bulkRoutes } from './bulk.ts';
+import { cephFlagRoute } from './cephFlags.ts';
 import { configRoutes } from './changeConfig.ts';
 import { cloneRoutes } from './cloneGuest.ts';
 import { createLxcRoute } from './createLxc.ts';
@@ -41,6 +42,7 @@ export const writeRoutes: readonly WriteRoute[] = [
   ...moveDiskRoutes,
   ...storageFileRoutes,
   ...nodePowerRoutes,
+  cephFlagRoute,
   ...haArmingRoutes,
   ...haResourceRoutes,
   ...haRuleRoutes,

@@ -117,14 +117,15 @@ export class Lab implements CleanupTarget {
   }
 
   /** Skips the current test if the drain node is running a guest that this run did not create. */
-  async requireFreeDrainNode(
-    context: Mocha.Context,
-    operations: readonly OperationName[] = [],
-  ): Promise<void> {
-    const { drainNode } = this.layout;
-    const foreign = (await runningGuests(this.pve, drainNode)).filter((vmid) => !this.owns(vmid));
+  requireFreeDrainNode(context: Mocha.Context, operations: readonly OperationName[] = []): Promise<void> {
+    return this.requireFreeNode(context, this.layout.drainNode, operations);
+  }
+
+  /** Skips the current test if a node is running a guest that this run did not create. */
+  async requireFreeNode(context: Mocha.Context, node: string, operations: readonly OperationName[] = []): Promise<void> {
+    const foreign = (await runningGuests(this.pve, node)).filter((vmid) => !this.owns(vmid));
     if (foreign.length > 0)
-      this.skip(context, `${drainNode} is running other guests (${foreign.join(', ')})`, operations);
+      this.skip(context, `${node} is running other guests (${foreign.join(', ')})`, operations);
   }
 }
 

@@ -30,6 +30,7 @@ const variables = z.object({
   BOOT_SECONDS: z.coerce.number().int().min(0).max(300).default(30),
   MAX_RUNNING: z.coerce.number().int().min(3).max(50).default(8),
   DRAIN_NODE: z.string().optional(),
+  ROLLING_NODES: z.enum(['drain-node', 'all']).default('drain-node'),
   NODE_POWER: z.enum(['none', 'reboot', 'wake-on-lan']).default('none'),
 });
 
@@ -50,6 +51,8 @@ export interface Settings {
   readonly bootSeconds: number;
   readonly maxRunning: number;
   readonly drainNode: string | undefined;
+  /** Whether the rolling reboot covers every node, instead of only the drain node. */
+  readonly rebootsAllNodes: boolean;
   readonly nodePower: 'none' | 'reboot' | 'wake-on-lan';
 }
 
@@ -95,6 +98,7 @@ export function readSettings(env: Readonly<Record<string, string | undefined>>):
     bootSeconds: data.BOOT_SECONDS,
     maxRunning: data.MAX_RUNNING,
     drainNode: data.DRAIN_NODE,
+    rebootsAllNodes: data.ROLLING_NODES === 'all',
     nodePower: data.NODE_POWER,
   };
 }

@@ -46,6 +46,7 @@ export function simulatedSettings({ name, url, token, authority }: SimulatedClus
     bootSeconds: 0,
     maxRunning: 8,
     drainNode: undefined,
+    rebootsAllNodes: false,
     nodePower: 'wake-on-lan',
   };
 }

@@ -19,6 +19,7 @@ export async function undoMigrations({ db }: Store, from: '004' | '006'): Promis
     'alarm_occurrences',
     'alarm_rule_states',
     'placement_inputs',
+    'rolling_updates',
   ])
     await db.schema.dropTable(table).execute();
   await db.schema.dropIndex('intent_run_items_by_upid').execute();

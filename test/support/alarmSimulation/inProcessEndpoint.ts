@@ -64,7 +64,7 @@ export class InProcessEndpoint implements PveEndpoint {
       fault,
     });
     if (status === 200) return (JSON.parse(body) as { data: unknown }).data;
-    const code = status === 401 ? 'unauthorized' : 'httpError';
+    const code = status === 401 ? 'unauthorized' : status === 403 ? 'forbidden' : 'httpError';
     throw new HttpFailure(code, this.endpoint, reason, { httpStatus: status });
   }
 }

@@ -1,4 +1,5 @@
 import { AlarmEngine } from '../../../src/aggregator/alarms/alarmEngine.ts';
+import type { IntentCluster } from '../../../src/aggregator/changes/intentCluster.ts';
 import { PveClusterReader } from '../../../src/aggregator/collect/clusterReader.ts';
 import { EndpointSet } from '../../../src/aggregator/collect/endpointSet.ts';
 import {
@@ -14,7 +15,7 @@ import { transientOutboxStore } from '../../../src/aggregator/notifications/outb
 import { type Logger, nullLogger } from '../../../src/base/logger.ts';
 import type { FleetAlarm } from '../../../src/contract/model/fleetAlarm.ts';
 import type { PveParams } from '../../../src/pve/pveClient.ts';
-import { AccessControl } from '../../../src/simulator/auth.ts';
+import { AccessControl, type TokenPermission } from '../../../src/simulator/auth.ts';
 import { FaultRegistry } from '../../../src/simulator/faults/fault.ts';
 import { NodeApi } from '../../../src/simulator/nodeApi.ts';
 import type { WorldBehavior } from '../../../src/simulator/world/behavior.ts';
@@ -23,7 +24,7 @@ import { generateClusterSpecs } from '../../../src/simulator/world/generatedClus
 import type { SimCluster, SimGuest } from '../../../src/simulator/world/model.ts';
 import { createRandom, type Random } from '../../../src/simulator/world/random.ts';
 import type { ReleaseName } from '../../../src/simulator/world/release.ts';
-import { World } from '../../../src/simulator/world/world.ts';
+import { type LiveCluster, World } from '../../../src/simulator/world/world.ts';
 import { FakeClock } from '../fakeClock.ts';
 import { InProcessEndpoint } from './inProcessEndpoint.ts';
 
@@ -38,11 +39,16 @@ export interface WatchedClusterOptions {
   readonly ha?: number;
   readonly release?: ReleaseName;
   readonly addressing?: Addressing;
+  /** Divides the simulator's delays. */
+  readonly speed?: number;
+  /** The privileges of the aggregator's token. Default: all. */
+  readonly permissions?: readonly TokenPermission[];
   /** Changes the generated cluster before it is built. */
   readonly customize?: (spec: ClusterSpec) => ClusterSpec;
 }
 
 const clusterKey = 'sim';
+const tokenId = 'root@pam!test';
 const pollIntervalMs = 5_000;
 
 const backupStorage = {
@@ -94,13 +100,13 @@ export class WatchedCluster {
         .map(options.customize ?? ((spec) => spec)),
       clock,
       seed,
-      speed: 1,
+      speed: options.speed ?? 1,
       calm: true,
     });
     const cluster = this.#world.cluster(clusterKey);
     this.nodes = [...cluster.world.nodes.keys()];
     const access = new AccessControl(cluster.world.standalone ? null : clusterKey);
-    const token = access.setToken('root@pam!test');
+    const token = access.setToken(tokenId, options.permissions);
     const apis = [...cluster.world.nodes.values()].map(
       (node) => new NodeApi(node, { cluster, access, clock }),
     );
@@ -176,6 +182,17 @@ export class WatchedCluster {
   /** The true state of the cluster. */
   get truth(): SimCluster {
     return this.#world.cluster(clusterKey).world;
+  }
+
+  /** The simulated cluster with its tasks and writes. */
+  get live(): LiveCluster {
+    return this.#world.cluster(clusterKey);
+  }
+
+  /** The cluster as the services that change it see it. */
+  get intentCluster(): IntentCluster {
+    const { endpoints } = this.#reader;
+    return { key: clusterKey, endpointIds: [1], users: [tokenId], api: endpoints.changeClient, destroyer: endpoints };
   }
 
   /** The id of the cluster in the engine's model. */

@@ -42,6 +42,16 @@ export async function planDrain(
   clock: Clock,
   snapshot: ClusterSnapshot | null,
 ): Promise<DrainPlan | null> {
+  return (await assessDrain(api, node, clock, snapshot))?.plan ?? null;
+}
+
+/** Like {@link planDrain}, but also returns the guests that were not assessed because they are locked or unreadable. */
+export async function assessDrain(
+  api: ClusterApi,
+  node: string,
+  clock: Clock,
+  snapshot: ClusterSnapshot | null,
+): Promise<{ readonly plan: DrainPlan; readonly undeterminedVmids: ReadonlySet<number> } | null> {
   const probe = new ClusterProbe(api);
   const facts = await probe.facts();
   const found = facts.nodes.find(({ name }) => name === node);
@@ -82,12 +92,16 @@ export async function planDrain(
     }
     return { vmid, name, kind, ...assignment.decide(haSid(kind, vmid), found.targets) };
   });
-  return {
+  const plan = {
     node,
     steps: steps.sort((a, b) => stepOrder.indexOf(a.verb) - stepOrder.indexOf(b.verb)),
     stopped: guestsOnNode.length - running.length,
     warnings: snapshot === null ? [] : powerOffWarnings(snapshot, node),
   };
+  const undetermined = [...migrations].filter(
+    ([, found]) => typeof found === 'string' || found.lock !== null,
+  );
+  return { plan, undeterminedVmids: new Set(undetermined.map(([vmid]) => vmid)) };
 }
 
 /**

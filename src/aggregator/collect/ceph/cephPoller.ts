@@ -24,6 +24,8 @@ export interface CephPollerOptions {
   readonly get: CephGet;
   readonly clock: Clock;
   readonly changed: () => void;
+  /** Whether to read Ceph even if no storage uses it. */
+  readonly readsWithoutStorage?: boolean;
 }
 
 /**
@@ -33,6 +35,7 @@ export interface CephPollerOptions {
 export class CephPoller implements Disposable {
   readonly #clock: Clock;
   readonly #changed: () => void;
+  readonly #readsWithoutStorage: boolean;
   readonly #requests: CephRequests;
   readonly #reads: CephReads;
   readonly #timers = new Set<Disposable>();
@@ -47,7 +50,8 @@ export class CephPoller implements Disposable {
   #membership = '';
   #requestedAtMs = Number.NEGATIVE_INFINITY;
 
-  constructor({ get, clock, changed }: CephPollerOptions) {
+  constructor({ get, clock, changed, readsWithoutStorage = false }: CephPollerOptions) {
+    this.#readsWithoutStorage = readsWithoutStorage;
     this.#clock = clock;
     this.#changed = changed;
     this.#requests = new CephRequests(get, clock);
@@ -64,13 +68,15 @@ export class CephPoller implements Disposable {
    *
    * @param source identifies the endpoint that requests go to.
    */
-  observe({ clusters: [cluster], nodes, storages }: FleetRecords, source: string): void {
+  observe({ clusters: [cluster], nodes, storages }: Pick<FleetRecords, 'clusters' | 'nodes' | 'storages'>, source: string): void {
     const cephStorages = new Map(
       storages.filter(isCephStorage).map(({ name, type, content }) => [name, { name, type, content }]),
     );
     const wasWanted = this.#isWanted;
     this.#isWanted =
-      cephStorages.size > 0 || cluster?.missingRights?.some(({ part }) => part === 'storages') === true;
+      this.#readsWithoutStorage ||
+      cephStorages.size > 0 ||
+      cluster?.missingRights?.some(({ part }) => part === 'storages') === true;
     if (!this.#isWanted && !wasWanted) return;
     const online = nodes
       .filter((node) => node.online === true)

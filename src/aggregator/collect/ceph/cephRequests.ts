@@ -102,13 +102,18 @@ export class CephRequests {
   }
 }
 
+/** Returns whether an error means that the node that answered has no Ceph. */
+export function isCephAbsent(message: string): boolean {
+  return absentPattern.test(message);
+}
+
 function classify(thrown: unknown): CephFailure {
   if (!(thrown instanceof HttpFailure)) return { kind: 'error', error: collectMessages.unexpectedError() };
   const { code, httpStatus } = thrown;
   const error = plainText(thrown.message, 300);
   if (code === 'forbidden' || code === 'timeout') return { kind: code, error };
   if (httpStatus === 501) return { kind: 'notOffered', error };
-  if (absentPattern.test(error)) return { kind: 'absent', error };
+  if (isCephAbsent(error)) return { kind: 'absent', error };
   if (connectionCodes.has(code)) return { kind: 'connection', error };
   return { kind: timeoutPattern.test(error) ? 'timeout' : 'error', error };
 }

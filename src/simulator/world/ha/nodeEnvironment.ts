@@ -200,7 +200,7 @@ export class NodeEnvironment implements HaEnvironment {
   }
 
   datacenter(): Datacenter {
-    return { crs: { ha: this.#cluster.scheduler }, shutdownPolicy: null };
+    return { crs: { ha: this.#cluster.scheduler }, shutdownPolicy: this.#cluster.shutdownPolicy };
   }
 
   nodeVersion(): string {

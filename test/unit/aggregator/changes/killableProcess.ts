@@ -14,10 +14,16 @@ import type { MemoryJournal, MemoryStore } from './memoryStore.ts';
  */
 export class KillSwitch {
   #remaining: number;
-  readonly #isKilledAfter: boolean;
+  #isKilledAfter: boolean;
   isDead = false;
 
   constructor(ioCalls: number, isKilledAfter: boolean) {
+    this.#remaining = ioCalls;
+    this.#isKilledAfter = isKilledAfter;
+  }
+
+  /** Restarts the count of I/O calls. */
+  arm(ioCalls: number, isKilledAfter: boolean): void {
     this.#remaining = ioCalls;
     this.#isKilledAfter = isKilledAfter;
   }

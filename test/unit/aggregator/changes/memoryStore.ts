@@ -4,6 +4,7 @@ import { deletionRepository } from '../../../../src/aggregator/store/deletionRep
 import type { IntentStore } from '../../../../src/aggregator/store/intentStore.ts';
 import { migrate } from '../../../../src/aggregator/store/migrations.ts';
 import { planRepository } from '../../../../src/aggregator/store/planRepository.ts';
+import { rollingRepository } from '../../../../src/aggregator/store/rollingRepository.ts';
 import { runRepository } from '../../../../src/aggregator/store/runRepository.ts';
 import { createQueryBuilder } from '../../../../src/aggregator/store/sqliteStore.ts';
 import type { Clock } from '../../../../src/base/clock.ts';
@@ -27,6 +28,7 @@ export class MemoryStore implements IntentStore {
   readonly #db = createQueryBuilder(openEmpty());
   readonly plans = planRepository(this.#db);
   readonly runs = runRepository(this.#db);
+  readonly rolling = rollingRepository(this.#db);
   readonly deletions = deletionRepository(this.#db, (text) => text);
 }
 

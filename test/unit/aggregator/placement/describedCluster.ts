@@ -1,5 +1,5 @@
 import { planDrain } from '../../../../src/aggregator/changes/operations/drainPlan.ts';
-import { toClusterSnapshot } from '../../../../src/aggregator/serve/toClusterSnapshot.ts';
+import { toClusterSnapshot } from '../../../../src/aggregator/model/toClusterSnapshot.ts';
 import type { DrainPlan } from '../../../../src/contract/operate/drain.ts';
 import type { ClusterSnapshot } from '../../../../src/ha/prediction/clusterSnapshot.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';

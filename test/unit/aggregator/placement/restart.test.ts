@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
+import { toClusterSnapshot } from '../../../../src/aggregator/model/toClusterSnapshot.ts';
 import { PlacementArchive } from '../../../../src/aggregator/placement/placementArchive.ts';
 import type {
   PlacementRepository,
   PlacementRow,
 } from '../../../../src/aggregator/placement/placementRepository.ts';
-import { toClusterSnapshot } from '../../../../src/aggregator/serve/toClusterSnapshot.ts';
 import { nullLogger } from '../../../../src/base/logger.ts';
 import { evaluateFailureTolerance } from '../../../../src/domain/states/failureTolerance.ts';
 import { failureToleranceMessages } from '../../../../src/domain/states/failureToleranceMessages.ts';

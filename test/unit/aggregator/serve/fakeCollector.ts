@@ -120,6 +120,10 @@ export class FakeCollector implements FleetCollector {
     return this.recordsByCluster.get(clusterKey) ?? null;
   }
 
+  setStoppedRollingUpdate(): void {
+    // No test of the routes runs a rolling update.
+  }
+
   setSuppressions(clusterKey: string, suppressions: Suppressions): void {
     this.suppressions.set(clusterKey, suppressions);
   }

@@ -1,0 +1,148 @@
+import type { FleetAlarm } from '../../contract/model/fleetAlarm.ts';
+import { lrmState, masterState, parseHaStatusText } from '../../pve/haStatus.ts';
+import { cephHealthHolds, cephOutageHold, readCephLayout, readCephStatus } from './cephGate.ts';
+import { concern, type Hold, waitFor } from './hold.ts';
+import {
+  isInMaintenance,
+  type LiveState,
+  type RollingCluster,
+  readRunningTaskTypes,
+  readVotes,
+} from './liveState.ts';
+import { gateMessages as messages } from './rollingMessages.ts';
+import type { NodeState, RollingPlan } from './rollingState.ts';
+
+/** The conditions that must hold before a rolling update disrupts anything. */
+
+export interface GateInput {
+  readonly cluster: RollingCluster;
+  readonly live: LiveState;
+  readonly plan: Pick<RollingPlan, 'usesCeph' | 'offNodes' | 'accepted'>;
+  readonly node: Pick<NodeState, 'name' | 'guests' | 'isMaintenanceRequested'>;
+}
+
+/** The states in which HA has finished with a resource. */
+const settledHaStates: ReadonlySet<string> = new Set(['started', 'stopped', 'disabled', 'ignored', 'error']);
+
+/** Tasks that only show a console. */
+const consoleTasks = /^(?:vnc|spice|term)(?:proxy|shell)$/;
+
+/** Returns everything that speaks against calling the cluster healthy and settled. Concerns come first. */
+export async function healthHolds(input: GateInput): Promise<Hold[]> {
+  const { cluster, live, plan } = input;
+  const [alarms, ceph] = await Promise.all([
+    cluster.readAlarms(),
+    plan.usesCeph ? readCephStatus(cluster, live.facts) : null,
+  ]);
+  const holds = [
+    ...memberHolds(input),
+    ...haHolds(input),
+    ...(ceph === null ? [] : cephHealthHolds(ceph, plan.accepted)),
+    ...alarmHolds(alarms, input),
+  ];
+  return holds.sort((a, b) => Number(b.kind === 'concern') - Number(a.kind === 'concern'));
+}
+
+/** Returns why the cluster is not healthy or cannot spare the node, or `null`. Rejects with `HttpFailure`. */
+export async function outageHold(input: GateInput): Promise<Hold | null> {
+  const { cluster, live, plan, node } = input;
+  const [unhealthy] = await healthHolds(input);
+  if (unhealthy !== undefined) return unhealthy;
+  const votesWithout = await readVotes(cluster.api, live.facts);
+  return (
+    quorumHold(votesWithout(node.name), node.name) ??
+    (plan.usesCeph ? cephOutageHold(await readCephLayout(cluster), node.name, plan.offNodes) : null)
+  );
+}
+
+/** Returns why the remaining votes are not enough, or `null` if they are. */
+export function quorumHold(
+  { votes, neededVotes: needed }: { readonly votes: number | null; readonly neededVotes: number | null },
+  node: string,
+): Hold | null {
+  if (votes === null || needed === null) return concern(messages.votesUnknown.message({ node }));
+  return votes >= needed ? null : concern(messages.quorumWouldBeLost.message({ node, votes, needed }));
+}
+
+/** Returns the work on a node that a reboot would interrupt, or `null`. Rejects with `HttpFailure`. */
+export async function busyNodeHold(cluster: RollingCluster, node: string): Promise<Hold | null> {
+  const type = (await readRunningTaskTypes(cluster.api, node)).find((task) => !consoleTasks.test(task));
+  if (type !== undefined) return waitFor(messages.taskRunning.message({ node, type }));
+  const { incompletePackages } = await cluster.readUpdates(node);
+  return incompletePackages.length === 0
+    ? null
+    : waitFor(
+        messages.packagesIncomplete.message({ node, packages: incompletePackages.slice(0, 5).join(', ') }),
+      );
+}
+
+/** Returns the critical alarms with the keys under which they are accepted. */
+export function criticalAlarms(alarms: readonly FleetAlarm[]): (FleetAlarm & { readonly key: string })[] {
+  return (
+    alarms
+      // The gates have just read the cluster, so an alarm that it is unreachable is outdated.
+      .filter(({ severity, kind }) => severity === 'critical' && kind !== 'unreachable')
+      .map((alarm) => ({ ...alarm, key: `alarm ${alarm.id}` }))
+  );
+}
+
+/** Returns whether the alarms show a new critical problem or unknown health. */
+export function suggestsTrouble(alarms: readonly FleetAlarm[], accepted: readonly string[]): boolean {
+  return (
+    alarms.some(({ kind }) => kind === 'unreachable' || kind === 'cephUnknown') ||
+    criticalAlarms(alarms).some(({ key }) => !accepted.includes(key))
+  );
+}
+
+function memberHolds({ cluster, live, plan, node: current }: GateInput): Hold[] {
+  const { quorate, nodes } = live.facts;
+  if (quorate === null) return [concern(messages.quorumUnknown.message())];
+  if (!quorate) return [concern(messages.noQuorum.message())];
+  const leaving = cluster.records()?.nodes.filter(({ shutdownSinceMs }) => shutdownSinceMs !== null) ?? [];
+  return nodes.flatMap(({ name: node, online }) => {
+    if (plan.offNodes.includes(node) && online === false) return [];
+    if (online === null) return concern(messages.nodeStateUnknown.message({ node }));
+    if (!online) return waitFor(messages.nodeOffline.message({ node }));
+    if (node !== current.name && leaving.some(({ name }) => name === node))
+      return waitFor(messages.nodeShuttingDown.message({ node }));
+    const isExpected = node === current.name && current.isMaintenanceRequested;
+    return isInMaintenance(live, node) && !isExpected
+      ? waitFor(messages.nodeInMaintenance.message({ node }))
+      : [];
+  });
+}
+
+function haHolds({ live: { haRows, facts } }: GateInput): Hold[] {
+  const services = haRows.filter(({ type }) => type === 'service');
+  // Without resources, the daemons may be idle or report an old status.
+  if (services.length === 0) return [];
+  if (haRows.some((row) => row['armed-state']?.startsWith('disarm')))
+    return [concern(messages.haDisarmed.message())];
+  const master = masterState(parseHaStatusText(haRows.find(({ type }) => type === 'master')?.status ?? ''));
+  const lrms = facts.nodes.flatMap(({ name: node, online }) => {
+    const status = haRows.find((row) => row.type === 'lrm' && row.node === node)?.status ?? '';
+    const isReady = ['active', 'idle', 'maintenance'].includes(lrmState(parseHaStatusText(status)));
+    // The text ends with a timestamp, which would change the message with every round.
+    return isReady || online !== true
+      ? []
+      : messages.lrmNotReady.message({ node, status: parseHaStatusText(status)?.state ?? '' });
+  });
+  const busy = services.flatMap(({ sid, state, crm_state: crmState }) => {
+    const unsettled = [crmState, state].find((value) => value !== null && !settledHaStates.has(value));
+    return unsettled == null ? [] : messages.haBusy.message({ sid: sid ?? '', state: unsettled });
+  });
+  const isMasterReady = master === 'active' || master === 'idle';
+  return [...(isMasterReady ? [] : [messages.haMasterNotReady.message()]), ...lrms, ...busy].map(waitFor);
+}
+
+function alarmHolds(alarms: readonly FleetAlarm[], { plan, node }: GateInput): Hold[] {
+  if (alarms.some(({ kind }) => kind === 'notRead')) return [concern(messages.alarmsUnknown.message())];
+  const isStoppedByRun = (vmid: number): boolean =>
+    node.guests.some(
+      (guest) => guest.vmid === vmid && guest.action === 'shutdown' && guest.state !== 'pending',
+    );
+  return criticalAlarms(alarms)
+    .filter(({ key }) => !plan.accepted.includes(key))
+    .filter(({ kind, guests }) => kind !== 'guestOff' || !guests.every(({ vmid }) => isStoppedByRun(vmid)))
+    .map(({ key, subject, summary }) => concern(messages.newAlarm.message({ subject, summary }), key));
+}

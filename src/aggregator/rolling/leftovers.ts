@@ -1,0 +1,119 @@
+import type { Message } from '../../base/messageCatalog.ts';
+import type { Leftover } from '../../contract/rolling/rollingUpdate.ts';
+import { isNooutSet, readCephStatus } from './cephGate.ts';
+import {
+  hasRebooted,
+  isInMaintenance,
+  type LiveState,
+  orNull,
+  type RollingCluster,
+  readActiveVmids,
+  readLiveState,
+} from './liveState.ts';
+import { rollingMessages as messages } from './rollingMessages.ts';
+import {
+  currentStep,
+  type GuestState,
+  guestParams,
+  type NodeState,
+  type RollingRunState,
+} from './rollingState.ts';
+import { maintenanceCommand, nooutCommand } from './shellCommands.ts';
+
+/**
+ * Lists what a run has changed and is not back to normal. It compares the run's record with the live cluster. What
+ * cannot be read is listed as a possible leftover.
+ *
+ * @param cluster `null` if it is no longer configured.
+ */
+export async function findLeftovers(
+  state: RollingRunState,
+  cluster: RollingCluster | null,
+): Promise<Leftover[]> {
+  const read = cluster === null ? null : await orNull(readLiveState(cluster.api));
+  // A node without quorum reports an outdated state.
+  const live = read?.facts.quorate === true ? read : null;
+  const leftovers: Leftover[] = [];
+  if (state.noout !== null) {
+    const isSet =
+      cluster === null || live === null ? null : isNooutSet(await readCephStatus(cluster, live.facts));
+    const message = (isSet === true ? messages.nooutLeft : messages.nooutMayBeLeft).message();
+    // An unconfirmed request may still take effect.
+    if (isSet !== false || (state.noout === 'requested' && currentStep(state)?.step.isManual === false))
+      leftovers.push({ kind: 'ceph_flag', node: null, vmid: null, message, command: nooutCommand('unset') });
+  }
+  for (const node of state.nodes)
+    if (node.steps.some(({ kind, startedMs }) => kind === 'drain' && startedMs !== null))
+      leftovers.push(
+        ...(await nodeLeftovers(node, cluster, live)),
+        ...(await guestLeftovers(node, cluster, live)),
+      );
+  return leftovers;
+}
+
+async function nodeLeftovers(
+  node: NodeState,
+  cluster: RollingCluster | null,
+  live: LiveState | null,
+): Promise<Leftover[]> {
+  const params = { node: node.name };
+  const leftovers: Leftover[] = [];
+  const isRequested = node.reboot?.status === 'requested' || node.reboot?.status === 'overdue';
+  if (isRequested && (cluster === null || (await hasRebooted(cluster, node)) !== true))
+    leftovers.push({
+      kind: 'node_down',
+      ...params,
+      vmid: null,
+      message: messages.nodeDown.message(params),
+      command: null,
+    });
+  const isCertain = live !== null && isInMaintenance(live, node.name);
+  // HA takes up to two rounds to show a command that a user has just entered.
+  const mayBePending = node.steps.some(
+    ({ kind, state }) => kind === 'enter_maintenance' && state === 'active',
+  );
+  if (node.isMaintenanceRequested && (isCertain || live === null || mayBePending)) {
+    const message = (isCertain ? messages.maintenanceLeft : messages.maintenanceMayBeLeft).message(params);
+    leftovers.push({
+      kind: 'maintenance',
+      ...params,
+      vmid: null,
+      message,
+      command: maintenanceCommand('disable', node.name),
+    });
+  }
+  return leftovers;
+}
+
+async function guestLeftovers(
+  node: NodeState,
+  cluster: RollingCluster | null,
+  live: LiveState | null,
+): Promise<Leftover[]> {
+  const guests = node.guests.filter(({ state }) => state !== 'returned');
+  if (guests.length === 0) return [];
+  const active =
+    cluster === null || live === null ? null : await orNull(readActiveVmids(cluster.api, node.name));
+  const toLeftover = ({ vmid }: GuestState, kind: Leftover['kind'], message: Message): Leftover => ({
+    ...{ kind, node: node.name, vmid, message, command: null },
+  });
+  return guests.flatMap((guest) => {
+    const params = { ...guestParams(guest), node: node.name };
+    const isTouched =
+      guest.state !== 'pending' ||
+      (guest.action === 'ha' && (node.isMaintenanceRequested || node.reboot !== null));
+    const found = live?.facts.guests.get(guest.vmid);
+    if (live !== null && found === undefined) return [];
+    if (found?.node != null && found.node !== node.name)
+      return toLeftover(
+        guest,
+        'guest_moved',
+        messages.guestMoved.message({ ...params, current: found.node }),
+      );
+    if (!isTouched || active?.has(guest.vmid) === true) return [];
+    if (live === null && guest.action !== 'shutdown')
+      return toLeftover(guest, 'guest_moved', messages.guestMayHaveMoved.message(params));
+    const message = active === null ? messages.guestMayBeStopped : messages.guestStopped;
+    return toLeftover(guest, 'guest_stopped', message.message(params));
+  });
+}

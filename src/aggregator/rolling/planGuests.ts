@@ -1,0 +1,65 @@
+import type { DrainStep } from '../../contract/operate/drain.ts';
+import type { ClusterSnapshot } from '../../ha/prediction/clusterSnapshot.ts';
+import { isPlacementConfigMissing } from '../../ha/prediction/missingInputs.ts';
+import { simulateDrain } from '../../ha/prediction/settle.ts';
+import { assessDrain } from '../changes/operations/drainPlan.ts';
+import { haSid } from '../changes/preflight/haConsequences.ts';
+import type { RollingCluster } from './liveState.ts';
+import type { GuestState } from './rollingState.ts';
+
+/** Turns the drain plan of a node into the moves of a rolling update. */
+
+export interface GuestPlan {
+  readonly guests: GuestState[];
+  /** The guests that are locked or could not be read. Their `action` is meaningless. */
+  readonly undetermined: GuestState[];
+  readonly stoppedCount: number | null;
+}
+
+/**
+ * Plans the running guests of a node. A guest that can only migrate at a risk is shut down instead, unless risks are
+ * accepted. Rejects with `HttpFailure`, and with `ChangeRejectedError` if the node is offline.
+ */
+export async function planGuests(
+  cluster: RollingCluster,
+  node: string,
+  acceptsRisks: boolean,
+): Promise<GuestPlan> {
+  const snapshot = await cluster.readSnapshot(node);
+  const assessment = await assessDrain(cluster.api, node, cluster.clock, snapshot);
+  const all = (assessment?.plan.steps ?? []).map((step) => toGuest(step, acceptsRisks));
+  const isUndetermined = ({ vmid }: GuestState): boolean => assessment?.undeterminedVmids.has(vmid) === true;
+  const guests = all.filter((guest) => !isUndetermined(guest));
+  if (snapshot !== null) predictHaTargets(guests, node, snapshot);
+  return { guests, undetermined: all.filter(isUndetermined), stoppedCount: assessment?.plan.stopped ?? null };
+}
+
+/** Returns the key under which a user accepts that a container restarts when it migrates. */
+export function restartKey({ vmid }: GuestState): string {
+  return `restart ${vmid}`;
+}
+
+function toGuest(step: DrainStep, acceptsRisks: boolean): GuestState {
+  const { vmid, name, verb, reason } = step;
+  const kind = step.kind === 'lxc' ? 'lxc' : 'qemu';
+  const target = step.target ?? (acceptsRisks ? step.possible_target : null) ?? null;
+  const action = verb === 'maintenance' ? 'ha' : target === null ? 'shutdown' : 'migrate';
+  const downtime = action === 'shutdown' ? 'reboot' : kind === 'lxc' ? 'restart' : 'none';
+  return { vmid, name, kind, action, target, downtime, reason, state: 'pending', operation_run_uuid: null };
+}
+
+/** HA selects its targets after the run's own migrations, which change the load that its scheduler sees. */
+function predictHaTargets(guests: readonly GuestState[], node: string, snapshot: ClusterSnapshot): void {
+  const leftToHa = guests.filter(({ action }) => action === 'ha');
+  if (leftToHa.length === 0 || isPlacementConfigMissing(snapshot)) return;
+  const targets = new Map(guests.map(({ kind, vmid, target }) => [haSid(kind, vmid), target]));
+  const resources = snapshot.resources.map((resource) => ({
+    ...resource,
+    node: targets.get(resource.sid) ?? resource.node,
+  }));
+  const { records } = simulateDrain({ ...snapshot, resources }, node).round;
+  for (const guest of leftToHa) {
+    const target = records[haSid(guest.kind, guest.vmid)]?.node ?? null;
+    guest.target = target === node ? null : target;
+  }
+}

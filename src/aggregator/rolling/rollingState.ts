@@ -1,0 +1,138 @@
+import type { Message } from '../../base/messageCatalog.ts';
+import { plainText } from '../../base/text.ts';
+import {
+  type PlannedGuest,
+  type RollingMode,
+  type RollingStepKind,
+  rollingStepKinds,
+} from '../../contract/rolling/rollingPreview.ts';
+import type { Leftover, RollingGuest } from '../../contract/rolling/rollingUpdate.ts';
+import { rollingMessages } from './rollingMessages.ts';
+
+/**
+ * The stored state of a rolling update. It is one JSON document, so that each transition is one compare-and-set. Later
+ * versions must be able to continue from it. Times are epoch milliseconds.
+ */
+
+export interface StepState {
+  readonly kind: RollingStepKind;
+  isManual: boolean;
+  state: 'pending' | 'active' | 'done' | 'skipped';
+  message: Message | null;
+  startedMs: number | null;
+  endedMs: number | null;
+}
+
+export interface GuestState extends PlannedGuest {
+  readonly kind: 'qemu' | 'lxc';
+  state: Exclude<RollingGuest['state'], 'unknown'>;
+  operation_run_uuid: string | null;
+}
+
+export interface NodeState {
+  readonly name: string;
+  readonly steps: StepState[];
+  guests: GuestState[];
+  /** Whether the user has been asked to enable maintenance mode, and has not disabled it since. */
+  isMaintenanceRequested: boolean;
+  /** The reboot request, which is stored before it is sent. */
+  reboot: {
+    readonly requestedMs: number;
+    readonly uptimeS: number;
+    /** `notSent`: Proxmox did not accept it. `overdue`: the run has paused for it once. */
+    status: 'requested' | 'notSent' | 'overdue' | 'done';
+  } | null;
+}
+
+/** A command that the run is waiting for. */
+export interface ManualCommand {
+  readonly command: string;
+  readonly instruction: Message;
+}
+
+/** What the user saw in the preview. */
+export interface RollingPlan {
+  readonly mode: RollingMode;
+  readonly alwaysReboot: boolean;
+  readonly acceptsRisks: boolean;
+  readonly usesCeph: boolean;
+  /** The nodes that are intentionally off. All others must be online. */
+  readonly offNodes: readonly string[];
+  readonly nodes: readonly NodeState[];
+  /** The keys of the concerns that a user has accepted, such as alarms. */
+  accepted: string[];
+}
+
+export interface RollingRunState extends RollingPlan {
+  /** Who started the run. */
+  readonly actor: string;
+  /** The key under which the run acts: that of the user who started or last resumed it. */
+  key: { readonly id: string; readonly actor: string };
+  readonly allowedShutdowns: readonly number[];
+  /** `requested`: the flag may have been set. `set`: the run has set it. `null`: the run must not clear it. */
+  noout: 'requested' | 'set' | null;
+  /** Each operation is a run of its own. Its ID is this prefix and the number of operations before it. */
+  readonly operationPrefix: string;
+  operationCount: number;
+  /** The operation in progress, which is stored before it is started. `vmid` is `null` for a reboot. */
+  operation: { readonly node: string; readonly vmid: number | null } | null;
+  /** The number of consecutive operations that were not sent for a temporary reason. */
+  retries: number;
+  wait: {
+    readonly reason: Message | null;
+    readonly manual: ManualCommand | null;
+    readonly sinceMs: number;
+    /** Since when the reason has been a concern, which pauses the run if it lasts. */
+    readonly concernSinceMs: number | null;
+  } | null;
+  /** `accepts` are the concerns that resuming accepts. */
+  pause: { readonly reason: Message; readonly accepts: readonly string[]; readonly sinceMs: number } | null;
+  /** A user's request for the current step that the worker has not processed yet. */
+  request: { readonly action: 'confirm' | 'skip'; readonly actor: string } | null;
+  isCancelRequested: boolean;
+  result: 'succeeded' | 'cancelled' | null;
+  warnings: Message[];
+  leftovers: Leftover[];
+}
+
+/** Returns the first unfinished step, or `null` if there is none. */
+export function currentStep({ nodes }: RollingPlan): { node: NodeState; step: StepState } | null {
+  for (const node of nodes) {
+    const step = node.steps.find(({ state }) => state === 'pending' || state === 'active');
+    if (step !== undefined) return { node, step };
+  }
+  return null;
+}
+
+/** Returns whether a user may skip a step. Skipping any other step could harm guests or block the next node. */
+export function isSkippable({ kind, state }: StepState): boolean {
+  return state === 'active' && (kind === 'update' || kind === 'return_guests');
+}
+
+/** Adds steps to a node in their fixed order, or makes them pending again. */
+export function scheduleSteps(node: NodeState, ...kinds: readonly RollingStepKind[]): void {
+  for (const kind of kinds) {
+    const existing = node.steps.find((step) => step.kind === kind);
+    const isManual = kind === 'update' || kind === 'enter_maintenance' || kind === 'leave_maintenance';
+    if (existing !== undefined) Object.assign(existing, { state: 'pending', message: null, endedMs: null });
+    else node.steps.push({ kind, isManual, state: 'pending', message: null, startedMs: null, endedMs: null });
+  }
+  node.steps.sort((a, b) => rollingStepKinds.indexOf(a.kind) - rollingStepKinds.indexOf(b.kind));
+}
+
+/** Returns the message parameters that identify a guest. `guest` is a label such as `VM 101 (web-1)`. */
+export function guestParams({ vmid, kind, name }: Pick<GuestState, 'vmid' | 'kind' | 'name'>): {
+  readonly guest: string;
+  readonly vmid: number;
+} {
+  const guest = (kind === 'qemu' ? rollingMessages.vm : rollingMessages.container)({ vmid });
+  return {
+    vmid,
+    guest: name === null ? guest : rollingMessages.namedGuest({ guest, name: plainText(name, 80) }),
+  };
+}
+
+/** Returns a new copy of a run's stored state. */
+export function parseRunState(record: { readonly state_json: string }): RollingRunState {
+  return JSON.parse(record.state_json) as RollingRunState;
+}

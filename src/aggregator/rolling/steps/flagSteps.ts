@@ -1,0 +1,85 @@
+import { redactText } from '../../../base/redact.ts';
+import { HttpFailure } from '../../../http/httpFailure.ts';
+import { mayHaveStartedTask, mayHaveTakenEffect } from '../../../pve/writeOutcome.ts';
+import { formatProxmoxError } from '../../changes/operations/proxmoxErrorText.ts';
+import { isCephAbsent } from '../../collect/ceph/cephRequests.ts';
+import { isNooutSet, readCephStatus } from '../cephGate.ts';
+import { concern, type Hold } from '../hold.ts';
+import { readLiveState } from '../liveState.ts';
+import { gateMessages, rollingMessages as messages } from '../rollingMessages.ts';
+import { nooutCommand } from '../shellCommands.ts';
+import { authorize, type Step, type StepContext, type StepResult } from '../stepContext.ts';
+
+/** The steps that set and clear Ceph's `noout` flag. The run clears the flag only if it found it unset. */
+
+export const setNoout: Step = async (context) => {
+  const { state } = context;
+  const isSet = await readFlag(context);
+  if (typeof isSet !== 'boolean') return isSet;
+  if (isSet && state.noout === null) return { kind: 'skipped', message: messages.foreignNoout.message() };
+  const result = isSet ? null : await changeFlag(context, true);
+  if (result !== null) return result;
+  state.noout = 'set';
+  return { kind: 'done' };
+};
+
+export const clearNoout: Step = async (context) => {
+  const { state } = context;
+  if (state.noout === null) return { kind: 'skipped', message: messages.foreignNoout.message() };
+  const isSet = await readFlag(context);
+  if (typeof isSet !== 'boolean') return isSet;
+  const result = isSet ? await changeFlag(context, false) : null;
+  if (result !== null) return result;
+  state.noout = null;
+  return { kind: 'done' };
+};
+
+async function readFlag({ cluster }: StepContext): Promise<boolean | Hold> {
+  const status = await readCephStatus(cluster, (await readLiveState(cluster.api)).facts);
+  return 'value' in status
+    ? isNooutSet(status) === true
+    : concern(gateMessages.cephUnknown.message({ error: status.error }));
+}
+
+/** Sends the call, or asks a user to change the flag. Returns `null` once Proxmox has confirmed the change. */
+async function changeFlag(context: StepContext, value: boolean): Promise<StepResult | null> {
+  const { uuid, state, cluster, journal, step } = context;
+  const actor = await authorize(context);
+  if ('kind' in actor) return actor;
+  const before = state.noout;
+  if (value) state.noout = 'requested';
+  if (step.isManual) {
+    const instruction = (value ? messages.setNoout : messages.clearNoout).message();
+    return { kind: 'manual', manual: { command: nooutCommand(value ? 'set' : 'unset'), instruction } };
+  }
+  await context.save();
+  const entry = await journal.begin({
+    actor: actor.actor,
+    keyId: actor.keyId,
+    action: `rolling_update_${step.kind}`,
+    cluster: cluster.key,
+    target: 'ceph/noout',
+    details: { rolling_update: uuid },
+  });
+  try {
+    await cluster.api.write('PUT', '/cluster/ceph/flags/noout', { value: value ? 1 : 0 });
+  } catch (error) {
+    if (!(error instanceof HttpFailure)) throw error;
+    // Proxmox does not forward this call, so it fails if the node that receives it has no Ceph.
+    const needsUser = error.code === 'forbidden' || isCephAbsent(error.message);
+    const isUnknown = !needsUser && (mayHaveTakenEffect(error) || mayHaveStartedTask(error));
+    await journal.complete(entry, {
+      result: isUnknown ? 'outcome_unknown' : 'failed',
+      message: error.message,
+    });
+    if (!isUnknown) state.noout = before;
+    step.isManual = needsUser;
+    if (needsUser) return { kind: 'replanned' };
+    return {
+      kind: 'pause',
+      message: messages.flagFailed.message({ error: redactText(formatProxmoxError(error.message)) }),
+    };
+  }
+  await journal.complete(entry, { result: 'succeeded' });
+  return null;
+}

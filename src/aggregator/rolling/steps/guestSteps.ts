@@ -1,0 +1,218 @@
+import { summarize } from '../../../ha/localResources/checkPlacement.ts';
+import type { PlacementFinding } from '../../../ha/localResources/placementQuery.ts';
+import { assessMigration, blockersOf, findingsOf } from '../../changes/operations/migrationTargets.ts';
+import { isRisk } from '../../changes/operations/targetRanking.ts';
+import { startOperation } from '../childOperation.ts';
+import { busyNodeHold, type GateInput, healthHolds, outageHold } from '../gates.ts';
+import { concern, type Hold, waitFor } from '../hold.ts';
+import { type LiveState, type RollingCluster, readActiveVmids, readShutdownPolicy } from '../liveState.ts';
+import { planGuests, restartKey } from '../planGuests.ts';
+import { rollingMessages as messages, previewMessages } from '../rollingMessages.ts';
+import { type GuestState, guestParams, type NodeState, scheduleSteps } from '../rollingState.ts';
+import { readGateInput, type Step, type StepContext, type StepResult } from '../stepContext.ts';
+
+/** The steps that move, stop and bring back the guests of a node. They act on where each guest is now. */
+
+/** Checks the gates, and drops the previewed guests that are no longer running on the node. */
+export const check: Step = async (context) => {
+  const hold = await outageHold(await readGateInput(context));
+  if (hold !== null) return hold;
+  const active = await readActiveVmids(context.cluster.api, context.node.name);
+  context.node.guests = context.node.guests.filter(({ vmid }) => active.has(vmid));
+  return { kind: 'done' };
+};
+
+/** Migrates the guests one at a time. Each goes to its previewed target, unless that is no longer possible. */
+export const drain: Step = async (context) => {
+  const { cluster, state, node } = context;
+  const input = await readGateInput(context);
+  const [hold] = await healthHolds(input);
+  if (hold !== undefined) return hold;
+  const active = await readActiveVmids(cluster.api, node.name);
+  recordDepartures(node, input.live, active);
+  const unplanned = [...active].filter((vmid) => !node.guests.some((guest) => guest.vmid === vmid));
+  if (unplanned.length > 0) return replan(context, unplanned);
+  const present = node.guests.filter(({ vmid }) => active.has(vmid));
+  const unaccepted = present.find(
+    (guest) => guest.downtime === 'restart' && !state.accepted.includes(restartKey(guest)),
+  );
+  if (unaccepted !== undefined)
+    return concern(messages.restartNotPreviewed.message(guestParams(unaccepted)), restartKey(unaccepted));
+  const guest = present.find(({ action }) => action === 'migrate');
+  if (guest?.target == null) return finishDrain(context, present);
+  const findings = await checkTarget(input, guest, node.name, guest.target);
+  if (!Array.isArray(findings)) return findings;
+  if (blockersOf(findings).length > 0) return replan(context, [guest.vmid]);
+  const risks = findings.filter(isRisk);
+  const riskKey = `risk ${guest.vmid} ${guest.target}`;
+  if (risks.length > 0 && !state.acceptsRisks && !state.accepted.includes(riskKey))
+    return concern(
+      messages.newRisk.message({ ...guestParams(guest), node: guest.target, reason: summarize(risks) }),
+      riskKey,
+    );
+  return migrate(context, guest, guest.target, 'leaving');
+};
+
+/** Shuts down the guests that cannot move. It comes last before the reboot, so that their downtime is short. */
+export const stopGuests: Step = async (context) => {
+  const { cluster, state, node } = context;
+  const input = await readGateInput(context);
+  const active = await readActiveVmids(cluster.api, node.name);
+  recordDepartures(node, input.live, active);
+  const guest = node.guests.find(
+    ({ vmid, action }) => action === 'shutdown' && active.has(vmid) && state.allowedShutdowns.includes(vmid),
+  );
+  if (guest === undefined) return { kind: 'done' };
+  const hold = (await busyNodeHold(cluster, node.name)) ?? (await outageHold(input));
+  if (hold !== null) return hold;
+  const message = messages.shuttingDown.message(guestParams(guest));
+  return startOperation(context, { verb: 'shutdown', vmid: guest.vmid }, message, track(guest, 'leaving'));
+};
+
+/** Starts the guests that were shut down, then migrates the others back. HA brings its own guests back. */
+export const returnGuests: Step = async (context) => {
+  const { cluster, node } = context;
+  const input = await readGateInput(context);
+  const [hold] = await healthHolds(input);
+  if (hold !== undefined) return hold;
+  const active = await readActiveVmids(cluster.api, node.name);
+  const locationOf = ({ vmid }: GuestState): string | null => input.live.facts.guests.get(vmid)?.node ?? null;
+  const isAbsent = ({ state }: GuestState): boolean => state !== 'returned' && state !== 'left';
+  for (const guest of node.guests.filter(isAbsent))
+    guest.state = stateOnReturn(guest, active.has(guest.vmid), locationOf(guest), node.name);
+  const rank = ({ action }: GuestState): number => ['shutdown', 'migrate', 'ha'].indexOf(action);
+  const [guest] = node.guests.filter(isAbsent).sort((a, b) => rank(a) - rank(b));
+  if (guest === undefined) return { kind: 'done' };
+  const params = { ...guestParams(guest), node: node.name };
+  const location = locationOf(guest) ?? node.name;
+  if (location === node.name)
+    return startOperation(
+      context,
+      { verb: 'start', vmid: guest.vmid },
+      messages.starting.message(params),
+      track(guest, 'returning'),
+    );
+  if (guest.action === 'ha') return waitFor(messages.haReturning.message(params));
+  const findings = await checkTarget(input, guest, location, node.name);
+  if (!Array.isArray(findings)) return findings;
+  // The storages of a node that has just booted may not be reported yet.
+  const obstacles = findings.filter(
+    (found) => found.level === 'blocker' || (isRisk(found) && found.topic === 'storageState'),
+  );
+  if (obstacles.length > 0)
+    return concern(messages.cannotReturn.message({ ...params, reason: summarize(obstacles) }));
+  return migrate(context, guest, node.name, 'returning');
+};
+
+/** The run starts only the guests that it has shut down. Any other stopped guest is listed as a leftover. */
+function stateOnReturn(
+  guest: GuestState,
+  isActive: boolean,
+  location: string | null,
+  node: string,
+): GuestState['state'] {
+  if (isActive) return 'returned';
+  if (location === null) return 'left';
+  if (location !== node) return 'away';
+  return guest.action === 'shutdown' && guest.state !== 'pending' ? 'away' : 'left';
+}
+
+/** Records which guests have left the node or have been shut down, and drops those that a user has stopped or deleted. */
+export function recordDepartures(node: NodeState, { facts }: LiveState, active: ReadonlySet<number>): void {
+  node.guests = node.guests.filter((guest) => {
+    if (active.has(guest.vmid)) return true;
+    const location = facts.guests.get(guest.vmid)?.node ?? null;
+    // HA moves guests without an operation of the run, and a container is stopped while it moves.
+    if (location === node.name && guest.state === 'pending') return guest.action === 'ha';
+    if (location !== node.name) guest.target = location;
+    guest.state = 'away';
+    return location !== null;
+  });
+}
+
+/** Plans guests again, because they are new on the node or their target is no longer possible. */
+async function replan({ cluster, state, node }: StepContext, vmids: readonly number[]): Promise<StepResult> {
+  const { guests, undetermined } = await planGuests(cluster, node.name, state.acceptsRisks);
+  for (const vmid of vmids) {
+    const planned = guests.find((guest) => guest.vmid === vmid);
+    const previous = node.guests.find((guest) => guest.vmid === vmid);
+    if (planned === undefined || (planned.action === 'migrate' && planned.target === previous?.target)) {
+      // The cluster's resource list can be ten seconds behind the node.
+      const guest = undetermined.find((other) => other.vmid === vmid) ?? previous;
+      const params = guest === undefined ? { guest: String(vmid), vmid } : guestParams(guest);
+      return concern(
+        previewMessages.guestUndetermined.message({
+          ...params,
+          node: node.name,
+          reason: guest?.reason ?? '',
+        }),
+      );
+    }
+    if (planned.action === 'shutdown' && !state.allowedShutdowns.includes(vmid))
+      return concern(
+        messages.shutdownNotAllowed.message({
+          ...guestParams(planned),
+          node: node.name,
+          reason: planned.reason ?? '',
+        }),
+      );
+    node.guests = [...node.guests.filter((guest) => guest !== previous), planned];
+  }
+  return { kind: 'replanned' };
+}
+
+/** Schedules the steps for the guests that are still running on the node. */
+async function finishDrain(
+  { cluster, node }: StepContext,
+  present: readonly GuestState[],
+): Promise<StepResult> {
+  if (present.some(({ action }) => action === 'shutdown')) scheduleSteps(node, 'stop_guests');
+  if (present.some(({ action }) => action === 'ha') && !(await leavesGuestsToPolicy(cluster, node)))
+    scheduleSteps(node, 'enter_maintenance', 'leave_maintenance');
+  return { kind: 'done' };
+}
+
+/** Returns whether HA will move its guests when the node reboots, so that they may stay until then. */
+export async function leavesGuestsToPolicy({ api }: RollingCluster, node: NodeState): Promise<boolean> {
+  return !node.isMaintenanceRequested && (await readShutdownPolicy(api)) === 'migrate';
+}
+
+/** Runs the placement check for one target. Returns a hold if the guest is locked. */
+async function checkTarget(
+  { cluster, live }: GateInput,
+  guest: GuestState,
+  node: string,
+  target: string,
+): Promise<PlacementFinding[] | Hold> {
+  const { vmid, kind } = guest;
+  const { lock, targets } = await assessMigration(
+    cluster.api,
+    { vmid, kind, node, status: 'running' },
+    { probe: live.probe, target },
+  );
+  return lock === null
+    ? targets.flatMap((candidate) => findingsOf(candidate))
+    : waitFor(messages.guestLocked.message({ ...guestParams(guest), lock }));
+}
+
+function migrate(
+  context: StepContext,
+  guest: GuestState,
+  target: string,
+  state: GuestState['state'],
+): Promise<StepResult> {
+  const message = messages.migrating.message({ ...guestParams(guest), node: target });
+  return startOperation(
+    context,
+    { verb: 'migrate', vmid: guest.vmid, options: { target } },
+    message,
+    track(guest, state),
+  );
+}
+
+function track(guest: GuestState, state: GuestState['state']): (runUuid: string) => void {
+  return (runUuid) => {
+    guest.state = state;
+    guest.operation_run_uuid = runUuid;
+  };
+}

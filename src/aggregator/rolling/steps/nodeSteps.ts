@@ -1,0 +1,196 @@
+import type { Message } from '../../../base/messageCatalog.ts';
+import type { NodeUpdates } from '../../../contract/model/updateStatus.ts';
+import { isNooutSet, readCephStatus } from '../cephGate.ts';
+import { releaseOperation, startOperation } from '../childOperation.ts';
+import { busyNodeHold, healthHolds, outageHold, suggestsTrouble } from '../gates.ts';
+import { waitFor } from '../hold.ts';
+import {
+  hasRebooted,
+  isInMaintenance,
+  readActiveVmids,
+  readLiveState,
+  readRunningTaskTypes,
+  readUptime,
+} from '../liveState.ts';
+import { gateMessages, rollingMessages as messages } from '../rollingMessages.ts';
+import { guestParams, scheduleSteps } from '../rollingState.ts';
+import { maintenanceCommand, rebootCommand, upgradeCommand } from '../shellCommands.ts';
+import { readGateInput, type Step, type StepContext, type StepResult } from '../stepContext.ts';
+import { leavesGuestsToPolicy, recordDepartures } from './guestSteps.ts';
+
+/** The steps that update and reboot a node, and switch its maintenance mode. */
+
+/** After this time, a reboot that has not completed needs a user. */
+const rebootOverdueMs = 15 * 60_000;
+
+/** Waits until a user has enabled maintenance mode and HA has moved its guests. */
+export const enterMaintenance: Step = async (context) => {
+  const { cluster, node } = context;
+  const input = await readGateInput(context);
+  const active = await readActiveVmids(cluster.api, node.name);
+  recordDepartures(node, input.live, active);
+  if (isInMaintenance(input.live, node.name)) {
+    node.isMaintenanceRequested = true;
+    const guest = node.guests.find(({ vmid, action }) => action === 'ha' && active.has(vmid));
+    if (guest !== undefined)
+      return waitFor(messages.haMoving.message({ ...guestParams(guest), node: node.name }));
+    return (await healthHolds(input))[0] ?? { kind: 'done' };
+  }
+  const [hold] = await healthHolds(input);
+  if (hold !== undefined) return hold;
+  node.isMaintenanceRequested = true;
+  const instruction = messages.enableMaintenance.message({ node: node.name });
+  return { kind: 'manual', manual: { command: maintenanceCommand('enable', node.name), instruction } };
+};
+
+/** Waits until a user has disabled maintenance mode. */
+export const leaveMaintenance: Step = async ({ cluster, node }) => {
+  if (isInMaintenance(await readLiveState(cluster.api), node.name)) {
+    const instruction = messages.disableMaintenance.message({ node: node.name });
+    return { kind: 'manual', manual: { command: maintenanceCommand('disable', node.name), instruction } };
+  }
+  node.isMaintenanceRequested = false;
+  return { kind: 'done' };
+};
+
+/**
+ * Waits until a user has installed the updates. The API cannot show that dpkg has finished, for example with the
+ * initramfs, so the run verifies the result only after a confirmation.
+ */
+export const update: Step = async (context) => {
+  const { cluster, state, node } = context;
+  const manual = {
+    command: upgradeCommand,
+    instruction: messages.installUpdates.message({ node: node.name }),
+  };
+  if (state.request === null) {
+    const isOffered = state.wait?.manual != null;
+    // This can take hours, so Proxmox is read again only if the alarms give a reason.
+    const needsCheck = !isOffered || suggestsTrouble(await cluster.readAlarms(), state.accepted);
+    const hold = needsCheck ? await outageHold(await readGateInput(context)) : null;
+    // An update restarts the daemons of HA and Ceph, which closes their gates briefly.
+    if (hold !== null && (hold.kind === 'concern' || !isOffered)) return hold;
+    return { kind: 'manual', manual, message: isOffered ? (state.wait?.reason ?? null) : null };
+  }
+  const updates = await cluster.readUpdates(node.name);
+  const isSkipped = state.request.action === 'skip';
+  const problem = isSkipped ? null : explainUnfinishedUpdate(updates);
+  if (problem !== null) return { kind: 'manual', manual, message: problem };
+  if (!state.alwaysReboot && (updates.reboot === 'notNeeded' || updates.reboot === 'pinned')) {
+    if (updates.reboot === 'pinned') warnAboutKernel(context, updates);
+    const message = messages.rebootNotNeeded.message({ node: node.name });
+    for (const step of node.steps)
+      if (step.kind === 'stop_guests' || step.kind === 'reboot')
+        Object.assign(step, { state: 'skipped', message });
+  }
+  if (!isSkipped) {
+    const message = updates.pendingScope === 'all' ? messages.updated : messages.updatedMain;
+    return { kind: 'done', message: message.message({ node: node.name }) };
+  }
+  state.warnings.push(messages.updateSkipped.message({ node: node.name }));
+  return { kind: 'skipped', message: messages.skippedByUser.message({ actor: state.request.actor }) };
+};
+
+/** Reboots the node at most once. A request that Proxmox may have received is never repeated. */
+export const reboot: Step = async (context) => {
+  const { cluster, state, node } = context;
+  const params = { node: node.name, minutes: rebootOverdueMs / 60_000 };
+  const isRebooted = await hasRebooted(cluster, node);
+  if (node.reboot !== null && isRebooted === true) {
+    node.reboot.status = 'done';
+    releaseOperation(state);
+    return { kind: 'done', message: messages.rebooted.message(params) };
+  }
+  if (node.reboot?.status === 'requested') {
+    if (cluster.clock.now() - node.reboot.requestedMs < rebootOverdueMs)
+      return { kind: 'working', message: messages.rebooting.message(params) };
+    node.reboot.status = 'overdue';
+    releaseOperation(state);
+    const message = isRebooted === null ? messages.nodeDidNotReturn : messages.rebootUnconfirmed;
+    return { kind: 'pause', message: message.message(params) };
+  }
+  if (isRebooted === null) return waitFor(gateMessages.nodeOffline.message(params));
+  const uptimeS = await readUptime(cluster.api, node.name);
+  const obstacle = await findRebootObstacle(context);
+  if (obstacle !== null) return obstacle;
+  if (node.reboot?.status === 'overdue')
+    return {
+      kind: 'manual',
+      manual: { command: rebootCommand, instruction: messages.rebootManually.message(params) },
+    };
+  return startOperation(
+    context,
+    { verb: 'reboot_node', node: node.name },
+    messages.rebooting.message(params),
+    () => {
+      node.reboot = { requestedMs: cluster.clock.now(), uptimeS, status: 'requested' };
+    },
+  );
+};
+
+/** Waits until the node has joined and started its guests, and HA and Ceph have recovered. */
+export const recover: Step = async (context) => {
+  const { cluster, node } = context;
+  const [hold] = await healthHolds(await readGateInput(context));
+  if (hold !== undefined) return hold;
+  if (node.reboot === null) return { kind: 'done' };
+  if ((await readRunningTaskTypes(cluster.api, node.name)).includes('startall'))
+    return waitFor(gateMessages.taskRunning.message({ node: node.name, type: 'startall' }));
+  const updates = await cluster.readUpdates(node.name);
+  if (updates.reboot === 'needed' || updates.reboot === 'pinned') warnAboutKernel(context, updates);
+  return { kind: 'done' };
+};
+
+/** Checks everything that earlier steps have established, because an update can take hours. */
+async function findRebootObstacle(context: StepContext): Promise<StepResult | null> {
+  const { cluster, state, node } = context;
+  const input = await readGateInput(context);
+  const hold = (await outageHold(input)) ?? (await busyNodeHold(cluster, node.name));
+  if (hold !== null) return hold;
+  const needsNoout = node.steps.some(({ kind }) => kind === 'set_noout');
+  if (needsNoout && isNooutSet(await readCephStatus(cluster, input.live.facts)) === false) {
+    state.noout = null;
+    scheduleSteps(node, 'set_noout');
+    return { kind: 'pause', message: messages.nooutCleared.message() };
+  }
+  const isLeftToHa = await leavesGuestsToPolicy(cluster, node);
+  const mayStay = (vmid: number): boolean =>
+    isLeftToHa && node.guests.some((guest) => guest.vmid === vmid && guest.action === 'ha');
+  if (![...(await readActiveVmids(cluster.api, node.name))].every(mayStay)) {
+    scheduleSteps(node, 'drain');
+    return { kind: 'replanned' };
+  }
+  // Corosync lists a node that has just crashed as online for several seconds.
+  await Promise.all(
+    input.live.facts.nodes.filter(({ online }) => online === true).map(({ name }) => readUptime(cluster.api, name)),
+  );
+  // The reads above can take many seconds, so the health is checked once more.
+  return (await healthHolds(await readGateInput(context)))[0] ?? null;
+}
+
+function explainUnfinishedUpdate({
+  node,
+  pendingScope,
+  pending,
+  incompletePackages,
+  error,
+}: NodeUpdates): Message | null {
+  const list = (names: readonly string[]): string => names.slice(0, 5).join(', ');
+  if (pendingScope === 'unknown' || error !== null)
+    return messages.updateUnverified.message({ node, error: error?.message ?? '' });
+  if (incompletePackages.length > 0)
+    return gateMessages.packagesIncomplete.message({ node, packages: list(incompletePackages) });
+  return pending.length === 0
+    ? null
+    : messages.stillPending.message({
+        node,
+        count: pending.length,
+        packages: list(pending.map(({ name }) => name)),
+      });
+}
+
+function warnAboutKernel({ state }: StepContext, { node, runningKernel, newestKernel }: NodeUpdates): void {
+  state.warnings.push(
+    messages.oldKernel.message({ node, running: runningKernel ?? '', newest: newestKernel ?? '' }),
+  );
+}

@@ -1,0 +1,9 @@
+import { defineMessages } from '../../base/messageCatalog.ts';
+
+/** The alarm for a rolling update that needs a user. */
+export const rollingUpdateAlarmMessages = defineMessages('rollingUpdateAlarm', {
+  paused: 'Rolling update paused at {node}',
+  waiting: 'Rolling update waiting at {node}',
+  pausedNextStep: 'Open the rolling update, check what is not back to normal, and resume or cancel it.',
+  waitingNextStep: 'Open the rolling update. It will continue by itself once this is resolved.',
+});

@@ -1,0 +1,22 @@
+import { plainText } from '../../base/text.ts';
+import { nameText } from '../text/labels.ts';
+import { type Alarm, clusterAlarm } from './alarm.ts';
+import type { AlarmContext } from './alarmContext.ts';
+import { rollingUpdateAlarmMessages as messages } from './rollingUpdateAlarmMessages.ts';
+
+/** Returns the alarm for a rolling update that is paused or has been waiting for long. It needs no data from Proxmox. */
+export function rollingUpdateAlarms({ source, entry }: AlarmContext): Alarm[] {
+  const run = entry.record.stoppedRollingUpdate;
+  if (run === undefined) return [];
+  return [
+    clusterAlarm(entry, {
+      kind: 'rollingUpdatePaused',
+      tone: 'warn',
+      icon: 'debug-pause',
+      condition: (run.isPaused ? messages.paused : messages.waiting).message({ node: nameText(run.node) }),
+      sinceMs: source.toLocalTime(entry.connection.id, run.sinceMs),
+      explanation: plainText(run.reason, 600),
+      nextStep: run.isPaused ? messages.pausedNextStep() : messages.waitingNextStep(),
+    }),
+  ];
+}

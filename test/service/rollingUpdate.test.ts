@@ -1,0 +1,58 @@
+import assert from 'node:assert/strict';
+import { rollingPreviewSchema } from '../../src/contract/rolling/rollingPreview.ts';
+import { type RollingUpdate, rollingUpdateSchema } from '../../src/contract/rolling/rollingUpdate.ts';
+import { installUpdates } from '../../src/simulator/world/packages.ts';
+import { eventually } from './harness.ts';
+import { enableWrites, type IntentService, startIntentService } from './intentHarness.ts';
+
+describe('a rolling update on two aggregators that share a store', () => {
+  const node = 'rack-n01';
+  let service: IntentService;
+  before(async () => {
+    service = await startIntentService({ hasRack: true, processes: 2, pollIntervalMs: 1_000, taskPollMs: 100 });
+    await enableWrites(service, ['rack']);
+  });
+  after(() => service.stop());
+
+  const post = (route: string, body?: object, process = 0) =>
+    service.request('mira', 'POST', `/rolling-updates${route}`, body, process);
+  const untilState = (state: RollingUpdate['state']): Promise<RollingUpdate> =>
+    eventually(
+      async () => rollingUpdateSchema.parse((await service.request('tom', 'GET', '/rolling-updates/one', undefined, 1)).body),
+      (run) => run.state === state,
+    );
+
+  it('rejects invalid requests', async () => {
+    const replies = await Promise.all([
+      post('/preview', { cluster: 'rack', mode: 'upgrade' }),
+      post('/preview', { cluster: 'rack', mode: 'reboot', nodes: ['ghost'] }),
+      post('', { run_uuid: 'x', cluster: 'rack', preview_id: 'guess' }),
+      post('/missing/cancel'),
+    ]);
+    assert.deepEqual(replies.map(({ status }) => status), [422, 404, 409, 404]);
+  });
+
+  it('is started on one, and followed and controlled on the other', async () => {
+    const { world } = service.simulator.world.cluster('rack');
+    const preview = rollingPreviewSchema.parse((await post('/preview', { cluster: 'rack', mode: 'update', nodes: [node] })).body);
+    const request = { run_uuid: 'one', cluster: 'rack', preview_id: preview.preview_id };
+    assert.equal((await post('', request)).status, 202);
+    assert.equal((await post('', { ...request, run_uuid: 'two' }, 1)).body.reason, 'rolling_update_active');
+    assert.equal((await untilState('waiting_for_user')).manual_step?.step, 'update');
+    assert.deepEqual([world.ceph?.flags, world.store.guestNodes.get(100)], [['noout'], preview.nodes[0]?.guests[0]?.target]);
+    assert.equal((await post('/one/pause', undefined, 1)).body.state, 'paused');
+    await eventually(
+      () => service.request('tom', 'GET', '/fleet/alarms?cluster=rack', undefined, 1),
+      ({ text }) => text.includes('rollingUpdatePaused'),
+    );
+    await post('/one/resume', undefined, 1);
+    await untilState('waiting_for_user');
+    installUpdates(world.nodes.get(node)?.packages ?? assert.fail());
+    assert.equal((await post('/one/confirm', { node, step: 'update' }, 1)).status, 200);
+    assert.deepEqual((await untilState('succeeded')).leftovers, []);
+    assert.deepEqual([world.ceph?.flags, world.store.guestNodes.get(100)], [[], node]);
+    assert.equal((await post('/one/resume')).body.reason, 'run_ended');
+    const listed = await service.request('tom', 'GET', '/rolling-updates?active=true');
+    assert.deepEqual(listed.body.rolling_updates, []);
+  });
+});
