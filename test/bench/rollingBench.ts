@@ -44,6 +44,11 @@ export async function measureRollingUpdates(): Promise<Figure[]> {
       ...total(name, ({ violations }) => violations.filter((violation) => violation.kind === kind).length),
       goal: 0,
     })),
-    { name: `gate opening to next step, worst of ${delays.length}`, value: Math.max(...delays), unit: 'ms', goal: 5_000 },
+    {
+      name: `gate opening to next step, worst of ${delays.length}`,
+      value: Math.max(...delays),
+      unit: 'ms',
+      goal: 5_000,
+    },
   ];
 }

@@ -75,7 +75,9 @@ export async function startIntentService(options: IntentServiceOptions = {}): Pr
   const clusters: readonly string[] = options.clusters ?? ['lab'];
   const simulator = await startSimulator({
     clusters: [...clusters],
-    ...(options.hasRack === true ? { specs: [...defaultClusterSpecs(false).filter(({ name }) => clusters.includes(name)), ...rack] } : {}),
+    ...(options.hasRack === true
+      ? { specs: [...defaultClusterSpecs(false).filter(({ name }) => clusters.includes(name)), ...rack] }
+      : {}),
     calm: true,
     speed: 200,
   });

@@ -9,7 +9,12 @@ describe('a rolling update on two aggregators that share a store', () => {
   const node = 'rack-n01';
   let service: IntentService;
   before(async () => {
-    service = await startIntentService({ hasRack: true, processes: 2, pollIntervalMs: 1_000, taskPollMs: 100 });
+    service = await startIntentService({
+      hasRack: true,
+      processes: 2,
+      pollIntervalMs: 1_000,
+      taskPollMs: 100,
+    });
     await enableWrites(service, ['rack']);
   });
   after(() => service.stop());
@@ -18,7 +23,10 @@ describe('a rolling update on two aggregators that share a store', () => {
     service.request('mira', 'POST', `/rolling-updates${route}`, body, process);
   const untilState = (state: RollingUpdate['state']): Promise<RollingUpdate> =>
     eventually(
-      async () => rollingUpdateSchema.parse((await service.request('tom', 'GET', '/rolling-updates/one', undefined, 1)).body),
+      async () =>
+        rollingUpdateSchema.parse(
+          (await service.request('tom', 'GET', '/rolling-updates/one', undefined, 1)).body,
+        ),
       (run) => run.state === state,
     );
 
@@ -29,17 +37,25 @@ describe('a rolling update on two aggregators that share a store', () => {
       post('', { run_uuid: 'x', cluster: 'rack', preview_id: 'guess' }),
       post('/missing/cancel'),
     ]);
-    assert.deepEqual(replies.map(({ status }) => status), [422, 404, 409, 404]);
+    assert.deepEqual(
+      replies.map(({ status }) => status),
+      [422, 404, 409, 404],
+    );
   });
 
   it('is started on one, and followed and controlled on the other', async () => {
     const { world } = service.simulator.world.cluster('rack');
-    const preview = rollingPreviewSchema.parse((await post('/preview', { cluster: 'rack', mode: 'update', nodes: [node] })).body);
+    const preview = rollingPreviewSchema.parse(
+      (await post('/preview', { cluster: 'rack', mode: 'update', nodes: [node] })).body,
+    );
     const request = { run_uuid: 'one', cluster: 'rack', preview_id: preview.preview_id };
     assert.equal((await post('', request)).status, 202);
     assert.equal((await post('', { ...request, run_uuid: 'two' }, 1)).body.reason, 'rolling_update_active');
     assert.equal((await untilState('waiting_for_user')).manual_step?.step, 'update');
-    assert.deepEqual([world.ceph?.flags, world.store.guestNodes.get(100)], [['noout'], preview.nodes[0]?.guests[0]?.target]);
+    assert.deepEqual(
+      [world.ceph?.flags, world.store.guestNodes.get(100)],
+      [['noout'], preview.nodes[0]?.guests[0]?.target],
+    );
     assert.equal((await post('/one/pause', undefined, 1)).body.state, 'paused');
     await eventually(
       () => service.request('tom', 'GET', '/fleet/alarms?cluster=rack', undefined, 1),

@@ -97,7 +97,10 @@ export async function readCephLayout(cluster: RollingCluster): Promise<Ceph | nu
     changed: () => undefined,
     readsWithoutStorage: true,
   });
-  poller.observe({ clusters: [snapshot.cluster], nodes: [...snapshot.nodes], storages: [...(snapshot.storages ?? [])] }, '');
+  poller.observe(
+    { clusters: [snapshot.cluster], nodes: [...snapshot.nodes], storages: [...(snapshot.storages ?? [])] },
+    '',
+  );
   await poller.poll();
   poller.dispose();
   return poller.record;

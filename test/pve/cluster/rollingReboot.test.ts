@@ -25,7 +25,11 @@ function defineTests(lab: Lab): void {
   after(() => lab.destroy(...guests));
 
   const listTasks = async (nodes: readonly string[]): Promise<Task[]> =>
-    (await Promise.all(nodes.map((node) => pve.get<Task[]>(`/nodes/${node}/tasks`, { source: 'all', limit: 200 })))).flat();
+    (
+      await Promise.all(
+        nodes.map((node) => pve.get<Task[]>(`/nodes/${node}/tasks`, { source: 'all', limit: 200 })),
+      )
+    ).flat();
 
   it('matches its preview, and restarts no VM', async function () {
     if (settings.nodePower === 'none') lab.skip(this, 'PROXBOX_TEST_PVE_NODE_POWER is not set');
@@ -44,7 +48,9 @@ function defineTests(lab: Lab): void {
     // Proxmox lists a guest as running up to ten seconds after its start.
     const preview = await pve.until('a preview with all guests', async () => {
       const request = { cluster, mode: 'reboot', nodes };
-      const found = rollingPreviewSchema.parse(await aggregator.ok('POST', '/rolling-updates/preview', request));
+      const found = rollingPreviewSchema.parse(
+        await aggregator.ok('POST', '/rolling-updates/preview', request),
+      );
       return found.nodes.flatMap((node) => node.guests).length === guests.length ? found : null;
     });
     const planned = preview.nodes.flatMap((node) => node.guests);
@@ -57,15 +63,22 @@ function defineTests(lab: Lab): void {
     const earlierTasks = new Set((await listTasks(all)).map(({ upid }) => upid));
     const uuid = randomUUID();
     const startedAt = performance.now();
-    await aggregator.ok('POST', '/rolling-updates', { run_uuid: uuid, cluster, preview_id: preview.preview_id });
+    await aggregator.ok('POST', '/rolling-updates', {
+      run_uuid: uuid,
+      cluster,
+      preview_id: preview.preview_id,
+    });
     let run: RollingUpdate | undefined;
     try {
       for (const { node } of preview.nodes)
         run = await pve.until(`${node} to be done`, async () => {
           const current = rollingUpdateSchema.parse(await aggregator.ok('GET', `/rolling-updates/${uuid}`));
-          const isPast = current.ended_at !== null || (current.current !== null && current.current.node !== node);
+          const isPast =
+            current.ended_at !== null || (current.current !== null && current.current.node !== node);
           const isDone = isPast && current.nodes.find((other) => other.node === node)?.state === 'done';
-          return isDone || current.state === 'paused' || current.state === 'waiting_for_user' ? current : null;
+          return isDone || current.state === 'paused' || current.state === 'waiting_for_user'
+            ? current
+            : null;
         });
     } finally {
       if (run?.ended_at == null) await aggregator.send('POST', `/rolling-updates/${uuid}/cancel`);
@@ -86,14 +99,29 @@ function defineTests(lab: Lab): void {
       const own = tasks.filter(({ id }) => id === String(vmid));
       const migrations = own.filter(({ type }) => type === 'qmigrate' || type === 'vzmigrate');
       const target = planned.find((guest) => guest.vmid === vmid)?.target;
-      assert.deepEqual(migrations.map(({ node }) => node).sort(), [homes[index]?.node, target].sort(), `sources of ${vmid}`);
+      assert.deepEqual(
+        migrations.map(({ node }) => node).sort(),
+        [homes[index]?.node, target].sort(),
+        `sources of ${vmid}`,
+      );
       if (kind === 'lxc') continue;
       // A live migration starts a process on its target, which receives the running VM.
-      assert.ok(own.filter(({ type }) => type === 'qmstart').length <= migrations.length, `${vmid} was started`);
-      assert.deepEqual(own.filter(({ type }) => /^qm(?:shutdown|stop|reboot|reset)$/.test(type)), []);
+      assert.ok(
+        own.filter(({ type }) => type === 'qmstart').length <= migrations.length,
+        `${vmid} was started`,
+      );
+      assert.deepEqual(
+        own.filter(({ type }) => /^qm(?:shutdown|stop|reboot|reset)$/.test(type)),
+        [],
+      );
       for (const { node, upid } of migrations) {
-        const log = await pve.get<{ t: string }[]>(`/nodes/${node}/tasks/${encodeURIComponent(upid)}/log`, { limit: 500 });
-        assert.ok(log.some(({ t }) => t.includes('online/live migration')), `${upid} was not live`);
+        const log = await pve.get<{ t: string }[]>(`/nodes/${node}/tasks/${encodeURIComponent(upid)}/log`, {
+          limit: 500,
+        });
+        assert.ok(
+          log.some(({ t }) => t.includes('online/live migration')),
+          `${upid} was not live`,
+        );
       }
     }
   });

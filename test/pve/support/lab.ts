@@ -122,7 +122,11 @@ export class Lab implements CleanupTarget {
   }
 
   /** Skips the current test if a node is running a guest that this run did not create. */
-  async requireFreeNode(context: Mocha.Context, node: string, operations: readonly OperationName[] = []): Promise<void> {
+  async requireFreeNode(
+    context: Mocha.Context,
+    node: string,
+    operations: readonly OperationName[] = [],
+  ): Promise<void> {
     const foreign = (await runningGuests(this.pve, node)).filter((vmid) => !this.owns(vmid));
     if (foreign.length > 0)
       this.skip(context, `${node} is running other guests (${foreign.join(', ')})`, operations);

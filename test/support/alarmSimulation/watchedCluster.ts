@@ -192,7 +192,13 @@ export class WatchedCluster {
   /** The cluster as the services that change it see it. */
   get intentCluster(): IntentCluster {
     const { endpoints } = this.#reader;
-    return { key: clusterKey, endpointIds: [1], users: [tokenId], api: endpoints.changeClient, destroyer: endpoints };
+    return {
+      key: clusterKey,
+      endpointIds: [1],
+      users: [tokenId],
+      api: endpoints.changeClient,
+      destroyer: endpoints,
+    };
   }
 
   /** The id of the cluster in the engine's model. */

@@ -32,11 +32,15 @@ function randomCluster(seed: number, random: Random): RigOptions {
     guests: [
       { vmid: 100, node: home, ha: { state: 'started' } },
       { vmid: 101, node: nodeName(), type: random.pick(['qemu', 'lxc'] as const) },
-      ...(random.next() < 0.3 ? [{ vmid: 102, node: nodeName(), iso: 'local:iso/virtio-win-0.1.271.iso' }] : []),
+      ...(random.next() < 0.3
+        ? [{ vmid: 102, node: nodeName(), iso: 'local:iso/virtio-win-0.1.271.iso' }]
+        : []),
     ],
     spec: {
       shutdownPolicy: random.pick(['conditional', 'migrate', 'failover'] as const),
-      rules: hasRule ? [{ type: 'node-affinity', rule: 'home', resources: ['vm:100'], nodes: new Map([[home, 1]]) }] : [],
+      rules: hasRule
+        ? [{ type: 'node-affinity', rule: 'home', resources: ['vm:100'], nodes: new Map([[home, 1]]) }]
+        : [],
     },
   };
 }
@@ -46,19 +50,33 @@ function injectFault(rig: RollingRig, random: Random, monitor: SafetyMonitor): (
   const { cluster } = rig;
   const { ceph } = cluster.truth;
   const node = random.pick(cluster.nodes);
-  const kind = random.pick(['power', 'api', 'task', 'reply', 'writes', ...(ceph === null ? [] : ['osd', 'monitor', 'manager'])]);
+  const kind = random.pick([
+    'power',
+    'api',
+    'task',
+    'reply',
+    'writes',
+    ...(ceph === null ? [] : ['osd', 'monitor', 'manager']),
+  ]);
   const toggle = (set: (isOn: boolean) => void): (() => void) => {
     set(true);
     return () => set(false);
   };
   if (kind === 'power') monitor.hasCrashedNode = true;
-  if (kind === 'power') return toggle((isOff) => cluster.command((world, nowMs) => world.setNodePower(node, !isOff, nowMs)));
+  if (kind === 'power')
+    return toggle((isOff) => cluster.command((world, nowMs) => world.setNodePower(node, !isOff, nowMs)));
   if (kind === 'api') {
     const fault = random.pick(['down', 'hang', '500'] as const);
-    const path = random.pick([{}, { path: '/cluster/ha' }, { path: '/cluster/ceph' }, { path: `/nodes/${node}` }]);
+    const path = random.pick([
+      {},
+      { path: '/cluster/ha' },
+      { path: '/cluster/ceph' },
+      { path: `/nodes/${node}` },
+    ]);
     return toggle((isOn) => cluster.faults.set({ kind: isOn ? fault : 'none', ...path }));
   }
-  if (kind === 'task') cluster.live.workers.faults.add({ kind: random.pick(['fail', 'refuse', 'stop'] as const), times: 1 });
+  if (kind === 'task')
+    cluster.live.workers.faults.add({ kind: random.pick(['fail', 'refuse', 'stop'] as const), times: 1 });
   if (kind === 'reply') rig.losesNextReply = true;
   const osd = ceph === null ? null : random.pick(ceph.osds);
   return toggle((isOn) => {
@@ -115,7 +133,13 @@ export async function runRandomRollingUpdate(seed: number): Promise<RandomRunRes
   }
   const violations = monitor.conclude(run);
   await rig.cluster.dispose();
-  return { state: run.state, reboots: rig.reboots.length, faults: counts.faults, kills: counts.kills, violations };
+  return {
+    state: run.state,
+    reboots: rig.reboots.length,
+    faults: counts.faults,
+    kills: counts.kills,
+    violations,
+  };
 }
 
 /** Acts as a user who is sometimes slow, and who resumes without looking for the cause. */
@@ -131,7 +155,12 @@ async function act(
     else if (state === 'paused' && random.next() < 0.1) {
       counts.resumes += 1;
       await rig.control({ action: 'resume' });
-    } else if (manual !== null && rig.cluster.truth.quorate && rig.node(manual.node).power === 'on' && random.next() < 0.3)
+    } else if (
+      manual !== null &&
+      rig.cluster.truth.quorate &&
+      rig.node(manual.node).power === 'on' &&
+      random.next() < 0.3
+    )
       await rig.perform(manual);
     else if (random.next() < 0.002) await rig.control({ action: 'pause' });
   } catch (error) {

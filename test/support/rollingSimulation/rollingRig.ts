@@ -24,7 +24,8 @@ import { KillSwitch } from '../../unit/aggregator/changes/killableProcess.ts';
 import { MemoryJournal, MemoryStore } from '../../unit/aggregator/changes/memoryStore.ts';
 import { WatchedCluster, type WatchedClusterOptions } from '../alarmSimulation/watchedCluster.ts';
 
-export interface RigOptions extends Pick<WatchedClusterOptions, 'seed' | 'release' | 'addressing' | 'permissions'> {
+export interface RigOptions
+  extends Pick<WatchedClusterOptions, 'seed' | 'release' | 'addressing' | 'permissions'> {
   /** The nodes are named `n1`, `n2` and so on. Default: 3. */
   readonly nodes?: number;
   readonly hasCeph?: boolean;
@@ -64,14 +65,25 @@ export class RollingRig {
         release,
         standalone: nodes === 1,
         nodes: Array.from({ length: nodes }, (_, index) => ({
-          ...{ name: `n${index + 1}`, ip: `192.0.2.${index + 1}`, memoryGib: 256, updates: 'kernel' as const },
+          ...{
+            name: `n${index + 1}`,
+            ip: `192.0.2.${index + 1}`,
+            memoryGib: 256,
+            updates: 'kernel' as const,
+          },
         })),
         storages: [local, shared],
-        guests: guests.map((guest) => ({ name: `g${guest.vmid}`, storage: shared.storage, memoryGib: 1, ...guest })),
+        guests: guests.map((guest) => ({
+          name: `g${guest.vmid}`,
+          storage: shared.storage,
+          memoryGib: 1,
+          ...guest,
+        })),
         ...spec,
       }),
     });
-    for (const pool of this.cluster.truth.ceph?.pools ?? []) Object.assign(pool, { pgCount: Math.min(pool.pgCount, 8) });
+    for (const pool of this.cluster.truth.ceph?.pools ?? [])
+      Object.assign(pool, { pgCount: Math.min(pool.pgCount, 8) });
     this.journal = new MemoryJournal(this.cluster.clock);
     this.cluster.live.writes.event((write) => this.writes.push(write));
     this.service = this.startProcess();
@@ -90,7 +102,9 @@ export class RollingRig {
 
   /** The nodes for which Proxmox has received a reboot request, in order. */
   get reboots(): string[] {
-    return this.writes.flatMap(({ template, pathParameters: { node = '' } }) => (template === '/nodes/{node}/status' ? node : []));
+    return this.writes.flatMap(({ template, pathParameters: { node = '' } }) =>
+      template === '/nodes/{node}/status' ? node : [],
+    );
   }
 
   /** Whether the newest process has been killed. */
@@ -128,7 +142,8 @@ export class RollingRig {
     const shared = {
       ...{ clock, logger, owner: `process-${this.#processCount}` },
       journal: killSwitch.wrap<AuditJournal>(this.journal),
-      findActorByKey: async (_keyId: string, name: string) => (this.revokedActors.has(name) ? null : actorNamed(name)),
+      findActorByKey: async (_keyId: string, name: string) =>
+        this.revokedActors.has(name) ? null : actorNamed(name),
     };
     const intent = new IntentService({
       ...shared,
@@ -143,7 +158,8 @@ export class RollingRig {
       ...{ intent, collector, pollMs: gatePollMs, store: killSwitch.wrap(store.rolling) },
       clusterOf: createClusterLookup({
         ...{ intent, collector, clock, alarms: cluster.engine, kernels: this.#kernels },
-        readSnapshot: (key, node) => readPredictionSnapshot({ collector, maxAgeMs: 5_000, waitMs: 2_000 }, key, [node]),
+        readSnapshot: (key, node) =>
+          readPredictionSnapshot({ collector, maxAgeMs: 5_000, waitMs: 2_000 }, key, [node]),
       }),
     });
     intent.cleanup.start();
@@ -168,8 +184,17 @@ export class RollingRig {
     return preview;
   }
 
-  async startPreview(preview: RollingPreview, uuid = runUuid, allowed = preview.shutdown_vmids): Promise<void> {
-    const request = { run_uuid: uuid, cluster: 'sim', preview_id: preview.preview_id, allow_shutdown: allowed };
+  async startPreview(
+    preview: RollingPreview,
+    uuid = runUuid,
+    allowed = preview.shutdown_vmids,
+  ): Promise<void> {
+    const request = {
+      run_uuid: uuid,
+      cluster: 'sim',
+      preview_id: preview.preview_id,
+      allow_shutdown: allowed,
+    };
     await this.settle(this.service.start(this.operator, request));
   }
 
@@ -182,7 +207,10 @@ export class RollingRig {
   }
 
   /** Advances time until the run matches, and returns it. */
-  async until(matches: (run: RollingUpdate) => boolean | Promise<boolean>, maxMinutes = 20): Promise<RollingUpdate> {
+  async until(
+    matches: (run: RollingUpdate) => boolean | Promise<boolean>,
+    maxMinutes = 20,
+  ): Promise<RollingUpdate> {
     for (let elapsedMs = 0; ; elapsedMs += 1_000) {
       const run = await this.read();
       if (await matches(run)) return run;
@@ -204,8 +232,12 @@ export class RollingRig {
     const words = command.split(' ');
     if (words[0] === 'apt') installUpdates(this.node(node).packages);
     else if (words[0] === 'ceph') this.ceph.flags = words[2] === 'set' ? ['noout'] : [];
-    else if (words[0] === 'systemctl') this.cluster.command((world, nowMs) => world.shutDownNode(node, 'reboot', nowMs));
-    else this.cluster.command((world, nowMs) => world.setNodeMaintenance(words[4] ?? '', words[3] === 'enable', nowMs));
+    else if (words[0] === 'systemctl')
+      this.cluster.command((world, nowMs) => world.shutDownNode(node, 'reboot', nowMs));
+    else
+      this.cluster.command((world, nowMs) =>
+        world.setNodeMaintenance(words[4] ?? '', words[3] === 'enable', nowMs),
+      );
     if (needsConfirmation && step !== 'unknown') await this.control({ action: 'confirm', node, step });
   }
 

@@ -4,7 +4,13 @@ import type { ReceivedWrite } from '../../../src/simulator/world/world.ts';
 import type { RollingRig } from './rollingRig.ts';
 
 export interface Violation {
-  readonly kind: 'secondNodeDown' | 'cephBlocked' | 'stepRepeated' | 'flagUnnoticed' | 'guestHarmed' | 'stuck';
+  readonly kind:
+    | 'secondNodeDown'
+    | 'cephBlocked'
+    | 'stepRepeated'
+    | 'flagUnnoticed'
+    | 'guestHarmed'
+    | 'stuck';
   readonly detail: string;
 }
 
@@ -34,7 +40,8 @@ export class SafetyMonitor {
     for (const error of this.#rig.cluster.errors) this.#report('stuck', `logged ${JSON.stringify(error)}`);
     if (this.#isNooutSet && !this.#wasNooutSet && !leftovers.some(({ kind }) => kind === 'ceph_flag'))
       this.#report('flagUnnoticed', 'noout is still set');
-    if (this.#wasNooutSet && !this.#isNooutSet) this.#report('flagUnnoticed', "an administrator's noout was cleared");
+    if (this.#wasNooutSet && !this.#isNooutSet)
+      this.#report('flagUnnoticed', "an administrator's noout was cleared");
     for (const [vmid, place] of this.hasCrashedNode ? [] : this.#places)
       if (this.#rig.placeOf(vmid) !== place && !leftovers.some((leftover) => leftover.vmid === vmid))
         this.#report('guestHarmed', `${vmid} is on ${this.#rig.placeOf(vmid)} without notice`);
@@ -54,9 +61,11 @@ export class SafetyMonitor {
       if (this.#isNooutSet === (params.value === '1')) this.#report('stepRepeated', `noout=${params.value}`);
     } else if (template.endsWith('/migrate')) {
       const isMoving = truth.guests.get(vmid)?.lock === 'migrate' || live.behavior.isBusy(vmid);
-      if (isMoving || truth.store.guestNodes.get(vmid) === params.target) this.#report('stepRepeated', `migration of ${vmid}`);
+      if (isMoving || truth.store.guestNodes.get(vmid) === params.target)
+        this.#report('stepRepeated', `migration of ${vmid}`);
     } else if (template.endsWith('/shutdown')) {
-      if (!this.allowedShutdowns.includes(vmid)) this.#report('guestHarmed', `${vmid} was shut down without consent`);
+      if (!this.allowedShutdowns.includes(vmid))
+        this.#report('guestHarmed', `${vmid} was shut down without consent`);
       if (truth.guests.get(vmid)?.startedAtMs === null || live.workers.holds(vmid))
         this.#report('stepRepeated', `shutdown of ${vmid}`);
     }
@@ -67,15 +76,22 @@ export class SafetyMonitor {
     const { truth } = cluster;
     if (this.#rebooted.has(name)) this.#report('stepRepeated', `reboot of ${name}`);
     for (const other of truth.nodes.values())
-      if (other.name !== name && (other.power !== 'on' || this.#rebooted.get(other.name) === other.bootedAtMs))
+      if (
+        other.name !== name &&
+        (other.power !== 'on' || this.#rebooted.get(other.name) === other.bootedAtMs)
+      )
         this.#report('secondNodeDown', `${name} was rebooted while ${other.name} was down`);
     this.#rebooted.set(name, this.#rig.node(name).bootedAtMs);
     for (const { vmid, startedAtMs } of cluster.guestsOn(name))
-      if (startedAtMs !== null && !(truth.shutdownPolicy === 'migrate' && truth.store.resources.has(`vm:${vmid}`)))
+      if (
+        startedAtMs !== null &&
+        !(truth.shutdownPolicy === 'migrate' && truth.store.resources.has(`vm:${vmid}`))
+      )
         this.#report('guestHarmed', `${vmid} was running on ${name}`);
     const { ceph } = truth;
     if (ceph === null) return;
-    const isUsable = (id: number): boolean => ceph.osds.some((osd) => osd.id === id && osd.node !== name && !osd.isRecovering);
+    const isUsable = (id: number): boolean =>
+      ceph.osds.some((osd) => osd.id === id && osd.node !== name && !osd.isRecovering);
     const minSize = Math.max(...ceph.pools.map((pool) => pool.minSize));
     if (placementGroups(truth, ceph).some(({ acting }) => acting.filter(isUsable).length < minSize))
       this.#report('cephBlocked', `too few copies without ${name}`);

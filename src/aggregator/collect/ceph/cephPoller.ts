@@ -68,7 +68,10 @@ export class CephPoller implements Disposable {
    *
    * @param source identifies the endpoint that requests go to.
    */
-  observe({ clusters: [cluster], nodes, storages }: Pick<FleetRecords, 'clusters' | 'nodes' | 'storages'>, source: string): void {
+  observe(
+    { clusters: [cluster], nodes, storages }: Pick<FleetRecords, 'clusters' | 'nodes' | 'storages'>,
+    source: string,
+  ): void {
     const cephStorages = new Map(
       storages.filter(isCephStorage).map(({ name, type, content }) => [name, { name, type, content }]),
     );

@@ -162,7 +162,9 @@ async function findRebootObstacle(context: StepContext): Promise<StepResult | nu
   }
   // Corosync lists a node that has just crashed as online for several seconds.
   await Promise.all(
-    input.live.facts.nodes.filter(({ online }) => online === true).map(({ name }) => readUptime(cluster.api, name)),
+    input.live.facts.nodes
+      .filter(({ online }) => online === true)
+      .map(({ name }) => readUptime(cluster.api, name)),
   );
   // The reads above can take many seconds, so the health is checked once more.
   return (await healthHolds(await readGateInput(context)))[0] ?? null;

@@ -6,14 +6,20 @@ import { cephMessages } from '../../../../src/ha/ceph/cephMessages.ts';
 import { RollingRig } from '../../../support/rollingSimulation/rollingRig.ts';
 import { actorNamed } from '../changes/fakeCluster.ts';
 
-const codesOf = (messages: readonly RollingMessage[]): string[] => [...new Set(messages.map(({ code }) => code))];
+const codesOf = (messages: readonly RollingMessage[]): string[] => [
+  ...new Set(messages.map(({ code }) => code)),
+];
 const stuckVm = { vmid: 102, node: 'n2', iso: 'local:iso/virtio-win-0.1.271.iso' };
 
 describe('the preview of a rolling update', () => {
   it('shows the order, the downtime of each guest, quorum and Ceph, and changes nothing', async () => {
     const rig = await RollingRig.start({
       hasCeph: true,
-      guests: [{ vmid: 100, node: 'n2', ha: { state: 'started' } }, { vmid: 101, node: 'n2', type: 'lxc' }, stuckVm],
+      guests: [
+        { vmid: 100, node: 'n2', ha: { state: 'started' } },
+        { vmid: 101, node: 'n2', type: 'lxc' },
+        stuckVm,
+      ],
     });
     const preview = await rig.preview({ mode: 'update' });
     assert.deepEqual(preview.blockers, []);
@@ -21,11 +27,10 @@ describe('the preview of a rolling update', () => {
       preview.nodes.map(({ node, ceph, quorum }) => [node, ceph, quorum]),
       ['n2', 'n3', 'n1'].map((node) => [node, 'holds', { holds: true, votes_after: 2, needed_votes: 2 }]),
     );
-    assert.deepEqual(preview.nodes[0]?.guests.map(({ vmid, action, downtime }) => `${vmid} ${action} ${downtime}`).sort(), [
-      '100 migrate none',
-      '101 migrate restart',
-      '102 shutdown reboot',
-    ]);
+    assert.deepEqual(
+      preview.nodes[0]?.guests.map(({ vmid, action, downtime }) => `${vmid} ${action} ${downtime}`).sort(),
+      ['100 migrate none', '101 migrate restart', '102 shutdown reboot'],
+    );
     assert.deepEqual(preview.shutdown_vmids, [102]);
     assert.deepEqual(rig.writes, []);
   });
@@ -82,7 +87,9 @@ describe('starting a rolling update', () => {
     const preview = await rig.preview();
     await assert.rejects(rig.startPreview(preview, 'a', []), { reason: 'shutdown_consent_required' });
     const request = { run_uuid: 'a', cluster: 'sim', preview_id: preview.preview_id, allow_shutdown: [102] };
-    await assert.rejects(rig.service.start(actorNamed('eve', ['operate_nodes']), request), { reason: 'permission_missing' });
+    await assert.rejects(rig.service.start(actorNamed('eve', ['operate_nodes']), request), {
+      reason: 'permission_missing',
+    });
     rig.writesEnabled = false;
     await assert.rejects(rig.startPreview(preview), { reason: 'writes_disabled' });
     rig.writesEnabled = true;
@@ -102,9 +109,12 @@ describe('starting a rolling update', () => {
     const rig = await RollingRig.start();
     const { preview_id } = await rig.preview();
     const services = [rig.service, rig.startProcess()];
-    const start = (index: number) => services[index]?.start(rig.operator, { run_uuid: `run-${index}`, cluster: 'sim', preview_id });
+    const start = (index: number) =>
+      services[index]?.start(rig.operator, { run_uuid: `run-${index}`, cluster: 'sim', preview_id });
     const results = await rig.settle(Promise.allSettled([start(0), start(1)]));
-    const outcomes = results.map((result) => (result.status === 'fulfilled' ? 'started' : result.reason.reason));
+    const outcomes = results.map((result) =>
+      result.status === 'fulfilled' ? 'started' : result.reason.reason,
+    );
     assert.deepEqual([...outcomes].sort(), ['rolling_update_active', 'started']);
     const winner = outcomes.indexOf('started');
     assert.equal((await start(winner))?.run_uuid, `run-${winner}`);

@@ -3,24 +3,36 @@ import { gateMessages, rollingMessages } from '../../../../src/aggregator/rollin
 import type { RollingUpdate } from '../../../../src/contract/rolling/rollingUpdate.ts';
 import { installUpdates } from '../../../../src/simulator/world/packages.ts';
 import { putGuest } from '../../../support/putGuest.ts';
-import { measureGateDelays, runRandomRollingUpdate } from '../../../support/rollingSimulation/randomRollingUpdate.ts';
+import {
+  measureGateDelays,
+  runRandomRollingUpdate,
+} from '../../../support/rollingSimulation/randomRollingUpdate.ts';
 import { gatePollMs, type RigOptions, RollingRig } from '../../../support/rollingSimulation/rollingRig.ts';
 import { actorNamed } from '../changes/fakeCluster.ts';
 
 const localIso = 'local:iso/virtio-win-0.1.271.iso';
 const isPaused = ({ state }: RollingUpdate): boolean => state === 'paused';
 const needsUser = ({ state }: RollingUpdate): boolean => state === 'waiting_for_user';
-const outcomeOf = ({ state, reason, leftovers }: RollingUpdate) => [state, reason?.code, leftovers.map(({ kind }) => kind)];
+const outcomeOf = ({ state, reason, leftovers }: RollingUpdate) => [
+  state,
+  reason?.code,
+  leftovers.map(({ kind }) => kind),
+];
 const cleanSuccess = ['succeeded', undefined, []];
 
 function wasStopped({ cluster }: RollingRig, vmid: number): boolean {
-  return [...cluster.truth.tasks.all].some(({ id, type }) => id === String(vmid) && /^qm(?:shutdown|stop)$/.test(type));
+  return [...cluster.truth.tasks.all].some(
+    ({ id, type }) => id === String(vmid) && /^qm(?:shutdown|stop)$/.test(type),
+  );
 }
 
 /** An HA guest that fails back to n2. */
 const homeOnN2 = (shutdownPolicy: 'conditional' | 'migrate'): RigOptions => ({
   guests: [{ vmid: 100, node: 'n2', ha: { state: 'started' } }],
-  spec: { shutdownPolicy, rules: [{ type: 'node-affinity', rule: 'home', resources: ['vm:100'], nodes: new Map([['n2', 1]]) }] },
+  spec: {
+    shutdownPolicy,
+    rules: [{ type: 'node-affinity', rule: 'home', resources: ['vm:100'], nodes: new Map([['n2', 1]]) }],
+  },
 });
 
 describe('a rolling update', () => {
@@ -36,15 +48,24 @@ describe('a rolling update', () => {
     await rig.cluster.startNotifying();
     const atReboot: string[] = [];
     rig.cluster.live.writes.event(({ params }) => {
-      if (params.command === 'reboot') atReboot.push([rig.ceph.flags, ...[100, 101, 102].map((vmid) => rig.placeOf(vmid))].join());
+      if (params.command === 'reboot')
+        atReboot.push([rig.ceph.flags, ...[100, 101, 102].map((vmid) => rig.placeOf(vmid))].join());
     });
     const preview = await rig.begin({ mode: 'update' });
-    const targetOf = (vmid: number) => preview.nodes.flatMap(({ guests }) => guests).find((guest) => guest.vmid === vmid)?.target;
+    const targetOf = (vmid: number) =>
+      preview.nodes.flatMap(({ guests }) => guests).find((guest) => guest.vmid === vmid)?.target;
     const run = await rig.finish();
     assert.deepEqual([outcomeOf(run), run.warnings], [cleanSuccess, []]);
     assert.deepEqual(rig.reboots, ['n2', 'n3', 'n1']);
-    assert.deepEqual(atReboot, [`noout,n1,${targetOf(101)},n2 stopped`, 'noout,n1,n2,n2', `noout,${targetOf(100)},n2,n2`]);
-    assert.deepEqual([rig.ceph.flags, [100, 101, 102].map((vmid) => rig.placeOf(vmid))], [[], ['n1', 'n2', 'n2']]);
+    assert.deepEqual(atReboot, [
+      `noout,n1,${targetOf(101)},n2 stopped`,
+      'noout,n1,n2,n2',
+      `noout,${targetOf(100)},n2,n2`,
+    ]);
+    assert.deepEqual(
+      [rig.ceph.flags, [100, 101, 102].map((vmid) => rig.placeOf(vmid))],
+      [[], ['n1', 'n2', 'n2']],
+    );
     assert.equal(wasStopped(rig, 100), false);
     assert.equal(wasStopped(rig, 102), true);
     assert.deepEqual(rig.cluster.notifications, []);
@@ -90,7 +111,10 @@ describe('a rolling update', () => {
     await rig.control({ action: 'skip', node: 'n2', step: 'update' });
     const run = await rig.finish();
     assert.deepEqual([outcomeOf(run), rig.writes], [cleanSuccess, []]);
-    assert.deepEqual(run.warnings.map(({ code }) => code), [rollingMessages.updateSkipped.code]);
+    assert.deepEqual(
+      run.warnings.map(({ code }) => code),
+      [rollingMessages.updateSkipped.code],
+    );
   });
 
   it('reboots a node with a pinned kernel once, and says so', async () => {
@@ -99,14 +123,20 @@ describe('a rolling update', () => {
     packages.pinnedKernel = packages.runningKernel;
     await rig.begin({ mode: 'update', nodes: ['n2'] });
     const { state, warnings } = await rig.finish();
-    assert.deepEqual([state, rig.reboots, warnings.map(({ code }) => code)], ['succeeded', ['n2'], [rollingMessages.oldKernel.code]]);
+    assert.deepEqual(
+      [state, rig.reboots, warnings.map(({ code }) => code)],
+      ['succeeded', ['n2'], [rollingMessages.oldKernel.code]],
+    );
   });
 
   it("leaves an administrator's noout flag alone", async () => {
     const rig = await RollingRig.start({ hasCeph: true });
     rig.ceph.flags = ['noout'];
     await rig.begin({ nodes: ['n2'] });
-    assert.deepEqual([outcomeOf(await rig.finish()), rig.ceph.flags, rig.writes.length], [cleanSuccess, ['noout'], 1]);
+    assert.deepEqual(
+      [outcomeOf(await rig.finish()), rig.ceph.flags, rig.writes.length],
+      [cleanSuccess, ['noout'], 1],
+    );
   });
 
   it('asks a user to change noout if the token lacks Sys.Modify', async () => {
@@ -114,7 +144,10 @@ describe('a rolling update', () => {
     const rig = await RollingRig.start({ hasCeph: true, permissions: [{ path: '/', privileges }] });
     await rig.begin({ nodes: ['n2'] });
     assert.equal((await rig.until(needsUser)).manual_step?.command, 'ceph osd set noout');
-    assert.deepEqual([outcomeOf(await rig.finish()), rig.ceph.flags, rig.writes.length], [cleanSuccess, [], 1]);
+    assert.deepEqual(
+      [outcomeOf(await rig.finish()), rig.ceph.flags, rig.writes.length],
+      [cleanSuccess, [], 1],
+    );
   });
 
   it('pauses and notifies when the health of Ceph is unknown, and resuming does not override that', async () => {
@@ -130,7 +163,10 @@ describe('a rolling update', () => {
     assert.deepEqual([(await rig.finish()).state, rig.reboots], ['paused', []]);
     rig.ceph.areManagersStopped = false;
     await rig.control({ action: 'resume' });
-    assert.deepEqual([outcomeOf(await rig.finish()), rig.cluster.alarms('rollingUpdatePaused')], [cleanSuccess, []]);
+    assert.deepEqual(
+      [outcomeOf(await rig.finish()), rig.cluster.alarms('rollingUpdatePaused')],
+      [cleanSuccess, []],
+    );
   });
 
   it('pauses for a new critical alarm until a user accepts it', async () => {
@@ -164,7 +200,10 @@ describe('a rolling update', () => {
     assert.equal((await rig.until(isPaused)).reason?.code, rollingMessages.nodeDidNotReturn.code);
     await rig.control({ action: 'cancel' });
     const run = await rig.until(({ ended_at: endedAt }) => endedAt !== null);
-    assert.deepEqual([outcomeOf(run), rig.reboots], [['cancelled', undefined, ['ceph_flag', 'node_down', 'guest_moved']], ['n2']]);
+    assert.deepEqual(
+      [outcomeOf(run), rig.reboots],
+      [['cancelled', undefined, ['ceph_flag', 'node_down', 'guest_moved']], ['n2']],
+    );
   });
 
   it('holds its cluster after a cancellation until a requested reboot is visible', async () => {
@@ -189,7 +228,10 @@ describe('a rolling update', () => {
     await assert.rejects(rig.control({ action: 'resume' }, actorNamed('viewer', ['view'])), { status: 403 });
     await rig.control({ action: 'resume' }, actorNamed('colleague'));
     assert.deepEqual(outcomeOf(await rig.finish()), cleanSuccess);
-    assert.equal(rig.journal.entries.find(({ action }) => action === 'operate_reboot_node')?.actor, 'colleague');
+    assert.equal(
+      rig.journal.entries.find(({ action }) => action === 'operate_reboot_node')?.actor,
+      'colleague',
+    );
   });
 
   it('does not repeat a reboot after the aggregator was killed while sending it', async () => {
@@ -201,7 +243,10 @@ describe('a rolling update', () => {
     await rig.perform((await rig.until(needsUser)).manual_step ?? assert.fail());
     await rig.until(() => rig.isDead);
     rig.startProcess();
-    assert.deepEqual([outcomeOf(await rig.finish()), rig.reboots, rig.ceph.flags], [cleanSuccess, ['n2'], []]);
+    assert.deepEqual(
+      [outcomeOf(await rig.finish()), rig.reboots, rig.ceph.flags],
+      [cleanSuccess, ['n2'], []],
+    );
   });
 
   it('takes the next step within one poll of a gate opening', async () => {
