@@ -11,7 +11,10 @@ describeOnEngines('the stored rolling updates', (stores) => {
       const state_json = '{"nodes":[]}';
       const create = (run_uuid: string, cluster: string) =>
         rolling.create({ run_uuid, cluster, request_hash: '', state_json, created_at_ms: nowMs });
-      assert.deepEqual([await create('1', 'a'), await create('2', 'a'), await create('1', 'b')], [true, false, false]);
+      assert.deepEqual(
+        [await create('1', 'a'), await create('2', 'a'), await create('1', 'b')],
+        [true, false, false],
+      );
       const created = (await rolling.find('1')) ?? assert.fail();
       assert.equal(await rolling.takeOver(created, state_json, 'first', nowMs, nowMs + 30_000), true);
       assert.equal(await rolling.update(created, state_json, null), null);
@@ -20,7 +23,10 @@ describeOnEngines('the stored rolling updates', (stores) => {
       assert.equal((await rolling.update(owned, state_json, nowMs))?.version, 2);
       assert.equal(await create('2', 'a'), true);
       const listed = (clusters: string[] | null) => rolling.list({ clusters, isActive: true, limit: 5 });
-      assert.deepEqual([(await listed(null)).map(({ run_uuid }) => run_uuid), await listed(['b'])], [['2'], []]);
+      assert.deepEqual(
+        [(await listed(null)).map(({ run_uuid }) => run_uuid), await listed(['b'])],
+        [['2'], []],
+      );
     } finally {
       await opened.dispose();
     }

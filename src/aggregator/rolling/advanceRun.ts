@@ -108,7 +108,8 @@ function applyResult({ state, node, step, cluster }: StepContext, result: StepRe
       return;
     default: {
       const concernSinceMs = result.kind === 'concern' ? (wait?.concernSinceMs ?? nowMs) : null;
-      const graceMs = node.reboot?.status === 'done' || step.kind === 'update' ? graceAfterRestartMs : concernGraceMs;
+      const graceMs =
+        node.reboot?.status === 'done' || step.kind === 'update' ? graceAfterRestartMs : concernGraceMs;
       if (nowMs - (concernSinceMs ?? nowMs) >= graceMs)
         pauseRun(state, result.message, nowMs, result.accepts);
       else

@@ -174,7 +174,10 @@ describe('a rolling update', () => {
     await rig.begin({ mode: 'update', nodes: ['n2'] });
     await rig.until(needsUser);
     rig.cluster.command((world, nowMs) => world.setHaResource('vm:100', { crmState: 'error' }, nowMs));
-    assert.deepEqual([(await rig.until(isPaused)).reason?.code, rig.reboots], [gateMessages.newAlarm.code, []]);
+    assert.deepEqual(
+      [(await rig.until(isPaused)).reason?.code, rig.reboots],
+      [gateMessages.newAlarm.code, []],
+    );
     await rig.control({ action: 'resume' });
     assert.deepEqual(outcomeOf(await rig.finish()), cleanSuccess);
   });
