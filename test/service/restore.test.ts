@@ -299,6 +299,17 @@ describe('restoring backups', () => {
       });
     }
 
+    it('warns that a trial restore of the backup has failed', async () => {
+      const saved = backedUp({ type: 'lxc' });
+      await damage(saved.backup, 'data');
+      await restore(nextVmid++, { backup: saved.backup });
+      const { id } = deletionRequestSchema.parse((await request(targetOf(saved))).body);
+      assert.deepEqual((await lossesOf(id))[0], [
+        'restore_failed_before',
+        restoreMessages.failedBefore({ node }),
+      ]);
+    });
+
     const changes: Readonly<Record<string, (saved: ReturnType<typeof backedUp>) => unknown>> = {
       backup_gone: ({ backup }) => world.volumes.free(volumeOf(backup)),
       backup_changed: ({ backup }) => Object.assign(volumeOf(backup), { sizeBytes: 4096 }),

@@ -80,6 +80,7 @@ export function restoreGuest(
       durationMs: cluster.timings.guestCreateMs + (bytes / 1024 ** 3) * cluster.timings.copyMsPerGib,
       undo: () => restore.undo(existing === undefined),
       stages: [
+        { share: 0, run: (task) => void task.log.push(`recovering backed-up configuration from '${volid}'`) },
         stage(0.02, () => {
           if (existing !== undefined) requireOverwritable(existing, failure);
           restore.readConfig(volid, settings, existing);

@@ -57,6 +57,9 @@ export async function openBackup(
     if (!(error instanceof HttpFailure)) throw error;
     if (error.httpStatus === 403) return hidden;
     if (error.httpStatus !== 500) throw error;
-    return blocked('backup_corrupt', restoreMessages.configUnreadable({ volume, error: error.message }));
+    return blocked(
+      'backup_corrupt',
+      restoreMessages.configUnreadable({ volume, error: error.message.replace(/\.$/, '') }),
+    );
   }
 }

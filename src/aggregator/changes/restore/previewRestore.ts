@@ -17,6 +17,9 @@ import { restoreMessages } from './restoreMessages.ts';
 
 /** Completes a restore with suggestions, and checks it. */
 
+/** Each VMID of a guest that the token cannot see takes one request to rule out. */
+const maxVmidChecks = 20;
+
 /**
  * Previews a restore. Rejects with a 409 {@link ChangeRejectedError} when no choice could make the backup
  * restorable, and with `HttpFailure` when the cluster cannot be read.
@@ -109,8 +112,12 @@ async function suggestVmid(
   if (ownVmid !== null && ownVmid >= 100 && (await probe.isVmidFree(ownVmid))) return ownVmid;
   const { guests } = await probe.facts();
   let vmid = Number(nextId) || 100;
-  while (backedUp.has(vmid) || guests.has(vmid) || !(await probe.isVmidFree(vmid))) vmid += 1;
-  return vmid;
+  for (let checks = 0; checks < maxVmidChecks; checks += 1, vmid += 1) {
+    while (backedUp.has(vmid) || guests.has(vmid)) vmid += 1;
+    if (await probe.isVmidFree(vmid)) return vmid;
+  }
+  // The preview reports that it is in use, and the user enters another one.
+  return vmid - 1;
 }
 
 /** Prefers the storages that the backup names if the disks fit there, and otherwise the one with the most free space. */

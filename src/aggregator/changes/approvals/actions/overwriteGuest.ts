@@ -12,6 +12,7 @@ import { sendOverwrite } from '../../irreversible/sendOverwrite.ts';
 import { blocked } from '../../preflight/findings.ts';
 import { ClusterProbe } from '../../probe/clusterProbe.ts';
 import { readSnapshots } from '../../probe/guestSnapshots.ts';
+import { earlierFailureFindings } from '../../restore/earlierFailure.ts';
 import { type OpenedBackup, openBackup } from '../../restore/openBackup.ts';
 import { overwriteFindings } from '../../restore/overwriteFindings.ts';
 import { type RestoreCall, restoreCall, targetStorageOf } from '../../restore/restoreCall.ts';
@@ -120,8 +121,14 @@ export const overwriteGuest: GuardedAction = {
         readSnapshots(cluster.api, located),
       ]);
       const storage = subject.target?.backup?.target_storage ?? null;
+      const failures =
+        backup === null ? [] : await earlierFailureFindings(cluster.api, live.node, backup.listed);
       return [
-        ...findings.map(({ code, message }) => ({ subject: 'state' as const, id: code, message })),
+        ...[...failures, ...findings].map(({ code, message }) => ({
+          subject: 'state' as const,
+          id: code,
+          message,
+        })),
         ...(backup === null ? [] : overwriteLosses(backup, live, snapshots, storage)),
       ];
     } catch (error) {

@@ -69,8 +69,11 @@ export function overwriteLosses(
   const restoredTags = parseTags(tags).filter((tag) => tag !== pendingTag);
   const isListed = (key: string): boolean =>
     key.startsWith('unused') || (isDiskKey(kind, key) && volumes.some((volume) => volume.key === key));
+  // Proxmox returns an empty setting as a space.
   const withoutDisks = (values: Readonly<Record<string, string>>) =>
-    Object.fromEntries(Object.entries(values).filter(([key]) => !isListed(key)));
+    Object.fromEntries(
+      Object.entries(values).filter(([key, value]) => !isListed(key) && value.trim() !== ''),
+    );
   return [
     ...unsaved,
     ...replaced,

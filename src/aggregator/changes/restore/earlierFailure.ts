@@ -1,0 +1,39 @@
+import type { PlanFinding } from '../../../contract/intent/plan.ts';
+import type { ListedBackup } from '../../../contract/operate/restore.ts';
+import { HttpFailure } from '../../../http/httpFailure.ts';
+import { pveTaskRow } from '../../../pve/tasks.ts';
+import { parsePveRows } from '../../../pve/values.ts';
+import type { ClusterApi } from '../intentCluster.ts';
+import { warning } from '../preflight/findings.ts';
+import { readLogLines } from '../tasks/taskLog.ts';
+import { restoreMessages } from './restoreMessages.ts';
+
+const maxTasks = 10;
+/** A restore names its backup at the start of its log, after at most one line per disk. */
+const logLines = 40;
+
+/**
+ * Warns if the latest restore of a backup on a node has failed, which is the only evidence of corrupt data in a file.
+ * It does not block, because the cause may have been another one. Finds nothing if the tasks cannot be read.
+ */
+export async function earlierFailureFindings(
+  api: ClusterApi,
+  node: string,
+  { volume, kind }: ListedBackup,
+): Promise<PlanFinding[]> {
+  const name = volume.slice(volume.indexOf('/') + 1);
+  const query = `typefilter=${kind === 'qemu' ? 'qmrestore' : 'vzrestore'}&limit=${maxTasks}`;
+  try {
+    const data = await api.get(`/nodes/${encodeURIComponent(node)}/tasks?${query}`);
+    // Proxmox lists the newest task first.
+    for (const { upid, status } of parsePveRows(pveTaskRow, Array.isArray(data) ? data : []).rows) {
+      if (!(await readLogLines(api, upid, logLines)).some((line) => line.includes(name))) continue;
+      return status === null || /^(?:OK$|WARNINGS)/.test(status)
+        ? []
+        : [warning('restore_failed_before', restoreMessages.failedBefore({ node }))];
+    }
+  } catch (error) {
+    if (!(error instanceof HttpFailure)) throw error;
+  }
+  return [];
+}
