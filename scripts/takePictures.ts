@@ -46,7 +46,10 @@ try {
   await tree.waitForRow('prod', (row) => row.description.includes(quorumStateMessages.quorate()));
   await tree.expand('prod');
   await tree.expand('px-04');
-  await waitForText(await showOverview(), messagePattern(overviewMessages.allHealthy));
+  const overview = await showOverview();
+  await waitForText(overview, messagePattern(overviewMessages.allHealthy));
+  // Backups, Ceph and the predictions arrive later than the clusters.
+  await overview.locator('#clusters .codicon-question').first().waitFor({ state: 'detached' });
   await save('console');
   await showTopCpu();
   await save('guests');

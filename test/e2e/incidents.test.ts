@@ -143,7 +143,7 @@ describe('incidents in a 1024x768 window while another connection is failing', f
         await waitUntil(
           "the cluster's row to show the condition of the alarm",
           async () => {
-            const summary = await alarms.locator('.row-details dd').first().innerText();
+            const summary = await alarms.locator('#alarms tbody .wide').first().innerText();
             const [condition = summary] = summary.split(',');
             return (await tree.row('prod').innerText()).includes(condition);
           },

@@ -33,6 +33,14 @@ export function disabledBy(reason: string): Required<Rows> {
   return { tree: `viewItem =~ /!why_${reason}\\b/`, page: `unfit =~ /\\bwhy_${reason}\\b/` };
 }
 
+/** Limits a selection to the rows of clusters that are not simulated. */
+export function real({ tree, page }: Required<Rows>): Required<Rows> {
+  return {
+    tree: `${tree} && !(viewItem =~ /\\+demo\\b/)`,
+    page: `${page} && connectionId not in proxbox.demoConnections`,
+  };
+}
+
 /** Limits a selection to the tree. */
 export function inTree({ tree }: Required<Rows>): Rows {
   return { tree };

@@ -1,5 +1,15 @@
 import { declarationOf, guestOperationNames } from '../../../src/contract/operate/guest/guestOperations.ts';
-import { disabledBy, guests, having, inTree, onPages, type Rows, rows, without } from './menuConditions.ts';
+import {
+  disabledBy,
+  guests,
+  having,
+  inTree,
+  onPages,
+  type Rows,
+  real,
+  rows,
+  without,
+} from './menuConditions.ts';
 
 /** The context menus of the rows in the Clusters tree and on the pages. A row has about ten top-level entries. */
 
@@ -106,11 +116,15 @@ export const submenus: Readonly<
       item('node.maintenanceReadiness', '1_check', rows('node')),
       item('node.drain', '2_guests@1', onlineNode, writes),
       item('node.returnGuests', '2_guests@2', onlineNode, writes),
-      item('node.enterMaintenance', '3_mode@1', rows('node', without('lost|maintenance'), 'reboot_node')),
+      item(
+        'node.enterMaintenance',
+        '3_mode@1',
+        real(rows('node', without('lost|maintenance'), 'reboot_node')),
+      ),
       item(
         'node.leaveMaintenance',
         '3_mode@2',
-        rows('node', without('lost') + having('maintenance'), 'reboot_node'),
+        real(rows('node', without('lost') + having('maintenance'), 'reboot_node')),
       ),
     ],
   },
@@ -223,10 +237,7 @@ export const submenus: Readonly<
       item('guest.explainPlacement', '1_pages@6', managed),
       item('row.revealInTree', '2_tree@1', onPages(anyRecord)),
       item('row.revealNode', '2_tree@2', { ...guests(), page: `${rows('guest|ha').page} && hasNode` }),
-      item('row.openInProxmox', '3_external@1', {
-        tree: rows(located, without('demo')).tree,
-        page: `${rows(located).page} && connectionId not in proxbox.demoConnections`,
-      }),
+      item('row.openInProxmox', '3_external@1', real(rows(located))),
       item('row.openInNetBox', '3_external@2', rows(located), 'proxbox.netboxKept'),
     ],
   },

@@ -121,6 +121,16 @@ describe('a row menu omits operations that do not apply', () => {
     assert.deepEqual(['disarm', 'arm', 'createRule', 'createGroup'].map(ha), [true, false, true, false]);
   });
 
+  it('on simulated nodes, which have neither a web interface nor SSH', () => {
+    const external = ['proxbox.node.enterMaintenance', 'proxbox.row.openInProxmox'];
+    const offeredFor = (kind: 'demo' | 'proxmox') => {
+      const { model, clock } = openModel({ demo: buildFleet('prod') }, { kind });
+      const row = createFleetTree(model, clock).row('node:demo.prod/pve1');
+      return menuCommands('view/item/context', treeContext(row)).filter((id) => external.includes(id));
+    };
+    assert.deepEqual([offeredFor('proxmox'), offeredFor('demo')], [external, []]);
+  });
+
   it('on pages too', () => {
     const unfit = (over: object, resource?: object) =>
       hiddenOnGuestPage(
