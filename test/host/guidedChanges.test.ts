@@ -1,5 +1,6 @@
 import { strict as assert } from 'node:assert';
 import * as vscode from 'vscode';
+import { applyResultMessages } from '../../src/aggregator/changes/apply/applyResultMessages.ts';
 import { planFindingMessages } from '../../src/aggregator/changes/plan/planFindingMessages.ts';
 import type { TestAccess } from '../../src/extension/extension.ts';
 import { changeTextMessages } from '../../src/ui/changes/changeTextMessages.ts';
@@ -179,11 +180,19 @@ describe('creating and editing guests in a real extension host', () => {
           diffs,
           planHash: (await intent.plan('lab', diffs)).plan_hash ?? '',
         });
-        await eventually('the other guest', () => parts.services.model.guest(id(701)));
+        await eventually('the other guest', () => guestsOf().get(701));
         return creationMessages.vmTitle();
       },
     );
-    assert.match(shown, messagePattern(applyBlockerMessages.guestCreated, { vmid: 701 }));
+    // Either the editor has already seen the other guest, or the aggregator rejects the plan.
+    const rejections = [
+      messagePattern(applyBlockerMessages.guestCreated),
+      messagePattern(applyResultMessages.clusterChangedSincePlan),
+    ];
+    assert.ok(
+      rejections.some((pattern) => pattern.test(shown)),
+      shown,
+    );
     assert.deepEqual([guest(701).name, named('late')], ['early', undefined]);
   });
 

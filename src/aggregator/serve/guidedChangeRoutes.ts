@@ -39,7 +39,9 @@ export function registerGuidedChangeRoutes(registrar: RouteRegistrar, intent: In
     readCluster(params.cluster, request, (api) => listCreationSources(new ClusterProbe(api), query.kind)),
   );
   registrar.route(guidedChangeRoutes.suggestPlacement, ({ params, body }, request) =>
-    readCluster(params.cluster, request, (api) => suggestPlacement(api, body)),
+    readCluster(params.cluster, request, async (api) =>
+      suggestPlacement(api, body, (await intent.readSnapshot?.(params.cluster, new Set())) ?? null),
+    ),
   );
   registrar.route(guidedChangeRoutes.guestSettings, ({ params }, request) =>
     readCluster(params.cluster, request, (api) => readGuestSettings(api, params.vmid)),

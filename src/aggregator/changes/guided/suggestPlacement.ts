@@ -1,5 +1,4 @@
 import { formatBytes } from '../../../base/format.ts';
-import { joinSentences } from '../../../base/text.ts';
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import type {
   NodeSuggestion,
@@ -7,13 +6,16 @@ import type {
   PlacementSuggestion,
 } from '../../../contract/intent/guidedChanges.ts';
 import { freeMemoryAfter } from '../../../ha/localResources/checkMemory.ts';
+import { summarize } from '../../../ha/localResources/checkPlacement.ts';
 import { finding } from '../../../ha/localResources/placementQuery.ts';
+import type { ClusterSnapshot } from '../../../ha/prediction/clusterSnapshot.ts';
 import { deviceFindings } from '../guest/deviceRules.ts';
-import { blockedChange, type PreparedChange } from '../guest/preparedChange.ts';
+import { blockedChange, type GuestSize, type PreparedChange } from '../guest/preparedChange.ts';
 import type { ClusterApi } from '../intentCluster.ts';
 import { storageChoices } from '../operations/storageChoices.ts';
-import { type CheckedTarget, rankTargets } from '../operations/targetRanking.ts';
+import { type CheckedTarget, isDoubt, rankTargets } from '../operations/targetRanking.ts';
 import { createBudgets } from '../plan/budgets.ts';
+import { failoverCapacityFindings } from '../plan/failoverCapacity.ts';
 import { prepareChange } from '../plan/makePlan.ts';
 import { planQuery } from '../plan/planPlacement.ts';
 import type { StorageFacts } from '../probe/clusterFacts.ts';
@@ -22,20 +24,56 @@ import { liveNode } from '../probe/liveNodes.ts';
 import { readNextVmid } from '../probe/vmidAvailability.ts';
 import { guidedChangeMessages } from './guidedChangeMessages.ts';
 
+/** A node with the results of its checks. */
+interface Candidate extends CheckedTarget {
+  readonly size: GuestSize | undefined;
+  readonly offer: Pick<NodeSuggestion, 'storage' | 'storages' | 'bridges'>;
+}
+
+/** Each of these checks simulates the failure of every node twice. */
+const maxFailoverChecks = 3;
+
 /**
  * Ranks the nodes for a new guest. Each node gets the checks of a plan, so a node without an obstacle yields a plan that
  * can be applied. Rejects with `HttpFailure` when the cluster cannot be read.
+ *
+ * @param snapshot the input of predictions, to pass over a node whose free memory HA needs
  */
 export async function suggestPlacement(
   api: ClusterApi,
   request: PlacementRequest,
+  snapshot: ClusterSnapshot | null,
 ): Promise<PlacementSuggestion> {
   const probe = new ClusterProbe(api);
   const [vmid, { nodes }] = await Promise.all([readNextVmid(api), probe.facts()]);
-  const checked = await Promise.all(
-    nodes.map(({ name, online }) => checkNode(probe, request, { vmid, node: name }, online === true)),
+  const candidates = rankTargets(
+    await Promise.all(
+      nodes.map(({ name, online }) => checkNode(probe, request, { vmid, node: name }, online === true)),
+    ),
   );
-  return { vmid, nodes: rankTargets(checked).map(({ suggestion }) => suggestion) };
+  for (const [index, candidate] of candidates.slice(0, maxFailoverChecks).entries()) {
+    const { node, size, findings } = candidate;
+    if (size === undefined || findings.length > 0) break;
+    const problem = (await failoverCapacityFindings(snapshot, [{ ...size, vmid, node }])).get(vmid);
+    if (problem?.code !== 'failover_capacity') break;
+    candidates[index] = { ...candidate, findings: [finding('warning', 'memory', problem.message)] };
+  }
+  return { vmid, nodes: rankTargets(candidates).map(toSuggestion) };
+}
+
+function toSuggestion({ node, findings, freeMemoryBytes, offer }: Candidate): NodeSuggestion {
+  const warnings = findings.filter(isDoubt).map(({ text }) => text);
+  const free =
+    freeMemoryBytes === null || freeMemoryBytes < 0
+      ? []
+      : [guidedChangeMessages.freeMemory({ size: formatBytes(freeMemoryBytes) })];
+  return {
+    value: node,
+    detail: [...free, ...warnings].join(' · ') || null,
+    is_doubtful: warnings.length > 0,
+    obstacle: summarize(findings.filter(({ level }) => level === 'blocker')) || null,
+    ...offer,
+  };
 }
 
 async function checkNode(
@@ -43,7 +81,7 @@ async function checkNode(
   request: PlacementRequest,
   place: { readonly vmid: number; readonly node: string },
   isOnline: boolean,
-): Promise<CheckedTarget & { readonly suggestion: NodeSuggestion }> {
+): Promise<Candidate> {
   const { node } = place;
   const facts = await probe.facts();
   const content = request.kind === 'qemu' ? 'images' : 'rootdir';
@@ -64,9 +102,6 @@ async function checkNode(
     if (!isBlocked(prepared)) break;
   }
   const { storage, prepared } = attempts.find((attempt) => !isBlocked(attempt.prepared)) ?? attempts[0] ?? {};
-  const messagesOf = (level: string): string[] =>
-    prepared?.findings.filter(({ verdict }) => verdict === level).map(({ message }) => message) ?? [];
-  const [blockers, warnings] = [messagesOf('blocked'), messagesOf('warning')];
   const [cacheBytes, networks] = isOnline
     ? await Promise.all([probe.zfsCacheBytes(node), probe.bridges(node)])
     : [null, null];
@@ -74,22 +109,16 @@ async function checkNode(
   const freeMemoryBytes = freeMemoryAfter(
     planQuery(liveNode(facts, node, cacheBytes), { kind, memoryBytes, needs: {} }),
   );
-  const free =
-    freeMemoryBytes === null || freeMemoryBytes < 0
-      ? []
-      : [guidedChangeMessages.freeMemory({ size: formatBytes(freeMemoryBytes) })];
   return {
     node,
     freeMemoryBytes,
-    findings: [
-      ...blockers.map((text) => finding('blocker', 'config', text)),
-      ...warnings.map((text) => finding('warning', 'config', text)),
-    ],
-    suggestion: {
-      value: node,
-      detail: [...free, ...warnings].join(' · ') || null,
-      is_doubtful: warnings.length > 0,
-      obstacle: joinSentences(...blockers.slice(0, 2)) || null,
+    size: prepared?.size,
+    findings: (prepared?.findings ?? []).flatMap(({ verdict, message }) =>
+      verdict === 'permitted'
+        ? []
+        : finding(verdict === 'warning' ? 'warning' : 'blocker', 'config', message),
+    ),
+    offer: {
       storage: storage ?? null,
       storages: storageChoices(storages, request.disk_gb === undefined ? null : request.disk_gb * 1024 ** 3),
       bridges: networks?.bridges ?? [],

@@ -5,7 +5,16 @@ import { makePlan } from '../../../../src/aggregator/changes/plan/makePlan.ts';
 import { planFindingMessages } from '../../../../src/aggregator/changes/plan/planFindingMessages.ts';
 import { preflightMessages } from '../../../../src/aggregator/changes/preflight/preflightMessages.ts';
 import { ClusterProbe } from '../../../../src/aggregator/changes/probe/clusterProbe.ts';
+import type { ClusterSnapshot } from '../../../../src/ha/prediction/clusterSnapshot.ts';
 import { HttpFailure } from '../../../../src/http/httpFailure.ts';
+import {
+  buildCluster,
+  buildFleet,
+  buildGuest,
+  buildNode,
+  buildNodeRule,
+  buildResource,
+} from '../../../support/fleetBuilders.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 import { actorNamed, FakeCluster, settingsWith } from './fakeCluster.ts';
 
@@ -17,8 +26,8 @@ describe('guided changes', () => {
   });
 
   describe('the suggested placement', () => {
-    const suggest = async (request: object) =>
-      (await suggestPlacement(cluster.api, { kind: 'qemu', disk_gb: 8, ...request })).nodes;
+    const suggest = async (request: object, snapshot: ClusterSnapshot | null = null) =>
+      (await suggestPlacement(cluster.api, { kind: 'qemu', disk_gb: 8, ...request }, snapshot)).nodes;
 
     it('puts a node with enough memory first, and an offline node last', async () => {
       assert.deepEqual(
@@ -32,6 +41,29 @@ describe('guided changes', () => {
           ['pve2', true, false],
           ['pve3', false, true],
         ],
+      );
+    });
+
+    it('passes over a node whose free memory HA needs for a failover', async () => {
+      const gib = 1024 ** 3;
+      const snapshot = {
+        ...buildFleet(),
+        cluster: buildCluster(),
+        nodes: ['pve1', 'pve2', 'pve3'].map((name) =>
+          buildNode(name, { maxMemoryBytes: 64 * gib, memoryBytes: 10 * gib }),
+        ),
+        rules: [buildNodeRule('pair', ['pve1', 'pve3'], ['vm:101'])],
+        resources: [buildResource(101, { node: 'pve3' })],
+        guests: [buildGuest(101, { node: 'pve3', maxMemoryBytes: 54 * gib })],
+      };
+      const rows = cluster.responses.get('/cluster/resources') as { id: string }[];
+      cluster.set(
+        '/cluster/resources',
+        rows.map((row) => (row.id === 'node/pve2' ? { ...row, mem: 20 * gib } : row)),
+      );
+      assert.deepEqual(
+        [(await suggest({}))[0]?.value, (await suggest({}, snapshot))[0]?.value],
+        ['pve1', 'pve2'],
       );
     });
 
