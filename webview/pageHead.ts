@@ -21,9 +21,9 @@ export function renderTitleBar(head: PageHead): TemplateResult {
   const badges = head.banners.flatMap(({ badge, what, why }): Span[] =>
     badge === undefined ? [] : [{ badge, tone: 'busy', hint: joinSentences(what, why) }],
   );
-  const dropdowns = choices.map(renderChoices);
+  const dropdowns = choices.filter(({ form }) => form === 'list').map(renderChoices);
   // Dropdowns share the title's line only if they leave room for the actions.
-  const place = links.length > 0 ? 'above' : choices.length > 2 ? 'below' : 'beside';
+  const place = links.length > 0 ? 'above' : dropdowns.length > 2 ? 'below' : 'beside';
   return html`<header class="page-head">
     ${
       links.length === 0
@@ -38,6 +38,7 @@ export function renderTitleBar(head: PageHead): TemplateResult {
     ${filter === undefined ? nothing : renderFilter(filter)}
     <span class="head-actions">${renderButtons(buttons)}${menus.map(renderMenu)}</span>
     ${place === 'below' ? html`<div class="head-row">${dropdowns}</div>` : nothing}
+    ${choices.filter(({ form }) => form !== 'list').map(renderChoices)}
   </header>`;
 }
 

@@ -75,7 +75,9 @@ describe('guest page in a browser', function () {
     assert.equal(await context(), null);
   });
 
-  it('shows settings as text', async () => {
+  it('shows notes and settings as text', async () => {
+    await show('summary');
+    assert.match(await text('#facts'), /<img src=x/);
     await show('hardware');
     await shown.page.getByText(hardwareMessages.allSettings()).click();
     assert.match(await text('#settings'), /<img src=x/);

@@ -141,7 +141,8 @@ describe('the Guests page', function () {
   });
 
   it('combines a preset with the filter', async () => {
-    await shown.page.getByRole('button', { name: messages.presetNoBackup(), exact: true }).click();
+    const name = messages.presetMinimumCount({ label: messages.presetNoBackup(), count: 2 });
+    await shown.page.getByRole('button', { name, exact: true }).click();
     await press('/', 'l', 'a', 'b');
     assert.deepEqual(
       await shown.page.evaluate('[...document.querySelectorAll("tr[data-id]")].map((row) => row.dataset.id)'),

@@ -18,11 +18,13 @@ export function precomputeExpectedGuests(model: FleetModel, clock: Clock): Dispo
   };
   const computeNext = (): void => {
     timer = null;
-    for (const entry of model.clusters()) {
-      const index = model.index(entry.id);
-      if (index.ids.guest.size === 0 || revisions.get(index) === index.revision) continue;
+    for (const id of model.clusterIds()) {
+      const entry = model.clusterEntry(id);
+      const index = model.index(id);
+      if (entry === undefined || index.ids.guest.size === 0 || revisions.get(index) === index.revision)
+        continue;
       revisions.set(index, index.revision);
-      model.attempt(entry.id, 'expected guests', () => expectedGuests({ source: model, entry }));
+      model.attempt(id, 'expected guests', () => expectedGuests({ source: model, entry }));
       schedule();
       return;
     }

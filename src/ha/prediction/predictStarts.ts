@@ -33,9 +33,19 @@ function predictStart(
   const failed: string[] = [];
   const limit = round.configs[sid]?.maxRelocate ?? 0;
   let to = first;
-  let previousFailure = '';
+  let previous: { readonly node: string; readonly reason: string } | null = null;
   for (;;) {
     const { can, why, notes } = localResources.start(sid, to);
+    // The same reason for two nodes is given only once.
+    const previousFailure: string =
+      previous === null
+        ? ''
+        : predictionMessages
+            .firstStartFails({
+              ...previous,
+              ...(can !== true && previous.reason === why ? { reason: '' } : {}),
+            })
+            .trimEnd();
     if (can === true) {
       const lossMs = localResources.dataLossMs(sid, to);
       const loss = lossMs === null ? {} : { dataLossS: lossMs / 1000 };
@@ -63,7 +73,7 @@ function predictStart(
     const next = failed.length <= limit ? round.select(sid, 'try-next') : null;
     if (next === null || next === to) return { ...outcome, to, fate: 'fails', why: reason };
     round.set(sid, { ...record, node: next, failed_nodes: [...failed] });
-    previousFailure = predictionMessages.firstStartFails({ node: to, reason: why });
+    previous = { node: to, reason: why };
     to = next;
   }
 }

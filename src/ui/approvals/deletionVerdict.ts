@@ -39,6 +39,7 @@ export function verdictBanners(
       { tone: 'busy', icon: state.icon },
       headline,
       dataLossWarning(request, serverNowMs),
+      request.state === 'pending' ? messages.approvalDoesNotExecute() : null,
     ),
     backupBanner(comparison, serverNowMs),
   ];

@@ -14,6 +14,7 @@ import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import { taskName, taskState } from '../changes/guestTasks.ts';
 import { oldSnapshotDays } from '../guestTable/guestRow.ts';
 import { tabInput } from '../pages/blocks.ts';
+import { readNoticeMessages } from '../pages/readNoticeMessages.ts';
 import { taskList, taskUserText } from '../tasks/taskList.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { withHealthyTone } from '../text/healthyState.ts';
@@ -154,8 +155,10 @@ export function guestConfigPart(input: GuestPageInput): GuestPageModel['config']
   const { detail, guest } = input;
   const config = detail?.config ?? null;
   const kind = guest?.kind ?? 'unknown';
+  const notes = (config?.description ?? '').replace(/\s+/g, ' ').trim();
   return {
     hardware: config === null ? [] : hardwareRows(config, kind),
+    notes: notes === '' ? null : { label: guestPageMessages.notes(), value: plainText(notes, 300) },
     options: config === null ? [] : optionFacts(config, kind),
     sections: config === null ? [] : configSections(config, kind),
     pending: (detail?.pending ?? []).map(({ key, now, next }) => ({
@@ -207,6 +210,7 @@ function loadingNotice(result: GuestDetailResult): string {
 }
 
 function errorNotice(error: FleetError, cachedAtMs: number | null): string {
+  if (error.code === 'notOffered') return readNoticeMessages.notOffered();
   const { summary, cause, nextStep } = explainFleetError(error, proxmoxErrorContext);
   return joinSentences(
     guestPageMessages.sectionUnavailable({ reason: summary }),

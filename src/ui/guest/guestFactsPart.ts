@@ -10,6 +10,7 @@ import { notReportedState, stateView, withLabel } from '../../domain/states/stat
 import { explainFleetError } from '../../domain/text/errorText.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { guestTaskMessages } from '../changes/guestTaskMessages.ts';
+import { readNoticeMessages } from '../pages/readNoticeMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { backupJobFacts } from './backupJobFacts.ts';
 import { proxmoxErrorContext } from './guestDetailParts.ts';
@@ -280,6 +281,8 @@ export function unavailableFact(label: string, error: FleetError | null): Fact {
 }
 
 function unavailableState(error: FleetError): StateView {
+  if (error.code === 'notOffered')
+    return stateView(guestPageMessages.notOffered, 'unknown', 'question', readNoticeMessages.notOffered());
   const { summary: reason } = explainFleetError(error, proxmoxErrorContext);
   return stateView(guestPageMessages.unavailable.message({ reason }), 'unknown', 'question', reason);
 }

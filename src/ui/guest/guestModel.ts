@@ -85,6 +85,8 @@ export interface GuestPageModel {
   };
   readonly config: {
     readonly hardware: readonly HardwareRow[];
+    /** The beginning of the guest's notes; `null` if it has none. */
+    readonly notes: Fact | null;
     readonly options: readonly Fact[];
     readonly sections: readonly {
       readonly title: string;

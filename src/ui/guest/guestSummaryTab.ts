@@ -1,6 +1,7 @@
-import type { Block, PageBlock } from '../../contract/page.ts';
+import type { Block, PageBlock, Span } from '../../contract/page.ts';
 import type { Fact } from '../../contract/panels.ts';
-import { columns, section, timeframeDropdown } from '../pages/blocks.ts';
+import { isProblemTone, withLabel } from '../../domain/states/states.ts';
+import { columns, section, text, timeframeDropdown } from '../pages/blocks.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { chartTiles, loadTable } from './guestCharts.ts';
 import type { GuestPageModel } from './guestModel.ts';
@@ -16,13 +17,19 @@ export function summaryTab(page: GuestPageModel): PageBlock[] {
       : section(id, title, { kind: 'facts', facts: facts.filter((fact) => fact !== null) });
   return [
     { id: 'timeframe', ...timeframeDropdown(load.timeframe) },
+    ...riskBlocks([...ha.keyFacts, ...page.dataProtection]),
     ...noticeBlocks('loadNotice', load.notice),
     chartTiles(page),
     columns(
       'facts',
       group('ha', messages.haTitle(), ha.keyFacts),
       group('protection', messages.protectionTitle(), [...page.dataProtection, snapshots.oldest]),
-      group('guest', commonMessages.guest(), [...page.network, ...guest.facts, page.lastMove]),
+      group('guest', commonMessages.guest(), [
+        ...page.network,
+        ...guest.facts,
+        page.lastMove,
+        page.config.notes,
+      ]),
       section('recent', messages.recentTasks(), ...noticeBlocks('notice', tasks.notice), {
         kind: 'facts',
         facts: tasks.recent,
@@ -31,4 +38,17 @@ export function summaryTab(page: GuestPageModel): PageBlock[] {
     ),
     ...(load.points.length === 0 ? [] : [loadTable(load.points)]),
   ];
+}
+
+/** Repeats the problems among the facts above the charts, where they are seen without scrolling. */
+function riskBlocks(facts: readonly Fact[]): PageBlock[] {
+  const risks = facts.flatMap(({ label, state }): Span[] => {
+    if (state === undefined || !isProblemTone(state.tone)) return [];
+    const subject = label === commonMessages.state() || label === '' ? messages.haTab() : label;
+    return [
+      { state: withLabel({ ...state, sinceMs: null }, messages.risk({ subject, state: state.label })) },
+      ' ',
+    ];
+  });
+  return risks.length === 0 ? [] : [{ id: 'risks', ...text(risks) }];
 }

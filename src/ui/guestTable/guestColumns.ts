@@ -30,7 +30,7 @@ export const guestColumns: readonly GuestColumn[] = [
   {
     id: 'name',
     title: commonMessages.guest(),
-    widthEm: 11.2,
+    widthEm: 10.9,
     cell: cells.nameCell,
     sortKey: (row) => row.nameKey,
   },
@@ -52,7 +52,7 @@ export const guestColumns: readonly GuestColumn[] = [
   {
     id: 'status',
     title: messages.status(),
-    widthEm: 8.3,
+    widthEm: 8.6,
     cell: cells.statusCell,
     sortKey: (row) => stateKey(row.state),
   },

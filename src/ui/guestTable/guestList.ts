@@ -6,10 +6,11 @@ import { parseAddressQuery } from '../search/addressSearch.ts';
 import { matchesTerms } from '../search/search.ts';
 import { SortedRows } from '../table/sortedRows.ts';
 import { WindowedRows } from '../table/windowedRows.ts';
+import { countFlags } from './flagCounts.ts';
 import { guestColumns } from './guestColumns.ts';
 import { GuestDetails } from './guestDetails.ts';
 import { GuestIndex, type GuestScope } from './guestIndex.ts';
-import { countOf, filtersByProtection, undecidedNotices } from './guestNotices.ts';
+import { filtersByProtection, undecidedNotices } from './guestNotices.ts';
 import type { GuestRow } from './guestRow.ts';
 import { type GuestView, guestViewSchema, sortOf, termsOf } from './guestView.ts';
 
@@ -39,7 +40,7 @@ export class GuestList implements Disposable {
   readonly #sorter = new SortedRows<GuestRow>();
   #view = guestViewSchema.parse({});
   #sorted: readonly GuestRow[] = [];
-  #downCount = 0;
+  #flagCounts: ReadonlyMap<string, number> = new Map();
   #undecided: readonly Line[] = [];
   #phase: 'new' | 'loading' | 'loaded' = 'new';
   #isOutdated = true;
@@ -69,9 +70,9 @@ export class GuestList implements Disposable {
     return this.#phase !== 'loaded';
   }
 
-  /** The number of guests in the scope, and how many of them are down. */
-  get counts(): { readonly total: number; readonly down: number } {
-    return { total: this.#sorted.length, down: this.#downCount };
+  /** The number of guests in the scope, and how many of them have each value of `is:`. */
+  get counts(): { readonly total: number; readonly byFlag: ReadonlyMap<string, number> } {
+    return { total: this.#sorted.length, byFlag: this.#flagCounts };
   }
 
   /** Notices about the guests for which the filter cannot be decided. */
@@ -166,7 +167,7 @@ export class GuestList implements Disposable {
   }
 
   #showRows(phase: 'loading' | 'loaded'): void {
-    this.#downCount = countOf(this.index.rows, ({ flags }) => flags.has('down'));
+    this.#flagCounts = countFlags(this.index.rows);
     this.rows.update(this.#filter(), (row) => this.index.has(row));
     // The order of an incomplete list is not worth holding.
     if (this.#phase !== 'loaded') this.rows.applyOrder();

@@ -23,9 +23,9 @@ export function clusterNotices(
 ): string[] {
   return clusters.flatMap((entry) => {
     const stale = staleNotice(model, entry, nowMs);
-    return (stale === null ? describeMissingSections(entry.record, ['status', 'haStatus', 'resources']) : [stale]).map((notice) =>
-      messages.clusterNotice({ cluster: clusterDisplayName(model, entry), notice }),
-    );
+    return (
+      stale === null ? describeMissingSections(entry.record, ['status', 'haStatus', 'resources']) : [stale]
+    ).map((notice) => messages.clusterNotice({ cluster: clusterDisplayName(model, entry), notice }));
   });
 }
 
@@ -110,7 +110,7 @@ export function undecidedNotices(rows: readonly GuestRow[], view: GuestView, sho
 }
 
 /** Counts the rows that pass a test. */
-export function countOf(rows: readonly GuestRow[], test: (row: GuestRow) => boolean): number {
+function countOf(rows: readonly GuestRow[], test: (row: GuestRow) => boolean): number {
   let count = 0;
   for (const row of rows) if (test(row)) count += 1;
   return count;

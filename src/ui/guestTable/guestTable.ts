@@ -15,7 +15,14 @@ import type { GuestScope } from './guestIndex.ts';
 import { GuestList, showUndecidedInput } from './guestList.ts';
 import { clusterNotices, detailNotices, filtersByProtection } from './guestNotices.ts';
 import { guestTableMessages as messages } from './guestTableMessages.ts';
-import { type GuestView, guestPresetNames, guestPresets, sortOf, withNextSort } from './guestView.ts';
+import {
+  type GuestView,
+  guestPresetNames,
+  guestPresets,
+  presetLabel,
+  sortOf,
+  withNextSort,
+} from './guestView.ts';
 import { selectionActions } from './selectionActions.ts';
 
 /** The prefix of the table's inputs. */
@@ -123,13 +130,10 @@ export class GuestTable implements Disposable {
     return {
       kind: 'toolbar',
       presets: guestPresetNames.map((preset) => ({
-        label:
-          preset === 'down' && counts.down > 0
-            ? messages.presetDownCount({ count: formatCount(counts.down) })
-            : guestPresets[preset].label,
+        label: presetLabel(preset, counts.byFlag),
         hint: guestPresets[preset].hint,
         isSelected: preset === view.preset,
-        isAlert: preset === 'down' && counts.down > 0,
+        isAlert: preset === 'down' && counts.byFlag.has('down'),
         action: input('preset', preset),
       })),
       filter: { name: `${name}.filter`, label: messages.filter(), value: view.query },

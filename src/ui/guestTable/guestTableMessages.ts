@@ -10,10 +10,11 @@ export const guestTableMessages = defineMessages('guestTable', {
   lastBackup: 'Last backup',
   oldestSnapshot: 'Oldest snapshot',
 
+  presetCount: '{label} ({count})',
+  presetMinimumCount: '{label} ({count}+)',
   presetAll: 'All',
   presetAllHint: 'All guests and templates',
   presetDown: 'Down',
-  presetDownCount: 'Down ({count})',
   presetDownHint: 'Guests that should be running but are not (is:down)',
   presetTopCpu: 'Top CPU',
   presetTopCpuHint: 'Running guests, highest CPU usage first',

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { formatCount } from '../../base/format.ts';
 import { parseQuery, type SearchTerm } from '../search/search.ts';
 import { guestColumns } from './guestColumns.ts';
 import { oldSnapshotDays as days } from './guestRow.ts';
@@ -25,6 +26,8 @@ interface GuestPreset {
   /** Applies in addition to the user's filter. */
   readonly query: string;
   readonly sort: GuestSort | null;
+  /** The values of `is:` that its label counts: the matching guests, and those for which that is unknown. */
+  readonly counted?: readonly [matching: string, unknown?: string];
   /** Shown if no guest matches and all data is known. */
   readonly empty: string;
 }
@@ -41,6 +44,7 @@ export const guestPresets: Readonly<Record<GuestView['preset'], GuestPreset>> = 
     label: messages.presetDown(),
     hint: messages.presetDownHint(),
     query: 'is:down',
+    counted: ['down'],
     sort: null,
     empty: messages.noneDown(),
   },
@@ -55,6 +59,7 @@ export const guestPresets: Readonly<Record<GuestView['preset'], GuestPreset>> = 
     label: messages.presetNoBackup(),
     hint: messages.presetNoBackupHint(),
     query: 'is:no-backup',
+    counted: ['no-backup', 'backup-unknown'],
     sort: { column: 'backup', isDescending: false },
     empty: messages.allBackedUp(),
   },
@@ -62,6 +67,7 @@ export const guestPresets: Readonly<Record<GuestView['preset'], GuestPreset>> = 
     label: messages.presetNoBackupJob(),
     hint: messages.presetNoBackupJobHint(),
     query: 'is:no-backup-job',
+    counted: ['no-backup-job', 'backup-job-unknown'],
     sort: { column: 'backup', isDescending: false },
     empty: messages.allInJobs(),
   },
@@ -69,10 +75,20 @@ export const guestPresets: Readonly<Record<GuestView['preset'], GuestPreset>> = 
     label: messages.presetOldSnapshots(),
     hint: messages.presetOldSnapshotsHint({ days }),
     query: 'is:old-snapshot',
+    counted: ['old-snapshot', 'snapshots-unknown'],
     sort: { column: 'snapshot', isDescending: false },
     empty: messages.noOldSnapshots({ days }),
   },
 };
+
+/** Returns a preset's label with the number of its guests, which is a minimum while some are unknown. */
+export function presetLabel(preset: GuestView['preset'], byFlag: ReadonlyMap<string, number>): string {
+  const { label, counted: [matching = '', unknown = ''] = [] } = guestPresets[preset];
+  const count = byFlag.get(matching);
+  if (count === undefined) return label;
+  const format = byFlag.has(unknown) ? messages.presetMinimumCount : messages.presetCount;
+  return format({ label, count: formatCount(count) });
+}
 
 /** Returns the conditions of the preset and of the filter. */
 export function termsOf({ preset, query }: GuestView): SearchTerm[] {

@@ -57,6 +57,11 @@ export function predictionContent(
   context: PredictionContext,
 ): PageContent {
   const { tone, headline, details } = verdict;
+  // Without its condition, the result would look like an alarm.
+  const result =
+    mode === 'failure' && nodes.length > 0
+      ? messages.ifNodesFail({ nodes: nodes.map(nameText).join(', '), count: nodes.length, result: headline })
+      : headline;
   const list = (id: string, title: string, sentences: readonly string[], isNumbered = false) =>
     sentences.length === 0 ? [] : [section(id, title, lines(sentences, isNumbered))];
   return {
@@ -78,7 +83,7 @@ export function predictionContent(
     banners: [],
     summary: [headline, ...details].join(' '),
     blocks: [
-      bannerBlock(verdictBanner('verdict', { tone, icon: toneIcons[tone] }, headline, details.join(' '))),
+      bannerBlock(verdictBanner('verdict', { tone, icon: toneIcons[tone] }, result, details.join(' '))),
       tiles('figures', ...(isCurrent(context) ? figures : figures.map(withoutAllClear))),
       ...list('reasons', messages.concerns(), reasons),
       ...list('notes', messages.notes(), notes),

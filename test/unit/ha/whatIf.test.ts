@@ -666,7 +666,7 @@ describe('a guest that HA places where it cannot start', () => {
     const reason = localResourceMessages.diskOnlyOnSource({ storage: 'local-lvm', node: 'pve3' });
     assert.equal(
       outcome?.why,
-      `${predictionMessages.firstStartFails({ node: 'pve1', reason })} ${predictionMessages.startBlocked({ node: 'pve2', reason })}`,
+      `${predictionMessages.firstStartFails({ node: 'pve1', reason: '' })}${predictionMessages.startBlocked({ node: 'pve2', reason })}`,
     );
     assert.equal(isExact, true);
     assert.match(

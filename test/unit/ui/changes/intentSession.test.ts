@@ -98,7 +98,7 @@ describe('IntentSession', () => {
     opened.port.planReply = buildPlan({ verdicts: [wireVerdict(1, 'update', 101, warned)] });
     await opened.session.createPlan();
     const row = page().groups[0]?.rows[0];
-    assert.deepEqual([row?.summary, row?.changes], ['At its next start.', 'memory 2048 → 4096']);
+    assert.deepEqual([row?.summary, row?.changes], ['At its next start.', 'memory 2 GiB → 4 GiB']);
   });
 
   it('lists blocked changes first and disables Apply', async () => {

@@ -4,10 +4,12 @@ import { guestStateMessages } from '../../../../src/domain/states/guestStateMess
 import { stateMessages } from '../../../../src/domain/states/stateMessages.ts';
 import { operationButton } from '../../../../src/domain/text/operationButtons.ts';
 import { guestTaskMessages } from '../../../../src/ui/changes/guestTaskMessages.ts';
+import { emptyFactsResult, networkFacts } from '../../../../src/ui/guest/guestFactsPart.ts';
 import { guestPageMessages as messages } from '../../../../src/ui/guest/guestPageMessages.ts';
 import { guestTableMessages } from '../../../../src/ui/guestTable/guestTableMessages.ts';
 import { availabilityMessages } from '../../../../src/ui/operations/availabilityMessages.ts';
 import { pageText } from '../../../../src/ui/pages/pageText.ts';
+import { readNoticeMessages } from '../../../../src/ui/pages/readNoticeMessages.ts';
 import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
 import { buildError, buildOfflineNode, builtAtMs } from '../../../support/fleetBuilders.ts';
 import { type GuestPageSetup, openGuestFixture } from '../../../support/guestPageFixture.ts';
@@ -106,6 +108,34 @@ describe('the summary of the guest page', () => {
       pageText(await open({ detail: { tasksError: buildError() } })),
       messagePattern(messages.sectionUnavailable),
     );
+  });
+
+  it('says which data an older server does not provide', async () => {
+    const error = buildError({ code: 'notOffered' });
+    const facts = networkFacts({ ...emptyFactsResult, facts: { value: null, error } });
+    assert.deepEqual(
+      facts.map(({ value }) => value),
+      [messages.notOffered()],
+    );
+    assert.match(
+      pageText(await open({ detail: { tasksError: error } })),
+      messagePattern(readNoticeMessages.notOffered),
+    );
+  });
+
+  it('warns about a missing backup above the charts', async () => {
+    const lead = async (setup: GuestPageSetup) => {
+      const content = await open(setup);
+      return pageText({
+        ...content,
+        blocks: content.blocks.slice(
+          0,
+          content.blocks.findIndex(({ kind }) => kind === 'tiles'),
+        ),
+      });
+    };
+    assert.match(await lead({ backups: { backups: [] } }), messagePattern(messages.noBackup));
+    assert.doesNotMatch(await lead({}), messagePattern(messages.lastBackup));
   });
 
   it('does not show a backup job as OK if its backups are gone', async () => {
