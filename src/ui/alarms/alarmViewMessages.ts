@@ -24,7 +24,7 @@ export const alarmViewMessages = defineMessages('alarmView', {
   server: 'Server',
   summary: 'Summary',
   age: 'Age',
-  atLeast: 'At least',
+  atLeast: 'The problem may have started earlier.',
   startUnknown: 'The start time is not reported.',
   acknowledgment: 'Acknowledgment',
   acknowledgedBy: 'Acknowledged by {user}',

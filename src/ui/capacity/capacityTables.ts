@@ -21,8 +21,9 @@ import {
   missingPrivilegeFor,
 } from '../../ha/checks/missingPrivileges.ts';
 import { tableNotice } from '../pages/readNotice.ts';
+import { memoryTone } from '../pages/usageSpans.ts';
 import { clusterState } from '../quorum/clusterState.ts';
-import { healthCell, linkCell, ratioCell, unknownCell } from '../table/tableCells.ts';
+import { healthCell, linkCell, ratioCell, unknownCell, withTone } from '../table/tableCells.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import type { AllocationCache } from './allocationCache.ts';
 import { capacityMessages } from './capacityMessages.ts';
@@ -79,7 +80,7 @@ function clusterRow(
     cells: {
       cluster: { text: name, action: { kind: 'open', id: entry.id } },
       memory: freeCell(memory),
-      memoryUse: usageCell(memory, thresholds.memory, freeCapacityText(memory)),
+      memoryUse: withTone(usageCell(memory, null, freeCapacityText(memory)), memoryTone(model, entry)),
       allocated: allocationCell(allocation),
       headroom: headroomCell(model, entry),
       cpu: usageCell(cpu, thresholds.cpu, cpuText(cpu)),
@@ -103,7 +104,7 @@ function freeCell(usage: Usage | null): Cell {
     : { text: formatBytes(usage.max - usage.used), hint: text, sort: usage.used - usage.max };
 }
 
-function usageCell(usage: Usage | null, levels: UsageLevels, hint: string | null): Cell {
+function usageCell(usage: Usage | null, levels: UsageLevels | null, hint: string | null): Cell {
   return ratioCell(usage === null ? null : ratioOf(usage), levels, hint);
 }
 

@@ -23,6 +23,7 @@ export const clusterPageMessages = defineMessages('clusterPage', {
   votes: '{count} / {total} votes',
   toleratesFailure: 'Tolerates a node failure',
   anyOnlineNode: 'Any one online node',
+  showReason: 'Show Reason',
   probably: 'Probably',
   guestsRunning: 'Guests running',
   guestsDown: '{count} down',

@@ -1,16 +1,17 @@
 import { formatBytes, formatPercent } from '../../base/format.ts';
 import { capitalized } from '../../base/text.ts';
-import type { UsageLevels } from '../../contract/model/thresholds.ts';
 import type { Line, Span, Tile } from '../../contract/page.ts';
 import { type Tone, toneRank } from '../../contract/stateView.ts';
 import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
 import { clusterCapacity, ratioOf, type Usage } from '../../domain/fleet/clusterCapacity.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { unknownToleranceBadge } from '../../domain/states/failureTolerance.ts';
 import { isProblemTone } from '../../domain/states/states.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
 import { cephCards } from '../haStatus/cephCard.ts';
 import { haFieldMessages } from '../haStatus/haFieldMessages.ts';
-import { usageFigure, usageTone } from '../pages/usageSpans.ts';
+import { tabInput } from '../pages/blocks.ts';
+import { memoryTone, usageFigure, usageTone } from '../pages/usageSpans.ts';
 import { minorityNodes } from '../quorum/minorityNodes.ts';
 import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
@@ -23,24 +24,34 @@ export function clusterTiles(model: FleetModel, view: ClusterView): Tile[] {
   const { cpu, memory, storage } = clusterCapacity(model, id);
   const isCurrent = view.context.lastKnown === null && record.sections.resources.state === 'read';
   const ofSize = ({ max }: Usage): string => messages.ofSize({ size: formatBytes(max) });
-  const usageTile = (label: string, usage: Usage | null, levels: UsageLevels, total = ofSize): Tile => {
+  const usageTile = (
+    label: string,
+    usage: Usage | null,
+    toneOf: (ratio: number) => Tone | null,
+    total = ofSize,
+  ): Tile => {
     const ratio = usage === null ? null : ratioOf(usage);
     if (usage === null || ratio === null)
       return { label, value: unknown, detail: commonMessages.notReported() };
     if (!isCurrent) return { label, value: [{ quiet: formatPercent(ratio) }], detail: messages.lastKnown() };
-    return { label, value: usageFigure(ratio, usageTone(ratio, levels)), detail: total(usage) };
+    return { label, value: usageFigure(ratio, toneOf(ratio)), detail: total(usage) };
   };
-  const storageTile = usageTile(clusterLabelMessages.guestStorage(), storage, record.thresholds.storage);
+  const storageTile = usageTile(clusterLabelMessages.guestStorage(), storage, (ratio) =>
+    usageTone(ratio, record.thresholds.storage),
+  );
   const [ceph] = cephCards(model, id).map(({ state }) => state);
   return [
     nodesTile(model, view),
     quorumTile(view),
     ...(record.mode === 'cluster' ? [toleranceTile(model, view)] : []),
     guestsTile(model, view, isCurrent),
-    usageTile(commonMessages.cpu(), cpu, record.thresholds.cpu, ({ max }) =>
-      messages.ofCores({ count: max }),
+    usageTile(
+      commonMessages.cpu(),
+      cpu,
+      (ratio) => usageTone(ratio, record.thresholds.cpu),
+      ({ max }) => messages.ofCores({ count: max }),
     ),
-    usageTile(commonMessages.memory(), memory, record.thresholds.memory),
+    usageTile(commonMessages.memory(), memory, () => memoryTone(model, view.entry)),
     ceph === undefined || !isCurrent
       ? storageTile
       : {
@@ -112,7 +123,13 @@ function toleranceTile(model: FleetModel, { entry, context }: ClusterView): Tile
   if (tone === 'ok') return { label, value: commonMessages.yes(), detail: messages.anyOnlineNode() };
   if (tone === 'held') return { label, value: messages.probably() };
   const value = isProblemTone(tone) ? [toned(commonMessages.no(), tone, explanation)] : unknown;
-  return { label, value, detail: badge };
+  if (badge !== unknownToleranceBadge) return { label, value, detail: badge };
+  const action = { kind: 'input', name: tabInput, value: 'ha' } as const;
+  return {
+    label,
+    value: [{ toned: commonMessages.unknown(), tone, hint: explanation }],
+    detail: [{ link: messages.showReason(), action }],
+  };
 }
 
 function guestsTile(model: FleetModel, { entry }: ClusterView, isCurrent: boolean): Tile {

@@ -2,7 +2,8 @@ import { formatAge, formatBytes, formatPercent } from '../../base/format.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import type { UsageLevels } from '../../contract/model/thresholds.ts';
 import type { LineFact } from '../../contract/page.ts';
-import type { Cell, Column, TableModel, TableRow } from '../../contract/panels.ts';
+import type { Cell, Column, Fact, TableModel, TableRow } from '../../contract/panels.ts';
+import { guestsDownByCluster } from '../../domain/alarms/alarmOrder.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { allocatedMemoryBytes, memoryAllocation } from '../../domain/fleet/memoryHeadroom.ts';
 import { isNodeOffline } from '../../domain/states/nodeStates.ts';
@@ -61,9 +62,11 @@ export function nodesTab({ model, run }: PageServices, clusterId: string): Clust
   };
 }
 
-function cellFact(label: string, { text, tone, hint }: Cell): LineFact {
-  const value = tone === undefined ? text : { toned: text, tone };
-  return { label, line: hint === undefined ? [value] : [value, { note: hint }] };
+/** The explanation of a figure is its tooltip, unless it describes a problem. */
+function cellFact(label: string, { text, tone, hint = '' }: Cell): Fact | LineFact {
+  return tone === undefined
+    ? { label, value: text, hint }
+    : { label, line: [{ toned: text, tone }, { note: hint }] };
 }
 
 const nodeColumns: readonly Column[] = [
@@ -103,11 +106,18 @@ function nodeRow(model: FleetModel, entry: ClusterEntry, id: string): TableRow[]
   const cells: Record<string, Cell> = {
     ...row.cells,
     ...(isNodeOffline(node) === true
-      ? { cpu: none, memory: none, allocated: none, disk: none, uptime: none }
+      ? { ...downCells(model, entry, id), cpu: none, memory: none, allocated: none, disk: none, uptime: none }
       : onlineCells(model, entry, node)),
   };
   const haystack = [node.name, cells.state?.text].join('\n').toLowerCase();
   return [{ ...row, cells, haystack, problem: row.problem || isProblemTone(row.tone) }];
+}
+
+/** Replaces the unknown number of guests of an offline node with the number that its alarm counts as down. */
+function downCells(model: FleetModel, entry: ClusterEntry, nodeId: string): Record<string, Cell> {
+  const alarms = model.alarms.forCluster(entry.id).filter(({ recordId }) => recordId === nodeId);
+  const count = guestsDownByCluster(alarms).get(entry.id)?.size ?? 0;
+  return count === 0 ? {} : { guests: { text: messages.guestsDown({ count }), sort: count } };
 }
 
 function onlineCells(model: FleetModel, entry: ClusterEntry, node: ClusterNode): Record<string, Cell> {

@@ -60,7 +60,6 @@ export function clusterCard(model: FleetModel, entry: ClusterEntry, context: Clu
   const { record, connection } = entry;
   const activeEndpoint = record.endpoints.find(({ state }) => state === 'answering');
   const source = activeEndpoint === undefined ? null : (activeEndpoint.node ?? activeEndpoint.url);
-  const mode = modeBadge(record.mode);
   const transport = connection.tls ?? activeEndpoint?.tls ?? null;
   return {
     id: 'cluster',
@@ -69,13 +68,8 @@ export function clusterCard(model: FleetModel, entry: ClusterEntry, context: Clu
     facts: [
       {
         label: haStatusMessages.mode(),
-        value: mode.label,
-        state: stateView(
-          { code: `mode.${record.mode}`, params: {}, text: mode.label },
-          mode.tone,
-          'server',
-          haStatusMessages.modeExplanation(),
-        ),
+        value: modeBadge(record.mode).label,
+        hint: haStatusMessages.modeExplanation(),
       },
       { label: commonMessages.nodes(), value: nodesText(model, entry.id, context) },
       fact(haStatusMessages.connection(), nameText(connection.name)),
@@ -222,7 +216,7 @@ function haStackCard(model: FleetModel, entry: ClusterEntry, context: ClusterCon
   return { id: 'stack', title: clusterLabelMessages.haStack(), state: context.fencing, facts };
 }
 
-/** Formats the node count: "5 · 1 offline". Without quorum, it reflects what the connected node can reach. */
+/** Formats the node count: "5 (1 offline)". Without quorum, it reflects what the connected node can reach. */
 export function nodesText(model: FleetModel, clusterId: string, context: ClusterContext): string {
   const minority = minorityNodes(model, clusterId);
   return minority === null
@@ -230,14 +224,16 @@ export function nodesText(model: FleetModel, clusterId: string, context: Cluster
     : tallyText(minority, { lastKnown: null });
 }
 
-/** Formats a total with its notable states: "48 · 1 in error state · 2 migrating". Stale data shows only the total. */
+/** Formats a total with its notable states: "48 (1 in error state, 2 migrating)". Stale data shows only the total. */
 export function tallyText(tally: Tally, context: Pick<ClusterContext, 'lastKnown'>): string {
   if (context.lastKnown !== null) return haStatusMessages.lastKnownCount({ count: tally.total });
   const notable = tally.categories
     .filter(({ tone }) => toneRank[tone] >= toneRank.busy)
     .slice(0, 3)
     .map(({ category, count }) => `${count} ${category}`);
-  return [String(tally.total), ...notable].join(' · ');
+  return notable.length === 0
+    ? String(tally.total)
+    : haStatusMessages.totalWithStates({ total: tally.total, states: notable.join(', ') });
 }
 
 function fact(label: string, value: string | null): Fact {

@@ -30,6 +30,7 @@ export const haStatusMessages = defineMessages('haStatus', {
 
   groups: 'Groups',
   notSupported: 'Not supported',
+  totalWithStates: '{total} ({states})',
   lastKnownCount: '{count} (last known)',
   droppedCount: '{count} could not be parsed',
 });

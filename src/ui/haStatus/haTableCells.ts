@@ -11,7 +11,16 @@ import { describeRule, formatNodePriorities } from '../../domain/states/placemen
 import { lastKnownState, withLabel } from '../../domain/states/states.ts';
 import { nameText, resourceLabel } from '../../domain/text/labels.ts';
 import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
-import { flagCell, healthCell, listText, ratioCell, stateCell, unknownCell } from '../table/tableCells.ts';
+import { nodeMemoryTone } from '../pages/usageSpans.ts';
+import {
+  flagCell,
+  healthCell,
+  listText,
+  ratioCell,
+  stateCell,
+  unknownCell,
+  withTone,
+} from '../table/tableCells.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { guestCountCell } from './guestCountCell.ts';
 import type { HaRecordTableId } from './haTableIds.ts';
@@ -76,14 +85,17 @@ function nodeCells(model: FleetModel, id: string, entry: ClusterEntry, state: St
     lrm: stateCell(isLrmOutdated ? lastKnownState(lrm) : lrm),
     ha: { text: String(resources), sort: resources },
     cpu: ratioCell(node.cpuRatio, entry.record.thresholds.cpu, null),
-    memory: ratioCell(
-      node.memoryBytes === null || node.maxMemoryBytes === null || node.maxMemoryBytes === 0
-        ? null
-        : node.memoryBytes / node.maxMemoryBytes,
-      entry.record.thresholds.memory,
-      node.maxMemoryBytes === null
-        ? null
-        : haTableMessages.totalMemory({ size: formatBytes(node.maxMemoryBytes) }),
+    memory: withTone(
+      ratioCell(
+        node.memoryBytes === null || node.maxMemoryBytes === null || node.maxMemoryBytes === 0
+          ? null
+          : node.memoryBytes / node.maxMemoryBytes,
+        null,
+        node.maxMemoryBytes === null
+          ? null
+          : haTableMessages.totalMemory({ size: formatBytes(node.maxMemoryBytes) }),
+      ),
+      nodeMemoryTone([node], entry.record.thresholds.memory),
     ),
     watchdog:
       watchdog === null

@@ -33,8 +33,14 @@ export const nodePageMessages = defineMessages('nodePage', {
   reveal: 'Reveal in Tree',
 
   loading: 'Loading…',
-  loadFailed: 'This data could not be loaded.',
-  loadFailedBecause: 'This data could not be loaded: {reason}',
+  notLoaded: 'Not loaded',
+  statusFailed: 'The status of the node could not be loaded.',
+  loadFailed: 'The load history could not be loaded.',
+  disksFailed: 'The disks could not be loaded.',
+  networkFailed: 'The network interfaces could not be loaded.',
+  servicesFailed: 'The services could not be loaded.',
+  packagesFailed: 'The package versions could not be loaded.',
+  logFailed: 'The system log could not be loaded.',
   offline: 'The node is offline, so this data cannot be loaded.',
   missingPrivilege:
     'The Proxmox API token lacks the {privilege} privilege. Grant it on /nodes to see this data.',

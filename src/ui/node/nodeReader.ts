@@ -1,5 +1,5 @@
 import type { Disposable } from '../../base/lifecycle.ts';
-import { joinSentences, plainText } from '../../base/text.ts';
+import { capitalized, joinSentences, plainText } from '../../base/text.ts';
 import { toFleetError } from '../../client/clientError.ts';
 import type { LoadTimeframe } from '../../contract/model/loadTimeframe.ts';
 import {
@@ -103,24 +103,25 @@ export class NodeReader implements Disposable {
     const query = { parts: parts.join(), timeframe: this.#timeframe, lines: String(maxNodeRows) };
     const reply = await fleetConnectionOf(entry.connection)
       .read(routes.nodeDetail, { cluster: entry.record.key, node: node.name }, query)
-      .catch((error: unknown) => joinSentences(messages.loadFailed(), requestErrorText(toFleetError(error))));
+      .catch((error: unknown) => requestErrorText(toFleetError(error)));
     const readingOf = (name: NodePartName): Reading<unknown> => {
       const previous = this.#readings[name] ?? loading;
-      if (typeof reply === 'string') return { ...previous, problem: reply };
+      if (typeof reply === 'string')
+        return { ...previous, problem: joinSentences(messages[`${name}Failed`](), reply) };
       const part = reply[name];
       return part?.data == null || part.error !== null
-        ? { ...previous, problem: problemOf(part, model.isOffline(entry.id, node.name)) }
+        ? { ...previous, problem: problemOf(name, part, model.isOffline(entry.id, node.name)) }
         : { data: part.data, readAtMs: clock.now(), problem: null, omittedRows: part.omittedRows };
     };
     return Object.fromEntries(parts.map((name) => [name, readingOf(name)]));
   }
 }
 
-function problemOf(part: NodeDetail[NodePartName], isOffline: boolean): string {
+function problemOf(name: NodePartName, part: NodeDetail[NodePartName], isOffline: boolean): string {
   if (part?.error == null) return messages.notReported();
   if (part.missingPrivilege !== null)
     return messages.missingPrivilege({ privilege: plainText(part.missingPrivilege, 40) });
   if (isOffline && part.error.code === 'nodeUnreachable') return messages.offline();
   const reason = plainText(part.error.message).replace(/\.?$/, '.');
-  return messages.loadFailedBecause({ reason });
+  return joinSentences(messages[`${name}Failed`](), capitalized(reason));
 }

@@ -23,8 +23,7 @@ import { nodePageMessages as messages } from './nodePageMessages.ts';
 
 /** Builds the Summary tab: the charts, the system's facts, the node's role, and the effect of its failure. */
 export function summaryBlocks(context: NodeContext, timeframe: LoadTimeframe, failure: Block): PageBlock[] {
-  const [load, status] = [context.reading('load'), context.reading('status')];
-  const statusNotices = status.problem === load.problem ? [] : readingNotices(status);
+  const statusNotices = readingNotices(context.reading('status'));
   return [
     ...loadBlocks(context, timeframe),
     columns(
@@ -42,7 +41,7 @@ export function offlineSummaryBlocks(context: NodeContext, timeframe: LoadTimefr
   const { model, entry, id } = context;
   const alarm = model.alarms.forCluster(entry.id).find(({ recordId }) => recordId === id);
   const details = alarm === undefined ? [quietText(messages.nodeOffline())] : alarmDetails(model, alarm);
-  const known = systemFacts(context).filter(({ line }) => line !== notReported);
+  const known = systemFacts(context).filter(({ line }) => typeof line === 'string');
   return [
     columns('outage', section('outage', messages.outage(), ...details)),
     ...loadBlocks(context, timeframe),
@@ -66,12 +65,15 @@ function loadBlocks(context: NodeContext, timeframe: LoadTimeframe): PageBlock[]
   ];
 }
 
-function fact(label: string, value: string | null | undefined): LineFact {
-  return { label, line: value == null || value === '' ? notReported : plainText(value, 200) };
+const notLoaded: Line = [{ quiet: messages.notLoaded() }];
+
+function fact(label: string, value: string | null | undefined, missing: Line = notReported): LineFact {
+  return { label, line: value == null || value === '' ? missing : plainText(value, 200) };
 }
 
 function systemFacts({ node, reading }: NodeContext): LineFact[] {
   const { data: status } = reading('status');
+  const missing = status === null ? notLoaded : notReported;
   const model = status?.cpuModel ?? null;
   const count = status?.sockets ?? null;
   return [
@@ -79,9 +81,10 @@ function systemFacts({ node, reading }: NodeContext): LineFact[] {
     fact(
       messages.processor(),
       model === null || count === null ? model : messages.processorModel({ model, count }),
+      missing,
     ),
-    fact(messages.version(), status?.managerVersion),
-    fact(messages.kernel(), status?.kernel),
+    fact(messages.version(), status?.managerVersion, missing),
+    fact(messages.kernel(), status?.kernel, missing),
   ];
 }
 
@@ -91,7 +94,11 @@ function usageFacts({ entry, node, isOutdated, reading }: NodeContext): LineFact
   const size = (label: string, bytes: number | null | undefined): LineFact[] =>
     bytes && !isOutdated ? [fact(label, formatBytes(bytes))] : [];
   return [
-    fact(messages.loadAverage(), status?.loadAverage.map((value) => value.toFixed(2)).join(', ')),
+    fact(
+      messages.loadAverage(),
+      status?.loadAverage.map((value) => value.toFixed(2)).join(', '),
+      status === null ? notLoaded : notReported,
+    ),
     {
       label: messages.rootDisk(),
       line: usageLine(isOutdated ? null : node.diskBytes, node.maxDiskBytes, entry.record.thresholds.storage),
@@ -99,9 +106,11 @@ function usageFacts({ entry, node, isOutdated, reading }: NodeContext): LineFact
     {
       label: messages.swap(),
       line:
-        status?.maxSwapBytes === 0
-          ? commonMessages.none()
-          : usageLine(status?.swapBytes ?? null, status?.maxSwapBytes ?? null, null),
+        status === null
+          ? notLoaded
+          : status.maxSwapBytes === 0
+            ? commonMessages.none()
+            : usageLine(status.swapBytes, status.maxSwapBytes, null),
     },
     ...size(messages.zfsCache(), node.zfsCacheBytes),
     ...size(messages.ksm(), status?.ksmSharedBytes),

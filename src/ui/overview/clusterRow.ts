@@ -1,6 +1,5 @@
 import { formatCount, formatPercent } from '../../base/format.ts';
 import { joinSentences } from '../../base/text.ts';
-import type { UsageLevels } from '../../contract/model/thresholds.ts';
 import type { Span } from '../../contract/page.ts';
 import type { PageAction } from '../../contract/panels.ts';
 import { type Tone, toneRank } from '../../contract/stateView.ts';
@@ -12,8 +11,9 @@ import { nameText } from '../../domain/text/labels.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
 import { menuTags } from '../operations/hiddenOperations.ts';
 import { linkTo } from '../pages/blocks.ts';
-import { usageBar, usageTone } from '../pages/usageSpans.ts';
+import { memoryTone, usageBar, usageTone } from '../pages/usageSpans.ts';
 import { severityCountsText } from '../text/alarmStatus.ts';
+import { commonMessages } from '../text/commonMessages.ts';
 import { toneIcons, toneLabels } from '../text/rowFormatting.ts';
 import type { ClusterFigures } from './clusterFigures.ts';
 import type { ClusterTableRow, SortableCell } from './clusterTable.ts';
@@ -22,7 +22,7 @@ import { backupVerdict, cephVerdict, toleranceVerdict, type Verdict, votesVerdic
 
 /** A cluster's figures and the cells that show them. */
 export interface ClusterRow extends ClusterFigures, ClusterTableRow {
-  readonly hasBackupProblem: boolean;
+  readonly backupTone: Tone;
 }
 
 /** The inputs that open the Guests page for a cluster. All but `all` are named after the preset that they select. */
@@ -55,12 +55,12 @@ export function clusterRow(
     );
   const usage = (
     value: Usage | null,
-    levels: UsageLevels,
+    toneOf: (ratio: number) => Tone | null,
     hint: string | null,
     history = [] as typeof cpuHistory,
   ) => {
     const ratio = value === null ? null : ratioOf(value);
-    return ratio === null ? unknown('load') : usageCell(ratio, levels, { hint: hint ?? '' }, history);
+    return ratio === null ? unknown('load') : usageCell(ratio, toneOf(ratio), { hint: hint ?? '' }, history);
   };
   const backups = backupVerdict(model, figures, nowMs);
   const isStale = context.lastKnown === 'stale' || context.lastKnown === 'neverRead';
@@ -70,7 +70,7 @@ export function clusterRow(
     id,
     tone: healthTone(figures),
     unfit: menuTags(model, id),
-    hasBackupProblem: backups.tone === 'warn',
+    backupTone: backups.tone,
     cells: {
       cluster: { line: [healthIcon(figures), ' ', linkTo(id, figures.name)], key: 0 },
       nodes: nodesCell(figures),
@@ -84,8 +84,8 @@ export function clusterRow(
               action: runningAction,
             }),
       down: downCount === null ? unknownCell(messages.downUnknown()) : downCell(figures, downCount),
-      cpu: usage(cpu, record.thresholds.cpu, cpuText(cpu), cpuHistory),
-      memory: usage(memory, record.thresholds.memory, freeCapacityText(memory)),
+      cpu: usage(cpu, (ratio) => usageTone(ratio, record.thresholds.cpu), cpuText(cpu), cpuHistory),
+      memory: usage(memory, () => memoryTone(model, entry), freeCapacityText(memory)),
       storage: storageCell(figures) ?? unknown('storages'),
       ceph: verdictCell(cephVerdict(model, figures), { kind: 'open', id, tab: 'storage' }),
       backups: verdictCell(
@@ -116,8 +116,10 @@ function unknownCell(label: string): SortableCell {
 }
 
 /** Only answers that need a second look are links, so that a healthy row has few tab stops. */
-function verdictCell({ label, tone, hint }: Verdict, action?: PageAction): SortableCell {
-  if (label === null) return unknownCell(hint);
+function verdictCell({ label, tone, hint, isStale }: Verdict, action?: PageAction): SortableCell {
+  // The row of a stale cluster has no room for the word in every cell.
+  if (label === null && isStale === true) return unknownCell(hint);
+  if (label === null) return { line: [{ toned: commonMessages.unknown(), tone, hint }], key: null };
   const isLink = action !== undefined && toneRank[tone] >= toneRank.held;
   const color = tone === 'held' || tone === 'off' ? 'unknown' : tone;
   return { line: [{ toned: label, tone: color, hint, ...(isLink ? { action } : {}) }], key: toneRank[tone] };
@@ -152,11 +154,10 @@ function downCell(figures: ClusterFigures, count: number): SortableCell {
 
 function usageCell(
   ratio: number,
-  levels: UsageLevels,
+  tone: Tone | null,
   details: CellDetails,
   history: readonly (number | null)[] = [],
 ): SortableCell {
-  const tone = usageTone(ratio, levels);
   const chart: Span =
     history.filter((value) => value !== null).length >= minSparklineValues
       ? { sparkline: history }
@@ -174,7 +175,10 @@ function storageCell({ storage, entry }: ClusterFigures): SortableCell | null {
       : messages.fullestOnNodeHint({ storage: name, node: nameText(record.node) }),
     count === 0 ? null : messages.storagesUnknown({ count }),
   );
-  return usageCell(ratio, entry.record.thresholds.storage, { hint, action: { kind: 'open', id } });
+  return usageCell(ratio, usageTone(ratio, entry.record.thresholds.storage), {
+    hint,
+    action: { kind: 'open', id },
+  });
 }
 
 /** The sort key ranks clusters by their health first, and then by their number of alarms. */

@@ -119,9 +119,14 @@ function backupTile(rows: readonly ClusterRow[]): Tile {
     const covered = Math.max(0, sum('total') - sum('uncovered'));
     // Rounded down, so that 100% means every guest.
     const value = sum('total') === 0 ? '–' : formatPercent(Math.floor((100 * covered) / sum('total')) / 100);
-    const failing = rows.filter(({ hasBackupProblem }) => hasBackupProblem).length;
+    // Clusters without coverage data are counted separately.
+    const count = (tone: Tone): number =>
+      rows.filter(
+        ({ backupTone }, index) => backupTone === tone && (tone === 'warn' || coverage[index] !== null),
+      ).length;
     const details = counts(
-      [failing, messages.backupProblems, 'warn'],
+      [count('warn'), messages.backupProblems, 'warn'],
+      [count('unknown'), messages.backupsUnknownCount],
       [sum('uncovered'), messages.withoutJob],
     );
     return [value, details.length > 0 ? details : [messages.ofGuests({ count: sum('total') })]];

@@ -36,6 +36,7 @@ export const overviewMessages = defineMessages('overview', {
   ofTotal: 'of {total}',
   inBackupJob: 'Backup coverage',
   backupProblems: '{count} {count:cluster|clusters} with problems',
+  backupsUnknownCount: 'Result unknown in {count} {count:cluster|clusters}',
   ofGuests: 'of {count} {count:guest|guests}',
   withoutJob: '{count} without a job',
   partial: 'No data from {count} {count:cluster|clusters}',

@@ -18,13 +18,15 @@ export interface Verdict {
   readonly label: string | null;
   readonly tone: Tone;
   readonly hint: string;
+  /** Whether it is unknown because the cluster's data is not current. */
+  readonly isStale?: boolean;
   /** Whether it counts the guests that are in no backup job. */
   readonly isUncoveredCount?: boolean;
 }
 
 const unknown = (hint: string): Verdict => ({ label: null, tone: 'unknown', hint });
 const notApplicable = (hint: string): Verdict => ({ label: '–', tone: 'off', hint });
-const stale = unknown(messages.valueStale());
+const stale: Verdict = { ...unknown(messages.valueStale()), isStale: true };
 
 /** Returns the present and expected votes of a cluster. */
 export function votesVerdict({ context }: ClusterFigures): Verdict {

@@ -1,11 +1,10 @@
 import type { Guest } from '../../contract/model/guest.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
-import { usedMemoryBytes } from '../../contract/model/nodeMemory.ts';
 import type { Tone } from '../../contract/stateView.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { isNodeOffline } from '../../domain/states/nodeStates.ts';
 import { guestLabel, nameText, storageLabel } from '../../domain/text/labels.ts';
-import { usageTone } from '../pages/usageSpans.ts';
+import { nodeMemoryTone, usageTone } from '../pages/usageSpans.ts';
 
 /** Finds the guests, nodes and storages with the highest usage. */
 
@@ -96,9 +95,7 @@ export const rankers = {
   ),
   nodeMemory: rankNodes((node, { record }) => {
     const ratio = memoryRatio(node.memoryBytes, node.maxMemoryBytes);
-    // As in the alarms, the ZFS cache does not count toward the threshold.
-    const needed = memoryRatio(usedMemoryBytes(node), node.maxMemoryBytes) ?? 0;
-    return ratio === null ? null : { ratio, tone: usageTone(needed, record.thresholds.memory) };
+    return ratio === null ? null : { ratio, tone: nodeMemoryTone([node], record.thresholds.memory) };
   }),
   storage: rankStorages,
 } satisfies Record<string, Rank>;

@@ -1,7 +1,7 @@
 import { formatPercent } from '../../base/format.ts';
 import type { UsageLevels } from '../../contract/model/thresholds.ts';
 import type { Cell } from '../../contract/panels.ts';
-import { type StateView, toneRank } from '../../contract/stateView.ts';
+import { type StateView, type Tone, toneRank } from '../../contract/stateView.ts';
 import { stateMessages } from '../../domain/states/stateMessages.ts';
 import { timedLabelOf } from '../../domain/states/states.ts';
 import { nameText } from '../../domain/text/labels.ts';
@@ -39,7 +39,7 @@ export function unknownCell(hint: string): Cell {
 }
 
 /** Creates a percentage cell, which is colored once the usage reaches a threshold. */
-export function ratioCell(ratio: number | null, levels: UsageLevels, hint: string | null): Cell {
+export function ratioCell(ratio: number | null, levels: UsageLevels | null, hint: string | null): Cell {
   if (ratio === null) return unknownCell(stateMessages.notReportedExplanation());
   const tone = usageTone(ratio, levels);
   return {
@@ -68,4 +68,9 @@ export function flagCell(flag: boolean | null): Cell {
 export function listText(names: readonly string[]): string {
   const shown = names.slice(0, 20).map(nameText).join(', ');
   return names.length > 20 ? commonMessages.listAndMore({ list: shown, count: names.length - 20 }) : shown;
+}
+
+/** Colors a cell, unless `tone` is `null`. */
+export function withTone(cell: Cell, tone: Tone | null): Cell {
+  return tone === null ? cell : { ...cell, tone };
 }

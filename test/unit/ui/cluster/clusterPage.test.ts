@@ -20,7 +20,7 @@ import {
   builtAtMs,
   joinFleets,
 } from '../../../support/fleetBuilders.ts';
-import { buildBackups } from '../../../support/overviewFleet.ts';
+import { buildBackups, buildSite } from '../../../support/overviewFleet.ts';
 import { buildTroubledFleet, failedBackupUpid } from '../../../support/troubledCluster.ts';
 import { assertIncludes } from '../expectedTexts.ts';
 import { onlyConnection, openModel } from '../support.ts';
@@ -79,6 +79,11 @@ describe('the cluster page', () => {
         .tabs?.options.flatMap(({ value, tone }) => (tone === undefined ? [] : value));
     assert.deepEqual(marked(buildTroubledFleet()), ['storage', 'backups']);
     assert.deepEqual(marked(buildFleet()), []);
+  });
+
+  it('counts the guests that are down in the row of an offline node', () => {
+    const { rows } = open(buildSite('prod', { hasOfflineNode: true })).table('nodeList');
+    assert.equal(rows[1]?.cells.guests?.text, messages.guestsDown({ count: 4 }));
   });
 
   it('does not count templates as guests of a node', () => {

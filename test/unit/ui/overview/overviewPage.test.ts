@@ -34,6 +34,18 @@ function openOverview(...sites: readonly FleetRecords[]) {
         .lists()
         .find(({ caption }) => caption === messages.clusters())
         ?.rows.map(({ id }) => id?.replace('cluster:c0.', '')),
+    /** Returns the texts of a column, and for an unknown value its reason. */
+    verdicts(title: string): string[] {
+      const { columns, rows } =
+        view.lists().find(({ caption }) => caption === messages.clusters()) ?? assert.fail();
+      return rows.map(({ cells }) => {
+        const cell = cells[columns.findIndex((column) => column.title === title)] ?? '';
+        const [span] = cell;
+        const isUnknown =
+          typeof span === 'object' && 'toned' in span && span.toned === commonMessages.unknown();
+        return isUnknown ? (span.hint ?? '') : lineText(cell);
+      });
+    },
     tile(label: string): string[] {
       const tiles = view.content().blocks.flatMap((block) => (block.kind === 'tiles' ? block.tiles : []));
       const tile = tiles.find((candidate) => candidate.label === label) ?? assert.fail(label);
@@ -149,7 +161,7 @@ describe('the Overview', () => {
         storages: [],
       },
     );
-    assert.deepEqual(view.column(messages.ceph()), [
+    assert.deepEqual(view.verdicts(messages.ceph()), [
       cephStateMessages.healthy(),
       '–',
       messages.valueUnknown(),
@@ -166,18 +178,20 @@ describe('the Overview', () => {
       buildSite('c', { cluster: { backups: buildBackups({ isComplete: false }) } }),
       buildSite('d', { cluster: { backups: null } }),
     );
-    assert.deepEqual(view.column(messages.backups()), [
+    assert.deepEqual(view.verdicts(messages.backups()), [
       backupStateMessages.ok(),
       messages.noJobCount({ count: 2 }),
       backupStateMessages.unknownExplanation(),
       messages.backupsUnknown(),
     ]);
-    assert.equal(view.tile(messages.inBackupJob())[0], '94%');
+    const [value, detail] = view.tile(messages.inBackupJob());
+    assert.equal(value, '94%');
+    assert.ok(detail?.includes(messages.backupsUnknownCount({ count: 1 })), detail);
   });
 
   it('names what a node failure would break', async () => {
     const view = openOverview(buildSite('a', { nodeCount: 2 }));
-    assert.deepEqual(view.column(messages.tolerance()), [messages.calculating()]);
+    assert.deepEqual(view.verdicts(messages.tolerance()), [messages.calculating()]);
     const monitor = new PredictionMonitor(view.model, view.clock);
     await view.clock.advance(10_000);
     assert.deepEqual(view.column(messages.tolerance()), [messages.noBecauseQuorum()]);
@@ -218,6 +232,20 @@ describe('the Overview', () => {
     const nodes = site.nodes.map((node, index) => (index === 2 ? { ...node, haState: 'maintenance' } : node));
     const [cell] = openOverview({ ...site, nodes }).column(commonMessages.nodes());
     assert.ok(cell?.includes(messages.maintenanceCount({ count: 1 })), cell);
+  });
+
+  it('does not color memory that the ZFS cache would release', () => {
+    const site = (key: string, zfsCacheBytes: number) => {
+      const records = buildSite(key);
+      const memory = { memoryBytes: 990, maxMemoryBytes: 1_000, zfsCacheBytes };
+      return { ...records, nodes: records.nodes.map((node) => ({ ...node, ...memory })) };
+    };
+    const lists = openOverview(site('a', 500), site('b', 0)).lists();
+    const { columns, rows } = lists.at(-1) ?? assert.fail();
+    const index = columns.findIndex(({ title }) => title === commonMessages.memory());
+    const [cached, full] = rows.map(({ cells }) => cells[index]?.[0]);
+    assert.deepEqual(cached, { meter: 0.99 });
+    assert.notDeepEqual(full, cached);
   });
 
   it('opens the guests that are down', async () => {

@@ -77,7 +77,7 @@ describe('the copy commands', () => {
     for (const line of [
       `- ${clusterLabelMessages.votes()}: ${quorumStateMessages.figuresWithNeeded({ votes, needed: 2 })}`,
       `- ${clusterLabelMessages.haStack()}: ${haStackStateMessages.armed()}`,
-      `- ${commonMessages.nodes()}: 2 · 1 ${rollUpMessages.offline()}`,
+      `- ${commonMessages.nodes()}: 2 (1 ${rollUpMessages.offline()})`,
       `- ${headline(nodeAlarmMessages.offline(), { subject: 'pve2', age: '42s' })}`,
       `- prod/vm:105: ${haResourceStateMessages.error()}`,
     ])
