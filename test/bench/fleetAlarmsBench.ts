@@ -47,6 +47,8 @@ export async function measureFleetAlarms(): Promise<Figure[]> {
     const text = await reply.text();
     const replyMs = performance.now() - startedMs;
     const { alarms } = alarmRoutes.alarms.reply.parse(JSON.parse(text));
+    const metrics = await fetch(`${server.url}/metrics`, { headers: { [apiKeyHeader]: benchKey } });
+    const ages = [...(await metrics.text()).matchAll(/^proxbox_cluster_data_age_seconds\{.*\} (.+)$/gm)];
     return [
       {
         name: `${clusters} clusters × 1,000 guests with alarms and a channel: CPU per ${roundS}s`,
@@ -59,6 +61,13 @@ export async function measureFleetAlarms(): Promise<Figure[]> {
         value: Math.max(...inWindow.map(({ memoryMiB }) => memoryMiB)),
         unit: 'MiB',
         goal: 700,
+      },
+      // A longer age means that there were fewer rounds than the CPU figure assumes.
+      {
+        name: '  mean age of the data',
+        value: ages.reduce((sum, [, age]) => sum + Number(age), 0) / ages.length,
+        unit: 's',
+        goal: 4,
       },
       { name: '  GET /fleet/alarms', value: replyMs, unit: 'ms' },
       { name: '  current alarms', value: alarms.length, unit: '' },

@@ -96,7 +96,7 @@ function readLogLevel(flags: ServeOptions): LogLevel {
 
 async function run(plan: StartOptions, isEmbedded: boolean): Promise<void> {
   // By default, a large heap doubles before the next garbage collection.
-  setFlagsFromString('--heap-growing-percent=30');
+  setFlagsFromString('--heap-growing-percent=15');
   // Some Proxmox rows are long-lived, so V8 would allocate all of them in the old generation and then need a full
   // garbage collection every few seconds.
   setFlagsFromString('--no-allocation-site-pretenuring');

@@ -23,8 +23,8 @@ import { taskEvent } from '../history/taskEvents.ts';
 
 /** Stores the timeline in the database. */
 
-/** The rows per insert. SQLite allows 32,766 parameters per statement, and PostgreSQL 65,535. */
-const rowsPerStatement = 500;
+/** The rows per insert. SQLite keeps one prepared statement per row count, and their memory grows with it. */
+const rowsPerStatement = 100;
 /** The rows per delete. SQLite is synchronous, so a large delete would block everything else. */
 const rowsPerDelete = 500;
 /** How often to retry when another aggregator changes a subject concurrently. */

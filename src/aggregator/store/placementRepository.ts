@@ -3,7 +3,7 @@ import type { StoreSchema } from '../database/schema.ts';
 import type { PlacementRepository } from '../placement/placementRepository.ts';
 
 /** Keeps statements short, because SQLite blocks the process while one runs. */
-const batchSize = 250;
+const batchSize = 100;
 
 /** Creates the repository for a database. */
 export function placementRepository(db: Kysely<StoreSchema>): PlacementRepository {
