@@ -99,6 +99,10 @@ export async function measureDelivery(): Promise<Figure[]> {
   }
   const nodes = simulator.clusters.flatMap((cluster) => cluster.nodes.slice(1));
   const counts = nodes.flatMap((node) => [countOf(node, 'firing'), countOf(node, 'resolved')]);
+  for (const node of nodes) {
+    const [firing, resolved] = [countOf(node, 'firing'), countOf(node, 'resolved')];
+    if (firing !== 1 || resolved !== 1) console.error(`${node}: ${firing} firing, ${resolved} resolved`);
+  }
   const title = `${nodes.length} incidents, ${killCount} kills`;
   const figure = (name: string, value: number): Figure => ({
     name: `${title}: ${name}`,

@@ -97,6 +97,22 @@ describe('aggregators that share a store', () => {
     assert.deepEqual(channel.lines, incident);
   });
 
+  for (const [when, stalledS] of [
+    ['before', 2],
+    ['after', 20],
+  ] as const)
+    it(`do not repeat a resolved outage if the standby's polling catches up only ${when} the takeover`, async () => {
+      const [first, second] = [await start(), await start()];
+      await show(10, nodeAlarm('pve3'));
+      const stall = second.stallPolling();
+      await show(10);
+      first.kill();
+      await show(stalledS);
+      stall.dispose();
+      await show(30);
+      assert.deepEqual(channel.lines, incident);
+    });
+
   it('keep sending while the store is down, and repeat nothing when it returns', async () => {
     const [first] = [await start(), await start()];
     isStoreDown = true;

@@ -118,6 +118,10 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
     return isEvaluated === true && this.#hasEvidence(entry, alarm);
   }
 
+  statusReadAtMs(cluster: string): number | null {
+    return this.#clusters.get(cluster)?.statusReadAtMs ?? null;
+  }
+
   setOwnAlarms(component: string, alarms: readonly FleetAlarm[]): void {
     if (deepEqual(this.#ownAlarms.get(component) ?? [], alarms)) return;
     this.#ownAlarms.set(component, alarms);

@@ -15,6 +15,11 @@ export interface AlarmFeed {
    * not been read since the start, or is stale.
    */
   canConfirmEnd(alarm: AlarmReference): boolean;
+  /**
+   * Returns when the quorum and membership behind a cluster's alarms were read, in epoch milliseconds; `null` if they
+   * have not been.
+   */
+  statusReadAtMs(cluster: string): number | null;
   /** Replaces the alarms that a component of the aggregator raises about itself. */
   setOwnAlarms(component: string, alarms: readonly FleetAlarm[]): void;
   /** Fires when an alarm starts, changes or ends, and when `canConfirmEnd` may have changed. */

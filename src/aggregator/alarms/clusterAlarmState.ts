@@ -20,6 +20,8 @@ export interface ClusterEvaluation {
 
 /** Holds the alarms of one cluster in the wire format, and keeps their start times for as long as they have not ended. */
 export class ClusterAlarmState {
+  /** When the cluster status of the last evaluation was read, in epoch milliseconds. */
+  statusReadAtMs: number | null = null;
   #alarms: readonly FleetAlarm[] = [];
   #update: AlarmUpdate | null = null;
   #inputs: Pick<ClusterEvaluation, 'found' | 'storedStarts'> | null = null;
@@ -43,6 +45,7 @@ export class ClusterAlarmState {
 
   /** Applies an evaluation, and returns whether the alarms changed. */
   apply({ entry, found, storedStarts, hasEnded, nowMs }: ClusterEvaluation): boolean {
+    this.statusReadAtMs = entry.record.sections.status.readAtMs;
     const before = this.#inputs;
     this.#inputs = { found, storedStarts };
     if (found === before?.found && this.#haveSameStarts(before.storedStarts, storedStarts)) return false;

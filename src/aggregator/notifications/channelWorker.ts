@@ -5,8 +5,8 @@ import type { FleetAlarm } from '../../contract/model/fleetAlarm.ts';
 import { ChannelLease } from './channelLease.ts';
 import type { ChannelLedger } from './channelLedger.ts';
 import type { Channel } from './channels/channel.ts';
-import type { ChannelFailure } from './incident.ts';
-import { type AlarmView, IncidentTracker } from './incidentTracker.ts';
+import { type ChannelFailure, incidentKey } from './incident.ts';
+import { type AlarmView, endSettleMs, IncidentTracker } from './incidentTracker.ts';
 import { isOutage } from './outages.ts';
 import { OutboxSender } from './outboxSender.ts';
 import type { OutboxStore } from './outboxStore.ts';
@@ -36,6 +36,16 @@ export interface ChannelStatus {
   readonly lastSuccessMs: number | null;
 }
 
+/** An outage that was seen while another process held the lease. Times are epoch milliseconds. */
+interface SeenOutage {
+  readonly alarm: FleetAlarm;
+  readonly lastSeenMs: number;
+  readonly readAtMs: number;
+}
+
+/** How long a new sender waits for current data about an outage. The limit also covers a clock that is wrong. */
+const maxOutdatedWaitMs = 60_000;
+
 /** Runs one channel: it turns alarms into events and sends them, for as long as this process holds the lease. */
 export class ChannelWorker {
   readonly #options: ChannelWorkerOptions;
@@ -43,8 +53,12 @@ export class ChannelWorker {
   #config: ResolvedChannel;
   #sender: OutboxSender;
   #tracker: IncidentTracker | null = null;
-  /** The outages that were seen while another process held the lease, by alarm id. */
-  readonly #seenOnStandby = new Map<string, { readonly alarm: FleetAlarm; readonly lastSeenMs: number }>();
+  /** By alarm id. */
+  readonly #seenOnStandby = new Map<string, SeenOutage>();
+  /** The previous sender may have resolved the outages in data that was read before this time. */
+  #outdatedBeforeMs = Number.NEGATIVE_INFINITY;
+  /** On the monotonic clock. */
+  #takenOverMs = Number.NEGATIVE_INFINITY;
 
   constructor(config: ResolvedChannel, options: ChannelWorkerOptions) {
     this.#options = options;
@@ -83,10 +97,14 @@ export class ChannelWorker {
   evaluate(): void {
     const { ledger } = this.#lease;
     const { view, clock } = this.#options;
-    if (ledger !== null) this.#track(ledger, view.all());
+    if (ledger !== null) this.#track(ledger, this.#currentAlarms(ledger));
     else
       for (const alarm of view.all().filter(isOutage))
-        this.#seenOnStandby.set(alarm.id, { alarm, lastSeenMs: clock.now() });
+        this.#seenOnStandby.set(alarm.id, {
+          alarm,
+          lastSeenMs: clock.now(),
+          readAtMs: this.#readAtMs(alarm),
+        });
   }
 
   /** Applies new settings. Open incidents are kept, and unsent messages go to the new receiver immediately. */
@@ -113,14 +131,34 @@ export class ChannelWorker {
   /** Also announces the outages that began and ended after the previous sender had stopped. */
   #takeOver(ledger: ChannelLedger, savedAtMs: number | null): void {
     const { view, clock } = this.#options;
+    this.#takenOverMs = clock.monotonicMs();
+    this.#outdatedBeforeMs = Math.min(savedAtMs ?? 0, clock.now()) - endSettleMs(view);
     const missed = [...this.#seenOnStandby.values()]
-      .filter(({ lastSeenMs }) => lastSeenMs > (savedAtMs ?? 0))
+      .filter(
+        ({ lastSeenMs, readAtMs }) => lastSeenMs > (savedAtMs ?? 0) && readAtMs > this.#outdatedBeforeMs,
+      )
       .map(({ alarm }) => alarm)
       .filter(({ id }) => !view.all().some((alarm) => alarm.id === id));
     this.#seenOnStandby.clear();
     this.#tracker = new IncidentTracker(ledger, view, clock);
-    this.#track(ledger, [...view.all(), ...missed]);
+    this.#track(ledger, [...this.#currentAlarms(ledger), ...missed]);
     this.#sender.wake();
+  }
+
+  /** Leaves out the outages that this process sees only because its polling lags behind the previous sender's. */
+  #currentAlarms(ledger: ChannelLedger): readonly FleetAlarm[] {
+    const { view, clock } = this.#options;
+    if (clock.monotonicMs() - this.#takenOverMs > maxOutdatedWaitMs) return view.all();
+    const isOutdated = (alarm: FleetAlarm): boolean =>
+      isOutage(alarm) &&
+      !ledger.incidents.has(incidentKey(alarm)) &&
+      this.#readAtMs(alarm) <= this.#outdatedBeforeMs;
+    return view.all().filter((alarm) => !isOutdated(alarm));
+  }
+
+  #readAtMs({ cluster }: FleetAlarm): number {
+    const { view, clock } = this.#options;
+    return (cluster === null ? null : view.statusReadAtMs(cluster)) ?? clock.now();
   }
 
   #track(ledger: ChannelLedger, alarms: readonly FleetAlarm[]): void {

@@ -14,6 +14,8 @@ export interface AlarmView {
   all(): readonly FleetAlarm[];
   /** Whether the absence of an alarm proves that it has ended. */
   canConfirmEnd(alarm: FleetAlarm): boolean;
+  /** Returns when a cluster's quorum and membership were read, in epoch milliseconds. */
+  statusReadAtMs(cluster: string): number | null;
   /** Whether the cluster is still configured. */
   hasCluster(key: string): boolean;
   /** In milliseconds. */
@@ -28,6 +30,11 @@ const improvementSettleMs = 5 * 60_000;
 const reminderSettleMs = 2_000;
 /** How long an unconfirmed partition waits, in addition to two polls. By then, the collector has recognized a loss of quorum. */
 const partitionSettleMs = 6_000;
+
+/** Returns how long an alarm must be absent before it is resolved, which covers two polls. */
+export function endSettleMs(view: AlarmView): number {
+  return Math.min(view.pollIntervalMs() + 1_000, maxEndSettleMs);
+}
 
 /** What an alarm is waiting for. Each of these must last for a while before it has an effect. */
 type Pending = 'started' | 'worsened' | 'reminder' | 'improved' | 'resolved';
@@ -136,7 +143,7 @@ export class IncidentTracker {
   /** An alarm must be absent in two polls. The previous sender's data may also have been a poll ahead of ours. */
   #hasEnded(absentSinceMs: number, nowMs: number): boolean {
     const pollMs = this.#view.pollIntervalMs() + 1_000;
-    return nowMs - absentSinceMs >= Math.min(pollMs, maxEndSettleMs) && nowMs - this.#createdAtMs >= pollMs;
+    return nowMs - absentSinceMs >= endSettleMs(this.#view) && nowMs - this.#createdAtMs >= pollMs;
   }
 
   #announce(alarm: FleetAlarm, change: IncidentEvent['change']): IncidentEvent {

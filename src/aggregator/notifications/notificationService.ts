@@ -65,6 +65,7 @@ export class NotificationService {
         alarm.kind === approvalKind
           ? this.#running?.approvals.isCurrent === true
           : alarms.canConfirmEnd(alarm),
+      statusReadAtMs: (key) => alarms.statusReadAtMs(key),
       hasCluster: (key) => polling.hasCluster(key),
       pollIntervalMs: () => polling.pollIntervalMs(),
     };

@@ -5,7 +5,7 @@ import type { OutboxStore } from '../../../src/aggregator/notifications/outboxSt
 import type { WaitingRequest } from '../../../src/aggregator/notifications/waitingApprovals.ts';
 import type { Clock } from '../../../src/base/clock.ts';
 import { Emitter } from '../../../src/base/event.ts';
-import { toDisposable } from '../../../src/base/lifecycle.ts';
+import { type Disposable, toDisposable } from '../../../src/base/lifecycle.ts';
 import { nullLogger } from '../../../src/base/logger.ts';
 import type { FleetAlarm } from '../../../src/contract/model/fleetAlarm.ts';
 import type { FakeClock } from '../fakeClock.ts';
@@ -39,6 +39,8 @@ export interface FakeAggregator {
   readonly service: NotificationService;
   /** The alarms that the service has raised about itself. */
   ownAlarms(): readonly FleetAlarm[];
+  /** Keeps its alarms and the time of its data as they are now, until the result is disposed of. */
+  stallPolling(): Disposable;
   /** Stops its timers, store and channels without any cleanup. */
   kill(): void;
 }
@@ -69,6 +71,7 @@ export class FakeFleet {
   createAggregator(store: OutboxStore, channelOf: (name: string) => Channel): FakeAggregator {
     let isAlive = true;
     let ownAlarms: readonly FleetAlarm[] = [];
+    let stalled: { readonly alarms: readonly FleetAlarm[]; readonly atMs: number } | null = null;
     const never = new Promise<never>(() => undefined);
     const whileAlive =
       <Args extends unknown[], Result>(call: (...args: Args) => Promise<Result>) =>
@@ -80,7 +83,8 @@ export class FakeFleet {
       setTimeout: (callback, delayMs) => this.#clock.setTimeout(() => isAlive && callback(), delayMs),
     };
     const alarms: AlarmFeed = {
-      all: () => [...this.#alarms, ...ownAlarms],
+      all: () => [...(stalled?.alarms ?? this.#alarms), ...ownAlarms],
+      statusReadAtMs: () => stalled?.atMs ?? clock.now(),
       canConfirmEnd: ({ cluster }) => cluster === null || this.isReadable,
       setOwnAlarms: (_, own) => {
         ownAlarms = own;
@@ -115,6 +119,12 @@ export class FakeFleet {
     return {
       service,
       ownAlarms: () => ownAlarms,
+      stallPolling: () => {
+        stalled = { alarms: this.#alarms, atMs: clock.now() };
+        return toDisposable(() => {
+          stalled = null;
+        });
+      },
       kill() {
         isAlive = false;
       },
