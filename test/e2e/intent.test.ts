@@ -185,6 +185,11 @@ describe('changing guests with two-person approval', function () {
     );
     await waitForText(frame, messagePattern(destroyRequestMessages.succeeded));
     await workbench.screenshot('deletion-destroyed');
+    // The palette lists this command only for a document or its plan.
+    await workbench.page
+      .locator('.tab', { hasText: /^\s*shop\.proxbox-intent\.yaml/ })
+      .first()
+      .click();
     await workbench.runCommand('Proxbox: Show Plan');
     const row = `${inOrder(vmLabel(105, 'old-wiki')).source}\\s*${messagePattern(destroyRequestMessages.succeeded).source}`;
     await waitForText(await runFrame(), new RegExp(row));
