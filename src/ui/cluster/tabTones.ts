@@ -34,6 +34,7 @@ const kindsByTab: Readonly<Record<ClusterTab, readonly AlarmKind[]>> = {
     'replicationHanging',
     'replicationStale',
     'replicationIncomplete',
+    'replicationDisabled',
   ],
   backups: ['backupFailed', 'backupHanging', 'backupMissed', 'backupTooOld'],
   tasks: [],
