@@ -87,6 +87,10 @@ export class GuestJobs {
       task.log.push(
         `${logStamp(nowMs)} starting migration of ${typeLabel} ${guest.vmid} to node '${target}' (${ip})`,
       );
+      if (kind === 'migrate' && guest.type === 'qemu' && guest.startedAtMs !== null)
+        task.log.push(
+          `${logStamp(nowMs)} starting online/live migration on unix:/run/qemu-server/${guest.vmid}.migrate`,
+        );
     } else {
       task.log.push(
         `${kind === 'start' ? 'start' : 'shutdown'} ${guest.type === 'qemu' ? 'VM' : 'CT'} ${guest.vmid}: ${task.upid}`,

@@ -43,6 +43,7 @@ const allowedCalls: readonly AllowedCall[] = [
   [/^\/nodes\/[^/]+\/lxc$/, ['ostemplate', 'restore', 'unprivileged', ...restoreSettings]],
   [/^\/nodes\/[^/]+\/status$/, ['command']],
   [/^\/nodes\/[^/]+\/wakeonlan$/, []],
+  [/^\/cluster\/ceph\/flags\/noout$/, ['value']],
   [/^\/cluster\/ha\/status\/arm-ha$/, []],
   [/^\/cluster\/ha\/status\/disarm-ha$/, ['resource-mode']],
   [/^\/cluster\/ha\/groups$/, ['group', ...groupSettings]],

@@ -2,6 +2,7 @@ import { redactText } from '../../../base/redact.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { mayHaveStartedTask, mayHaveTakenEffect } from '../../../pve/writeOutcome.ts';
 import { formatProxmoxError } from '../../changes/operations/proxmoxErrorText.ts';
+import { sendOperationCall } from '../../changes/operations/sendOperationCall.ts';
 import { isCephAbsent } from '../../collect/ceph/cephRequests.ts';
 import { isNooutSet, readCephStatus } from '../cephGate.ts';
 import { concern, type Hold } from '../hold.ts';
@@ -62,7 +63,8 @@ async function changeFlag(context: StepContext, value: boolean): Promise<StepRes
     details: { rolling_update: uuid },
   });
   try {
-    await cluster.api.write('PUT', '/cluster/ceph/flags/noout', { value: value ? 1 : 0 });
+    const params = { value: value ? 1 : 0 };
+    await sendOperationCall(cluster, { method: 'PUT', path: '/cluster/ceph/flags/noout', params });
   } catch (error) {
     if (!(error instanceof HttpFailure)) throw error;
     // Proxmox does not forward this call, so it fails if the node that receives it has no Ceph.
