@@ -21,7 +21,7 @@ export function renderList(list: ListBlock, renderBlock: (block: Block) => Templ
 }
 
 function classOf({ align, priority = 1, isWide, isWrapped }: Partial<ListColumn> = {}): string {
-  const width = isWrapped === true ? 'wrapped' : isWide === true ? 'wide' : '';
+  const width = `${isWide === true ? 'wide' : ''} ${isWrapped === true ? 'wrapped' : ''}`;
   return [align ?? '', priority === 1 ? '' : `p${priority}`, width].join(' ').trim();
 }
 

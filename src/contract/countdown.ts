@@ -3,7 +3,7 @@ import { countdownMessages } from './countdownMessages.ts';
 
 /** An expected future event that the UI counts down to. */
 export interface CountdownMark {
-  /** The name of the event: "Fencing", "Earliest recovery". */
+  /** The name of the event: "Fencing", "Earliest guest restart". */
   readonly event: string;
   /** Epoch milliseconds on the host's clock. */
   readonly atMs: number;

@@ -26,7 +26,7 @@ export const recoveryMessages = defineMessages('recovery', {
 
   fencing: 'Fencing',
   fencingDue: 'Fencing is due',
-  earliestRecovery: 'Earliest recovery',
+  earliestRecovery: 'Earliest guest restart',
   recoveryDue: 'Recovery is due',
   haRestart: 'HA restart',
   haRestartDue: 'HA restart is due',

@@ -39,9 +39,8 @@ export const failureToleranceMessages = defineMessages('failureTolerance', {
     'Every HA resource has an eligible node, but memory will run out if all recovered VMs use their maximum.',
   lowMemoryDetail: '{target} will run low on memory if {node} fails.',
   unknownBadge: 'Failover unknown',
-  loadingBadge: 'Failover unknown ({percent}% loaded)',
-  loadingExplanation:
-    'The configurations of {loaded} of {total} HA guests have been loaded. The result will follow.',
+  loadingBadge: 'Checking failover ({percent}% done)',
+  loadingExplanation: 'The configurations of {loaded} of {total} HA guests have been read so far.',
   noNodeOnline: 'No node is reported as online, so a node failure cannot be predicted.',
   unknownExplanation: 'The effect of a node failure cannot be predicted. {reason}',
   missingInput: 'Required data is missing.',

@@ -2,7 +2,7 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 
 /** Findings of the placement check: why a guest cannot start on, or migrate to, another node. */
 export const localResourceMessages = defineMessages('haLocalResource', {
-  configNotLoaded: 'Its disks and devices have not been loaded.',
+  configNotLoaded: 'Its configuration has not been checked yet.',
   moreReasons: '{count} more {count:reason is|reasons are} not shown.',
   unknownSourceNode: 'another node',
   nodeOffline: '{node} is offline.',

@@ -17,6 +17,16 @@ import { ExpandedRows } from './expandedRows.ts';
 
 const silenceInput = 'silence';
 
+/** A page with more rows cuts off the explanations, so that its rows fit on the screen. */
+const maxRowsWithFullText = 10;
+
+export interface AlarmListOptions {
+  /** Omits the headings and the column of objects, for a table that is only a part of its page. */
+  readonly isCompact: boolean;
+  /** The number of rows on the page, including the alarms. */
+  readonly pageRowCount: number;
+}
+
 /** The table of active alarms. A row expands to the guests, the next step and the actions. */
 export class AlarmList {
   readonly #services: PageServices;
@@ -30,8 +40,7 @@ export class AlarmList {
     this.#expanded.expand(baseAlarmId(id));
   }
 
-  /** @param isCompact omits the headings and the column of objects, for a table that is only a part of its page. */
-  build(alarms: readonly Alarm[], isCompact = false): ListBlock {
+  build(alarms: readonly Alarm[], { isCompact, pageRowCount }: AlarmListOptions): ListBlock {
     const { severity, cluster, object, summary } = alarmColumns;
     return {
       kind: 'list',
@@ -42,7 +51,7 @@ export class AlarmList {
         severity,
         cluster,
         ...(isCompact ? [] : [object]),
-        summary,
+        { ...summary, isWrapped: pageRowCount <= maxRowsWithFullText },
         { title: messages.age(), align: 'end', isTitleRequired: true },
         { title: messages.acknowledgment() },
       ],

@@ -237,7 +237,11 @@ class AlarmsPage extends BasePage implements PageController {
     const blocks: PageBlock[] = [];
     if (!alarms.some(needsAttention) || !isFullyRead(model, scope))
       blocks.push({ id: 'verdict', ...text(noAlarmsLine(model, scope, alarms)) });
-    if (shown.length > 0) blocks.push({ id: 'alarms', ...this.#list.build(shown) });
+    if (shown.length > 0)
+      blocks.push({
+        id: 'alarms',
+        ...this.#list.build(shown, { isCompact: false, pageRowCount: shown.length }),
+      });
     else if (alarms.length > 0) blocks.push({ id: 'empty', ...text(messages.noMatch()) });
     if (shown.length > 0 && shown.length < alarms.length) {
       const count = messages.shownOfTotal({ shown: shown.length, total: alarms.length });

@@ -59,7 +59,8 @@ function outcomeFacts(
     record.sections.resources.state === 'read' &&
     (record.mode === 'standalone' || record.sections.haStatus.state === 'read') &&
     explainHiddenData(record, 'guests') === null;
-  const none: Line = isComplete ? commonMessages.none() : [{ quiet: commonMessages.unknown() }];
+  const unknown: Line = [{ quiet: commonMessages.unknown() }];
+  const none = isComplete ? commonMessages.none() : unknown;
   const optional = (label: string, vmids: readonly number[], tone: Tone): LineFact[] =>
     vmids.length === 0 ? [] : [{ label, line: guestsLine(context, vmids, tone) }];
   const clusterFacts: LineFact[] = [
@@ -67,7 +68,10 @@ function outcomeFacts(
     ...(resets.length === 0
       ? []
       : [{ label: messages.selfFencing(), line: resets.map(({ node }) => nameText(node)).join(', ') }]),
-    { label: messages.restarted(), line: targetsLine(context, withFate('recovers')) ?? none },
+    {
+      label: messages.restarted(),
+      line: targetsLine(context, withFate('recovers')) ?? (withFate('unknown').length === 0 ? none : unknown),
+    },
   ];
   return [
     ...(record.mode === 'standalone' ? [] : clusterFacts),

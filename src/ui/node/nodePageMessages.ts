@@ -76,7 +76,7 @@ export const nodePageMessages = defineMessages('nodePage', {
 
   role: 'Guests and HA',
   guestsRunning: '{running} of {count} running',
-  guestsNotCurrent: '{count} listed, state unknown',
+  guestsNotCurrent: '{count} listed on this node',
   haResources: 'HA resources',
   lrm: 'HA agent (LRM)',
   haMaster: 'HA master',

@@ -23,6 +23,8 @@ import { backupVerdict, cephVerdict, toleranceVerdict, type Verdict, votesVerdic
 /** A cluster's figures and the cells that show them. */
 export interface ClusterRow extends ClusterFigures, ClusterTableRow {
   readonly backupTone: Tone;
+  /** Whether its failure tolerance, Ceph health and backups are all known. */
+  readonly isFullyChecked: boolean;
 }
 
 /** The inputs that open the Guests page for a cluster. All but `all` are named after the preset that they select. */
@@ -63,6 +65,8 @@ export function clusterRow(
     return ratio === null ? unknown('load') : usageCell(ratio, toneOf(ratio), { hint: hint ?? '' }, history);
   };
   const backups = backupVerdict(model, figures, nowMs);
+  const tolerance = toleranceVerdict(model, figures);
+  const ceph = cephVerdict(model, figures);
   const isStale = context.lastKnown === 'stale' || context.lastKnown === 'neverRead';
   const runningAction: PageAction = { kind: 'input', name: guestInputs.all, value: id };
   return {
@@ -71,11 +75,12 @@ export function clusterRow(
     tone: healthTone(figures),
     unfit: menuTags(model, id),
     backupTone: backups.tone,
+    isFullyChecked: [tolerance, ceph, backups].every(({ tone }) => tone !== 'unknown'),
     cells: {
       cluster: { line: [healthIcon(figures), ' ', linkTo(id, figures.name)], key: 0 },
       nodes: nodesCell(figures),
       votes: { ...verdictCell(votesVerdict(figures)), key: isStale ? null : record.quorum.votes },
-      tolerance: verdictCell(toleranceVerdict(model, figures), { kind: 'whatIf', id }),
+      tolerance: verdictCell(tolerance, { kind: 'whatIf', id }),
       running:
         guests === null
           ? unknown('guests')
@@ -87,7 +92,7 @@ export function clusterRow(
       cpu: usage(cpu, (ratio) => usageTone(ratio, record.thresholds.cpu), cpuText(cpu), cpuHistory),
       memory: usage(memory, () => memoryTone(model, entry), freeCapacityText(memory)),
       storage: storageCell(figures) ?? unknown('storages'),
-      ceph: verdictCell(cephVerdict(model, figures), { kind: 'open', id, tab: 'storage' }),
+      ceph: verdictCell(ceph, { kind: 'open', id, tab: 'storage' }),
       backups: verdictCell(
         backups,
         backups.isUncoveredCount === true

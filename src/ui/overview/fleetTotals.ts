@@ -92,10 +92,12 @@ function clustersTile(rows: readonly ClusterRow[], missingConnections: number): 
     [count('busy'), messages.loadingCount],
     [missingConnections, messages.missingConnections, 'warn'],
   );
+  const unchecked = rows.filter(({ isFullyChecked }) => !isFullyChecked).length;
+  const details = problems.length > 0 ? problems : counts([unchecked, messages.uncheckedCount]);
   return {
     label: messages.clusters(),
     value: formatCount(rows.length),
-    detail: problems.length === 0 ? [{ toned: messages.allHealthy(), tone: 'ok' }] : joined(problems),
+    detail: details.length === 0 ? [{ toned: messages.allHealthy(), tone: 'ok' }] : joined(details),
   };
 }
 

@@ -50,7 +50,10 @@ export function alarmSection(model: FleetModel, alarms: readonly Alarm[], list: 
       '',
       urgent.length === 0
         ? text(noAlarmsLine(model, allClusters, alarms))
-        : list.build(urgent.slice(0, maxAlarmRows), true),
+        : list.build(urgent.slice(0, maxAlarmRows), {
+            isCompact: true,
+            pageRowCount: urgent.length + model.clusters().length,
+          }),
       more > 0
         ? text([{ link: messages.moreAlarms({ count: more }), action: { kind: 'alarms', id: allClusters } }])
         : null,

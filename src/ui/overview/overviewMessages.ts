@@ -5,7 +5,7 @@ export const overviewMessages = defineMessages('overview', {
   title: 'Overview',
   filter: 'Filter clusters',
   stageFailure: 'Simulate Failure',
-  notCurrent: '{count} {count:cluster|clusters} not up to date',
+  notCurrent: 'Stale data from {count} {count:cluster|clusters}',
 
   welcome: 'No cluster is connected.',
   welcomeDetail:
@@ -18,6 +18,7 @@ export const overviewMessages = defineMessages('overview', {
 
   clusters: 'Clusters',
   allHealthy: 'All healthy',
+  uncheckedCount: '{count} not fully checked',
   criticalCount: '{count} critical',
   warningCount: '{count} with warnings',
   unknownCount: '{count} unknown',
@@ -53,6 +54,7 @@ export const overviewMessages = defineMessages('overview', {
   down: 'Down',
   toleranceHint: 'Whether the cluster tolerates the failure of any one node',
   downHint: 'Guests that should be running but are not',
+  storage: 'Max storage',
   storageHint: 'The usage of the fullest storage',
   filteredClusters: 'Clusters ({count} of {total})',
   ceph: 'Ceph',
@@ -65,6 +67,7 @@ export const overviewMessages = defineMessages('overview', {
   dataAge: '{age} old',
   nodesUnknown: 'The state of the nodes is unknown.',
   voteCounts: '{votes}/{expected}',
+  checking: 'Checking…',
   probably: 'Probably',
   noBecauseQuorum: 'No (quorum)',
   noBecauseCeph: 'No (Ceph)',

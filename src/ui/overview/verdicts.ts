@@ -25,6 +25,7 @@ export interface Verdict {
 }
 
 const unknown = (hint: string): Verdict => ({ label: null, tone: 'unknown', hint });
+const checking = (hint: string): Verdict => ({ label: messages.checking(), tone: 'unknown', hint });
 const notApplicable = (hint: string): Verdict => ({ label: '–', tone: 'off', hint });
 const stale: Verdict = { ...unknown(messages.valueStale()), isStale: true };
 
@@ -61,10 +62,11 @@ export function toleranceVerdict(model: FleetModel, { entry, context }: ClusterF
   if (context.lastKnown !== null) return stale;
   if (entry.record.mode === 'standalone') return notApplicable(messages.standalone());
   const tolerance = model.failureTolerance(entry.id);
-  if (tolerance === undefined) return unknown(messages.calculating());
+  if (tolerance === undefined) return checking(messages.calculating());
   const { cause, code, tone, badge, explanation } = tolerance;
   const label = cause === undefined ? toleranceLabels.get(code) : causeLabels[cause];
-  if (label === undefined) return unknown(explanation);
+  if (label === undefined)
+    return (entry.record.configProgress === undefined ? unknown : checking)(explanation);
   return { label, tone: tone === 'warn' ? tone : 'calm', hint: `${badge}. ${explanation}` };
 }
 
@@ -83,7 +85,8 @@ export function cephVerdict(model: FleetModel, { entry, context, storage }: Clus
       : notApplicable(messages.noCeph());
   }
   const { code, label, tone, explanation: hint } = cephState(ceph, model.offlineNodes(entry.id));
-  if (tone === 'unknown') return unknown(hint);
+  if (tone === 'unknown')
+    return (ceph.state === 'pending' || ceph.state === 'never' ? checking : unknown)(hint);
   if (tone === 'off') return { label: messages.cephExternal(), tone, hint };
   if (code === cephStateMessages.check.code)
     return { label: tone === 'fail' ? messages.cephError() : messages.cephWarning(), tone, hint };

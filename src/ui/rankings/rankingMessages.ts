@@ -6,7 +6,7 @@ export const rankingMessages = defineMessages('ranking', {
   guestMemory: 'Guests with the highest memory usage',
   nodeCpu: 'Nodes with the highest CPU usage',
   nodeMemory: 'Nodes with the highest memory usage',
-  storage: 'Fullest storages',
+  storage: 'Storage with the highest usage',
   showAll: 'Show All',
   name: 'Name',
   location: 'Location',

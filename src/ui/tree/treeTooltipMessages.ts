@@ -32,7 +32,7 @@ export const treeTooltipMessages = defineMessages('treeTooltip', {
   crmState: 'CRM state',
 
   fencing: 'Fencing',
-  earliestRecovery: 'Earliest recovery',
+  earliestRecovery: 'Earliest guest restart',
   aboutTime: 'At about {time}',
   latestTime: 'By {time}',
   maintenance: 'Maintenance',

@@ -191,7 +191,7 @@ describe('the Overview', () => {
 
   it('names what a node failure would break', async () => {
     const view = openOverview(buildSite('a', { nodeCount: 2 }));
-    assert.deepEqual(view.verdicts(messages.tolerance()), [messages.calculating()]);
+    assert.deepEqual(view.column(messages.tolerance()), [messages.checking()]);
     const monitor = new PredictionMonitor(view.model, view.clock);
     await view.clock.advance(10_000);
     assert.deepEqual(view.column(messages.tolerance()), [messages.noBecauseQuorum()]);
@@ -246,6 +246,15 @@ describe('the Overview', () => {
     const [cached, full] = rows.map(({ cells }) => cells[index]?.[0]);
     assert.deepEqual(cached, { meter: 0.99 });
     assert.notDeepEqual(full, cached);
+  });
+
+  it('calls the fleet healthy only after every check has a result', async () => {
+    const view = openOverview(buildSite('a'));
+    assert.equal(view.tile(messages.clusters())[1], messages.uncheckedCount({ count: 1 }));
+    const monitor = new PredictionMonitor(view.model, view.clock);
+    await view.clock.advance(10_000);
+    assert.equal(view.tile(messages.clusters())[1], messages.allHealthy());
+    monitor.dispose();
   });
 
   it('opens the guests that are down', async () => {
