@@ -20,6 +20,8 @@ export const pageActionSchema = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('alarms'), id: z.string().max(400) }),
   /** Opens What If for this cluster. */
   z.strictObject({ kind: z.literal('whatIf'), id: z.string().max(400) }),
+  /** Opens the rolling update that this cluster has in progress. */
+  z.strictObject({ kind: z.literal('rollingUpdate'), id: z.string().max(400) }),
   z.strictObject({ kind: z.literal('openInProxmox'), id: z.string().max(400) }),
   z.strictObject({ kind: z.literal('openInNetBox'), id: z.string().max(400) }),
   /** Opens the log of a Proxmox task. `id` is its cluster. */

@@ -26,6 +26,8 @@ export class ShutdownDetector {
   readonly #finishedTasks = new Map<string, string>();
   /** When each node last booted or returned. Earlier tasks belong to an earlier shutdown. */
   readonly #upSinceMs = new Map<string, number>();
+  /** The last reported uptime of each online node. */
+  readonly #uptimesMs = new Map<string, number>();
 
   /** Returns when a node started to shut down, or `null`. */
   sinceMs(node: string): number | null {
@@ -69,11 +71,22 @@ export class ShutdownDetector {
       const uptimeS = uptimes.get(name) ?? null;
       const sign = this.#signs.get(name);
       const bootMs = online === true && uptimeS !== null ? readAtMs - uptimeS * 1000 - uptimeAgeMs : 0;
-      const upSinceMs = online === true && sign?.hasLeft === true ? nowMs : bootMs;
+      const hasRebooted = online === true && uptimeS !== null && this.#recordUptime(name, uptimeS * 1000);
+      // A node can reboot between two rounds, and is then never seen offline.
+      const hasReturned =
+        sign !== undefined && (sign.hasLeft || (hasRebooted && bootMs + 2 * uptimeAgeMs > sign.sinceMs));
+      const upSinceMs = online === true && hasReturned ? nowMs : bootMs;
       this.#upSinceMs.set(name, Math.min(nowMs, Math.max(upSinceMs, this.#upSinceMs.get(name) ?? 0)));
       if (sign === undefined) continue;
       if (upSinceMs > sign.sinceMs || (!sign.hasLeft && nowMs >= sign.expiresMs)) this.#signs.delete(name);
       else if (online === false) sign.hasLeft = true;
     }
+  }
+
+  /** Returns whether the uptime has fallen by more than the difference between the reports of two nodes. */
+  #recordUptime(node: string, uptimeMs: number): boolean {
+    const previousMs = this.#uptimesMs.get(node) ?? 0;
+    this.#uptimesMs.set(node, uptimeMs);
+    return uptimeMs < previousMs - uptimeAgeMs;
   }
 }

@@ -17,6 +17,7 @@ export function rollingUpdateAlarms({ source, entry }: AlarmContext): Alarm[] {
       sinceMs: source.toLocalTime(entry.connection.id, run.sinceMs),
       explanation: plainText(run.reason, 600),
       nextStep: run.isPaused ? messages.pausedNextStep() : messages.waitingNextStep(),
+      actions: [{ label: messages.open(), action: { kind: 'rollingUpdate', id: entry.id } }],
     }),
   ];
 }

@@ -140,6 +140,8 @@ export function notificationButtons({
 
 function buttonOf(label: string, action: PageAction): NotificationButton[] {
   if (action.kind === 'whatIf') return [{ label, command: 'proxbox.cluster.whatIf', argument: action.id }];
+  if (action.kind === 'rollingUpdate')
+    return [{ label, command: 'proxbox.rollingUpdate.open', argument: action.id }];
   if (action.kind === 'open' && action.id.startsWith('storage:'))
     return [{ label, command: 'proxbox.cluster.capacity', argument: action.id }];
   const task = action.kind === 'taskLog' ? taskAddressOf(action.id, action.upid) : null;

@@ -55,6 +55,7 @@ const commands = {
   timeline: 'proxbox.cluster.timeline',
   alarms: 'proxbox.showAlarms',
   whatIf: 'proxbox.cluster.whatIf',
+  rollingUpdate: 'proxbox.rollingUpdate.open',
   openInProxmox: 'proxbox.row.openInProxmox',
   openInNetBox: 'proxbox.row.openInNetBox',
   drain: 'proxbox.node.drain',

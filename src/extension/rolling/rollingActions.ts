@@ -56,7 +56,8 @@ async function start(
     })
     .catch((error: unknown) => {
       throw new UserFacingError(formatRollingError(error, access.connection.name));
-    });
+    })
+    .finally(() => void views.poller.refresh());
 }
 
 function consequences(preview: RollingPreview): string[] {

@@ -15,7 +15,7 @@ export const rollingCommandMessages = defineMessages('rollingCommand', {
   restarts: '{count:This container|These containers} will restart twice: {guests}.',
   noDowntime: 'No guest will have downtime.',
   keepEditorOpen:
-    'The run advances only while this editor is open. After a restart, it continues where it stopped.',
+    'The run advances only while this editor is open. If you close it, you can continue the run later.',
   startButton: 'Start',
   startWithShutdownButton: 'Start and Allow Shutdowns',
   cancelQuestion: 'Cancel the run on {cluster}?',

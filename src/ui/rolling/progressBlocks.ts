@@ -77,7 +77,10 @@ function statusBanner(scope: ProgressScope, run: RollingUpdate): Banner {
         );
   return {
     ...verdictBanner('status', state, currentStepText(run) ?? state.explanation, why === '' ? null : why),
-    buttons: current?.can_skip === true ? [stepButton(scope, 'skip', messages.skip(), current)] : [],
+    buttons:
+      current?.can_skip === true && run.state !== 'running'
+        ? [stepButton(scope, 'skip', messages.skip(), current)]
+        : [],
   };
 }
 

@@ -32,7 +32,7 @@ describe('following a rolling update on the command line', () => {
     const canceled = buildRollingUpdate(canceledFields);
     const { result, changes, outages } = await follow(buildRollingUpdate(), down, down, canceled);
     assert.deepEqual([result, changes.length, outages.length], [canceled, 2, 1]);
-    assert.match(changes[0] ?? '', /apt update && apt dist-upgrade[^]*cli confirm --node pve3 --step update/);
+    assert.match(changes[0] ?? '', /apt update && apt dist-upgrade.*cli confirm --node pve3 --step update/s);
     assert.match(changes[1] ?? '', /ceph osd unset noout/);
   });
 
