@@ -191,8 +191,10 @@ describe('changing guests with two-person approval', function () {
       .first()
       .click();
     await workbench.runCommand('Proxbox: Show Plan');
-    const row = `${inOrder(vmLabel(105, 'old-wiki')).source}\\s*${messagePattern(destroyRequestMessages.succeeded).source}`;
-    await waitForText(await runFrame(), new RegExp(row));
+    await waitForText(
+      await runFrame(),
+      inOrder(vmLabel(105, 'old-wiki'), destroyRequestMessages.succeeded()),
+    );
   });
 
   it('rolls a guest back to a snapshot after a second person approves', async () => {
