@@ -32,7 +32,8 @@ export const readinessMessages = defineMessages('haReadiness', {
   resourcesCannotMove: '{count} HA {count:resource|resources} cannot be migrated. {reason}',
   offlineBeforeDrained: '{node} went offline before it was drained. HA treats it as failed.',
   outcomeUnknown: 'The outcome for {count} HA {count:resource|resources} is unknown. {reason}',
-  guestsWillStop: '{count} running {count:guest|guests} will be shut down when {node} is powered off.',
+  guestsWillStop:
+    '{count} running {count:guest|guests} will be shut down with {node}, unless migrated first.',
   guestLocked: '{sid} is locked ({lock}) and cannot be migrated until the lock is released.',
   noVotesToSpare: 'Without {node}, the cluster cannot tolerate another failure.',
   isMaster: '{node} is the HA master. Another node will take over about two minutes after it is powered off.',

@@ -37,7 +37,7 @@ export const guestColumns: readonly GuestColumn[] = [
   {
     id: 'cluster',
     title: commonMessages.cluster(),
-    widthEm: 5.6,
+    widthEm: 5.4,
     isPinned: true,
     cell: cells.clusterCell,
     sortKey: (row) => row.owner.rank,
@@ -101,7 +101,7 @@ export const guestColumns: readonly GuestColumn[] = [
   {
     id: 'snapshot',
     title: messages.oldestSnapshot(),
-    widthEm: 8.8,
+    widthEm: 9.2,
     cell: cells.snapshotCell,
     sortKey: (row) => row.protection?.oldestSnapshotMs ?? null,
     needs: 'protections',
