@@ -93,9 +93,9 @@ export async function runRandomRollingUpdate(seed: number): Promise<RandomRunRes
   const rig = await RollingRig.start(randomCluster(seed, random));
   const { ceph } = rig.cluster.truth;
   if (ceph !== null && random.next() < 0.15) ceph.flags = ['noout'];
-  const monitor = new SafetyMonitor(rig);
-  const preview = await rig.begin({ mode: random.pick(['update', 'reboot'] as const) });
-  monitor.allowedShutdowns = preview.shutdown_vmids;
+  const preview = await rig.preview({ mode: random.pick(['update', 'reboot'] as const) });
+  const monitor = new SafetyMonitor(rig, preview.shutdown_vmids);
+  await rig.startPreview(preview);
   const due: { readonly tick: number; readonly action: () => void }[] = [];
   const counts = { faults: 0, kills: 0, resumes: 0 };
   const cancelTick = random.next() < 0.2 ? random.between(1, 200) : maxTicks - 1_000;

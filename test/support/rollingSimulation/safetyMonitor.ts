@@ -16,19 +16,20 @@ export interface Violation {
 
 /** Judges the writes of a rolling update by the simulator's true state. It shares no logic with the gates. */
 export class SafetyMonitor {
-  allowedShutdowns: readonly number[] = [];
   /** Whether a fault has cut the power of a node, which moves and stops guests outside the run. */
   hasCrashedNode = false;
   readonly #rig: RollingRig;
+  readonly #allowedShutdowns: readonly number[];
   readonly #violations: Violation[] = [];
   readonly #wasNooutSet: boolean;
   readonly #places: ReadonlyMap<number, string>;
   /** The boot time of each node when Proxmox accepted its reboot. */
   readonly #rebooted = new Map<string, number>();
 
-  constructor(rig: RollingRig) {
+  constructor(rig: RollingRig, allowedShutdowns: readonly number[]) {
     const { truth, live } = rig.cluster;
     this.#rig = rig;
+    this.#allowedShutdowns = allowedShutdowns;
     this.#wasNooutSet = this.#isNooutSet;
     this.#places = new Map([...truth.guests.keys()].map((vmid) => [vmid, rig.placeOf(vmid)]));
     live.writes.event((write) => this.#check(write));
@@ -64,7 +65,7 @@ export class SafetyMonitor {
       if (isMoving || truth.store.guestNodes.get(vmid) === params.target)
         this.#report('stepRepeated', `migration of ${vmid}`);
     } else if (template.endsWith('/shutdown')) {
-      if (!this.allowedShutdowns.includes(vmid))
+      if (!this.#allowedShutdowns.includes(vmid))
         this.#report('guestHarmed', `${vmid} was shut down without consent`);
       if (truth.guests.get(vmid)?.startedAtMs === null || live.workers.holds(vmid))
         this.#report('stepRepeated', `shutdown of ${vmid}`);
