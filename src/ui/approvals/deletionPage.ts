@@ -265,7 +265,7 @@ export function deletionContent(input: DeletionPageInput): PageContent {
           lines([...dataLossLines(request, serverNowMs), ...sideEffectLines(comparison)]),
         ),
         ...(request.action === 'destroy'
-          ? [section('ha', requestPageMessages.haTitle(), lines(haImpactLines(request)))]
+          ? [section('ha', haTitle(request), lines(haImpactLines(request)))]
           : []),
         comparisonSection(comparison, request),
         section(
@@ -288,6 +288,13 @@ export function deletionContent(input: DeletionPageInput): PageContent {
       ),
     ],
   };
+}
+
+/** The impact is recorded with the request, in the future tense. */
+function haTitle({ state }: DeletionRequest): string {
+  return state === 'pending' || state === 'approved'
+    ? requestPageMessages.haTitle()
+    : requestPageMessages.haTitleAtRequest();
 }
 
 function lossTitle({ state, outcome }: DeletionRequest): string {

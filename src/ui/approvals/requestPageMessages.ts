@@ -57,6 +57,7 @@ export const requestPageMessages = defineMessages('requestPage', {
   sideEffectsNotReported: 'Side effects were not reported.',
 
   haTitle: 'HA impact',
+  haTitleAtRequest: 'HA impact, as predicted at request time',
   haNotReported: 'The impact on HA was not reported.',
   noHaImpact: 'The guest is not managed by HA. No rules or groups will change.',
 

@@ -116,8 +116,7 @@ export const planPageMessages = defineMessages('planPage', {
     '{count} {count:change|changes} will take effect when {count:its guest restarts|their guests restart}.',
   moreOutcomesUnknown:
     'The outcome of {count} more {count:change|changes} is unknown. Check the {count:guest|guests}.',
-  deletionsRequested:
-    '{count} {count:deletion was requested and needs|deletions were requested and need} approval.',
+  deletionsRequested: '{count} {count:deletion was|deletions were} submitted for approval.',
   reportEmpty: 'Run {id} on {cluster}: No data has been reported yet.',
   reportHeader: '**Run {id}** on {cluster}, started by {user} at {time}',
   unknownUser: 'an unknown user',
