@@ -37,11 +37,10 @@ guests:
 );
 const workbench = await launchWorkbench({
   folder: workspace,
-  settings: { 'proxbox.connections': [{ id: 'demo', name: 'Demo', kind: 'demo', enabled: true }] },
   viewport: { width: 1440, height: 810 },
 });
 try {
-  await workbench.openViewContainer('Proxbox');
+  await workbench.runCommand('Proxbox: Try the Demo');
   const tree = workbench.tree('Clusters');
   await tree.waitForRow('prod', (row) => row.description.includes(quorumStateMessages.quorate()));
   await tree.expand('prod');
