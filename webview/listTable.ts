@@ -9,7 +9,8 @@ import { webviewMessages } from './webviewMessages.ts';
 /** Renders a short table. The extension sorts and expands its rows. */
 export function renderList(list: ListBlock, renderBlock: (block: Block) => TemplateResult): TemplateResult {
   const { caption, columns, rows, isDense } = list;
-  return html`<table class=${isDense === true ? 'stacks dense' : 'stacks'}>
+  const style = list.hasPreviews === true ? 'stacks dense previews' : 'stacks dense';
+  return html`<table class=${isDense === true ? style : 'stacks'}>
     <caption class="sr">${caption}</caption>
     <thead class=${list.isHeaderHidden === true ? 'sr' : nothing}><tr>${columns.map(renderHeader)}</tr></thead>
     <tbody>${repeat(

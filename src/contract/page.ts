@@ -127,6 +127,8 @@ export interface ListBlock {
   readonly rows: readonly ListRow[];
   /** Keeps every row on one line. */
   readonly isDense?: boolean;
+  /** In a dense list, the wide column has a headline, and a `note` and an `aside` on lines of their own. */
+  readonly hasPreviews?: boolean;
   /** Shows the column headings only to screen readers. */
   readonly isHeaderHidden?: boolean;
 }

@@ -87,10 +87,10 @@ function blockedAlarm(
 
 function degradedAlarms(input: AlarmContext, ceph: Ceph): Alarm[] {
   const { source, entry, nowMs } = input;
-  const degraded = degradedState(ceph);
+  const offline = source.offlineNodes(entry.id);
+  const degraded = degradedState(ceph, offline);
   if (degraded === null) return [];
   const { state, hosts } = degraded;
-  const offline = source.offlineNodes(entry.id);
   const nodes = [...source.index(entry.id).ids.node].flatMap((id) => source.node(id) ?? []);
   const isPlanned = (id: string): boolean => {
     const returned = source.returnOf(id);

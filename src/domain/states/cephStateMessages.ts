@@ -21,6 +21,7 @@ export const cephStateMessages = defineMessages('cephState', {
   indispensable: 'Guests on Ceph may freeze if {nodes} stops now.',
   degradedNextStep:
     'Start the Ceph daemons that are down, and wait for recovery before you stop another node.',
+  nodesOfflineNextStep: 'Bring {nodes} back online. Do not stop another node until Ceph has recovered.',
   recoveringNextStep: 'Wait for recovery to finish before you stop another node.',
 
   check: '{code}: {message}',

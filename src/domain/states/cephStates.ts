@@ -68,11 +68,10 @@ export const blockedStorageState = stateView(
  * Returns the state of a Ceph cluster with missing daemons or copies, and the hosts of those daemons. A host is
  * `null` if it is unknown.
  */
-export function degradedState({
-  status,
-  monitors,
-  osds,
-}: Ceph): { readonly state: StateView; readonly hosts: readonly (string | null)[] } | null {
+export function degradedState(
+  { status, monitors, osds }: Ceph,
+  offline: readonly string[],
+): { readonly state: StateView; readonly hosts: readonly (string | null)[] } | null {
   if (status === null) return null;
   const downMonitors = monitors?.filter(({ isInQuorum }) => isInQuorum === false) ?? [];
   const downGroups = osds?.filter(({ down }) => down > 0) ?? [];
@@ -104,13 +103,19 @@ export function degradedState({
   const isUnlocated = facts.length === 0 || (downCount > 0 && osds === null);
   const hosts = [...[...downMonitors, ...downGroups].map(({ node }) => node), ...(isUnlocated ? [null] : [])];
   const isRecovering = hosts.length === 0 && (pgs?.recovering ?? 0) > 0;
+  // The daemons of an offline node cannot be started.
+  const offlineHosts = offline.filter((node) => hosts.includes(node));
+  const repairStep =
+    offlineHosts.length === 0
+      ? messages.degradedNextStep()
+      : messages.nodesOfflineNextStep({ nodes: formatNames(offlineHosts) });
   return {
     state: stateView(
       isRecovering ? messages.recovering : messages.degraded,
       'warn',
       'database',
       joinSentences(...(facts.length > 0 ? facts : checks.map((check) => messages.checkExplanation(check)))),
-      isRecovering ? messages.recoveringNextStep() : messages.degradedNextStep(),
+      isRecovering ? messages.recoveringNextStep() : repairStep,
     ),
     hosts,
   };
@@ -172,7 +177,7 @@ export function cephState(ceph: Ceph, offline: readonly string[], storage?: Ceph
   const blocked = blockedState(ceph, offline, storage === undefined ? undefined : [storage]);
   const [worst, ...others] = [
     unknownState(ceph),
-    degradedState(ceph)?.state ?? null,
+    degradedState(ceph, offline)?.state ?? null,
     ...(ceph.status?.checks.map(checkState).filter(({ tone }) => tone !== 'calm') ?? []),
   ].filter((state) => state !== null);
   if (blocked !== null) return blocked.state;

@@ -21,20 +21,22 @@ export const failureToleranceMessages = defineMessages('failureTolerance', {
   losesQuorum: '{node}: quorum will be lost',
   blocksCeph: '{node}: Ceph I/O will block',
   cephBadge: 'Ceph blocks if {node} fails',
-  cephOfSeveralBadge: 'Ceph blocks if {node} or {others} other {others:node fails|nodes fail}',
+  cephOfSeveralBadge: 'Ceph blocks if {node} fails ({others} more single {others:point|points} of failure)',
   noEligibleNode: '{node}: {count} {count:guest has|guests have} no eligible node',
   cannotStart: '{node}: {count} {count:guest|guests} cannot start on another node',
   noEligibleNodeOrCannotStart:
     '{node}: {count} {count:guest has|guests have} no eligible node, and {failing} cannot start on another node',
   quorumLossBadge: 'No quorum if {node} fails',
-  quorumLossOfSeveralBadge: 'No quorum if {node} or {others} other {others:node fails|nodes fail}',
+  quorumLossOfSeveralBadge:
+    'No quorum if {node} fails ({others} more single {others:point|points} of failure)',
   guestsDownBadge: '{count} {count:guest|guests} down if {node} fails',
   guestsDownOfSeveralBadge:
-    '{count} {count:guest|guests} down if {node} or {others} other {others:node fails|nodes fail}',
+    '{count} {count:guest|guests} down if {node} fails ({others} more single {others:point|points} of failure)',
   lowMemory: 'Low memory ({targets})',
   lowMemoryTarget: '{target} if {node} fails',
   lowMemoryBadge: 'Low memory if {node} fails',
-  lowMemoryOfSeveralBadge: 'Low memory if {node} or {others} other {others:node fails|nodes fail}',
+  lowMemoryOfSeveralBadge:
+    'Low memory if {node} fails ({others} more single {others:point|points} of failure)',
   lowMemoryExplanation:
     'Every HA resource has an eligible node, but memory will run out if all recovered VMs use their maximum.',
   lowMemoryDetail: '{target} will run low on memory if {node} fails.',

@@ -16,7 +16,7 @@ export const storageStateMessages = defineMessages('storageState', {
   allocatedNextStep: 'Extend the volume group, or remove unused disks and snapshots.',
   poolDegraded: 'Pool degraded',
   poolDegradedExplanation:
-    'A disk of the ZFS pool has failed or is missing. The pool works, but another disk failure may destroy it.',
+    'A disk in the ZFS pool has failed or is missing. The pool still works, but another disk failure may destroy it.',
   poolFailed: 'Pool not working',
   poolFailedExplanation: 'The ZFS pool cannot be read or written.',
   poolNextStep: 'Run "zpool status -x" on the node, and replace or reconnect the failed disks.',

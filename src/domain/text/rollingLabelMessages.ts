@@ -38,7 +38,7 @@ export const rollingLabelMessages = defineMessages('rollingLabel', {
   skipped: 'Skipped',
 
   guestLeaving: 'Leaving',
-  guestAway: 'Away',
+  guestAway: 'Moved or shut down',
   guestReturning: 'Returning',
   guestReturned: 'Returned',
   guestLeft: 'Not returned',

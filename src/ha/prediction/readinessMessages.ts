@@ -33,7 +33,7 @@ export const readinessMessages = defineMessages('haReadiness', {
   offlineBeforeDrained: '{node} went offline before it was drained. HA treats it as failed.',
   outcomeUnknown: 'The outcome for {count} HA {count:resource|resources} is unknown. {reason}',
   guestsWillStop:
-    '{count} running {count:guest|guests} will be shut down with {node}, unless migrated first.',
+    'HA will not move {count} running {count:guest|guests} off {node}. Draining the node will try to migrate {count:it|them}, and will shut down any guest that cannot be migrated.',
   guestLocked: '{sid} is locked ({lock}) and cannot be migrated until the lock is released.',
   noVotesToSpare: 'Without {node}, the cluster cannot tolerate another failure.',
   isMaster: '{node} is the HA master. Another node will take over about two minutes after it is powered off.',

@@ -17,14 +17,11 @@ import { ExpandedRows } from './expandedRows.ts';
 
 const silenceInput = 'silence';
 
-/** A page with more rows cuts off the explanations, so that its rows fit on the screen. */
-const maxRowsWithFullText = 10;
-
 export interface AlarmListOptions {
   /** Omits the headings and the column of objects, for a table that is only a part of its page. */
   readonly isCompact: boolean;
-  /** The number of rows on the page, including the alarms. */
-  readonly pageRowCount: number;
+  /** Limits a collapsed row to two lines, so that the rest of the page fits on the screen. */
+  readonly isBrief: boolean;
 }
 
 /** The table of active alarms. A row expands to the guests, the next step and the actions. */
@@ -40,22 +37,24 @@ export class AlarmList {
     this.#expanded.expand(baseAlarmId(id));
   }
 
-  build(alarms: readonly Alarm[], { isCompact, pageRowCount }: AlarmListOptions): ListBlock {
+  build(alarms: readonly Alarm[], options: AlarmListOptions): ListBlock {
+    const { isCompact, isBrief } = options;
     const { severity, cluster, object, summary } = alarmColumns;
     return {
       kind: 'list',
       caption: messages.title(),
       isDense: true,
+      hasPreviews: true,
       isHeaderHidden: isCompact,
       columns: [
         severity,
         cluster,
         ...(isCompact ? [] : [object]),
-        { ...summary, isWrapped: pageRowCount <= maxRowsWithFullText },
+        { ...summary, isWrapped: !isBrief },
         { title: messages.age(), align: 'end', isTitleRequired: true },
         { title: messages.acknowledgment() },
       ],
-      rows: alarms.map((alarm) => this.#row(alarm, isCompact)),
+      rows: alarms.map((alarm) => this.#row(alarm, options)),
     };
   }
 
@@ -65,7 +64,7 @@ export class AlarmList {
     if (input.name === silenceInput) await this.#services.run('proxbox.alarm.silence', input.value);
   }
 
-  #row(alarm: Alarm, isCompact: boolean): ListRow {
+  #row(alarm: Alarm, { isCompact, isBrief }: AlarmListOptions): ListRow {
     const { model } = this.#services;
     const { clusterId, recordId, subject, acknowledged } = alarm;
     // An alarm that escalates keeps its row.
@@ -91,7 +90,7 @@ export class AlarmList {
         [severitySpan(severityOf(alarm))],
         [recordLink(model, clusterId, alarmSourceName(model, alarm))],
         ...(isCompact ? [] : [[object]]),
-        [...summary, ...(expander.details === null ? preview(alarm) : [])],
+        [...summary, ...(expander.details === null ? preview(alarm, isBrief) : [])],
         ageCell(alarm),
         [acknowledgmentSpan(alarm, title)],
       ],
@@ -99,11 +98,12 @@ export class AlarmList {
   }
 }
 
-/** Returns what a collapsed row shows after its headline: the explanation and, until it is acknowledged, the next step. */
-function preview(alarm: Alarm): Span[] {
+/** Returns what a collapsed row shows after its headline: the next step until it is acknowledged, and the explanation. */
+function preview(alarm: Alarm, isBrief: boolean): Span[] {
   const { explanation, nextStep: step, acknowledged } = alarm;
   const hasNextStep = step !== '' && acknowledged === null && severityOf(alarm) !== 'info';
-  return [' ', { aside: explanation }, ...(hasNextStep ? [{ note: messages.nextStepLine({ step }) }] : [])];
+  const details: Span[] = [' ', { aside: explanation }];
+  return hasNextStep ? [{ note: messages.nextStepLine({ step }) }, ...(isBrief ? [] : details)] : details;
 }
 
 /** Returns when an alarm started or, failing that, when it was first observed. */
@@ -116,7 +116,7 @@ function ageCell(alarm: Alarm): Line {
   const start = startOf(alarm);
   if (start === null) return [{ toned: '–', tone: 'unknown', hint: messages.startUnknown() }];
   const age = { ageSinceMs: start.atMs };
-  return start.isExact ? [age] : [age, { toned: '+', tone: 'calm', hint: messages.atLeast() }];
+  return start.isExact ? [age] : [{ toned: '≥', tone: 'calm', hint: messages.atLeast() }, ' ', age];
 }
 
 function acknowledgmentSpan({ id, acknowledged }: Alarm, title: string): Span {

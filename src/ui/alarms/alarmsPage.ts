@@ -240,7 +240,7 @@ class AlarmsPage extends BasePage implements PageController {
     if (shown.length > 0)
       blocks.push({
         id: 'alarms',
-        ...this.#list.build(shown, { isCompact: false, pageRowCount: shown.length }),
+        ...this.#list.build(shown, { isCompact: false, isBrief: false }),
       });
     else if (alarms.length > 0) blocks.push({ id: 'empty', ...text(messages.noMatch()) });
     if (shown.length > 0 && shown.length < alarms.length) {

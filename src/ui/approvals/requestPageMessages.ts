@@ -8,7 +8,7 @@ export const requestPageMessages = defineMessages('requestPage', {
   requestedBy: 'Requested by {user}.',
   requestedByAgo: 'Requested by {user} {age} ago.',
   awaitsApproval: 'Approval requested: {action}',
-  approvalDoesNotExecute: 'Approving changes nothing yet. The request is executed in a separate step.',
+  approvalDoesNotExecute: 'Approval alone does not change any data. A user must then execute the request.',
   awaitsExecution: 'Approved, but not executed yet: {action}',
   noReason: 'No reason was given.',
   approvalDeadline: 'Time left to approve:',

@@ -1,6 +1,7 @@
 import { compareNatural } from '../../base/text.ts';
 import type { Ceph } from '../../contract/model/ceph.ts';
 import type { Block, ListColumn, ListRow, PageBlock } from '../../contract/page.ts';
+import { hasCephStorage } from '../../domain/fleet/cephStorage.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { checkState } from '../../domain/states/cephStates.ts';
 import { nameText } from '../../domain/text/labels.ts';
@@ -16,11 +17,9 @@ import { nodeLink } from './recordLinks.ts';
 export function cephBlocks(model: FleetModel, { id, record: { ceph } }: ClusterEntry): PageBlock[] {
   const [card] = cephCards(model, id);
   if (ceph === null || card === undefined) {
-    // Older servers report no health, even for a cluster with Ceph storage.
-    const hasCephStorage = [...model.index(id).ids.storage].some((storageId) =>
-      ['rbd', 'cephfs'].includes(model.storage(storageId)?.type ?? ''),
-    );
-    return hasCephStorage ? [section('ceph', cephCardMessages.ceph(), text(messages.cephNotReported()))] : [];
+    return hasCephStorage(model, id)
+      ? [section('ceph', cephCardMessages.ceph(), text(messages.cephNotReported()))]
+      : [];
   }
   const summary = cardSection(card.title, [card]);
   if (ceph.state !== 'read') return [columns('ceph', summary)];

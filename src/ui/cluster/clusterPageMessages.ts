@@ -7,6 +7,7 @@ export const clusterPageMessages = defineMessages('clusterPage', {
   notLoaded:
     'This cluster is not loaded. Its connection may be starting or disabled, or it may have been removed.',
   healthy: 'Healthy',
+  cephUnknown: 'Ceph health unknown',
   ha: 'HA',
   backups: 'Backups',
   tasks: 'Tasks',
@@ -22,7 +23,7 @@ export const clusterPageMessages = defineMessages('clusterPage', {
   allOnline: 'All online',
   votes: '{count} / {total} votes',
   toleratesFailure: 'Tolerates a node failure',
-  anyOnlineNode: 'Any one online node',
+  anyOnlineNode: 'Any single node',
   showReason: 'Show Reason',
   probably: 'Probably',
   guestsRunning: 'Guests running',

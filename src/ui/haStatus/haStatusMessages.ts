@@ -18,7 +18,7 @@ export const haStatusMessages = defineMessages('haStatus', {
   quorate: 'Quorate',
   noQuorum: 'No quorum',
 
-  failureTolerance: 'Failure tolerance',
+  failureTolerance: 'Guest failover',
   calculatingExplanation: 'The prediction is being calculated.',
   toleranceUnknown: 'Unknown',
   toleranceStale: 'No prediction is available because the data is stale.',

@@ -2,9 +2,9 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 
 /** Texts of the tables on the HA tab. */
 export const haTableMessages = defineMessages('haTable', {
-  ha: 'HA',
+  ha: 'HA guests',
   resource: 'Resource',
-  rulesAndGroup: 'Rules and group',
+  rulesAndGroup: 'Rules and groups',
   rule: 'Rule',
   members: 'Members',
   conflict: 'Conflict',

@@ -94,10 +94,10 @@ export const nodeFailureMessages = defineMessages('nodeFailure', {
   quorumLost: 'Lost',
   votes: '({votes} {votes:vote|votes} left, {needed} needed)',
   selfFencing: 'Self-fencing nodes',
-  restarted: 'Restarted by HA',
+  restarted: 'Will restart',
   restartedOn: '{count} {count:guest|guests} on {node}',
-  down: 'Not restarted',
+  down: 'Will not restart',
   unknown: 'Outcome unknown',
-  frozen: 'Frozen by Ceph',
+  frozen: 'Will freeze (Ceph)',
   approximate: 'This prediction is approximate.',
 });

@@ -20,6 +20,9 @@ import { overviewMessages as messages } from './overviewMessages.ts';
 /** More alarms would push the clusters off the screen. */
 const maxAlarmRows = 5;
 
+/** With more alarms and clusters, the explanations are left to the expanded rows. */
+const maxRowsWithExplanations = 10;
+
 /** Returns the content for a user who has no connection. */
 export function welcomeSection(): PageBlock {
   return section(
@@ -52,7 +55,7 @@ export function alarmSection(model: FleetModel, alarms: readonly Alarm[], list: 
         ? text(noAlarmsLine(model, allClusters, alarms))
         : list.build(urgent.slice(0, maxAlarmRows), {
             isCompact: true,
-            pageRowCount: urgent.length + model.clusters().length,
+            isBrief: urgent.length + model.clusters().length > maxRowsWithExplanations,
           }),
       more > 0
         ? text([{ link: messages.moreAlarms({ count: more }), action: { kind: 'alarms', id: allClusters } }])

@@ -3,6 +3,7 @@ import { capitalized, joinSentences } from '../../base/text.ts';
 import type { Tone } from '../../contract/stateView.ts';
 import type { AlarmKind } from '../../domain/alarms/alarmKinds.ts';
 import { staticHeadline } from '../../domain/alarms/alarmText.ts';
+import { hasCephStorage } from '../../domain/fleet/cephStorage.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { backupStateMessages } from '../../domain/states/backupStateMessages.ts';
 import { cephStateMessages } from '../../domain/states/cephStateMessages.ts';
@@ -75,12 +76,8 @@ export function cephVerdict(model: FleetModel, { entry, context, storage }: Clus
   const { ceph } = entry.record;
   if (context.lastKnown !== null) return stale;
   if (ceph === null) {
-    // Older servers report no health, even for a cluster with Ceph storage.
-    const hasCephStorage = [...model.index(entry.id).ids.storage].some((id) =>
-      ['rbd', 'cephfs'].includes(model.storage(id)?.type ?? ''),
-    );
     // Without the list of storages, the cluster may use Ceph too.
-    return hasCephStorage || storage === null
+    return hasCephStorage(model, entry.id) || storage === null
       ? unknown(messages.valueUnknown())
       : notApplicable(messages.noCeph());
   }

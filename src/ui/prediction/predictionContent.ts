@@ -2,7 +2,7 @@ import { formatBytes, formatPercent } from '../../base/format.ts';
 import type { Block, Line, PageHead, Span, Tile } from '../../contract/page.ts';
 import type { ActionButton } from '../../contract/panels.ts';
 import type { StateView } from '../../contract/stateView.ts';
-import { notReportedState } from '../../domain/states/states.ts';
+import { notReportedState, withLabel } from '../../domain/states/states.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { changeLabel } from '../changes/planText.ts';
 import {
@@ -69,7 +69,7 @@ export function predictionContent(
     breadcrumb: context.breadcrumb,
     title: titles[mode],
     subtitle,
-    state: [{ state: context.freshness }],
+    state: [{ state: dataState(context) }],
     choices: [
       {
         kind: 'choices',
@@ -106,6 +106,14 @@ export function predictionContent(
       },
     ],
   };
+}
+
+/** The usual label for current data would make a prediction look like an actual outage. */
+function dataState(context: PredictionContext): StateView {
+  const { freshness } = context;
+  return isCurrent(context)
+    ? { ...withLabel(freshness, messages.basedOnCurrentData()), sinceMs: null }
+    : freshness;
 }
 
 function isCurrent({ freshness }: PredictionContext): boolean {

@@ -72,14 +72,14 @@ export const rollingPageMessages = defineMessages('rollingPage', {
   unknownExplanation: 'This version of the extension does not recognize the state. Update the extension.',
   leftoverCount: '{count} {count:change has|changes have} not been reverted.',
   commandOn: 'Command for {node}',
-  openTerminal: 'Open Terminal',
+  openTerminal: 'Open SSH Terminal',
   openNodeShell: 'Open Node Shell',
   copyCommand: 'Copy Command',
   confirm: 'Verify and Continue',
   confirmHint:
-    'The terminal opens with the command typed but not run. After it has finished, select Verify and Continue.',
+    'Open a terminal, check the prefilled command, and press Enter to run it. After it has finished, select Verify and Continue.',
   detectHint:
-    'The terminal opens with the command typed but not run. The run continues automatically when it has taken effect.',
+    'Open a terminal, check the prefilled command, and press Enter to run it. The run continues automatically when it has taken effect.',
   change: 'Change',
   remedy: 'Command to revert it',
   step: 'Step',

@@ -17,6 +17,8 @@ export const updateMessages = defineMessages('updates', {
   nodesToReboot: 'Nodes to reboot',
   mixedClusters: 'Clusters with mixed versions',
   nodesNotChecked: 'Nodes not fully checked',
+  notCheckedReason: '{nodes}: {reason}',
+  nodeInCluster: '{node} ({cluster})',
   countOfTotal: '{count} of {total}',
   countAndUnknown: '{count} of {total}, {unknown} unknown',
   loadFailed: 'The update status of {connection} could not be loaded.',

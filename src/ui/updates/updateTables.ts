@@ -1,4 +1,4 @@
-import { formatAge } from '../../base/format.ts';
+import { formatAge, formatNameList } from '../../base/format.ts';
 import type { NodeUpdates } from '../../contract/model/updateStatus.ts';
 import type { Line, ListBlock, Tile } from '../../contract/page.ts';
 import type { Cell, TableModel, TableRow } from '../../contract/panels.ts';
@@ -14,6 +14,9 @@ import { differenceTexts, newerVersionIn, pendingState, readErrorText, rebootSta
 import type { ClusterReading } from './updateStatusPoller.ts';
 
 /** The figures and tables of the Updates page. */
+
+/** Further reasons remain in the tooltips of the table. */
+const maxReasons = 3;
 
 /** A node with its evaluated states. */
 export interface NodeView {
@@ -80,6 +83,26 @@ export function updateTiles(clusters: readonly ClusterView[]): Tile[] {
     { label: messages.mixedClusters(), value: figure(mixed, clusters.length) },
     { label: messages.nodesNotChecked(), value: figure(unknown, total) },
   ];
+}
+
+/** Explains why the updates of some nodes are not fully known, with one line for each of the first reasons. */
+export function notCheckedReasons(clusters: readonly ClusterView[]): string[] {
+  const nodesByReason = new Map<string, string[]>();
+  for (const { name: cluster, reading, nodes } of clusters) {
+    // The page has a notice for a failed request.
+    if (reading?.isStale === true) continue;
+    for (const { status, pending } of nodes) {
+      const isLoading = status.readAtMs === null && status.error === null;
+      const isChecked = pending.tone !== 'unknown' && status.pendingScope === 'all';
+      if (isLoading || isChecked || pending.explanation === '') continue;
+      const names = nodesByReason.get(pending.explanation) ?? [];
+      names.push(messages.nodeInCluster({ node: nameText(status.node), cluster }));
+      nodesByReason.set(pending.explanation, names);
+    }
+  }
+  return [...nodesByReason]
+    .slice(0, maxReasons)
+    .map(([reason, names]) => messages.notCheckedReason({ nodes: formatNameList(names, 3), reason }));
 }
 
 /** @param rollingUpdateOf returns the cluster's running rolling update, or the link that starts one. */

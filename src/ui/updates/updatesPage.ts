@@ -5,7 +5,7 @@ import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
 import { headerBanners, watchBanners } from '../banners/headerBanners.ts';
 import type { ChangesPoller } from '../changes/changesPoller.ts';
 import { BasePage } from '../pages/basePage.ts';
-import { liveTable, pageButton, tiles } from '../pages/blocks.ts';
+import { liveTable, pageButton, text, tiles } from '../pages/blocks.ts';
 import { clusterDropdown } from '../pages/clusterDropdown.ts';
 import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
 import { rollingPageMessages } from '../rolling/rollingPageMessages.ts';
@@ -19,6 +19,7 @@ import {
   clusterList,
   countNodes,
   nodeTable,
+  notCheckedReasons,
   toClusterView,
   updateTiles,
 } from './updateTables.ts';
@@ -83,6 +84,7 @@ class UpdatesPage extends BasePage implements PageController {
       blocks: [
         ...this.#status.notices().map((notice, index) => ({ ...notice, id: `notice.${index}` })),
         tiles('totals', ...updateTiles(clusters)),
+        ...notCheckedReasons(clusters).map((reason, index) => ({ ...text(reason), id: `reason.${index}` })),
         { id: 'clusters', ...clusterList(clusters, (entry) => this.#rollingUpdateLine(entry)) },
         liveTable('nodes', this.#selected, this.#nodes),
       ],

@@ -57,6 +57,15 @@ describe('the Updates page', () => {
     assert.ok(text().includes(messages.mixedManager({ versions: '9.1.5, 9.1.4' })), text());
   });
 
+  it('names the privilege that would make the updates of a node visible', async () => {
+    const { text } = await showUpdatesPage();
+    const nodes = messages.nodeInCluster({ node: 'pve3', cluster: 'prod' });
+    assert.ok(
+      text().includes(messages.notCheckedReason({ nodes, reason: messages.needsSysModify() })),
+      text(),
+    );
+  });
+
   it('counts every node as unchecked while the server does not respond', async () => {
     const { content, clock, server } = await showUpdatesPage();
     server.isDown = true;

@@ -137,7 +137,7 @@ export const planFindingMessages = defineMessages('planFinding', {
   updatesTemplate: 'Guest {vmid} is a template. Future clones will inherit the change.',
   templateDiskFixed: 'The disks of a template cannot be resized. Resize the disks of its clones instead.',
   requiresStop:
-    '{keys} can only be changed while the guest is stopped, but it is {status}. Shut it down, then create a new plan.',
+    'Changing {keys} requires a stopped guest, but this guest is {status}. Shut it down, then create a new plan.',
   savedAsPending:
     'The VM is running, so {key} will be saved as a pending change. It will take effect when the VM is stopped and started, or rebooted through Proxmox.',
   memoryHotplugged: 'The VM has memory hotplug enabled, so Proxmox will change its memory immediately.',

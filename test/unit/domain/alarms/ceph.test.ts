@@ -118,6 +118,15 @@ describe('Ceph alarms', () => {
     ]);
   });
 
+  it('advise starting a daemon only if its node is online', async () => {
+    const ceph = await readCeph({ ...twoPools, down: [2] });
+    const nextStep = () => fixture.alarms().find(({ kind }) => kind === 'cephDegraded')?.nextStep;
+    await alarmsFor(ceph);
+    assert.equal(nextStep(), cephStateMessages.degradedNextStep());
+    await alarmsFor(ceph, ['pve3']);
+    assert.equal(nextStep(), cephStateMessages.nodesOfflineNextStep({ nodes: 'pve3' }));
+  });
+
   it('explain a timeout by the monitors on offline nodes', async () => {
     const ceph = await readCeph({ ...twoPools, monitors: ['pve3'], responses: { '/status': timeout } });
     assert.ok((await alarmsFor(ceph, ['pve3'])).includes('critical cephBlocked 101 104'));

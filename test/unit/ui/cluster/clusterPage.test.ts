@@ -17,6 +17,7 @@ import {
   buildGuest,
   buildNode,
   buildOfflineNode,
+  buildStorage,
   builtAtMs,
   joinFleets,
 } from '../../../support/fleetBuilders.ts';
@@ -182,6 +183,13 @@ describe('the summary strip of the cluster page', () => {
       open({ ...buildFleet(), resources: [], guests }).strip(),
       `${messages.guestsRunning()}: 1 (${messages.guestsStopped({ count: 0 })})`,
     );
+  });
+
+  it('does not call a cluster healthy while the health of its Ceph storage is unknown', () => {
+    const storages = [buildStorage('vms', { node: null, type: 'rbd' })];
+    const strip = open({ ...buildFleet('prod', { ceph: null }), storages }).strip();
+    assertIncludes(strip, messages.cephUnknown());
+    assert.ok(!strip.includes(messages.healthy()));
   });
 
   it('shows nothing as current when the data is stale', async () => {
