@@ -1,9 +1,9 @@
 import { formatBytes, formatPercent } from '../../base/format.ts';
 import { compareNatural, plainText } from '../../base/text.ts';
 import { wornOutPercent, type ZfsPool } from '../../contract/model/diskHealth.ts';
-import { zfsPoolCondition } from '../../contract/model/zfsPoolCondition.ts';
 import type { NodeDisk } from '../../contract/model/nodeDetail.ts';
 import type { ClusterStorage } from '../../contract/model/storage.ts';
+import { zfsPoolCondition } from '../../contract/model/zfsPoolCondition.ts';
 import type { Block, Line, PageBlock } from '../../contract/page.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { notReportedState, stateView, unrecognizedState } from '../../domain/states/states.ts';
