@@ -24,7 +24,7 @@ import { notificationTables } from './migrations/019Notifications.ts';
 import { keyClusters } from './migrations/020KeyClusters.ts';
 import { placementInputTable } from './migrations/021PlacementInputs.ts';
 import { rollingUpdateTable } from './migrations/022RollingUpdates.ts';
-import { kernelObservationTable } from './migrations/025KernelObservations.ts';
+import { kernelObservationTable } from './migrations/023KernelObservations.ts';
 import { StoreError } from './storeError.ts';
 import { storeMessages } from './storeMessages.ts';
 
@@ -53,7 +53,7 @@ function migrationsOf(dialect: Dialect): Record<string, Migration> {
     '020KeyClusters': { up: keyClusters },
     '021PlacementInputs': { up: placementInputTable },
     '022RollingUpdates': { up: rollingUpdateTable },
-    '025KernelObservations': { up: kernelObservationTable },
+    '023KernelObservations': { up: kernelObservationTable },
   };
 }
 

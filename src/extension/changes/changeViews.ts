@@ -12,10 +12,11 @@ import { notificationSettings } from '../notifications/notificationSettings.ts';
 import { showNotification } from '../notifications/showNotification.ts';
 import type { Services } from '../services.ts';
 import { ListView } from '../trees/listView.ts';
+import type { ChangeContext } from './changeContext.ts';
 import { RequestComparisons } from './requestComparisons.ts';
 
 /** The Approvals and Activity views and the poller that supplies their data. */
-export class ChangeViews implements Disposable {
+export class ChangeViews implements ChangeContext, Disposable {
   readonly services: Services;
   readonly poller: ChangesPoller;
   readonly comparisons: RequestComparisons;
@@ -97,7 +98,9 @@ export class ChangeViews implements Disposable {
       void showNotification(this.services.logger, notification);
     for (const event of this.#rollingEvents.check(snapshots))
       import('../rolling/rollingNotifications.ts')
-        .then(({ announceRollingEvent }) => announceRollingEvent(this, event))
+        .then(({ announceRollingEvent }) =>
+          announceRollingEvent(this, event, this.startedRollingUpdates.has(event.run.run_uuid)),
+        )
         .catch((error: unknown) =>
           this.services.logger.error('Failed to announce a rolling update', { error }),
         );

@@ -3,7 +3,7 @@ import { ServerRejectionError } from '../../client/contractCalls.ts';
 import { type ConsoleDisplay, consoleDisplays } from '../../contract/consoles.ts';
 import { formatIntentError } from '../../ui/changes/intentErrors.ts';
 import { type ConsoleTarget, consoleRejection, consoleTarget } from '../../ui/consoles/consoleTarget.ts';
-import type { ChangeViews } from '../changes/changeViews.ts';
+import type { ChangeContext } from '../changes/changeContext.ts';
 import { UserFacingError } from '../commands/commandRegistry.ts';
 import { pickBySearch } from '../commands/searchPick.ts';
 import { showWarning, withProgressNotification } from '../dialogs.ts';
@@ -30,12 +30,12 @@ type Remedy = 'turnOnWrites' | 'start';
  * @param display the kind of console. If omitted, the aggregator chooses.
  */
 export async function openConsole(
-  views: ChangeViews,
+  context: ChangeContext,
   recordId: string,
   display?: ConsoleDisplay,
   terminalOptions: TerminalOptions = {},
 ): Promise<void> {
-  const { services, poller } = views;
+  const { services, poller } = context;
   const subject = consoleTarget(services.model, recordId);
   if (subject === null) throw new UserFacingError(consoleTabMessages.targetNotFound());
   const rejection = consoleRejection(services.model, subject, poller.snapshot(subject.connectionId));

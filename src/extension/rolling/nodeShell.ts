@@ -1,7 +1,7 @@
 import { nameText } from '../../domain/text/labels.ts';
 import { interactiveSshCommand, isPlainCommand } from '../../ui/operations/sshCommand.ts';
 import type { ShellRequest } from '../../ui/rolling/rollingPort.ts';
-import type { ChangeViews } from '../changes/changeViews.ts';
+import type { ChangeContext } from '../changes/changeContext.ts';
 import { UserFacingError } from '../commands/commandRegistry.ts';
 import { typeInTerminal } from '../commands/operations/sshTerminal.ts';
 import { openConsole } from '../consoles/openConsole.ts';
@@ -13,14 +13,14 @@ import { rollingCommandMessages as messages } from './rollingCommandMessages.ts'
  * @param preserveFocus keeps a terminal that the user did not ask for from receiving an Enter meant for something else.
  */
 export async function openNodeShell(
-  views: ChangeViews,
+  context: ChangeContext,
   { clusterId, node, command, via }: ShellRequest,
   preserveFocus = false,
 ): Promise<void> {
-  const { model } = views.services;
+  const { model } = context.services;
   const nodeId = model.nodeId(clusterId, node);
   if (via === 'console' && isPlainCommand(command))
-    return openConsole(views, nodeId, 'terminal', { preparedCommand: command, preserveFocus });
+    return openConsole(context, nodeId, 'terminal', { preparedCommand: command, preserveFocus });
   const line = interactiveSshCommand({ name: node, ip: model.node(nodeId)?.ip ?? null }, command);
   if (line === null) throw new UserFacingError(messages.unsafeCommand({ node: nameText(node) }));
   typeInTerminal(messages.terminalName({ node }), line, preserveFocus);

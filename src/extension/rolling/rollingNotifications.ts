@@ -6,15 +6,16 @@ import type { RollingEvent } from '../../ui/rolling/rollingEvents.ts';
 import { runPageKey } from '../../ui/rolling/rollingPageKey.ts';
 import { rollingPageMessages } from '../../ui/rolling/rollingPageMessages.ts';
 import { rollingUpdateState } from '../../ui/rolling/rollingStates.ts';
-import type { ChangeViews } from '../changes/changeViews.ts';
+import type { ChangeContext } from '../changes/changeContext.ts';
 import { showInfo, showWarning } from '../dialogs.ts';
 import { openNodeShell } from './nodeShell.ts';
 import { rollingCommandMessages as messages } from './rollingCommandMessages.ts';
 
 /** Notifies the user of a manual step or of the end of a run. The window that started the run also opens the terminal. */
 export async function announceRollingEvent(
-  views: ChangeViews,
+  context: ChangeContext,
   { kind, snapshot, run }: RollingEvent,
+  isStartedHere: boolean,
 ): Promise<void> {
   const { connectionId } = snapshot;
   const title = rollingTitle(run.mode, snapshot.clusterNameOf(run.cluster));
@@ -29,18 +30,18 @@ export async function announceRollingEvent(
         )
       : messages.manualStep({ title, node: nameText(step.node) });
   const choice = (state.tone === 'warn' ? showWarning : showInfo)(text, rollingPageMessages.showProgress());
-  const entry = views.services.model
+  const entry = context.services.model
     .clusters()
     .find(({ connection, record }) => connection.id === connectionId && record.key === run.cluster);
-  if (step !== null && entry !== undefined && views.startedRollingUpdates.has(run.run_uuid)) {
+  if (step !== null && entry !== undefined && isStartedHere) {
     const via = entry.connection.kind === 'demo' ? 'console' : 'ssh';
     // The page shows the reason if the user tries again there.
     void openNodeShell(
-      views,
+      context,
       { clusterId: entry.id, node: step.node, command: step.command, via },
       true,
     ).catch((error: unknown) =>
-      views.services.logger.warn('Failed to open the terminal of a manual step', { error }),
+      context.services.logger.warn('Failed to open the terminal of a manual step', { error }),
     );
   }
   if ((await choice) !== undefined)
