@@ -38,16 +38,16 @@ interface Suite {
 const minuteMs = 60_000;
 
 const suites: Readonly<Record<string, Suite>> = {
-  unit: { run: { files: 'test/unit', timeoutMs: 30_000 }, deadlineMs: 15 * minuteMs },
-  store: { run: { files: 'test/store', timeoutMs: 60_000 }, deadlineMs: 15 * minuteMs },
+  unit: { run: { files: 'test/unit' }, deadlineMs: 15 * minuteMs },
+  store: { run: { files: 'test/store' }, deadlineMs: 15 * minuteMs },
   released: {
     run: { files: 'test/released', timeoutMs: 240_000, isSerial: true },
     deadlineMs: 15 * minuteMs,
   },
   simulator: { run: { files: 'test/simulator' }, deadlineMs: 15 * minuteMs },
   contract: { run: { files: 'test/contract' }, deadlineMs: 15 * minuteMs },
-  webview: { run: { files: 'test/webview', timeoutMs: 60_000 }, deadlineMs: 15 * minuteMs },
-  service: { run: { files: 'test/service', timeoutMs: 60_000 }, deadlineMs: 20 * minuteMs, listsTests: true },
+  webview: { run: { files: 'test/webview' }, deadlineMs: 15 * minuteMs },
+  service: { run: { files: 'test/service' }, deadlineMs: 20 * minuteMs, listsTests: true },
   'pve-simulated': { run: { program: 'test/pve/run.ts', args: ['simulator'] }, deadlineMs: 15 * minuteMs },
   smoke: { run: { files: 'test/e2e/start.test.ts' }, deadlineMs: 10 * minuteMs, listsTests: true },
   host: { run: { program: 'test/host/run.ts' }, deadlineMs: 20 * minuteMs, listsTests: true },

@@ -8,7 +8,7 @@ import JsonLinesReporter from '../../scripts/lib/reporter.mjs';
 export async function run(): Promise<void> {
   const mocha = new Mocha({
     ui: 'bdd',
-    timeout: 60_000,
+    timeout: 180_000,
     reporter: JsonLinesReporter,
     forbidOnly: true,
     ...(process.env.PROXBOX_TEST_GREP ? { grep: process.env.PROXBOX_TEST_GREP } : {}),

@@ -45,9 +45,7 @@ function openConsole({ urls: [baseUrl = ''] }: IntentService, person: Person) {
   };
 }
 
-describe('an acknowledged alarm', function () {
-  this.timeout(120_000);
-
+describe('an acknowledged alarm', () => {
   it('is shown as acknowledged to other users until it ends', async () => {
     const service = await startIntentService();
     const mira = openConsole(service, 'mira');

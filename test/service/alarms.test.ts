@@ -40,8 +40,7 @@ function openClient({ url }: Service, key: string) {
   };
 }
 
-describe('the alarms of an aggregator', function () {
-  this.timeout(120_000);
+describe('the alarms of an aggregator', () => {
   let service: Service;
   afterEach(() => service.stop());
 

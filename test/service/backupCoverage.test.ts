@@ -2,8 +2,7 @@ import assert from 'node:assert/strict';
 import { type FleetBackups, fleetBackupsSchema } from '../../src/contract/model/backupCoverage.ts';
 import { type Service, startService } from './harness.ts';
 
-describe('GET /fleet/backups', function () {
-  this.timeout(120_000);
+describe('GET /fleet/backups', () => {
   let service: Service;
   before(async () => {
     service = await startService({ simulator: { clusters: ['lab', 'prod'] } });

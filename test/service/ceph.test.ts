@@ -8,8 +8,7 @@ import { messagePattern } from '../support/messagePattern.ts';
 import { eventually, type Service, serviceKey, startService } from './harness.ts';
 import { startIntentService } from './intentHarness.ts';
 
-describe('Ceph through the aggregator', function () {
-  this.timeout(60_000);
+describe('Ceph through the aggregator', () => {
   let service: Service;
   let ceph: SimCeph;
   before(async () => {
@@ -49,9 +48,7 @@ describe('Ceph through the aggregator', function () {
   });
 });
 
-describe('the drain plan on Ceph', function () {
-  this.timeout(60_000);
-
+describe('the drain plan on Ceph', () => {
   it('warns against powering off a node whose monitor is needed', async () => {
     const service = await startIntentService({ clusters: ['lab', 'prod'] });
     try {

@@ -154,7 +154,7 @@ describe('nodes with individual certificates', () => {
       endpoints.dispose();
     }
   });
-}).timeout(30_000);
+});
 
 describe("a cluster's CA", () => {
   it('validates a node under any address, unlike a CA file', async () => {
@@ -183,4 +183,4 @@ describe("a cluster's CA", () => {
       server.close();
     }
   });
-}).timeout(30_000);
+});

@@ -205,4 +205,4 @@ describe('connections to Proxmox', () => {
     assert.equal(await statusOf(service, 'prod'), `error: ${collectMessages.noToken()}`);
     assert.equal(service.simulator.requests.get('prod')?.counts.total, 0);
   });
-}).timeout(30_000);
+});

@@ -12,8 +12,7 @@ import { storageDetailSchema } from '../../src/contract/model/storageDetail.ts';
 import { createSnapshot } from '../../src/simulator/world/snapshots.ts';
 import { type Service, startService } from './harness.ts';
 
-describe('guest, storage and task details', function () {
-  this.timeout(60_000);
+describe('guest, storage and task details', () => {
   let service: Service;
   before(async () => {
     service = await startService({ simulator: { clusters: ['lab'] } });

@@ -80,4 +80,4 @@ describe('draining a node with 40 guests', () => {
     });
     assert.deepEqual(different, []);
   });
-}).timeout(120_000);
+});

@@ -217,4 +217,4 @@ describe('a failing cluster', () => {
     const healed = after.clusters?.find((row) => row.key === 'prod') as { freshness: { error: unknown } };
     assert.equal(healed.freshness.error, null);
   });
-}).timeout(30_000);
+});

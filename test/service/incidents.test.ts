@@ -256,6 +256,6 @@ describe('the status bar reports the incident when', () => {
         ui.close();
         await service.stop();
       }
-    }).timeout(90_000);
+    });
   }
 });

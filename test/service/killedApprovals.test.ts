@@ -188,4 +188,4 @@ describe('approval requests on an aggregator that is killed repeatedly', () => {
         isDone: () => guests().get(103)?.config.get('cores') === '4',
       };
     }));
-}).timeout(120_000);
+});

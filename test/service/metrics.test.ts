@@ -35,8 +35,7 @@ describe('the example alert rules', () => {
   });
 });
 
-describe('GET /metrics', function () {
-  this.timeout(120_000);
+describe('GET /metrics', () => {
   let service: Service;
   before(async () => {
     service = await startService({

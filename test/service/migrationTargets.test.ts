@@ -115,4 +115,4 @@ describe('migration targets', () => {
       guest.lock = 'backup';
       assert.equal((await planned(vmid))?.verb, 'undecided');
     });
-}).timeout(60_000);
+});

@@ -5,8 +5,7 @@ import { nodeDetailSchema, nodePartNames } from '../../src/contract/model/nodeDe
 import { serviceKey } from './harness.ts';
 import { startTwoClusters, type TwoClusterService } from './twoClusterHarness.ts';
 
-describe('node details and tasks', function () {
-  this.timeout(120_000);
+describe('node details and tasks', () => {
   let service: TwoClusterService;
   before(async () => {
     service = await startTwoClusters();

@@ -15,8 +15,7 @@ const vms = '/virtualization/virtual-machines/';
 const endpoints = '/plugins/proxbox/endpoints/proxmox/';
 const allStages = Object.keys(stagePaths) as StageName[];
 
-describe("a plugin job that appears in NetBox's job list", function () {
-  this.timeout(90_000);
+describe("a plugin job that appears in NetBox's job list", () => {
   let fixture: PluginFixture;
   let netbox: NetBoxUnderTest;
   let standIn: NetBoxStandIn;

@@ -19,9 +19,7 @@ const cli = fileURLToPath(new URL('../../src/aggregator/cli.ts', import.meta.url
 const netboxPlugin = { encryptionKey: 'what-encrypts-credentials-of-netbox-01' };
 const vms = '/virtualization/virtual-machines/';
 
-describe("the stages of the NetBox plugin's sync job", function () {
-  // Two of these tests start the CLI.
-  this.timeout(30_000);
+describe("the stages of the NetBox plugin's sync job", () => {
   let fixture: PluginFixture;
   let netbox: NetBoxUnderTest;
   let plugin: PluginCalls;
@@ -263,8 +261,7 @@ describe("the stages of the NetBox plugin's sync job", function () {
 });
 
 describe("the stages of a sync job with the plugin's records", () => {
-  it('leave nothing unwritten, including VLANs, tag colors and a removed NIC', async function () {
-    this.timeout(60_000);
+  it('leave nothing unwritten, including VLANs, tag colors and a removed NIC', async () => {
     const fixture = await PluginFixture.start(['prod']);
     const netbox = await startStandIn({ hasPlugin: true });
     try {

@@ -12,8 +12,7 @@ import { startTwoClusters, type TwoClusterService } from './twoClusterHarness.ts
 const teamKey = { key: 'team-key-of-at-least-thirty-two-characters', actor: 'team' };
 const otherKey = { key: 'other-key-of-at-least-thirty-two-characters', actor: 'other' };
 
-describe('reloading the configuration', function () {
-  this.timeout(120_000);
+describe('reloading the configuration', () => {
   let service: TwoClusterService;
   beforeEach(async () => {
     service = await startTwoClusters({ apiKeys: [teamKey, otherKey] });

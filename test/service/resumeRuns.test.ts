@@ -184,4 +184,4 @@ describe('drains on two aggregators that share a store', () => {
     const second = await finished(await begin({ drain_node: 'pve1', steps, at_once: 3 }));
     assert.deepEqual([second.overall, second.remaining_guests], ['succeeded', []]);
   });
-}).timeout(60_000);
+});

@@ -269,4 +269,4 @@ describe('rolling back a snapshot with two people', () => {
       [1],
     );
   });
-}).timeout(60_000);
+});

@@ -9,8 +9,7 @@ import { runCommand } from '../support/runCommand.ts';
 import { serviceKey } from './harness.ts';
 import { startTwoClusters, type TwoClusterService } from './twoClusterHarness.ts';
 
-describe('proxbox-aggregator rolling-update', function () {
-  this.timeout(180_000);
+describe('proxbox-aggregator rolling-update', () => {
   let service: TwoClusterService;
   before(async () => {
     service = await startTwoClusters({ rateLimitPerMinute: 100_000, pollIntervalMs: 500 });

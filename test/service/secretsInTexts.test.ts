@@ -9,8 +9,7 @@ const secret = 'hunter2x';
 const notes = `Database, password=${secret}\nroot password: ${secret}\nOwner: ops`;
 const comment = `token=${secret} for the balancer`;
 
-describe('secrets in texts from Proxmox', function () {
-  this.timeout(180_000);
+describe('secrets in texts from Proxmox', () => {
   let netbox: NetBoxUnderTest;
   let service: IntentService;
   let upid: string;

@@ -12,8 +12,7 @@ import { matchesDigest } from '../../src/aggregator/identity/keyFormat.ts';
 import { type SimulatedCluster, type Simulator, startSimulator } from '../../src/simulator/simulator.ts';
 import { captureOutput, runCommand } from '../support/runCommand.ts';
 
-describe('setting up an aggregator', function () {
-  this.timeout(120_000);
+describe('setting up an aggregator', () => {
   let simulator: Simulator;
   let first: SimulatedCluster;
   let second: SimulatedCluster;

@@ -140,4 +140,4 @@ describe('the result of every guest change sent to Proxmox', () => {
         );
       }
     });
-}).timeout(180_000);
+});

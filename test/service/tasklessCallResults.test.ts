@@ -52,7 +52,7 @@ describe('the result of every operation on nodes, HA groups, HA rules and the HA
       }
       assert.deepEqual(mismatches, []);
     });
-}).timeout(120_000);
+});
 
 function tasklessCases(service: IntentService): Readonly<Record<string, TasklessCase>> {
   const [lab, prod] = [worldOf(service, 'lab'), worldOf(service, 'prod')];

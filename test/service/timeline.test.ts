@@ -18,8 +18,7 @@ async function eventually<T>(read: () => Promise<T>, isMet: (value: T) => boolea
   }
 }
 
-describe('GET /fleet/events', function () {
-  this.timeout(60_000);
+describe('GET /fleet/events', () => {
   let folder: string;
   let service: Service;
   beforeEach(() => {

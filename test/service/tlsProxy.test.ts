@@ -176,5 +176,5 @@ describe('an aggregator behind a TLS proxy that is configured as in the manual',
       } finally {
         await proxy.stop();
       }
-    }).timeout(60_000);
+    });
 });

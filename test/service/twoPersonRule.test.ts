@@ -20,8 +20,7 @@ const trustedPlugin: Permission[] = [
   'authorize_deletion_request',
 ];
 
-describe('the two-person rule over HTTP', function () {
-  this.timeout(120_000);
+describe('the two-person rule over HTTP', () => {
   let setting: PluginFixture;
   let backend: RunningBackend;
 

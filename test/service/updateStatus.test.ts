@@ -4,8 +4,7 @@ import { bootKernel, installUpdates, offerUpdates } from '../../src/simulator/wo
 import { serviceKey } from './harness.ts';
 import { startTwoClusters, type TwoClusterService } from './twoClusterHarness.ts';
 
-describe('GET /fleet/updates', function () {
-  this.timeout(120_000);
+describe('GET /fleet/updates', () => {
   let service: TwoClusterService;
   before(async () => {
     service = await startTwoClusters();

@@ -16,8 +16,7 @@ interface Ready {
   admin: { url: string; token: string };
 }
 
-describe('simulator command', function () {
-  this.timeout(20_000);
+describe('simulator command', () => {
   const children: ChildProcess[] = [];
   afterEach(() => {
     for (const child of children.splice(0)) child.kill('SIGKILL');

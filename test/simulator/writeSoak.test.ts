@@ -46,8 +46,7 @@ describe('any mix of simulated writes', () => {
   afterEach(() => pve.close());
 
   for (const seed of [2, 7]) {
-    it(`keeps the world consistent and every list readable (seed ${seed})`, async function () {
-      this.timeout(60_000);
+    it(`keeps the world consistent and every list readable (seed ${seed})`, async () => {
       const { world } = pve.simulator.world.cluster('lab');
       const random = createRandom(seed);
       const nodes = ['pve1', 'pve2', 'pve3'];

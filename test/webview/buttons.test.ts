@@ -4,8 +4,7 @@ import type { PageContent } from '../../src/ui/pages/pageController.ts';
 import { webviewMessages } from '../../webview/webviewMessages.ts';
 import { openPage, type PageHarness } from './support/pageHarness.ts';
 
-describe('buttons and links on a page', function () {
-  this.timeout(60_000);
+describe('buttons and links on a page', () => {
   let shown: PageHarness;
   before(async () => {
     shown = await openPage();

@@ -111,8 +111,7 @@ const pages: Readonly<Record<string, readonly [OpenPage, about: string, expected
   ],
 };
 
-describe('capacity, task and guest pages in a browser', function () {
-  this.timeout(60_000);
+describe('capacity, task and guest pages in a browser', () => {
   let shown: PageHarness;
   before(async () => {
     shown = await openPage();

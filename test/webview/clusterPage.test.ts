@@ -9,8 +9,7 @@ import { openPage, type PageHarness, type ThemeName } from './support/pageHarnes
 
 const longName = `データベース-${'größe'.repeat(12)}`;
 
-describe('the cluster page in a browser', function () {
-  this.timeout(60_000);
+describe('the cluster page in a browser', () => {
   let shown: PageHarness;
   before(async () => {
     shown = await openPage();

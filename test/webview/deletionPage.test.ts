@@ -10,8 +10,7 @@ import { openPage, type PageHarness, type ThemeName, themes } from './support/pa
 
 const hostile = '<img src=x onerror="window.hacked=1">';
 
-describe('page of a deletion request in a browser', function () {
-  this.timeout(60_000);
+describe('page of a deletion request in a browser', () => {
   let shown: PageHarness;
 
   before(async () => {

@@ -24,8 +24,7 @@ import { openPage, type PageHarness, type ThemeName, themes } from './support/pa
 
 const hostile = '<b>pve3</b>';
 
-describe('countdowns on the HA status page', function () {
-  this.timeout(60_000);
+describe('countdowns on the HA status page', () => {
   let shown: PageHarness;
   let model: FleetModel;
 

@@ -38,8 +38,7 @@ const broken: Partial<FleetRecords> = {
   ],
 };
 
-describe('findings on the HA status page in a browser', function () {
-  this.timeout(60_000);
+describe('findings on the HA status page in a browser', () => {
   let shown: PageHarness;
   before(async () => {
     shown = await openPage();

@@ -82,8 +82,7 @@ const content = (filter = ''): PageContent => ({
   ],
 });
 
-describe('the page frame and the dashboard blocks', function () {
-  this.timeout(60_000);
+describe('the page frame and the dashboard blocks', () => {
   let shown: PageHarness;
   before(async () => {
     shown = await openPage();

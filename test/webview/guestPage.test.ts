@@ -10,8 +10,7 @@ import { messagePattern } from '../support/messagePattern.ts';
 import { assertLayoutAndAccessibility } from './support/layoutChecks.ts';
 import { openPage, type PageHarness, type ThemeName, themes } from './support/pageHarness.ts';
 
-describe('guest page in a browser', function () {
-  this.timeout(60_000);
+describe('guest page in a browser', () => {
   let shown: PageHarness;
   before(async () => {
     shown = await openPage();

@@ -30,8 +30,7 @@ const coverage: Record<number, Partial<GuestCoverage>> = {
   107: { ...neverBackedUp, storages: [buildBackupStorage('notVisible')] },
 };
 
-describe('the Guests page', function () {
-  this.timeout(60_000);
+describe('the Guests page', () => {
   const fixture = openModel({ c: joinFleets(buildGuestFleet('lab', 12), buildGuestFleet('prod', 288)) });
   const { model, clock } = fixture;
   const controller = openGuestsPage('', { model, clock, run: async () => {}, copy: async () => {} });

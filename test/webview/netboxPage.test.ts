@@ -6,8 +6,7 @@ import { openPage, type PageHarness, type ThemeName, themes } from './support/pa
 
 const hostile = '<img src=x onerror="window.hacked=1">';
 
-describe('NetBox differences page in a browser', function () {
-  this.timeout(60_000);
+describe('NetBox differences page in a browser', () => {
   let shown: PageHarness;
   let fixture: PageFixture;
 

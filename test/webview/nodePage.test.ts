@@ -5,8 +5,7 @@ import { showNodePage } from '../support/nodePageHarness.ts';
 import { assertLayoutAndAccessibility } from './support/layoutChecks.ts';
 import { openPage, type PageHarness, type ThemeName, themes } from './support/pageHarness.ts';
 
-describe('the node page in a browser', function () {
-  this.timeout(60_000);
+describe('the node page in a browser', () => {
   let shown: PageHarness;
   before(async () => {
     shown = await openPage();

@@ -32,8 +32,7 @@ function eighteenClusters(): FleetRecords {
   );
 }
 
-describe('the Overview and the Alarms page in a browser', function () {
-  this.timeout(60_000);
+describe('the Overview and the Alarms page in a browser', () => {
   let shown: PageHarness;
   let fixture: ModelFixture;
   before(async () => {

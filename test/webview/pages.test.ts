@@ -69,8 +69,7 @@ function contextOf(shown: PageHarness, selector: string): Promise<Record<string,
     });
 }
 
-describe('the HA tab', function () {
-  this.timeout(60_000);
+describe('the HA tab', () => {
   let shown: PageHarness;
   let harness: ReturnType<typeof openModel>;
   let host: HaStatusHarness;

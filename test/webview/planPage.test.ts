@@ -35,8 +35,7 @@ const mixed = () =>
     ],
   });
 
-describe('plan page', function () {
-  this.timeout(60_000);
+describe('plan page', () => {
   let shown: PageHarness;
   let opened: ReturnType<typeof openSession>;
 

@@ -78,8 +78,7 @@ const failoverEvents: readonly FleetEvent[] = [
   }),
 ];
 
-describe('timeline page in a browser', function () {
-  this.timeout(60_000);
+describe('timeline page in a browser', () => {
   let shown: PageHarness;
 
   before(async () => {

@@ -15,8 +15,7 @@ const blocked = {
   blockers: [serverMessage('The cluster would lose quorum without pve2.')],
 };
 
-describe('the pages of updates in a browser', function () {
-  this.timeout(120_000);
+describe('the pages of updates in a browser', () => {
   let shown: PageHarness;
   before(async () => {
     shown = await openPage();

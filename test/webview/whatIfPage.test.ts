@@ -16,8 +16,7 @@ import { assertLayoutAndAccessibility } from './support/layoutChecks.ts';
 import { openPage, type PageHarness, type ThemeName, themes } from './support/pageHarness.ts';
 
 const gpuRuleReason = predictionMessages.ruleAllowsOnly({ rule: 'gpu', nodes: 'pve3' });
-describe('what-if page in a browser', function () {
-  this.timeout(60_000);
+describe('what-if page in a browser', () => {
   let shown: PageHarness;
 
   before(async () => {

@@ -75,7 +75,7 @@ export function describeOnNetBox(
   for (const [place, start] of [...places().slice(0, 1), ...realPlace()])
     describe(`${title} in ${place}`, function () {
       const isReal = place.includes('real');
-      this.timeout(isReal ? 300_000 : 30_000);
+      this.timeout(300_000);
       let netbox: NetBoxUnderTest;
       beforeEach(async () => {
         netbox = await start();

@@ -5,8 +5,7 @@ import { referencePages } from '../../../scripts/lib/referencePages.ts';
 const root = new URL('../../../', import.meta.url);
 
 describe('the manual', () => {
-  it('has current reference pages', async function () {
-    this.timeout(120_000);
+  it('has current reference pages', async () => {
     for (const [file, text] of await referencePages())
       assert.equal(readFileSync(file, 'utf8'), text, 'Run: npm run reference');
   });

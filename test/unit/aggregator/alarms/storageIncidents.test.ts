@@ -9,8 +9,7 @@ import { WatchedCluster } from '../../../support/alarmSimulation/watchedCluster.
 const minuteMs = 60_000;
 const dayS = 86_400;
 
-describe('storage incidents', function () {
-  this.timeout(120_000);
+describe('storage incidents', () => {
   let cluster: WatchedCluster;
   let node: string;
   let job: SimReplicationJob;
@@ -185,5 +184,5 @@ describe('storage health and placement', () => {
     const perMinute = await measureStorageRequests(15);
     const total = [...perMinute.values()].reduce((sum, value) => sum + value, 0);
     assert.ok(total > 0 && total <= 20, JSON.stringify([...perMinute]));
-  }).timeout(120_000);
+  });
 });

@@ -84,4 +84,4 @@ describe('a process that is killed during a deletion', () => {
       assert.deepEqual([...results.keys()].sort(), ['approved', 'succeeded']);
     });
   }
-}).timeout(60_000);
+});

@@ -102,4 +102,4 @@ describe('a bulk run whose preconditions do not hold', () => {
       'running queued queued',
     );
   });
-}).timeout(30_000);
+});

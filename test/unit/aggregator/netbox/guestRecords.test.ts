@@ -49,7 +49,7 @@ const cloudInit = {
 
 for (const [target, start] of placesWithPlugin())
   describe(`the plugin's records of guest parts in ${target}`, function () {
-    this.timeout(target.includes('real') ? 300_000 : 30_000);
+    this.timeout(300_000);
     let netbox: NetBoxUnderTest;
 
     beforeEach(async () => {

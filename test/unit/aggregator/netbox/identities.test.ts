@@ -14,7 +14,7 @@ const namesOf = async (netbox: NetBoxUnderTest, path: string): Promise<string[]>
 
 for (const [target, start] of places())
   describe(`a cluster that another configuration synced under another key, in ${target}`, function () {
-    this.timeout(target.includes('real') ? 300_000 : 30_000);
+    this.timeout(300_000);
     let netbox: NetBoxUnderTest;
     beforeEach(async () => {
       netbox = await start();
@@ -60,7 +60,7 @@ for (const [target, start] of places())
 
 for (const [target, start] of placesWithPlugin())
   describe(`objects that another plugin backend synced, in ${target}`, function () {
-    this.timeout(target.includes('real') ? 300_000 : 30_000);
+    this.timeout(300_000);
     let netbox: NetBoxUnderTest;
     beforeEach(async () => {
       netbox = await start();

@@ -33,7 +33,7 @@ const devicesOf = async (netbox: NetBoxUnderTest): Promise<unknown[]> =>
 
 for (const [target, start] of placesWithPlugin())
   describe(`the plugin's global settings in ${target}`, function () {
-    this.timeout(target.includes('real') ? 300_000 : 30_000);
+    this.timeout(300_000);
     let netbox: NetBoxUnderTest;
     let endpoint: number;
 

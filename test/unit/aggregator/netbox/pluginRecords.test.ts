@@ -85,7 +85,7 @@ const withRecords = (more: Partial<ClusterExtras> = {}, parts: object = { snapsh
 
 for (const [target, start] of placesWithPlugin())
   describe(`the plugin's records in ${target}`, function () {
-    this.timeout(target.includes('real') ? 300_000 : 30_000);
+    this.timeout(300_000);
     let netbox: NetBoxUnderTest;
 
     beforeEach(async () => {

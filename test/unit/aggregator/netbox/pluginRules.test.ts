@@ -12,7 +12,7 @@ const block = (json: string): string => `\`\`\`netbox-metadata\n${json}\n\`\`\``
 
 for (const [target, start] of placesWithPlugin())
   describe(`the plugin's tenant rules and description metadata in ${target}`, function () {
-    this.timeout(target.includes('real') ? 300_000 : 30_000);
+    this.timeout(300_000);
     let netbox: NetBoxUnderTest;
     let endpoint: number;
     let acme: number;

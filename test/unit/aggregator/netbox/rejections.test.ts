@@ -13,8 +13,7 @@ const respondWith =
   (status: number, body: string, headers: Record<string, string> = {}): Interference =>
   () => ({ status, body, headers });
 
-describe('a sync with a NetBox that fails or rejects requests', function () {
-  this.timeout(30_000);
+describe('a sync with a NetBox that fails or rejects requests', () => {
   let netbox: NetBoxUnderTest;
 
   beforeEach(async () => {
@@ -208,8 +207,7 @@ describe('a sync with a NetBox that fails or rejects requests', function () {
       assert.equal((await netbox.all(vms)).length, 4);
     });
 
-  it('reaches the same result after an interrupted sync, without duplicates', async function () {
-    this.timeout(30_000);
+  it('reaches the same result after an interrupted sync, without duplicates', async () => {
     const fleet = fleetOf({ guests: { 101: {}, 102: { name: 'guest-101', tags: ['a', 'b'] } } });
     const snapshot = async (): Promise<string[]> => {
       const rows = await Promise.all(

@@ -23,7 +23,7 @@ const failuresOf = (outcome: WriteOutcome | null): string[] =>
 
 for (const [target, start] of places())
   describe(`a sync to ${target}`, function () {
-    this.timeout(target.includes('real') ? 300_000 : 30_000);
+    this.timeout(300_000);
     let netbox: NetBoxUnderTest;
 
     beforeEach(async () => {

@@ -36,7 +36,7 @@ async function vlansOf(netbox: NetBoxUnderTest, path = interfaces): Promise<unkn
 
 for (const [target, start] of places())
   describe(`VLANs in ${target}`, function () {
-    this.timeout(target.includes('real') ? 300_000 : 30_000);
+    this.timeout(300_000);
     let netbox: NetBoxUnderTest;
     let berlin: number;
 

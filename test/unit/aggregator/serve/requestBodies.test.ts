@@ -54,7 +54,7 @@ describe('untrusted JSON', () => {
           // Most of these inputs are invalid JSON.
         }
       });
-  }).timeout(60_000);
+  });
 });
 
 describe('a request', () => {

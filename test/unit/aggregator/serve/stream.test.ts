@@ -223,7 +223,7 @@ describe('GET /fleet/stream', () => {
     server.collector.change('last');
     await slow.until(() => slow.events.at(-1)?.id === 'run-1.52');
     assert.equal(slow.events.at(-1)?.event, 'delta');
-  }).timeout(10_000);
+  });
 
   it('replays missed deltas to a slow client while they are buffered', async () => {
     const { server, open } = await listen({ maxCount: 100 });
@@ -237,7 +237,7 @@ describe('GET /fleet/stream', () => {
       slow.events.map(({ id }) => id),
       ['run-1.0', 'run-1.1', 'run-1.2', 'run-1.3', 'run-1.4', 'run-1.5'],
     );
-  }).timeout(10_000);
+  });
 
   it('disconnects a stalled client', async () => {
     const { server, open } = await listen({ stalledMs: 50 });
@@ -245,7 +245,7 @@ describe('GET /fleet/stream', () => {
     const stalled = await open();
     stalled.pause();
     await untilWatchers(server, 0);
-  }).timeout(10_000);
+  });
 
   it('closes the connection if the snapshot cannot be built', async () => {
     const { server, open } = await listen();
