@@ -6,6 +6,7 @@
  */
 export function plainText(text: string, maxLength = 300): string {
   const visible = text.replace(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, '\ufffd');
+  if (visible.length <= maxLength) return visible;
   const characters = [...visible];
   return characters.length <= maxLength ? visible : `${characters.slice(0, maxLength - 1).join('')}…`;
 }

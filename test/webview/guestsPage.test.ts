@@ -139,6 +139,20 @@ describe('the Guests page', () => {
     assert.ok(box !== null && box.y > 0 && box.y + box.height <= 800);
   });
 
+  it('fills the viewport with rows before and after scrolling', async () => {
+    const isFilled = `document.querySelector('.grid-scroller').getBoundingClientRect().bottom <=
+      [...document.querySelectorAll('tr[data-id]')].at(-1).getBoundingClientRect().bottom`;
+    await controller.handle({ kind: 'input', name: 'guests.filter', value: 'prod' });
+    await exchange();
+    assert.equal(await shown.page.evaluate(isFilled), true);
+    await shown.page.evaluate(`new Promise((resolve) => {
+      const scroller = document.querySelector('.grid-scroller');
+      scroller.addEventListener('scroll', () => resolve(), { once: true });
+      scroller.scrollTop = 130;
+    })`);
+    assert.equal(await shown.page.evaluate(isFilled), true);
+  });
+
   it('combines a preset with the filter', async () => {
     const name = messages.presetMinimumCount({ label: messages.presetNoBackup(), count: 2 });
     await shown.page.getByRole('button', { name, exact: true }).click();

@@ -19,6 +19,9 @@ export class GridElement extends HTMLElement {
   /** The row where a selection with Shift starts. */
   #anchor = 0;
   #rowPx = 26;
+  #heightPx = Math.max(minHeightPx, window.innerHeight);
+  /** Until the user scrolls or moves in a long list, only the visible rows are drawn, which keeps typing fast. */
+  #isAtStart = true;
   #requested = '';
   #isHeld = false;
   readonly #resizeObserver = new ResizeObserver(() => requestAnimationFrame(() => this.#fit()));
@@ -26,7 +29,7 @@ export class GridElement extends HTMLElement {
 
   constructor() {
     super();
-    this.addEventListener('scroll', () => this.#requestRows(), { capture: true, passive: true });
+    this.addEventListener('scroll', () => this.#onScroll(), { capture: true, passive: true });
     this.addEventListener('click', (event) => this.#onClick(event));
     this.addEventListener('dblclick', (event) => this.#onDoubleClick(event));
     this.addEventListener('keydown', (event) => this.#onKey(event));
@@ -54,6 +57,7 @@ export class GridElement extends HTMLElement {
     const moved = isNewView ? 0 : offset === -1 ? this.#active : grid.firstRow + offset;
     if (moved !== this.#active || isNewView) this.#anchor = moved;
     this.#active = Math.max(0, Math.min(moved, grid.rowCount - 1));
+    if (isNewView) this.#isAtStart = true;
     this.#draw();
     if (isNewView)
       this.#scrollToStart(grid.columns.some(({ order }, index) => order !== before?.columns[index]?.order));
@@ -71,7 +75,12 @@ export class GridElement extends HTMLElement {
   #draw(): void {
     if (this.#grid === null) return;
     const send = (input: GridInput, value: string): void => this.#send(input, value);
-    render(gridTemplate(this.#grid, { active: this.#active, rowPx: this.#rowPx, send }), this);
+    const { firstRow, rows, rowCount } = this.#grid;
+    const isClipped = this.#isAtStart && firstRow === 0 && rowCount > rows.length;
+    const grid = isClipped
+      ? { ...this.#grid, rows: rows.slice(0, Math.ceil(this.#heightPx / this.#rowPx)) }
+      : this.#grid;
+    render(gridTemplate(grid, { active: this.#active, rowPx: this.#rowPx, send }), this);
     // The rows are a single tab stop.
     for (const link of this.querySelectorAll<HTMLElement>('tbody a:not([tabindex])')) link.tabIndex = -1;
   }
@@ -81,11 +90,20 @@ export class GridElement extends HTMLElement {
     if (scroller === null) return;
     const topPx = this.getBoundingClientRect().top + window.scrollY;
     const notesPx = this.querySelector<HTMLElement>('.grid-notes')?.offsetHeight ?? 0;
-    const heightPx = Math.floor(window.innerHeight - topPx - notesPx - bottomMarginPx);
-    scroller.style.maxHeight = `${Math.max(minHeightPx, heightPx)}px`;
+    const heightPx = Math.max(minHeightPx, Math.floor(window.innerHeight - topPx - notesPx - bottomMarginPx));
+    scroller.style.maxHeight = `${heightPx}px`;
     const rowPx = this.querySelector('tr[data-id]')?.getBoundingClientRect().height ?? 0;
-    if (rowPx > 0 && rowPx !== this.#rowPx) {
-      this.#rowPx = rowPx;
+    if (heightPx !== this.#heightPx || (rowPx > 0 && rowPx !== this.#rowPx)) {
+      this.#heightPx = heightPx;
+      if (rowPx > 0) this.#rowPx = rowPx;
+      this.#draw();
+    }
+    this.#requestRows();
+  }
+
+  #onScroll(): void {
+    if (this.#isAtStart && (this.#scroller?.scrollTop ?? 0) > 0) {
+      this.#isAtStart = false;
       this.#draw();
     }
     this.#requestRows();
@@ -132,6 +150,7 @@ export class GridElement extends HTMLElement {
   }
 
   #moveTo(index: number, extendsSelection: boolean): void {
+    this.#isAtStart = false;
     this.#active = Math.max(0, Math.min(index, (this.#grid?.rowCount ?? 0) - 1));
     if (extendsSelection) this.#send('selectRange', `${this.#anchor},${this.#active}`);
     else this.#anchor = this.#active;

@@ -9,8 +9,8 @@ import { toAlarmGuests } from './guestNames.ts';
 /** The guests of some nodes, without templates. */
 interface Selection {
   readonly guests: readonly AlarmGuest[];
-  /** The ids of those that are stopped. Only for these does the result depend on more than the index. */
-  readonly stopped: readonly string[];
+  /** The ids of those that are stopped, by node. Only for these does the result depend on more than the index. */
+  readonly stopped: ReadonlyMap<string, readonly string[]>;
   last: { readonly excluded: readonly string[]; readonly guests: readonly AlarmGuest[] } | null;
 }
 
@@ -31,7 +31,10 @@ export function expectedGuests(
   nodes?: readonly string[],
 ): readonly AlarmGuest[] {
   const selection = selectGuests(input, nodes);
-  const excluded = selection.stopped.filter((id) => !isExpectedToRun(input, id));
+  const excluded = [...selection.stopped].flatMap(([node, ids]) => {
+    const isStoppedByNode = stoppedByNode(input, node);
+    return ids.filter((id) => !isExpectedToRun(input, id, isStoppedByNode));
+  });
   if (selection.last === null || !deepEqual(excluded, selection.last.excluded)) {
     const skipped = new Set(excluded);
     selection.last = { excluded, guests: selection.guests.filter(({ id }) => !skipped.has(id)) };
@@ -52,15 +55,24 @@ function selectGuests(
   if (cached !== undefined) return cached;
   const all = nodes?.flatMap((node) => [...index.guestsOn(node)]) ?? [...index.ids.guest];
   const ids = all.filter((id) => index.fields(id)?.template === false);
-  // The transition keeps the last status of a guest whose status has become unknown.
-  const stopped = ids.filter((id) => source.transitionOf(id)?.status === 'stopped');
+  const stopped = new Map<string, string[]>();
+  for (const id of ids) {
+    // The transition keeps the last status of a guest whose status has become unknown.
+    if (source.transitionOf(id)?.status !== 'stopped') continue;
+    const node = index.fields(id)?.node ?? '';
+    if (stopped.get(node)?.push(id) === undefined) stopped.set(node, [id]);
+  }
   const selection = { guests: toAlarmGuests(source, ids), stopped, last: null };
   byNodes.set(key, selection);
   return selection;
 }
 
 /** Whether a stopped guest should be running. */
-function isExpectedToRun({ source, entry }: Pick<AlarmContext, 'source' | 'entry'>, id: string): boolean {
+function isExpectedToRun(
+  { source, entry }: Pick<AlarmContext, 'source' | 'entry'>,
+  id: string,
+  isStoppedByNode: (id: string) => boolean,
+): boolean {
   const guest = source.guest(id);
   const transition = source.transitionOf(id);
   if (guest === undefined || transition === undefined) return false;
@@ -74,11 +86,19 @@ function isExpectedToRun({ source, entry }: Pick<AlarmContext, 'source' | 'entry
     ) !== null
   )
     return true;
-  if (entry.record.unexplainedStops.includes(guest.vmid)) return true;
-  const nodeId = source.nodeId(entry.id, guest.node ?? '');
-  if (source.nodeShutdown(nodeId) !== undefined) return true;
+  return entry.record.unexplainedStops.includes(guest.vmid) || isStoppedByNode(id);
+}
+
+/** Returns a test for whether a node's shutdown or outage has stopped one of its guests. */
+function stoppedByNode(
+  { source, entry }: Pick<AlarmContext, 'source' | 'entry'>,
+  node: string,
+): (id: string) => boolean {
+  const nodeId = source.nodeId(entry.id, node);
+  if (source.nodeShutdown(nodeId) !== undefined) return () => true;
   // While the guest list cannot be read, the guests of a node that has returned are not known to have started.
   const { readAtMs } = entry.record.sections.resources;
   const returned = source.returnOf(nodeId, source.toLocalTime(entry.connection.id, readAtMs ?? 0));
-  return (source.outageOf(nodeId)?.runningGuests ?? returned?.affectedGuests)?.has(id) === true;
+  const affected = source.outageOf(nodeId)?.runningGuests ?? returned?.affectedGuests;
+  return (id) => affected?.has(id) === true;
 }

@@ -107,11 +107,12 @@ function guestStatusAlarm(input: AlarmContext): Alarm | null {
 /** Returns the guests without a usable status that no alarm about their node covers. */
 function guestsWithoutStatus(input: AlarmContext): AlarmGuest[] {
   const { source, entry, nowMs } = input;
+  const index = source.index(entry.id);
   return expectedGuests(input).filter(({ id }) => {
+    if (index.health(id)?.state.tone !== 'unknown') return false;
     const guest = source.guest(id);
     // A guest that is being created, cloned or restored has a lock and no status yet.
-    if (guest === undefined || guest.lock !== null || source.health(id)?.state.tone !== 'unknown')
-      return false;
+    if (guest === undefined || guest.lock !== null) return false;
     const nodeId = source.nodeId(entry.id, guest.node ?? '');
     if (source.outageOf(nodeId) !== undefined || isStarting(source.returnOf(nodeId), nowMs)) return false;
     return source.node(nodeId)?.status !== 'unknown';

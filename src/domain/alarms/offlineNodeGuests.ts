@@ -45,11 +45,12 @@ export function offlineNodeGuests(
     const [node, outage] = [source.node(id), source.outageOf(id)];
     if (node === undefined || outage === undefined) return [];
     const resources = resourcesOn(source, entry, node, outage);
+    const unmoved = unmovedGuests(source, entry, node);
     return {
       id,
       resources,
-      ...guestsOn(source, entry, node, outage, resources),
-      ...countMovedGuests(source, node, outage),
+      ...guestsOn(source, entry, unmoved, outage, resources),
+      ...countMovedGuests(source, node, unmoved, outage),
     };
   });
   const sum = (field: 'all' | 'running'): number => nodes.reduce((count, node) => count + node[field], 0);
@@ -145,9 +146,10 @@ function resourcesOn(
 function countMovedGuests(
   source: AlarmSource,
   node: ClusterNode,
+  unmoved: ReadonlySet<string>,
   { runningGuests }: NodeOutage,
 ): { readonly all: number; readonly running: number; readonly starting: readonly DownGuest[] } {
-  const moved = [...runningGuests].filter((id) => nodeOf(source, id) !== node.name);
+  const moved = [...runningGuests].filter((id) => !unmoved.has(id) && nodeOf(source, id) !== node.name);
   const starting: DownGuest[] = [];
   let running = 0;
   for (const id of moved) {
@@ -158,6 +160,11 @@ function countMovedGuests(
       starting.push({ id, ...namesOf(guest), isManaged: true });
   }
   return { all: moved.length, running, starting };
+}
+
+/** Returns the ids of the guests that are listed on a node, without those that HA has moved. */
+function unmovedGuests(source: AlarmSource, entry: ClusterEntry, { name }: ClusterNode): Set<string> {
+  return new Set([...source.index(entry.id).guestsOn(name)].filter((id) => nodeOf(source, id) === name));
 }
 
 /** Returns the node of a guest. The HA status reflects a move earlier than the guest list does. */
@@ -176,16 +183,16 @@ interface DownGuest extends AlarmGuest {
 function guestsOn(
   source: AlarmSource,
   { id: clusterId }: ClusterEntry,
-  node: ClusterNode,
+  unmoved: ReadonlySet<string>,
   outage: NodeOutage,
   resources: readonly HaResource[],
 ): { readonly down: readonly DownGuest[]; readonly unknown: readonly AlarmGuest[] } {
   const down: DownGuest[] = [];
   const unknown: AlarmGuest[] = [];
   const managed = new Set(resources.map(({ vmid }) => vmid));
-  for (const id of source.index(clusterId).guestsOn(node.name)) {
+  for (const id of unmoved) {
     const guest = source.guest(id);
-    if (guest === undefined || guest.template || nodeOf(source, id) !== node.name) continue;
+    if (guest === undefined || guest.template) continue;
     const isManaged = managed.has(guest.vmid);
     if (outage.runningGuests.has(id) || isManaged) down.push({ id, ...namesOf(guest), isManaged });
     else if (guest.status === 'unknown' && !outage.stoppedGuests.has(id))

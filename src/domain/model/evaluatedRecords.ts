@@ -171,10 +171,11 @@ export class EvaluatedRecords extends ConnectedRecords implements JoinedRecords 
     const clusterId = this.indexer.clusterOf(guestId);
     const guest = this.guest(guestId);
     if (clusterId === undefined || guest === undefined) return undefined;
-    const kinds = guest.kind === 'lxc' ? ['ct', 'vm'] : ['vm', 'ct'];
-    return kinds
-      .map((kind) => this.resourceId(clusterId, `${kind}:${guest.vmid}`))
-      .find((id) => this.indexer.clusterOf(id) !== undefined);
+    for (const kind of guest.kind === 'lxc' ? ['ct', 'vm'] : ['vm', 'ct']) {
+      const id = this.resourceId(clusterId, `${kind}:${guest.vmid}`);
+      if (this.indexer.clusterOf(id) !== undefined) return id;
+    }
+    return undefined;
   }
 
   /** Returns the rules that refer to a resource, sorted by name. */

@@ -21,6 +21,8 @@ interface ClusterRows extends RowCluster {
   ordered: readonly GuestRow[] | null;
   /** The guests whose rows are outdated. */
   readonly dirty: Set<string>;
+  /** Whether all guests are outdated. They enter `dirty` only when their cluster is rebuilt. */
+  isAllDirty: boolean;
   /** The properties of the cluster that affect all of its rows. */
   signature: string;
 }
@@ -57,9 +59,13 @@ export class GuestIndex {
     return this.#rows;
   }
 
-  /** The number of rows that {@link rebuild} has yet to process. */
+  /** The approximate number of rows that {@link rebuild} has yet to process. */
   get outdatedCount(): number {
-    return [...this.#clusters.values()].reduce((sum, { dirty }) => sum + dirty.size, 0);
+    return [...this.#clusters.values()].reduce(
+      (sum, { entry, dirty, isAllDirty }) =>
+        sum + Math.max(dirty.size, isAllDirty ? this.#guestIds(entry.id).size : 0),
+      0,
+    );
   }
 
   /** Whether the row's guest still exists in the scope. */
@@ -69,7 +75,10 @@ export class GuestIndex {
 
   /** Marks the rows that a change of the model affects as outdated. */
   invalidate({ changed, removed, contexts }: ModelChange): void {
-    for (const clusterId of contexts) this.#invalidateCluster(this.#clusters.get(clusterId));
+    for (const clusterId of contexts) {
+      const cluster = this.#clusters.get(clusterId);
+      if (cluster !== undefined) cluster.isAllDirty = true;
+    }
     for (const ids of [changed, removed])
       for (const id of ids) {
         const guestId = id.startsWith('ha:') ? pairedIds(id)[0] : id;
@@ -95,12 +104,15 @@ export class GuestIndex {
   /** Rebuilds up to `limit` outdated rows. Returns whether all rows are current. */
   rebuild(limit: number, nowMs: number): boolean {
     let remaining = limit;
-    for (const cluster of this.#clusters.values())
+    for (const cluster of this.#clusters.values()) {
+      if (cluster.isAllDirty) for (const id of this.#guestIds(cluster.entry.id)) cluster.dirty.add(id);
+      cluster.isAllDirty = false;
       for (const id of cluster.dirty) {
         if (remaining-- === 0) return false;
         cluster.dirty.delete(id);
         this.#rebuildRow(cluster, id, nowMs);
       }
+    }
     return true;
   }
 
@@ -123,7 +135,13 @@ export class GuestIndex {
       ].join('\n'),
     };
     const known = before.get(id);
-    const cluster = known ?? { ...next, byId: new Map(), ordered: null, dirty: new Set<string>() };
+    const cluster: ClusterRows = known ?? {
+      ...next,
+      byId: new Map(),
+      ordered: null,
+      dirty: new Set(),
+      isAllDirty: true,
+    };
     const isOutdated =
       known?.signature !== next.signature ||
       known.protections !== next.protections ||
@@ -131,15 +149,14 @@ export class GuestIndex {
     for (const guestId of [...cluster.down.keys(), ...next.down.keys()])
       if (cluster.down.get(guestId) !== next.down.get(guestId)) cluster.dirty.add(guestId);
     Object.assign(cluster, next);
-    if (isOutdated) this.#invalidateCluster(cluster);
+    if (isOutdated) cluster.isAllDirty = true;
     return cluster;
   }
 
-  #invalidateCluster(cluster: ClusterRows | undefined): void {
-    if (cluster === undefined) return;
-    const index = this.#model.index(cluster.entry.id);
+  #guestIds(clusterId: string): ReadonlySet<string> {
+    const index = this.#model.index(clusterId);
     const { node } = this.#scope;
-    for (const id of node === undefined ? index.ids.guest : index.guestsOn(node)) cluster.dirty.add(id);
+    return node === undefined ? index.ids.guest : index.guestsOn(node);
   }
 
   #rebuildRow(cluster: ClusterRows, id: string, nowMs: number): void {

@@ -5,7 +5,7 @@ import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { menuTags } from '../operations/hiddenOperations.ts';
-import { columns, linkTo, section, text } from '../pages/blocks.ts';
+import { linkTo, section, text } from '../pages/blocks.ts';
 import { usageBar } from '../pages/usageSpans.ts';
 import { type RankedRecord, type RankingName, rankers } from './rankedRecords.ts';
 import { rankingMessages as messages } from './rankingMessages.ts';
@@ -41,10 +41,24 @@ export class Rankings {
       .map(({ id }) => [id, model.index(id).ids.guest.size, ...model.offlineNodes(id)].join())
       .join('\n');
     if (this.#cached?.key !== key || Math.abs(nowMs - this.#cached.atMs) >= rankingIntervalMs) {
-      const sections = this.#options.lists.map(({ name, showAll }) => this.#section(name, entries, showAll));
-      this.#cached = { key, atMs: nowMs, block: columns('rankings', ...sections) };
+      this.#cached = { key, atMs: nowMs, block: this.#lazyBlock(entries) };
     }
     return this.#cached.block;
+  }
+
+  /** Ranks the records when the block is first read. The first screen of a large fleet does not include it. */
+  #lazyBlock(entries: readonly ClusterEntry[]): PageBlock {
+    const rank = (): Block[] =>
+      this.#options.lists.map(({ name, showAll }) => this.#section(name, entries, showAll));
+    let sections: Block[] | undefined;
+    return {
+      id: 'rankings',
+      kind: 'columns',
+      get blocks() {
+        sections ??= rank();
+        return sections;
+      },
+    };
   }
 
   #section(name: RankingName, entries: readonly ClusterEntry[], showAll: PageAction | undefined): Block {

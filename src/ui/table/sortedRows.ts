@@ -15,20 +15,25 @@ export class SortedRows<Row> {
       isDescending === this.#isDescending &&
       keys.every((key, index) => key === this.#keys[index]);
     if (isUnchanged) return this.#sorted;
-    const entries: { readonly row: Row; readonly key: string | number }[] = [];
-    const unknown: Row[] = [];
+    // Most columns have few distinct values, and only those need to be compared.
+    const groups = new Map<SortKey, Row[]>();
     rows.forEach((row, index) => {
       const key = keys[index] ?? null;
-      if (key === null) unknown.push(row);
-      else entries.push({ row, key });
+      const group = groups.get(key);
+      if (group === undefined) groups.set(key, [row]);
+      else group.push(row);
     });
     const direction = isDescending ? -1 : 1;
-    entries.sort((a, b) => (a.key < b.key ? -direction : a.key === b.key ? 0 : direction));
+    const order = [...groups.keys()]
+      .filter((key) => key !== null)
+      .sort((a, b) => (a < b ? -direction : direction));
+    const sorted: Row[] = [];
+    for (const key of [...order, null]) for (const row of groups.get(key) ?? []) sorted.push(row);
     this.#input = rows;
     this.#keys = keys;
     this.#isDescending = isDescending;
-    this.#sorted = entries.map(({ row }) => row).concat(unknown);
-    return this.#sorted;
+    this.#sorted = sorted;
+    return sorted;
   }
 }
 
