@@ -22,7 +22,10 @@ import { messagePattern } from '../test/support/messagePattern.ts';
 const folder = fileURLToPath(new URL('../docs/', import.meta.url));
 mkdirSync(folder, { recursive: true });
 
-const workspace = mkdtempSync(path.join(tmpdir(), 'proxbox-pictures-'));
+const tempDir = mkdtempSync(path.join(tmpdir(), 'proxbox-pictures-'));
+// The title bar shows the name of this folder.
+const workspace = path.join(tempDir, 'infrastructure');
+mkdirSync(workspace);
 writeFileSync(
   path.join(workspace, 'shop.proxbox-intent.yaml'),
   `version: 1
@@ -58,7 +61,7 @@ try {
   await save('node-lost');
 } finally {
   await workbench.close();
-  rmSync(workspace, { recursive: true });
+  rmSync(tempDir, { recursive: true });
 }
 
 async function save(name: string): Promise<void> {
@@ -89,7 +92,6 @@ async function failNode(): Promise<void> {
   await alarms.locator('[aria-expanded="false"]').first().click();
   await alarms.locator('.row-details').waitFor();
   await workbench.waitForNotification(/px-04/);
-  await workbench.runCommand('Notifications: Clear All Notifications');
 }
 
 /** Requests a deletion as one user and opens the request as the other. */

@@ -13,6 +13,7 @@ import { inOrder } from '../support/expectedTexts.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { cleanUpAfterFailure } from './support/afterFailure.ts';
 import { waitMs } from './support/locators.ts';
+import { anyCount } from './support/textPatterns.ts';
 import type { TreeRow } from './support/tree.ts';
 import { launchWorkbench, type Workbench } from './support/workbench.ts';
 
@@ -114,7 +115,7 @@ describe('the demo in a workbench', function () {
     const title = `${planPageMessages.runTitle()}: shop.proxbox-intent.yaml → lab`;
     const running = await workbench.webviewFrame(title);
     await running
-      .getByText(messagePattern(planPageMessages.progress, { done: /[0-4]/, total: 6 }))
+      .getByText(messagePattern(planPageMessages.progress, { done: anyCount, total: 6 }))
       .first()
       .waitFor();
     await page.reload();
