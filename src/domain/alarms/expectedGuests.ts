@@ -1,5 +1,5 @@
 import { deepEqual } from '../../base/deepEqual.ts';
-import type { ClusterIndex } from '../model/clusterIndex.ts';
+import { RevisionCache } from '../model/revisionCache.ts';
 import { unexpectedStopReason } from '../states/guestStates.ts';
 import { requestedStateOf } from '../states/haResourceStates.ts';
 import type { AlarmGuest } from './alarm.ts';
@@ -15,10 +15,7 @@ interface Selection {
 }
 
 /** Rules run several times per poll, and an alarm can name thousands of guests that rarely change. */
-const selections = new WeakMap<
-  ClusterIndex,
-  { readonly revision: number; readonly byNodes: Map<string, Selection> }
->();
+const selections = new RevisionCache<Selection>();
 
 /**
  * Returns the guests that are or should be running, sorted by VMID. These are all but the templates and the guests that
@@ -30,7 +27,9 @@ export function expectedGuests(
   input: Pick<AlarmContext, 'source' | 'entry'>,
   nodes?: readonly string[],
 ): readonly AlarmGuest[] {
-  const selection = selectGuests(input, nodes);
+  const selection = selections.get(input.source.index(input.entry.id), JSON.stringify(nodes ?? null), () =>
+    selectGuests(input, nodes),
+  );
   const excluded = [...selection.stopped].flatMap(([node, ids]) => {
     const isStoppedByNode = stoppedByNode(input, node);
     return ids.filter((id) => !isExpectedToRun(input, id, isStoppedByNode));
@@ -47,12 +46,6 @@ function selectGuests(
   nodes?: readonly string[],
 ): Selection {
   const index = source.index(entry.id);
-  const known = selections.get(index);
-  const byNodes = known?.revision === index.revision ? known.byNodes : new Map<string, Selection>();
-  if (byNodes !== known?.byNodes) selections.set(index, { revision: index.revision, byNodes });
-  const key = JSON.stringify(nodes ?? null);
-  const cached = byNodes.get(key);
-  if (cached !== undefined) return cached;
   const all = nodes?.flatMap((node) => [...index.guestsOn(node)]) ?? [...index.ids.guest];
   const ids = all.filter((id) => index.fields(id)?.template === false);
   const stopped = new Map<string, string[]>();
@@ -62,9 +55,7 @@ function selectGuests(
     const node = index.fields(id)?.node ?? '';
     if (stopped.get(node)?.push(id) === undefined) stopped.set(node, [id]);
   }
-  const selection = { guests: toAlarmGuests(source, ids), stopped, last: null };
-  byNodes.set(key, selection);
-  return selection;
+  return { guests: toAlarmGuests(source, ids), stopped, last: null };
 }
 
 /** Whether a stopped guest should be running. */

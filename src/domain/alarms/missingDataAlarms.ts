@@ -108,7 +108,7 @@ function guestStatusAlarm(input: AlarmContext): Alarm | null {
 function guestsWithoutStatus(input: AlarmContext): AlarmGuest[] {
   const { source, entry, nowMs } = input;
   const index = source.index(entry.id);
-  return expectedGuests(input).filter(({ id }) => {
+  const uncovered = [...index.unusualGuests].filter((id) => {
     if (index.health(id)?.state.tone !== 'unknown') return false;
     const guest = source.guest(id);
     // A guest that is being created, cloned or restored has a lock and no status yet.
@@ -117,6 +117,8 @@ function guestsWithoutStatus(input: AlarmContext): AlarmGuest[] {
     if (source.outageOf(nodeId) !== undefined || isStarting(source.returnOf(nodeId), nowMs)) return false;
     return source.node(nodeId)?.status !== 'unknown';
   });
+  const ids = new Set(uncovered);
+  return ids.size === 0 ? [] : expectedGuests(input).filter(({ id }) => ids.has(id));
 }
 
 /** Returns the alarm for an unreadable task list, without which crashed guests and failed backups go unnoticed. */

@@ -3,6 +3,7 @@ import type { HaResource } from '../../contract/model/placement.ts';
 import type { ClusterEntry } from '../model/connectedRecords.ts';
 import { offMarkOf } from '../model/intentionallyOff.ts';
 import type { NodeOutage } from '../model/nodeOutages.ts';
+import { RevisionCache } from '../model/revisionCache.ts';
 import { isRecoverable, requestedStateOf, shouldBeRunning } from '../states/haResourceStates.ts';
 import type { StateLabel } from '../states/states.ts';
 import { nameText } from '../text/labels.ts';
@@ -133,9 +134,10 @@ function resourcesOn(
 ): HaResource[] {
   return [...source.index(entry.id).resourcesOn(node.name)].flatMap((item) => {
     const resource = source.resource(item);
-    const wasRunning =
-      resource?.vmid == null ? false : outage.runningGuests.has(source.guestId(entry.id, resource.vmid));
-    return resource !== undefined && (wasRunning || isRecoverable(resource)) ? [resource] : [];
+    if (resource === undefined) return [];
+    if (isRecoverable(resource)) return [resource];
+    const { vmid } = resource;
+    return vmid !== null && outage.runningGuests.has(source.guestId(entry.id, vmid)) ? [resource] : [];
   });
 }
 
@@ -146,7 +148,7 @@ function resourcesOn(
 function countMovedGuests(
   source: AlarmSource,
   node: ClusterNode,
-  unmoved: ReadonlySet<string>,
+  unmoved: ReadonlyMap<string, UnmovedGuest>,
   { runningGuests }: NodeOutage,
 ): { readonly all: number; readonly running: number; readonly starting: readonly DownGuest[] } {
   const moved = [...runningGuests].filter((id) => !unmoved.has(id) && nodeOf(source, id) !== node.name);
@@ -162,9 +164,30 @@ function countMovedGuests(
   return { all: moved.length, running, starting };
 }
 
-/** Returns the ids of the guests that are listed on a node, without those that HA has moved. */
-function unmovedGuests(source: AlarmSource, entry: ClusterEntry, { name }: ClusterNode): Set<string> {
-  return new Set([...source.index(entry.id).guestsOn(name)].filter((id) => nodeOf(source, id) === name));
+interface UnmovedGuest extends AlarmGuest {
+  readonly vmid: number;
+  readonly status: string | null;
+}
+
+/** The rules run at every tick for as long as a node is offline. */
+const unmovedByNode = new RevisionCache<ReadonlyMap<string, UnmovedGuest>>();
+
+/** Returns the guests that are listed on a node by id, without templates and those that HA has moved. */
+function unmovedGuests(
+  source: AlarmSource,
+  entry: ClusterEntry,
+  { name }: ClusterNode,
+): ReadonlyMap<string, UnmovedGuest> {
+  const index = source.index(entry.id);
+  return unmovedByNode.get(index, name, () => {
+    const guests = new Map<string, UnmovedGuest>();
+    for (const id of index.guestsOn(name)) {
+      const guest = source.guest(id);
+      if (guest !== undefined && !guest.template && nodeOf(source, id) === name)
+        guests.set(id, { id, ...namesOf(guest), vmid: guest.vmid, status: guest.status });
+    }
+    return guests;
+  });
 }
 
 /** Returns the node of a guest. The HA status reflects a move earlier than the guest list does. */
@@ -183,22 +206,20 @@ interface DownGuest extends AlarmGuest {
 function guestsOn(
   source: AlarmSource,
   { id: clusterId }: ClusterEntry,
-  unmoved: ReadonlySet<string>,
+  unmoved: ReadonlyMap<string, UnmovedGuest>,
   outage: NodeOutage,
   resources: readonly HaResource[],
 ): { readonly down: readonly DownGuest[]; readonly unknown: readonly AlarmGuest[] } {
   const down: DownGuest[] = [];
   const unknown: AlarmGuest[] = [];
   const managed = new Set(resources.map(({ vmid }) => vmid));
-  for (const id of unmoved) {
-    const guest = source.guest(id);
-    if (guest === undefined || guest.template) continue;
-    const isManaged = managed.has(guest.vmid);
-    if (outage.runningGuests.has(id) || isManaged) down.push({ id, ...namesOf(guest), isManaged });
-    else if (guest.status === 'unknown' && !outage.stoppedGuests.has(id))
-      unknown.push({ id, ...namesOf(guest) });
+  for (const { id, label, name, vmid, status } of unmoved.values()) {
+    const isManaged = managed.delete(vmid);
+    if (isManaged || outage.runningGuests.has(id)) down.push({ id, label, name, isManaged });
+    else if (status === 'unknown' && !outage.stoppedGuests.has(id)) unknown.push({ id, label, name });
   }
-  for (const resource of resources) {
+  // The VMIDs that remain have no guest on this node.
+  for (const resource of resources.filter(({ vmid }) => managed.has(vmid))) {
     const id = resource.vmid === null ? resource.id : source.guestId(clusterId, resource.vmid);
     if (source.guest(id) !== undefined) continue;
     down.push({ id, ...resourceNames(resource), isManaged: true });

@@ -47,6 +47,8 @@ export class ClusterIndex {
   };
   /** Records whose own tone is `fail` or `warn`. */
   readonly problems = new Set<string>();
+  /** Guests whose tone is not `calm`, `ok` or `off`. */
+  readonly unusualGuests = new Set<string>();
   /** Records whose health can change with time alone. */
   readonly timeDependent = new Set<string>();
   readonly guestCounts = { managed: 0, notManaged: 0, unknown: 0, templates: 0 };
@@ -145,6 +147,7 @@ export class ClusterIndex {
       addTo(byState, groupKey('state', fields, health), id);
     }
     toggle(this.problems, id, isProblemTone(health.state.tone));
+    toggle(this.unusualGuests, id, fields.kind === 'guest' && !isOrdinary(health));
     toggle(this.timeDependent, id, health.isTimeDependent);
     return before === undefined || !sameState(before, health);
   }
@@ -157,6 +160,7 @@ export class ClusterIndex {
     this.revision += 1;
     this.#health.delete(id);
     this.problems.delete(id);
+    this.unusualGuests.delete(id);
     this.timeDependent.delete(id);
   }
 
@@ -170,8 +174,8 @@ export class ClusterIndex {
   }
 
   #shared(health: Health): Health {
-    const { tone, icon, explanation, sinceMs } = health.state;
-    if (sinceMs !== null || (tone !== 'calm' && tone !== 'ok' && tone !== 'off')) return health;
+    const { icon, explanation, sinceMs } = health.state;
+    if (sinceMs !== null || !isOrdinary(health)) return health;
     const key = `${icon} ${explanation}`;
     const known = this.#sharedHealth.get(key);
     if (known !== undefined && deepEqual(known, health)) return known;
@@ -196,6 +200,10 @@ export class ClusterIndex {
     if (fields.template) this.guestCounts.templates += by;
     else if (fields.haManaged !== null) this.guestCounts[fields.haManaged] += by;
   }
+}
+
+function isOrdinary({ state: { tone } }: Health): boolean {
+  return tone === 'calm' || tone === 'ok' || tone === 'off';
 }
 
 function sameState(a: Health, b: Health): boolean {

@@ -19,14 +19,9 @@ const hasOfflineNode: ClusterTest = (model, entry) =>
 const isReadOnly: ClusterTest = (model, { connection, record }) =>
   checkWriteAccess(model.permissions(connection.id), record.key) !== null;
 
-/**
- * Whether any guest passes a test that guests in an ordinary state never pass. Reads the guests only if the cluster's
- * counts show one in another state.
- */
+/** Whether any guest passes a test that guests in an ordinary state never pass. */
 function hasUnusualGuest(model: FleetModel, clusterId: string, test: (guestId: string) => boolean): boolean {
-  const { ids, tallies } = model.index(clusterId);
-  const ordinary = tallies.guest.count('calm') + tallies.guest.count('ok') + tallies.guest.count('off');
-  return ordinary < tallies.guest.total && [...ids.guest].some(test);
+  return [...model.index(clusterId).unusualGuests].some(test);
 }
 
 /** A key is set if any cluster passes its test. The `when` clauses in package.json read it as `proxbox.has.<key>`. */

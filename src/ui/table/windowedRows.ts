@@ -93,5 +93,5 @@ export class WindowedRows<Row extends { readonly id: string }> {
 }
 
 function isSameList<Row>(a: readonly Row[], b: readonly Row[]): boolean {
-  return a.length === b.length && a.every((row, index) => row === b[index]);
+  return a === b || (a.length === b.length && a.every((row, index) => row === b[index]));
 }
