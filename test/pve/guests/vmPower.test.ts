@@ -29,16 +29,6 @@ function defineTests(lab: Lab): void {
     assert.equal(await vm.status(), 'running');
   });
 
-  it('resets a VM once for each step', async () => {
-    await vm.ensure('running');
-    const before = await vm.tasks();
-    const step = { verb: 'reset', vmid: vm.vmid } as const;
-    await aggregator.succeed([step, step]);
-    const resets = (await vm.tasks()).filter((upid) => !before.includes(upid) && upid.includes(':qmreset:'));
-    assert.deepEqual(await Promise.all(resets.map((upid) => lab.pve.taskResult(upid))), ['OK', 'OK']);
-    assert.equal(await vm.status(), 'running');
-  });
-
   it('reverts a pending change', async () => {
     await vm.ensure('running');
     const pendingCores = async () =>
@@ -64,6 +54,17 @@ function defineTests(lab: Lab): void {
     await vm.waitForBoot(settings.bootSeconds);
     await aggregator.succeed({ verb: 'shutdown', vmid: vm.vmid });
     assert.equal(await vm.status(), 'stopped');
+  });
+
+  // A reset keeps the uptime, so a test that follows it could not tell when the guest has booted.
+  it('resets a VM once for each step', async () => {
+    await vm.ensure('running');
+    const before = await vm.tasks();
+    const step = { verb: 'reset', vmid: vm.vmid } as const;
+    await aggregator.succeed([step, step]);
+    const resets = (await vm.tasks()).filter((upid) => !before.includes(upid) && upid.includes(':qmreset:'));
+    assert.deepEqual(await Promise.all(resets.map((upid) => lab.pve.taskResult(upid))), ['OK', 'OK']);
+    assert.equal(await vm.status(), 'running');
   });
 
   it('stops a VM', async () => {
