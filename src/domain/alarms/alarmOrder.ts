@@ -13,14 +13,18 @@ function rankOf(alarm: Alarm): number {
   return alarmSeverities.indexOf(severity) * alarmKinds.length + (kindRanks.get(alarm.kind) ?? 0);
 }
 
+/** The ids in each alarm's list of guests. Every view sorts the alarms again after every change. */
+const guestIds = new WeakMap<Alarm['guests'], ReadonlySet<string>>();
+
 /** Counts the guests that are down in each cluster. A guest that several alarms name counts once. */
-export function guestsDownByCluster(alarms: readonly Alarm[]): Map<string | null, Set<string>> {
-  const byCluster = new Map<string | null, Set<string>>();
+export function guestsDownByCluster(alarms: readonly Alarm[]): Map<string | null, ReadonlySet<string>> {
+  const byCluster = new Map<string | null, ReadonlySet<string>>();
   for (const { kind, clusterId, guests } of alarms) {
     if (alarmKind(kind).hasGuestsDown !== true) continue;
-    const down = byCluster.get(clusterId) ?? new Set();
-    for (const { id } of guests) down.add(id);
-    byCluster.set(clusterId, down);
+    const ids = guestIds.get(guests) ?? new Set(guests.map(({ id }) => id));
+    guestIds.set(guests, ids);
+    const others = byCluster.get(clusterId);
+    byCluster.set(clusterId, others === undefined ? ids : new Set([...others, ...ids]));
   }
   return byCluster;
 }
