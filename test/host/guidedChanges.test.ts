@@ -63,6 +63,25 @@ async function perform(start: () => PromiseLike<unknown>, ...answers: Answer[]) 
   return { steps: 1 + answers.length, shown: texts.join('\n') };
 }
 
+/**
+ * Saves the active editor until the extensions have been notified of it. The editor merges a save into a running
+ * Auto Save, and skips the remaining listeners if another extension's listener is slow.
+ */
+async function saveManually(): Promise<void> {
+  let isNotified = false;
+  const listener = vscode.workspace.onWillSaveTextDocument(({ reason }) => {
+    isNotified ||= reason === vscode.TextDocumentSaveReason.Manual;
+  });
+  try {
+    await eventually('a manual save', async () => {
+      await vscode.commands.executeCommand('workbench.action.files.save');
+      return isNotified || undefined;
+    });
+  } finally {
+    listener.dispose();
+  }
+}
+
 describe('creating and editing guests in a real extension host', () => {
   let parts: TestAccess;
   let simulated: Simulated;
@@ -270,7 +289,7 @@ describe('creating and editing guests in a real extension host', () => {
     assert.equal(notes(), 'theirs');
     assert.ok(openTabs().some(({ input }) => input instanceof vscode.TabInputTextDiff));
     await perform(async () => {
-      await vscode.commands.executeCommand('workbench.action.files.save');
+      await saveManually();
       await eventually('the notes to be applied', () => notes() === '# Owner\n\nops' || undefined, notes);
     }, applyOne);
   });

@@ -102,9 +102,12 @@ export class RandomGuests {
               disk_gb: [0.9, () => this.#value([1, 8, 32], [0, 8_589_934_592])],
               swap: [0.3, () => this.#value([0, 512], [-1, 536_870_912])],
               unprivileged: [0.3, () => this.#maybe(0.7)],
+              nesting: [0.3, () => this.#maybe(0.7)],
             })
           : this.#some({
               iso: [0.3, () => this.#value(images, ['local:iso/gone.iso', 'debian.iso'])],
+              cpu_type: [0.3, () => this.#value(['host', 'x86-64-v2-AES'], ['two words'])],
+              os_type: [0.3, () => this.#value(['l26', 'win11', 'other'], ['linux'])],
               ...(this.#maybe(0.5)
                 ? {
                     storage: [0.97, () => this.#storage()],
@@ -125,6 +128,10 @@ export class RandomGuests {
         node: [0.1, () => this.#pick(this.#known.nodes)],
         name: [0.1, () => this.#value([`r${vmid}`], [`r_${vmid}`, 'ümläut'])],
         swap: [kind === 'lxc' ? 0.2 : 0.01, () => this.#value([0, 512])],
+        add_tags: [0.1, () => this.#value([['web'], ['new', 'Prod']], [['web server']])],
+        remove_tags: [0.1, () => this.#value([['db'], ['unused']], ['db'])],
+        allow_pending: [0.3, () => this.#maybe(0.8)],
+        expect: [0.1, () => this.#value([{ onboot: true }, { onboot: false }], [{ color: 'red' }])],
       }),
       ...this.#common(kind, disks),
     };
