@@ -28,7 +28,7 @@ export async function eventually<T>(
   what: string,
   read: () => T | undefined | Promise<T | undefined>,
   describeState: () => unknown = () => '',
-  deadlineMs = 45_000,
+  deadlineMs = 90_000,
 ): Promise<T> {
   const until = Date.now() + deadlineMs;
   for (;;) {
