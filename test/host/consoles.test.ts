@@ -25,6 +25,12 @@ describe('consoles in a real extension host', () => {
     parts = await access();
     simulated = await connectSimulator('consoles', { speed: 200 });
     await showSimulator(simulated);
+    const { poller } = await parts.changes.load();
+    await eventually('the permissions and the guest to be loaded', () =>
+      poller.snapshot('consoles')?.me == null
+        ? undefined
+        : parts.services.model.guest('guest:consoles.lab/201'),
+    );
   });
   after(async () => {
     await closePages();

@@ -42,9 +42,10 @@ export async function showSimulator(simulated: Simulated): Promise<void> {
     const id = `cluster:${simulated.setting.id}.${name}`;
     await eventually(
       `${id} to be loaded`,
-      // The tree is updated in batches, after the model.
+      // The guest list can arrive after the quorum, and the tree is updated in batches, after the model.
       () =>
         services.model.cluster(id)?.quorum.state === 'quorate' &&
+        services.model.cluster(id)?.sections.resources.state !== 'never' &&
         services.tree.children(null).includes(id) &&
         services.tree.children(id).length > 2
           ? true
