@@ -1,11 +1,11 @@
 import type { Message } from '../../base/messageCatalog.ts';
 import type { Leftover } from '../../contract/rolling/rollingUpdate.ts';
+import { orNull } from '../../http/orNull.ts';
 import { isNooutSet, readCephStatus } from './cephGate.ts';
 import {
   hasRebooted,
   isInMaintenance,
   type LiveState,
-  orNull,
   type RollingCluster,
   readActiveVmids,
   readLiveState,

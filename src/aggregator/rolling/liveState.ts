@@ -4,6 +4,7 @@ import type { FleetAlarm } from '../../contract/model/fleetAlarm.ts';
 import type { NodeUpdates } from '../../contract/model/updateStatus.ts';
 import type { ClusterSnapshot } from '../../ha/prediction/clusterSnapshot.ts';
 import { HttpFailure } from '../../http/httpFailure.ts';
+import { orNull } from '../../http/orNull.ts';
 import { pveConfigNode, pveQdevice } from '../../pve/clusterStatus.ts';
 import { lrmState, type PveHaStatusRow, parseHaStatusText, pveHaStatusRow } from '../../pve/haStatus.ts';
 import { pveNodeStatus } from '../../pve/nodeDetail.ts';
@@ -125,12 +126,4 @@ export async function hasRebooted(
   const elapsedS = (clock.now() - reboot.requestedMs) / 1000;
   const uptimeS = await orNull(readUptime(api, name));
   return uptimeS === null ? null : uptimeS < reboot.uptimeS || uptimeS < elapsedS;
-}
-
-/** Resolves to `null` if a request to Proxmox fails. */
-export function orNull<T>(reading: Promise<T>): Promise<T | null> {
-  return reading.catch((error: unknown) => {
-    if (error instanceof HttpFailure) return null;
-    throw error;
-  });
 }

@@ -1,6 +1,7 @@
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { waitWithTimeout } from '../../base/waitWithTimeout.ts';
+import { orNull } from '../../http/orNull.ts';
 import type { AuditJournal } from '../audit/auditJournal.ts';
 import { AuditUnavailableError } from '../audit/auditUnavailableError.ts';
 import type { ActorLookup } from '../changes/intentActor.ts';
@@ -9,7 +10,7 @@ import { isStoreFailure } from '../store/storeFailure.ts';
 import { advanceRun, pauseRun } from './advanceRun.ts';
 import { settleOperation } from './childOperation.ts';
 import { findLeftovers } from './leftovers.ts';
-import { hasRebooted, orNull, type RollingCluster, readLiveState } from './liveState.ts';
+import { hasRebooted, type RollingCluster, readLiveState } from './liveState.ts';
 import { rollingMessages } from './rollingMessages.ts';
 import { currentStep, parseRunState, type RollingRunState } from './rollingState.ts';
 import type { RunContext } from './stepContext.ts';

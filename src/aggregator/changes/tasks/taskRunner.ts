@@ -1,6 +1,7 @@
 import { type Clock, delay } from '../../../base/clock.ts';
 import { KeyedQueue } from '../../../base/keyedQueue.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
+import { orNull } from '../../../http/orNull.ts';
 import { isTaskNotRecorded, mayHaveStartedTask, mayHaveTakenEffect } from '../../../pve/writeOutcome.ts';
 import { RunInterruptedError } from '../runErrors.ts';
 import { findTaskCandidates, type SentCall } from './findTask.ts';
@@ -255,12 +256,4 @@ export class TaskRunner {
     await this.#heartbeat(context);
     await delay(this.#options.clock, polls * this.#options.pollMs);
   }
-}
-
-/** Resolves to `null` if the request to Proxmox fails. */
-function orNull<T>(reply: Promise<T>): Promise<T | null> {
-  return reply.catch((error: unknown) => {
-    if (error instanceof HttpFailure) return null;
-    throw error;
-  });
 }
