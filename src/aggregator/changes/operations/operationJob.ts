@@ -132,11 +132,7 @@ export class OperationJob<Target extends Subject, Options> implements TaskJob<Ch
       if (progress !== null && (await this.#isProgressing(current, progress))) return 'progressing';
       if (!waiting.hasTimedOut) return 'pending';
     }
-    if (
-      call.state === 'failed' &&
-      !waiting.hasTimedOut &&
-      (await operation.isOverruled?.(current, api)) === true
-    ) {
+    if (call.state === 'failed' && !waiting.hasTimedOut && (await this.#isOverruled(current, sent))) {
       this.#wasOverruled = true;
       return 'pending';
     }
@@ -167,6 +163,16 @@ export class OperationJob<Target extends Subject, Options> implements TaskJob<Ch
     // Without a task, wait only for idempotent operations. A new snapshot or clone could have been created by another
     // user.
     return call.isTaskMissing !== true || operation.isIdempotent === true;
+  }
+
+  async #isOverruled(current: Target, sent: SentOperation): Promise<boolean> {
+    const { operation, options, context } = this.#options;
+    const { api } = context.cluster;
+    if (operation.isOverruled === undefined) return false;
+    if (await operation.isOverruled(current, api)) return true;
+    // The other task may have ended since the subject was read.
+    const latest = await this.#read();
+    return latest !== null && operation.isInDesiredState(latest, options, api, sent);
   }
 
   get #label(): string {
