@@ -21,7 +21,6 @@ import { planQuery } from '../plan/planPlacement.ts';
 import type { StorageFacts } from '../probe/clusterFacts.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { liveNode } from '../probe/liveNodes.ts';
-import { readNextVmid } from '../probe/vmidAvailability.ts';
 import { guidedChangeMessages } from './guidedChangeMessages.ts';
 
 /** A node with the results of its checks. */
@@ -45,7 +44,7 @@ export async function suggestPlacement(
   snapshot: ClusterSnapshot | null,
 ): Promise<PlacementSuggestion> {
   const probe = new ClusterProbe(api);
-  const [vmid, { nodes }] = await Promise.all([readNextVmid(api), probe.facts()]);
+  const [vmid, { nodes }] = await Promise.all([probe.nextVmid(), probe.facts()]);
   const candidates = rankTargets(
     await Promise.all(
       nodes.map(({ name, online }) => checkNode(probe, request, { vmid, node: name }, online === true)),

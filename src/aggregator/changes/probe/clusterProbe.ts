@@ -23,7 +23,7 @@ import { clusterProbeMessages } from './clusterProbeMessages.ts';
 import { type GuestState, readGuestState, readGuestStatus, supportsFeature } from './guestState.ts';
 import { linkedClones, type TemplateDisks } from './linkedClones.ts';
 import { readTagRules, type TagRules } from './tagRules.ts';
-import { isVmidFree } from './vmidAvailability.ts';
+import { isVmidFree, readNextVmid } from './vmidAvailability.ts';
 
 /** Cached reads of the live cluster for one plan or check. */
 
@@ -38,6 +38,9 @@ export interface StorageFile {
   readonly volid: string;
   readonly sizeBytes: number | null;
 }
+
+/** Each VMID of a guest that the token cannot see takes one request to rule out. */
+const maxVmidChecks = 20;
 
 const contentRow = z.object({ volid: z.string().min(1), size: pveNumber });
 const packageRow = z.object({ Package: pveText, OldVersion: pveText });
@@ -99,6 +102,20 @@ export class ClusterProbe {
   /** Returns whether a VMID is free, also considering guests that the token cannot see. Rejects with `HttpFailure`. */
   isVmidFree(vmid: number): Promise<boolean> {
     return this.#memoize(`number ${vmid}`, () => isVmidFree(this.#api, vmid));
+  }
+
+  /**
+   * Returns the next VMID that this probe reports as free, even if other users create or delete guests meanwhile. If
+   * none is found, the checks report that the returned one is in use. Rejects with `HttpFailure`.
+   */
+  async nextVmid(excluded: ReadonlySet<number | null> = new Set()): Promise<number> {
+    const [lowest, { guests }] = await Promise.all([readNextVmid(this.#api), this.facts()]);
+    let vmid = lowest;
+    for (let checks = 0; checks < maxVmidChecks; checks += 1, vmid += 1) {
+      while (excluded.has(vmid) || guests.has(vmid)) vmid += 1;
+      if (await this.isVmidFree(vmid)) return vmid;
+    }
+    return vmid - 1;
   }
 
   /**

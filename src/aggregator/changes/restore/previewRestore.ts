@@ -17,9 +17,6 @@ import { restoreMessages } from './restoreMessages.ts';
 
 /** Completes a restore with suggestions, and checks it. */
 
-/** Each VMID of a guest that the token cannot see takes one request to rule out. */
-const maxVmidChecks = 20;
-
 /**
  * Previews a restore. Rejects with a 409 {@link ChangeRejectedError} when no choice could make the backup
  * restorable, and with `HttpFailure` when the cluster cannot be read.
@@ -74,7 +71,7 @@ export async function previewRestore(
   const location = locations.find((row) => row.node === node);
   const backedUp = new Set(location && (await readBackupsOn(api, location)).map((other) => other.vmid));
   const vmid =
-    request.vmid ?? (await suggestVmid(probe, listed.vmid, backedUp, await api.get('/cluster/nextid')));
+    request.vmid ?? (await suggestVmid(probe, listed.vmid, backedUp));
   const storage = request.storage ?? suggestStorage(backup, facts, { vmid, node });
   const findings = await newGuestFindings({ backup, target: { vmid, node, storage }, probe, users }, request);
   if (vmid !== listed.vmid && backedUp.has(vmid) && !facts.guests.has(vmid))
@@ -107,17 +104,9 @@ async function suggestVmid(
   probe: ClusterProbe,
   ownVmid: number | null,
   backedUp: ReadonlySet<number | null>,
-  nextId: unknown,
 ): Promise<number> {
   if (ownVmid !== null && ownVmid >= 100 && (await probe.isVmidFree(ownVmid))) return ownVmid;
-  const { guests } = await probe.facts();
-  let vmid = Number(nextId) || 100;
-  for (let checks = 0; checks < maxVmidChecks; checks += 1, vmid += 1) {
-    while (backedUp.has(vmid) || guests.has(vmid)) vmid += 1;
-    if (await probe.isVmidFree(vmid)) return vmid;
-  }
-  // The preview reports that it is in use, and the user enters another one.
-  return vmid - 1;
+  return probe.nextVmid(backedUp);
 }
 
 /** Prefers the storages that the backup names if the disks fit there, and otherwise the one with the most free space. */

@@ -177,7 +177,7 @@ export class FakeCluster implements IntentCluster {
       this.readPaths.push(path);
       if (this.tasksStartWithNextCall && /\/tasks\?/.test(path)) return [];
       const response =
-        this.responses.get(path) ?? this.#byPrefix(path) ?? this.#checkVmid(path) ?? this.#guest(path);
+        this.responses.get(path) ?? this.#checkVmid(path) ?? this.#byPrefix(path) ?? this.#guest(path);
       if (response instanceof Error) throw response;
       if (response === undefined)
         throw new HttpFailure('httpError', 'pve1:8006', `no answer for ${path}`, { httpStatus: 500 });

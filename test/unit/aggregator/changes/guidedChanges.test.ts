@@ -44,6 +44,12 @@ describe('guided changes', () => {
       );
     });
 
+    it('moves on to the next VMID if another user takes the lowest one meanwhile', async () => {
+      cluster.hidden.add(140);
+      const { vmid, nodes } = await suggestPlacement(cluster.api, { kind: 'qemu', disk_gb: 8 }, null);
+      assert.deepEqual([vmid, nodes[0]?.value, nodes[0]?.obstacle], [141, 'pve1', null]);
+    });
+
     it('passes over a node whose free memory HA needs for a failover', async () => {
       const gib = 1024 ** 3;
       const snapshot = {
