@@ -92,7 +92,7 @@ describe('the extension in a workbench', function () {
   });
 
   it('opens the page of a cluster, with its HA status on a tab', async () => {
-    await workbench.tree('Clusters').click('prod');
+    await workbench.tree('Clusters').open('prod', clusterTab);
     const frame = await workbench.webviewFrame(clusterTab);
     await frame.locator('#nodeList tbody tr', { hasText: 'px-05' }).waitFor();
     await frame.getByRole('tab', { name: clusterPageMessages.ha(), exact: true }).click();
@@ -299,7 +299,7 @@ describe('the extension in a workbench', function () {
     const frame = await workbench.webviewFrame(timelineTab);
     await problems(frame).click();
     await frame.getByLabel(filterLabel).fill('px-01');
-    await workbench.tree('Clusters').click('prod');
+    await workbench.tree('Clusters').open('prod', clusterTab);
     await workbench.webviewFrame(clusterTab);
     await workbench.page.locator('.tab', { hasText: timelineTab }).click();
     const again = await workbench.webviewFrame(timelineTab);
@@ -327,8 +327,9 @@ describe('the extension in a workbench', function () {
     await tree.waitForRow('110 ci-runner-1', ({ description }) =>
       description.includes(guestStateMessages.running()),
     );
-    await tree.click('pve2');
-    const frame = await workbench.webviewFrame(nodePageMessages.tab({ node: 'pve2', cluster: 'lab' }));
+    const nodeTab = nodePageMessages.tab({ node: 'pve2', cluster: 'lab' });
+    await tree.open('pve2', nodeTab);
+    const frame = await workbench.webviewFrame(nodeTab);
     await frame.getByRole('tab', { name: nodePageMessages.disksTab() }).click();
     await waitForText(frame, /\/dev\/\w+/);
     await workbench.screenshot('node-disks');

@@ -131,8 +131,9 @@ describe('incidents in a 1024x768 window while another connection is failing', f
         await waitForPlace('the status bar', () => visibleStatusText(workbench), headline);
         const name = title.replaceAll(/\W+/g, '-');
         await workbench.screenshot(`incident-${name}`);
-        await tree.row('prod').locator('.label-name').click();
-        const page = await workbench.webviewFrame(clusterPageMessages.tab({ cluster: 'prod' }));
+        const tab = clusterPageMessages.tab({ cluster: 'prod' });
+        await tree.open('prod', tab);
+        const page = await workbench.webviewFrame(tab);
         await page.locator('#nodeList tbody tr').first().waitFor();
         await assertShownThreeTimes(page, facts);
         await workbench.screenshot(`page-${name}`);

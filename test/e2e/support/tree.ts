@@ -101,7 +101,20 @@ export class Tree {
   }
 
   async click(label: string): Promise<void> {
-    await this.row(label).locator('.monaco-icon-label').click();
+    await this.row(label).locator('.label-name').click();
+  }
+
+  /** Clicks a row until its editor tab is active. VS Code can drop a click on a row that is being refreshed. */
+  async open(label: string, tab: string): Promise<void> {
+    await waitUntil(
+      `the tab "${tab}"`,
+      async () => {
+        await this.click(label);
+        await this.pane.page().locator('.tab.active', { hasText: tab }).first().waitFor(attempt);
+        return true;
+      },
+      waitMs,
+    );
   }
 
   /** Opens a row's context menu and returns its labels, or those of one of its submenus. */
