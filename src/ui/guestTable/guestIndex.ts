@@ -6,6 +6,7 @@ import { clusterTerms } from '../search/search.ts';
 import { pairedIds } from '../tree/guestPairs.ts';
 import { downGuests } from './downGuests.ts';
 import type { GuestDetails } from './guestDetails.ts';
+import { ClusterColumns, GuestFilter } from './guestFilter.ts';
 import { type GuestRow, GuestRowFactory, type RowCluster } from './guestRow.ts';
 
 /** The guests that a table covers: those of all clusters, of one cluster, or of one of its nodes. */
@@ -17,8 +18,8 @@ export interface GuestScope {
 
 interface ClusterRows extends RowCluster {
   readonly byId: Map<string, GuestRow>;
-  /** The rows by VMID; `null` after a row was added or removed. */
-  ordered: readonly GuestRow[] | null;
+  /** The rows by VMID; `null` after a row was added or removed, or a searchable property has changed. */
+  columns: ClusterColumns | null;
   /** The guests whose rows are outdated. */
   readonly dirty: Set<string>;
   /** Whether all guests are outdated. They enter `dirty` only when their cluster is rebuilt. */
@@ -34,7 +35,7 @@ export class GuestIndex {
   readonly #details: GuestDetails;
   readonly #factory: GuestRowFactory;
   #clusters = new Map<string, ClusterRows>();
-  #rows: readonly GuestRow[] | null = null;
+  #filter: GuestFilter | null = null;
 
   constructor(model: FleetModel, scope: GuestScope, details: GuestDetails) {
     this.#model = model;
@@ -48,15 +49,10 @@ export class GuestIndex {
     return [...this.#clusters.values()].map(({ entry }) => entry);
   }
 
-  /** All rows, by cluster and VMID. The list keeps its identity until a row is added or removed. */
-  get rows(): readonly GuestRow[] {
-    this.#rows ??= ([] as GuestRow[]).concat(
-      ...[...this.#clusters.values()].map((cluster) => {
-        cluster.ordered ??= [...cluster.byId.values()].sort((a, b) => a.guest.vmid - b.guest.vmid);
-        return cluster.ordered;
-      }),
-    );
-    return this.#rows;
+  /** The filter over all rows. It keeps its identity until a row is added or removed, or changes how it matches. */
+  get filter(): GuestFilter {
+    this.#filter ??= new GuestFilter([...this.#clusters.values()].map(columnsOf));
+    return this.#filter;
   }
 
   /** The approximate number of rows that {@link rebuild} has yet to process. */
@@ -98,7 +94,7 @@ export class GuestIndex {
       .sort((a, b) => compareNatural(a.record.name, b.record.name) || (a.id < b.id ? -1 : 1));
     const before = this.#clusters;
     this.#clusters = new Map(entries.map((entry, rank) => [entry.id, this.#sync(entry, rank, before)]));
-    if ([...before.keys()].join('\n') !== [...this.#clusters.keys()].join('\n')) this.#rows = null;
+    if ([...before.keys()].join('\n') !== [...this.#clusters.keys()].join('\n')) this.#filter = null;
   }
 
   /** Rebuilds up to `limit` outdated rows. Returns whether all rows are current. */
@@ -112,6 +108,8 @@ export class GuestIndex {
         cluster.dirty.delete(id);
         this.#rebuildRow(cluster, id, nowMs);
       }
+      // Building the columns here spreads that work over the same turns.
+      columnsOf(cluster);
     }
     return true;
   }
@@ -138,7 +136,7 @@ export class GuestIndex {
     const cluster: ClusterRows = known ?? {
       ...next,
       byId: new Map(),
-      ordered: null,
+      columns: null,
       dirty: new Set(),
       isAllDirty: true,
     };
@@ -165,11 +163,18 @@ export class GuestIndex {
     const { node } = this.#scope;
     const isInScope = guest !== undefined && (node === undefined || guest.node === node);
     const row = isInScope ? this.#factory.create(id, guest, cluster, nowMs) : undefined;
-    if (known !== undefined && row !== undefined) Object.assign(known, row);
-    if ((known === undefined) === (row === undefined)) return;
+    const isMatchedAlike = known?.facets === row?.facets && known?.searchText === row?.searchText;
     if (row === undefined) cluster.byId.delete(id);
-    else cluster.byId.set(id, row);
-    cluster.ordered = null;
-    this.#rows = null;
+    else cluster.byId.set(id, known === undefined ? row : Object.assign(known, row));
+    if (isMatchedAlike) return;
+    cluster.columns = null;
+    this.#filter = null;
   }
+}
+
+function columnsOf(cluster: ClusterRows): ClusterColumns {
+  cluster.columns ??= new ClusterColumns(
+    [...cluster.byId.values()].sort((a, b) => a.guest.vmid - b.guest.vmid),
+  );
+  return cluster.columns;
 }

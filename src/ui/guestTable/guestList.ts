@@ -3,12 +3,11 @@ import { type Disposable, DisposableStore } from '../../base/lifecycle.ts';
 import type { Line } from '../../contract/page.ts';
 import type { PageServices } from '../pages/pageController.ts';
 import { parseAddressQuery } from '../search/addressSearch.ts';
-import { matchesTerms } from '../search/search.ts';
 import { SortedRows } from '../table/sortedRows.ts';
 import { WindowedRows } from '../table/windowedRows.ts';
-import { countFlags } from './flagCounts.ts';
 import { guestColumns } from './guestColumns.ts';
 import { GuestDetails } from './guestDetails.ts';
+import { GuestFilter } from './guestFilter.ts';
 import { GuestIndex, type GuestScope } from './guestIndex.ts';
 import { filtersByProtection, undecidedNotices } from './guestNotices.ts';
 import type { GuestRow } from './guestRow.ts';
@@ -39,7 +38,9 @@ export class GuestList implements Disposable {
   readonly #disposables = new DisposableStore();
   readonly #sorter = new SortedRows<GuestRow>();
   #view = guestViewSchema.parse({});
-  #sorted: readonly GuestRow[] = [];
+  /** The rows as of the last sort, and their positions in display order. `null` is the filter's own order. */
+  #source = new GuestFilter([]);
+  #order: Uint32Array | null = null;
   #flagCounts: ReadonlyMap<string, number> = new Map();
   #undecided: readonly Line[] = [];
   #phase: 'new' | 'loading' | 'loaded' = 'new';
@@ -72,7 +73,7 @@ export class GuestList implements Disposable {
 
   /** The number of guests in the scope, and how many of them have each value of `is:`. */
   get counts(): { readonly total: number; readonly byFlag: ReadonlyMap<string, number> } {
-    return { total: this.#sorted.length, byFlag: this.#flagCounts };
+    return { total: this.#source.rows.length, byFlag: this.#flagCounts };
   }
 
   /** Notices about the guests for which the filter cannot be decided. */
@@ -123,12 +124,12 @@ export class GuestList implements Disposable {
   #invalidate(): void {
     this.#isOutdated = true;
     if (!this.#isVisible || this.#timer !== null) return;
-    if (this.#sorted.length <= maxRowsAtOnce) this.#onChange();
+    if (this.#source.rows.length <= maxRowsAtOnce) this.#onChange();
     else this.#scheduleUpdate();
   }
 
   #scheduleUpdate(): void {
-    this.#schedule(this.#sorted.length / rowsPerDelayMs, () => this.#update());
+    this.#schedule(this.#source.rows.length / rowsPerDelayMs, () => this.#update());
   }
 
   #schedule(delayMs: number, step: () => void): void {
@@ -152,7 +153,7 @@ export class GuestList implements Disposable {
     const isNew = this.#phase === 'new';
     const limit = this.index.outdatedCount > maxRowsAtOnce ? rowsPerTurn : maxRowsAtOnce;
     const isDone = this.index.rebuild(limit, this.#services.clock.now());
-    if (isDone && this.index.rows.length > maxRowsAtOnce) {
+    if (isDone && this.index.filter.rows.length > maxRowsAtOnce) {
       this.#schedule(0, () => {
         this.#sort();
         this.#schedule(0, () => this.#showRows('loaded'));
@@ -167,7 +168,7 @@ export class GuestList implements Disposable {
   }
 
   #showRows(phase: 'loading' | 'loaded'): void {
-    this.#flagCounts = countFlags(this.index.rows);
+    this.#flagCounts = this.#source.countFlags();
     this.rows.update(this.#filter(), (row) => this.index.has(row));
     // The order of an incomplete list is not worth holding.
     if (this.#phase !== 'loaded') this.rows.applyOrder();
@@ -177,15 +178,16 @@ export class GuestList implements Disposable {
   #sort(): void {
     const sort = sortOf(this.#view);
     const column = guestColumns.find(({ id }) => id === sort?.column);
-    const { rows } = this.index;
-    this.#sorted =
-      column === undefined ? rows : this.#sorter.sort(rows, column.sortKey, sort?.isDescending === true);
+    this.#source = this.index.filter;
+    this.#order =
+      column === undefined
+        ? null
+        : this.#sorter.sort(this.#source.rows, column.sortKey, sort?.isDescending === true);
   }
 
   #filter(): readonly GuestRow[] {
-    const terms = termsOf(this.#view);
-    this.#undecided = undecidedNotices(this.index.rows, this.#view, showUndecidedInput);
-    return terms.length === 0 ? this.#sorted : this.#sorted.filter((row) => matchesTerms(row, terms));
+    this.#undecided = undecidedNotices(this.#source, this.#view, showUndecidedInput);
+    return this.#source.select(termsOf(this.#view), this.#order);
   }
 
   /** Whether the view's filter or order depends on these details. */
@@ -203,7 +205,7 @@ export class GuestList implements Disposable {
     }
     const inView = clustersOf(this.rows.window.rows);
     const all = [...new Set([...inView, ...this.index.clusters])];
-    const isSmall = !this.isLoading && this.#sorted.length <= maxEagerGuests;
+    const isSmall = !this.isLoading && this.#source.rows.length <= maxEagerGuests;
     this.details.setClusters(
       isSmall || this.#needs('protections') ? all : inView,
       isSmall || this.#needs('addresses') ? all : inView,

@@ -7,9 +7,9 @@ import { describeMissingSections } from '../../domain/model/missingSections.ts';
 import { formatFleetError } from '../../domain/text/errorText.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { parseAddressQuery } from '../search/addressSearch.ts';
-import { matchesTerms, parseQuery } from '../search/search.ts';
+import { parseQuery, type SearchTerm } from '../search/searchTerms.ts';
 import type { GuestDetails } from './guestDetails.ts';
-import type { GuestRow } from './guestRow.ts';
+import type { GuestFilter } from './guestFilter.ts';
 import { guestTableMessages as messages } from './guestTableMessages.ts';
 import { type GuestView, termsOf } from './guestView.ts';
 
@@ -85,15 +85,14 @@ export function filtersByProtection(view: GuestView): boolean {
  *
  * @param showInput the input that applies the query of a notice's link.
  */
-export function undecidedNotices(rows: readonly GuestRow[], view: GuestView, showInput: string): Line[] {
+export function undecidedNotices(filter: GuestFilter, view: GuestView, showInput: string): Line[] {
   const terms = termsOf(view);
-  const dependsOnDetails = ({ key, value }: (typeof terms)[number]): boolean =>
-    key === 'is' && unknownFlags.has(value);
+  const dependsOnDetails = ({ key, value }: SearchTerm): boolean => key === 'is' && unknownFlags.has(value);
   const others = terms.filter((term) => !dependsOnDetails(term));
   const notices = terms.filter(dependsOnDetails).flatMap(({ value }): Line[] => {
     const unknown = unknownFlags.get(value);
     if (unknown === undefined) return [];
-    const count = countOf(rows, (row) => row.flags.has(unknown.flag) && matchesTerms(row, others));
+    const count = filter.count([flagTerm(unknown.flag), ...others]);
     const kept = parseQuery(view.query).some(dependsOnDetails) ? '' : view.query;
     const query = `is:${unknown.flag} ${kept}`.trim().slice(0, 400);
     const link = {
@@ -102,16 +101,12 @@ export function undecidedNotices(rows: readonly GuestRow[], view: GuestView, sho
     } as const;
     return count === 0 ? [] : [[unknown.message({ count: count.toLocaleString('en') }), ' ', link]];
   });
-  const count =
-    parseAddressQuery(view.query) === null ? 0 : countOf(rows, (row) => row.addresses === undefined);
+  const count = parseAddressQuery(view.query) === null ? 0 : filter.count([flagTerm('address-unknown')]);
   return count === 0
     ? notices
     : [...notices, messages.addressesUnknown({ count: count.toLocaleString('en') })];
 }
 
-/** Counts the rows that pass a test. */
-function countOf(rows: readonly GuestRow[], test: (row: GuestRow) => boolean): number {
-  let count = 0;
-  for (const row of rows) if (test(row)) count += 1;
-  return count;
+function flagTerm(value: string): SearchTerm {
+  return { key: 'is', value, negated: false };
 }

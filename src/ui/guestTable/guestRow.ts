@@ -4,7 +4,7 @@ import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts'
 import { haManagedState } from '../../domain/states/guestStates.ts';
 import { isProblemTone, notReportedState } from '../../domain/states/states.ts';
 import { sidOf } from '../../ha/prediction/guestIds.ts';
-import type { Searchable } from '../search/search.ts';
+import type { Facets } from '../search/searchTerms.ts';
 import { naturalKey } from '../table/sortedRows.ts';
 import { downState } from './downGuests.ts';
 import type { AddressList } from './guestAddresses.ts';
@@ -29,7 +29,7 @@ export interface RowCluster {
 }
 
 /** A guest with everything that the table sorts and filters by. Rows are updated in place, so they can be selected. */
-export interface GuestRow extends Searchable {
+export interface GuestRow {
   readonly id: string;
   readonly owner: RowCluster;
   readonly guest: Guest;
@@ -43,6 +43,10 @@ export interface GuestRow extends Searchable {
   readonly nameKey: string | null;
   readonly nodeKey: string | null;
   readonly tagsKey: string | null;
+  /** In lowercase. */
+  readonly searchText: string;
+  /** Rows with equal facets share one object. */
+  readonly facets: Facets;
 }
 
 /** Builds rows. It shares equal values between them, because a table can have 100,000. */
@@ -50,6 +54,7 @@ export class GuestRowFactory {
   readonly #model: FleetModel;
   readonly #flags = new Map<string, ReadonlySet<string>>();
   readonly #lists = new Map<string, readonly string[]>();
+  readonly #facets = new Map<string, Facets>();
   readonly #keys = new Map<string, string>();
   readonly #haStates = new Map<string, StateView>();
 
@@ -76,7 +81,7 @@ export class GuestRowFactory {
     // Proxmox reports templates as stopped, but they should not match `is:stopped`.
     const status = guest.template ? '' : (guest.status ?? '');
     const isProblem = isProblemTone(base.tone) || isProblemTone(haState.tone) || downTone !== undefined;
-    const flags = `${guestFlags(guest)}${downTone === undefined ? '' : ' down'}${isProblem ? ' problem' : ''}${protectionFlags(guest, protection, nowMs)}`;
+    const flags = `${guestFlags(guest)}${downTone === undefined ? '' : ' down'}${isProblem ? ' problem' : ''}${protectionFlags(guest, protection, nowMs)}${addresses === undefined ? ' address-unknown' : ''}`;
     const states = `${state.label}\n${base.label}\n${status}\n${resourceId === undefined ? '' : `${haState.label}\n${model.resource(resourceId)?.state ?? ''}`}`;
     const tags = guest.tags.join('\n');
     const { name, node, pool } = guest;
@@ -95,12 +100,14 @@ export class GuestRowFactory {
       searchText: [entry.record.name, name, sidOf(guest), node, tags, pool, addresses?.searchText]
         .join('\n')
         .toLowerCase(),
-      states: cached(this.#lists, states, toLowerCaseList),
-      cluster: owner.terms,
-      node: node?.toLowerCase() ?? null,
-      tags: cached(this.#lists, tags, toLowerCaseList),
-      pool: pool?.toLowerCase() ?? null,
-      flags: cached(this.#flags, flags, (text) => new Set(text.split(' '))),
+      facets: cached(this.#facets, [...owner.terms, states, node, tags, pool, flags].join('\0'), () => ({
+        states: cached(this.#lists, states, toLowerCaseList),
+        cluster: owner.terms,
+        node: node?.toLowerCase() ?? null,
+        tags: cached(this.#lists, tags, toLowerCaseList),
+        pool: pool?.toLowerCase() ?? null,
+        flags: cached(this.#flags, flags, (text) => new Set(text.split(' '))),
+      })),
     };
   }
 }

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { formatCount } from '../../base/format.ts';
-import { parseQuery, type SearchTerm } from '../search/search.ts';
+import { parseQuery, type SearchTerm } from '../search/searchTerms.ts';
 import { guestColumns } from './guestColumns.ts';
 import { oldSnapshotDays as days } from './guestRow.ts';
 import { guestTableMessages as messages } from './guestTableMessages.ts';

@@ -4,8 +4,8 @@ import type { GuestSearch } from '../../contract/model/guestSearch.ts';
 import { routes } from '../../contract/routes.ts';
 import type { FleetModel, ModelConnection } from '../../domain/fleet/fleetModel.ts';
 import { fleetConnectionOf } from '../fleetConnectionOf.ts';
-import { parseQuery } from './search.ts';
 import { searchMessages } from './searchMessages.ts';
+import { parseQuery } from './searchTerms.ts';
 
 /** Finds guests by IP or MAC address, which only the servers know. */
 

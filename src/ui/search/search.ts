@@ -13,8 +13,9 @@ import { searchTextOf } from '../tree/treeFilter.ts';
 import { treeMessages } from '../tree/treeMessages.ts';
 import type { RowTarget } from '../tree/treeRow.ts';
 import { searchMessages } from './searchMessages.ts';
+import { matchesTerms, parseQuery, type Searchable } from './searchTerms.ts';
 
-/** Parses search queries and finds matching clusters, nodes, guests, storages and HA objects. */
+/** Finds matching clusters, nodes, guests, storages and HA objects. */
 
 /** One search result. */
 export interface SearchHit {
@@ -43,32 +44,6 @@ export interface SearchResult {
 
 const maxHits = 200;
 const filterExamples = 'state: cluster: node: tag: pool: is:ha is:problem is:down is:stopped';
-const knownKeys = ['state', 'cluster', 'node', 'is', 'tag', 'pool'] as const;
-type SearchKey = (typeof knownKeys)[number];
-
-/** One condition of a query. `key` is `null` for free text. */
-export interface SearchTerm {
-  readonly key: SearchKey | null;
-  readonly value: string;
-  readonly negated: boolean;
-}
-
-/**
- * Parses a query: words, "quoted phrases", `state:error`, `cluster:lab`, `node:pve2`, `tag:`, `pool:`, `is:ha`,
- * `is:problem`, `is:down`, `is:running` and `is:stopped`, each optionally negated with `!`. Any other colon is part
- * of the word, so `vm:105` searches for that id.
- */
-export function parseQuery(query: string): readonly SearchTerm[] {
-  const terms: SearchTerm[] = [];
-  for (const match of query.matchAll(/(!?)(?:([a-z]+):)?(?:"([^"]*)"?|(\S+))/giu)) {
-    const [, bang = '', rawKey, quoted, plain] = match;
-    const key = knownKeys.find((candidate) => candidate === rawKey?.toLowerCase()) ?? null;
-    const text = (quoted ?? plain ?? '').toLowerCase();
-    const value = key === null && rawKey !== undefined ? `${rawKey.toLowerCase()}:${text}` : text;
-    if (value !== '') terms.push({ key, value, negated: bang === '!' });
-  }
-  return terms;
-}
 
 /**
  * Returns the objects that match a query, or all problems for an empty query. Exact matches come first, then prefix
@@ -198,18 +173,10 @@ function hintFor(total: number, isEmptyQuery: boolean): string | null {
   return isEmptyQuery ? searchMessages.noProblems() : searchMessages.noResults({ filters: filterExamples });
 }
 
-interface Candidate {
+interface Candidate extends Searchable {
   readonly kind: MemberKind | 'cluster';
   /** Identifiers in lowercase: VMID, name and service id. */
   readonly names: readonly string[];
-  readonly searchText: string;
-  /** The displayed state and Proxmox's own state values, in lowercase. */
-  readonly states: readonly string[];
-  readonly cluster: readonly string[];
-  readonly node: string | null;
-  readonly tags: readonly string[];
-  readonly pool: string | null;
-  readonly flags: ReadonlySet<string>;
   readonly severity: number;
 }
 
@@ -286,34 +253,6 @@ export function clusterTerms(entry: ClusterEntry): readonly string[] {
     entry.record.key.toLowerCase(),
     entry.connection.name.toLowerCase(),
   ];
-}
-
-/** The properties that the terms of a query test. */
-export type Searchable = Omit<Candidate, 'kind' | 'names' | 'severity'>;
-
-/** Whether an object meets all conditions of a query. */
-export function matchesTerms(candidate: Searchable, terms: readonly SearchTerm[]): boolean {
-  for (const term of terms) if (matchesTerm(candidate, term) === term.negated) return false;
-  return true;
-}
-
-function matchesTerm(candidate: Searchable, { key, value }: SearchTerm): boolean {
-  switch (key) {
-    case null:
-      return candidate.searchText.includes(value);
-    case 'state':
-      return candidate.states.some((state) => state.includes(value));
-    case 'cluster':
-      return candidate.cluster.some((name) => name.startsWith(value));
-    case 'node':
-      return candidate.node === value;
-    case 'tag':
-      return candidate.tags.includes(value);
-    case 'pool':
-      return candidate.pool === value;
-    case 'is':
-      return candidate.flags.has(value);
-  }
 }
 
 const problemRank = 2;

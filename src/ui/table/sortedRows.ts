@@ -6,9 +6,10 @@ export class SortedRows<Row> {
   #input: readonly Row[] = [];
   #keys: readonly SortKey[] = [];
   #isDescending = false;
-  #sorted: readonly Row[] = [];
+  #sorted = new Uint32Array();
 
-  sort(rows: readonly Row[], keyOf: (row: Row) => SortKey, isDescending: boolean): readonly Row[] {
+  /** Returns the positions of the rows in sorted order. */
+  sort(rows: readonly Row[], keyOf: (row: Row) => SortKey, isDescending: boolean): Uint32Array {
     const keys = rows.map(keyOf);
     const isUnchanged =
       rows === this.#input &&
@@ -16,19 +17,20 @@ export class SortedRows<Row> {
       keys.every((key, index) => key === this.#keys[index]);
     if (isUnchanged) return this.#sorted;
     // Most columns have few distinct values, and only those need to be compared.
-    const groups = new Map<SortKey, Row[]>();
-    rows.forEach((row, index) => {
-      const key = keys[index] ?? null;
+    const groups = new Map<SortKey, number[]>();
+    keys.forEach((key, position) => {
       const group = groups.get(key);
-      if (group === undefined) groups.set(key, [row]);
-      else group.push(row);
+      if (group === undefined) groups.set(key, [position]);
+      else group.push(position);
     });
     const direction = isDescending ? -1 : 1;
     const order = [...groups.keys()]
       .filter((key) => key !== null)
       .sort((a, b) => (a < b ? -direction : direction));
-    const sorted: Row[] = [];
-    for (const key of [...order, null]) for (const row of groups.get(key) ?? []) sorted.push(row);
+    const sorted = new Uint32Array(rows.length);
+    let next = 0;
+    for (const key of [...order, null])
+      for (const position of groups.get(key) ?? []) sorted[next++] = position;
     this.#input = rows;
     this.#keys = keys;
     this.#isDescending = isDescending;

@@ -4,8 +4,9 @@ import { haResourceStateMessages } from '../../../../src/domain/states/haResourc
 import { storageStateMessages } from '../../../../src/domain/states/storageStateMessages.ts';
 import { storageLabel } from '../../../../src/domain/text/labels.ts';
 import { rejection } from '../../../../src/ui/operations/operationChecks.ts';
-import { parseQuery, searchFleet } from '../../../../src/ui/search/search.ts';
+import { searchFleet } from '../../../../src/ui/search/search.ts';
 import { searchMessages } from '../../../../src/ui/search/searchMessages.ts';
+import { parseQuery } from '../../../../src/ui/search/searchTerms.ts';
 import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
 import {
   buildFleet,

@@ -1,0 +1,71 @@
+/** The syntax of search queries, which the search and the guest table share. */
+
+const knownKeys = ['state', 'cluster', 'node', 'is', 'tag', 'pool'] as const;
+type SearchKey = (typeof knownKeys)[number];
+
+/** One condition of a query. `key` is `null` for free text. */
+export interface SearchTerm {
+  readonly key: SearchKey | null;
+  readonly value: string;
+  readonly negated: boolean;
+}
+
+/**
+ * Parses a query: words, "quoted phrases", `state:error`, `cluster:lab`, `node:pve2`, `tag:`, `pool:`, `is:ha`,
+ * `is:problem`, `is:down`, `is:running` and `is:stopped`, each optionally negated with `!`. Any other colon is part
+ * of the word, so `vm:105` searches for that id.
+ */
+export function parseQuery(query: string): readonly SearchTerm[] {
+  const terms: SearchTerm[] = [];
+  for (const match of query.matchAll(/(!?)(?:([a-z]+):)?(?:"([^"]*)"?|(\S+))/giu)) {
+    const [, bang = '', rawKey, quoted, plain] = match;
+    const key = knownKeys.find((candidate) => candidate === rawKey?.toLowerCase()) ?? null;
+    const text = (quoted ?? plain ?? '').toLowerCase();
+    const value = key === null && rawKey !== undefined ? `${rawKey.toLowerCase()}:${text}` : text;
+    if (value !== '') terms.push({ key, value, negated: bang === '!' });
+  }
+  return terms;
+}
+
+/** The properties that terms with a key test, in lowercase. */
+export interface Facets {
+  /** The displayed state and Proxmox's own state values. */
+  readonly states: readonly string[];
+  readonly cluster: readonly string[];
+  readonly node: string | null;
+  readonly tags: readonly string[];
+  readonly pool: string | null;
+  readonly flags: ReadonlySet<string>;
+}
+
+/** An object that a query can test. */
+export interface Searchable extends Facets {
+  readonly searchText: string;
+}
+
+/** Whether an object meets all conditions of a query. */
+export function matchesTerms(candidate: Searchable, terms: readonly SearchTerm[]): boolean {
+  for (const { key, value, negated } of terms) {
+    const isMatch = key === null ? candidate.searchText.includes(value) : matchesFacet(candidate, key, value);
+    if (isMatch === negated) return false;
+  }
+  return true;
+}
+
+/** Whether an object matches `key:value`. */
+export function matchesFacet(facets: Facets, key: SearchKey, value: string): boolean {
+  switch (key) {
+    case 'state':
+      return facets.states.some((state) => state.includes(value));
+    case 'cluster':
+      return facets.cluster.some((name) => name.startsWith(value));
+    case 'node':
+      return facets.node === value;
+    case 'tag':
+      return facets.tags.includes(value);
+    case 'pool':
+      return facets.pool === value;
+    case 'is':
+      return facets.flags.has(value);
+  }
+}
