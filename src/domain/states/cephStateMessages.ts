@@ -3,6 +3,8 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 /** States and alarms of Ceph. A condition in lowercase follows the subject "Ceph". */
 export const cephStateMessages = defineMessages('cephState', {
   subject: 'Ceph',
+  healthUnknown: 'Ceph health unknown',
+  healthNotReported: 'This cluster has Ceph storage, but the server does not report its health.',
 
   blocked: 'I/O blocked',
   blockedStorages: 'I/O on {count:storage|storages} {storages} hangs until Ceph has recovered.',

@@ -3,6 +3,7 @@ import type { Ceph } from '../../contract/model/ceph.ts';
 import type { Block, ListColumn, ListRow, PageBlock } from '../../contract/page.ts';
 import { hasCephStorage } from '../../domain/fleet/cephStorage.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { cephStateMessages } from '../../domain/states/cephStateMessages.ts';
 import { checkState } from '../../domain/states/cephStates.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { cephCards, describePool, markIfStale } from '../haStatus/cephCard.ts';
@@ -18,7 +19,7 @@ export function cephBlocks(model: FleetModel, { id, record: { ceph } }: ClusterE
   const [card] = cephCards(model, id);
   if (ceph === null || card === undefined) {
     return hasCephStorage(model, id)
-      ? [section('ceph', cephCardMessages.ceph(), text(messages.cephNotReported()))]
+      ? [section('ceph', cephCardMessages.ceph(), text(cephStateMessages.healthNotReported()))]
       : [];
   }
   const summary = cardSection(card.title, [card]);

@@ -2,11 +2,10 @@ import { compareNatural } from '../../base/text.ts';
 import type { ChoicesBlock, PageHead, Span } from '../../contract/page.ts';
 import type { ActionMenu } from '../../contract/panels.ts';
 import type { StateView, Tone } from '../../contract/stateView.ts';
-import { hasCephStorage } from '../../domain/fleet/cephStorage.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { cephState } from '../../domain/states/cephStates.ts';
-import { notReportedState, withLabel } from '../../domain/states/states.ts';
+import { cephStateMessages } from '../../domain/states/cephStateMessages.ts';
+import { withLabel } from '../../domain/states/states.ts';
 import { alarmAnnouncement } from '../banners/alarmBanners.ts';
 import { emptyConnectionBanners, pageBanners } from '../banners/pageBanners.ts';
 import type { ChangesSnapshot } from '../changes/changesPoller.ts';
@@ -68,9 +67,8 @@ export function clusterHead(
   const alarms = model.alarms.forCluster(id);
   // The alarm of an unreachable cluster already shows the elapsed time.
   const isUnreachable = alarms.some(({ kind }) => kind === 'unreachable');
-  const health = healthState(clusterState(model, context, id));
   const states = [
-    (health.tone === 'ok' ? unknownCephState(model, entry) : null) ?? health,
+    healthState(clusterState(model, context, id)),
     isUnreachable ? { ...context.freshness, sinceMs: null } : context.freshness,
   ];
   return {
@@ -114,18 +112,10 @@ export function missingClusterHead(model: FleetModel, clusterId: string): PageHe
 /** Reduces the overall state to one word. Its explanation remains as the tooltip. */
 function healthState(state: StateView): StateView {
   const tone = state.tone === 'calm' || state.tone === 'off' ? 'ok' : state.tone;
-  const label = healthLabels[tone];
+  const label = state.code === cephStateMessages.healthUnknown.code ? state.label : healthLabels[tone];
   return label === undefined
     ? state
     : { ...withLabel(state, label), tone, icon: toneIcons[tone], sinceMs: null };
-}
-
-/** Returns the state that replaces "Healthy" while Ceph's health is unknown, or else `null`. */
-function unknownCephState(model: FleetModel, { id, record: { ceph } }: ClusterEntry): StateView | null {
-  if (ceph === null && !hasCephStorage(model, id)) return null;
-  const state =
-    ceph === null ? notReportedState(messages.cephNotReported()) : cephState(ceph, model.offlineNodes(id));
-  return state.tone === 'unknown' ? withLabel(state, messages.cephUnknown()) : null;
 }
 
 /** Returns the dropdown of clusters in the order of their names, unless there is no other cluster to select. */

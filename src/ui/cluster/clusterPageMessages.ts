@@ -7,7 +7,6 @@ export const clusterPageMessages = defineMessages('clusterPage', {
   notLoaded:
     'This cluster is not loaded. Its connection may be starting or disabled, or it may have been removed.',
   healthy: 'Healthy',
-  cephUnknown: 'Ceph health unknown',
   ha: 'HA',
   backups: 'Backups',
   tasks: 'Tasks',
@@ -42,7 +41,6 @@ export const clusterPageMessages = defineMessages('clusterPage', {
   uptime: 'Uptime',
   details: 'Details',
 
-  cephNotReported: 'This cluster has Ceph storage, but the server does not report its health.',
   cephPools: 'Ceph pools',
   pool: 'Pool',
   redundancy: 'Redundancy',

@@ -2,10 +2,13 @@ import type { StateView } from '../../contract/stateView.ts';
 import { toneRank } from '../../contract/stateView.ts';
 import { needsAttention, toneOfAlarm } from '../../domain/alarms/alarmProminence.ts';
 import { staticHeadline } from '../../domain/alarms/alarmText.ts';
+import { hasCephStorage } from '../../domain/fleet/cephStorage.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { ClusterContext } from '../../domain/model/clusterContext.ts';
 import { describeMissingSections } from '../../domain/model/missingSections.ts';
-import { isProblemTone, worstState } from '../../domain/states/states.ts';
+import { cephStateMessages } from '../../domain/states/cephStateMessages.ts';
+import { cephState } from '../../domain/states/cephStates.ts';
+import { isProblemTone, stateView, worstState } from '../../domain/states/states.ts';
 import { rollUpIcon } from '../text/rowFormatting.ts';
 import { statusBarMessages } from './statusBarMessages.ts';
 
@@ -25,7 +28,9 @@ export function clusterState(model: FleetModel, context: ClusterContext, cluster
       explanation: `${staticHeadline(alarm)}. ${alarm.explanation}${missingDataText === undefined ? '' : ` ${missingDataText}`}`,
       nextStep: alarm.nextStep,
     };
-  if (missingDataText === undefined || toneRank.unknown <= toneRank[base.tone]) return base;
+  if (toneRank.unknown <= toneRank[base.tone]) return base;
+  if (missingDataText === undefined)
+    return (isProblemTone(base.tone) ? null : unknownCephState(model, context, clusterId)) ?? base;
   return {
     ...base,
     tone: 'unknown',
@@ -33,6 +38,24 @@ export function clusterState(model: FleetModel, context: ClusterContext, cluster
     explanation: `${base.explanation} ${missingDataText}`,
     nextStep: statusBarMessages.incompleteDataNextStep(),
   };
+}
+
+/** A cluster whose Ceph health is unknown must not look healthy, although a missing privilege raises no warning. */
+function unknownCephState(
+  model: FleetModel,
+  { cluster: { ceph }, lastKnown }: ClusterContext,
+  clusterId: string,
+): StateView | null {
+  if (lastKnown !== null || (ceph === null && !hasCephStorage(model, clusterId))) return null;
+  const state = ceph === null ? null : cephState(ceph, model.offlineNodes(clusterId));
+  if (state !== null && state.tone !== 'unknown') return null;
+  return stateView(
+    cephStateMessages.healthUnknown,
+    'unknown',
+    'question',
+    state?.explanation ?? cephStateMessages.healthNotReported(),
+    state?.nextStep ?? null,
+  );
 }
 
 function freshnessIfNoteworthy({ freshness, quorum }: ClusterContext): StateView {

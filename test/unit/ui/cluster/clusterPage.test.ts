@@ -188,7 +188,7 @@ describe('the summary strip of the cluster page', () => {
   it('does not call a cluster healthy while the health of its Ceph storage is unknown', () => {
     const storages = [buildStorage('vms', { node: null, type: 'rbd' })];
     const strip = open({ ...buildFleet('prod', { ceph: null }), storages }).strip();
-    assertIncludes(strip, messages.cephUnknown());
+    assertIncludes(strip, cephStateMessages.healthUnknown());
     assert.ok(!strip.includes(messages.healthy()));
   });
 
@@ -226,8 +226,11 @@ describe('the Storage tab', () => {
   });
 
   it("says so if the server does not report Ceph's health", () => {
-    assertIncludes(open(buildTroubledFleet({ ceph: null }), 'storage').text(), messages.cephNotReported());
-    assert.ok(!open(buildFleet(), 'storage').text().includes(messages.cephNotReported()));
+    assertIncludes(
+      open(buildTroubledFleet({ ceph: null }), 'storage').text(),
+      cephStateMessages.healthNotReported(),
+    );
+    assert.ok(!open(buildFleet(), 'storage').text().includes(cephStateMessages.healthNotReported()));
   });
 
   it('shows replication as last known when the data is stale', async () => {
