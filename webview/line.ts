@@ -8,12 +8,17 @@ import { stateBadge, toneIcon } from './stateBadge.ts';
 import { age, countdown, deadlineTimer, stopwatch } from './timers.ts';
 import { webviewMessages } from './webviewMessages.ts';
 
+type RenderedSpan = TemplateResult | string;
+
 /** Renders a line of rich text: plain strings, emphasis, states, timers and links. */
-export function renderLine(line: Line): TemplateResult | string {
-  return typeof line === 'string' ? line : html`${line.map(renderSpan)}`;
+export function renderLine(line: Line): RenderedSpan | RenderedSpan[] {
+  if (typeof line === 'string') return line;
+  // Most cells have one span, and a list would add four marker nodes to each.
+  const [first] = line;
+  return first !== undefined && line.length === 1 ? renderSpan(first) : line.map(renderSpan);
 }
 
-function renderSpan(span: Span): TemplateResult | string {
+function renderSpan(span: Span): RenderedSpan {
   if (typeof span === 'string') return span;
   if ('strong' in span) return html`<strong>${span.strong}</strong>`;
   if ('quiet' in span) return html`<span class="subtitle">${span.quiet}</span>`;

@@ -6,11 +6,15 @@ import { renderLine } from './line.ts';
 import { rowContext } from './rowContext.ts';
 import { webviewMessages } from './webviewMessages.ts';
 
+/** A table with this many columns gives up its bars and its padding sooner. */
+const manyColumns = 10;
+
 /** Renders a short table. The extension sorts and expands its rows. */
 export function renderList(list: ListBlock, renderBlock: (block: Block) => TemplateResult): TemplateResult {
   const { caption, columns, rows, isDense } = list;
-  const style = list.hasPreviews === true ? 'stacks dense previews' : 'stacks dense';
-  return html`<table class=${isDense === true ? style : 'stacks'}>
+  const previews = list.hasPreviews === true ? ' previews' : '';
+  const width = columns.length >= manyColumns ? ' many-columns' : '';
+  return html`<table class=${isDense === true ? `stacks dense${previews}${width}` : 'stacks'}>
     <caption class="sr">${caption}</caption>
     <thead class=${list.isHeaderHidden === true ? 'sr' : nothing}><tr>${columns.map(renderHeader)}</tr></thead>
     <tbody>${repeat(

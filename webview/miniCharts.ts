@@ -3,7 +3,7 @@ import type { Square } from '../src/contract/page.ts';
 import type { Tone } from '../src/contract/stateView.ts';
 import { sendAction } from './host.ts';
 
-/** Small graphics that fit into a line of text. They use SVG, because the content security policy forbids inline styles. */
+/** Small graphics that fit into a line of text. */
 
 const widthPx = 44;
 const sparklineHeightPx = 16;
@@ -11,9 +11,8 @@ const sparklineHeightPx = 16;
 /** Renders a usage bar. The text next to it must state the value. */
 export function meter(ratio: number, tone: Tone = 'busy'): TemplateResult {
   const filled = `${Math.round(Math.min(1, Math.max(0, ratio)) * 100)}%`;
-  return html`<svg class="mini meter tone-${tone}" width=${widthPx} height="6" aria-hidden="true">
-    <rect class="track" width="100%" height="6" rx="3" /><rect width=${filled} height="6" rx="3" />
-  </svg>`;
+  // The content security policy forbids style attributes, but allows setting the property.
+  return html`<span class="mini meter tone-${tone}" aria-hidden="true" .style=${`--filled:${filled}`}></span>`;
 }
 
 /** Renders values from 0 to 1 as a line, with a gap for each `null`. */

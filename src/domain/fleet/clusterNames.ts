@@ -28,10 +28,25 @@ export function selectedClusters(model: FleetModel, selected: string): readonly 
   return selected === allClusters ? clusters : clusters.filter(({ id }) => id === selected);
 }
 
+/** Pages name every cluster, so searching the list for each would take quadratic time. */
+const clustersByName = new WeakMap<readonly ClusterEntry[], Map<string, ClusterEntry[]>>();
+
+function clustersNamed(model: FleetModel, name: string): readonly ClusterEntry[] {
+  const clusters = model.clusters();
+  let byName = clustersByName.get(clusters);
+  if (byName === undefined) {
+    byName = new Map();
+    for (const entry of clusters)
+      byName.set(entry.record.name, [...(byName.get(entry.record.name) ?? []), entry]);
+    clustersByName.set(clusters, byName);
+  }
+  return byName.get(name) ?? [];
+}
+
 function connectionQualifier(model: FleetModel, entry: ClusterEntry): string[] {
-  const hasSameName = ({ record, connection }: ClusterEntry): boolean =>
-    record.name === entry.record.name && (connection.kind === 'demo') === (entry.connection.kind === 'demo');
-  const sameName = model.clusters().filter(hasSameName);
+  const sameName = clustersNamed(model, entry.record.name).filter(
+    ({ connection }) => (connection.kind === 'demo') === (entry.connection.kind === 'demo'),
+  );
   if (sameName.length < 2) return [];
   const connection = nameText(entry.connection.name);
   return sameName.filter((other) => other.connection.id === entry.connection.id).length > 1

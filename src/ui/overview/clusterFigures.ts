@@ -25,8 +25,6 @@ export interface ClusterFigures {
   readonly context: ClusterContext;
   readonly state: StateView;
   readonly alarms: readonly Alarm[];
-  readonly nodeNames: readonly string[];
-  readonly squares: readonly Square[];
   readonly nodes: NodeCounts | null;
   readonly guests: GuestCounts | null;
   readonly downCount: number | null;
@@ -78,17 +76,12 @@ export function clusterFigures(
     record.sections.haStatus.state !== 'failed' &&
     model.index(id).tallies.guest.count('unknown') === 0;
   const { cpu = null, memory = null } = hasResources ? clusterCapacity(model, id) : {};
-  const nodes = [...model.index(id).ids.node]
-    .map((nodeId) => ({ id: nodeId, name: model.node(nodeId)?.name ?? '' }))
-    .sort((a, b) => compareNatural(a.name, b.name));
   return {
     entry,
     name: clusterDisplayName(model, entry),
     context,
     state: clusterState(model, context, id),
     alarms,
-    nodeNames: nodes.map(({ name }) => name),
-    squares: nodes.map((node) => nodeSquare(model, node.id, node.name)),
     nodes: isCurrent && record.sections.status.state === 'read' ? nodeCounts(model, id) : null,
     guests,
     downCount: down.size > 0 || isNoneDown ? down.size : null,
@@ -97,6 +90,18 @@ export function clusterFigures(
     storage:
       hasResources && missingPrivilegeFor(record, 'storages') === null ? fullestStorage(model, id) : null,
   };
+}
+
+/** Returns one square per node, by name. */
+export function nodeSquares(model: FleetModel, clusterId: string): Square[] {
+  return nodesOf(model, clusterId)
+    .sort((a, b) => compareNatural(a.name, b.name))
+    .map(({ id, name }) => nodeSquare(model, id, name));
+}
+
+/** Returns the nodes of a cluster, in no particular order. */
+export function nodesOf(model: FleetModel, clusterId: string): { id: string; name: string }[] {
+  return [...model.index(clusterId).ids.node].map((id) => ({ id, name: model.node(id)?.name ?? '' }));
 }
 
 function nodeSquare(model: FleetModel, id: string, name: string): Square {

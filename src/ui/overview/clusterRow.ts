@@ -15,12 +15,12 @@ import { memoryTone, usageBar, usageTone } from '../pages/usageSpans.ts';
 import { severityCountsText } from '../text/alarmStatus.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { toneIcons, toneLabels } from '../text/rowFormatting.ts';
-import type { ClusterFigures } from './clusterFigures.ts';
+import { type ClusterFigures, nodeSquares } from './clusterFigures.ts';
 import type { ClusterTableRow, SortableCell } from './clusterTable.ts';
 import { overviewMessages as messages } from './overviewMessages.ts';
 import { backupVerdict, cephVerdict, toleranceVerdict, type Verdict, votesVerdict } from './verdicts.ts';
 
-/** A cluster's figures and the cells that show them. */
+/** A cluster's figures and the cells that show them. The cells are built when they are first read. */
 export interface ClusterRow extends ClusterFigures, ClusterTableRow {
   readonly backupTone: Tone;
   /** Whether its failure tolerance, Ceph health and backups are all known. */
@@ -47,6 +47,37 @@ export function clusterRow(
   cpuHistory: readonly (number | null)[],
   nowMs: number,
 ): ClusterRow {
+  const { id } = figures.entry;
+  const verdicts = {
+    backups: backupVerdict(model, figures, nowMs),
+    tolerance: toleranceVerdict(model, figures),
+    ceph: cephVerdict(model, figures),
+  };
+  let cells: ClusterRow['cells'] | undefined;
+  let unfit: string | undefined;
+  return {
+    ...figures,
+    id,
+    tone: healthTone(figures),
+    backupTone: verdicts.backups.tone,
+    isFullyChecked: Object.values(verdicts).every(({ tone }) => tone !== 'unknown'),
+    get unfit() {
+      unfit ??= menuTags(model, id);
+      return unfit;
+    },
+    get cells() {
+      cells ??= clusterCells(model, figures, verdicts, cpuHistory);
+      return cells;
+    },
+  };
+}
+
+function clusterCells(
+  model: FleetModel,
+  figures: ClusterFigures,
+  { backups, tolerance, ceph }: Readonly<Record<'backups' | 'tolerance' | 'ceph', Verdict>>,
+  cpuHistory: readonly (number | null)[],
+): ClusterRow['cells'] {
   const { entry, context, cpu, memory, guests, downCount } = figures;
   const { id, record } = entry;
   const unknown = (part: 'guests' | 'load' | 'storages'): SortableCell =>
@@ -64,43 +95,32 @@ export function clusterRow(
     const ratio = value === null ? null : ratioOf(value);
     return ratio === null ? unknown('load') : usageCell(ratio, toneOf(ratio), { hint: hint ?? '' }, history);
   };
-  const backups = backupVerdict(model, figures, nowMs);
-  const tolerance = toleranceVerdict(model, figures);
-  const ceph = cephVerdict(model, figures);
   const isStale = context.lastKnown === 'stale' || context.lastKnown === 'neverRead';
   const runningAction: PageAction = { kind: 'input', name: guestInputs.all, value: id };
   return {
-    ...figures,
-    id,
-    tone: healthTone(figures),
-    unfit: menuTags(model, id),
-    backupTone: backups.tone,
-    isFullyChecked: [tolerance, ceph, backups].every(({ tone }) => tone !== 'unknown'),
-    cells: {
-      cluster: { line: [healthIcon(figures), ' ', linkTo(id, figures.name)], key: 0 },
-      nodes: nodesCell(figures),
-      votes: { ...verdictCell(votesVerdict(figures)), key: isStale ? null : record.quorum.votes },
-      tolerance: verdictCell(tolerance, { kind: 'whatIf', id }),
-      running:
-        guests === null
-          ? unknown('guests')
-          : countCell(guests.running, 'calm', {
-              hint: messages.guestCounts({ ...guests }),
-              action: runningAction,
-            }),
-      down: downCount === null ? unknownCell(messages.downUnknown()) : downCell(figures, downCount),
-      cpu: usage(cpu, (ratio) => usageTone(ratio, record.thresholds.cpu), cpuText(cpu), cpuHistory),
-      memory: usage(memory, () => memoryTone(model, entry), freeCapacityText(memory)),
-      storage: storageCell(figures) ?? unknown('storages'),
-      ceph: verdictCell(ceph, { kind: 'open', id, tab: 'storage' }),
-      backups: verdictCell(
-        backups,
-        backups.isUncoveredCount === true
-          ? { kind: 'input', name: guestInputs.uncovered, value: id }
-          : { kind: 'open', id, tab: 'backups' },
-      ),
-      alarms: alarmsCell(figures),
-    },
+    cluster: { line: [healthIcon(figures), ' ', linkTo(id, figures.name)], key: 0 },
+    nodes: nodesCell(model, figures),
+    votes: { ...verdictCell(votesVerdict(figures)), key: isStale ? null : record.quorum.votes },
+    tolerance: verdictCell(tolerance, { kind: 'whatIf', id }),
+    running:
+      guests === null
+        ? unknown('guests')
+        : countCell(guests.running, 'calm', {
+            hint: messages.guestCounts({ ...guests }),
+            action: runningAction,
+          }),
+    down: downCount === null ? unknownCell(messages.downUnknown()) : downCell(figures, downCount),
+    cpu: usage(cpu, (ratio) => usageTone(ratio, record.thresholds.cpu), cpuText(cpu), cpuHistory),
+    memory: usage(memory, () => memoryTone(model, entry), freeCapacityText(memory)),
+    storage: storageCell(figures) ?? unknown('storages'),
+    ceph: verdictCell(ceph, { kind: 'open', id, tab: 'storage' }),
+    backups: verdictCell(
+      backups,
+      backups.isUncoveredCount === true
+        ? { kind: 'input', name: guestInputs.uncovered, value: id }
+        : { kind: 'open', id, tab: 'backups' },
+    ),
+    alarms: alarmsCell(figures),
   };
 }
 
@@ -139,10 +159,11 @@ function countCell(count: number, tone: Tone, details: CellDetails): SortableCel
   return { line: [{ toned: formatCount(count), tone, ...details }], key: count };
 }
 
-function nodesCell({ squares, nodes, context }: ClusterFigures): SortableCell {
+function nodesCell(model: FleetModel, { entry, nodes, context }: ClusterFigures): SortableCell {
   const { freshness, lastKnown } = context;
   // The age of stale data says more than one unknown mark per node.
   if (lastKnown === 'stale') return { line: [{ state: { ...freshness, timedLabel: dataAge } }], key: null };
+  const squares = nodeSquares(model, entry.id);
   if (squares.length === 0) return { line: [{ state: freshness }], key: null };
   const label = nodes === null ? messages.nodesUnknown() : messages.nodesSummary({ ...nodes });
   const count = nodes?.maintenance ?? 0;

@@ -17,7 +17,7 @@ const columns = {
   memory: { title: commonMessages.memory() },
   storage: { title: messages.storage(), hint: messages.storageHint() },
   ceph: { title: messages.ceph(), priority: 3 },
-  backups: { title: messages.backups(), priority: 3 },
+  backups: { title: messages.backups(), hint: messages.backupsHint(), priority: 3 },
   alarms: { title: alarmViewMessages.title() },
 } as const satisfies Record<string, ListColumn>;
 
@@ -75,12 +75,17 @@ export function clusterTable(
       isTitleRequired: id !== 'nodes',
       sort: { order: id === column ? order : null, action: { kind: 'input', name: 'sort', value: id } },
     })),
-    rows: sorted.map(({ id, tone, unfit, cells }) => ({
-      id,
-      ...(isProblemTone(tone) ? { tone } : {}),
-      record: id,
-      unfit,
-      cells: columnIds.map((columnId) => cells[columnId].line),
+    rows: sorted.map((row) => ({
+      id: row.id,
+      ...(isProblemTone(row.tone) ? { tone: row.tone } : {}),
+      record: row.id,
+      // The first screen of a large fleet leaves out most rows, whose cells are not built until they are sent.
+      get unfit() {
+        return row.unfit;
+      },
+      get cells() {
+        return columnIds.map((columnId) => row.cells[columnId].line);
+      },
     })),
   };
 }

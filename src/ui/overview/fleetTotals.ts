@@ -131,6 +131,6 @@ function backupTile(rows: readonly ClusterRow[]): Tile {
       [count('unknown'), messages.backupsUnknownCount],
       [sum('uncovered'), messages.withoutJob],
     );
-    return [value, details.length > 0 ? details : [messages.ofGuests({ count: sum('total') })]];
+    return [value, details.length > 0 ? details : [messages.ofGuests({ count: formatCount(sum('total')) })]];
   });
 }

@@ -58,7 +58,8 @@ export const overviewMessages = defineMessages('overview', {
   storageHint: 'The usage of the fullest storage',
   filteredClusters: 'Clusters ({count} of {total})',
   ceph: 'Ceph',
-  backups: 'Backups',
+  backups: 'Backup jobs',
+  backupsHint: 'Whether the jobs cover all guests and succeed. The Guests page shows which backups exist.',
   noMatch: 'No clusters match the filter.',
 
   healthy: 'Healthy',
@@ -91,7 +92,8 @@ export const overviewMessages = defineMessages('overview', {
   backupTooOld: 'Too old',
   noJobCount: '{count} not covered',
   noJobHint: '{count} {count:guest is|guests are} not in any enabled backup job.',
-  backupsOk: 'Every guest is in a backup job, and all jobs run as scheduled.',
+  backupsOk:
+    'Every guest is in a backup job, and all jobs run as scheduled. The Guests page shows which backups exist.',
   oldestBackup: 'The oldest of the latest backups is {age} old.',
   backupsUnknown: 'The backup jobs have not been read.',
 });

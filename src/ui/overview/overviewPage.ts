@@ -11,6 +11,7 @@ import type { PageContent, PageController, PageServices } from '../pages/pageCon
 import { parsePageParams } from '../pages/pageParams.ts';
 import { type RankingOptions, Rankings } from '../rankings/rankings.ts';
 import { matchesWords } from '../text/matchesWords.ts';
+import { nodesOf } from './clusterFigures.ts';
 import { type ClusterRow, guestInputs } from './clusterRow.ts';
 import { ClusterRowCache } from './clusterRowCache.ts';
 import { type ClusterOrder, clusterTable, columnIds, defaultOrder, nextOrder } from './clusterTable.ts';
@@ -85,8 +86,12 @@ class OverviewPage extends BasePage implements PageController {
     if (model.connections.length === 0)
       return { ...head, state: '', buttons: [], summary: '', blocks: [welcomeSection()] };
     const rows = this.#rows.rows();
-    const shown = rows.filter(({ name, nodeNames, entry }) =>
-      matchesWords(this.#filter, () => [name, entry.record.name, ...nodeNames]),
+    const shown = rows.filter(({ id, name, entry }) =>
+      matchesWords(this.#filter, () => [
+        name,
+        entry.record.name,
+        ...nodesOf(model, id).map((node) => node.name),
+      ]),
     );
     const entries = shown.map(({ entry }) => entry);
     const alarms = model.alarms.all();

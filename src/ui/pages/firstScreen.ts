@@ -1,8 +1,8 @@
 import type { Block, ListBlock } from '../../contract/page.ts';
 import type { ContentBlock } from './pageController.ts';
 
-/** The number of one-line rows that fill a tall window. */
-export const firstScreenRows = 28;
+/** The number of one-line rows that fill a laptop's window. */
+export const firstScreenRows = 20;
 
 function isLongList(block: Block | ContentBlock): block is ListBlock {
   return block.kind === 'list' && block.isDense === true && block.rows.length > firstScreenRows;
