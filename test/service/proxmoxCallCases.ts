@@ -6,7 +6,7 @@ import type { OperateStep } from '../../src/contract/operate/operateRoutes.ts';
 import { disksOf } from '../../src/simulator/world/guestDisks.ts';
 import type { GuestSpec } from '../../src/simulator/world/guestSpec.ts';
 import type { SimCluster, SimGuest } from '../../src/simulator/world/model.ts';
-import { putGuest } from '../support/putGuest.ts';
+import { putBackup, putGuest } from '../support/putGuest.ts';
 import { until } from './harness.ts';
 import type { IntentService, Person } from './intentHarness.ts';
 
@@ -207,20 +207,20 @@ export function guestCallCases(service: ServiceClient): Readonly<Record<string, 
   /** Returns a case for an action that is requested and approved first. */
   const guarded = (
     type: 'qemu' | 'lxc',
-    request: object,
+    request: (vmid: number) => object,
     spec: Partial<GuestSpec>,
     actualState: CallCase['actualState'],
     addTo: (vmid: number) => void = () => undefined,
   ): CallCase => {
     const requests = new Map<number, ChangeRequest>();
-    const target = (vmid: number) => ({ vmid, node: from, kind: type, ...request });
     return {
       by: 'task',
       async prepare(vmid) {
         put({ vmid, type, status: 'stopped', ...spec });
         addTo(vmid);
-        if ('action' in request) knownState(vmid).config.set('cores', '7');
-        requests.set(vmid, await approvedRequest(service, target(vmid)));
+        const target = { vmid, node: from, kind: type, ...request(vmid) };
+        if ('action' in target) knownState(vmid).config.set('cores', '7');
+        requests.set(vmid, await approvedRequest(service, target));
       },
       changeRequest: (vmid) => requests.get(vmid) ?? assert.fail(`guest ${vmid} was not prepared`),
       actualState,
@@ -248,7 +248,31 @@ export function guestCallCases(service: ServiceClient): Readonly<Record<string, 
     if (lock !== null) return 'between';
     return config.get('cores') === '7' ? 'before' : 'wanted';
   };
-  const rollback = { action: 'rollback', snapshot: 'then' };
+  const destroy = () => ({});
+  const rollback = () => ({ action: 'rollback', snapshot: 'then' });
+  const overwrite = (vmid: number) => ({ action: 'restore', backup: putBackup(cluster, vmid) });
+  /** A restore that fails leaves an unlocked VM without disks. */
+  const lacksDisks = (vmid: number): boolean => {
+    const guest = world(vmid);
+    return (
+      guest !== undefined && (disksOf(guest.type, guest.config).length === 0 || isGone(vmid) === 'between')
+    );
+  };
+  const overwriteState = (vmid: number): ActualState =>
+    world(vmid) === undefined || lacksDisks(vmid) ? 'between' : rollbackState(vmid);
+  const restoredCopy = (type: 'qemu' | 'lxc'): CallCase => {
+    const backups = new Map<number, string>();
+    return {
+      by: 'task',
+      prepare(vmid) {
+        put({ vmid: vmid + 10_000, type, status: 'stopped' });
+        backups.set(vmid, putBackup(cluster, vmid + 10_000));
+      },
+      changeRequest: (vmid) =>
+        runOf(service, [{ verb: 'restore', vmid, node: from, options: { backup: backups.get(vmid) } }]),
+      actualState: (vmid) => (lacksDisks(vmid) ? 'between' : creationState(vmid)),
+    };
+  };
   const withSnapshot = {
     storage: 'local-zfs',
     snapshots: [{ name: 'then', description: '', hoursAgo: 1 }],
@@ -327,13 +351,17 @@ export function guestCallCases(service: ServiceClient): Readonly<Record<string, 
     'changing a running container': changed('lxc', 'running'),
     'resizing a VM disk': larger('qemu', 'scsi0'),
     'resizing a container volume': larger('lxc', 'rootfs'),
-    'destroying a VM': { ...guarded('qemu', {}, {}, isGone, addDisk), removesDisks: true },
+    'destroying a VM': { ...guarded('qemu', destroy, {}, isGone, addDisk), removesDisks: true },
     'destroying a container': {
-      ...guarded('lxc', {}, {}, isGone, addDisk),
+      ...guarded('lxc', destroy, {}, isGone, addDisk),
       removesDisks: true,
     },
     'rolling a VM back': guarded('qemu', rollback, withSnapshot, rollbackState),
     'rolling a container back': guarded('lxc', rollback, withSnapshot, rollbackState),
+    'restoring a VM to a new VMID': restoredCopy('qemu'),
+    'restoring a container to a new VMID': restoredCopy('lxc'),
+    'restoring over a VM': guarded('qemu', overwrite, {}, overwriteState),
+    'restoring over a container': guarded('lxc', overwrite, {}, overwriteState),
     ...machine,
     ...operations('lxc'),
     ...haCallCases(service, put),

@@ -255,7 +255,7 @@ describe('an aggregator that is killed at random moments and restarted', () => {
       const drain = drained.map((label): [string, CallCase] => [label, sent[label] as CallCase]);
       const single = random.pick(Object.entries(sent));
       const guarded = random.pick(
-        Object.entries(sent).filter(([label]) => /^(?:destroying|rolling)/.test(label)),
+        Object.entries(sent).filter(([label]) => /^(?:destroying|rolling|restoring over)/.test(label)),
       );
       const kind = seed % 4;
       const { name, changeRequest, parts, maxTasks } = await (kind === 0
