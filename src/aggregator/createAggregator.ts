@@ -52,6 +52,7 @@ import { type AnyRoute, RouteRegistrar } from './serve/routeRegistrar.ts';
 import { registerSettingsRoutes } from './serve/settingsRoutes.ts';
 import { registerOffMarkRoutes, registerSilenceRoutes } from './serve/silenceRoutes.ts';
 import { FleetViews } from './serve/stream/fleetViews.ts';
+import { OpenResponses } from './serve/stream/openResponses.ts';
 import { RunEventStreams } from './serve/stream/runEventStreams.ts';
 import type { StreamLimits } from './serve/stream/streamHub.ts';
 import { createTaskActorLookup } from './serve/taskActors.ts';
@@ -167,10 +168,13 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
       : new RunEventStreams({ intent: writeServices.intent, clock, logger, maxStreams: maxRunStreams });
   const storeHealth = writeServices === null ? null : new StoreHealth(writeServices.store, clock);
   let hostPolicy: HostPolicy = { hosts: options.allowedHosts, publicOrigin: options.publicOrigin ?? null };
+  const responses = new OpenResponses();
   const revocations = keys.onDidRevoke((keyId) => {
     views.endStreamsOfKey(keyId);
     runStreams?.endStreamsOfKey(keyId);
     writeServices?.consoles.endConsolesOfKey(keyId);
+    // Last, because the streams above can end in an orderly way.
+    responses.abortResponsesOfKey(keyId);
   });
 
   const app = Fastify({
@@ -199,6 +203,7 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
       presentedKey(request.headers, request.routeOptions.config.acceptsBearerToken),
       request.method !== 'GET',
     );
+    responses.add(reply.raw, request.identity.id);
     const { permission, scope } = request.routeOptions.config;
     if (permission != null && !request.identity.permissions.includes(permission))
       throw permissionMissing(permission);

@@ -23,11 +23,12 @@ describe("the stages of the NetBox plugin's sync job", () => {
   let fixture: PluginFixture;
   let netbox: NetBoxUnderTest;
   let plugin: PluginCalls;
+  let admin: PluginCalls;
 
   beforeEach(async () => {
     fixture = await PluginFixture.start();
     netbox = await startStandIn();
-    ({ plugin } = await fixture.open(['lab'], { netboxPlugin }));
+    ({ plugin, admin } = await fixture.open(['lab'], { netboxPlugin }));
     await plugin.call('POST', '/netbox/endpoint', pushedNetBox(netbox.url, netbox.token));
     await plugin.call('POST', '/proxmox/endpoints', fixture.endpoint('lab', 4));
   });
@@ -68,6 +69,21 @@ describe("the stages of the NetBox plugin's sync job", () => {
     const before = writes();
     await runJob();
     assert.equal(writes(), before);
+  });
+
+  it('are aborted when their key is revoked', async () => {
+    const created = await admin.call('POST', '/auth/keys', {
+      actor: 'job',
+      permissions: ['view', 'netbox_plugin'],
+    });
+    const { id, raw_key: key } = created.body as { id: string; raw_key: string };
+    plugin.key = key;
+    fixture.simulator.faults.get('lab')?.set({ kind: 'hang' });
+    const response = await plugin.openStage(stagePaths.devices, { proxmox_endpoint_ids: '4' });
+    assert.equal(response.status, 200);
+    const aborted = assert.rejects(response.text(), TypeError);
+    assert.equal((await admin.call('DELETE', `/auth/keys/${id}`)).status, 204);
+    await aborted;
   });
 
   it('write later changes, except for fields that an overwrite flag protects', async () => {

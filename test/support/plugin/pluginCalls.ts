@@ -102,16 +102,21 @@ export class PluginCalls {
     return { status: response.status, body: text === '' ? null : JSON.parse(text) };
   }
 
+  /** Starts a stage, and resolves as soon as its stream is open. */
+  openStage(path: string, query: Readonly<Record<string, string>>): Promise<Response> {
+    const parameters = new URLSearchParams({ ...stageQuery, ...query });
+    return fetch(`${this.#url}${path}/stream?${parameters}`, {
+      redirect: 'manual',
+      headers: { 'X-Proxbox-API-Key': this.key },
+    });
+  }
+
   /**
    * Runs a stage as a job does: events are an `event:` and one `data:` line, whatever else stands between them is lost, and the last
    * `complete` alone decides.
    */
   async stage(path: string, query: Readonly<Record<string, string>> = {}): Promise<StageEnd> {
-    const parameters = new URLSearchParams({ ...stageQuery, ...query });
-    const response = await fetch(`${this.#url}${path}/stream?${parameters}`, {
-      redirect: 'manual',
-      headers: { 'X-Proxbox-API-Key': this.key },
-    });
+    const response = await this.openStage(path, query);
     const text = await response.text();
     if (response.status !== 200) return { status: response.status, ok: false, message: text, warnings: [] };
     assert.match(response.headers.get('content-type') ?? '', /^text\/event-stream/);

@@ -1,0 +1,22 @@
+import type { ServerResponse } from 'node:http';
+
+/** Tracks the unfinished responses of each key, so that no stream or export outlives its key. */
+export class OpenResponses {
+  readonly #keyIds = new Map<ServerResponse, string>();
+
+  /** Tracks a response until it is closed. */
+  add(response: ServerResponse, keyId: string): void {
+    if (response.destroyed) return;
+    this.#keyIds.set(response, keyId);
+    response.once('close', () => this.#keyIds.delete(response));
+  }
+
+  /**
+   * Aborts the responses that a key is receiving, which also stops the work behind them. A response that has not started
+   * is left alone, because it may confirm the revocation itself.
+   */
+  abortResponsesOfKey(keyId: string): void {
+    for (const [response, owner] of this.#keyIds)
+      if (owner === keyId && response.headersSent && !response.writableEnded) response.destroy();
+  }
+}
