@@ -167,6 +167,7 @@ describe('the Overview', () => {
       messages.valueUnknown(),
       messages.valueUnknown(),
     ]);
+    assert.deepEqual(view.tile(messages.clusters()), ['4', messages.unknownCount({ count: 1 })]);
   });
 
   it('calls backups OK only if every guest is covered and all jobs were read', () => {
