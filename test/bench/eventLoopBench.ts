@@ -11,6 +11,7 @@ import { openGuestsPage } from '../../src/ui/guestTable/guestsPage.ts';
 import { openOverviewPage } from '../../src/ui/overview/overviewPage.ts';
 import type { OpenPage } from '../../src/ui/pages/pageController.ts';
 import { PageDiffer } from '../../src/ui/pages/pageDiffer.ts';
+import { followPage } from '../../src/ui/pages/pageUpdates.ts';
 import { paletteContext } from '../../src/ui/palette/paletteContext.ts';
 import { summarizeQuorum } from '../../src/ui/quorum/quorumSummary.ts';
 import { createFleetTree } from '../../src/ui/tree/fleetTree.ts';
@@ -44,7 +45,7 @@ function showPage(open: OpenPage, pageKey: string, model: FleetModel, disposable
   if (page === null) throw new Error(`The page key ${pageKey} is invalid.`);
   const differ = new PageDiffer();
   const send = (): unknown => JSON.stringify(differ.next(page.about, page.build(Date.now()), Date.now()));
-  disposables.add(page).onDidChange(send);
+  disposables.add(followPage(disposables.add(page), model.background, send));
   page.setVisible?.(true);
   send();
 }

@@ -224,5 +224,5 @@ function guestsOn(
     if (source.guest(id) !== undefined) continue;
     down.push({ id, ...resourceNames(resource), isManaged: true });
   }
-  return { down: down.sort(byVmid), unknown };
+  return { down, unknown };
 }

@@ -30,6 +30,10 @@ const tickMs = 5_000;
  */
 const offsetToleranceMs = 1_000;
 
+/** With more clusters, their alarms are evaluated over several turns of the event loop before views are notified. */
+const maxClustersAtOnce = 20;
+const alarmTurnMs = 25;
+
 /** The records of all connections with their health, alarms and background results. Every view reads from this model. */
 export class FleetModel extends EvaluatedRecords implements Disposable {
   readonly #events: ChangeEvents;
@@ -48,7 +52,7 @@ export class FleetModel extends EvaluatedRecords implements Disposable {
   /** @param backgroundBudget limits predictions and checks. Default: no limit. */
   constructor(clock: Clock, backgroundBudget: TimeBudget | null = null) {
     super(clock);
-    this.#events = new ChangeEvents(clock);
+    this.#events = new ChangeEvents(clock, () => this.#prepareAlarms());
     this.background = new BackgroundQueue(clock, backgroundBudget);
     this.alarms = new AlarmRegistry(this, clock);
     this.#events.immediate((change) => this.alarms.invalidate(change));
@@ -168,6 +172,19 @@ export class FleetModel extends EvaluatedRecords implements Disposable {
     });
     if (this.errors.firstOf(clusterId) !== before) this.#publishChanged([clusterId]);
     return hasSucceeded === true;
+  }
+
+  /** Evaluates the outdated alarms of a large fleet for one turn, and returns whether all are current. */
+  #prepareAlarms(): boolean {
+    const ids = this.clusterIds();
+    const endMs = this.clock.monotonicMs() + alarmTurnMs;
+    return (
+      ids.length <= maxClustersAtOnce ||
+      ids.every((id) => {
+        this.alarms.forCluster(id);
+        return this.clock.monotonicMs() < endMs;
+      })
+    );
   }
 
   /** Reports records as changed after a background result for them was stored. */

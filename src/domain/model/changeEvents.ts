@@ -10,21 +10,28 @@ const largeBatchSize = 1_000;
 /** The delay of such a batch. A timer that is already due would run in the same turn as the code that set it. */
 const largeBatchDelayMs = 3;
 
+/** How many turns of the event loop a batch waits at most for its preparation. */
+const maxPreparationTurns = 20;
+
 /** Emits model changes both immediately and in batches. */
 export class ChangeEvents implements Disposable {
   readonly #clock: Clock;
+  readonly #prepare: () => boolean;
   readonly #immediate = new Emitter<ModelChange>();
   readonly #batched = new Emitter<ModelChange>();
   #pending: MutableChange | null = null;
   #batchTimer: Disposable | null = null;
+  #preparationTurns = 0;
 
   /** Fires synchronously, for listeners that must not miss a transition. */
   readonly immediate: Event<ModelChange> = this.#immediate.event;
   /** Fires at most once per 250 ms, unless thousands of records change together. */
   readonly batched: Event<ModelChange> = this.#batched.event;
 
-  constructor(clock: Clock) {
+  /** @param prepare does a part of the work that all listeners of a batch need, and returns whether it is complete. */
+  constructor(clock: Clock, prepare: () => boolean) {
     this.#clock = clock;
+    this.#prepare = prepare;
   }
 
   /** Emits a change, unless it is empty. */
@@ -40,7 +47,7 @@ export class ChangeEvents implements Disposable {
     if (isLargeBatch) this.#batchTimer?.dispose();
     if (isLargeBatch || this.#batchTimer === null)
       this.#batchTimer = this.#clock.setTimeout(
-        () => this.flush(),
+        () => this.#flushWhenPrepared(),
         isLargeBatch ? largeBatchDelayMs : batchMs,
       );
   }
@@ -57,6 +64,13 @@ export class ChangeEvents implements Disposable {
     const pending = this.#pending;
     this.#pending = null;
     this.#batchTimer = null;
+    this.#preparationTurns = 0;
     if (pending !== null) this.#batched.fire(pending);
+  }
+
+  #flushWhenPrepared(): void {
+    this.#preparationTurns += 1;
+    if (this.#preparationTurns > maxPreparationTurns || this.#prepare()) this.flush();
+    else this.#batchTimer = this.#clock.setTimeout(() => this.#flushWhenPrepared(), largeBatchDelayMs);
   }
 }

@@ -7,6 +7,7 @@ import { pageToHostSchema } from '../../contract/page.ts';
 import type { PageAction } from '../../contract/panels.ts';
 import type { PageController } from '../../ui/pages/pageController.ts';
 import { PageDiffer } from '../../ui/pages/pageDiffer.ts';
+import { followPage } from '../../ui/pages/pageUpdates.ts';
 import { runPageAction } from '../commands/pageAction.ts';
 import { showError } from '../dialogs.ts';
 import { extensionMessages } from '../extensionMessages.ts';
@@ -53,7 +54,7 @@ export class PagePanel implements Disposable {
       dataLease.set(panel.visible);
       page.setVisible?.(panel.visible);
     };
-    disposables.add(page.onDidChange(() => this.#send()));
+    disposables.add(followPage(page, services.model.background, () => this.#send()));
     disposables.add(panel.onDidChangeViewState(updateVisibility));
     disposables.add(panel.webview.onDidReceiveMessage((message: unknown) => this.#receive(message)));
     disposables.add(panel.onDidDispose(() => disposables.dispose()));

@@ -1,5 +1,5 @@
 import type { Clock } from '../../base/clock.ts';
-import { ratioOf } from '../../domain/fleet/clusterCapacity.ts';
+import { clusterCapacity, ratioOf } from '../../domain/fleet/clusterCapacity.ts';
 import type { FleetModel, ModelChange } from '../../domain/fleet/fleetModel.ts';
 import { clusterFigures } from './clusterFigures.ts';
 import { type ClusterRow, clusterRow } from './clusterRow.ts';
@@ -47,8 +47,11 @@ export class ClusterRowCache {
 
   /** Appends the current CPU usage of each cluster to its sparkline. */
   sampleCpu(): void {
+    const model = this.#model;
     this.#cpuHistory = new Map(
-      this.rows().map(({ id, cpu }) => {
+      model.clusters().map(({ id, record }) => {
+        const isCurrent = model.lastKnown(id) === null && record.sections.resources.state === 'read';
+        const cpu = isCurrent ? clusterCapacity(model, id).cpu : null;
         const ratio = cpu === null ? null : ratioOf(cpu);
         const sample = ratio === null ? null : Math.round(ratio * 100) / 100;
         return [id, [...(this.#cpuHistory.get(id) ?? []), sample].slice(-maxCpuSamples)];
