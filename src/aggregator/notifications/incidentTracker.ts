@@ -118,8 +118,8 @@ export class IncidentTracker {
     const isWanted = isAtLeast(alarm.severity, minSeverity);
     if (incident === undefined) return isWanted ? 'started' : null;
     const { severity, vmids } = incident.baseline;
-    const known = new Set(vmids);
     const countsGuests = worsensWithGuests(alarm);
+    const known = new Set(countsGuests ? vmids : []);
     const hasNewGuests = countsGuests && alarm.guests.some(({ vmid }) => !known.has(vmid));
     if (isWanted && (!isAtLeast(severity, alarm.severity) || hasNewGuests)) return 'worsened';
     if (isWanted && incident.wasAcknowledged) return 'reminder';

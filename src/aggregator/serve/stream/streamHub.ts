@@ -78,8 +78,8 @@ export class StreamHub implements Disposable {
   readonly #parts = new Map<string, { readonly records: FleetRecords; readonly frames: SharedFrames }>();
   /** The last serialized alarm update, shared between clients. */
   #alarmFrame: { readonly update: AlarmUpdate; readonly seq: number; readonly frame: Buffer } | null = null;
-  /** When the last stream closed or the hub was created, on the monotonic clock. */
-  #lastClientMs: number;
+  /** When the last stream closed, on the monotonic clock. Before the first one, no client can resume. */
+  #lastClientMs = Number.NEGATIVE_INFINITY;
   #position: { epoch: string; seq: number } | null = null;
 
   constructor(options: StreamHubOptions) {
@@ -88,7 +88,6 @@ export class StreamHub implements Disposable {
     this.#clock = options.clock;
     this.#logger = options.logger;
     this.#limits = { ...defaultStreamLimits, ...options.limits };
-    this.#lastClientMs = options.clock.monotonicMs();
     this.#ring = new DeltaRing(this.#limits);
     this.#disposables.add(options.collector.onDidChange((delta) => this.#onDelta(delta)));
     if (options.alarms !== undefined)

@@ -51,6 +51,16 @@ describe('GET /fleet/stream', () => {
     while (server.collector.watchers !== count) await new Promise((resolve) => setImmediate(resolve));
   }
 
+  /** Starts a server whose only client has just disconnected. */
+  async function listenAfterDisconnect(streamLimits: Partial<StreamLimits> = {}): ReturnType<typeof listen> {
+    const listening = await listen(streamLimits);
+    const reader = await listening.open();
+    await reader.received(1);
+    reader.close();
+    await untilWatchers(listening.server, 0);
+    return listening;
+  }
+
   it('sends the last known snapshot immediately, then each delta, with IDs', async () => {
     const { server, open } = await listen();
     const reader = await open();
@@ -147,7 +157,8 @@ describe('GET /fleet/stream', () => {
   });
 
   it('resumes with the missed deltas, followed by a heartbeat', async () => {
-    const { server, open } = await listen();
+    const { server, open } = await listenAfterDisconnect();
+    const { snapshots } = server.collector;
     for (const id of ['1', '2', '3']) server.collector.change(id);
     const reader = await open({ 'last-event-id': 'run-1.1' });
     const events = await reader.received(3);
@@ -159,7 +170,7 @@ describe('GET /fleet/stream', () => {
         ['run-1.3', 'heartbeat'],
       ],
     );
-    assert.equal(server.collector.snapshots, 0);
+    assert.equal(server.collector.snapshots, snapshots);
     server.collector.change('4');
     assert.equal((await reader.received(4))[3]?.id, 'run-1.4');
   });
@@ -181,7 +192,7 @@ describe('GET /fleet/stream', () => {
     ['that is not an id', 'nonsense'],
   ] as const) {
     it(`starts over with a snapshot for a position ${why}`, async () => {
-      const { server, open } = await listen({ maxCount: 2 });
+      const { server, open } = await listenAfterDisconnect({ maxCount: 2 });
       for (const id of ['1', '2', '3']) server.collector.change(id);
       const reader = await open({ 'last-event-id': lastEventId });
       const [first] = await reader.received(1);
@@ -190,8 +201,15 @@ describe('GET /fleet/stream', () => {
   }
 
   it('keeps no deltas once no client has been connected for a minute', async () => {
-    const { server, open } = await listen();
+    const { server, open } = await listenAfterDisconnect();
     await server.clock.advance(61_000);
+    for (const id of ['1', '2']) server.collector.change(id);
+    const [first] = await (await open({ 'last-event-id': 'run-1.1' })).received(1);
+    assert.deepEqual([first?.id, first?.event], ['run-1.2', 'snapshot']);
+  });
+
+  it('keeps no deltas before the first client has connected', async () => {
+    const { server, open } = await listen();
     for (const id of ['1', '2']) server.collector.change(id);
     const [first] = await (await open({ 'last-event-id': 'run-1.1' })).received(1);
     assert.deepEqual([first?.id, first?.event], ['run-1.2', 'snapshot']);
