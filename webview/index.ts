@@ -8,6 +8,7 @@ import { listen, send } from './host.ts';
 import { skipLink } from './links.ts';
 import { renderTabs, renderTitleBar } from './pageHead.ts';
 import { rowContext } from './rowContext.ts';
+import { toneIcon } from './stateBadge.ts';
 import { renderTiles } from './tiles.ts';
 import { setHostClock, startTicking } from './timers.ts';
 import { registerControls } from './toolkit.ts';
@@ -105,6 +106,10 @@ function renderHead(head: PageHead): TemplateResult {
     ${renderTabs(head)}`;
 }
 
+draw(
+  'blocks',
+  html`<p class="placeholder">${toneIcon('loading', 'unknown')} ${webviewMessages.loading()}</p>`,
+);
 focusFilterOnSlash();
 startTicking((text) => announce('marks', text));
 listen(show);

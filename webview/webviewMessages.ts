@@ -2,6 +2,7 @@ import { defineMessages } from '../src/base/messageCatalog.ts';
 
 /** Texts that the webview adds to the content of a page. */
 export const webviewMessages = defineMessages('webview', {
+  loading: 'Loading…',
   skipToContent: 'Skip to content',
   renderFailed:
     'This page could not display the latest data and is out of date. Close and reopen it. See the Proxbox log for details.',

@@ -153,6 +153,25 @@ describe('the Guests page', () => {
     assert.equal(await shown.page.evaluate(isFilled), true);
   });
 
+  it('hides the table while nothing matches, and shows only the new matches afterward', async () => {
+    const filter = async (value: string): Promise<void> => {
+      await controller.handle({ kind: 'input', name: 'guests.filter', value });
+      await exchange();
+    };
+    const visibleIds = () =>
+      shown.page.evaluate(
+        '[...document.querySelectorAll("tr[data-id]")].filter((row) => row.checkVisibility()).map((row) => row.dataset.id)',
+      );
+    await filter('tag:none');
+    assert.deepEqual(await visibleIds(), []);
+    await shown.page.getByText(messages.noMatches()).waitFor();
+    await shown.page.evaluate('document.querySelector("table").focus()');
+    assert.equal(await shown.page.evaluate('document.activeElement.matches("table")'), false);
+    await assertLayoutAndAccessibility(shown, 'guests-without-matches', 'dark');
+    await filter('prod :387');
+    assert.deepEqual(await visibleIds(), ['guest:c.prod/387']);
+  });
+
   it('combines a preset with the filter', async () => {
     const name = messages.presetMinimumCount({ label: messages.presetNoBackup(), count: 2 });
     await shown.page.getByRole('button', { name, exact: true }).click();

@@ -1,4 +1,4 @@
-import { html, nothing, type TemplateResult } from 'lit';
+import { html, noChange, nothing, type TemplateResult } from 'lit';
 import { live } from 'lit/directives/live.js';
 import { repeat } from 'lit/directives/repeat.js';
 import type { GridColumn, GridInput } from '../../src/contract/grid.ts';
@@ -26,7 +26,7 @@ export function gridTemplate(grid: GridBlock, { active, rowPx, send }: GridState
   const activeRow = rows[active - firstRow];
   const widthEm = columns.reduce((sum, column) => sum + column.widthEm, checkboxEm);
   // The content security policy forbids style attributes, but allows setting the property.
-  return html`<div class="grid-scroller" ?hidden=${rowCount === 0}>
+  return html`<div class="grid-scroller${rowCount === 0 ? ' without-matches' : ''}">
       <table role="grid" tabindex="0" aria-label=${caption} aria-description=${webviewMessages.gridKeys()}
         aria-multiselectable="true" aria-rowcount=${rowCount + 1} .style=${`min-width:${widthEm}em;--pinned-left:${checkboxEm + (columns[0]?.widthEm ?? 0)}em`}
         aria-activedescendant=${activeRow === undefined ? nothing : `${name}-row-${active}`}
@@ -38,11 +38,7 @@ export function gridTemplate(grid: GridBlock, { active, rowPx, send }: GridState
             @change=${() => send('selectAll', String(selectedCount === 0))}></td>
           ${columns.map((column, index) => headerCell(column, index, send))}
         </tr></thead>
-        <tbody>${spacer(firstRow * rowPx, columns.length + 1)}${repeat(
-          rows,
-          (_row, offset) => firstRow + offset,
-          (row, offset) => gridRow(grid, row, firstRow + offset, active),
-        )}${spacer((rowCount - firstRow - rows.length) * rowPx, columns.length + 1)}</tbody>
+        <tbody>${spacer(firstRow * rowPx, columns.length + 1)}${gridRows(grid, active)}${spacer((rowCount - firstRow - rows.length) * rowPx, columns.length + 1)}</tbody>
       </table>
     </div>
     <div class="grid-notes">
@@ -58,6 +54,17 @@ function headerCell(column: GridColumn, index: number, send: GridState['send']):
     type="button" class="sort" tabindex=${index === 0 ? 0 : -1} @click=${() => send('sort', id)}>${title}${
       order === null ? nothing : html`<span class="codicon codicon-${arrow}" aria-hidden="true"></span>`
     }</button></th>`;
+}
+
+/** Keeps the previous rows while nothing matches, as happens during typing, because creating rows is slow. */
+function gridRows(grid: GridBlock, active: number): unknown {
+  const { rows, firstRow, rowCount } = grid;
+  if (rowCount === 0) return noChange;
+  return repeat(
+    rows,
+    (_row, offset) => firstRow + offset,
+    (row, offset) => gridRow(grid, row, firstRow + offset, active),
+  );
 }
 
 function gridRow({ name, columns }: GridBlock, row: GridRow, index: number, active: number): TemplateResult {
