@@ -3,42 +3,20 @@ import { systemClock } from '../../src/base/clock.ts';
 import { DisposableStore } from '../../src/base/lifecycle.ts';
 import { meSchema } from '../../src/contract/intent/identity.ts';
 import type { FleetModel } from '../../src/domain/fleet/fleetModel.ts';
-import { FindingsMonitor } from '../../src/domain/prediction/findingsMonitor.ts';
-import { precomputeExpectedGuests } from '../../src/domain/prediction/precomputeExpectedGuests.ts';
-import { PredictionMonitor } from '../../src/domain/prediction/predictionMonitor.ts';
 import { openAlarmsPage } from '../../src/ui/alarms/alarmsPage.ts';
 import { openGuestsPage } from '../../src/ui/guestTable/guestsPage.ts';
 import { openOverviewPage } from '../../src/ui/overview/overviewPage.ts';
 import type { OpenPage } from '../../src/ui/pages/pageController.ts';
 import { PageDiffer } from '../../src/ui/pages/pageDiffer.ts';
 import { followPage } from '../../src/ui/pages/pageUpdates.ts';
-import { paletteContext } from '../../src/ui/palette/paletteContext.ts';
-import { summarizeQuorum } from '../../src/ui/quorum/quorumSummary.ts';
-import { createFleetTree } from '../../src/ui/tree/fleetTree.ts';
 import { buildError, buildOfflineNode } from '../support/fleetBuilders.ts';
 import { watchEventLoop } from './eventLoopWatch.ts';
 import type { Figure } from './figure.ts';
 import { createLargeFleet } from './largeFleet.ts';
+import { startViews } from './startViews.ts';
 
 /** How long the event loop is watched after each event, which covers the work that the event has deferred. */
 const settleMs = 5_000;
-
-/** Starts what runs in every window: the tree, the status bar, the Command Palette's context and the predictions. */
-function startViews(model: FleetModel, disposables: DisposableStore): void {
-  const tree = disposables.add(createFleetTree(model, systemClock));
-  const drawTree = (): void => {
-    for (const id of tree.children(null)) tree.row(id);
-  };
-  tree.onDidChange(drawTree);
-  model.onDidChange(() => {
-    summarizeQuorum(model, Date.now());
-    paletteContext(model, Date.now());
-  });
-  disposables.add(precomputeExpectedGuests(model, systemClock));
-  disposables.add(new PredictionMonitor(model, systemClock));
-  disposables.add(new FindingsMonitor(model, systemClock, () => 60_000));
-  drawTree();
-}
 
 function showPage(open: OpenPage, pageKey: string, model: FleetModel, disposables: DisposableStore): void {
   const page = open(pageKey, { model, clock: systemClock, run: async () => {}, copy: async () => {} });
@@ -80,7 +58,7 @@ export async function measureEventLoop(): Promise<Figure[]> {
     'reconnecting to it': () => connection.setState(live),
   };
   try {
-    startViews(model, disposables);
+    startViews(model, systemClock, disposables);
     await pause(3 * settleMs);
     const figures: Figure[] = [];
     for (const [name, run] of Object.entries(events)) {

@@ -1,3 +1,5 @@
+import { setTimeout as pause } from 'node:timers/promises';
+import { DisposableStore } from '../../src/base/lifecycle.ts';
 import { openOverviewPage } from '../../src/ui/overview/overviewPage.ts';
 import { PageDiffer } from '../../src/ui/pages/pageDiffer.ts';
 import { joinFleets } from '../support/fleetBuilders.ts';
@@ -5,6 +7,7 @@ import { buildSite } from '../support/overviewFleet.ts';
 import { openModel } from '../unit/ui/support.ts';
 import { openPage } from '../webview/support/pageHarness.ts';
 import type { Figure } from './figure.ts';
+import { startViews } from './startViews.ts';
 
 /** A script that renders `window.update`, and resolves to the milliseconds until the frame with its rows is laid out. */
 const rendering = `new Promise((resolve) => {
@@ -22,10 +25,12 @@ export async function measureOverview(): Promise<Figure[]> {
     buildSite(`site-${index}`, { nodeCount: 8, guestCount: 1_000, hasOfflineNode: index < 3 }),
   );
   const { model, clock } = openModel({ c0: joinFleets(...sites) });
-  // The status bar has evaluated the alarms before any page opens.
-  model.alarms.all();
+  const disposables = new DisposableStore();
+  startViews(model, clock, disposables);
   const shown = await openPage(1090);
   try {
+    // Lets the browser finish starting, which an editor has done long before.
+    await pause(1_000);
     const start = performance.now();
     const page = openOverviewPage('', {
       model,
@@ -51,6 +56,7 @@ export async function measureOverview(): Promise<Figure[]> {
     ];
   } finally {
     await shown.close();
+    disposables.dispose();
     model.dispose();
   }
 }
