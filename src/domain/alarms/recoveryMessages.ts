@@ -8,8 +8,9 @@ export const recoveryMessages = defineMessages('recovery', {
   starting: '{count} {count:guest is|guests are} starting on {count:another node|other nodes}.',
   calculating: 'Predicting the recovery of {count} HA {count:guest|guests}.',
   willRestart: 'HA will restart {count} {count:guest|guests} ({names}) on {count:another node|other nodes}.',
-  willRestartAt: 'HA will restart {count} {count:guest|guests} ({names}) at about {time}.',
-  restartOverdue: 'HA was expected to restart {count} {count:guest|guests} ({names}) at {time}.',
+  willRestartAt: 'At about {time}, HA will restart {count} {count:guest|guests} ({names}).',
+  restartOverdue:
+    'The HA restart of {count} {count:guest|guests} ({names}) was due at {time} and is pending.',
   storageMayPrevent: 'A problem with storage {storages} may prevent this.',
   notRecoverable: '{name} will not be recovered. {reason}',
   uncertain: '{name} might not be recovered. {reason}',

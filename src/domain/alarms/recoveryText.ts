@@ -27,12 +27,19 @@ export interface RecoveryStatus {
 
 const maxNames = 3;
 
-/** Describes what has happened and what will happen to the guests of an offline node. */
+/**
+ * Describes what has happened and what will happen to the guests of an offline node. The guests that will stay down
+ * come first, because rows and notifications cut off the end of the text.
+ */
 export function describeRecovery(status: RecoveryStatus, nowMs: number): string {
+  const blocked = (status.outcomes ?? []).filter(
+    ({ fate: outcome }) => outcome !== 'recovers' && outcome !== 'stays' && outcome !== 'takenOver',
+  );
   const sentences = [
-    ...describeMovedGuests(status),
-    ...describeHaGuests(status, nowMs),
     ...describeOtherGuests(status),
+    ...describeBlockedGuests(blocked),
+    ...describeMovedGuests(status),
+    ...describeHaGuests(status, blocked, nowMs),
   ];
   return sentences.length === 0 ? messages.noGuests() : sentences.join(' ');
 }
@@ -47,14 +54,15 @@ function describeMovedGuests({ moved: { all, running, starting } }: RecoveryStat
   ];
 }
 
-function describeHaGuests(status: RecoveryStatus, nowMs: number): string[] {
+function describeHaGuests(
+  status: RecoveryStatus,
+  blocked: readonly ResourceOutcome[],
+  nowMs: number,
+): string[] {
   const { outcomes, managed } = status;
   if (managed.size === 0) return [];
   if (outcomes === null) return [messages.calculating({ count: managed.size })];
   const recovering = outcomes.filter(({ fate: outcome }) => outcome === 'recovers');
-  const blocked = outcomes.filter(
-    ({ fate: outcome }) => outcome !== 'recovers' && outcome !== 'stays' && outcome !== 'takenOver',
-  );
   const predicted = new Set([...recovering, ...blocked].map(({ sid }) => sid));
   const skipped = [...managed].flatMap(([sid, { detailedName }]) =>
     predicted.has(sid) ? [] : [detailedName],
@@ -65,7 +73,6 @@ function describeHaGuests(status: RecoveryStatus, nowMs: number): string[] {
       status,
       nowMs,
     ),
-    ...describeBlockedGuests(blocked),
     ...(skipped.length === 0 ? [] : [messages.notStartedByHa({ names: formatNameList(skipped, maxNames) })]),
   ];
 }

@@ -234,8 +234,8 @@ export const incidents: readonly Incident[] = [
     begin: power(false, 'px-04'),
     ...reportedAsOffline('px-04'),
     explanation: inSequence(
-      recovery,
       messagePattern(recoveryMessages.unmanaged, { count, names: /ci-runner-1.*/ }),
+      recovery,
     ),
     end: power(true, 'px-04'),
   },

@@ -41,9 +41,9 @@ describe('offline node alarm', () => {
     assert.equal(
       alarm?.explanation,
       [
-        recoveryMessages.willRestartAt({ count: 1, names: 'web-1', time: formatTime(lostMs + 120_000) }),
-        recoveryMessages.notRecoverable({ name: 'cad-licence', reason: ruleAllowsOnlyPve3 }),
         unmanagedStaysDown,
+        recoveryMessages.notRecoverable({ name: 'cad-licence', reason: ruleAllowsOnlyPve3 }),
+        recoveryMessages.willRestartAt({ count: 1, names: 'web-1', time: formatTime(lostMs + 120_000) }),
         nodeAlarmMessages.noMarginLeft(),
       ].join(' '),
     );
@@ -68,7 +68,7 @@ describe('offline node alarm', () => {
     assert.deepEqual(fixture.headlines(), [offlineHeadline('pve3', 1, 602_000)]);
     assert.equal(
       fixture.alarms()[0]?.explanation,
-      [recoveryMessages.recovered({ count: 2 }), unmanagedStaysDown, nodeAlarmMessages.noMarginLeft()].join(
+      [unmanagedStaysDown, recoveryMessages.recovered({ count: 2 }), nodeAlarmMessages.noMarginLeft()].join(
         ' ',
       ),
     );
@@ -95,9 +95,9 @@ describe('offline node alarm', () => {
       inOrder(
         /^/,
         [
+          unmanagedStaysDown,
           recoveryMessages.recovered({ count: 1 }),
           recoveryMessages.starting({ count: 1 }),
-          unmanagedStaysDown,
         ].join(' '),
       ),
     );
@@ -144,7 +144,7 @@ describe('offline node alarm', () => {
       name: 'cad-licence',
       reason: predictionMessages.disarmedNotRecovered(),
     });
-    assert.ok(alarm?.explanation.startsWith(waiting), alarm?.explanation);
+    assert.ok(alarm?.explanation.startsWith(`${unmanagedStaysDown} ${waiting}`), alarm?.explanation);
     assert.doesNotMatch(alarm?.explanation ?? '', messagePattern(recoveryMessages.willRestartAt));
     fixture.close();
   });

@@ -40,7 +40,7 @@ describe('alarms in the side bar', () => {
     await fixture.change({}, { nodes: lost('pve3'), storages: [full] });
     const before = explanation();
     const restart = messagePattern(recoveryMessages.willRestartAt, { count: 2, names: 'cad-licence, web-1' });
-    assert.match(before, inOrder(restart, unmanagedStaysDown));
+    assert.match(before, inOrder(unmanagedStaysDown, restart));
     await fixture.change({});
     assert.equal(explanation(), before);
     await fixture.change({}, { nodes: [buildNode('pve3')] }, [full.id]);
@@ -59,11 +59,11 @@ describe('alarms in the side bar', () => {
     assert.match(
       explanation(),
       inOrder(
+        unmanagedStaysDown,
         restarts(1),
         recoveryMessages.notStartedByHa({
           names: recoveryMessages.withRequestedState({ name: 'guest-103', state: 'stopped' }),
         }),
-        unmanagedStaysDown,
       ),
     );
   });
@@ -140,7 +140,7 @@ describe('alarms in the side bar', () => {
       ['splitView', quorumAlarmMessages.guestsIsolated({ count: 4 })],
     );
     assert.match(explanation(), messagePattern(quorumAlarmMessages.alsoUnreachable, { nodes: 'pve3' }));
-    assert.match(explanation(), inOrder(resetsOneGuest('pve2'), restarts(3), unmanagedStaysDown));
+    assert.match(explanation(), inOrder(resetsOneGuest('pve2'), unmanagedStaysDown, restarts(3)));
   });
 
   it('lead pages with a partition rather than its offline nodes, even if it is acknowledged', async () => {

@@ -7,8 +7,8 @@ import { openNotificationFixture } from './support.ts';
 
 const minute = 60_000;
 const recoveryPattern = inOrder(
-  messagePattern(recoveryMessages.willRestartAt, { count: 9 }),
   messagePattern(recoveryMessages.unmanaged, { count: 2 }),
+  messagePattern(recoveryMessages.willRestartAt, { count: 9 }),
 );
 
 /** Opens a cluster whose node pve4 can be isolated. The partition and the offline node are reported separately. */
