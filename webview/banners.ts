@@ -42,7 +42,7 @@ export function renderBanner(banner: Banner): TemplateResult {
       : renderButtons(buttons);
   return html`<div class="banner edge-${tone} ${isOneLine === true ? 'one-line' : ''}">
     ${toneIcon(icon, tone)}
-    <p title=${isOneLine === true ? [what, why ?? ''].join('\n').trim() : nothing}><strong>${statement}</strong>
+    <p title=${isOneLine === true ? [what, why, next].filter((part) => part !== null).join('\n') : nothing}><strong>${statement}</strong>
       ${why === null ? nothing : html`<span>${why}</span>`}
       ${next === null ? nothing : html`<span class="next">${next}</span>`}</p>
     <div class="actions">${actions}</div>

@@ -115,7 +115,7 @@ export interface Banner {
   readonly sinceMs: number | null;
   /** `what` with the time since `sinceMs`. Defaults to `defaultTimedText(what)`. */
   readonly timedCondition?: TimedText;
-  /** Keeps the banner on one line, and shows its buttons as links. */
+  /** Keeps the banner on one line, or on a few if it reports a problem, and shows its buttons as links. */
   readonly isOneLine?: boolean;
   /** At the top of a page, only this label is shown, as a badge next to the title. The text becomes its tooltip. */
   readonly badge?: string;

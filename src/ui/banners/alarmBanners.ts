@@ -12,7 +12,7 @@ import { alarmViewMessages } from '../alarms/alarmViewMessages.ts';
 import { bannerMessages } from './bannerMessages.ts';
 
 /**
- * Returns at most one line for the top of a page: the most severe alarm or the all-clear, with a link to the Alarms
+ * Returns at most one banner for the top of a page: the most severe alarm or the all-clear, with a link to the Alarms
  * page.
  *
  * @param clusters one cluster, or all of them.
@@ -54,7 +54,7 @@ export function alarmAnnouncement(model: FleetModel, clusters: readonly ClusterE
 function alarmLine(model: FleetModel, alarms: readonly Alarm[], scope: string): Banner[] {
   const alarm = alarms.find(needsAttention) ?? alarms[0];
   if (alarm === undefined) return [];
-  const { id, icon, sinceMs, explanation, subject } = alarm;
+  const { id, icon, sinceMs, explanation, nextStep, subject } = alarm;
   const withCluster = (headline: string): string =>
     scope === allClusters || subject === null ? headlineWithCluster(model, alarm, headline) : headline;
   return [
@@ -68,6 +68,7 @@ function alarmLine(model: FleetModel, alarms: readonly Alarm[], scope: string): 
         ? {}
         : { timedCondition: timedText((age) => withCluster(headlineWithAge(alarm, age))) }),
       why: explanation,
+      next: needsAttention(alarm) && nextStep !== '' ? nextStep : null,
       sinceMs,
     },
   ];

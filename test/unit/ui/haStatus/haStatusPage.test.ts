@@ -166,7 +166,7 @@ describe('the HA tab', () => {
     assert.equal(banner(model, 'nodeLost')?.sinceMs, builtAtMs - 42_000);
     assert.equal(
       bannerText(banner(model, 'nodeLost')).trim(),
-      `${offlineHeadline('pve2', 1)} ${recoveryMessages.calculating({ count: 1 })}`,
+      `${offlineHeadline('pve2', 1)} ${recoveryMessages.calculating({ count: 1 })} ${stateMessages.checkPowerAndNetwork()}`,
     );
     assert.equal(model.header.announcement, `${offlineHeadline('pve2', 1, { cluster: 'prod' })}.`);
   });
