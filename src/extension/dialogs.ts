@@ -1,5 +1,6 @@
 import * as vscode from 'vscode';
 import { escapeEditorMessage } from '../base/escapeEditorMessage.ts';
+import { extensionMessages } from './extensionMessages.ts';
 
 /*
  * Wrappers for VS Code's notifications, dialogs and input boxes. VS Code renders links and icons in these texts,
@@ -90,7 +91,10 @@ export function showNotificationUntil(
   end: Promise<void>,
 ): Thenable<void> {
   const title = `${escapeEditorMessage(text)} ${links.join(' · ')}`;
-  const options = { location: vscode.ProgressLocation.Notification, title, cancellable: true };
+  // "Cancel" would seem to stop what the text describes. The API declares only a boolean, but VS Code uses a string as
+  // the button's label, and a version that does not treats it as true.
+  const cancellable = extensionMessages.dismiss() as unknown as boolean;
+  const options = { location: vscode.ProgressLocation.Notification, title, cancellable };
   return vscode.window.withProgress(options, (progress, token) => {
     // Report zero progress, so that the bar is not animated.
     progress.report({ increment: 0 });

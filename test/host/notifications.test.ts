@@ -65,7 +65,7 @@ describe('notifications in a real extension host', () => {
     assert.match(
       shownTitles[0] ?? '',
       startsWith(
-        `lab: ${quorumAlarmMessages.noQuorum()}`,
+        extensionMessages.criticalNotification({ text: `lab: ${quorumAlarmMessages.noQuorum()}` }),
         '1/3',
         messagePattern(alarmMessages.guestsAtRisk, { count: /\d+/ }),
         /\]\(command:proxbox\.showAlarms\?\S+\) · /,

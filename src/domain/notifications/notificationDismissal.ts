@@ -6,7 +6,7 @@ const readingTimeMs = 30_000;
 const pollMs = 1_000;
 
 /** The transitions that report a recovery, which has no end. */
-const recoveries: ReadonlySet<Notification['transition']> = new Set(['quorumRegained', 'nodeFenced']);
+export const recoveries: ReadonlySet<Notification['transition']> = new Set(['quorumRegained', 'nodeFenced']);
 
 /**
  * Resolves when a notification should be dismissed. One about a problem stays for as long as it applies. One about a

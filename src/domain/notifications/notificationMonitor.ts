@@ -4,7 +4,12 @@ import { Stopwatch } from '../../base/stopwatch.ts';
 import type { ClusterEntry, FleetModel, ModelChange } from '../fleet/fleetModel.ts';
 import { ClusterTransitions, type DueTransition } from './clusterTransitions.ts';
 import { notifiableConditions } from './notifiableConditions.ts';
-import { type NotificationContent, notificationButtons, notificationText } from './notificationText.ts';
+import {
+  type NotificationContent,
+  notificationButtons,
+  notificationSeverity,
+  notificationText,
+} from './notificationText.ts';
 import {
   cooldownMs,
   type Notification,
@@ -255,6 +260,7 @@ export class NotificationMonitor implements Disposable {
     this.#options.notify({
       kind: transitionRule(transition).kind,
       transition,
+      ...notificationSeverity(transition, [...transitions, ...covered]),
       text: notificationText(transition, subject),
       buttons: notificationButtons(subject),
       isRelevant: () =>

@@ -1,6 +1,7 @@
 import { formatAge, formatDuration, formatNameList } from '../../base/format.ts';
 import type { PageAction } from '../../contract/panels.ts';
 import type { Alarm, AlarmGuest } from '../alarms/alarm.ts';
+import { severityOf } from '../alarms/alarm.ts';
 import { alarmMessages } from '../alarms/alarmMessages.ts';
 import { headlineWithAge, staticHeadline } from '../alarms/alarmText.ts';
 import { allClusters, clusterDisplayName } from '../fleet/clusterNames.ts';
@@ -8,8 +9,9 @@ import type { ClusterEntry, FleetModel } from '../fleet/fleetModel.ts';
 import { taskAddressOf } from '../model/taskAddress.ts';
 import { marginText } from '../states/quorumStates.ts';
 import type { DueTransition } from './clusterTransitions.ts';
+import { recoveries } from './notificationDismissal.ts';
 import { notificationMessages as messages } from './notificationMessages.ts';
-import type { NotificationButton, TransitionName } from './notificationTypes.ts';
+import type { Notification, NotificationButton, TransitionName } from './notificationTypes.ts';
 
 /** Transitions of one kind that share a notification. */
 export interface NotificationContent {
@@ -26,6 +28,17 @@ const maxNames = 3;
 /** Formats a notification: the cluster, what happened, the impact on guests and the next step. */
 export function notificationText(transition: TransitionName, subject: NotificationContent): string {
   return escapeLinks(buildText(transition, subject)).trimEnd();
+}
+
+/** Returns the highest severity of the alarms that a notification reports. */
+export function notificationSeverity(
+  transition: TransitionName,
+  transitions: readonly DueTransition[],
+): Pick<Notification, 'severity'> {
+  if (recoveries.has(transition)) return {};
+  const severities = transitions.map(({ alarm }) => severityOf(alarm));
+  const severity = (['critical', 'warning'] as const).find((candidate) => severities.includes(candidate));
+  return severity === undefined ? {} : { severity };
 }
 
 function buildText(transition: TransitionName, subject: NotificationContent): string {

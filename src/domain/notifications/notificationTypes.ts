@@ -64,6 +64,8 @@ export interface NotificationButton {
 export interface Notification {
   readonly kind: NotificationKind;
   readonly transition: TransitionName | 'deletion' | 'start';
+  /** The severity of the problem. A notification about a recovery or a request has none. */
+  readonly severity?: 'critical' | 'warning';
   /** The event and the next step. Names in it cannot form links. */
   readonly text: string;
   readonly buttons: readonly NotificationButton[];

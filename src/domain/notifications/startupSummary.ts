@@ -58,6 +58,7 @@ export function scheduleStartupSummary({
     notify({
       kind: 'start',
       transition: 'start',
+      severity: 'critical',
       text: notificationMessages.startupSummary({ count: failing.length, alarms: list }),
       buttons: [
         {

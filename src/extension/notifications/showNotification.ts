@@ -9,10 +9,11 @@ import { extensionMessages } from '../extensionMessages.ts';
 
 /**
  * Shows a notification until its condition ends or the user dismisses it. It uses a progress notification,
- * because a regular one cannot be withdrawn and would keep reporting a node that is back online. Never rejects.
+ * because a regular one cannot be withdrawn and would keep reporting a node that is back online. Its icon is
+ * always the one for information, so the text starts with the severity. Never rejects.
  */
 export async function showNotification(logger: Logger, notification: Notification): Promise<void> {
-  const { transition, kind, text, buttons } = notification;
+  const { transition, kind, severity, text, buttons } = notification;
   logger.info('Notification', { edge: transition, text });
   const links = [
     ...buttons.map(({ label, command, argument }) => editorCommandLink(label, command, argument)),
@@ -24,7 +25,7 @@ export async function showNotification(logger: Logger, notification: Notificatio
   ];
   try {
     await showNotificationUntil(
-      text,
+      severity === undefined ? text : extensionMessages[`${severity}Notification`]({ text }),
       links,
       waitForDismissal(notification, systemClock, () => vscode.window.state.active),
     );

@@ -71,7 +71,7 @@ describe('quorum notifications', () => {
         quorumStateMessages.noQuorumNextStep(),
       ),
     );
-    assert.deepEqual([lost.kind, lost.isRelevant()], ['quorum', true]);
+    assert.deepEqual([lost.kind, lost.severity, lost.isRelevant()], ['quorum', 'critical', true]);
     assert.deepEqual(
       lost.buttons.map(({ label, command, argument }) => [label, command, argument]),
       [[notificationMessages.showAlarms(), 'proxbox.showAlarms', 'cluster:c0.prod']],
@@ -345,8 +345,8 @@ describe('node notifications', () => {
       alarmNotification(
         'prod',
         offlineHeadline('pve4', 11),
-        nineRestartAt(at + 120_000),
         unmanagedStayDown,
+        nineRestartAt(at + 120_000),
         stateMessages.checkPowerAndNetwork(),
       ),
     );
@@ -369,10 +369,10 @@ describe('node notifications', () => {
       notificationMessages.recoveryFinished({
         cluster: 'prod',
         nodes: 'pve4',
-        details: `${recoveryMessages.recovered({ count: 9 })} ${unmanagedStayDown}`,
+        details: `${unmanagedStayDown} ${recoveryMessages.recovered({ count: 9 })}`,
       }),
     );
-    assert.deepEqual([fenced.isRelevant(), none], [true, []]);
+    assert.deepEqual([fenced.isRelevant(), fenced.severity, none], [true, undefined, []]);
   });
 
   it('predict no restart while HA is disarmed, and a later one if the master failed', async () => {
@@ -405,8 +405,8 @@ describe('node notifications', () => {
       alarmNotification(
         'prod',
         offlineHeadline('pve4, pve5', 11),
-        nineRestartAt(builtAtMs + 120_000),
         unmanagedStayDown,
+        nineRestartAt(builtAtMs + 120_000),
         nodeAlarmMessages.noMarginLeft(),
         stateMessages.checkPowerAndNetwork(),
       ),
