@@ -15,6 +15,7 @@ import { memoryTone, usageFigure, usageTone } from '../pages/usageSpans.ts';
 import { minorityNodes } from '../quorum/minorityNodes.ts';
 import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
+import { isToleranceUncertain } from '../text/uncertainTolerance.ts';
 import { clusterPageMessages as messages } from './clusterPageMessages.ts';
 import type { ClusterView } from './clusterTabView.ts';
 
@@ -121,15 +122,14 @@ function toleranceTile(model: FleetModel, { entry, context }: ClusterView): Tile
     };
   const { tone, badge, explanation } = tolerance;
   if (tone === 'ok') return { label, value: commonMessages.yes(), detail: messages.anyOnlineNode() };
+  const action = { kind: 'input', name: tabInput, value: 'ha' } as const;
+  const detail = [{ link: messages.showReason(), action }];
+  if (isToleranceUncertain(model, entry.id))
+    return { label, value: [toned(clusterLabelMessages.toleranceUncertain(), 'warn', explanation)], detail };
   if (tone === 'held') return { label, value: messages.probably() };
   const value = isProblemTone(tone) ? [toned(commonMessages.no(), tone, explanation)] : unknown;
   if (badge !== unknownToleranceBadge) return { label, value, detail: badge };
-  const action = { kind: 'input', name: tabInput, value: 'ha' } as const;
-  return {
-    label,
-    value: [{ toned: commonMessages.unknown(), tone, hint: explanation }],
-    detail: [{ link: messages.showReason(), action }],
-  };
+  return { label, value: [{ toned: commonMessages.unknown(), tone, hint: explanation }], detail };
 }
 
 function guestsTile(model: FleetModel, { entry }: ClusterView, isCurrent: boolean): Tile {

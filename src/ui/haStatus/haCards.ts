@@ -16,6 +16,7 @@ import { netboxFacts } from '../netbox/netboxFacts.ts';
 import { minorityNodes } from '../quorum/minorityNodes.ts';
 import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
+import { isToleranceUncertain } from '../text/uncertainTolerance.ts';
 import { haFieldMessages } from './haFieldMessages.ts';
 import { haStatusMessages } from './haStatusMessages.ts';
 
@@ -32,9 +33,16 @@ export function quorumCards(model: FleetModel, entry: ClusterEntry, context: Clu
   return [
     quorumCard(context),
     ...(entry.record.mode === 'cluster'
-      ? [failureToleranceCard(context, model.failureTolerance(entry.id))]
+      ? [failureToleranceCard(context, shownTolerance(model, entry.id))]
       : []),
   ];
+}
+
+function shownTolerance(model: FleetModel, clusterId: string): FailureTolerance | undefined {
+  const tolerance = model.failureTolerance(clusterId);
+  if (tolerance === undefined || !isToleranceUncertain(model, clusterId)) return tolerance;
+  const badge = clusterLabelMessages.toleranceUncertain();
+  return { ...tolerance, tone: 'warn', icon: 'warning', badge, details: [tolerance.explanation] };
 }
 
 /** Returns the cards for a cluster's HA stack and HA manager. */

@@ -9,7 +9,9 @@ import { backupStateMessages } from '../../domain/states/backupStateMessages.ts'
 import { cephStateMessages } from '../../domain/states/cephStateMessages.ts';
 import { cephState } from '../../domain/states/cephStates.ts';
 import { failureToleranceMessages } from '../../domain/states/failureToleranceMessages.ts';
+import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
+import { isToleranceUncertain } from '../text/uncertainTolerance.ts';
 import type { ClusterFigures } from './clusterFigures.ts';
 import { overviewMessages as messages } from './overviewMessages.ts';
 
@@ -65,6 +67,8 @@ export function toleranceVerdict(model: FleetModel, { entry, context }: ClusterF
   const tolerance = model.failureTolerance(entry.id);
   if (tolerance === undefined) return checking(messages.calculating());
   const { cause, code, tone, badge, explanation } = tolerance;
+  if (isToleranceUncertain(model, entry.id))
+    return { label: clusterLabelMessages.toleranceUncertain(), tone: 'warn', hint: explanation };
   const label = cause === undefined ? toleranceLabels.get(code) : causeLabels[cause];
   if (label === undefined)
     return (entry.record.configProgress === undefined ? unknown : checking)(explanation);

@@ -10,6 +10,7 @@ import { openOverviewPage } from '../../../../src/ui/overview/overviewPage.ts';
 import { firstScreenRows } from '../../../../src/ui/pages/firstScreen.ts';
 import { PageDiffer } from '../../../../src/ui/pages/pageDiffer.ts';
 import { lineText } from '../../../../src/ui/pages/pageText.ts';
+import { clusterLabelMessages } from '../../../../src/ui/text/clusterLabelMessages.ts';
 import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
 import {
   buildError,
@@ -196,6 +197,21 @@ describe('the Overview', () => {
     const monitor = new PredictionMonitor(view.model, view.clock);
     await view.clock.advance(10_000);
     assert.deepEqual(view.column(messages.tolerance()), [messages.noBecauseQuorum()]);
+    monitor.dispose();
+  });
+
+  it('warns of an approximate failure tolerance only during an outage', async () => {
+    const cluster = { freshness: { consecutiveFailures: 1 } };
+    const view = openOverview(
+      buildSite('a', { nodeCount: 5, cluster }),
+      buildSite('b', { nodeCount: 5, cluster, hasOfflineNode: true }),
+    );
+    const monitor = new PredictionMonitor(view.model, view.clock);
+    await view.clock.advance(10_000);
+    assert.deepEqual(view.column(messages.tolerance()), [
+      messages.probably(),
+      clusterLabelMessages.toleranceUncertain(),
+    ]);
     monitor.dispose();
   });
 
