@@ -5,7 +5,7 @@ import { guestState, lockState } from '../../domain/states/guestStates.ts';
 import { lastKnownState, notReportedState, stateView } from '../../domain/states/states.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
-import { downGuests, downState } from '../guestTable/downGuests.ts';
+import { downState, downToneOf } from '../guestTable/downGuests.ts';
 import { netboxFacts } from '../netbox/netboxFacts.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { withHealthyTone } from '../text/healthyState.ts';
@@ -68,7 +68,7 @@ export function guestStatusPart(input: GuestPageInput): GuestPageModel['guest'] 
   const disk = current?.maxDiskBytes ?? guest.maxDiskBytes;
   const isLastKnown = isStale || isNodeOffline;
   const reported = isStale ? lastKnownState(powerState) : withHealthyTone(powerState);
-  const downTone = entry === undefined || id === null ? undefined : downGuests(model, entry.id).get(id);
+  const downTone = entry === undefined || id === null ? undefined : downToneOf(model, entry.id, id);
   return {
     state: downTone === undefined ? reported : downState(reported, downTone, isNodeOffline),
     isLastKnown,

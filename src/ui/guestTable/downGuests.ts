@@ -3,7 +3,7 @@ import type { StateView, Tone } from '../../contract/stateView.ts';
 import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { isProblemTone, stateView } from '../../domain/states/states.ts';
-import { guestTableMessages as messages } from './guestTableMessages.ts';
+import { downGuestMessages as messages } from './downGuestMessages.ts';
 
 /** Returns the guests that a cluster's alarms report as down. A planned outage is only a warning. */
 export function downGuests(model: FleetModel, clusterId: string): Map<string, Tone> {
@@ -14,6 +14,18 @@ export function downGuests(model: FleetModel, clusterId: string): Map<string, To
     for (const { id } of guests) down.set(id, isInformational === true ? (down.get(id) ?? 'warn') : 'fail');
   }
   return down;
+}
+
+/** Returns the entry of {@link downGuests} for one guest, without building the map. */
+export function downToneOf(model: FleetModel, clusterId: string, guestId: string): Tone | undefined {
+  const kinds = model.alarms
+    .forCluster(clusterId)
+    .filter(
+      ({ kind, guests }) => alarmKind(kind).hasGuestsDown === true && guests.some(({ id }) => id === guestId),
+    )
+    .map(({ kind }) => alarmKind(kind));
+  if (kinds.length === 0) return undefined;
+  return kinds.every(({ isInformational }) => isInformational === true) ? 'warn' : 'fail';
 }
 
 /** Returns the state of a guest that is down. Proxmox often reports it as merely stopped, or as unknown. */

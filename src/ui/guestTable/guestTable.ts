@@ -155,11 +155,7 @@ export class GuestTable implements Disposable {
   #status(): string {
     const { rows, counts, isLoading } = this.#list;
     if (isLoading) return messages.loading();
-    const count = formatCount(counts.total);
-    const guests =
-      rows.all.length === counts.total
-        ? messages.count({ count })
-        : messages.countOfTotal({ shown: formatCount(rows.all.length), count });
+    const guests = countText(rows.all.length, counts.total, counts.byFlag.get('template') ?? 0);
     return rows.selected.size === 0
       ? guests
       : messages.withSelection({ guests, count: formatCount(rows.selected.size) });
@@ -222,6 +218,17 @@ export class GuestTable implements Disposable {
     if (counts.total === 0) return messages.noGuests();
     return view.query.trim() === '' ? guestPresets[view.preset].empty : messages.noMatches();
   }
+}
+
+/** Templates are counted separately, because the totals of the other pages leave them out. */
+function countText(shownCount: number, total: number, templateCount: number): string {
+  const [shown, count] = [formatCount(shownCount), formatCount(total - templateCount)];
+  if (templateCount === 0)
+    return shownCount === total ? messages.count({ count }) : messages.countOfTotal({ shown, count });
+  const templates = formatCount(templateCount);
+  return shownCount === total
+    ? messages.countWithTemplates({ count, templates })
+    : messages.countOfTotalWithTemplates({ shown, count, templates });
 }
 
 function limited(notices: readonly Line[]): readonly Line[] {

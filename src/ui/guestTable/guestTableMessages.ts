@@ -27,6 +27,9 @@ export const guestTableMessages = defineMessages('guestTable', {
 
   count: '{count} {count:guest|guests}',
   countOfTotal: '{shown} of {count} {count:guest|guests}',
+  countWithTemplates: '{count} {count:guest|guests} and {templates} {templates:template|templates}',
+  countOfTotalWithTemplates:
+    '{shown} shown of {count} {count:guest|guests} and {templates} {templates:template|templates}',
   withSelection: '{guests}, {count} selected',
   clearSelection: 'Clear selection',
   resort: 'Update order',
@@ -64,14 +67,11 @@ export const guestTableMessages = defineMessages('guestTable', {
   backupsFailed: 'Backups and snapshots could not be updated. {error}',
   addressesFailed: 'Addresses could not be updated. {error}',
 
-  down: 'Down',
-  downExplanation: 'The guest should be running but is not.',
   staleState: 'Stale',
   lockedState: 'Locked',
   fencingState: 'Fencing',
   noNodeState: 'No node',
   ignoredState: 'Ignored',
-  nodeOffline: 'Node offline',
   notRunning: 'The guest is not running.',
   loadUnknown: 'The current usage is unknown.',
   cpuOfCores: '{percent} of {count} {count:core|cores}',

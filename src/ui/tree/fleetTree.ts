@@ -1,6 +1,7 @@
 import type { Clock } from '../../base/clock.ts';
 import { Emitter } from '../../base/event.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
+import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
 import type { FleetModel, ModelChange } from '../../domain/fleet/fleetModel.ts';
 import type { ClusterOrder } from './clusterOrder.ts';
 import type { GuestGrouping } from './guestGrouping.ts';
@@ -162,7 +163,11 @@ class ModelTree implements FleetTree {
   #invalidateAlarmSubjects(clusterId: string, rows: Set<string>): void {
     const subjects = this.#model.alarms
       .forCluster(clusterId)
-      .flatMap(({ recordId }) => [recordId, ...pairedIds(recordId)]);
+      .flatMap(({ kind, recordId, guests }) => [
+        recordId,
+        ...(alarmKind(kind).hasGuestsDown === true ? guests.map(({ id }) => id) : []),
+      ])
+      .flatMap((id) => [id, ...pairedIds(id)]);
     for (const id of [...(this.#alarmSubjects.get(clusterId) ?? []), ...subjects]) rows.add(id);
     if (subjects.length === 0) this.#alarmSubjects.delete(clusterId);
     else this.#alarmSubjects.set(clusterId, subjects);

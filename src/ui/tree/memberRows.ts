@@ -8,9 +8,12 @@ import { haResourceStateMessages } from '../../domain/states/haResourceStateMess
 import { differsFromRequested, requestedStateOf } from '../../domain/states/haResourceStates.ts';
 import { nodeStateMessages } from '../../domain/states/nodeStateMessages.ts';
 import { describeGroup, describeRule } from '../../domain/states/placementStates.ts';
+import { stateMessages } from '../../domain/states/stateMessages.ts';
 import { stateText } from '../../domain/states/states.ts';
 import { formatFreeSpace } from '../../domain/states/storageStates.ts';
 import { guestLabel, nameText, resourceLabel, storageLabel } from '../../domain/text/labels.ts';
+import { downGuestMessages } from '../guestTable/downGuestMessages.ts';
+import { downState, downToneOf } from '../guestTable/downGuests.ts';
 import { disabledTags } from '../operations/disabledOperations.ts';
 import {
   hiddenGuestOperations,
@@ -66,6 +69,14 @@ function rowTone({ tone, code }: StateView): Tone {
   return tone === 'calm' && runningCodes.has(code) ? 'ok' : tone;
 }
 
+/** Returns the state of a record. A guest that is down with its node has the same state as in the guest table. */
+function shownState(model: FleetModel, clusterId: string, recordId: string): StateView | undefined {
+  const state = model.state(recordId);
+  if (state?.code !== stateMessages.lastSeen.code) return state;
+  const tone = downToneOf(model, clusterId, guestInRow(model, recordId) ?? recordId);
+  return tone === undefined ? state : downState(state, tone, true);
+}
+
 /** Returns the parts that all rows have, for a row that shows the state of the given record. */
 export function memberBase(
   model: FleetModel,
@@ -73,7 +84,7 @@ export function memberBase(
   recordId: string,
   { clusterId }: MemberLocation,
 ) {
-  const state = model.state(recordId);
+  const state = shownState(model, clusterId, recordId);
   const entry = model.clusterEntry(clusterId);
   if (state === undefined || entry === undefined) return undefined;
   return {
@@ -108,7 +119,7 @@ function resourceRow(
   location: MemberLocation,
 ): RenderedRow | undefined {
   const resource = model.resource(id);
-  const state = model.state(id);
+  const state = shownState(model, location.clusterId, id);
   const primary = primaryRecord(model, id);
   const base = memberBase(model, rowId, primary, location);
   if (resource === undefined || state === undefined || base === undefined) return undefined;
@@ -128,7 +139,9 @@ function resourceRow(
     rowTone(guestState) === 'ok' &&
     base.parts.tone === 'ok' &&
     additionalLabel === null;
-  const stateFacts = primary === id ? [ha, additionalLabel] : [additionalLabel, ha];
+  const isDown = asGuest !== undefined && state.code === downGuestMessages.nodeOffline.code;
+  const haFacts = isDown ? [state.label, treeMessages.haManaged()] : [ha];
+  const stateFacts = primary === id ? [...haFacts, additionalLabel] : [additionalLabel, ...haFacts];
   return {
     isTimed: state.sinceMs !== null,
     row: toRow({

@@ -6,7 +6,7 @@ import { operationButton } from '../../../../src/domain/text/operationButtons.ts
 import { guestTaskMessages } from '../../../../src/ui/changes/guestTaskMessages.ts';
 import { emptyFactsResult, networkFacts } from '../../../../src/ui/guest/guestFactsPart.ts';
 import { guestPageMessages as messages } from '../../../../src/ui/guest/guestPageMessages.ts';
-import { guestTableMessages } from '../../../../src/ui/guestTable/guestTableMessages.ts';
+import { downGuestMessages } from '../../../../src/ui/guestTable/downGuestMessages.ts';
 import { availabilityMessages } from '../../../../src/ui/operations/availabilityMessages.ts';
 import { pageText } from '../../../../src/ui/pages/pageText.ts';
 import { readNoticeMessages } from '../../../../src/ui/pages/readNoticeMessages.ts';
@@ -161,7 +161,7 @@ describe('the guest page after its node has failed', () => {
     const { state, banners, buttons } = (await openAfterFailure()).after;
     const [title] = state;
     assert.ok(typeof title === 'object' && 'state' in title);
-    assert.deepEqual([title.state.code, title.state.tone], [guestTableMessages.nodeOffline.code, 'fail']);
+    assert.deepEqual([title.state.code, title.state.tone], [downGuestMessages.nodeOffline.code, 'fail']);
     assert.equal(banners[0]?.why, messages.unmanagedNodeOffline({ node: 'pve1' }));
     assert.equal(buttons[0]?.off, availabilityMessages.guestNodeOffline());
   });

@@ -187,6 +187,13 @@ describe('the guest table', () => {
     assert.equal(JSON.parse(await request.read('json'))[1].name, '=1+1');
   });
 
+  it('counts templates separately from guests', async () => {
+    const fixture = openModel({ c: { ...buildFleet(), resources: [], rules: [], guests } });
+    serveGuestDetails(onlyConnection(fixture));
+    const shown = await new TableFixture(fixture).settle();
+    assert.equal(shown.toolbar.status, messages.countWithTemplates({ count: 4, templates: 1 }));
+  });
+
   it('sends only the rows in view of a large fleet, and reads details only where they are needed', async () => {
     const fixture = openModel({
       c: joinFleets(...['a', 'b', 'c'].map((key) => buildGuestFleet(key, 1_700))),

@@ -3,6 +3,7 @@ import { describe, it } from 'mocha';
 import type { Guest } from '../../../../src/contract/model/guest.ts';
 import { guestStateMessages } from '../../../../src/domain/states/guestStateMessages.ts';
 import { stateMessages } from '../../../../src/domain/states/stateMessages.ts';
+import { downGuestMessages } from '../../../../src/ui/guestTable/downGuestMessages.ts';
 import { createFleetTree } from '../../../../src/ui/tree/fleetTree.ts';
 import {
   type GuestGrouping,
@@ -160,6 +161,20 @@ describe('guest groups in the tree', () => {
       [notReported]: ['104'],
       [running]: ['101', '103'],
     });
+  });
+
+  it('show a guest that is down with its node as the guest table does', async () => {
+    const fixture = openTree();
+    fixture.groups();
+    const shown = (vmid: number) => fixture.tree.row(`guest:demo.prod/${vmid}`) ?? assert.fail();
+    assert.equal(shown(101).tone, 'ok');
+    onlyConnection(fixture).change({
+      nodes: ['pve1', 'pve2'].map((name) => buildOfflineNode(name, builtAtMs)),
+    });
+    await fixture.clock.advance(300);
+    assert.ok(shown(101).description.startsWith(downGuestMessages.nodeOffline()), shown(101).description);
+    assert.equal(shown(101).tone, 'fail');
+    assert.ok(shown(102).description.startsWith(stateMessages.lastSeen({ state: stopped })));
   });
 
   it('contain only guests that match the filter', () => {
