@@ -114,7 +114,7 @@ export function evaluateFailureTolerance(
       messages.runWhatIf(),
     );
     const cause = worst.downCount === null ? 'quorum' : worst.blocksCeph === true ? 'ceph' : 'guests';
-    return { ...withBadge(state, impactBadge(worst, impacts.length - 1), worst.details), cause };
+    return { ...withBadge(state, impactBadge(worst, impacts), worst.details), cause };
   }
   const unreported = predictions.find(
     ({ quorum, resources, ceph }) =>
@@ -196,7 +196,13 @@ function describeImpact({ node, downCount, failing, blocksCeph }: FailureImpact)
 }
 
 /** Names the node whose failure has the worst impact, and counts the other nodes whose failure has any. */
-function impactBadge({ node, downCount: count, blocksCeph }: FailureImpact, others: number): string {
+function impactBadge(
+  { node, downCount: count, blocksCeph }: FailureImpact,
+  impacts: readonly FailureImpact[],
+): string {
+  const others = impacts.length - 1;
+  if (others > 0 && impacts.every((impact) => impact.blocksCeph === true))
+    return messages.cephOfAnyBadge({ count: impacts.length });
   if (blocksCeph === true)
     return others === 0 ? messages.cephBadge({ node }) : messages.cephOfSeveralBadge({ node, others });
   if (count === null)

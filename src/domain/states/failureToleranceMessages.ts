@@ -21,6 +21,7 @@ export const failureToleranceMessages = defineMessages('failureTolerance', {
   losesQuorum: '{node}: quorum will be lost',
   blocksCeph: '{node}: Ceph I/O will block',
   cephBadge: 'Ceph blocks if {node} fails',
+  cephOfAnyBadge: 'Ceph blocks if any one of {count} nodes fails',
   cephOfSeveralBadge: 'Ceph blocks if {node} fails ({others} more single {others:point|points} of failure)',
   noEligibleNode: '{node}: {count} {count:guest has|guests have} no eligible node',
   cannotStart: '{node}: {count} {count:guest|guests} cannot start on another node',

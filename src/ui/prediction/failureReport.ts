@@ -9,6 +9,7 @@ import { reasonsFor } from '../../ha/prediction/storageOutage.ts';
 import { isShortOfMemory, lowMemoryWarning } from '../../ha/prediction/targetLoads.ts';
 import { whatIf } from '../../ha/prediction/whatIf.ts';
 import { commonMessages } from '../text/commonMessages.ts';
+import { degradesCeph } from './cephDegradation.ts';
 import { failureVerdict } from './failureVerdict.ts';
 import { frozenGuestRows } from './frozenGuestRows.ts';
 import { cellsByNode, type NodeCells, outcomeRow, sortBySeverity, targetState } from './placementDiagram.ts';
@@ -39,6 +40,9 @@ export function failureReport(
     reasons: [
       ...reasonsFor(prediction.ceph, 'blocks', 'unsafe').map((reason) => plainText(reason, 300)),
       ...prediction.targets.filter(isShortOfMemory).map(({ node }) => lowMemoryWarning(plainText(node, 60))),
+      ...(degradesCeph(snapshot, prediction.ceph, failedNodes)
+        ? [predictionPageMessages.cephDegrades()]
+        : []),
     ],
     columns: nodes.map(({ name: node }) => nodeColumn(node, snapshot, prediction, cells.get(node))),
     outcomes: sortBySeverity([

@@ -4,6 +4,7 @@ import type { StateView, Tone } from '../../contract/stateView.ts';
 import { notReportedState, stateView } from '../../domain/states/states.ts';
 import type { ClusterSnapshot } from '../../ha/prediction/clusterSnapshot.ts';
 import { maintenanceReadiness } from '../../ha/prediction/maintenance.ts';
+import { degradesCeph } from './cephDegradation.ts';
 import { drainStatusText } from './drainStatus.ts';
 import { frozenGuestRows } from './frozenGuestRows.ts';
 import { countFate, countTile, frozenTiles, outcomeSentences, quorumTile } from './outcomeTiles.ts';
@@ -33,7 +34,12 @@ export function maintenanceReport(snapshot: ClusterSnapshot, name: string, node:
     }),
     verdict: maintenanceVerdict(prediction),
     tiles: maintenanceTiles(prediction),
-    reasons: prediction.reasons.map((reason) => plainText(reason, 300)),
+    reasons: [
+      ...prediction.reasons.map((reason) => plainText(reason, 300)),
+      ...(degradesCeph(snapshot, prediction.ceph, [node])
+        ? [predictionPageMessages.cephDegradesWhileOff()]
+        : []),
+    ],
     columns: names.map((member) => nodeColumn(member, snapshot, prediction, cells.get(member))),
     outcomes: sortBySeverity([
       ...prediction.resources.map(outcomeRow),

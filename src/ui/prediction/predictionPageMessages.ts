@@ -63,6 +63,8 @@ export const predictionPageMessages = defineMessages('predictionPage', {
   resourcesWait: '{count} {count:resource|resources} will wait for recovery.',
   resourcesUnknown: 'The outcome for {count} {count:resource|resources} is unknown.',
   guestsFreeze: '{count} {count:guest|guests} on other nodes will freeze, because Ceph will block.',
+  cephDegrades: 'Ceph will be degraded, but its I/O will continue.',
+  cephDegradesWhileOff: 'While the node is powered off, Ceph will be degraded, but its I/O will continue.',
   guestFreezes: 'Freezes',
   guestFreezesExplanation: 'It will keep running, but hang, because I/O on storage {storage} will block.',
   unmanagedDown: '{count} {count:guest|guests} without HA will stay down.',

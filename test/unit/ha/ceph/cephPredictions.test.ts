@@ -7,6 +7,9 @@ import type { ClusterSnapshot } from '../../../../src/ha/prediction/clusterSnaps
 import { maintenanceReadiness } from '../../../../src/ha/prediction/maintenance.ts';
 import { powerOffWarnings } from '../../../../src/ha/prediction/storageOutage.ts';
 import { whatIf } from '../../../../src/ha/prediction/whatIf.ts';
+import { failureReport } from '../../../../src/ui/prediction/failureReport.ts';
+import { maintenanceReport } from '../../../../src/ui/prediction/maintenanceReport.ts';
+import { predictionPageMessages } from '../../../../src/ui/prediction/predictionPageMessages.ts';
 import { type FakeLayout, httpError, readCeph } from '../../../support/fakeCeph.ts';
 import { buildCluster, buildLocalResources } from '../../../support/fleetBuilders.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
@@ -169,6 +172,21 @@ describe('Ceph in predictions', () => {
       [],
     );
 
+  it('is reported as degraded only if it loses OSDs and continues', async () => {
+    const linesOf = async (layout: FakeLayout) => {
+      const snapshot = await snapshotOf(layout);
+      return [
+        failureReport(snapshot, 'prod', ['pve1']).reasons.includes(predictionPageMessages.cephDegrades()),
+        maintenanceReport(snapshot, 'prod', 'pve1').reasons.includes(
+          predictionPageMessages.cephDegradesWhileOff(),
+        ),
+      ];
+    };
+    assert.deepEqual(await linesOf({}), [true, true]);
+    assert.deepEqual(await linesOf(twoCopies), [false, false]);
+    assert.deepEqual(await linesOf({ ...twoCopies, osds: threeOsds.slice(1) }), [false, false]);
+  });
+
   it('changes nothing while Ceph can spare the node', async () => {
     const snapshot = await snapshotOf({ checks: { RECENT_CRASH: {} } });
     assert.deepEqual([fateOf(snapshot, 'pve1'), whatIf(snapshot, ['pve1']).isExact], ['recovers', true]);
@@ -181,7 +199,7 @@ describe('Ceph in predictions', () => {
     const { frozen, staying } = whatIf(snapshot, ['pve1']);
     assert.deepEqual([fateOf(snapshot, 'pve1'), fateOf(snapshot, 'pve3')], ['fails', 'recovers']);
     assert.deepEqual([frozen.map(({ sid }) => sid), staying], [['vm:102', 'vm:104'], 1]);
-    assert.match(toleranceOf(snapshot).badge, messagePattern(failureToleranceMessages.cephOfSeveralBadge));
+    assert.match(toleranceOf(snapshot).badge, messagePattern(failureToleranceMessages.cephOfAnyBadge));
     const readiness = maintenanceReadiness(snapshot, 'pve1');
     assert.equal(readiness.answer, 'blocked');
     assert.deepEqual(readiness.reasons.slice(0, 2), powerOffWarnings(snapshot, 'pve1'));
