@@ -2,6 +2,7 @@ import { formatAge, formatBytes } from '../../base/format.ts';
 import { parsePropertyString } from '../../base/propertyString.ts';
 import { plainText } from '../../base/text.ts';
 import type { DeletionComparison, DeletionRequest } from '../../contract/intent/deletionRequest.ts';
+import type { HaConsequence } from '../../contract/intent/plan.ts';
 import { disksOf, disksText, sizeOf } from '../changes/disksText.ts';
 import { haChanges, haConsequenceText } from '../changes/planText.ts';
 import { backupTargetLine } from '../changes/restoreImpact.ts';
@@ -12,7 +13,12 @@ import { requestPageMessages } from './requestPageMessages.ts';
 
 /** Lists the data that executing the request deletes, as recorded when the request was created. */
 export function dataLossLines(request: DeletionRequest, serverNowMs: number): string[] {
-  if (request.backup !== undefined) return [backupTargetLine(request.backup, serverNowMs)];
+  if (request.backup !== undefined)
+    return [
+      request.state === 'succeeded'
+        ? requestPageMessages.replacedWithBackup({ backup: plainText(request.backup.volume, 160) })
+        : backupTargetLine(request.backup, serverNowMs),
+    ];
   if (request.snapshot !== null) return [snapshotLine(request.snapshot, serverNowMs)];
   const snapshot = request.metadata_snapshot;
   if (snapshot === null) return [requestPageMessages.configNotReported()];
@@ -70,6 +76,18 @@ export function backupLine(backup: DeletionComparison['last_backup'], serverNowM
 export function haImpactLines(request: DeletionRequest): string[] {
   const snapshot = request.metadata_snapshot;
   if (snapshot === null) return [requestPageMessages.haNotReported()];
-  const lines = haChanges(snapshot).map(haConsequenceText);
-  return lines.length === 0 ? [requestPageMessages.noHaImpact()] : lines;
+  const isDone = request.state === 'succeeded';
+  const lines = haChanges(snapshot).map(isDone ? pastConsequenceText : haConsequenceText);
+  if (lines.length > 0) return lines;
+  return [isDone ? requestPageMessages.wasNotManaged() : requestPageMessages.noHaImpact()];
+}
+
+/** The server's own text is in the future tense. */
+function pastConsequenceText(consequence: HaConsequence): string {
+  const { subject, effect } = consequence;
+  if (subject === 'unknown' || effect === 'unknown') return haConsequenceText(consequence);
+  const item = requestPageMessages[`${subject}Item`]({ id: plainText(consequence.id, 60) });
+  return effect === 'removed'
+    ? requestPageMessages.removalOf({ item })
+    : requestPageMessages.changeTo({ item });
 }

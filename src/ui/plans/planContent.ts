@@ -107,19 +107,18 @@ function runLine(row: PlanRow): ChangeLine {
   const { sign, verdict, summary, changes, notes, run } = row;
   const hasWarning = verdict.code === planPageMessages.warning.code;
   const message = run?.message ?? '';
+  // The plan's predictions would outlast the deletion. The page of the request shows its impact.
+  const predictions = run?.requestId != null ? [] : hasWarning ? [summary, ...notes] : notes;
   return {
     sign,
     subject: subjectOf(row),
-    summary: hasWarning ? changes : summary,
+    summary: hasWarning || run?.requestId != null ? changes : summary,
     end: [
       ...(run === null ? [] : [{ state: withHealthyTone(run.state) }, ' ']),
       ...(run?.ratio == null ? [] : [{ ratio: run.ratio, label: planPageMessages.taskProgressLabel() }, ' ']),
       ...rowLinks(row),
     ],
-    notes: [
-      ...(message === '' ? [] : [message]),
-      ...quiet(hasWarning && run?.requestId == null ? [summary, ...notes] : notes),
-    ],
+    notes: [...(message === '' ? [] : [message]), ...quiet(predictions)],
   };
 }
 

@@ -68,6 +68,14 @@ const decisions = (content: PageContent) =>
   );
 
 describe('the page of an approval request', () => {
+  it('predicts nothing after the guest was destroyed', () => {
+    const content = page({ request: requestWith({ state: 'succeeded' }) });
+    assert.equal(
+      firstLineOf(content, requestPageMessages.haTitleAtRequest()),
+      `- ${requestPageMessages.removalOf({ item: requestPageMessages.ruleItem({ id: 'keep-db' }) })}`,
+    );
+  });
+
   it('shows the requester, the reason, the data loss and the HA impact', () => {
     const content = page();
     assert.equal(content.subtitle, `${guest}/pve2`);
