@@ -1,6 +1,7 @@
 import { formatDuration } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { PlanReply, PlanVerdict } from '../../contract/intent/plan.ts';
+import { enableWritesPhrase } from '../../contract/intent/settings.ts';
 import { changeTextMessages } from './changeTextMessages.ts';
 import {
   changeLabel,
@@ -31,9 +32,6 @@ export type Confirmation =
       readonly alternative?: string;
       readonly mismatchMessage: string;
     };
-
-/** The confirmation phrase that proxbox-api requires to enable writes. */
-export const enableWritesPhrase = 'allow-edit-and-add-actions';
 
 const maxListedChanges = 12;
 

@@ -1,7 +1,8 @@
 import * as vscode from 'vscode';
 import { plainText } from '../../../base/text.ts';
+import { enableWritesPhrase } from '../../../contract/intent/settings.ts';
 import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
-import { enableWritesConfirmation, enableWritesPhrase } from '../../../ui/changes/applyConfirmation.ts';
+import { enableWritesConfirmation } from '../../../ui/changes/applyConfirmation.ts';
 import { formatIntentError } from '../../../ui/changes/intentErrors.ts';
 import { showInfo, showModal } from '../../dialogs.ts';
 import { extensionMessages } from '../../extensionMessages.ts';
