@@ -10,9 +10,10 @@ import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
 import { notReportedState, stateView } from '../../domain/states/states.ts';
 import { explainFleetError } from '../../domain/text/errorText.ts';
-import { guestLabel, nameText, storageLabel } from '../../domain/text/labels.ts';
+import { nameText, storageLabel } from '../../domain/text/labels.ts';
 import { operationButton } from '../../domain/text/operationButtons.ts';
 import { alarmBanners } from '../banners/alarmBanners.ts';
+import { changeLabel } from '../changes/planText.ts';
 import { fleetConnectionOf } from '../fleetConnectionOf.ts';
 import { proxmoxErrorContext } from '../guest/guestDetailParts.ts';
 import { cephStorageFacts } from '../haStatus/cephCard.ts';
@@ -174,7 +175,7 @@ class StoragePage extends BasePage implements PageController {
             rows: rows.map(({ vmid, sizeBytes }) => {
               const id = model.guestId(clusterId, vmid);
               const guest = model.guest(id);
-              const label = guest === undefined ? String(vmid) : guestLabel(guest);
+              const label = guest === undefined ? String(vmid) : changeLabel(guest);
               return {
                 cells: [
                   [{ link: label, action: { kind: 'open', id } }],

@@ -3,7 +3,8 @@ import { plainText } from '../../base/text.ts';
 import type { Cluster } from '../../contract/model/cluster.ts';
 import type { PageAction, TableModel, TableRow } from '../../contract/panels.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { guestLabel, nameText } from '../../domain/text/labels.ts';
+import { nameText } from '../../domain/text/labels.ts';
+import { changeLabel } from '../changes/planText.ts';
 import { menuTags } from '../operations/hiddenOperations.ts';
 import { clusterPageMessages as messages } from './clusterPageMessages.ts';
 
@@ -79,7 +80,7 @@ function problemRow(model: FleetModel, entry: ClusterEntry, problem: BackupProbl
   const guestId = vmid === null ? '' : model.guestId(entry.id, vmid);
   const guest = model.guest(guestId);
   const subject =
-    guest === undefined ? String(vmid ?? messages.jobOnNode({ node: nameText(node) })) : guestLabel(guest);
+    guest === undefined ? String(vmid ?? messages.jobOnNode({ node: nameText(node) })) : changeLabel(guest);
   const details = plainText(problem.details ?? '', 300);
   const guestPage: PageAction | undefined = guest === undefined ? undefined : { kind: 'open', id: guestId };
   const open: PageAction | undefined =

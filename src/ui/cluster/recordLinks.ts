@@ -1,6 +1,7 @@
 import type { Span } from '../../contract/page.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { guestLabel, nameText } from '../../domain/text/labels.ts';
+import { nameText } from '../../domain/text/labels.ts';
+import { changeLabel } from '../changes/planText.ts';
 import { linkTo } from '../pages/blocks.ts';
 
 /** Links to the nodes and guests of a cluster. One that is not loaded has no page, and is plain text. */
@@ -15,5 +16,5 @@ export function nodeLink(model: FleetModel, clusterId: string, name: string): Sp
 export function guestLink(model: FleetModel, clusterId: string, vmid: number): Span {
   const id = model.guestId(clusterId, vmid);
   const guest = model.guest(id);
-  return guest === undefined ? String(vmid) : linkTo(id, guestLabel(guest));
+  return guest === undefined ? String(vmid) : linkTo(id, changeLabel(guest));
 }

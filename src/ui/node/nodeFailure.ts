@@ -3,11 +3,12 @@ import type { ResourceOutcome, WhatIf } from '../../contract/model/whatIf.ts';
 import type { Block, Line, LineFact, Span } from '../../contract/page.ts';
 import type { Tone } from '../../contract/stateView.ts';
 import { snapshotForPrediction } from '../../domain/prediction/modelSnapshot.ts';
-import { guestLabel, nameText } from '../../domain/text/labels.ts';
+import { nameText } from '../../domain/text/labels.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
 import { reasonsFor } from '../../ha/prediction/storageOutage.ts';
 import { isShortOfMemory, lowMemoryWarning } from '../../ha/prediction/targetLoads.ts';
 import { whatIf } from '../../ha/prediction/whatIf.ts';
+import { changeLabel } from '../changes/planText.ts';
 import { linkTo, section, text } from '../pages/blocks.ts';
 import { warningNotice } from '../pages/readNotice.ts';
 import { commonMessages } from '../text/commonMessages.ts';
@@ -109,7 +110,7 @@ function guestsLine({ model, entry }: NodeContext, vmids: readonly number[], ton
   const links = vmids.slice(0, maxNames).map((vmid) => {
     const id = model.guestId(entry.id, vmid);
     const guest = model.guest(id);
-    return guest === undefined ? String(vmid) : linkTo(id, guestLabel(guest));
+    return guest === undefined ? String(vmid) : linkTo(id, changeLabel(guest));
   });
   const more = vmids.length - links.length;
   return [

@@ -1,8 +1,8 @@
 import type { Block, Line, ListBlock, ListColumn, PageBlock, Span } from '../../contract/page.ts';
 import type { PlannedGuest, RollingMessage } from '../../contract/rolling/rollingPreview.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { guestLabel } from '../../domain/text/labels.ts';
 import { downtimeLabels, guestActionText, serverText } from '../../domain/text/rollingLabels.ts';
+import { changeLabel } from '../changes/planText.ts';
 import { linkTo, text } from '../pages/blocks.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { rollingPageMessages as messages } from './rollingPageMessages.ts';
@@ -70,7 +70,7 @@ export function guestList<Guest extends PlannedGuest>(
     ],
     rows: guests.map((guest) => ({
       cells: [
-        [recordLink(scope, guest.vmid, guestLabel(guest))],
+        [recordLink(scope, guest.vmid, changeLabel(guest))],
         guestActionText(guest),
         guest.downtime === 'none'
           ? [{ quiet: downtimeLabels.none() }]

@@ -3,8 +3,9 @@ import { plainText } from '../../base/text.ts';
 import type { GuestTask } from '../../contract/model/guestDetail.ts';
 import type { Line, ListBlock, ListColumn } from '../../contract/page.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { guestLabel, nameText } from '../../domain/text/labels.ts';
+import { nameText } from '../../domain/text/labels.ts';
 import { taskName, taskState } from '../changes/guestTasks.ts';
+import { changeLabel } from '../changes/planText.ts';
 import { linkTo } from '../pages/blocks.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { withHealthyTone } from '../text/healthyState.ts';
@@ -40,7 +41,7 @@ export function taskList(
     if (vmid == null) return '';
     const id = model.guestId(entry.id, vmid);
     const guest = model.guest(id);
-    return guest === undefined ? String(vmid) : [linkTo(id, guestLabel(guest))];
+    return guest === undefined ? String(vmid) : [linkTo(id, changeLabel(guest))];
   };
   const nodeLink = ({ node }: ListedTask): Line =>
     node === null ? '' : [linkTo(model.nodeId(entry.id, node), nameText(node))];

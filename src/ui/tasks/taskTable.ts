@@ -7,9 +7,10 @@ import { allClusters, clusterDisplayName } from '../../domain/fleet/clusterNames
 import type { ClusterEntry, FleetModel, ModelConnection } from '../../domain/fleet/fleetModel.ts';
 import { toFleetId } from '../../domain/model/fleetIds.ts';
 import { explainFleetError } from '../../domain/text/errorText.ts';
-import { guestLabel, nameText } from '../../domain/text/labels.ts';
+import { nameText } from '../../domain/text/labels.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
 import { taskName, taskState } from '../changes/guestTasks.ts';
+import { changeLabel } from '../changes/planText.ts';
 import { tableNotice } from '../pages/readNotice.ts';
 import { linkCell, stateCell } from '../table/tableCells.ts';
 import { commonMessages } from '../text/commonMessages.ts';
@@ -76,7 +77,8 @@ function taskRow(model: FleetModel, entry: ClusterEntry, task: FailedTask, nowMs
   const state = taskState(task, offsetMs);
   const guestId = task.vmid === null ? null : model.guestId(entry.id, task.vmid);
   const guest = guestId === null ? undefined : model.guest(guestId);
-  const subject = guest === undefined ? (task.vmid === null ? '' : ` ${task.vmid}`) : ` ${guestLabel(guest)}`;
+  const subject =
+    guest === undefined ? (task.vmid === null ? '' : ` ${task.vmid}`) : ` ${changeLabel(guest)}`;
   const taskLabel = `${taskName(task.type)}${subject}`;
   const cluster = clusterDisplayName(model, entry);
   const node = nameText(task.node ?? commonMessages.notReported());

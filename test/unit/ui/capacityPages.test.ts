@@ -21,6 +21,7 @@ import {
   builtAtMs,
   joinFleets,
 } from '../../support/fleetBuilders.ts';
+import { vmLabel } from '../../support/guestLabels.ts';
 import { messagePattern } from '../../support/messagePattern.ts';
 import { assertIncludes, fullStorageHeadline } from './expectedTexts.ts';
 import { type ModelFixture, onlyConnection, openModel } from './support.ts';
@@ -245,7 +246,7 @@ describe('the storage page', () => {
       `${capacityMessages.thinPool()} ${capacityMessages.thinPoolUsage({ pool: 'pve/data', percent: '60%' })}`,
       `${capacityMessages.metadata()} ${capacityMessages.metadataUsage({ percent: '85%' })}`,
       capacityMessages.guestsPending({ count: 2 }),
-      '101 db · 32 GiB · pve1',
+      `${vmLabel(101, 'db')} · 32 GiB · pve1`,
     ])
       assert.ok(text.includes(part), `${part}\n${text}`);
     await fixture.clock.advance(2_000);

@@ -8,6 +8,7 @@ import { failedTasksPageKey, openTasksPage } from '../../../src/ui/tasks/tasksPa
 import { commonMessages } from '../../../src/ui/text/commonMessages.ts';
 import { settle } from '../../support/fakeClock.ts';
 import { buildError, buildFleet, builtAtMs, joinFleets } from '../../support/fleetBuilders.ts';
+import { vmLabel } from '../../support/guestLabels.ts';
 import { messagePattern } from '../../support/messagePattern.ts';
 import { assertIncludes } from './expectedTexts.ts';
 import { onlyConnection, openModel } from './support.ts';
@@ -57,7 +58,7 @@ describe('failed tasks', () => {
     const [row] = table(page).rows;
     assert.deepEqual(
       [row?.cells.task?.text, row?.cells.result?.text, row?.cells.cluster?.text, row?.cells.took?.text],
-      [`${taskName('vzdump')} 101 guest-101`, taskState(task, 0).label, 'prod', '1m'],
+      [`${taskName('vzdump')} ${vmLabel(101, 'guest-101')}`, taskState(task, 0).label, 'prod', '1m'],
     );
     assertIncludes(row?.cells.result?.text, 'job errors');
     assert.deepEqual(row?.open, { kind: 'taskLog', id: 'cluster:demo.prod', upid });
