@@ -26,7 +26,7 @@ export interface StateView {
   readonly code: string;
   /** The parameters of the label's message. */
   readonly params: MessageParams;
-  /** The label without an elapsed time: "Quorate, 3/3 votes (tolerates 1 failure)". */
+  /** The label without an elapsed time: "Quorate, 3/3 votes (can lose 1 vote)". */
   readonly label: string;
   /** The label without figures and details: "Quorate". */
   readonly shortLabel: string;

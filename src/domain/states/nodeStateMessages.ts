@@ -48,6 +48,7 @@ export const nodeStateMessages = defineMessages('nodeState', {
   waitOrPowerOn: 'Wait for the node to return, or power it on.',
   powerOnAfterMaintenance: 'Power the node on when maintenance is complete.',
   beingFenced: 'Being fenced',
+  beingFencedWithAge: '{offline}, being fenced',
   beingFencedExplanation: "The node is offline. HA is waiting for the node's watchdog to reset it.",
   beingFencedNextStep: 'Wait for fencing to complete. Recovery will start automatically.',
   removed: 'Removed',

@@ -79,14 +79,18 @@ export function nodeState(node: ClusterNode, context: NodeContext): StateView {
   if (context.isIntentionallyOff === true)
     return intentionallyOffState(intentionallyOffMessages.nodeExplanation());
   if (node.haState === 'fence') {
-    return stateView(
-      messages.beingFenced,
-      'fail',
-      'zap',
-      messages.beingFencedExplanation(),
-      messages.beingFencedNextStep(),
-      sinceMs,
-    );
+    const withAge = isOutageStartKnown(node) ? messages.offlineWithAge : messages.offlineWithMinimumAge;
+    return {
+      ...stateView(
+        messages.beingFenced,
+        'fail',
+        'zap',
+        messages.beingFencedExplanation(),
+        messages.beingFencedNextStep(),
+        sinceMs,
+      ),
+      timedLabel: timedText((age) => messages.beingFencedWithAge({ offline: withAge({ age }) })),
+    };
   }
   if (node.haState === 'gone')
     return stateView(messages.removed, 'off', 'circle-slash', messages.removedExplanation());

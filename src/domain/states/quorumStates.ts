@@ -10,7 +10,7 @@ interface LoadHistory {
   readonly freshness: Pick<Cluster['freshness'], 'lastSuccessMs' | 'consecutiveFailures'>;
 }
 
-/** Describes how many votes the cluster can lose: "tolerates 2 failures". */
+/** Describes how many votes the cluster can lose: "can lose 2 votes". */
 export function marginMessage(margin: number | null): Message {
   if (margin === null) return messages.marginUnknown.message();
   return margin <= 0 ? messages.noMargin.message() : messages.margin.message({ count: margin });
