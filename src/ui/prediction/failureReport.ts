@@ -12,6 +12,7 @@ import { commonMessages } from '../text/commonMessages.ts';
 import { degradesCeph } from './cephDegradation.ts';
 import { failureVerdict } from './failureVerdict.ts';
 import { frozenGuestRows } from './frozenGuestRows.ts';
+import { offlineNodeNotes } from './offlineNodeNotes.ts';
 import { cellsByNode, type NodeCells, outcomeRow, sortBySeverity, targetState } from './placementDiagram.ts';
 import { predictionPageMessages } from './predictionPageMessages.ts';
 import type { GuestOutcome, NodeColumn, PredictionReport } from './predictionReport.ts';
@@ -38,6 +39,7 @@ export function failureReport(
     subtitle: subtitleText(failedNodes, plainText(name, 60)),
     ...failureVerdict(prediction, areGuestsKnown(snapshot, prediction)),
     reasons: [
+      ...offlineNodeNotes(snapshot, failedNodes),
       ...reasonsFor(prediction.ceph, 'blocks', 'unsafe').map((reason) => plainText(reason, 300)),
       ...prediction.targets.filter(isShortOfMemory).map(({ node }) => lowMemoryWarning(plainText(node, 60))),
       ...(degradesCeph(snapshot, prediction.ceph, failedNodes)

@@ -47,7 +47,9 @@ export function failureVerdict(
       headline,
       details: [
         ...details,
-        ...(unmanaged.length > 0 && !isQuorumLost ? [messages.addToHa()] : []),
+        ...(unmanaged.length > 0 && !isQuorumLost && prediction.ceph?.io !== 'blocks'
+          ? [messages.addToHa()]
+          : []),
         isExact ? messages.exact() : messages.approximate(),
       ],
     },

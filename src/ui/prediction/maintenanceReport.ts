@@ -7,6 +7,7 @@ import { maintenanceReadiness } from '../../ha/prediction/maintenance.ts';
 import { degradesCeph } from './cephDegradation.ts';
 import { drainStatusText } from './drainStatus.ts';
 import { frozenGuestRows } from './frozenGuestRows.ts';
+import { offlineNodeNotes } from './offlineNodeNotes.ts';
 import { countFate, countTile, frozenTiles, outcomeSentences, quorumTile } from './outcomeTiles.ts';
 import { cellsByNode, type NodeCells, outcomeRow, sortBySeverity, targetState } from './placementDiagram.ts';
 import { predictionPageMessages } from './predictionPageMessages.ts';
@@ -35,6 +36,7 @@ export function maintenanceReport(snapshot: ClusterSnapshot, name: string, node:
     verdict: maintenanceVerdict(prediction),
     tiles: maintenanceTiles(prediction),
     reasons: [
+      ...offlineNodeNotes(snapshot, [node]),
       ...prediction.reasons.map((reason) => plainText(reason, 300)),
       ...(degradesCeph(snapshot, prediction.ceph, [node])
         ? [predictionPageMessages.cephDegradesWhileOff()]

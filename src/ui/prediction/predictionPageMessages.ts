@@ -63,6 +63,7 @@ export const predictionPageMessages = defineMessages('predictionPage', {
   resourcesWait: '{count} {count:resource|resources} will wait for recovery.',
   resourcesUnknown: 'The outcome for {count} {count:resource|resources} is unknown.',
   guestsFreeze: '{count} {count:guest|guests} on other nodes will freeze, because Ceph will block.',
+  alreadyOffline: '{nodes} {count:is|are} already offline. The prediction includes that outage.',
   cephDegrades: 'Ceph will be degraded, but its I/O will continue.',
   cephDegradesWhileOff: 'While the node is powered off, Ceph will be degraded, but its I/O will continue.',
   guestFreezes: 'Freezes',

@@ -312,7 +312,10 @@ describe('the node failure diagram', () => {
         ['pve5', predictionPageMessages.nodeOffline.code],
       ],
     );
-    assert.deepEqual(reasons, [failoverStepMessages.insufficientMemory({ node: 'pve1' })]);
+    assert.deepEqual(reasons, [
+      predictionPageMessages.alreadyOffline({ nodes: 'pve5', count: 1 }),
+      failoverStepMessages.insufficientMemory({ node: 'pve1' }),
+    ]);
     const { beforeBytes, afterBytes, maxBytes, cpuAfter } = columns[0]?.load ?? {};
     assert.deepEqual([beforeBytes, afterBytes, maxBytes, cpuAfter], [14 * gib, 18 * gib, 16 * gib, null]);
   });

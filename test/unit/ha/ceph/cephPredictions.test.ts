@@ -187,6 +187,16 @@ describe('Ceph in predictions', () => {
     assert.deepEqual(await linesOf({ ...twoCopies, osds: threeOsds.slice(1) }), [false, false]);
   });
 
+  it('is explained by a node that is already offline', async () => {
+    const healthy = await snapshotOf({});
+    const nodes = healthy.nodes.map((node) => ({ ...node, online: node.name !== 'pve3' }));
+    const snapshot = { ...healthy, nodes };
+    const note = predictionPageMessages.alreadyOffline({ nodes: 'pve3', count: 1 });
+    assert.equal(failureReport(snapshot, 'prod', ['pve1']).reasons[0], note);
+    assert.equal(maintenanceReport(snapshot, 'prod', 'pve1').reasons[0], note);
+    assert.ok(!failureReport(snapshot, 'prod', ['pve3']).reasons.includes(note));
+  });
+
   it('changes nothing while Ceph can spare the node', async () => {
     const snapshot = await snapshotOf({ checks: { RECENT_CRASH: {} } });
     assert.deepEqual([fateOf(snapshot, 'pve1'), whatIf(snapshot, ['pve1']).isExact], ['recovers', true]);
