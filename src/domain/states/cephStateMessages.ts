@@ -16,9 +16,9 @@ export const cephStateMessages = defineMessages('cephState', {
 
   degraded: 'degraded',
   recovering: 'recovering',
-  osdsDown: '{count} {count:OSD is|OSDs are} down on {nodes}.',
+  osdsDown: '{count} {count:OSD|OSDs} on {nodes} {count:is|are} down.',
   osdsDownSomewhere: '{count} {count:OSD is|OSDs are} down.',
-  monitorsDown: '{count} of {total} monitors {count:is|are} down: {monitors}.',
+  monitorsDown: '{count} of {total} monitors ({monitors}) {count:is|are} down.',
   pgsDegraded: '{count} of {total} placement groups {count:has|have} missing or outdated copies.',
   indispensable: 'Guests on Ceph may freeze if {nodes} stops now.',
   degradedNextStep:

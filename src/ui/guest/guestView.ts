@@ -223,7 +223,7 @@ function banners(input: GuestPageInput, failover: string): readonly Banner[] {
   const guestId = guest === null ? '' : model.guestId(entry.id, guest.vmid);
   const isNodeOffline = model.isOffline(entry.id, guest?.node ?? null);
   const list = pageBanners(model, [entry], nowMs, guestId).map((banner) =>
-    banner.isOneLine === true && isNodeOffline ? { ...banner, why: failover } : banner,
+    banner.isOneLine === true && isNodeOffline ? { ...banner, why: failover, next: null } : banner,
   );
   if (result.state === 'failed') {
     const { tone, icon } = failureState(result.error, null, nowMs);

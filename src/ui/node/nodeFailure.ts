@@ -95,8 +95,17 @@ function quorumLine({ holds, votesAfter: votes, neededVotes: needed }: WhatIf['q
     : [verdict, ' ', { quiet: messages.votes({ votes, needed }) }];
 }
 
+/** Names a few guests with their targets, and counts more of them per target. */
 function targetsLine({ model, entry }: NodeContext, recovered: readonly ResourceOutcome[]): Line | null {
   if (recovered.length === 0) return null;
+  const named = recovered.flatMap(({ sid, to }) => {
+    const id = model.guestId(entry.id, Number(sid.split(':')[1]));
+    const guest = model.guest(id);
+    return guest === undefined || to === null
+      ? []
+      : [linkTo(id, messages.guestRestartedOn({ guest: changeLabel(guest), node: nameText(to) }))];
+  });
+  if (named.length === recovered.length && named.length <= maxNames) return withCommas(named);
   const targets = [...new Set(recovered.flatMap(({ to }) => to ?? []))].sort(compareNatural);
   return withCommas(
     targets.map((node) => {

@@ -95,6 +95,7 @@ export const nodeFailureMessages = defineMessages('nodeFailure', {
   votes: '({votes} {votes:vote|votes} left, {needed} needed)',
   selfFencing: 'Self-fencing nodes',
   restarted: 'Will restart',
+  guestRestartedOn: '{guest} on {node}',
   restartedOn: '{count} {count:guest|guests} on {node}',
   down: 'Will not restart',
   unknown: 'Outcome unknown',
