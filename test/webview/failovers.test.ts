@@ -99,10 +99,15 @@ describe('countdowns on the HA status page', () => {
   });
 
   it('count down, stop at due, and announce it once to screen readers', async () => {
+    // With a running clock, a slow machine would miss the one second that shows "1s".
+    await shown.page.evaluate('window.nowMs = Date.now(); Date.now = () => window.nowMs; undefined');
+    const advance = (seconds: number) => shown.page.evaluate(`window.nowMs += ${seconds * 1000}`);
     await showAt(58);
+    await advance(1);
     await row('pve2')
       .getByText(countdownMessages.exact({ event: recoveryMessages.fencing(), duration: '1s' }))
       .waitFor();
+    await advance(3);
     await row('pve2')
       .getByText(
         messagePattern(countdownMessages.about, {
@@ -112,6 +117,7 @@ describe('countdowns on the HA status page', () => {
       )
       .waitFor();
     await showAt(118);
+    await advance(3);
     await row('pve2').getByText(recoveryMessages.recoveryDue()).waitFor();
     await shown.page
       .locator('#marks', { hasText: `pve2: ${recoveryMessages.recoveryDue()}.` })
