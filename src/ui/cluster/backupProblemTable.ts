@@ -30,7 +30,7 @@ export function backupProblemTable(model: FleetModel, entry: ClusterEntry | unde
     model.lastKnown(entry.id) === null;
   return {
     id: 'backupProblems',
-    title: messages.backupProblems(),
+    title: isComplete ? messages.backupProblems() : messages.knownBackupProblems(),
     columns: [
       { id: 'guest', title: messages.subject(), priority: 1 },
       { id: 'problem', title: messages.problem(), priority: 1 },

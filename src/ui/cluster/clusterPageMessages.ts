@@ -76,6 +76,7 @@ export const clusterPageMessages = defineMessages('clusterPage', {
   coverage: 'Coverage (without templates)',
   showWithoutBackup: 'Show Guests Without Backup',
   backupProblems: 'Backup problems',
+  knownBackupProblems: 'Backup problems (incomplete)',
   noBackupProblems: 'No backups have failed, been missed or become too old.',
   backupProblemsUnknown: 'No problems were found, but the backup status is incomplete or not current.',
   subject: 'Guest or task',

@@ -79,18 +79,19 @@ class PredictionPage extends BasePage implements PageController {
         : failureReport(snapshot, name, nodes);
     const freshness =
       model.context(clusterId)?.freshness ?? notReportedState(predictionPageMessages.ageNotReported());
+    const nodeId = model.nodeId(clusterId, nodes[0] ?? '');
     return predictionContent(this.#params, report, {
       freshness,
       breadcrumb: [{ label: name, action: { kind: 'open', id: clusterId } }],
-      buttons: mode === 'maintenance' ? [this.#drainButton(model.nodeId(clusterId, nodes[0] ?? ''))] : [],
+      buttons: mode === 'maintenance' ? [this.#drainButton(nodeId, report.verdict.tone !== 'fail')] : [],
       nodeId: (node) => model.nodeId(clusterId, node),
       guestId: (vmid) => model.guestId(clusterId, vmid),
     });
   }
 
-  #drainButton(nodeId: string): ActionButton {
+  #drainButton(nodeId: string, isRecommended: boolean): ActionButton {
     const off = checkAvailability(this.#services.model, 'drain', [nodeId])?.text ?? null;
-    return { ...drainButton(nodeId), off, isPrimary: true };
+    return { ...drainButton(nodeId), off, isPrimary: isRecommended };
   }
 
   handle({ name, value }: PageInput): void | Promise<void> {

@@ -69,6 +69,8 @@ class UpdatesPage extends BasePage implements PageController {
     const clusters = this.#clusters();
     const { updates, reboots, unknown } = countNodes(clusters);
     const start = { kind: 'input', name: startInput, value: this.#selected } as const;
+    const banners = headerBanners(model, this.#selected);
+    const isOutage = banners.some(({ tone }) => tone === 'fail');
     return {
       tab: messages.title(),
       title: messages.title(),
@@ -76,10 +78,10 @@ class UpdatesPage extends BasePage implements PageController {
       state: '',
       choices: [clusterDropdown(model, this.#selected)],
       buttons: [
-        { label: rollingPageMessages.startCommand(), action: start, isPrimary: true },
+        { label: rollingPageMessages.startCommand(), action: start, isPrimary: !isOutage },
         pageButton('refresh', commonMessages.refresh()),
       ],
-      banners: headerBanners(model, this.#selected),
+      banners,
       summary: messages.summary({ updates, reboots, unknown }),
       blocks: [
         ...this.#status.notices().map((notice, index) => ({ ...notice, id: `notice.${index}` })),
