@@ -43,8 +43,8 @@ export const previewMessages = defineMessages('rollingPreview', {
   guestUndetermined: 'It cannot be determined where {guest} on {node} can go. {reason}',
   forRollingUpdate: 'a rolling update',
 
-  existingAlarm: 'The run will start despite a critical alarm for {subject}: {summary}',
-  existingCephWarning: 'The run will start despite a Ceph warning: {check}',
+  existingAlarm: 'This critical alarm for {subject} is already active, and will not pause the run: {summary}',
+  existingCephWarning: 'This Ceph warning is already active, and will not pause the run: {check}',
   foreignNoout: 'The Ceph flag "noout" is already set. The run will leave it set.',
   manualNoout:
     'The API token lacks Sys.Modify on /, so you will have to set and clear the Ceph flag "noout" in a terminal for each node.',

@@ -67,7 +67,6 @@ export const branchChangeMessages = defineMessages('branchChange', {
   notes: 'the notes',
   setValue: '{key} to {value}',
   clearValue: '{key} to none',
-  nothingToDo: 'Nothing to do.',
   planSummary: '{created} to create, {updated} to update, {deleted} to delete after approval.',
   planBlocked: '{count} {count:change is|changes are} blocked.',
   applyJobsForbidden:

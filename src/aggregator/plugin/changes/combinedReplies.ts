@@ -3,6 +3,7 @@ import { type IntentDiff, parseDiff } from '../../../contract/intent/diff.ts';
 import type { PlanFinding, PlanReply, PlanVerdict } from '../../../contract/intent/plan.ts';
 import type { IntentRun, RunItem } from '../../../contract/intent/run.ts';
 import type { ChangeRejectedError } from '../../changes/changeRejectedError.ts';
+import { changeServiceMessages } from '../../changes/changeServiceMessages.ts';
 import { mostSevere, warning } from '../../changes/preflight/findings.ts';
 import { branchChangeMessages } from './branchChangeMessages.ts';
 import { nameIn, vmidIn } from './matchVm.ts';
@@ -96,7 +97,7 @@ export function combinePlans(
       // The plugin's plan summary page fails with an error 500 on a verdict without these three keys.
       .map((verdict) => ({ ...verdict, vm: verdict.name, level: verdict.verdict, code: verdict.reason })),
     summary: [
-      verdicts.length === 0 ? branchChangeMessages.nothingToDo() : counts,
+      verdicts.length === 0 ? changeServiceMessages.nothingToDo() : counts,
       ...new Set(blockers.map(({ message }) => message)),
     ].join(' '),
     plan_hash: only?.plan_hash ?? null,
