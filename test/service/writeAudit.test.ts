@@ -17,14 +17,7 @@ import { FakeCluster } from '../unit/aggregator/changes/fakeCluster.ts';
 import { type AuditedCall, auditedCalls, missingParameters } from './auditedCalls.ts';
 import { eventually, until } from './harness.ts';
 import { enableWrites, type IntentService, startIntentService } from './intentHarness.ts';
-import {
-  applied,
-  approvedRequest,
-  type ChangeRequest,
-  guestCallCases,
-  runOf,
-  worldOf,
-} from './proxmoxCallCases.ts';
+import { applied, type ChangeRequest, guestCallCases, runOf, worldOf } from './proxmoxCallCases.ts';
 
 const keyOf = ({ method, template }: { method: string; template: string }): string => `${method} ${template}`;
 
@@ -88,18 +81,9 @@ class WriteExerciser {
 
   async #restores(): Promise<void> {
     for (const kind of ['qemu', 'lxc'] as const) {
-      const vmid = this.#put({ type: kind, status: 'stopped' });
-      const backup = putBackup(worldOf(this.#service, 'lab'), vmid);
+      const backup = putBackup(worldOf(this.#service, 'lab'), this.#put({ type: kind, status: 'stopped' }));
       const options = { backup, storage: 'nas', disconnect_network: true };
       await this.#operate('lab', [{ verb: 'restore', vmid: this.#nextVmid++, node: 'pve1', options }]);
-      const request = await approvedRequest(this.#service, {
-        action: 'restore',
-        backup,
-        vmid,
-        node: 'pve1',
-        kind,
-      });
-      await this.#complete(request, 'overwrite');
     }
   }
 

@@ -70,8 +70,7 @@ export async function previewRestore(
 
   const location = locations.find((row) => row.node === node);
   const backedUp = new Set(location && (await readBackupsOn(api, location)).map((other) => other.vmid));
-  const vmid =
-    request.vmid ?? (await suggestVmid(probe, listed.vmid, backedUp));
+  const vmid = request.vmid ?? (await suggestVmid(probe, listed.vmid, backedUp));
   const storage = request.storage ?? suggestStorage(backup, facts, { vmid, node });
   const findings = await newGuestFindings({ backup, target: { vmid, node, storage }, probe, users }, request);
   if (vmid !== listed.vmid && backedUp.has(vmid) && !facts.guests.has(vmid))

@@ -10,9 +10,9 @@ async function outcomeOf(...statuses: string[]): Promise<unknown> {
   const guest = { vmid: 101, kind: 'qemu', node: 'pve1', name: 'web', isManaged: false, statusText: '' };
   const read = async () => ({ ...guest, status: statuses.length > 1 ? statuses.shift() : statuses[0] });
   const job = new OperationJob({
-    operation: { ...shutdown, subjectKind: { ...shutdown.subjectKind, read } } as typeof shutdown,
+    operation: { ...shutdown, subjectKind: { ...shutdown.subjectKind, read } } as unknown as typeof shutdown,
     options: {},
-    subject: guest,
+    subject: { vmid: 101, node: 'pve1', name: 'web' },
     record: () => ({ ...notSentYet, statusBefore: 'running' }),
     clock: systemClock,
     context: { cluster: { api: { get: async () => [] } } } as unknown as TaskContext,
