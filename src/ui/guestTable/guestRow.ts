@@ -6,7 +6,7 @@ import { isProblemTone, notReportedState } from '../../domain/states/states.ts';
 import { sidOf } from '../../ha/prediction/guestIds.ts';
 import type { Facets } from '../search/searchTerms.ts';
 import { naturalKey } from '../table/sortedRows.ts';
-import { downState } from './downGuests.ts';
+import { downState } from '../text/downGuests.ts';
 import type { AddressList } from './guestAddresses.ts';
 import type { GuestProtection } from './guestProtection.ts';
 

@@ -12,8 +12,6 @@ import { stateMessages } from '../../domain/states/stateMessages.ts';
 import { stateText } from '../../domain/states/states.ts';
 import { formatFreeSpace } from '../../domain/states/storageStates.ts';
 import { guestLabel, nameText, resourceLabel, storageLabel } from '../../domain/text/labels.ts';
-import { downGuestMessages } from '../guestTable/downGuestMessages.ts';
-import { downState, downToneOf } from '../guestTable/downGuests.ts';
 import { disabledTags } from '../operations/disabledOperations.ts';
 import {
   hiddenGuestOperations,
@@ -21,6 +19,8 @@ import {
   hiddenTreeTags,
 } from '../operations/hiddenOperations.ts';
 import { commonMessages } from '../text/commonMessages.ts';
+import { downGuestMessages } from '../text/downGuestMessages.ts';
+import { downState, downToneOf } from '../text/downGuests.ts';
 import { guestKindLabel } from '../text/rowFormatting.ts';
 import { additionalGuestState, guestInRow, primaryRecord } from './guestPairs.ts';
 import { treeMessages } from './treeMessages.ts';

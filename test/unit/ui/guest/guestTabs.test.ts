@@ -6,11 +6,11 @@ import { operationButton } from '../../../../src/domain/text/operationButtons.ts
 import { guestTaskMessages } from '../../../../src/ui/changes/guestTaskMessages.ts';
 import { emptyFactsResult, networkFacts } from '../../../../src/ui/guest/guestFactsPart.ts';
 import { guestPageMessages as messages } from '../../../../src/ui/guest/guestPageMessages.ts';
-import { downGuestMessages } from '../../../../src/ui/guestTable/downGuestMessages.ts';
 import { availabilityMessages } from '../../../../src/ui/operations/availabilityMessages.ts';
 import { pageText } from '../../../../src/ui/pages/pageText.ts';
 import { readNoticeMessages } from '../../../../src/ui/pages/readNoticeMessages.ts';
 import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
+import { downGuestMessages } from '../../../../src/ui/text/downGuestMessages.ts';
 import { buildError, buildOfflineNode, builtAtMs } from '../../../support/fleetBuilders.ts';
 import { type GuestPageSetup, openGuestFixture } from '../../../support/guestPageFixture.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';

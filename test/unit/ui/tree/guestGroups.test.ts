@@ -3,7 +3,7 @@ import { describe, it } from 'mocha';
 import type { Guest } from '../../../../src/contract/model/guest.ts';
 import { guestStateMessages } from '../../../../src/domain/states/guestStateMessages.ts';
 import { stateMessages } from '../../../../src/domain/states/stateMessages.ts';
-import { downGuestMessages } from '../../../../src/ui/guestTable/downGuestMessages.ts';
+import { downGuestMessages } from '../../../../src/ui/text/downGuestMessages.ts';
 import { createFleetTree } from '../../../../src/ui/tree/fleetTree.ts';
 import {
   type GuestGrouping,
