@@ -58,6 +58,10 @@ function show(message: HostToPageMessage): void {
       (block) => html`<div class="block" id=${block.id}>${renderBlock(block)}</div>`,
     )}`,
   );
+  // With `:has()` on an ancestor of the blocks, the browser would restyle all cells and links after each update.
+  document
+    .getElementById('head')
+    ?.classList.toggle('has-changes', document.querySelector('.changes') !== null);
   if (message.hasMore) requestMoreRows();
 }
 

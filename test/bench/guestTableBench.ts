@@ -15,6 +15,9 @@ import { createLargeFleet, size } from './largeFleet.ts';
 
 const queries = ['web-12', 'tag:db', 'is:running node:pve2', '10.20.3.', 'cluster:c4 !mail'];
 
+/** The pace of a fast typist. */
+const keystrokeIntervalMs = 100;
+
 /** Makes the page record how long each message takes to render, including layout. */
 const timingScript = `window.draw = (message) => {
   const start = performance.now();
@@ -34,7 +37,7 @@ export async function measureGuestTable(): Promise<Figure[]> {
     await shown.page.evaluate(timingScript);
     // An editor has evaluated the alarms before a page opens.
     model.clusters();
-    await pause(500);
+    await pause(1_000);
     return await measure(model, changeLoad, shown);
   } finally {
     await shown.close();
@@ -72,20 +75,24 @@ async function measure(
   };
   const input = (name: string, value = '') => page.handle({ kind: 'input', name: `guests.${name}`, value });
   page.onDidChange(send);
-  const firstRowsMs = await timed(() => {
+  const preparationMs = await timed(() => {
     page.setVisible?.(true);
-    send();
+    differ.next(page.about, page.build(Date.now()), Date.now());
+    differ.reset();
   });
+  const firstRowsMs = await timed(send);
   // The export returns once all rows have their backups and addresses.
   await pause(2_000);
   await input('export');
   await pause(3_000);
   const keystrokes: number[] = [];
   for (const query of queries)
-    for (let step = 1; step <= 2 * query.length; step += 1)
+    for (let step = 1; step <= 2 * query.length; step += 1) {
+      await pause(keystrokeIntervalMs);
       keystrokes.push(
         await timed(() => input('filter', query.slice(0, Math.min(step, 2 * query.length - step)))),
       );
+    }
   const sorts: number[] = [];
   for (const { id } of guestColumns) sorts.push(await timed(() => input('sort', id)));
   await input('preset', 'topCpu');
@@ -100,6 +107,7 @@ async function measure(
     throw new Error('The table does not list all running guests.');
   return [
     { name: 'guest table, 100,000 rows: first rows', value: firstRowsMs, unit: 'ms', goal: 300 },
+    { name: '  preparation while the webview loads', value: preparationMs, unit: 'ms' },
     {
       name: '  filter keystroke, 95th percentile',
       value: keystrokes.sort((a, b) => a - b)[Math.floor(keystrokes.length * 0.95)] ?? Number.NaN,

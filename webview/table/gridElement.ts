@@ -87,7 +87,8 @@ export class GridElement extends HTMLElement {
 
   #fit(): void {
     const scroller = this.#scroller;
-    if (scroller === null) return;
+    // The note about an empty result takes space only until the next match.
+    if (scroller === null || this.#grid?.rowCount === 0) return;
     const topPx = this.getBoundingClientRect().top + window.scrollY;
     const notesPx = this.querySelector<HTMLElement>('.grid-notes')?.offsetHeight ?? 0;
     const heightPx = Math.max(minHeightPx, Math.floor(window.innerHeight - topPx - notesPx - bottomMarginPx));

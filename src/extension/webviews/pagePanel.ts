@@ -66,6 +66,8 @@ export class PagePanel implements Disposable {
     };
     updateVisibility();
     panel.webview.html = pageHtml(panel.webview, extensionUri);
+    // The first update is the slowest to compute, so its caches are filled while the webview loads.
+    disposables.add(systemClock.setTimeout(() => this.#send(), 0));
   }
 
   dispose(): void {
@@ -77,8 +79,8 @@ export class PagePanel implements Disposable {
     const nowMs = systemClock.now();
     const content = this.page.build(nowMs);
     if (this.panel.title !== content.tab) this.panel.title = content.tab;
-    const message = this.#isReady ? this.#differ.next(this.page.about, content, nowMs) : null;
-    if (message !== null) void this.panel.webview.postMessage(message);
+    const message = this.#differ.next(this.page.about, content, nowMs);
+    if (message !== null && this.#isReady) void this.panel.webview.postMessage(message);
   }
 
   #receive(message: unknown): void {

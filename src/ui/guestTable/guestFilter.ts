@@ -1,4 +1,4 @@
-import { type Facets, matchesFacet, type SearchTerm } from '../search/searchTerms.ts';
+import { type Facets, matchesFacet, type SearchKey, type SearchTerm } from '../search/searchTerms.ts';
 import type { GuestRow } from './guestRow.ts';
 
 /**
@@ -31,14 +31,10 @@ export class ClusterColumns {
     this.#facets = [...indexes.keys()];
   }
 
-  /** Sets each row's entry to 1 if it meets all conditions, and otherwise to 0. */
-  match(terms: readonly SearchTerm[], matches: Uint8Array): void {
-    const isMatch = this.#facets.map((facets) =>
-      terms.every(({ key, value, negated }) => key === null || matchesFacet(facets, key, value) !== negated),
-    );
-    const indexes = this.#facetIndexes;
-    for (let row = 0; row < indexes.length; row += 1) matches[row] = isMatch[indexes[row] ?? 0] ? 1 : 0;
-    for (const term of terms) if (term.key === null) this.#matchText(term, matches);
+  /** Clears the entry of each row that does not meet the condition. */
+  exclude({ key, value, negated }: SearchTerm, matches: Uint8Array): void {
+    if (key === null) this.#excludeByText(value, negated, matches);
+    else this.#excludeByFacet(key, value, negated, matches);
   }
 
   /** Adds the number of rows that have each value of `is:`. */
@@ -50,9 +46,21 @@ export class ClusterColumns {
     });
   }
 
-  #matchText({ value, negated }: SearchTerm, matches: Uint8Array): void {
+  #excludeByFacet(key: SearchKey, value: string, negated: boolean, matches: Uint8Array): void {
+    const isExcluded = this.#facets.map((facets) => matchesFacet(facets, key, value) === negated);
+    const indexes = this.#facetIndexes;
+    if (!isExcluded.includes(false)) matches.fill(0);
+    else if (isExcluded.includes(true))
+      for (let row = 0; row < indexes.length; row += 1) if (isExcluded[indexes[row] ?? 0]) matches[row] = 0;
+  }
+
+  #excludeByText(value: string, negated: boolean, matches: Uint8Array): void {
     const ends = this.#textEnds;
     let foundAt = this.#text.indexOf(value);
+    if (foundAt === -1) {
+      if (!negated) matches.fill(0);
+      return;
+    }
     for (let row = 0, start = 0; row < ends.length; row += 1) {
       const end = ends[row] ?? 0;
       if (matches[row] === 1) {
@@ -69,6 +77,7 @@ export class GuestFilter {
   /** All rows, by cluster and VMID. */
   readonly rows: readonly GuestRow[];
   readonly #clusters: readonly ClusterColumns[];
+  #flagCounts: Map<string, number> | null = null;
 
   constructor(clusters: readonly ClusterColumns[]) {
     this.#clusters = clusters;
@@ -78,9 +87,10 @@ export class GuestFilter {
   /** Returns the rows that meet all conditions. `order` holds their positions in {@link rows}, in display order. */
   select(terms: readonly SearchTerm[], order: Uint32Array | null): readonly GuestRow[] {
     const { rows } = this;
-    if (terms.length === 0 && order === null) return rows;
     const matches = this.#match(terms);
-    const selected = new Array<GuestRow>(countOnes(matches));
+    const count = countOnes(matches);
+    if (count === rows.length && order === null) return rows;
+    const selected = new Array<GuestRow>(count);
     for (let index = 0, next = 0; next < selected.length; index += 1) {
       const position = order === null ? index : (order[index] ?? 0);
       if (matches[position] === 1) selected[next++] = rows[position] as GuestRow;
@@ -94,16 +104,19 @@ export class GuestFilter {
 
   /** Counts the rows for each value of `is:`. */
   countFlags(): ReadonlyMap<string, number> {
-    const counts = new Map<string, number>();
-    for (const cluster of this.#clusters) cluster.countFlags(counts);
-    return counts;
+    if (this.#flagCounts === null) {
+      this.#flagCounts = new Map();
+      for (const cluster of this.#clusters) cluster.countFlags(this.#flagCounts);
+    }
+    return this.#flagCounts;
   }
 
   #match(terms: readonly SearchTerm[]): Uint8Array {
-    const matches = new Uint8Array(this.rows.length);
+    const matches = new Uint8Array(this.rows.length).fill(1);
     let start = 0;
     for (const cluster of this.#clusters) {
-      cluster.match(terms, matches.subarray(start));
+      const clusterMatches = matches.subarray(start, start + cluster.rows.length);
+      for (const term of terms) cluster.exclude(term, clusterMatches);
       start += cluster.rows.length;
     }
     return matches;

@@ -101,7 +101,8 @@ export function undecidedNotices(filter: GuestFilter, view: GuestView, showInput
     } as const;
     return count === 0 ? [] : [[unknown.message({ count: count.toLocaleString('en') }), ' ', link]];
   });
-  const count = parseAddressQuery(view.query) === null ? 0 : filter.count([flagTerm('address-unknown')]);
+  const count =
+    parseAddressQuery(view.query) === null ? 0 : (filter.countFlags().get('address-unknown') ?? 0);
   return count === 0
     ? notices
     : [...notices, messages.addressesUnknown({ count: count.toLocaleString('en') })];

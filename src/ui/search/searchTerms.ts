@@ -1,7 +1,7 @@
 /** The syntax of search queries, which the search and the guest table share. */
 
 const knownKeys = ['state', 'cluster', 'node', 'is', 'tag', 'pool'] as const;
-type SearchKey = (typeof knownKeys)[number];
+export type SearchKey = (typeof knownKeys)[number];
 
 /** One condition of a query. `key` is `null` for free text. */
 export interface SearchTerm {
