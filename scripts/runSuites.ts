@@ -56,6 +56,18 @@ async function finishSetUp(): Promise<boolean> {
 }
 let finishedSetUp: Promise<boolean> | undefined;
 
+const netBoxTablesDeadlineMs = 75 * 60_000;
+
+/** NetBox's migrations take up to half an hour, so they run in the background. Its suite repeats them after a failure. */
+async function createNetBoxTables(): Promise<void> {
+  if (names.length === 1 || !names.includes('netbox')) return;
+  const program = startOwned(process.execPath, [path.join(rootDir, 'test', 'netbox', 'createTables.ts')]);
+  const deadline = AbortSignal.any([interruption.signal, AbortSignal.timeout(netBoxTablesDeadlineMs)]);
+  deadline.addEventListener('abort', () => void program.stop());
+  await program.exited;
+}
+let createdNetBoxTables: Promise<void> | undefined;
+
 /** With fewer cores, parallel suites slow each other down enough to cause timeouts. */
 const minCoresForTwoLanes = 4;
 
@@ -75,6 +87,8 @@ async function runLanes(preparationProblem: string | undefined): Promise<void> {
       let counts: Counts = { passed: 0, failed: 1, skipped: 0 };
       // Finish the setup first, so that suites with servers and browsers do not compete with an installation for CPU.
       if (suiteComponents[name]?.length !== 0) finishedSetUp ??= finishSetUp();
+      if ((await finishedSetUp) === true) createdNetBoxTables ??= createNetBoxTables();
+      if (name === 'netbox') await createdNetBoxTables;
       if ((await finishedSetUp) === false && slowComponentsOf(name).length > 0) {
         print(`${name}: setup failed, see above`);
       } else if (preparationProblem && needsBundle.has(name)) {

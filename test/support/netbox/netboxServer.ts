@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -17,9 +17,9 @@ import { findPostgres } from '../../../scripts/lib/postgres.mjs';
 import { type OwnedProcess, startOwned, waitUntil } from '../../../scripts/lib/processes.ts';
 import { startPostgres } from '../postgresServer.ts';
 
-/** An empty NetBox with all tables. Making them takes NetBox ten minutes, so they are kept. */
+/** The database of an empty NetBox. It is kept, because the migrations take at least ten minutes. */
 const ownDump = path.join(netboxDir, 'tables.dump');
-/** The same where it lies beside the project. */
+/** The same dump in a folder next to the project. */
 const sharedDump = path.join(
   rootDir,
   '..',
@@ -28,6 +28,11 @@ const sharedDump = path.join(
   'dumps',
   `netbox-${netboxVersion}-proxbox-${pluginVersion}.dump`,
 );
+
+/** Returns a dump of an empty NetBox's database, if there is one. */
+export function findTablesDump(): string | undefined {
+  return [process.env.PROXBOX_NETBOX_DUMP, ownDump, sharedDump].find((file) => file && existsSync(file));
+}
 
 export interface RealNetBox {
   readonly url: string;
@@ -101,19 +106,18 @@ async function makeTables(
 ): Promise<void> {
   const run = promisify(execFile);
   const program = (name: string): string => path.join(findPostgres() ?? '', name);
-  const dump = [process.env.PROXBOX_NETBOX_DUMP, ownDump, sharedDump].find(
-    (file) => file && existsSync(file),
-  );
+  const dump = findTablesDump();
   if (dump !== undefined) {
     await run(program('pg_restore'), ['--no-owner', '-d', database.href, dump]).catch((error: unknown) => {
-      // It complains of what a plain role may not do, and goes on.
+      // It reports the statements that need a superuser, and continues.
       if (!/errors ignored on restore/.test(String(error))) throw error;
     });
     return;
   }
-  say('making the tables of NetBox, which takes about ten minutes the first time');
-  await netbox('migrate', '--no-input');
-  await run(program('pg_dump'), ['-Fc', '-f', ownDump, database.href]);
+  say("creating NetBox's tables, which takes at least ten minutes the first time");
+  await netbox('migrate', '--no-input', '--skip-checks');
+  await run(program('pg_dump'), ['-Fc', '-f', `${ownDump}.partial`, database.href]);
+  renameSync(`${ownDump}.partial`, ownDump);
 }
 
 function configuration({ hostname, username, password, pathname }: URL, redisPort: number): string {
