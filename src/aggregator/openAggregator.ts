@@ -43,6 +43,7 @@ import { transientOutboxStore } from './notifications/outboxStore.ts';
 import { Plugin } from './plugin/plugin.ts';
 import type { RegisteredNetBox } from './plugin/pluginNetBox.ts';
 import { RegisteredSyncService } from './plugin/registeredSyncService.ts';
+import { otherNodeBlocker } from './rolling/otherNodeBlocker.ts';
 import { createClusterLookup } from './rolling/rollingClusters.ts';
 import { RollingService } from './rolling/rollingService.ts';
 import type { HostPolicy } from './serve/access/sameSite.ts';
@@ -371,6 +372,7 @@ async function openWriteServices(
     hasAnyPermission: createPermissionCheck(configuredKeys, store.keys, clock),
     clock,
     findActorByKey: createActorLookup(configuredKeys, store.keys, clock),
+    conflictBlocker: otherNodeBlocker(store.rolling),
     renewClock: () => clock.sync(),
     logger,
     owner: store.processId,

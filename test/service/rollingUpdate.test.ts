@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import type { StepCheck } from '../../src/contract/operate/operateRoutes.ts';
 import { rollingPreviewSchema } from '../../src/contract/rolling/rollingPreview.ts';
 import { type RollingUpdate, rollingUpdateSchema } from '../../src/contract/rolling/rollingUpdate.ts';
 import { installUpdates } from '../../src/simulator/world/packages.ts';
@@ -30,6 +31,24 @@ describe('a rolling update on two aggregators that share a store', () => {
       (run) => run.state === state,
     );
 
+  /** Returns why this node cannot be rebooted, and why another one cannot be rebooted or shut down. */
+  const powerRefusals = async (): Promise<(string | null)[]> => {
+    const steps = [
+      { verb: 'reboot_node', node, options: {} },
+      { verb: 'reboot_node', node: 'rack-n02', options: {} },
+      { verb: 'shut_down_node', node: 'rack-n02', options: {} },
+    ];
+    const { body, status, text } = await service.request(
+      'mira',
+      'POST',
+      '/operate/check',
+      { cluster: 'rack', steps },
+      1,
+    );
+    assert.equal(status, 200, text);
+    return body.results.map(({ reason }: StepCheck) => reason);
+  };
+
   it('rejects invalid requests', async () => {
     const replies = await Promise.all([
       post('/preview', { cluster: 'rack', mode: 'upgrade' }),
@@ -56,7 +75,9 @@ describe('a rolling update on two aggregators that share a store', () => {
       [world.ceph?.flags, world.store.guestNodes.get(100)],
       [['noout'], preview.nodes[0]?.guests[0]?.target],
     );
+    assert.deepEqual(await powerRefusals(), [null, 'rolling_update_active', 'rolling_update_active']);
     assert.equal((await post('/one/pause', undefined, 1)).body.state, 'paused');
+    assert.deepEqual(await powerRefusals(), [null, null, null]);
     await eventually(
       () => service.request('tom', 'GET', '/fleet/alarms?cluster=rack', undefined, 1),
       ({ text }) => text.includes('rollingUpdatePaused'),
@@ -68,6 +89,7 @@ describe('a rolling update on two aggregators that share a store', () => {
     assert.deepEqual((await untilState('succeeded')).leftovers, []);
     assert.deepEqual([world.ceph?.flags, world.store.guestNodes.get(100)], [[], node]);
     assert.equal((await post('/one/resume')).body.reason, 'run_ended');
+    assert.deepEqual(await powerRefusals(), [null, null, null]);
     const listed = await service.request('tom', 'GET', '/rolling-updates?active=true');
     assert.deepEqual(listed.body.rolling_updates, []);
   });

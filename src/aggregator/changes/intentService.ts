@@ -16,6 +16,7 @@ import { CleanupScheduler } from './cleanupScheduler.ts';
 import type { ActorLookup, IntentActor, PermissionCheck } from './intentActor.ts';
 import type { IntentCluster } from './intentCluster.ts';
 import type { ReadIntentSettings } from './intentSettings.ts';
+import type { ConflictBlocker } from './operations/checkStep.ts';
 import { OperateService } from './operations/operateService.ts';
 import { fingerprintOf, makePlan, planSummary, type ReadSnapshot } from './plan/makePlan.ts';
 import { readTaskLog } from './readTaskLog.ts';
@@ -33,6 +34,8 @@ export interface IntentServiceOptions {
   readonly hasAnyPermission: PermissionCheck;
   /** Finds the key under which an interrupted run continues. Default: no key is valid. */
   readonly findActorByKey?: ActorLookup;
+  /** Blocks operations that conflict with work outside this service. */
+  readonly conflictBlocker?: ConflictBlocker;
   /** The clock shared by all processes that use the store. */
   readonly clock: Clock;
   /** Synchronizes that clock with the store. It is called before any lease is checked. */
@@ -104,7 +107,10 @@ export class IntentService {
       store,
       runs: this.runs,
       findActorByKey: options.findActorByKey ?? (() => Promise.resolve(null)),
-      approvalBlocker: (cluster, step) => this.deletions.approvalBlocker(cluster, step),
+      conflictBlocker: async (cluster, step) =>
+        (await this.deletions.approvalBlocker(cluster, step)) ??
+        (await options.conflictBlocker?.(cluster, step)) ??
+        null,
     });
     this.executor = new DeletionExecutor({
       ...shared,

@@ -60,6 +60,8 @@ export const previewMessages = defineMessages('rollingPreview', {
   consentRequired:
     'The rolling update must shut down the {count:guest|guests} {vmids}. Allow that, or move or stop {count:it|them} and request a new preview.',
   runUnknown: 'There is no rolling update {uuid}.',
+  otherNodeInProgress:
+    'A rolling update that {actor} started is working on {node}, so two nodes could be down at once. Pause or cancel the rolling update first.',
   runEnded: 'Rolling update {uuid} has already ended or is being canceled.',
   stepChanged: 'The rolling update is not waiting at the step "{step}" of {node}. Reload its state.',
   cannotSkip: 'The step "{step}" cannot be skipped. Complete it, or cancel the rolling update.',

@@ -3,6 +3,7 @@ import type { AuditJournal } from '../../../src/aggregator/audit/auditJournal.ts
 import type { IntentActor } from '../../../src/aggregator/changes/intentActor.ts';
 import type { ClusterApi } from '../../../src/aggregator/changes/intentCluster.ts';
 import { IntentService } from '../../../src/aggregator/changes/intentService.ts';
+import { otherNodeBlocker } from '../../../src/aggregator/rolling/otherNodeBlocker.ts';
 import { createClusterLookup } from '../../../src/aggregator/rolling/rollingClusters.ts';
 import type { RollingControl } from '../../../src/aggregator/rolling/rollingControl.ts';
 import { RollingService } from '../../../src/aggregator/rolling/rollingService.ts';
@@ -151,6 +152,7 @@ export class RollingRig {
       store: { plans: store.plans, runs: killSwitch.wrap(store.runs), deletions: store.deletions },
       settings: async () => settingsWith({ writesEnabled: this.writesEnabled }),
       hasAnyPermission: async () => true,
+      conflictBlocker: otherNodeBlocker(store.rolling),
       taskPollMs: 2_000,
     });
     this.service = new RollingService({

@@ -5,10 +5,11 @@ import { approvalRequestMessages } from './approvalRequestMessages.ts';
 
 /** Protects snapshots that an open rollback request needs. */
 
-/** The part of an operation that decides whether it conflicts with an approval request. */
+/** The part of an operation that decides whether it conflicts with other work. */
 export interface GuardedStep {
   readonly verb: string;
   readonly vmid?: number | null | undefined;
+  readonly node?: string | null | undefined;
   readonly options?: unknown;
 }
 
@@ -35,7 +36,7 @@ export async function snapshotInUseBlocker(
 /** Marks the choices that an approval request blocks, so that a list shows the reason before the user picks one. */
 export async function withApprovalBlockers(
   { obstacle: blocker, choices }: OptionChoices,
-  blockerOf: (value: string) => Promise<ApprovalBlocker | null>,
+  blockerOf: (value: string) => Promise<object | null>,
 ): Promise<OptionChoices> {
   const marked = choices.map(async (choice) =>
     choice.obstacle === null && (await blockerOf(choice.value)) !== null

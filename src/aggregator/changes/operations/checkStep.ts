@@ -34,13 +34,15 @@ export interface ParsedStep {
   readonly expectedName: string | null;
 }
 
+/** Returns why other work, such as an open approval request, prevents a step; `null` if none does. */
+export type ConflictBlocker = (cluster: string, step: GuardedStep) => Promise<StepBlocker | null>;
+
 export interface CheckOptions {
   readonly cluster: IntentCluster;
   readonly actor: IntentActor;
   readonly settings: ReadIntentSettings;
   readonly withStoreRetry: RetryOnStoreOutage;
-  /** Why an open approval request prevents the step; `null` if none does. */
-  readonly approvalBlocker?: (cluster: string, step: GuardedStep) => Promise<StepBlocker | null>;
+  readonly conflictBlocker?: ConflictBlocker;
 }
 
 /** Why a step is not sent: it cannot work, or there is nothing to do. */
@@ -53,7 +55,7 @@ export interface StepRejection {
 /** Checks every precondition of a step against the live cluster, and returns its subject if the step may be sent. */
 export async function checkStep(
   step: ParsedStep,
-  { cluster, actor, settings, withStoreRetry, approvalBlocker }: CheckOptions,
+  { cluster, actor, settings, withStoreRetry, conflictBlocker }: CheckOptions,
 ): Promise<{ readonly subject: Subject } | StepRejection> {
   const { operation, options, expectedName } = step;
   const { api } = cluster;
@@ -97,13 +99,13 @@ export async function checkStep(
       );
     if (options !== undefined && (await operation.isInDesiredState(subject, options, api, null)))
       return { ...noOpResult(operation, subject, options), status: 'skipped', reason: 'already_so' };
-    const guardedStep: GuardedStep = { verb: step.name, vmid: subject.vmid, options };
+    const guardedStep: GuardedStep = { verb: step.name, vmid: subject.vmid, node: subject.node, options };
     const blocker =
       (await commonBlocker(step, subject, membership, api, probe)) ??
       (options === undefined
         ? null
         : ((await operation.blocker(subject, options, api, cluster.users)) ??
-          (await withStoreRetry(async () => approvalBlocker?.(cluster.key, guardedStep))) ??
+          (await withStoreRetry(async () => conflictBlocker?.(cluster.key, guardedStep))) ??
           null));
     return blocker === null ? { subject } : rejectStep(blocker.code, blocker.message);
   } catch (error) {

@@ -18,7 +18,6 @@ import { HttpFailure } from '../../../http/httpFailure.ts';
 import type { AuditJournal } from '../../audit/auditJournal.ts';
 import type { IntentStore } from '../../store/intentStore.ts';
 import type { RunItemRecord, RunRecord, RunWithItems } from '../../store/runRepository.ts';
-import type { DeletionService } from '../approvals/deletionService.ts';
 import { guestUnreadable } from '../approvals/liveGuests.ts';
 import { requireOneOf } from '../approvals/requestGuards.ts';
 import { withApprovalBlockers } from '../approvals/snapshotGuard.ts';
@@ -36,7 +35,7 @@ import type { RunEngine } from '../runs/runEngine.ts';
 import type { ItemExecutor, RunControl, RunWork } from '../runs/runWorker.ts';
 import type { TaskContext } from '../tasks/taskJob.ts';
 import type { TaskRunner } from '../tasks/taskRunner.ts';
-import { checkSteps, type ParsedStep } from './checkStep.ts';
+import { type ConflictBlocker, checkSteps, type ParsedStep } from './checkStep.ts';
 import { planDrain } from './drainPlan.ts';
 import { readGuestSubject } from './guestSubject.ts';
 import { executeOperationStep, recoverStep } from './operateStep.ts';
@@ -51,7 +50,7 @@ export interface OperateServiceOptions {
   readonly runs: RunEngine;
   readonly store: IntentStore;
   readonly findActorByKey: ActorLookup;
-  readonly approvalBlocker: DeletionService['approvalBlocker'];
+  readonly conflictBlocker: ConflictBlocker;
   readonly journal: AuditJournal;
   readonly settings: ReadIntentSettings;
   readonly clock: Clock;
@@ -205,7 +204,7 @@ export class OperateService {
         );
       const choices = await list(guest, { api: cluster.api, chosen, nowMs: this.#options.clock.now() });
       return await withApprovalBlockers(choices, (value) =>
-        this.#options.approvalBlocker(cluster.key, {
+        this.#options.conflictBlocker(cluster.key, {
           verb: operation,
           vmid,
           options: { ...chosen, [option]: value },
