@@ -152,7 +152,7 @@ async function runWorkbench(): Promise<void> {
     dataDir: serverDir,
     port: Number(options.port ?? (await freePort(lastPort()))),
     tokenFile,
-    // Until this expires, the window of a killed browser keeps polling clusters and running the demo.
+    // If the browser is killed, its extension host keeps polling and running the demo until this timeout.
     reconnectWithinS: 10 * 60,
     env: startPageEnv,
   });

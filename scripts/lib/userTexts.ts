@@ -76,7 +76,8 @@ export function manifestTexts(): UserText[] {
       return Object.entries(value).flatMap(([key, inner]) =>
         collect(inner, Array.isArray(value) ? keys : [...keys, key]),
       );
-    return typeof value === 'string' && manifestTextKeys.has(keys.at(-1) ?? '')
+    const isViewName = keys.includes('views') && keys.at(-1) === 'name';
+    return typeof value === 'string' && (isViewName || manifestTextKeys.has(keys.at(-1) ?? ''))
       ? [{ source: keys.join('.'), text: value }]
       : [];
   };

@@ -6,7 +6,7 @@ import type { ApprovalsConfig, HistoryConfig } from '../contract/aggregatorConfi
 import { createActorLookup, createPermissionCheck } from './actorLookup.ts';
 import type { AlarmEngine } from './alarms/alarmEngine.ts';
 import { createMemoryAlarmStore } from './alarms/memoryAlarmStore.ts';
-import { openAlarms } from './alarms/openAlarms.ts';
+import { startAlarmService } from './alarms/startAlarmService.ts';
 import { readClusterTime } from './changes/clusterTime.ts';
 import type { IntentCluster } from './changes/intentCluster.ts';
 import { IntentService } from './changes/intentService.ts';
@@ -151,7 +151,7 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
   });
   // No alarm may be evaluated before its silences are known.
   await suppressions.reload();
-  const openedAlarms = await openAlarms({
+  const alarmService = await startAlarmService({
     collector,
     clock,
     logger,
@@ -163,7 +163,7 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
         ? { ...config.history, maxRows: Math.min(config.history.maxRows, maxRowsInMemory) }
         : config.history,
   });
-  const alarms = openedAlarms.engine;
+  const alarms = alarmService.engine;
   const cleaner =
     store === null
       ? null
@@ -270,7 +270,7 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
     history,
     alarms,
     suppressions,
-    alarmRecorder: openedAlarms.recorder,
+    alarmRecorder: alarmService.recorder,
     keys: writeServices === null ? configuredKeys : combineVerifiers(configuredKeys, writeServices.keyRing),
     writeServices,
     rateLimitPerMinute: config.rateLimitPerMinute,
@@ -327,7 +327,7 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
       cleaner?.dispose();
       await cleaner?.settled();
       suppressions.dispose();
-      await openedAlarms.dispose();
+      await alarmService.dispose();
       collector.dispose();
       await writeServices?.store.close();
     },

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { StepCheck } from '../../src/contract/operate/operateRoutes.ts';
+import { stepCheckSchema } from '../../src/contract/operate/operateRoutes.ts';
 import { rollingPreviewSchema } from '../../src/contract/rolling/rollingPreview.ts';
 import { type RollingUpdate, rollingUpdateSchema } from '../../src/contract/rolling/rollingUpdate.ts';
 import { installUpdates } from '../../src/simulator/world/packages.ts';
@@ -46,7 +46,10 @@ describe('a rolling update on two aggregators that share a store', () => {
       1,
     );
     assert.equal(status, 200, text);
-    return body.results.map(({ reason }: StepCheck) => reason);
+    return stepCheckSchema
+      .array()
+      .parse(body.results)
+      .map(({ reason }) => reason);
   };
 
   it('rejects invalid requests', async () => {

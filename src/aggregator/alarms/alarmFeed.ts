@@ -2,7 +2,7 @@ import type { Event } from '../../base/event.ts';
 import type { AlarmUpdate } from '../../contract/model/alarmUpdate.ts';
 import type { FleetAlarm } from '../../contract/model/fleetAlarm.ts';
 
-/** Identifies an alarm. Its optional fields make the decision about its end more precise. */
+/** Identifies an alarm. The optional fields let `canConfirmEnd` check only the data that this alarm depends on. */
 export type AlarmReference = Pick<FleetAlarm, 'cluster' | 'kind'> &
   Partial<Pick<FleetAlarm, 'id' | 'sinceMs' | 'guests'>>;
 
@@ -11,8 +11,8 @@ export interface AlarmFeed {
   /** Returns all current alarms, most severe first. */
   all(): readonly FleetAlarm[];
   /**
-   * Whether the absence of an alarm proves that it has ended. It does not while the data that the alarm depends on has
-   * not been read since the start, or is stale.
+   * Returns whether an absent alarm can be treated as resolved. False if its input data is stale or has not been read
+   * since startup.
    */
   canConfirmEnd(alarm: AlarmReference): boolean;
   /**

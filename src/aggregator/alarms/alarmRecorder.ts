@@ -47,7 +47,7 @@ export class AlarmRecorder {
   #open = new Map<string, AlarmOccurrence>();
   /** The rows whose alarms this aggregator has raised. */
   readonly #raised = new Set<number>();
-  /** Since when this aggregator has found an open row's alarm to be over. */
+  /** When this aggregator first saw each open row's alarm as inactive. */
   readonly #absentSince = new Map<number, number>();
   #starts: ReadonlyMap<string, number> = new Map();
   /** When each periodic task last ran, on the monotonic clock. */
@@ -157,7 +157,8 @@ export class AlarmRecorder {
     const start = (): Promise<void> => this.store.open({ ...alarm, acknowledgement: null }, observedAtMs);
     if (open === undefined) return [start];
     const absentSinceMs = this.#absentSince.get(open.row);
-    // The alarm ended during a restart, and has started again before its occurrence counted as abandoned.
+    // The alarm cleared during a restart and fired again before its old row timed out. Close that row and open a new
+    // one.
     if (absentSinceMs !== undefined && open.seenMs < this.#createdMs)
       return [() => this.store.end(open.row, absentSinceMs), start];
     this.#absentSince.delete(open.row);

@@ -45,7 +45,7 @@ export interface AlarmStore {
   end(row: number, endedMs: number): Promise<void>;
   /** Returns matching occurrences, newest first. */
   page(filter: OccurrenceFilter, limit: number): Promise<AlarmOccurrence[]>;
-  /** Deletes what was last seen before a time, and the ended occurrences beyond the newest `maxRows`. */
+  /** Deletes occurrences last seen before `beforeMs`, and keeps at most `maxRows` ended ones. */
   prune(beforeMs: number, maxRows: number): Promise<void>;
   /** Returns the saved rule state of each cluster, by key. */
   ruleStates(): Promise<ReadonlyMap<string, unknown>>;

@@ -3,27 +3,27 @@ import type { Outcome } from '../../contract/intent/outcome.ts';
 /** Derives the outcome of a change from the observed state and from what Proxmox reported. */
 
 /**
- * How much of the desired state is visible in Proxmox. `waiting`: all of it, but some only after the next start.
- * `unclear`: it cannot be read, or may be another user's change.
+ * How much of the desired state is visible in Proxmox. `pending`: all of it, but some only after the next start.
+ * `unknown`: it cannot be read, or may be another user's change.
  */
-export type ObservedState = 'all' | 'waiting' | 'part' | 'none' | 'unclear';
+export type ObservedState = 'all' | 'pending' | 'partial' | 'none' | 'unknown';
 
-/** Proxmox's result for the call. `well`: success. `nothing`: the response was lost, and there is no task for it. */
-export type ReportedResult = 'well' | 'warnings' | 'error' | 'nothing';
+/** Proxmox's result for the call. `noReply`: the response was lost, and there is no task for it. */
+export type ReportedResult = 'success' | 'warnings' | 'error' | 'noReply';
 
 /** Determines the outcome of a change in Proxmox. All outcomes are derived here. */
 export function deriveOutcome(observed: ObservedState, reported: ReportedResult): Outcome {
   switch (observed) {
     case 'all':
       return reported === 'warnings' || reported === 'error' ? 'done_with_warnings' : 'done';
-    case 'waiting':
+    case 'pending':
       return 'waits_for_restart';
-    case 'part':
+    case 'partial':
       return 'partly_done';
     case 'none':
       // A change that Proxmox reported as done but does not show may still appear, or may have been reverted.
-      return reported === 'error' || reported === 'nothing' ? 'refused' : 'unknown';
-    case 'unclear':
+      return reported === 'error' || reported === 'noReply' ? 'refused' : 'unknown';
+    case 'unknown':
       return 'unknown';
   }
 }

@@ -51,6 +51,7 @@ export const cliHelpMessages = defineMessages('cliHelp', {
   wait: 'if another sync of this NetBox is running on this machine, wait for it',
   timeout: 'stop after this time (default: {seconds}); the next run continues from there',
   json: 'print the result as one JSON document',
+  jsonLines: 'print one JSON document per line',
   exitCodes:
     'Exit codes:\n  0  NetBox is up to date, or the dry run succeeded\n  1  the sync failed\n  2  invalid arguments or configuration\n  3  incomplete: data could not be read, NetBox rejected objects, or a match needs --adopt\n  4  timed out\n  5  another sync is running',
 });

@@ -7,8 +7,8 @@ import {
 } from '../../pve/nodeCertificates.ts';
 import { type PvePermissions, parsePermissions } from '../../pve/permissions.ts';
 import type { ClusterTask } from '../history/historyStore.ts';
-import type { KnownMetadata } from '../model/buildContext.ts';
 import { missingOperationPrivileges, missingReadPrivileges } from '../model/missingPrivileges.ts';
+import type { KnownMetadata } from '../model/recordInputs.ts';
 import { BackupTracker, type BackupTrackerOptions } from './backups/backupTracker.ts';
 import { SlowPoller } from './slowPoller.ts';
 import { UnexpectedStopDetector } from './unexpectedStopDetector.ts';
@@ -71,8 +71,8 @@ export class ClusterMetadata {
     });
     this.#certificates = new SlowPoller({
       clock,
-      intervalMs: ({ endMs }) =>
-        endMs !== null && endMs - clock.now() < expiringWithinMs
+      intervalMs: ({ earliestExpiryMs }) =>
+        earliestExpiryMs !== null && earliestExpiryMs - clock.now() < expiringWithinMs
           ? expiringIntervalMs
           : certificatesIntervalMs,
       read: async () => {
@@ -92,8 +92,8 @@ export class ClusterMetadata {
         return {
           authority: known.find(({ authority }) => authority !== null)?.authority?.fingerprint ?? null,
           byNode: fingerprintsByNode(nodes),
-          endMs: first?.endMs ?? null,
-          endNode: first?.node ?? null,
+          earliestExpiryMs: first?.endMs ?? null,
+          earliestExpiryNode: first?.node ?? null,
         };
       },
     });

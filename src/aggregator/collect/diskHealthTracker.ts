@@ -14,7 +14,7 @@ import {
   zfsCachePath,
 } from '../../pve/nodeDisks.ts';
 import type { ClusterApiClient } from '../clusterApiClient.ts';
-import type { KnownNodeDisks } from '../model/buildContext.ts';
+import type { KnownNodeDisks } from '../model/recordInputs.ts';
 import { KeyedPoller } from './keyedPoller.ts';
 
 const minuteMs = 60_000;

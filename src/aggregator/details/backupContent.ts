@@ -10,7 +10,7 @@ import { KeyedPoller } from '../collect/keyedPoller.ts';
 /** Proxmox waits this long for a backup server. */
 const deadlineMs = 120_000;
 
-/** A list stays current for this long, and for ten times as long as it took to read. */
+/** A list is cached for this long or for ten times its read duration, whichever is longer. */
 const minCacheMs = 15_000;
 const cacheFactor = 10;
 
@@ -69,7 +69,7 @@ export class BackupContent {
   }
 
   /** Returns what a storage lists for a guest. `lastSuccessMs` is the time of the newest listed backup. */
-  of(storage: string, vmid: number, permissions: PvePermissions | null): GuestBackupStorage {
+  guestBackups(storage: string, vmid: number, permissions: PvePermissions | null): GuestBackupStorage {
     const keys = this.#keys.get(storage) ?? [null];
     const found = keys.flatMap((key) =>
       key === null ? [] : (this.#lists.value(key)?.guests.get(vmid) ?? []),

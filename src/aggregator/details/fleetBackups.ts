@@ -170,7 +170,7 @@ function storagesOf(
   const saved = index.savedBackups(vmid);
   const used = new Set([...jobs, ...saved].flatMap(({ storage }) => storage ?? []));
   return [...new Set([...used, ...content.storages])].sort().flatMap((storage) => {
-    const listed = content.of(storage, vmid, tracker.permissions);
+    const listed = content.guestBackups(storage, vmid, tracker.permissions);
     const times = saved.map((backup) => (backup.storage === storage ? backup.run.startMs : null));
     return listed.count === 0 && !used.has(storage)
       ? []

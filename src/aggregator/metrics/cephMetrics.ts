@@ -47,7 +47,7 @@ export const cephMetrics: readonly Metric<ScrapedCluster>[] = [
       ceph === null
         ? []
         : ceph.storages.map((storage) => {
-            const { io } = cephIoOf(ceph).now(storage, new Set(model.offlineNodes(id)));
+            const { io } = cephIoOf(ceph).current(storage, new Set(model.offlineNodes(id)));
             return [{ storage: storage.name }, io === 'unknown' ? null : io === 'blocks'];
           }),
     ),

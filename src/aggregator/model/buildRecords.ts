@@ -1,18 +1,18 @@
 import type { FleetRecords } from '../../contract/model/fleet.ts';
 import { type MissingPrivilege, privilegesFromHiddenGuests } from '../../contract/model/missingPrivilege.ts';
-import type { BuildContext } from './buildContext.ts';
 import type { ClusterParts } from './clusterParts.ts';
 import { buildCluster } from './clusterRecord.ts';
 import { buildGuests, buildResources } from './guestRecords.ts';
 import { inferMissingPrivileges } from './hiddenObjects.ts';
 import { buildNodes } from './nodeRecords.ts';
 import { buildGroups, buildRules } from './placementRecords.ts';
+import type { RecordInputs } from './recordInputs.ts';
 import { buildStorages, withPoolState } from './storageRecords.ts';
 
 /** Builds the records of one cluster from its parsed Proxmox lists. */
 export function buildRecords(
   parts: ClusterParts,
-  context: BuildContext,
+  context: RecordInputs,
   previous: FleetRecords,
 ): FleetRecords {
   const nodes = uniqueById(buildNodes(parts, context, previous));

@@ -4,15 +4,15 @@ import type { ClusterNode } from '../../contract/model/node.ts';
 import { defaultThresholds } from '../../contract/model/usageLevel.ts';
 import { clusterMode, clusterNameFromStatus } from '../../pve/clusterStatus.ts';
 import { masterState, parseHaStatusText, schedulerOf } from '../../pve/haStatus.ts';
-import type { BuildContext } from './buildContext.ts';
 import type { ClusterParts } from './clusterParts.ts';
 import { computeQuorum } from './quorum.ts';
 import { haRow, quorumDevice, quorumFlags, quorumMembers, quorumMode } from './quorumInput.ts';
+import type { RecordInputs } from './recordInputs.ts';
 
 /** Builds the record of the cluster itself: quorum, HA master, fencing and metadata. */
 export function buildCluster(
   parts: ClusterParts,
-  context: BuildContext,
+  context: RecordInputs,
   nodes: readonly ClusterNode[],
   previous: Cluster | undefined,
 ): Cluster {
@@ -65,8 +65,8 @@ export function buildCluster(
     replicationError: context.localResources.error ?? null,
     ...(context.localResources.progress && { configProgress: context.localResources.progress }),
     ceph: context.ceph ?? null,
-    certificateEndMs: context.metadata.certificates?.endMs ?? null,
-    certificateNode: context.metadata.certificates?.endNode ?? null,
+    certificateEndMs: context.metadata.certificates?.earliestExpiryMs ?? null,
+    certificateNode: context.metadata.certificates?.earliestExpiryNode ?? null,
     ...(previous?.stoppedRollingUpdate && { stoppedRollingUpdate: previous.stoppedRollingUpdate }),
     thresholds: previous?.thresholds ?? defaultThresholds,
     acknowledgements: previous?.acknowledgements ?? [],
@@ -101,7 +101,7 @@ function buildMaster(parts: ClusterParts): HaMaster {
 
 const fencingStates = ['armed', 'standby', 'disarming', 'disarmed'] as const;
 
-function buildFencing(parts: ClusterParts, context: BuildContext, previous: Cluster | undefined): HaFencing {
+function buildFencing(parts: ClusterParts, context: RecordInputs, previous: Cluster | undefined): HaFencing {
   const row = haRow(parts, 'fencing');
   if (row === undefined) {
     const state = isHaStatusComplete(parts) ? 'notOffered' : 'unknown';

@@ -7,7 +7,6 @@ import { reportedFailback } from '../../ha/prediction/reportedFailback.ts';
 import type { PveGuestRow } from '../../pve/clusterResources.ts';
 import type { PveHaGroup } from '../../pve/haConfig.ts';
 import type { PveHaStatusRow } from '../../pve/haStatus.ts';
-import type { BuildContext } from './buildContext.ts';
 import type { ClusterParts } from './clusterParts.ts';
 import { haveSameNames, reuseIfEqual } from './diff.ts';
 import {
@@ -17,6 +16,7 @@ import {
   localResourceSources,
   sharedStorages,
 } from './localResourceRecords.ts';
+import type { RecordInputs } from './recordInputs.ts';
 
 /** Builds the records of guests and HA resources, and reuses the objects that did not change. */
 
@@ -35,7 +35,7 @@ const resourceSourcesCache = new WeakMap<readonly HaResource[], ResourceSources>
 /** Builds the HA resources of a cluster. Returns the previous array if no input has changed. */
 export function buildResources(
   parts: ClusterParts,
-  context: BuildContext,
+  context: RecordInputs,
   previous: FleetRecords,
 ): HaResource[] {
   const { guests, haResources, haGroups, managerServices, sections } = parts;
@@ -73,7 +73,7 @@ function isSameSource(before: ResourceSources, current: ResourceSources): boolea
 function createResources(
   parts: ClusterParts,
   sources: ResourceSources,
-  context: BuildContext,
+  context: RecordInputs,
   previous: FleetRecords,
 ): HaResource[] {
   const before = new Map(previous.resources.map((resource) => [resource.sid, resource]));
@@ -166,7 +166,7 @@ const guestSourcesCache = new WeakMap<
  */
 export function buildGuests(
   parts: ClusterParts,
-  context: BuildContext,
+  context: RecordInputs,
   resources: readonly HaResource[],
   previous: FleetRecords,
 ): Guest[] {

@@ -5,15 +5,15 @@ import type { ClusterNode, Lrm } from '../../contract/model/node.ts';
 import type { PveNodeRow } from '../../pve/clusterResources.ts';
 import { lrmState, parseHaStatusText } from '../../pve/haStatus.ts';
 import { type KnownCapabilities, unknownCapabilities } from '../placement/capabilityTracker.ts';
-import type { BuildContext } from './buildContext.ts';
 import type { ClusterParts } from './clusterParts.ts';
 import { storagesByNode } from './localResourceRecords.ts';
 import { isConfigCurrent } from './quorumInput.ts';
+import type { RecordInputs } from './recordInputs.ts';
 
 /** Builds the node records of a cluster. */
 export function buildNodes(
   parts: ClusterParts,
-  context: BuildContext,
+  context: RecordInputs,
   previous: FleetRecords,
 ): ClusterNode[] {
   const before = new Map(previous.nodes.map((node) => [node.name, node]));

@@ -1,7 +1,7 @@
 import { compareNatural } from '../../base/text.ts';
 import type { ClusterStorage } from '../../contract/model/storage.ts';
 import type { PveStorageRow } from '../../pve/clusterResources.ts';
-import type { BuildContext } from './buildContext.ts';
+import type { RecordInputs } from './recordInputs.ts';
 
 const storagesCache = new WeakMap<readonly PveStorageRow[], ClusterStorage[]>();
 
@@ -50,7 +50,7 @@ function toStorage(id: string, cluster: string, rows: readonly PveStorageRow[]):
 }
 
 /** Adds the state of their ZFS pools and thin pools to local storages. */
-export function withPoolState(storages: ClusterStorage[], disks: BuildContext['disks']): ClusterStorage[] {
+export function withPoolState(storages: ClusterStorage[], disks: RecordInputs['disks']): ClusterStorage[] {
   return storages.map((storage) => {
     const known = storage.node === null ? undefined : disks?.get(storage.node);
     const poolHealth =

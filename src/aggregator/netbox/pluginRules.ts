@@ -20,6 +20,8 @@ import { pluginRuleMessages } from './pluginRuleMessages.ts';
 import { readDevices, readRelocatedVms, tentativeMatches } from './readNetBox.ts';
 import { assignTenants, type DesiredGuest } from './tenantRules.ts';
 
+/** Applies the NetBox plugin's tenant rules and description metadata to the desired VMs. */
+
 export interface PluginRuleOptions {
   readonly client: NetBoxClient;
   readonly source: FleetSource;

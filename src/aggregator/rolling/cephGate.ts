@@ -126,7 +126,7 @@ export function cephOutageHold(ceph: Ceph | null, node: string, offNodes: readon
   };
   const lost = new Set([node, ...offNodes]);
   const { io, why } = worstVerdict(
-    [allPools, ...ceph.storages].map((storage) => cephIoOf(ceph).without(storage, lost)),
+    [allPools, ...ceph.storages].map((storage) => cephIoOf(ceph).afterFailure(storage, lost)),
   );
   if (io === 'continues') return null;
   const params = { node, reason: why ?? '' };

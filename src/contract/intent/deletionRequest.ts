@@ -57,7 +57,8 @@ export const deletionHistorySchema = z.object({
   at: lenientNumber,
   actor: lenientText,
   /**
-   * Additive: the actor who created the key of `actor` and could have used it; `null` when it was not created with
+   * Not in proxbox-api: the actor who created the key of `actor` and could have used it; `null` when it was not created
+   * with
    * another key.
    */
   key_made_by: lenientText,
@@ -103,11 +104,11 @@ export type RequestTarget = z.infer<typeof requestTargetSchema>;
 
 export const deletionRequestSchema = z.object({
   id: z.number(),
-  /** Additive: the requested action. Aggregators that omit it support only deletions. */
+  /** Not in proxbox-api: the requested action. Aggregators that omit it support only deletions. */
   action: openEnum(requestActions).default('destroy'),
-  /** Additive: the snapshot of a rollback. */
+  /** Not in proxbox-api: the snapshot of a rollback. */
   snapshot: requestSnapshotSchema.nullable().catch(null).default(null),
-  /** Additive: the backup of a restore. */
+  /** Not in proxbox-api: the backup of a restore. */
   backup: optionalBackup,
   endpoint_id: lenientNumber,
   cluster: lenientText,
@@ -137,9 +138,9 @@ export const deletionRequestSchema = z.object({
   upid: lenientText,
   /** Why the request failed, or what blocked the last attempt to execute an approved request. */
   error: lenientText,
-  /** Additive: the verified outcome. */
+  /** Not in proxbox-api: the verified outcome. */
   outcome: outcomeSchema,
-  /** Additive: a problem that needs attention although the request succeeded. */
+  /** Not in proxbox-api: a problem that needs attention although the request succeeded. */
   warning: lenientText,
   /** Whether the guest has the tag `proxbox-pending-deletion`; `null` when unknown. */
   tagged: z.boolean().nullable().catch(null).default(null),
@@ -171,7 +172,7 @@ export const deletionListQuerySchema = z.strictObject({
     .transform((text) => text.split(',').map((word) => word.trim()))
     .pipe(z.array(z.enum(deletionStates)))
     .optional(),
-  /** Additive. Defaults to deletions only, because older clients do not know rollbacks. */
+  /** Not in proxbox-api. Defaults to deletions only, because older clients do not know rollbacks. */
   action: z.enum([...requestActions, 'any']).optional(),
   cluster: z.string().max(63).optional(),
   vmid: z.coerce.number().int().optional(),
@@ -187,13 +188,13 @@ const snapshotName = z
 /** Body of `POST /intent/deletion-requests`, which requests a rollback, a restore, or a deletion outside a run. */
 export const deletionCreateSchema = z
   .strictObject({
-    /** Additive. Default: `destroy`. */
+    /** Not in proxbox-api. Default: `destroy`. */
     action: z.enum(requestActions).optional(),
-    /** Additive: the snapshot to restore; only for `rollback`. */
+    /** Not in proxbox-api: the snapshot to restore; only for `rollback`. */
     snapshot: snapshotName.optional(),
-    /** Additive: the volume ID of the backup; only for `restore`. */
+    /** Not in proxbox-api: the volume ID of the backup; only for `restore`. */
     backup: backupVolumeSchema.optional(),
-    /** Additive: the storage for all disks of a `restore`. Default: the storages that the backup names. */
+    /** Not in proxbox-api: the storage for all disks of a `restore`. Default: the storages that the backup names. */
     storage: storageNameSchema.optional(),
     ...clusterSelector,
     vmid: vmidSchema,
@@ -259,14 +260,14 @@ export const deletionComparisonSchema = z.object({
   message: lenientText,
   /** The differing settings. `when_asked` is the value at the time of the request. */
   changes: lenientRows(z.object({ key: z.string(), when_asked: lenientText, now: lenientText })),
-  /** Additive: whether the changes are significant enough that the request can no longer be approved. */
+  /** Not in proxbox-api: whether the changes are significant enough that the request can no longer be approved. */
   material: z.boolean().nullable().catch(null).default(null),
   status: lenientText,
   node: lenientText,
   ha: lenientRows(haConsequenceSchema),
-  /** Additive: side effects other than those on HA; `null` when they could not be read. */
+  /** Not in proxbox-api: side effects other than those on HA; `null` when they could not be read. */
   along: lenientRows(sideEffectSchema).nullable().catch(null).default(null),
-  /** Additive. */
+  /** Not in proxbox-api. */
   last_backup: latestBackupSchema.nullable().catch(null).default(null),
 });
 export type DeletionComparison = z.infer<typeof deletionComparisonSchema>;

@@ -5,7 +5,7 @@ import { noParams, noQuery, route } from '../routes.ts';
 import { intentValidationMessages } from './intentValidationMessages.ts';
 import { actorSchema, permissionListSchema, permissionSchema } from './permissions.ts';
 
-/** Additive: the clusters that a key is limited to, or `null` for all clusters. */
+/** Not in proxbox-api: the clusters that a key is limited to, or `null` for all clusters. */
 const keyClusters = z.array(z.string()).nullable().optional().catch(undefined);
 
 /** Reply of `GET /me`: the identity of the calling key and what it may do. */
@@ -22,9 +22,9 @@ export const meSchema = z.object({
   four_eyes: z.boolean().catch(false).default(false),
   /** Whether the administrator allows users to approve their own requests. */
   self_approval_allowed: lenientFlag,
-  /** Additive: the actions that require approval. An empty list means deletions only. */
+  /** Not in proxbox-api: the actions that require approval. An empty list means deletions only. */
   guarded_actions: lenientRows(z.string()),
-  /** Additive: whether the aggregator offers guest and node consoles. Defaults to false. */
+  /** Not in proxbox-api: whether the aggregator offers guest and node consoles. Defaults to false. */
   consoles_available: z.boolean().catch(false).default(false),
   /** Whether write access is enabled globally; `null` when not reported. */
   writes_enabled: lenientFlag,
@@ -45,7 +45,7 @@ export const keyRowSchema = z.object({
   created_at: lenientNumber,
   created_by: lenientText,
   rotated_at: lenientNumber,
-  /** Additive: the actor who last rotated the key and therefore saw its secret. */
+  /** Not in proxbox-api: the actor who last rotated the key and therefore saw its secret. */
   rotated_by: lenientText,
   last_used_at: lenientNumber,
   expires_at: lenientNumber,
@@ -57,7 +57,7 @@ export type KeyRow = z.infer<typeof keyRowSchema>;
 export const newKeyReplySchema = z.object({
   ...keyRowSchema.shape,
   raw_key: z.string(),
-  /** Additive: a warning about the key. */
+  /** Not in proxbox-api: a warning about the key. */
   note: lenientText,
 });
 
@@ -110,7 +110,7 @@ export const identityRoutes = {
       api_key: z.string().min(32).max(255),
       label: z.string().max(80).optional(),
       actor: actorSchema.optional(),
-      /** Additive: the secret that the aggregator wrote to a file that only its owner can read. */
+      /** Not in proxbox-api: the secret that the aggregator wrote to a file that only its owner can read. */
       bootstrap_secret: z.string().max(255).optional(),
     }),
     // Small, because the route is unauthenticated.

@@ -8,7 +8,7 @@ import { intentDiffSchema, intentOps, maxDiffs } from './diff.ts';
 export const clusterSelector = {
   /** ID of any endpoint of the cluster. Endpoints are numbered in configuration order. */
   endpoint_id: z.number().int().min(1).optional(),
-  /** Additive: key of the cluster. */
+  /** Not in proxbox-api: key of the cluster. */
   cluster: z.string().min(1).max(63).optional(),
 };
 
@@ -37,7 +37,7 @@ export const planFindingSchema = z.object({
   message: z.string(),
   /** The affected payload field, such as `memory_mib` or `disks.0`. */
   field: lenientText,
-  /** Additive: a suggested value for the field. */
+  /** Not in proxbox-api: a suggested value for the field. */
   suggestion: lenientText.optional(),
 });
 export type PlanFinding = z.infer<typeof planFindingSchema>;
@@ -56,7 +56,9 @@ export const haConsequenceSchema = z.object({
   id: z.string(),
   effect: openEnum(['removed', 'changed', 'unchanged']),
   message: z.string(),
-  /** Additive: the code and parameters of `message`. They are absent in requests stored by earlier releases. */
+  /**
+   * Not in proxbox-api: the code and parameters of `message`. They are absent in requests stored by earlier releases.
+   */
   code: z.string().optional().catch(undefined),
   params: z
     .record(z.string(), z.union([z.string(), z.number()]))

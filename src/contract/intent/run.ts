@@ -56,12 +56,12 @@ export const runItemSchema = z.object({
   kind: openEnum(['qemu', 'lxc']),
   name: lenientText,
   node: lenientText,
-  /** Additive: the node that a migration moves the guest to. */
+  /** Not in proxbox-api: the node that a migration moves the guest to. */
   target_node: lenientText.optional(),
   status: itemStatusSchema,
   reason: lenientText,
   message: lenientText,
-  /** Additive: the verified outcome. */
+  /** Not in proxbox-api: the verified outcome. */
   outcome: outcomeSchema,
   proxmox_upid: lenientText,
   deletion_request_id: lenientNumber,
@@ -91,13 +91,13 @@ export const runSchema = z.object({
   cluster: lenientText,
   actor: lenientText,
   plan_hash: lenientText,
-  /** Additive: a paused run starts no further steps. */
+  /** Not in proxbox-api: a paused run starts no further steps. */
   is_paused: z.boolean().catch(false).default(false),
-  /** Additive: why the aggregator paused the run; `null` when it is not paused or a user paused it. */
+  /** Not in proxbox-api: why the aggregator paused the run; `null` when it is not paused or a user paused it. */
   pause_reason: lenientText.optional(),
-  /** Additive: the node that the run drains. */
+  /** Not in proxbox-api: the node that the run drains. */
   drain_node: lenientText.optional(),
-  /** Additive: set at the end of a drain. `overall` is `succeeded` only when this list is empty. */
+  /** Not in proxbox-api: set at the end of a drain. `overall` is `succeeded` only when this list is empty. */
   remaining_guests: remainingGuestsSchema.optional(),
   created_at: lenientNumber,
   ended_at: lenientNumber,

@@ -13,7 +13,7 @@ export const connectivityAlarmMessages = defineMessages('connectivityAlarm', {
   lastSeenWithoutQuorum: 'last seen without quorum',
   lastSeenPartitioned: 'last seen partitioned',
   haIncomplete: 'HA status incomplete',
-  haResourcesUnknown: '{count} HA {count:resource|resources} unknown',
+  haResourcesUnknown: '{count} HA {count:resource|resources} in an unknown state',
   haResourcesUnknownExplanation: 'The state of these HA resources was not reported.',
   haIncompleteNextStep: 'Refresh. If this persists, see the Proxbox log.',
   statusUnavailable: 'Guest and storage status unavailable',

@@ -29,7 +29,8 @@ export const upkeepAlarmMessages = defineMessages('upkeepAlarm', {
   syncOverdue: 'A scheduled sync is overdue, although no error is reported.',
   schedulerNextStep: 'Run "pvesr status" and "systemctl status pvescheduler" on the nodes of these guests.',
   replicationHanging: 'hanging',
-  syncRunningSince: 'A sync has been running since {time}. It blocks the other jobs of its node.',
+  syncRunningSince:
+    'A replication job has been running since {time} and is blocking the other jobs on its node.',
   replicationHangingNextStep:
     'Check the log of the job, the connection between the nodes, and "zpool status" on both.',
   replicationDisabled: 'disabled',

@@ -34,7 +34,7 @@ export function blockedState(
   storages: readonly CephStorage[] = ceph.storages.length === 0 ? [hiddenStorage] : ceph.storages,
 ): { readonly state: StateView; readonly storages: readonly CephStorage[] } | null {
   const blocked = storages
-    .map((storage) => ({ storage, ...cephIoOf(ceph).now(storage, new Set(offline)) }))
+    .map((storage) => ({ storage, ...cephIoOf(ceph).current(storage, new Set(offline)) }))
     .filter(({ io }) => io === 'blocks');
   if (blocked.length === 0) return null;
   const names = blocked.flatMap(({ storage }) => (storage === hiddenStorage ? [] : storage.name));

@@ -9,7 +9,7 @@ export const rollUpMessages = defineMessages('rollUp', {
   beingFenced: 'being fenced',
   rejoining: 'rejoining HA',
   inMaintenance: 'in maintenance',
-  drainBlocked: 'blocked while draining',
+  drainBlocked: 'drain blocked',
   migrating: 'migrating',
   noEligibleNode: 'without an eligible node',
   recovering: 'recovering',

@@ -1,7 +1,7 @@
 import type { ChangesPoller } from '../../ui/changes/changesPoller.ts';
 import type { Services } from '../services.ts';
 
-/** The services, and the poller that knows the user's permissions, requests and runs. */
+/** The dependencies of the commands that plan, apply and approve changes. */
 export interface ChangeContext {
   readonly services: Services;
   readonly poller: ChangesPoller;

@@ -52,10 +52,10 @@ export class CephIo {
    * Returns whether a storage serves I/O now. While Ceph does not respond, a storage that blocked is assumed to still
    * block.
    */
-  now(storage: CephStorage, offline: ReadonlySet<string>): IoVerdict {
+  current(storage: CephStorage, offline: ReadonlySet<string>): IoVerdict {
     if (storage.isExternal === true) return unknown(externalCaveat(storage));
     const gap = explainMissingStatus(this.#ceph);
-    const reported = this.#ofStorage(storage, (pools, pool) => pools.now(pool));
+    const reported = this.#ofStorage(storage, (pools, pool) => pools.current(pool));
     if (gap === null) return reported;
     const { total, left, needed } = this.#countMonitors((node) => offline.has(node ?? ''));
     if (this.#ceph.state === 'failed' && total > 0 && left < needed)
@@ -64,7 +64,7 @@ export class CephIo {
   }
 
   /** Returns whether a storage serves I/O without these nodes. Pass the nodes that are already offline too. */
-  without(storage: CephStorage, lost: ReadonlySet<string>): IoVerdict {
+  afterFailure(storage: CephStorage, lost: ReadonlySet<string>): IoVerdict {
     if (storage.isExternal === true) return { io: 'continues', why: externalCaveat(storage) };
     const best = this.#without(storage, (node) => node !== null && lost.has(node));
     const { monitors, osds, metadataServers } = this.#ceph;
@@ -83,7 +83,7 @@ export class CephIo {
     const result =
       this.#indispensable.get(key) ??
       this.#ceph.storages.some(
-        (storage) => storage.holdsDisks && ['blocks', 'unsafe'].includes(this.without(storage, lost).io),
+        (storage) => storage.holdsDisks && ['blocks', 'unsafe'].includes(this.afterFailure(storage, lost).io),
       );
     this.#indispensable.set(key, result);
     return result;
@@ -103,7 +103,7 @@ export class CephIo {
     return worstVerdict([
       ...(gap === null ? [] : [unknown(gap)]),
       this.#monitorsWithout(isLost),
-      this.#ofStorage(storage, (pools, pool) => pools.without(pool, isLost)),
+      this.#ofStorage(storage, (pools, pool) => pools.afterFailure(pool, isLost)),
       storage.type === 'cephfs' ? this.#metadataServersWithout(isLost) : continues,
     ]);
   }
@@ -140,7 +140,7 @@ export class CephIo {
     const hasStates = status !== null && countPgs(status) !== null;
     return worstVerdict([
       missing(this.#ceph, 'pools', hasStates ? cephMessages.poolsMissing() : cephMessages.noManager()),
-      ...(storage.pools ?? [storage.name]).map((name) => pools.now({ ...anyPool, name })),
+      ...(storage.pools ?? [storage.name]).map((name) => pools.current({ ...anyPool, name })),
     ]);
   }
 

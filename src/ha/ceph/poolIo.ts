@@ -11,8 +11,8 @@ export type IsLost = (node: string | null) => boolean;
 const noneLost: IsLost = () => false;
 
 /**
- * Judges the I/O of the pools of one Ceph cluster, now and without some nodes. Ceph's overall health decides nothing,
- * because it is only `HEALTH_WARN` while all I/O hangs.
+ * Judges the I/O of the pools of one Ceph cluster, now and without some nodes. Ceph's overall health is ignored,
+ * because it can be just `HEALTH_WARN` even when all I/O hangs.
  */
 export class PoolIo {
   readonly #ceph: Ceph;
@@ -28,7 +28,7 @@ export class PoolIo {
   }
 
   /** Returns whether a pool serves I/O now. */
-  now(pool: CephPool): IoVerdict {
+  current(pool: CephPool): IoVerdict {
     const { flags, osdsUp } = this.#status;
     const name = sanitizeName(pool.name);
     if (flags.some((flag) => flag.startsWith('pause'))) return blocks(cephMessages.paused());
@@ -38,15 +38,15 @@ export class PoolIo {
     if (pgs !== null && this.#hasInactivePgs(pool, pgs.inactive))
       return blocks(cephMessages.inactivePgs({ pool: name, count: pgs.inactive }));
     if (pgs?.inTransition === 0) return continues;
-    // The placement groups prove nothing, but the OSDs may.
+    // The PG states are inconclusive, so fall back to the number of running OSDs.
     if (pool.minSize !== null && (this.#copiesNow.get(pool) ?? osdsUp ?? pool.minSize) < pool.minSize)
       return blocks(cephMessages.tooFewCopiesNow({ pool: name, needed: pool.minSize }));
     return unknown(pgs === null ? cephMessages.noManager() : cephMessages.pgsInTransition());
   }
 
   /** Returns whether a pool serves I/O once the OSDs on the lost nodes have stopped. */
-  without(pool: CephPool, isLost: IsLost): IoVerdict {
-    return worstVerdict([this.now(pool), this.#afterLoss(pool, isLost)]);
+  afterFailure(pool: CephPool, isLost: IsLost): IoVerdict {
+    return worstVerdict([this.current(pool), this.#afterLoss(pool, isLost)]);
   }
 
   #afterLoss(pool: CephPool, isLost: IsLost): IoVerdict {

@@ -44,7 +44,7 @@ export function createOutagePredictor({
   if (used.length === 0) return () => noOutage;
   return (stopped) => {
     const lost = new Set([...offline, ...stopped]);
-    const verdicts = used.map((storage) => ({ storage, ...cephIoOf(ceph).without(storage, lost) }));
+    const verdicts = used.map((storage) => ({ storage, ...cephIoOf(ceph).afterFailure(storage, lost) }));
     const blocked = verdicts.filter(({ io }) => io === 'blocks').map(({ storage }) => storage);
     const remains = (guest: Guest): boolean => isRunning(guest) && !lost.has(guest.node ?? '');
     const uncertain = blocked.some(({ holdsDisks }) => holdsDisks) ? unloaded.filter(remains).length : 0;

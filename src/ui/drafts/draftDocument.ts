@@ -11,8 +11,8 @@ export function draftText(cluster: string, guests: readonly DocumentGuest[]): st
 }
 
 /**
- * Returns a draft as a document to keep, or `null` if its notes contain a secret. `expect` is left out, because it
- * describes one moment.
+ * Returns the YAML for saving a draft to a file, or `null` if its notes contain a secret. `expect` is omitted, because
+ * its values become stale.
  *
  * @param hasPassword whether the draft's plan has a root password, which is never part of a document
  */

@@ -12,7 +12,7 @@ import { type GuestProtection, toProtections } from './guestProtection.ts';
 const loadingIntervalMs = 3_000;
 const settledIntervalMs = 60_000;
 
-/** Both intervals are multiplied by the number of polled guests divided by this. */
+/** Above this number of guests, both intervals grow proportionally. */
 const guestsPerInterval = 10_000;
 
 /** Polls the backups, snapshots and addresses of guests, which are not part of the fleet records. */
@@ -75,7 +75,8 @@ export class GuestDetails implements Disposable {
 
   /** Some guests cannot be read, such as those on an offline node, so polling slows down when there is no progress. */
   #intervalMs(cluster: ClusterEntry, read: number, readBefore: number | null): number {
-    if (read > 0 && read >= this.#guestCount(cluster)) return settledIntervalMs * this.#slowdown;
+    if (read >= this.#guestCount(cluster) && (read > 0 || readBefore !== null))
+      return settledIntervalMs * this.#slowdown;
     return loadingIntervalMs * (read === readBefore ? 5 : 1) * this.#slowdown;
   }
 }

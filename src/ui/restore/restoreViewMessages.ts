@@ -25,7 +25,7 @@ export const restoreViewMessages = defineMessages('restoreView', {
   blockedPlaceholder: 'The restore is blocked. Select a setting to change it',
   restoreAs: 'Restore as {guest}',
   staysStopped: 'Creates a stopped guest outside HA. No existing guest is changed.',
-  willStart: 'Creates a guest outside HA and starts it. No existing guest is changed.',
+  willStart: 'Creates and starts a guest without adding it to HA. No existing guest is changed.',
   settings: 'Settings',
   vmid: 'VMID',
   node: 'Node',

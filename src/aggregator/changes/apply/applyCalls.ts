@@ -46,7 +46,7 @@ export async function sendCalls(
 /** Combines the results of a settings change and a subsequent disk resize. */
 function mergeResults(changed: ChangeResult, next: ChangeResult): ChangeResult {
   const message = `${changed.message} ${next.message}`;
-  if (next.outcome === 'refused') return changeResult('part', 'error', message, next.reason);
+  if (next.outcome === 'refused') return changeResult('partial', 'error', message, next.reason);
   return next.outcome === 'done' ? { ...changed, message } : { ...next, message };
 }
 
@@ -57,7 +57,7 @@ export function mergeCreationResult(created: ChangeResult, settings: ChangeResul
     return { ...settings, message: `${created.message} ${settings.message}` };
   return settings.outcome === 'refused'
     ? changeResult(
-        'part',
+        'partial',
         'error',
         `${settings.message} ${applyResultMessages.createdWithoutSettings()}`,
         settings.reason,

@@ -33,7 +33,7 @@ export function creationJob(api: ClusterApi, diff: ParsedDiff, path: string): Ta
       const ownershipProblem = call.isAdopted === true ? await checkOwnership(api, diff) : null;
       if (ownershipProblem !== null) return unknownResult(ownershipProblem);
       return call.warnings === 0
-        ? changeResult('all', 'well', applyResultMessages.created())
+        ? changeResult('all', 'success', applyResultMessages.created())
         : changeResult('all', 'warnings', applyResultMessages.createdWithWarnings({ count: call.warnings }));
     },
     unverified: (_call, reason) => unknownResult(causeSentence(reason)),
@@ -92,7 +92,7 @@ export function resizeJob(api: ClusterApi, diff: ParsedDiff, resize: PreparedCal
         return call.state === 'unknown' ||
           call.state === 'refused' ||
           (call.state === 'ok' && call.warnings === 0)
-          ? changeResult('all', 'well', applyResultMessages.diskResized({ disk, size }))
+          ? changeResult('all', 'success', applyResultMessages.diskResized({ disk, size }))
           : changeResult('all', 'warnings', applyResultMessages.diskResizedWithWarnings({ disk, size }));
       if (call.state === 'failed' || call.state === 'refused') return resizeFailed(call.message);
       if (call.state === 'unknown' && !hasTimedOut) return 'pending';
@@ -126,8 +126,8 @@ function causeSentence(reason: string): string {
 
 function unknownResult(...sentences: string[]): ChangeResult {
   return changeResult(
-    'unclear',
-    'nothing',
+    'unknown',
+    'noReply',
     [applyResultMessages.resultUnknown(), ...sentences, changeServiceMessages.checkGuest()].join(' '),
   );
 }

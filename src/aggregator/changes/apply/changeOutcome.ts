@@ -60,12 +60,12 @@ export function settingsResult(
     applied.length === 0 ? '' : applyResultMessages.changed({ keys: applied.join(', ') }),
     pending.length === 0 ? '' : applyResultMessages.pendingRestart({ keys: pending.join(', ') }),
   ];
-  const reported = rejection === null ? 'well' : 'error';
+  const reported = rejection === null ? 'success' : 'error';
   if (missing.length === 0) {
     const message = parts.filter((part) => part !== '').join(' ') + error;
     return pending.length === 0
       ? changeResult('all', reported, message, null)
-      : changeResult('waiting', reported, message);
+      : changeResult('pending', reported, message);
   }
   if (applied.length + pending.length === 0)
     return changeResult(
@@ -78,5 +78,5 @@ export function settingsResult(
   const message = [...parts, applyResultMessages.notChanged({ keys: missing.join(', ') })]
     .filter((part) => part !== '')
     .join(' ');
-  return changeResult('part', reported, message + error);
+  return changeResult('partial', reported, message + error);
 }

@@ -13,7 +13,7 @@ import type { RecordedChange } from './recordedChange.ts';
 
 /**
  * Determines the result of a change whose process died after recording it, from its task and the guest's current
- * state. It sends nothing, so a new guest does not get settings that were still to be sent.
+ * state. It makes no write calls, so settings that had not been sent to a new guest stay unapplied.
  */
 export async function interruptedChangeResult(
   recorded: RecordedChange,
@@ -34,7 +34,7 @@ export async function interruptedChangeResult(
     const job: TaskJob<ChangeResult> = {
       task: null,
       searchMs: mayHaveBeenSent ? undefined : 0,
-      // The search has already waited for the guest.
+      // The task lookup has already waited for the change to appear, so do not wait again.
       timeoutMs: mayHaveBeenSent ? 0 : undefined,
       isEffectVisible: async () => (await readSettings(api, diff, keys, null)).missing.length === 0,
       async verify() {
@@ -86,11 +86,11 @@ export async function interruptedChangeResult(
 }
 
 function notAppliedResult(detail: string): ChangeResult {
-  return changeResult('none', 'nothing', `${applyResultMessages.interrupted()} ${detail}`, 'interrupted');
+  return changeResult('none', 'noReply', `${applyResultMessages.interrupted()} ${detail}`, 'interrupted');
 }
 
 /** Returns the result of an interrupted change whose effect cannot be determined. `detail` is a whole sentence. */
 export function interruptedUnknownResult(detail: string): ChangeResult {
   const message = [applyResultMessages.interrupted(), detail, changeServiceMessages.checkGuest()].join(' ');
-  return changeResult('unclear', 'nothing', message, 'interrupted');
+  return changeResult('unknown', 'noReply', message, 'interrupted');
 }

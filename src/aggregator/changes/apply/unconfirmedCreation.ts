@@ -93,7 +93,7 @@ export async function failedCreationResult(
         }),
       );
     return changeResult(
-      'part',
+      'partial',
       'error',
       values.lock === undefined
         ? applyResultMessages.leftoverGuest({ error: reason, vmid, node })
@@ -103,7 +103,7 @@ export async function failedCreationResult(
   } catch (error) {
     if (!(error instanceof HttpFailure)) throw error;
     return changeResult(
-      'unclear',
+      'unknown',
       'error',
       applyResultMessages.leftoverUnknown({ error: reason, vmid, node, readError: error.message }),
     );

@@ -16,7 +16,7 @@ export function successResult(message: string, call: CallResult, wasOverruled = 
       'warnings',
       `${message} ${changeServiceMessages.taskWarnings({ count: call.warnings })}`,
     );
-  if (call.state !== 'failed' && call.state !== 'abandoned') return changeResult('all', 'well', message);
+  if (call.state !== 'failed' && call.state !== 'abandoned') return changeResult('all', 'success', message);
   const text = wasOverruled
     ? operationStepMessages.shutdownOverruled()
     : [message, operationStepMessages.taskReportedError(), formatProxmoxError(call.message)].join(' ');
@@ -38,7 +38,7 @@ export function noOpResult<Target extends Subject, Options>(
 export function failedResult(message: string, recoveryHint: string | null): ChangeResult {
   return recoveryHint === null
     ? rejectedResult(message)
-    : changeResult('part', 'error', `${message} ${recoveryHint}`);
+    : changeResult('partial', 'error', `${message} ${recoveryHint}`);
 }
 
 /** The details of an operation that did not reach its intended state. */
@@ -98,7 +98,7 @@ export function unsuccessfulResult(
 /** The result of a step that was interrupted before Proxmox received it. It is safe to run the step again. */
 export function notSentResult(): ChangeResult {
   const message = operationStepMessages.notSent();
-  return changeResult('none', 'nothing', message, 'not_sent');
+  return changeResult('none', 'noReply', message, 'not_sent');
 }
 
 /** The result of an operation that changed nothing. */
@@ -109,8 +109,8 @@ export function rejectedResult(message: string): ChangeResult {
 /** The result of an operation whose effect could not be determined. The arguments are whole sentences. */
 export function unknownResult(...details: string[]): ChangeResult {
   return changeResult(
-    'unclear',
-    'nothing',
+    'unknown',
+    'noReply',
     [operationStepMessages.resultUnknown(), ...details, operationStepMessages.checkBeforeRetry()].join(' '),
   );
 }

@@ -240,7 +240,7 @@ export class RunWorker {
       // An internal error in one change affects only that change.
       logger.error('a change failed with an internal error', { run: uuid, index: item.item_index, error });
       const message = runEngineMessages.internalError();
-      const result = changeResult('unclear', 'nothing', message, 'internal_error');
+      const result = changeResult('unknown', 'noReply', message, 'internal_error');
       return { ...saved, ...result, progress: null, ended_at_ms: clock.now() };
     }
   }

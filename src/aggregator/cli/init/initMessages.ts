@@ -68,5 +68,5 @@ export const initMessages = defineMessages('cliInit', {
   topicMissing: 'The ntfy URL must end with the topic, as in https://ntfy.example.net/alarms.',
   invalidSmtpUrl:
     'The mail server must have the format smtp://host:port or smtp://user:password@host:port. Percent-encode special characters in the password.',
-  invalidMailbox: 'A mail address must have the format ops@example.net.',
+  invalidMailbox: 'Enter an email address such as ops@example.net.',
 });

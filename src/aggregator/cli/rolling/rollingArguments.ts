@@ -63,7 +63,7 @@ export function parseRollingArguments(args: readonly string[]): RollingArguments
     .option('--yes', messages.yesOption())
     .option('--detach', messages.detachOption())
     .option('--step <STEP>', messages.stepOption())
-    .option('--json', cliHelpMessages.json())
+    .option('--json', cliHelpMessages.jsonLines())
     .addHelpText('after', `${helpSection(messages.actionsHeading(), help)}\n\n${messages.exitCodes()}`);
   const options = parseOptions<Options>(command, args);
   if (options === null) return null;

@@ -1,6 +1,6 @@
 import type { ScheduledJob } from './scheduledJob.ts';
 
-/** Since when a job has had its current schedule, as far as the aggregator has observed. */
+/** The time at which the aggregator first saw a job's current schedule. */
 export interface JobObservation {
   readonly id: string;
   /** The settings that determine when and where the job runs. */

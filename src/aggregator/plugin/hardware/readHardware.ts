@@ -44,7 +44,8 @@ export async function readHardware(
   { usesSudo, nicNames }: { readonly usesSudo: boolean; readonly nicNames: readonly string[] },
 ): Promise<HardwareInfo> {
   const errors = new Map<string, string>();
-  // The plugin's forced command accepts only the plain form. Other accounts need sudo, or lack /usr/sbin in their path.
+  // Try the bare command first, because the plugin's SSH forced command accepts nothing else. Then retry with sudo or
+  // /usr/sbin/.
   const output = async (command: string, prefix: string): Promise<string | null> => {
     const plain = await run(command);
     const result = plain.isSuccess ? plain : await run(`${prefix}${command}`);

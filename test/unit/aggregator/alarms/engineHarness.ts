@@ -1,6 +1,6 @@
 import type { AlarmStore } from '../../../../src/aggregator/alarms/alarmStore.ts';
 import { createMemoryAlarmStore } from '../../../../src/aggregator/alarms/memoryAlarmStore.ts';
-import { openAlarms } from '../../../../src/aggregator/alarms/openAlarms.ts';
+import { startAlarmService } from '../../../../src/aggregator/alarms/startAlarmService.ts';
 import { createFleetCollector } from '../../../../src/aggregator/collect/fleetCollector.ts';
 import { nullLogger } from '../../../../src/base/logger.ts';
 import type { FleetAlarm } from '../../../../src/contract/model/fleetAlarm.ts';
@@ -21,7 +21,7 @@ export async function openEngine(
     pollIntervalMs: 5_000,
   });
   const retention = { retentionDays: 30, maxRows: 1_000 };
-  const alarms = await openAlarms({
+  const alarms = await startAlarmService({
     collector,
     clock,
     logger: nullLogger,

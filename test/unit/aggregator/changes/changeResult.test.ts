@@ -7,13 +7,13 @@ import {
 } from '../../../../src/aggregator/changes/changeResult.ts';
 
 describe('the outcome of a change', () => {
-  const reportedResults: readonly ReportedResult[] = ['well', 'warnings', 'error', 'nothing'];
+  const reportedResults: readonly ReportedResult[] = ['success', 'warnings', 'error', 'noReply'];
   const table: Readonly<Record<ObservedState, readonly string[]>> = {
     all: ['done', 'done_with_warnings', 'done_with_warnings', 'done'],
-    waiting: ['waits_for_restart', 'waits_for_restart', 'waits_for_restart', 'waits_for_restart'],
-    part: ['partly_done', 'partly_done', 'partly_done', 'partly_done'],
+    pending: ['waits_for_restart', 'waits_for_restart', 'waits_for_restart', 'waits_for_restart'],
+    partial: ['partly_done', 'partly_done', 'partly_done', 'partly_done'],
     none: ['unknown', 'unknown', 'refused', 'refused'],
-    unclear: ['unknown', 'unknown', 'unknown', 'unknown'],
+    unknown: ['unknown', 'unknown', 'unknown', 'unknown'],
   };
   for (const [observed, outcomes] of Object.entries(table))
     it(`is derived from the observed state "${observed}"`, () =>
@@ -27,7 +27,7 @@ describe('the outcome of a change', () => {
       for (const item of reportedResults)
         assert.equal(
           changeResult(observed, item, '').status === 'succeeded',
-          observed === 'all' || observed === 'waiting',
+          observed === 'all' || observed === 'pending',
           `${observed}, ${item}`,
         );
   });

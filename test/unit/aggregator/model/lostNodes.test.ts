@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import type { BuildContext } from '../../../../src/aggregator/model/buildContext.ts';
-import { emptyMetadata } from '../../../../src/aggregator/model/buildContext.ts';
 import { buildRecords } from '../../../../src/aggregator/model/buildRecords.ts';
 import { applyRound, emptyParts } from '../../../../src/aggregator/model/clusterParts.ts';
 import { noLocalResources } from '../../../../src/aggregator/model/localResourceRecords.ts';
+import type { RecordInputs } from '../../../../src/aggregator/model/recordInputs.ts';
+import { emptyMetadata } from '../../../../src/aggregator/model/recordInputs.ts';
 import { emptyRecords } from '../../../../src/contract/model/fleet.ts';
 import { readingOf } from '../../../support/readings.ts';
 
@@ -23,7 +23,7 @@ function read(...rounds: readonly (readonly [atMs: number, pve2: boolean | 'fail
       { status: pve2 === 'failed' ? { state: 'failed', error } : readingOf('status', rows) },
       nowMs,
     );
-    const context: BuildContext = {
+    const context: RecordInputs = {
       key: 'prod',
       nowMs,
       pveVersion: null,

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { type BuildContext, emptyMetadata } from '../../../../src/aggregator/model/buildContext.ts';
 import { buildRecords } from '../../../../src/aggregator/model/buildRecords.ts';
 import { applyRound, emptyParts, type RoundResults } from '../../../../src/aggregator/model/clusterParts.ts';
 import { diffRecords } from '../../../../src/aggregator/model/diff.ts';
 import type { CachedLocalResources } from '../../../../src/aggregator/model/localResourceRecords.ts';
+import { emptyMetadata, type RecordInputs } from '../../../../src/aggregator/model/recordInputs.ts';
 import { emptyRecords, type FleetRecords } from '../../../../src/contract/model/fleet.ts';
 import { fleetListNames } from '../../../../src/contract/model/fleetLists.ts';
 import type { Replica } from '../../../../src/contract/model/replication.ts';
@@ -158,7 +158,7 @@ describe('reused records', () => {
           results[name] = list;
         }
         parts = applyRound(parts, results as RoundResults, round);
-        const context: BuildContext = {
+        const context: RecordInputs = {
           key: 'prod',
           nowMs: round,
           pveVersion: '9.2',

@@ -139,7 +139,7 @@ describe('I/O on Ceph without some nodes', () => {
   for (const [title, layout, lost, io] of cases)
     it(`${title}: ${io}`, async () => {
       const ceph = await readCeph(layout);
-      const verdicts = ceph.storages.map((storage) => cephIoOf(ceph).without(storage, new Set([lost])));
+      const verdicts = ceph.storages.map((storage) => cephIoOf(ceph).afterFailure(storage, new Set([lost])));
       assert.deepEqual(
         verdicts.map((verdict) => [verdict.io, verdict.why !== null]),
         [[io, io !== 'continues']],

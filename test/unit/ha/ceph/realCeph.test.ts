@@ -57,7 +57,7 @@ async function replay(): Promise<{ label: string; predicted: string; actual: str
         if (count === null) continue;
         results.push({
           label: `${name}: ${storage.name} without ${hosts}`,
-          predicted: cephIoOf(ceph).without(storage, new Set(hosts.split(' '))).io,
+          predicted: cephIoOf(ceph).afterFailure(storage, new Set(hosts.split(' '))).io,
           actual: count === pgsPerPool ? 'continues' : 'blocks',
         });
       }

@@ -64,7 +64,7 @@ export const destroyGuest: GuardedAction = {
   async successResult({ upid, node }, { warnings }, { api }) {
     const remaining = upid === null ? [] : await readUnremovedDisks(api, upid);
     if (warnings === 0 && remaining?.length === 0)
-      return { outcome: deriveOutcome('all', 'well'), message: null };
+      return { outcome: deriveOutcome('all', 'success'), message: null };
     const summary =
       warnings === 0
         ? approvedActionMessages.deleted()
@@ -88,7 +88,7 @@ export const destroyGuest: GuardedAction = {
     if (live === null)
       return evidence.kind === 'no_task'
         ? {
-            outcome: deriveOutcome('all', 'nothing'),
+            outcome: deriveOutcome('all', 'noReply'),
             message: approvedActionMessages.deletedWithoutResponse({ error: evidence.message }),
           }
         : {
@@ -100,7 +100,7 @@ export const destroyGuest: GuardedAction = {
       return evidence.kind === 'no_task'
         ? unknown(approvedActionMessages.deletionIncomplete())
         : {
-            outcome: deriveOutcome('part', 'error'),
+            outcome: deriveOutcome('partial', 'error'),
             message: approvedActionMessages.configRemains({ error: reason, vmid, node }),
           };
     if (replacementReason(record, live) !== null) return unknown(approvedActionMessages.vmidReused({ vmid }));
@@ -112,7 +112,7 @@ export const destroyGuest: GuardedAction = {
       const params = { error: reason, vmid, node, deleted: deleted.join(', ') };
       if (deleted.length > 0)
         return {
-          outcome: deriveOutcome('part', 'error'),
+          outcome: deriveOutcome('partial', 'error'),
           message:
             remaining.length === 0
               ? approvedActionMessages.allDisksDeleted(params)
@@ -120,7 +120,7 @@ export const destroyGuest: GuardedAction = {
         };
     }
     return {
-      outcome: deriveOutcome('none', evidence.kind === 'no_task' ? 'nothing' : 'error'),
+      outcome: deriveOutcome('none', evidence.kind === 'no_task' ? 'noReply' : 'error'),
       message:
         evidence.kind === 'no_task'
           ? `${approvedActionMessages.responseLostWithoutTask({ error: evidence.message })} ${approvedActionMessages.notDeleted()}`

@@ -117,7 +117,7 @@ export function unknownResult(
   detail?: string,
 ): ActionResult {
   return {
-    outcome: deriveOutcome('unclear', 'nothing'),
+    outcome: deriveOutcome('unknown', 'noReply'),
     message: [
       approvedActionMessages.resultUnknown({ action: label, vmid, cluster, reason }),
       ...(detail === undefined ? [] : [detail]),

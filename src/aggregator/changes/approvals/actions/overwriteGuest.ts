@@ -146,7 +146,7 @@ export const overwriteGuest: GuardedAction = {
   successResult: (_record, { warnings: count }) =>
     Promise.resolve(
       count === 0
-        ? { outcome: deriveOutcome('all', 'well'), message: null }
+        ? { outcome: deriveOutcome('all', 'success'), message: null }
         : {
             outcome: deriveOutcome('all', 'warnings'),
             message: changeServiceMessages.taskWarnings({ count }),
@@ -159,13 +159,16 @@ export const overwriteGuest: GuardedAction = {
       evidence.kind === 'no_task'
         ? approvedActionMessages.responseLost({ error: evidence.message })
         : evidence.message;
-    const partial = (message: string): ActionResult => ({ outcome: deriveOutcome('part', 'error'), message });
+    const partial = (message: string): ActionResult => ({
+      outcome: deriveOutcome('partial', 'error'),
+      message,
+    });
     if (live === null) return partial(overwriteMessages.guestRemoved({ error, vmid }));
     // Proxmox empties the configuration of a VM before it deletes a disk, and that of a container right after.
     const isIntact = approvalFingerprint(live.snapshot) === record.approved_material;
     if (evidence.kind === 'no_task' && isIntact && live.lock === null)
       return {
-        outcome: deriveOutcome('none', 'nothing'),
+        outcome: deriveOutcome('none', 'noReply'),
         message: `${approvedActionMessages.responseLostWithoutTask({ error: evidence.message })} ${overwriteMessages.notOverwritten()}`,
       };
     if (evidence.kind !== 'task_failed') return unknownResult(record, overwriteGuest, error);

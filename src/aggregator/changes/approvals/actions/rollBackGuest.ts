@@ -115,7 +115,7 @@ export const rollBackGuest: GuardedAction = {
         ? startWarnings
         : [...startWarnings, changeServiceMessages.taskWarnings({ count: result.warnings })];
     return warnings.length === 0
-      ? { outcome: deriveOutcome('all', 'well'), message: null }
+      ? { outcome: deriveOutcome('all', 'success'), message: null }
       : {
           outcome: deriveOutcome('all', 'warnings'),
           message: [approvedActionMessages.rolledBack(), ...warnings].join(' '),
@@ -136,7 +136,7 @@ export const rollBackGuest: GuardedAction = {
       return evidence.kind === 'no_task'
         ? unknown(approvedActionMessages.rollbackIncomplete())
         : {
-            outcome: deriveOutcome('part', 'error'),
+            outcome: deriveOutcome('partial', 'error'),
             message: approvedActionMessages.partlyRolledBack({
               error: reason,
               vmid,
@@ -163,7 +163,7 @@ export const rollBackGuest: GuardedAction = {
       record.kind === 'qemu' && target?.with_memory === true && !hasGeneration(record.snapshot);
     if (evidence.kind === 'task_lost' || isUndetectable) return unknown();
     return {
-      outcome: deriveOutcome('none', evidence.kind === 'no_task' ? 'nothing' : 'error'),
+      outcome: deriveOutcome('none', evidence.kind === 'no_task' ? 'noReply' : 'error'),
       message:
         evidence.kind === 'no_task'
           ? `${approvedActionMessages.responseLostWithoutTask({ error: evidence.message })} ${approvedActionMessages.notRolledBack()}`

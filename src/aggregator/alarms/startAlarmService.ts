@@ -4,13 +4,13 @@ import { AlarmRecorder } from './alarmRecorder.ts';
 import type { AlarmStore } from './alarmStore.ts';
 import { RuleStates } from './ruleStates.ts';
 
-export interface OpenAlarmsOptions extends AlarmEngineOptions {
+export interface AlarmServiceOptions extends AlarmEngineOptions {
   readonly store: AlarmStore;
   readonly retention: Pick<HistoryConfig, 'retentionDays' | 'maxRows'>;
 }
 
 /** The alarm engine and its persistence. */
-export interface OpenedAlarms {
+export interface AlarmService {
   readonly engine: AlarmEngine;
   readonly recorder: AlarmRecorder;
   /** Saves the current state, and stops evaluating. Call it before the collector and the store are closed. */
@@ -18,7 +18,7 @@ export interface OpenedAlarms {
 }
 
 /** Creates the alarm engine and restores its state from the store. Call it before polling starts. */
-export async function openAlarms(options: OpenAlarmsOptions): Promise<OpenedAlarms> {
+export async function startAlarmService(options: AlarmServiceOptions): Promise<AlarmService> {
   const { collector, store, retention, clock, logger } = options;
   const engine = new AlarmEngine(options);
   const ruleStates = new RuleStates({ collector, engine, store, clock });

@@ -8,6 +8,8 @@ import type { MissingPrivilege } from '../../contract/model/missingPrivilege.ts'
 import type { UnexpectedStop } from '../../contract/model/unexpectedStop.ts';
 import type { KnownLocalResources } from './localResourceRecords.ts';
 
+/** The inputs, other than a round's lists, from which a cluster's records are built. */
+
 /** Slowly changing cluster data that is read in the background. Fields are `null` until they have been read. */
 export interface KnownMetadata {
   /** The privileges that the credential lacks for reading the whole cluster. */
@@ -19,12 +21,14 @@ export interface KnownMetadata {
     readonly authority: string | null;
     readonly byNode: ReadonlyMap<string, string>;
     /** The earliest expiration in epoch milliseconds, and the node that it belongs to. */
-    readonly endMs: number | null;
-    readonly endNode: string | null;
+    readonly earliestExpiryMs: number | null;
+    readonly earliestExpiryNode: string | null;
   } | null;
   readonly failedBackups: readonly FailedBackup[] | null;
   readonly backups: BackupStatus | null;
+  /** Guests that stopped without a task that requested it. */
   readonly unexpectedStops: readonly UnexpectedStop[];
+  /** The VMIDs of stopped guests for which it is not known yet whether a task stopped them. */
   readonly unexplainedStops: readonly number[];
   readonly taskListError: FleetError | null;
   readonly missedStarts: readonly number[];
@@ -51,7 +55,7 @@ export interface KnownNodeDisks {
 }
 
 /** The inputs for building a cluster's records, in addition to its Proxmox lists. */
-export interface BuildContext {
+export interface RecordInputs {
   readonly key: string;
   readonly nowMs: number;
   readonly pveVersion: string | null;
