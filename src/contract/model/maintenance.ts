@@ -70,7 +70,7 @@ export const maintenanceReadinessSchema = z.object({
   staying: lenientRows(remainingGuestSchema),
   /** The I/O on Ceph afterward. `null` if no running guest uses Ceph. */
   ceph: cephPredictionSchema.nullable().catch(null).default(null),
-  /** Guests on the remaining nodes that hang, because their Ceph storage blocks. */
+  /** Guests that hang because their Ceph storage blocks, including those that a drain migrates off the node. */
   frozen: lenientRows(frozenGuestSchema),
   targets: lenientRows(targetNodeSchema),
   /** One sentence for each rule that will be violated. */

@@ -45,7 +45,7 @@ export const cephMessages = defineMessages('haCeph', {
 
   storageBlocks: 'It cannot start, because I/O on storage {storage} will block. {reason}',
   storageUncertain: 'It is unknown whether storage {storage} will accept I/O. {reason}',
-  guestsFreeze: '{count} running {count:guest|guests} on other nodes will freeze: {guests}.',
+  guestsFreeze: '{count} running {count:guest|guests} will freeze: {guests}.',
   guestsMayFreeze:
     'The disks of {count} running {count:guest|guests} have not been loaded, so {count:it|they} may freeze too.',
   waitForCeph: 'Ceph cannot spare {node}. {reason}',

@@ -43,7 +43,14 @@ export function maintenanceReadiness(reported: ClusterSnapshot, node: string): M
   if (!isStable) gaps.push(predictionMessages.endlessMoves());
   const quorum = quorumAfter(snapshot, new Set([node]));
   if (quorum.holds === null) gaps.push(missingDataMessages.votesIncomplete());
-  const outage = createOutagePredictor(snapshot)([node]);
+  const staying = stayingGuests(snapshot, node, outcomes);
+  // A drain also migrates the guests that HA leaves behind.
+  const leaving = [
+    ...outcomes.filter(({ sid, fate }) => fate === 'moves' || migrations.redirectable.has(sid)),
+    ...staying,
+  ];
+  const migrated = new Set(drainBlocker(snapshot, node) === null ? leaving.map(({ sid }) => sid) : []);
+  const outage = createOutagePredictor(snapshot)([node], migrated);
   const unknowns = [
     ...gaps,
     ...outage.unknowns,
@@ -61,7 +68,7 @@ export function maintenanceReadiness(reported: ClusterSnapshot, node: string): M
     drain: drainProgress(snapshot, node),
     quorum: { ...quorum, marginAfter: quorumMarginWithoutNode(snapshot, node, quorum) },
     resources: affected,
-    staying: stayingGuests(snapshot, node, outcomes),
+    staying,
     ceph: outage.ceph,
     frozen: outage.frozen,
     targets: predictTargetLoads(snapshot.nodes, localResources.guestOf, new Set([node]), outcomes),

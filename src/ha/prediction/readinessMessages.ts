@@ -11,7 +11,7 @@ export const readinessMessages = defineMessages('haReadiness', {
 
   alreadyMigrating: 'It is already being migrated. The target node was not reported.',
   movesForRules: 'It will be moved to satisfy its rules.',
-  restartMigration: 'It will be stopped, migrated and started again.',
+  restartMigration: 'It will restart, because containers cannot be live-migrated.',
   liveMigration: 'It will be live-migrated.',
   otherNodesPossible: 'You can migrate it to {nodes} first.',
   migrationRisk: '{sid}: {risk}',

@@ -25,13 +25,14 @@ type Snapshot = Pick<ClusterSnapshot, 'cluster' | 'nodes' | 'guests'>;
 
 /**
  * Prepares a snapshot once, and returns a function that predicts the outage for any set of nodes. Nodes that are
- * offline count as stopped, because Ceph takes about 20 seconds to notice them.
+ * offline count as stopped, because Ceph takes about 20 seconds to notice them. `migrated` has the IDs of the guests
+ * that leave those nodes beforehand, and that therefore freeze like any other.
  */
 export function createOutagePredictor({
   cluster: { ceph },
   nodes,
   guests,
-}: Snapshot): (stopped: Iterable<string>) => StorageOutage {
+}: Snapshot): (stopped: Iterable<string>, migrated?: ReadonlySet<string>) => StorageOutage {
   if (ceph === null) return () => noOutage;
   const offline = nodes.filter(({ online }) => online === false).map(({ name }) => name);
   // An HA guest counts even while it is down, because HA may be about to start it.
@@ -42,11 +43,12 @@ export function createOutagePredictor({
     ({ name, holdsDisks }) => usedNames.has(name) || (holdsDisks && unloaded.length > 0),
   );
   if (used.length === 0) return () => noOutage;
-  return (stopped) => {
+  return (stopped, migrated) => {
     const lost = new Set([...offline, ...stopped]);
     const verdicts = used.map((storage) => ({ storage, ...cephIoOf(ceph).afterFailure(storage, lost) }));
     const blocked = verdicts.filter(({ io }) => io === 'blocks').map(({ storage }) => storage);
-    const remains = (guest: Guest): boolean => isRunning(guest) && !lost.has(guest.node ?? '');
+    const remains = (guest: Guest): boolean =>
+      isRunning(guest) && (!lost.has(guest.node ?? '') || migrated?.has(sidOf(guest)) === true);
     const uncertain = blocked.some(({ holdsDisks }) => holdsDisks) ? unloaded.filter(remains).length : 0;
     return {
       ceph: {
@@ -140,9 +142,13 @@ export function powerOffConcerns(
   };
 }
 
-/** Returns every concern and caveat about Ceph for powering off a node, most severe first. */
-export function powerOffWarnings(snapshot: Snapshot, node: string): string[] {
-  const outage = createOutagePredictor(snapshot)([node]);
+/**
+ * Returns every concern and caveat about Ceph for powering off a node, most severe first.
+ *
+ * @param migrated the IDs of the guests that leave the node first.
+ */
+export function powerOffWarnings(snapshot: Snapshot, node: string, migrated?: ReadonlySet<string>): string[] {
+  const outage = createOutagePredictor(snapshot)([node], migrated);
   const { blockers, uncertainties, warnings } = powerOffConcerns(snapshot, node, outage);
   return [...blockers, ...uncertainties, ...warnings, ...reasonsFor(outage.ceph, 'continues')];
 }

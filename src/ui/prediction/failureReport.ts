@@ -9,35 +9,49 @@ import { reasonsFor } from '../../ha/prediction/storageOutage.ts';
 import { isShortOfMemory, lowMemoryWarning } from '../../ha/prediction/targetLoads.ts';
 import { whatIf } from '../../ha/prediction/whatIf.ts';
 import { commonMessages } from '../text/commonMessages.ts';
+import { blockedCause } from './blockedCause.ts';
 import { degradesCeph } from './cephDegradation.ts';
 import { failureVerdict } from './failureVerdict.ts';
-import { frozenGuestRows } from './frozenGuestRows.ts';
-import { offlineNodeNotes } from './offlineNodeNotes.ts';
+import { withFrozenGuests } from './frozenGuestRows.ts';
+import { offlineNodeNames, offlineNodeNotes } from './offlineNodeNotes.ts';
 import { cellsByNode, type NodeCells, outcomeRow, sortBySeverity, targetState } from './placementDiagram.ts';
 import { predictionPageMessages } from './predictionPageMessages.ts';
 import type { GuestOutcome, NodeColumn, PredictionReport } from './predictionReport.ts';
 
 /**
- * Predicts the failure of the given nodes and formats the result for the What If page.
+ * Predicts the failure of the given nodes and formats the result for the What If page. Nodes that are already offline
+ * are included.
  *
  * @param name the display name of the cluster.
+ * @param wasRunning whether a guest on an offline node went down with it. Proxmox no longer reports its status.
  */
 export function failureReport(
-  snapshot: ClusterSnapshot,
+  reported: ClusterSnapshot,
   name: string,
   failedNodes: readonly string[],
+  wasRunning: (vmid: number) => boolean = () => false,
 ): PredictionReport {
-  const prediction = whatIf(snapshot, failedNodes);
-  const down = unmanagedGuestRows(prediction, snapshot);
+  const offlineNodes = offlineNodeNames(reported);
+  const guests = reported.guests.map((guest) =>
+    offlineNodes.includes(guest.node ?? '') && wasRunning(guest.vmid)
+      ? { ...guest, status: 'running' }
+      : guest,
+  );
+  const snapshot = { ...reported, guests };
+  const prediction = whatIf(snapshot, [...failedNodes, ...offlineNodes]);
+  const down = unmanagedGuestRows(prediction, snapshot, offlineNodes);
+  const rows = withFrozenGuests([...prediction.resources.map(outcomeRow), ...down], prediction.frozen);
   const cells = cellsByNode(
     snapshot,
     new Map(prediction.resources.map((predicted) => [predicted.sid, predicted])),
     down,
+    rows,
   );
   const nodes = [...snapshot.nodes].sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
   return {
     subtitle: subtitleText(failedNodes, plainText(name, 60)),
-    ...failureVerdict(prediction, areGuestsKnown(snapshot, prediction)),
+    ...failureVerdict(prediction, areGuestsKnown(snapshot, prediction), blockedCause(snapshot, prediction)),
+    offlineNodes,
     reasons: [
       ...offlineNodeNotes(snapshot, failedNodes),
       ...reasonsFor(prediction.ceph, 'blocks', 'unsafe').map((reason) => plainText(reason, 300)),
@@ -47,11 +61,7 @@ export function failureReport(
         : []),
     ],
     columns: nodes.map(({ name: node }) => nodeColumn(node, snapshot, prediction, cells.get(node))),
-    outcomes: sortBySeverity([
-      ...prediction.resources.map(outcomeRow),
-      ...down,
-      ...frozenGuestRows(prediction),
-    ]),
+    outcomes: sortBySeverity(rows),
     timeline: prediction.timeline.map(({ atS, text }) =>
       atS === 0
         ? plainText(text, 200)
@@ -82,12 +92,13 @@ function nodeColumn(
   cells: NodeCells | undefined,
 ): NodeColumn {
   const hasFailed = prediction.lost.includes(node);
+  const isAssumed = hasFailed && !offlineNodeNames(snapshot).includes(node);
   const willSelfFence = prediction.resets.some((reset) => reset.node === node);
   const target = prediction.targets.find((candidate) => candidate.node === node);
   return {
     node,
     isOffline: hasFailed,
-    state: hasFailed
+    state: isAssumed
       ? stateView(
           predictionPageMessages.nodeFailed,
           'fail',
@@ -109,7 +120,11 @@ function nodeColumn(
 }
 
 /** Returns the rows for guests on failed nodes that HA does not manage. */
-function unmanagedGuestRows({ unmanaged }: WhatIf, { resources }: ClusterSnapshot): GuestOutcome[] {
+function unmanagedGuestRows(
+  { unmanaged }: WhatIf,
+  { resources }: ClusterSnapshot,
+  offlineNodes: readonly string[],
+): GuestOutcome[] {
   // The only HA resources in this list are those in the `ignored` state.
   const configured = new Set(resources.map(({ sid }) => sid));
   return unmanaged.map(({ vmid, name, node, kind }) => {
@@ -117,7 +132,10 @@ function unmanagedGuestRows({ unmanaged }: WhatIf, { resources }: ClusterSnapsho
     const reason = configured.has(id)
       ? predictionPageMessages.guestIgnored()
       : predictionPageMessages.guestUnmanaged();
-    const state = stateView(predictionPageMessages.guestDown, 'fail', 'circle-slash', reason);
+    const label = offlineNodes.includes(node ?? '')
+      ? predictionPageMessages.guestAlreadyDown
+      : predictionPageMessages.guestDown;
+    const state = stateView(label, 'fail', 'circle-slash', reason);
     return {
       id,
       name: plainText(name ?? '', 60),

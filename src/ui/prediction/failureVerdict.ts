@@ -1,6 +1,7 @@
 import type { WhatIf } from '../../contract/model/whatIf.ts';
 import type { Tone } from '../../contract/stateView.ts';
 import { isShortOfMemory } from '../../ha/prediction/targetLoads.ts';
+import type { BlockedCause } from './blockedCause.ts';
 import {
   countFate,
   countTile,
@@ -17,10 +18,12 @@ import type { PredictionReport } from './predictionReport.ts';
  * Summarizes a predicted node failure as its worst consequence and as figures.
  *
  * @param areGuestsKnown false if guests are hidden or their HA status is unknown, so that more of them may stay down
+ * @param cause is shown only with a bad result
  */
 export function failureVerdict(
   prediction: WhatIf,
   areGuestsKnown: boolean,
+  cause: BlockedCause | null = null,
 ): Pick<PredictionReport, 'verdict' | 'tiles'> {
   const { quorum, resources, unmanaged, isExact } = prediction;
   const count = (fate: Parameters<typeof countFate>[1]): number => countFate(resources, fate);
@@ -41,17 +44,20 @@ export function failureVerdict(
     [count('takenOver'), messages.resourcesReassigned],
     [count('moves'), messages.resourcesMoveByRule],
   ]);
+  const shownCause = tone === 'fail' ? cause : null;
+  const next = shownCause?.next ?? (unmanaged.length > 0 ? messages.addToHa() : undefined);
   return {
     verdict: {
       tone,
       headline,
       details: [
+        ...(shownCause === null
+          ? outcomeSentences([[unmanaged.length, messages.guestsUnmanaged]])
+          : [shownCause.why]),
         ...details,
-        ...(unmanaged.length > 0 && !isQuorumLost && prediction.ceph?.io !== 'blocks'
-          ? [messages.addToHa()]
-          : []),
         isExact ? messages.exact() : messages.approximate(),
       ],
+      ...(next === undefined ? {} : { next }),
     },
     tiles: [
       quorumTile(quorum.holds, quorumText(quorum)),

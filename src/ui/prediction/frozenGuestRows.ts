@@ -1,23 +1,28 @@
 import { plainText } from '../../base/text.ts';
-import type { WhatIf } from '../../contract/model/whatIf.ts';
+import type { FrozenGuest } from '../../contract/model/ceph.ts';
 import { stateView } from '../../domain/states/states.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { predictionPageMessages } from './predictionPageMessages.ts';
+import { predictionPageMessages as messages } from './predictionPageMessages.ts';
 import type { GuestOutcome } from './predictionReport.ts';
 
-/** Returns the rows for guests that hang on a remaining node. A guest that HA moves already has a row. */
-export function frozenGuestRows({ frozen, resources }: Pick<WhatIf, 'frozen' | 'resources'>): GuestOutcome[] {
-  const listed = new Set(resources.map(({ sid }) => sid));
-  return frozen
-    .filter(({ sid }) => !listed.has(sid))
-    .map(({ sid, name, node, storage }) => {
-      const reason = predictionPageMessages.guestFreezesExplanation({ storage: plainText(storage, 60) });
-      return {
-        id: sid,
-        name: plainText(name ?? '', 60),
-        from: node ?? commonMessages.notReported(),
-        state: stateView(predictionPageMessages.guestFreezes, 'fail', 'debug-pause', reason),
-        reason,
-      };
+/** Adds the rows for guests that will hang. For a guest that moves first, the freeze replaces the move. */
+export function withFrozenGuests(
+  rows: readonly GuestOutcome[],
+  frozen: readonly FrozenGuest[],
+): GuestOutcome[] {
+  const byId = new Map(rows.map((row) => [row.id, row]));
+  for (const { sid, name, node, storage } of frozen) {
+    const [label, explain] = byId.has(sid)
+      ? [messages.guestMovesAndFreezes, messages.guestMovesAndFreezesExplanation]
+      : [messages.guestFreezes, messages.guestFreezesExplanation];
+    const reason = explain({ storage: plainText(storage, 60) });
+    byId.set(sid, {
+      id: sid,
+      name: plainText(name ?? '', 60),
+      from: node ?? commonMessages.notReported(),
+      state: stateView(label, 'fail', 'debug-pause', reason),
+      reason,
     });
+  }
+  return [...byId.values()];
 }

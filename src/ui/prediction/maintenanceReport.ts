@@ -1,14 +1,23 @@
-import { compareNatural, plainText } from '../../base/text.ts';
+import { compareNatural, joinSentences, plainText } from '../../base/text.ts';
 import type { DrainProgress, MaintenanceReadiness } from '../../contract/model/maintenance.ts';
 import type { StateView, Tone } from '../../contract/stateView.ts';
 import { notReportedState, stateView } from '../../domain/states/states.ts';
 import type { ClusterSnapshot } from '../../ha/prediction/clusterSnapshot.ts';
 import { maintenanceReadiness } from '../../ha/prediction/maintenance.ts';
+import { type BlockedCause, blockedCause } from './blockedCause.ts';
 import { degradesCeph } from './cephDegradation.ts';
 import { drainStatusText } from './drainStatus.ts';
-import { frozenGuestRows } from './frozenGuestRows.ts';
-import { offlineNodeNotes } from './offlineNodeNotes.ts';
-import { countFate, countTile, frozenTiles, outcomeSentences, quorumTile } from './outcomeTiles.ts';
+import { withFrozenGuests } from './frozenGuestRows.ts';
+import { offlineNodeNames, offlineNodeNotes } from './offlineNodeNotes.ts';
+import {
+  countFate,
+  countTile,
+  frozenTiles,
+  type OutcomeCount,
+  outcomeSentences,
+  quorumTile,
+  totalOf,
+} from './outcomeTiles.ts';
 import { cellsByNode, type NodeCells, outcomeRow, sortBySeverity, targetState } from './placementDiagram.ts';
 import { predictionPageMessages } from './predictionPageMessages.ts';
 import type { GuestOutcome, NodeColumn, PredictionReport } from './predictionReport.ts';
@@ -22,10 +31,12 @@ import type { GuestOutcome, NodeColumn, PredictionReport } from './predictionRep
 export function maintenanceReport(snapshot: ClusterSnapshot, name: string, node: string): PredictionReport {
   const prediction = maintenanceReadiness(snapshot, node);
   const staying = remainingGuestRows(prediction);
+  const rows = withFrozenGuests([...prediction.resources.map(outcomeRow), ...staying], prediction.frozen);
   const cells = cellsByNode(
     snapshot,
     new Map(prediction.resources.map((predicted) => [predicted.sid, predicted])),
     staying,
+    rows,
   );
   const names = snapshot.nodes.map((member) => member.name).sort(compareNatural);
   return {
@@ -33,7 +44,8 @@ export function maintenanceReport(snapshot: ClusterSnapshot, name: string, node:
       node: plainText(node, 60),
       cluster: plainText(name, 60),
     }),
-    verdict: maintenanceVerdict(prediction),
+    verdict: maintenanceVerdict(prediction, blockedCause(snapshot, prediction)),
+    offlineNodes: offlineNodeNames(snapshot),
     tiles: maintenanceTiles(prediction),
     reasons: [
       ...offlineNodeNotes(snapshot, [node]),
@@ -43,11 +55,7 @@ export function maintenanceReport(snapshot: ClusterSnapshot, name: string, node:
         : []),
     ],
     columns: names.map((member) => nodeColumn(member, snapshot, prediction, cells.get(member))),
-    outcomes: sortBySeverity([
-      ...prediction.resources.map(outcomeRow),
-      ...staying,
-      ...frozenGuestRows(prediction),
-    ]),
+    outcomes: sortBySeverity(rows),
     timeline: [],
     notes: [...prediction.unknowns, ...prediction.brokenRules].map((text) => plainText(text, 200)),
   };
@@ -61,23 +69,45 @@ const answerTones: Readonly<Record<MaintenanceReadiness['answer'], Tone>> = {
 };
 
 /** Summarizes the drain progress and the readiness of the node. */
-function maintenanceVerdict(prediction: MaintenanceReadiness): PredictionReport['verdict'] {
+function maintenanceVerdict(
+  prediction: MaintenanceReadiness,
+  cause: BlockedCause | null,
+): PredictionReport['verdict'] {
   const { drain, isExact, answer, resources } = prediction;
   const progress = drainStatusText(drain, prediction.node);
-  if (progress !== null && (drain.state === 'poweredOff' || drain.state === 'lost'))
-    return { tone: drain.state === 'lost' ? 'fail' : 'held', headline: progress, details: [] };
+  if (progress !== null && drain.state === 'poweredOff')
+    return { tone: 'held', headline: progress, details: [] };
+  if (progress !== null && drain.state === 'lost')
+    return { tone: 'fail', headline: progress, details: [], next: predictionPageMessages.bringBack() };
+  const isBlocked = answer === 'blocked';
   return {
     tone: answerTones[answer],
     headline: readinessText(prediction),
+    ...(isBlocked && cause !== null ? { next: cause.next } : {}),
     details: [
+      ...(isBlocked ? [cause?.why ?? plainText(prediction.reasons[0] ?? '', 300)] : []),
       ...(progress === null ? [] : [progress]),
-      ...outcomeSentences([[countFate(resources, 'unknown'), predictionPageMessages.resourcesUnknown]]),
+      ...outcomeSentences([
+        [countFate(resources, 'unknown'), predictionPageMessages.resourcesUnknown],
+        [isBlocked ? 0 : countRestarts(prediction), predictionPageMessages.containersRestart],
+      ]),
       ...(answer === 'unknown' || isExact ? [] : [predictionPageMessages.targetsApproximate()]),
       ...(drain.state === 'inUse' && (answer === 'ready' || answer === 'attention')
         ? [predictionPageMessages.howToStart()]
         : []),
     ],
   };
+}
+
+/** Counts the containers that HA or a drain will migrate. */
+function countRestarts({ resources, staying }: MaintenanceReadiness): number {
+  return [...resources.filter(({ fate }) => fate === 'moves'), ...staying].filter(({ sid }) =>
+    isContainer(sid),
+  ).length;
+}
+
+function isContainer(sid: string): boolean {
+  return sid.startsWith('ct:');
 }
 
 function readinessText({ answer, node, drain }: MaintenanceReadiness): string {
@@ -101,6 +131,11 @@ function maintenanceTiles(prediction: MaintenanceReadiness): PredictionReport['t
   const { resources, staying, quorum } = prediction;
   const messages = predictionPageMessages;
   const isComplete = countFate(resources, 'unknown') === 0;
+  const stuck: OutcomeCount[] = [
+    [countFate(resources, 'stuck'), messages.resourcesStuck],
+    [countFate(resources, 'fails'), messages.resourcesFail],
+    [countFate(resources, 'waits'), messages.resourcesCannotMove],
+  ];
   return [
     quorumTile(quorum.holds, votesText(prediction)),
     countTile(
@@ -109,16 +144,10 @@ function maintenanceTiles(prediction: MaintenanceReadiness): PredictionReport['t
       [[countFate(resources, 'moves'), messages.resourcesMove]],
       isComplete,
     ),
-    countTile(
-      messages.stuckTile(),
-      'fail',
-      [
-        [countFate(resources, 'stuck'), messages.resourcesStuck],
-        [countFate(resources, 'fails'), messages.resourcesFail],
-        [countFate(resources, 'waits'), messages.resourcesCannotMove],
-      ],
-      isComplete,
-    ),
+    // A zero would seem to contradict the guests that HA leaves to the drain.
+    ...(isComplete && totalOf(stuck) === 0
+      ? []
+      : [countTile(messages.stuckTile(), 'fail', stuck, isComplete)]),
     countTile(messages.shutDownTile(), 'warn', [[staying.length, messages.guestsShutDown]]),
     ...frozenTiles(prediction),
   ];
@@ -195,15 +224,18 @@ function maintenanceNodeState({ state }: DrainProgress): StateView {
   }
 }
 
-/** Returns the rows for running guests that HA will not move, and that will stop when the node is powered off. */
+/** Returns the rows for running guests that HA will not move. They stop with the node unless a drain migrates them. */
 function remainingGuestRows({ staying, node }: MaintenanceReadiness): GuestOutcome[] {
   return staying.map(({ sid, name, why }) => {
-    const reason = plainText(why ?? '', 200);
+    const reason = joinSentences(
+      plainText(why ?? '', 200),
+      isContainer(sid) ? predictionPageMessages.containerMigrationRestarts() : null,
+    );
     return {
       id: sid,
       name: plainText(name ?? '', 60),
       from: node,
-      state: stateView(predictionPageMessages.guestShutDown, 'warn', 'circle-slash', reason),
+      state: stateView(predictionPageMessages.guestShutDown, 'warn', 'arrow-swap', reason),
       reason,
     };
   });

@@ -3,12 +3,18 @@ import { nameText } from '../../domain/text/labels.ts';
 import type { ClusterSnapshot } from '../../ha/prediction/clusterSnapshot.ts';
 import { predictionPageMessages as messages } from './predictionPageMessages.ts';
 
+/** Returns the names of the nodes that are already offline. */
+export function offlineNodeNames({ nodes }: ClusterSnapshot): string[] {
+  return nodes.filter(({ online }) => online === false).map(({ name }) => name);
+}
+
+/** Returns the parameters of a message that names some nodes. */
+export function nodeListParams(names: readonly string[]): { nodes: string; count: number } {
+  return { nodes: formatNameList(names.map(nameText), 3), count: names.length };
+}
+
 /** Names the offline nodes that were not selected, because the result would be inexplicable without them. */
-export function offlineNodeNotes({ nodes }: ClusterSnapshot, selected: readonly string[]): string[] {
-  const names = nodes
-    .filter(({ name, online }) => online === false && !selected.includes(name))
-    .map(({ name }) => nameText(name));
-  return names.length === 0
-    ? []
-    : [messages.alreadyOffline({ nodes: formatNameList(names, 3), count: names.length })];
+export function offlineNodeNotes(snapshot: ClusterSnapshot, selected: readonly string[]): string[] {
+  const names = offlineNodeNames(snapshot).filter((name) => !selected.includes(name));
+  return names.length === 0 ? [] : [messages.alreadyOffline(nodeListParams(names))];
 }

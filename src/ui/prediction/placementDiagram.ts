@@ -1,8 +1,10 @@
 import { compareNatural, plainText } from '../../base/text.ts';
 import type { ResourceOutcome, TargetNode } from '../../contract/model/whatIf.ts';
 import { type StateView, toneRank } from '../../contract/stateView.ts';
+import { offMarkOf } from '../../domain/model/intentionallyOff.ts';
 import { notReportedState, stateView } from '../../domain/states/states.ts';
 import type { ClusterSnapshot } from '../../ha/prediction/clusterSnapshot.ts';
+import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
 import { isShortOfMemory, lowMemoryWarning } from '../../ha/prediction/targetLoads.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { predictionPageMessages } from './predictionPageMessages.ts';
@@ -70,11 +72,13 @@ export type NodeCells = Pick<NodeColumn, 'before' | 'after'>;
  * node.
  *
  * @param down guests that stop with their node because HA does not recover them, including ignored HA resources.
+ * @param rows the table's rows, whose states take precedence.
  */
 export function cellsByNode(
   { resources }: ClusterSnapshot,
   outcomes: ReadonlyMap<string, ResourceOutcome>,
   down: readonly GuestOutcome[] = [],
+  rows: readonly GuestOutcome[] = [],
 ): ReadonlyMap<string, NodeCells> {
   const nodes = new Map<string, { before: LazyCell[]; after: LazyCell[] }>();
   const addCell = (node: string | null, side: 'before' | 'after', lazyCell: LazyCell): void => {
@@ -83,6 +87,7 @@ export function cellsByNode(
     nodes.set(node, cells);
     cells[side].push(lazyCell);
   };
+  const states = new Map(rows.map(({ id, state }) => [id, state]));
   const downIds = new Set(down.map(({ id }) => id));
   for (const { sid, name, node, configured } of resources) {
     if (configured === false || downIds.has(sid)) continue;
@@ -90,9 +95,9 @@ export function cellsByNode(
     const cell = (): GuestCell => ({
       id: sid,
       label: cellLabel(sid, name),
-      state: outcomeState(predicted),
+      state: states.get(sid) ?? outcomeState(predicted),
     });
-    const lazyCell = { isAffected: predicted !== undefined, cell };
+    const lazyCell = { isAffected: predicted !== undefined || states.has(sid), cell };
     addCell(node, 'before', lazyCell);
     addCell(predicted === undefined ? node : (predicted.to ?? predicted.from), 'after', lazyCell);
   }
@@ -100,7 +105,7 @@ export function cellsByNode(
     for (const side of ['before', 'after'] as const)
       addCell(from, side, {
         isAffected: true,
-        cell: () => ({ id, label: cellLabel(id, name), state }),
+        cell: () => ({ id, label: cellLabel(id, name), state: states.get(id) ?? state }),
       });
   return new Map(
     [...nodes].map(([node, { before, after }]) => [
@@ -157,14 +162,14 @@ export function sortBySeverity(rows: readonly GuestOutcome[]): GuestOutcome[] {
 /** Returns the state of a remaining node: whether it is available, and whether the guests that it receives fit. */
 export function targetState(
   name: string,
-  { nodes }: ClusterSnapshot,
+  { cluster, nodes }: ClusterSnapshot,
   target: TargetNode | undefined,
 ): StateView {
   const node = nodes.find((candidate) => candidate.name === name);
   if (node?.online === false)
     return stateView(
       predictionPageMessages.nodeOffline,
-      'off',
+      isInMaintenance(node) === true || offMarkOf(cluster, 'node', name) !== undefined ? 'off' : 'fail',
       'debug-disconnect',
       predictionPageMessages.nodeOfflineExplanation(),
     );

@@ -1,5 +1,6 @@
 import { formatBytes, formatPercent } from '../../base/format.ts';
-import type { Block, Line, PageHead, Span, Tile } from '../../contract/page.ts';
+import { joinSentences } from '../../base/text.ts';
+import type { Block, ChoicesBlock, Line, PageHead, Span, Tile } from '../../contract/page.ts';
 import type { ActionButton } from '../../contract/panels.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { notReportedState, withLabel } from '../../domain/states/states.ts';
@@ -19,6 +20,7 @@ import type { PageContent } from '../pages/pageController.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { withHealthyTone } from '../text/healthyState.ts';
 import { toneIcons } from '../text/rowFormatting.ts';
+import { nodeListParams } from './offlineNodeNotes.ts';
 import { predictionPageMessages as messages } from './predictionPageMessages.ts';
 import type { GuestOutcome, NodeColumn, PredictionMode, PredictionReport } from './predictionReport.ts';
 
@@ -31,6 +33,11 @@ export interface PredictionContext {
   readonly buttons: readonly ActionButton[];
   readonly nodeId: (name: string) => string;
   readonly guestId: (vmid: number) => string;
+}
+
+interface Scenario {
+  readonly nodes: readonly string[];
+  readonly mode: PredictionMode;
 }
 
 const titles = { failure: messages.whatIfTitle(), maintenance: messages.maintenanceTitle() } as const;
@@ -52,16 +59,23 @@ export function unknownClusterContent(mode: PredictionMode): PageContent {
 
 /** Lays out a prediction: the verdict and its figures, then the guests, the nodes and the sequence of events. */
 export function predictionContent(
-  { nodes, mode }: { readonly nodes: readonly string[]; readonly mode: PredictionMode },
-  { subtitle, verdict, tiles: figures, reasons, columns, outcomes, timeline, notes }: PredictionReport,
+  scenario: Scenario,
+  {
+    subtitle,
+    verdict,
+    offlineNodes,
+    tiles: figures,
+    reasons,
+    columns,
+    outcomes,
+    timeline,
+    notes,
+  }: PredictionReport,
   context: PredictionContext,
 ): PageContent {
-  const { tone, headline, details } = verdict;
-  // Without its condition, the result would look like an alarm.
-  const result =
-    mode === 'failure' && nodes.length > 0
-      ? messages.ifNodesFail({ nodes: nodes.map(nameText).join(', '), count: nodes.length, result: headline })
-      : headline;
+  const { mode } = scenario;
+  const { tone, headline, details, next = null } = verdict;
+  const result = mode === 'failure' ? withCondition(headline, scenario.nodes, offlineNodes) : headline;
   const list = (id: string, title: string, sentences: readonly string[], isNumbered = false) =>
     sentences.length === 0 ? [] : [section(id, title, lines(sentences, isNumbered))];
   return {
@@ -70,20 +84,12 @@ export function predictionContent(
     title: titles[mode],
     subtitle,
     state: [{ state: dataState(context) }],
-    choices: [
-      {
-        kind: 'choices',
-        name: 'node',
-        legend: mode === 'maintenance' ? messages.selectMaintenanceNode() : messages.selectFailedNodes(),
-        form: mode === 'maintenance' ? 'one' : 'several',
-        options: columns.map(({ node }) => ({ value: node, label: node, isSelected: nodes.includes(node) })),
-      },
-    ],
+    choices: [nodeChoices(scenario, columns, offlineNodes)],
     buttons: [...context.buttons, pageButton('copy', messages.copyAsText())],
     banners: [],
-    summary: [headline, ...details].join(' '),
+    summary: joinSentences(headline, ...details, next),
     blocks: [
-      bannerBlock(verdictBanner('verdict', { tone, icon: toneIcons[tone] }, result, details.join(' '))),
+      bannerBlock(verdictBanner('verdict', { tone, icon: toneIcons[tone] }, result, details.join(' '), next)),
       tiles('figures', ...(isCurrent(context) ? figures : figures.map(withoutAllClear))),
       ...list('reasons', messages.concerns(), reasons),
       ...list('notes', messages.notes(), notes),
@@ -105,6 +111,39 @@ export function predictionContent(
         isCollapsed: true,
       },
     ],
+  };
+}
+
+/** Without its condition, the result of a failure would look like an alarm. */
+function withCondition(result: string, selected: readonly string[], offline: readonly string[]): string {
+  const failing = selected.filter((node) => !offline.includes(node));
+  if (failing.length > 0)
+    return messages.ifNodesFail({ nodes: failing.map(nameText).join(', '), count: failing.length, result });
+  return offline.length === 0 ? result : messages.whileNodesOffline({ ...nodeListParams(offline), result });
+}
+
+/** An offline node has no checkbox, because it cannot be left out of a prediction. */
+function nodeChoices(
+  { nodes, mode }: Scenario,
+  columns: readonly NodeColumn[],
+  offline: readonly string[],
+): ChoicesBlock {
+  const options = columns.map(({ node }) => ({
+    value: node,
+    label: offline.includes(node) ? messages.offlineChoice({ node }) : node,
+    isSelected: nodes.includes(node),
+  }));
+  if (mode === 'maintenance')
+    return { kind: 'choices', name: 'node', legend: messages.selectMaintenanceNode(), form: 'one', options };
+  return {
+    kind: 'choices',
+    name: 'node',
+    legend:
+      offline.length === 0
+        ? messages.selectFailedNodes()
+        : messages.selectFurtherNodes(nodeListParams(offline)),
+    form: 'several',
+    options: options.filter(({ value }) => !offline.includes(value)),
   };
 }
 

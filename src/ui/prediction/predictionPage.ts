@@ -12,6 +12,7 @@ import { BasePage } from '../pages/basePage.ts';
 import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
 import { parsePageParams } from '../pages/pageParams.ts';
 import { pageText } from '../pages/pageText.ts';
+import { downGuests } from '../text/downGuests.ts';
 import { failureReport } from './failureReport.ts';
 import { maintenanceReport } from './maintenanceReport.ts';
 import { predictionContent, unknownClusterContent } from './predictionContent.ts';
@@ -73,10 +74,11 @@ class PredictionPage extends BasePage implements PageController {
     const entry = model.clusterEntry(clusterId);
     if (snapshot === null || entry === undefined) return unknownClusterContent(mode);
     const name = clusterDisplayName(model, entry);
+    const down = downGuests(model, clusterId);
     const report =
       mode === 'maintenance'
         ? maintenanceReport(snapshot, name, nodes[0] ?? '')
-        : failureReport(snapshot, name, nodes);
+        : failureReport(snapshot, name, nodes, (vmid) => down.has(model.guestId(clusterId, vmid)));
     const freshness =
       model.context(clusterId)?.freshness ?? notReportedState(predictionPageMessages.ageNotReported());
     const nodeId = model.nodeId(clusterId, nodes[0] ?? '');

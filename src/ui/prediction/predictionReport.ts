@@ -41,8 +41,15 @@ export interface GuestOutcome {
 export interface PredictionReport {
   /** "pve3 fails in prod". */
   readonly subtitle: string;
-  /** The main result, and the sentences that qualify it. */
-  readonly verdict: { readonly tone: Tone; readonly headline: string; readonly details: readonly string[] };
+  /** The main result, the sentences that explain or qualify it, and the next step after a bad result. */
+  readonly verdict: {
+    readonly tone: Tone;
+    readonly headline: string;
+    readonly details: readonly string[];
+    readonly next?: string;
+  };
+  /** The nodes that are already offline, and therefore part of every prediction. */
+  readonly offlineNodes: readonly string[];
   readonly tiles: readonly Tile[];
   /** Concerns, most severe first, one sentence each. */
   readonly reasons: readonly string[];

@@ -5,7 +5,10 @@ import { readinessMessages } from '../../../src/ha/prediction/readinessMessages.
 import { drainCountsText, drainStatusText } from '../../../src/ui/prediction/drainStatus.ts';
 import { drainStatusMessages } from '../../../src/ui/prediction/drainStatusMessages.ts';
 import { maintenanceReport } from '../../../src/ui/prediction/maintenanceReport.ts';
-import { predictionPageMessages } from '../../../src/ui/prediction/predictionPageMessages.ts';
+import {
+  blockedCauseMessages,
+  predictionPageMessages,
+} from '../../../src/ui/prediction/predictionPageMessages.ts';
 import { buildLrm } from '../../support/fleetBuilders.ts';
 import { guest, rule, service, snapshotWith } from '../ha/snapshotBuilders.ts';
 
@@ -27,7 +30,6 @@ describe('the maintenance report', () => {
       [
         `${predictionPageMessages.quorumHoldsWithVotes({ votes: 2, needed: 2 })} ${predictionPageMessages.noVotesToSpare()}`,
         predictionPageMessages.resourcesMove({ count: 1 }),
-        '0',
         '0',
       ],
     );
@@ -62,7 +64,8 @@ describe('the maintenance report', () => {
     assert.deepEqual(shown.verdict, {
       tone: 'fail',
       headline: predictionPageMessages.blocked({ node: 'pve3' }),
-      details: [],
+      details: [blockedCauseMessages.guest({ guest: 'guest-104', reason: shown.outcomes[0]?.reason ?? '' })],
+      next: blockedCauseMessages.fixGuests({ count: 1 }),
     });
     assert.deepEqual(
       shown.outcomes.map(({ id, state }) => [id, state.label]),

@@ -2,6 +2,7 @@ import { type Clock, delay } from '../../../base/clock.ts';
 import { forEachBounded } from '../../../base/forEachBounded.ts';
 import type { DrainPlan, DrainStep } from '../../../contract/operate/drain.ts';
 import type { ClusterSnapshot } from '../../../ha/prediction/clusterSnapshot.ts';
+import { sidOf } from '../../../ha/prediction/guestIds.ts';
 import { powerOffWarnings } from '../../../ha/prediction/storageOutage.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
@@ -92,11 +93,12 @@ export async function assessDrain(
     }
     return { vmid, name, kind, ...assignment.decide(haSid(kind, vmid), found.targets) };
   });
+  const migrated = steps.filter(({ verb }) => verb !== 'shutdown').map(sidOf);
   const plan = {
     node,
     steps: steps.sort((a, b) => stepOrder.indexOf(a.verb) - stepOrder.indexOf(b.verb)),
     stopped: guestsOnNode.length - running.length,
-    warnings: snapshot === null ? [] : powerOffWarnings(snapshot, node),
+    warnings: snapshot === null ? [] : powerOffWarnings(snapshot, node, new Set(migrated)),
   };
   const undetermined = [...migrations].filter(
     ([, found]) => typeof found === 'string' || found.lock !== null,

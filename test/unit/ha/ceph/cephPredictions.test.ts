@@ -9,7 +9,10 @@ import { powerOffWarnings } from '../../../../src/ha/prediction/storageOutage.ts
 import { whatIf } from '../../../../src/ha/prediction/whatIf.ts';
 import { failureReport } from '../../../../src/ui/prediction/failureReport.ts';
 import { maintenanceReport } from '../../../../src/ui/prediction/maintenanceReport.ts';
-import { predictionPageMessages } from '../../../../src/ui/prediction/predictionPageMessages.ts';
+import {
+  blockedCauseMessages,
+  predictionPageMessages,
+} from '../../../../src/ui/prediction/predictionPageMessages.ts';
 import { type FakeLayout, httpError, readCeph } from '../../../support/fakeCeph.ts';
 import { buildCluster, buildLocalResources } from '../../../support/fleetBuilders.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
@@ -212,7 +215,45 @@ describe('Ceph in predictions', () => {
     assert.match(toleranceOf(snapshot).badge, messagePattern(failureToleranceMessages.cephOfAnyBadge));
     const readiness = maintenanceReadiness(snapshot, 'pve1');
     assert.equal(readiness.answer, 'blocked');
-    assert.deepEqual(readiness.reasons.slice(0, 2), powerOffWarnings(snapshot, 'pve1'));
+    assert.deepEqual(readiness.reasons.slice(0, 2), powerOffWarnings(snapshot, 'pve1', new Set(['vm:101'])));
+  });
+
+  it('freezes the guests that a drain migrates, with and without HA', async () => {
+    const snapshot = await snapshotOf(twoCopies);
+    for (const [node, sid] of [
+      ['pve1', 'vm:101'],
+      ['pve3', 'vm:104'],
+    ] as const) {
+      assert.deepEqual(
+        maintenanceReadiness(snapshot, node).frozen.map((guest) => guest.sid),
+        ['vm:101', 'vm:102', 'vm:104'],
+      );
+      const rows = maintenanceReport(snapshot, 'prod', node).outcomes.filter(({ id }) => id === sid);
+      assert.deepEqual(
+        rows.map(({ state }) => [state.code, state.tone]),
+        [[predictionPageMessages.guestMovesAndFreezes.code, 'fail']],
+      );
+    }
+  });
+
+  it('is named as the cause of a bad verdict, with the offline node to bring back', async () => {
+    const base = await snapshotOf({});
+    const snapshot = {
+      ...base,
+      nodes: base.nodes.map((node) => ({ ...node, online: node.name !== 'pve3' })),
+    };
+    const offline = { nodes: 'pve3', count: 1 };
+    for (const { verdict } of [
+      failureReport(snapshot, 'prod', ['pve1']),
+      maintenanceReport(snapshot, 'prod', 'pve1'),
+    ])
+      assert.deepEqual(
+        [verdict.tone, verdict.details[0], verdict.next],
+        ['fail', blockedCauseMessages.offlineBlocksCeph(offline), blockedCauseMessages.bringBack(offline)],
+      );
+    const { verdict } = maintenanceReport(await snapshotOf(twoCopies), 'prod', 'pve1');
+    assert.match(verdict.details[0] ?? '', messagePattern(cephMessages.tooFewCopies));
+    assert.equal(verdict.next, blockedCauseMessages.reviewCeph());
   });
 
   it('blocks maintenance until recovery has finished', async () => {

@@ -1,12 +1,20 @@
 import assert from 'node:assert/strict';
+import { snapshotForPrediction } from '../../../../src/domain/prediction/modelSnapshot.ts';
 import { failoverStepMessages } from '../../../../src/ha/prediction/failoverStepMessages.ts';
 import type { PageController } from '../../../../src/ui/pages/pageController.ts';
 import { pageText } from '../../../../src/ui/pages/pageText.ts';
+import { maintenanceReport } from '../../../../src/ui/prediction/maintenanceReport.ts';
 import { openPredictionPage, predictionPageKey } from '../../../../src/ui/prediction/predictionPage.ts';
 import { predictionPageMessages } from '../../../../src/ui/prediction/predictionPageMessages.ts';
-import { buildFleet, buildNode } from '../../../support/fleetBuilders.ts';
+import {
+  buildFleet,
+  buildGuest,
+  buildNode,
+  buildOfflineNode,
+  builtAtMs,
+} from '../../../support/fleetBuilders.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
-import { assertStartsWith } from '../expectedTexts.ts';
+import { assertIncludes, assertStartsWith } from '../expectedTexts.ts';
 import { onlyConnection, openModel } from '../support.ts';
 
 const clusterId = 'cluster:demo.prod';
@@ -53,6 +61,47 @@ describe('the prediction page', () => {
     assert.equal(page.build(0).subtitle, failureSubtitle('pve2', 1));
     assert.equal(changes, 2);
     page.dispose();
+  });
+
+  it('counts a guest without HA that is down with an offline node, whether or not that node is selected', async () => {
+    const unmanaged = { node: 'pve3', haManaged: 'notManaged', haState: null } as const;
+    const connection = onlyConnection(fixture);
+    connection.change({
+      guests: [buildGuest(103, unmanaged), buildGuest(104, { ...unmanaged, status: 'stopped' })],
+    });
+    await fixture.clock.advance(300);
+    connection.change({
+      nodes: [buildOfflineNode('pve3', builtAtMs)],
+      guests: [103, 104].map((vmid) => buildGuest(vmid, { ...unmanaged, status: 'unknown' })),
+    });
+    await fixture.clock.advance(300);
+    for (const nodes of [['pve3'], ['pve1'], []]) {
+      const page = openAbout(predictionPageKey({ clusterId, nodes, mode: 'failure' })) ?? assert.fail();
+      const content = page.build(0);
+      const [verdict] = content.blocks;
+      assert.equal(verdict?.kind === 'banner' && verdict.banner.tone, 'fail');
+      assertIncludes(pageText(content), predictionPageMessages.guestAlreadyDown());
+      assert.ok(!pageText(content).includes('guest-104'));
+      assert.deepEqual(
+        content.choices?.[0]?.options.map(({ value }) => value),
+        ['pve1', 'pve2'],
+      );
+      page.dispose();
+    }
+  });
+
+  it('says that a drain restarts a container without HA', async () => {
+    onlyConnection(fixture).change({
+      guests: [buildGuest(200, { kind: 'lxc', haManaged: 'notManaged', haState: null })],
+    });
+    await fixture.clock.advance(300);
+    const snapshot = snapshotForPrediction(fixture.model, clusterId) ?? assert.fail();
+    const { verdict, outcomes } = maintenanceReport(snapshot, 'prod', 'pve1');
+    assert.ok(verdict.details.includes(predictionPageMessages.containersRestart({ count: 1 })));
+    assertIncludes(
+      outcomes.find(({ id }) => id === 'ct:200')?.reason,
+      predictionPageMessages.containerMigrationRestarts(),
+    );
   });
 
   it('selects one node at a time for maintenance', () => {

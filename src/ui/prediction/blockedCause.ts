@@ -1,0 +1,73 @@
+import { joinSentences, plainText } from '../../base/text.ts';
+import type { ResourceOutcome, WhatIf } from '../../contract/model/whatIf.ts';
+import { degradedState } from '../../domain/states/cephStates.ts';
+import { stateMessages } from '../../domain/states/stateMessages.ts';
+import type { ClusterSnapshot } from '../../ha/prediction/clusterSnapshot.ts';
+import { reasonsFor } from '../../ha/prediction/storageOutage.ts';
+import { nodeListParams, offlineNodeNames } from './offlineNodeNotes.ts';
+import { blockedCauseMessages as messages } from './predictionPageMessages.ts';
+
+/** Why a prediction has a bad result, and what to do about it. */
+export interface BlockedCause {
+  readonly why: string;
+  readonly next: string;
+}
+
+/**
+ * Returns the most fundamental cause of a bad result: quorum, then Ceph, then HA, then a single guest. Returns `null`
+ * if none of them applies.
+ */
+export function blockedCause(
+  snapshot: ClusterSnapshot,
+  { quorum, ceph, resources }: Pick<WhatIf, 'quorum' | 'ceph' | 'resources'>,
+): BlockedCause | null {
+  if (quorum.holds === false) return quorumCause(snapshot);
+  const [reason] = reasonsFor(ceph, 'blocks');
+  if (reason !== undefined) return cephCause(snapshot, plainText(reason, 300));
+  const [risk] = reasonsFor(ceph, 'unsafe');
+  if (risk !== undefined) return { why: plainText(risk, 300), next: messages.waitForCeph() };
+  const { state } = snapshot.cluster.fencing;
+  if (state === 'disarmed' || state === 'disarming')
+    return { why: messages.disarmed(), next: stateMessages.armHa() };
+  return guestCause(resources);
+}
+
+function quorumCause(snapshot: ClusterSnapshot): BlockedCause {
+  const { mode, quorum } = snapshot.cluster;
+  if (mode === 'standalone') return { why: messages.standalone(), next: messages.planDowntime() };
+  if (quorum.state === 'notQuorate') return { why: messages.noQuorum(), next: messages.restoreQuorum() };
+  const offline = nodeListParams(offlineNodeNames(snapshot));
+  if (offline.count > 0)
+    return { why: messages.offlineLosesQuorum(offline), next: messages.bringBack(offline) };
+  return quorum.device.state === 'notConnected'
+    ? { why: messages.deviceLosesQuorum(), next: messages.reconnectDevice() }
+    : { why: messages.tooFewVotes(), next: messages.addVotes() };
+}
+
+function cephCause(snapshot: ClusterSnapshot, reason: string): BlockedCause {
+  const { ceph } = snapshot.cluster;
+  const daemons = [...(ceph?.monitors ?? []), ...(ceph?.osds ?? [])];
+  const offline = nodeListParams(
+    offlineNodeNames(snapshot).filter((name) => daemons.some(({ node }) => node === name)),
+  );
+  if (offline.count > 0)
+    return { why: messages.offlineBlocksCeph(offline), next: messages.bringBack(offline) };
+  const repair = ceph === null ? null : degradedState(ceph, [])?.state.nextStep;
+  return { why: reason, next: repair ?? messages.reviewCeph() };
+}
+
+const failingFates: ReadonlySet<ResourceOutcome['fate']> = new Set(['stuck', 'fails', 'down', 'waits']);
+
+function guestCause(resources: readonly ResourceOutcome[]): BlockedCause | null {
+  const failing = resources.filter(({ fate }) => failingFates.has(fate));
+  const [first] = failing;
+  if (first === undefined) return null;
+  const guest = plainText(first.name ?? first.sid, 60);
+  return {
+    why: joinSentences(
+      messages.guest({ guest, reason: plainText(first.why ?? '', 200) }),
+      failing.length === 1 ? null : messages.moreGuests({ count: failing.length - 1 }),
+    ),
+    next: messages.fixGuests({ count: failing.length }),
+  };
+}
