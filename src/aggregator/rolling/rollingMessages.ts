@@ -51,7 +51,7 @@ export const previewMessages = defineMessages('rollingPreview', {
   externalCeph: 'Storage {storage} is on an external Ceph cluster, whose health the run cannot check.',
   nodeOff: '{node} is marked as intentionally off and will be skipped.',
   maintenanceNeeded:
-    'HA would move some guests back to {nodes}, so you will have to enable and disable maintenance mode in a terminal. With the HA shutdown policy "migrate", these steps are not needed.',
+    'You will have to enable and disable HA maintenance mode for {nodes} in a terminal. Otherwise, HA would move guests back before the reboot. To avoid these steps, set the HA shutdown policy to "migrate".',
   nothingPending: 'No updates are pending on {node}, according to the last refresh of its package lists.',
   kernelPinned: '{node} seems to have a pinned kernel, so a reboot will not activate the newest one.',
 

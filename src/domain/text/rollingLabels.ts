@@ -114,6 +114,12 @@ export function guestsWithDowntime({ nodes }: RollingPreview): PlannedGuest[] {
   return [...new Map(guests.map((guest) => [guest.vmid, guest])).values()];
 }
 
+/** Returns the warnings of a preview. Those about what a run would tolerate contradict a preview that is blocked. */
+export function previewWarnings({ can_start: canStart, warnings }: RollingPreview): RollingMessage[] {
+  const tolerated = ['rollingPreview.existingAlarm', 'rollingPreview.existingCephWarning'];
+  return warnings.filter(({ code }) => canStart || !tolerated.includes(code));
+}
+
 /** Returns the result of a preview in one sentence. */
 export function previewVerdict(preview: RollingPreview): string {
   if (!preview.can_start) return messages.cannotStart();

@@ -8,10 +8,13 @@ import {
   guestsWithDowntime,
   plannedStepText,
   previewVerdict,
+  previewWarnings,
   quorumText,
+  stepLabels,
 } from '../../domain/text/rollingLabels.ts';
 import { bannerBlock, pageButton, section, text, verdictBanner } from '../pages/blocks.ts';
 import { commonMessages } from '../text/commonMessages.ts';
+import { summarizeBlockers } from './previewBlockers.ts';
 import { guestList, messageLines, nodeExpander, type PageScope, recordLink } from './rollingBlocks.ts';
 import { rollingPageMessages as messages } from './rollingPageMessages.ts';
 
@@ -40,8 +43,8 @@ export function previewBlocks(
   );
   return [
     bannerBlock(verdict(preview)),
-    ...messageLines('problem', preview.blockers),
-    ...messageLines('warning', preview.warnings),
+    ...messageLines('problem', summarizeBlockers(preview.blockers).others),
+    ...messageLines('warning', previewWarnings(preview)),
     ...(affected.length === 0
       ? []
       : [
@@ -67,18 +70,21 @@ export function previewBlocks(
 function verdict(preview: RollingPreview): Banner {
   const { nodes, warnings } = preview;
   const what = previewVerdict(preview);
-  if (!preview.can_start)
+  if (!preview.can_start) {
+    const { why, next } = summarizeBlockers(preview.blockers);
     return {
-      ...verdictBanner('verdict', { tone: 'fail', icon: 'error' }, what, messages.resolveBlockers()),
+      ...verdictBanner('verdict', { tone: 'fail', icon: 'error' }, what, why, next),
       buttons: preview.active_run_uuid === null ? [] : [pageButton('progress', messages.showProgress())],
     };
-  const manualSteps = nodes.flatMap(({ steps }) => steps).filter((step) => step.is_manual).length;
+  }
+  const manualSteps = nodes.flatMap(({ steps }) => steps).filter((step) => step.is_manual);
+  const steps = [...new Set(manualSteps.map(({ kind }) => stepLabels[kind]()))].join(', ');
   const isClear =
     warnings.length + guestsWithDowntime(preview).length === 0 &&
     nodes.every(({ quorum, ceph }) => quorum.holds === true && (ceph === 'holds' || ceph === 'not_used'));
   const why = joinSentences(
     messages.scope({ count: nodes.length }),
-    manualSteps === 0 ? null : messages.manualSteps({ count: manualSteps }),
+    manualSteps.length === 0 ? null : messages.manualSteps({ count: manualSteps.length, steps }),
     warnings.length === 0 ? null : messages.reviewWarnings({ count: warnings.length }),
   );
   return verdictBanner(

@@ -1,11 +1,15 @@
 import assert from 'node:assert/strict';
+import { gateMessages, previewMessages } from '../../../src/aggregator/rolling/rollingMessages.ts';
 import { ServerRejectionError } from '../../../src/client/contractCalls.ts';
 import { rollingLabelMessages as labels } from '../../../src/domain/text/rollingLabelMessages.ts';
+import { cephMessages } from '../../../src/ha/ceph/cephMessages.ts';
 import { activityRows } from '../../../src/ui/activity/activityRows.ts';
 import { interactiveSshCommand } from '../../../src/ui/operations/sshCommand.ts';
 import type { PageContent } from '../../../src/ui/pages/pageController.ts';
+import { summarizeBlockers } from '../../../src/ui/rolling/previewBlockers.ts';
 import { RollingEventDetector } from '../../../src/ui/rolling/rollingEvents.ts';
 import { runPageKey } from '../../../src/ui/rolling/rollingPageKey.ts';
+import { rollingPageMessages } from '../../../src/ui/rolling/rollingPageMessages.ts';
 import { rollingUpdateState } from '../../../src/ui/rolling/rollingStates.ts';
 import { builtAtMs } from '../../support/fleetBuilders.ts';
 import {
@@ -51,6 +55,44 @@ describe('the preview of a rolling update', () => {
       ['preview'],
     );
     assert.ok(text().includes('No quorum.'));
+  });
+
+  it('leads with an offline node, merges the blockers of Ceph, and omits what a run would tolerate', async () => {
+    const blockers = [
+      ...['pve1', 'pve2'].map((node) =>
+        cephMessages.waitForCeph.message({ node, reason: 'Too few copies.' }),
+      ),
+      gateMessages.nodeOffline.message({ node: 'pve3' }),
+    ];
+    const warnings = [
+      previewMessages.existingAlarm.message({ subject: 'pve3', summary: 'offline' }),
+      previewMessages.existingCephWarning.message({ check: 'slow ops' }),
+    ];
+    const { content } = await showRollingPage(previewAddress, {
+      preview: { can_start: false, blockers, warnings },
+    });
+    const [verdict, ...others] = content().blocks;
+    assert.ok(verdict?.kind === 'banner');
+    const offline = { nodes: 'pve3', count: 1 };
+    assert.ok(verdict.banner.why?.startsWith(rollingPageMessages.nodesOffline(offline)));
+    assert.equal(verdict.banner.next, rollingPageMessages.bringBack(offline));
+    assert.deepEqual(
+      others.map(({ id }) => id).filter((id) => /^(problem|warning)/.test(id)),
+      ['problem.0'],
+    );
+  });
+
+  it('has a next step of its own for each common blocker', () => {
+    const blockers = [
+      gateMessages.noQuorum.message(),
+      gateMessages.nodeShuttingDown.message({ node: 'pve1' }),
+      gateMessages.nodeInMaintenance.message({ node: 'pve1' }),
+      gateMessages.haDisarmed.message(),
+      gateMessages.cephDaemonsDown.message({ check: '1 osds down' }),
+      gateMessages.cephRecovering.message({ count: 1 }),
+      serverMessage('Unknown to this version.'),
+    ];
+    assert.equal(new Set(blockers.map((blocker) => summarizeBlockers([blocker]).next)).size, blockers.length);
   });
 
   it("keeps the aggregator's order when a node is excluded", async () => {

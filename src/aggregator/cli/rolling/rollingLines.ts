@@ -14,6 +14,7 @@ import {
   guestStateLabels,
   plannedStepText,
   previewVerdict,
+  previewWarnings,
   progressLabels,
   quorumText,
   rollingTitle,
@@ -37,7 +38,7 @@ export function previewLines(preview: RollingPreview): string[] {
     rollingTitle(preview.mode, nameText(preview.cluster)),
     previewVerdict(preview),
     ...preview.blockers.map((blocker) => messages.problem({ text: serverText(blocker) })),
-    ...warningLines(preview.warnings),
+    ...warningLines(previewWarnings(preview)),
     ...preview.nodes.flatMap((node, index) => [
       '',
       messages.nodeHeading({ position: index + 1, node: nameText(node.node) }),

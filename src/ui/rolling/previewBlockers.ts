@@ -1,0 +1,66 @@
+import { formatNameList } from '../../base/format.ts';
+import { joinSentences } from '../../base/text.ts';
+import type { RollingMessage } from '../../contract/rolling/rollingPreview.ts';
+import { nameText } from '../../domain/text/labels.ts';
+import { serverText } from '../../domain/text/rollingLabels.ts';
+import { cephMessages } from '../../ha/ceph/cephMessages.ts';
+import { rollingPageMessages as messages } from './rollingPageMessages.ts';
+
+/** Condenses the blockers of a preview, because one cause often produces several. */
+
+const nodeOfflineCode = 'rollingGate.nodeOffline';
+
+const nextSteps: ReadonlyMap<string, () => string> = new Map([
+  ['rollingGate.noQuorum', messages.restoreQuorum],
+  ['rollingGate.nodeShuttingDown', messages.waitForNode],
+  ['rollingGate.nodeInMaintenance', messages.endMaintenance],
+  ['rollingGate.haDisarmed', messages.armHa],
+  ['rollingGate.cephDaemonsDown', messages.startCephDaemons],
+  ['rollingGate.cephRecovering', messages.waitForCeph],
+]);
+
+/** Returns the cause and the next step for the banner, and the blockers that the banner does not state. */
+export function summarizeBlockers(blockers: readonly RollingMessage[]): {
+  readonly why: string | null;
+  readonly next: string;
+  readonly others: readonly RollingMessage[];
+} {
+  const offline = blockers.filter(({ code }) => code === nodeOfflineCode);
+  const [first = null, ...rest] = mergeCephBlockers(blockers.filter(({ code }) => code !== nodeOfflineCode));
+  if (offline.length > 0) {
+    const params = { nodes: nodeNames(offline), count: offline.length };
+    const others = first === null ? [] : [first, ...rest];
+    return {
+      why: withCount(messages.nodesOffline(params), others),
+      next: messages.bringBack(params),
+      others,
+    };
+  }
+  return {
+    why: first === null ? null : withCount(serverText(first), rest),
+    next: nextSteps.get(first?.code ?? '')?.() ?? messages.resolveBlockers({ count: rest.length + 1 }),
+    others: rest,
+  };
+}
+
+function withCount(cause: string, { length: count }: readonly RollingMessage[]): string {
+  return joinSentences(cause, count === 0 ? null : messages.moreBlockers({ count }));
+}
+
+function nodeNames(blockers: readonly RollingMessage[]): string {
+  return formatNameList(
+    blockers.map(({ params }) => nameText(String(params.node ?? ''))),
+    5,
+  );
+}
+
+/** Merges the nodes that Ceph cannot spare for the same reason. */
+function mergeCephBlockers(blockers: readonly RollingMessage[]): RollingMessage[] {
+  return blockers.flatMap((blocker) => {
+    if (blocker.code !== cephMessages.waitForCeph.code) return blocker;
+    const { reason = '' } = blocker.params;
+    const group = blockers.filter(({ code, params }) => code === blocker.code && params.reason === reason);
+    if (group.length < 2) return blocker;
+    return group[0] === blocker ? messages.cephCannotSpare.message({ nodes: nodeNames(group), reason }) : [];
+  });
+}
