@@ -16,6 +16,8 @@ export const capacityMessages = defineMessages('capacity', {
   headroom: 'N+1 headroom',
   headroomExplanation:
     'If {node} fails and the other nodes take over its load, {size} of memory will remain free.',
+  failureNotTolerated: 'Failure not tolerated',
+  failureNotToleratedExplanation: '{reason}. Memory is not the limit, because {size} would remain free.',
   shortBy: '{size} short',
   shortageExplanation: 'If {node} fails, the other nodes will need {size} more memory to take over its load.',
   headroomStandalone: 'A standalone node has no other node to take over its load.',

@@ -3,6 +3,7 @@ import type { Cell } from '../../contract/panels.ts';
 import type { Usage } from '../../domain/fleet/clusterCapacity.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { memoryHeadroom } from '../../domain/fleet/memoryHeadroom.ts';
+import { failureToleranceMessages } from '../../domain/states/failureToleranceMessages.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { unknownCell } from '../table/tableCells.ts';
 import { capacityMessages as messages } from './capacityMessages.ts';
@@ -31,6 +32,17 @@ export function headroomCell(model: FleetModel, { id, record }: ClusterEntry): C
   const headroom = memoryHeadroom(model, id);
   if (headroom === null) return unknownCell(messages.valueNotReported());
   const params = { size: formatBytes(Math.abs(headroom.bytes)), node: nameText(headroom.node) };
+  const tolerance = model.failureTolerance(id);
+  const isNotTolerated =
+    tolerance?.cause !== undefined || tolerance?.code === failureToleranceMessages.disarmed.code;
+  if (headroom.bytes >= 0 && isNotTolerated)
+    return {
+      text: messages.failureNotTolerated(),
+      tone: 'warn',
+      icon: 'warning',
+      hint: messages.failureNotToleratedExplanation({ reason: tolerance.badge, size: params.size }),
+      sort: 0,
+    };
   return headroom.bytes >= 0
     ? { text: params.size, hint: messages.headroomExplanation(params), sort: headroom.bytes }
     : {

@@ -21,16 +21,21 @@ interface BackupProblem {
   readonly details?: string;
 }
 
-/** Builds the table of failed, hanging, missed and outdated backups. A row with a task opens its log. */
-export function backupProblemTable(model: FleetModel, entry: ClusterEntry | undefined): TableModel {
-  const isComplete =
+/** Whether the result of every backup job is known and current. */
+export function areBackupsKnown(model: FleetModel, entry: ClusterEntry | undefined): boolean {
+  return (
     entry?.record.backups?.isComplete === true &&
     entry.record.backups.jobs?.every(({ state }) => state !== 'unknown') === true &&
     entry.record.failedBackups !== null &&
-    model.lastKnown(entry.id) === null;
+    model.lastKnown(entry.id) === null
+  );
+}
+
+/** Builds the table of failed, hanging, missed and outdated backups. A row with a task opens its log. */
+export function backupProblemTable(model: FleetModel, entry: ClusterEntry | undefined): TableModel {
   return {
     id: 'backupProblems',
-    title: isComplete ? messages.backupProblems() : messages.knownBackupProblems(),
+    title: messages.backupProblems(),
     columns: [
       { id: 'guest', title: messages.subject(), priority: 1 },
       { id: 'problem', title: messages.problem(), priority: 1 },
@@ -39,13 +44,14 @@ export function backupProblemTable(model: FleetModel, entry: ClusterEntry | unde
     ],
     rows:
       entry === undefined ? [] : problemsOf(entry.record).map((problem) => problemRow(model, entry, problem)),
-    empty: isComplete ? messages.noBackupProblems() : messages.backupProblemsUnknown(),
-    notice: null,
+    empty: messages.noBackupProblems(),
+    notice: areBackupsKnown(model, entry) ? null : messages.backupProblemsIncomplete(),
     groupings: [{ key: 'problem', label: messages.problem() }],
   };
 }
 
-function problemsOf({ failedBackups, backups }: Cluster): BackupProblem[] {
+/** Returns the known backup problems of a cluster. */
+export function problemsOf({ failedBackups, backups }: Cluster): BackupProblem[] {
   return [
     ...(failedBackups ?? []).flatMap(({ upid, node, vmid, endMs, status, hasFailed, warnings, guests }) => {
       const label = hasFailed ? messages.backupFailed() : messages.backupWarnings();

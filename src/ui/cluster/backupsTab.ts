@@ -3,14 +3,15 @@ import type { LineFact } from '../../contract/page.ts';
 import type { Fact } from '../../contract/panels.ts';
 import { selectedClusters } from '../../domain/fleet/clusterNames.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { notReportedState, withLabel } from '../../domain/states/states.ts';
 import { operationButton } from '../../domain/text/operationButtons.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
 import { backupJobTable } from '../capacity/backupJobTable.ts';
-import { buttons, columns, liveTable, pageButton, section } from '../pages/blocks.ts';
+import { buttons, columns, liveTable, pageButton, section, text } from '../pages/blocks.ts';
 import type { PageServices } from '../pages/pageController.ts';
 import { DiffedTable } from '../table/diffedTable.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { backupProblemTable } from './backupProblemTable.ts';
+import { areBackupsKnown, backupProblemTable, problemsOf } from './backupProblemTable.ts';
 import { clusterPageMessages as messages } from './clusterPageMessages.ts';
 import type { ClusterTabView, ClusterView } from './clusterTabView.ts';
 import { guestLink } from './recordLinks.ts';
@@ -20,6 +21,8 @@ const maxNamedGuests = 5;
 
 /** The inputs that open the Guests page, named after its presets. */
 const guestPresets = { noBackup: 'noBackup', noBackupJob: 'noBackupJob' };
+
+const unknown = withLabel(notReportedState(messages.backupProblemsUnknown()), commonMessages.unknown());
 
 /** Creates the Backups tab: coverage, jobs, and the backups that need attention. */
 export function backupsTab({ model, run }: PageServices, clusterId: string): ClusterTabView {
@@ -40,7 +43,14 @@ export function backupsTab({ model, run }: PageServices, clusterId: string): Clu
         ),
       ),
       liveTable('backupJobs', clusterId, jobs),
-      liveTable('backupProblems', clusterId, problems),
+      // An empty table would show a count of 0.
+      areBackupsKnown(model, view.entry) || problemsOf(view.entry.record).length > 0
+        ? liveTable('backupProblems', clusterId, problems)
+        : section(
+            'backupProblemsUnknown',
+            messages.backupProblems(),
+            text([{ state: unknown }, { note: unknown.explanation }]),
+          ),
     ],
     handle: ({ name }) =>
       Object.hasOwn(guestPresets, name) ? run('proxbox.showGuests', { preset: name, clusterId }) : undefined,
@@ -62,8 +72,11 @@ function coverageFacts(model: FleetModel, { entry, context, nowMs }: ClusterView
       value: commonMessages.unknown(),
     }));
   const named = backups.uncoveredVmids.slice(0, maxNamedGuests);
-  const { oldestSuccessMs, isComplete } = backups;
-  const noOldest = isComplete ? commonMessages.none() : commonMessages.unknown();
+  const { oldestSuccessMs } = backups;
+  const age =
+    oldestSuccessMs === null
+      ? null
+      : formatAge(nowMs - model.toLocalTime(entry.connection.id, oldestSuccessMs));
   return [
     {
       label: messages.inJob(),
@@ -87,14 +100,17 @@ function coverageFacts(model: FleetModel, { entry, context, nowMs }: ClusterView
                 : []),
             ],
     },
-    {
-      label: messages.oldestBackup(),
-      value:
-        oldestSuccessMs === null
-          ? noOldest
-          : commonMessages.ago({
-              age: formatAge(nowMs - model.toLocalTime(entry.connection.id, oldestSuccessMs)),
-            }),
-    },
+    areBackupsKnown(model, entry)
+      ? {
+          label: messages.oldestBackup(),
+          value: age === null ? commonMessages.none() : commonMessages.ago({ age }),
+        }
+      : {
+          label: messages.oldestBackup(),
+          line: [
+            { state: unknown },
+            ...(age === null ? [] : [{ note: messages.oldestKnownBackup({ age }) }]),
+          ],
+        },
   ];
 }

@@ -76,9 +76,12 @@ export const clusterPageMessages = defineMessages('clusterPage', {
   coverage: 'Coverage (without templates)',
   showWithoutBackup: 'Show Guests Without Backup',
   backupProblems: 'Backup problems',
-  knownBackupProblems: 'Backup problems (incomplete)',
+  backupProblemsIncomplete:
+    'There may be more problems, because the backup status is incomplete or not current.',
+  oldestKnownBackup: 'The oldest known one was {age} ago.',
   noBackupProblems: 'No backups have failed, been missed or become too old.',
-  backupProblemsUnknown: 'No problems were found, but the backup status is incomplete or not current.',
+  backupProblemsUnknown:
+    'Backups may have failed or been missed, because their status is incomplete or not current.',
   subject: 'Guest or task',
   problem: 'Problem',
   time: 'Time',

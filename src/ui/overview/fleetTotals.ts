@@ -128,9 +128,14 @@ function backupTile(rows: readonly ClusterRow[]): Tile {
       ).length;
     const details = counts(
       [count('warn'), messages.backupProblems, 'warn'],
-      [count('unknown'), messages.backupsUnknownCount],
+      [count('unknown'), messages.backupsUnknownCount, 'unknown'],
       [sum('uncovered'), messages.withoutJob],
     );
-    return [value, details.length > 0 ? details : [messages.ofGuests({ count: formatCount(sum('total')) })]];
+    // Full coverage would read as "all backed up".
+    const figure: Line =
+      count('unknown') === 0
+        ? value
+        : [{ icon: 'question', tone: 'unknown', label: commonMessages.unknown() }, ' ', { quiet: value }];
+    return [figure, details.length > 0 ? details : [messages.ofGuests({ count: formatCount(sum('total')) })]];
   });
 }

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import type { FleetRecords } from '../../../src/contract/model/fleet.ts';
 import type { ClusterNode } from '../../../src/contract/model/node.ts';
+import { PredictionMonitor } from '../../../src/domain/prediction/predictionMonitor.ts';
 import { capacityMessages } from '../../../src/ui/capacity/capacityMessages.ts';
 import { openCapacityPage } from '../../../src/ui/capacity/capacityPage.ts';
 import { commonMessages } from '../../../src/ui/text/commonMessages.ts';
@@ -12,6 +13,7 @@ import {
   buildOfflineNode,
   builtAtMs,
 } from '../../support/fleetBuilders.ts';
+import { buildSite } from '../../support/overviewFleet.ts';
 import { onlyConnection, openModel } from './support.ts';
 
 const gib = 2 ** 30;
@@ -56,6 +58,21 @@ describe('N+1 headroom', () => {
       const cell = headroom(node('pve1', 40, 64), node('pve2', 40, 64), third);
       assert.deepEqual([cell?.text, cell?.tone], [capacityMessages.shortBy({ size: '16 GiB' }), 'warn']);
     }
+  });
+
+  it('is a warning if a failure is not tolerated for another reason', async () => {
+    const { fixture, cells } = open({
+      ...buildSite('prod', { nodeCount: 2 }),
+      nodes: [node('pve1', 1, 64), node('pve2', 1, 64)],
+    });
+    assert.equal(cells().headroom?.tone, undefined);
+    const monitor = new PredictionMonitor(fixture.model, fixture.clock);
+    await fixture.clock.advance(10_000);
+    assert.deepEqual(
+      [cells().headroom?.text, cells().headroom?.tone],
+      [capacityMessages.failureNotTolerated(), 'warn'],
+    );
+    monitor.dispose();
   });
 
   it('counts the reclaimable ZFS cache as free', () => {

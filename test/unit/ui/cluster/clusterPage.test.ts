@@ -275,20 +275,26 @@ describe('the Backups tab', () => {
   });
 
   it('gives no all-clear while the state of a job is unknown', () => {
-    const emptyText = (state: 'ok' | 'unknown'): string => {
+    const withJobs = (state: 'ok' | 'unknown') => {
       const jobs = buildBackups().jobs?.map((job) => ({ ...job, state })) ?? [];
       const fleet = buildFleet('prod', { backups: buildBackups({ jobs }), failedBackups: [] });
-      return open(fleet, 'backups').table('backupProblems').empty;
+      return open(fleet, 'backups');
     };
-    assert.deepEqual(
-      [emptyText('ok'), emptyText('unknown')],
-      [messages.noBackupProblems(), messages.backupProblemsUnknown()],
-    );
+    assert.equal(withJobs('ok').table('backupProblems').empty, messages.noBackupProblems());
+    const { build, text } = withJobs('unknown');
+    assert.ok(build().blocks.every(({ id }) => id !== 'backupProblems'));
+    assertIncludes(text(), messages.backupProblemsUnknown());
+    assertIncludes(text(), `${messages.oldestBackup()} ${unknown}`);
+  });
+
+  it('says that a list of problems is incomplete', () => {
+    const fleet = buildTroubledFleet({ backups: buildBackups({ isComplete: false }) });
+    assert.equal(open(fleet, 'backups').table('backupProblems').notice, messages.backupProblemsIncomplete());
   });
 
   it('gives no all-clear if the server does not report backups', () => {
-    const { text, table } = open(buildFleet('prod', { backups: null }), 'backups');
-    assert.equal(table('backupProblems').empty, messages.backupProblemsUnknown());
+    const { text } = open(buildFleet('prod', { backups: null }), 'backups');
+    assertIncludes(text(), messages.backupProblemsUnknown());
     assertIncludes(text(), `${messages.withoutJob()} ${unknown}`);
   });
 });

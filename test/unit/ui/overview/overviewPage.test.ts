@@ -187,7 +187,7 @@ describe('the Overview', () => {
       messages.backupsUnknown(),
     ]);
     const [value, detail] = view.tile(messages.inBackupJob());
-    assert.equal(value, '94%');
+    assert.equal(value, `${commonMessages.unknown()} 94%`);
     assert.ok(detail?.includes(messages.backupsUnknownCount({ count: 1 })), detail);
   });
 
