@@ -1,6 +1,6 @@
 import type { Banner } from '../../contract/panels.ts';
 import { timedText } from '../../contract/timedText.ts';
-import type { Alarm } from '../../domain/alarms/alarm.ts';
+import { type Alarm, severityOf } from '../../domain/alarms/alarm.ts';
 import { needsAttention, toneOfAlarm } from '../../domain/alarms/alarmProminence.ts';
 import { headlineWithAge, staticHeadline } from '../../domain/alarms/alarmText.ts';
 import { allClusters } from '../../domain/fleet/clusterNames.ts';
@@ -12,8 +12,8 @@ import { alarmViewMessages } from '../alarms/alarmViewMessages.ts';
 import { bannerMessages } from './bannerMessages.ts';
 
 /**
- * Returns at most one banner for the top of a page: the most severe alarm or the all-clear, with a link to the Alarms
- * page.
+ * Returns at most one banner for the top of a page: the most severe alarm and the number of other critical ones, or
+ * the all-clear, with a link to the Alarms page.
  *
  * @param clusters one cluster, or all of them.
  * @param recordId for the page of a node, guest or storage: limits the line to alarms that affect it, and omits the
@@ -55,18 +55,22 @@ function alarmLine(model: FleetModel, alarms: readonly Alarm[], scope: string): 
   const alarm = alarms.find(needsAttention) ?? alarms[0];
   if (alarm === undefined) return [];
   const { id, icon, sinceMs, explanation, nextStep, subject } = alarm;
-  const withCluster = (headline: string): string =>
-    scope === allClusters || subject === null ? headlineWithCluster(model, alarm, headline) : headline;
+  const count = alarms.filter((other) => other !== alarm && severityOf(other) === 'critical').length;
+  const inContext = (text: string): string => {
+    const headline =
+      scope === allClusters || subject === null ? headlineWithCluster(model, alarm, text) : text;
+    return count === 0 ? headline : bannerMessages.withMoreCritical({ headline, count });
+  };
   return [
     {
       ...lineFields(alarms, scope),
       id,
       tone: toneOfAlarm(alarm),
       icon: needsAttention(alarm) ? icon : 'info',
-      what: withCluster(staticHeadline(alarm)),
+      what: inContext(staticHeadline(alarm)),
       ...(sinceMs === null
         ? {}
-        : { timedCondition: timedText((age) => withCluster(headlineWithAge(alarm, age))) }),
+        : { timedCondition: timedText((age) => inContext(headlineWithAge(alarm, age))) }),
       why: explanation,
       next: needsAttention(alarm) && nextStep !== '' ? nextStep : null,
       sinceMs,

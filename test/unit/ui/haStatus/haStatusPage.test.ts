@@ -277,7 +277,12 @@ describe('the HA tab', () => {
     });
     assert.deepEqual(
       model.header.banners.map(({ what, buttons }) => [what, buttons[0]?.label]),
-      [[offlineHeadline('pve3', 0), bannerMessages.showAlarms({ count: 3 })]],
+      [
+        [
+          bannerMessages.withMoreCritical({ headline: offlineHeadline('pve3', 0), count: 1 }),
+          bannerMessages.showAlarms({ count: 3 }),
+        ],
+      ],
     );
   });
 
