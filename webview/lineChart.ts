@@ -11,6 +11,9 @@ import './lineChart.css';
 
 const heightPx = 116;
 
+/** A time label is centered on its tick, so one at the right edge needs this much room. */
+const halfLabelPx = 22;
+
 /** Labels midnight with its date, so that a week does not show 00:00 seven times. */
 function formatAxisTime(timeS: number): string {
   const date = new Date(timeS * 1000);
@@ -107,7 +110,7 @@ export class LineChart extends HTMLElement {
     return {
       width: this.#width(),
       height: heightPx,
-      padding: [14, 2, 0, 0],
+      padding: [14, halfLabelPx, 0, 0],
       cursor: { y: false, drag: { x: false, y: false } },
       hooks: { setCursor: [(plot) => this.#showValues(plot, format)] },
       legend: { show: false },
