@@ -57,7 +57,13 @@ export async function showUpdatesPage() {
     };
   };
   const changes = { snapshot: () => snapshotWith(), onDidChange: () => ({ dispose: () => undefined }) };
-  return { ...(await show(openUpdatesPage('', services, changes))), clock: fixture.clock, server, calls };
+  return {
+    ...(await show(openUpdatesPage('', services, changes))),
+    clock: fixture.clock,
+    connection: onlyConnection(fixture),
+    server,
+    calls,
+  };
 }
 
 export const previewAddress: PreviewAddress = { clusterId: 'cluster:api.prod', choice: 'update' };

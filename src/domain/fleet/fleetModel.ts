@@ -115,7 +115,12 @@ export class FleetModel extends EvaluatedRecords implements Disposable {
     if (!this.results.setRecoveryPrediction(clusterId, reported)) return;
     const affected = new AffectedRecords();
     for (const outcomes of [before?.outcomes, reported?.outcomes])
-      for (const sid of outcomes?.keys() ?? []) affected.others.add(this.resourceId(clusterId, sid));
+      for (const sid of outcomes?.keys() ?? []) {
+        const id = this.resourceId(clusterId, sid);
+        affected.others.add(id);
+        // Its rows show the prediction even if its health stays the same.
+        affected.related.add(id);
+      }
     const change = newChange();
     change.changed.add(clusterId);
     this.indexer.reevaluate(affected, change);

@@ -21,6 +21,7 @@ import { BasePage } from '../pages/basePage.ts';
 import { pageButton, section, text, timeframeDropdown } from '../pages/blocks.ts';
 import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
 import { PagePoller } from '../pages/pagePoller.ts';
+import { stateWithCeph } from '../text/cephStorageState.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { capacityMessages } from './capacityMessages.ts';
 import { growthText } from './storageGrowth.ts';
@@ -77,7 +78,9 @@ class StoragePage extends BasePage implements PageController {
       tab: cluster === null ? label : capacityMessages.storageTab({ storage: label, cluster }),
       title: label,
       subtitle: cluster === null ? commonMessages.storage() : capacityMessages.storageSubtitle({ cluster }),
-      state: [{ state: model.state(this.about) ?? notReportedState(capacityMessages.storageNotFound()) }],
+      state: [
+        { state: stateWithCeph(model, this.about) ?? notReportedState(capacityMessages.storageNotFound()) },
+      ],
       buttons: [
         ...(storage?.content.includes('backup') === true ? [operationButton('restore', [this.about])] : []),
         pageButton('refresh', commonMessages.refresh()),

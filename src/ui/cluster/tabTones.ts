@@ -3,10 +3,10 @@ import type { Alarm } from '../../domain/alarms/alarm.ts';
 import type { AlarmKind } from '../../domain/alarms/alarmKinds.ts';
 import { toneOfAlarm } from '../../domain/alarms/alarmProminence.ts';
 import { isProblemTone } from '../../domain/states/states.ts';
-import { type ClusterTab, clusterTabs } from './clusterPageKey.ts';
+import type { ClusterTab } from './clusterPageKey.ts';
 
 /** The alarms whose cause each tab shows. */
-const kindsByTab: Readonly<Record<ClusterTab, readonly AlarmKind[]>> = {
+const clusterTabKinds: Readonly<Record<ClusterTab, readonly AlarmKind[]>> = {
   nodes: ['nodeLost', 'nodeFailing', 'nodeFlapping', 'nodeExhausted', 'nodeSilent', 'plannedOutage'],
   guests: ['guestHalted', 'guestOff'],
   ha: [
@@ -41,11 +41,14 @@ const kindsByTab: Readonly<Record<ClusterTab, readonly AlarmKind[]>> = {
 };
 
 /** Returns the tone of the most severe problem on each tab that has one. */
-export function tabTones(alarms: readonly Alarm[]): Partial<Record<ClusterTab, Tone>> {
+export function tabTones(
+  alarms: readonly Alarm[],
+  kindsByTab: Readonly<Record<string, readonly AlarmKind[]>> = clusterTabKinds,
+): Partial<Record<string, Tone>> {
   return Object.fromEntries(
-    clusterTabs.flatMap((tab) =>
+    Object.entries(kindsByTab).flatMap(([tab, kinds]) =>
       alarms
-        .filter(({ kind }) => kindsByTab[tab].includes(kind))
+        .filter(({ kind }) => kinds.includes(kind))
         .map(toneOfAlarm)
         .filter(isProblemTone)
         .sort((a, b) => toneRank[b] - toneRank[a])

@@ -7,6 +7,7 @@ import { sidOf } from '../../ha/prediction/guestIds.ts';
 import type { Facets } from '../search/searchTerms.ts';
 import { naturalKey } from '../table/sortedRows.ts';
 import { downState } from '../text/downGuests.ts';
+import { downResourceState } from '../text/downResourceState.ts';
 import type { AddressList } from './guestAddresses.ts';
 import type { GuestProtection } from './guestProtection.ts';
 
@@ -68,10 +69,14 @@ export class GuestRowFactory {
     const reported = model.state(id) ?? notReportedState();
     const base = model.health(id)?.state ?? reported;
     const resourceId = guest.haManaged === 'notManaged' ? undefined : model.resourceIdOf(id);
-    const haState =
+    const reportedHaState =
       (resourceId === undefined ? undefined : model.state(resourceId)) ??
       cached(this.#haStates, guest.haManaged, () => haManagedState(guest));
     const downTone = owner.down.get(id);
+    const haState =
+      downTone === undefined
+        ? reportedHaState
+        : downResourceState(model, entry.id, sidOf(guest), reportedHaState, downTone);
     const state =
       downTone === undefined
         ? reported

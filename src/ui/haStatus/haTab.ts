@@ -57,6 +57,10 @@ export class HaTab {
       // The master is marked in the nodes table.
       if (contexts.has(this.#clusterId) || (kind === 'node' && changed.has(this.#clusterId)))
         for (const id of this.#model.index(this.#clusterId).ids[kind]) table.invalidate(id);
+      // The alarm that reports these resources as down can arrive after their node has gone offline.
+      else if (kind === 'ha' && changed.has(this.#clusterId))
+        for (const node of this.#model.offlineNodes(this.#clusterId))
+          for (const id of this.#model.index(this.#clusterId).resourcesOn(node)) table.invalidate(id);
     }
   }
 }

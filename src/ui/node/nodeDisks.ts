@@ -11,6 +11,7 @@ import { nameText } from '../../domain/text/labels.ts';
 import { storageHealthMessages } from '../capacity/storageHealthMessages.ts';
 import { linkTo, section } from '../pages/blocks.ts';
 import { warningNotice } from '../pages/readNotice.ts';
+import { stateWithCeph } from '../text/cephStorageState.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import {
   listContent,
@@ -164,10 +165,16 @@ function storageList(context: NodeContext): Block {
         nameText(storage.type ?? ''),
         storage.node === null ? messages.shared() : messages.local(),
         storage.content.map(nameText).join(', '),
-        storageUsage(context, storage),
+        withCephProblem(context, id, storageUsage(context, storage)),
       ],
     })),
   };
+}
+
+function withCephProblem({ model }: NodeContext, id: string, usage: Line): Line {
+  const state = stateWithCeph(model, id);
+  if (state === undefined || state.code === model.state(id)?.code) return usage;
+  return [...(typeof usage === 'string' ? [usage] : usage), ' ', { state }];
 }
 
 function storageUsage({ entry, node, isOutdated }: NodeContext, storage: ClusterStorage): Line {

@@ -8,10 +8,13 @@ import { isNodeOffline } from '../../domain/states/nodeStates.ts';
 import { notReportedState, stateView } from '../../domain/states/states.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
+import { alarmsOfRecord } from '../alarms/alarmScope.ts';
 import { pageBanners } from '../banners/pageBanners.ts';
 import type { ChangesPoller } from '../changes/changesPoller.ts';
+import { tabTones } from '../cluster/tabTones.ts';
 import { GuestTable } from '../guestTable/guestTable.ts';
 import { guestCountOn } from '../haStatus/guestCountCell.ts';
+import { nodeProblems, withNodeProblems } from '../haStatus/nodeAlarmState.ts';
 import { menuTags } from '../operations/hiddenOperations.ts';
 import { overviewMessages } from '../overview/overviewMessages.ts';
 import { BasePage } from '../pages/basePage.ts';
@@ -32,7 +35,7 @@ import { nodePageMessages as messages } from './nodePageMessages.ts';
 import { NodeReader } from './nodeReader.ts';
 import { serviceBlocks } from './nodeServices.ts';
 import { offlineSummaryBlocks, summaryBlocks } from './nodeSummary.ts';
-import { type NodeTab, nodeTabs } from './nodeTabs.ts';
+import { type NodeTab, nodeTabKinds, nodeTabs } from './nodeTabs.ts';
 import { versionBlocks } from './nodeVersions.ts';
 
 /** Opens the page of a node. Returns `null` if the ID is not a node's. */
@@ -81,7 +84,9 @@ class NodePage extends BasePage implements PageController {
     const { model, entry, id, node } = context;
     const name = nameText(node.name);
     const cluster = clusterDisplayName(model, entry);
-    const state = withHealthyTone(model.state(id) ?? notReportedState());
+    const state = withHealthyTone(
+      withNodeProblems(model.state(id) ?? notReportedState(), nodeProblems(model, entry.id, id)),
+    );
     const count = guestCountOn(model, entry.id, node.name);
     const isCountKnown =
       entry.record.sections.resources.state === 'read' && explainHiddenData(entry.record, 'guests') === null;
@@ -98,16 +103,20 @@ class NodePage extends BasePage implements PageController {
       ),
       ...nodeActions(context, this.#poller.snapshot(entry.connection.id)),
       banners: pageBanners(model, [entry], nowMs, id),
-      tabs: tabs(this.#tab, {
-        summary: messages.summaryTab(),
-        guests: isCountKnown ? messages.guestsTab({ count }) : commonMessages.guests(),
-        disks: messages.disksTab(),
-        network: messages.networkTab(),
-        services: messages.servicesTab(),
-        versions: messages.versionsTab(),
-        tasks: messages.tasksTab(),
-        log: messages.logTab(),
-      } satisfies Record<NodeTab, string>),
+      tabs: tabs(
+        this.#tab,
+        {
+          summary: messages.summaryTab(),
+          guests: isCountKnown ? messages.guestsTab({ count }) : commonMessages.guests(),
+          disks: messages.disksTab(),
+          network: messages.networkTab(),
+          services: messages.servicesTab(),
+          versions: messages.versionsTab(),
+          tasks: messages.tasksTab(),
+          log: messages.logTab(),
+        } satisfies Record<NodeTab, string>,
+        tabTones(alarmsOfRecord(model, entry, id), nodeTabKinds),
+      ),
       record: id,
       unfit: menuTags(model, id),
       summary: messages.summary({ node: name, state: state.label }),

@@ -1,4 +1,5 @@
 import type { NodePartName } from '../../contract/model/nodeDetail.ts';
+import type { AlarmKind } from '../../domain/alarms/alarmKinds.ts';
 
 /** The tabs of the node page, in order. */
 export const nodeTabs = [
@@ -12,6 +13,12 @@ export const nodeTabs = [
   'log',
 ] as const;
 export type NodeTab = (typeof nodeTabs)[number];
+
+/** The alarms whose cause a tab shows. */
+export const nodeTabKinds = {
+  guests: ['guestHalted', 'guestOff', 'resourceError', 'resourceStuck'],
+  disks: ['zfsPoolUnhealthy', 'thinMetadataFull', 'storageFull', 'storageAway', 'diskFailing', 'diskWornOut'],
+} as const satisfies Partial<Record<NodeTab, readonly AlarmKind[]>>;
 
 /** What each tab reads while it is visible. Disks and packages are expensive for the node, and a log is being read. */
 export const tabReads: Readonly<

@@ -159,7 +159,7 @@ class ModelTree implements FleetTree {
     this.#emitChanges(parents, rows);
   }
 
-  /** Invalidates the rows that show an alarm of a cluster, or that did so until now. */
+  /** Invalidates the rows that show an alarm or the Ceph health of a cluster, or that did so until now. */
   #invalidateAlarmSubjects(clusterId: string, rows: Set<string>): void {
     const subjects = this.#model.alarms
       .forCluster(clusterId)
@@ -168,6 +168,10 @@ class ModelTree implements FleetTree {
         ...(alarmKind(kind).hasGuestsDown === true ? guests.map(({ id }) => id) : []),
       ])
       .flatMap((id) => [id, ...pairedIds(id)]);
+    for (const id of this.#model.cluster(clusterId)?.ceph == null
+      ? []
+      : this.#model.index(clusterId).ids.storage)
+      if (this.#model.storage(id)?.node === null) subjects.push(id);
     for (const id of [...(this.#alarmSubjects.get(clusterId) ?? []), ...subjects]) rows.add(id);
     if (subjects.length === 0) this.#alarmSubjects.delete(clusterId);
     else this.#alarmSubjects.set(clusterId, subjects);

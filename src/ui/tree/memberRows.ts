@@ -18,6 +18,7 @@ import {
   hiddenResourceOperations,
   hiddenTreeTags,
 } from '../operations/hiddenOperations.ts';
+import { stateWithCeph } from '../text/cephStorageState.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { downGuestMessages } from '../text/downGuestMessages.ts';
 import { downState, downToneOf } from '../text/downGuests.ts';
@@ -71,7 +72,7 @@ function rowTone({ tone, code }: StateView): Tone {
 
 /** Returns the state of a record. A guest that is down with its node has the same state as in the guest table. */
 function shownState(model: FleetModel, clusterId: string, recordId: string): StateView | undefined {
-  const state = model.state(recordId);
+  const state = stateWithCeph(model, recordId);
   if (state?.code !== stateMessages.lastSeen.code) return state;
   const tone = downToneOf(model, clusterId, guestInRow(model, recordId) ?? recordId);
   return tone === undefined ? state : downState(state, tone, true);

@@ -34,6 +34,7 @@ import { drainStatusText } from '../prediction/drainStatus.ts';
 import { clusterState } from '../quorum/clusterState.ts';
 import { flagCell } from '../table/tableCells.ts';
 import { severityCountsText } from '../text/alarmStatus.ts';
+import { stateWithCeph } from '../text/cephStorageState.ts';
 import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { escapeMarkdown } from '../text/markdown.ts';
@@ -70,7 +71,7 @@ export function rowTooltip(
   const state =
     recordId === clusterId
       ? clusterState(model, context, clusterId)
-      : model.state(primaryRecord(model, recordId));
+      : stateWithCeph(model, primaryRecord(model, recordId));
   if (state === undefined) return { markdown: '' };
   const lines =
     recordId === clusterId

@@ -199,24 +199,25 @@ function nodeRow(
       ? { text }
       : { text, icon: 'arrow-down', tone: 'warn', hint: messages.olderVersion({ version: newer }) };
   };
+  const offline = model.isOffline(entry.id, status.node) ? model.state(id) : undefined;
   const cells = {
     node: { text: nameText(status.node), action: open },
     cluster: { text: cluster },
     version: versionCell('manager', status.managerVersion),
     kernel: versionCell('kernel', status.runningKernel),
-    updates: { ...stateCell(pending), sort: status.pending.length },
-    reboot: stateCell(reboot),
+    updates: { ...stateCell(offline ?? pending), sort: status.pending.length },
+    reboot: stateCell(offline === undefined ? reboot : lastKnownState(reboot)),
     refreshed: refreshCell(status, reading.serverTimeMs),
   };
   const tone: Tone =
     toneRank[reboot.tone] > toneRank[pending.tone] && reboot.tone !== 'ok' ? reboot.tone : pending.tone;
   return {
     id,
-    tone,
+    tone: offline?.tone ?? tone,
     groups: { cluster },
     cells,
     open,
-    problem: pending.tone !== 'ok' || reboot.tone !== 'ok',
+    problem: offline !== undefined || pending.tone !== 'ok' || reboot.tone !== 'ok',
     haystack: Object.values(cells)
       .map(({ text }) => text)
       .join(' ')

@@ -49,9 +49,17 @@ class UpdatesPage extends BasePage implements PageController {
     const fire = (): void => this.changed.fire();
     this.#status = this.disposables.add(new UpdateStatusPoller(services, () => this.#entries(), fire));
     this.#nodes = new DiffedTable(() => nodeTable(model, this.#clusters()));
+    let offlineStates = this.#offlineStates();
     this.disposables.add(changes.onDidChange(fire));
     this.disposables.add(watchBanners(model, () => headerBanners(model, this.#selected), fire));
-    this.disposables.add(model.onDidChange(() => this.#status.update()));
+    this.disposables.add(
+      model.onDidChange(() => {
+        this.#status.update();
+        const before = offlineStates;
+        offlineStates = this.#offlineStates();
+        if (offlineStates !== before) fire();
+      }),
+    );
   }
 
   get about(): string {
@@ -106,6 +114,15 @@ class UpdatesPage extends BasePage implements PageController {
 
   #entries(): readonly ClusterEntry[] {
     return selectedClusters(this.#services.model, this.#selected);
+  }
+
+  /** Changes when the row of an offline node does. */
+  #offlineStates(): string {
+    const { model } = this.#services;
+    return this.#entries()
+      .flatMap(({ id }) => model.offlineNodes(id).map((name) => model.nodeId(id, name)))
+      .map((id) => `${id} ${model.state(id)?.label}`)
+      .join();
   }
 
   #clusters(): ClusterView[] {

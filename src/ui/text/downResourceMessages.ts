@@ -1,0 +1,11 @@
+import { defineMessages } from '../../base/messageCatalog.ts';
+
+/** States of an HA resource that is down with its node, before HA reports that. */
+export const downResourceMessages = defineMessages('downResource', {
+  restartPending: 'Down, HA will restart it',
+  restartPendingShort: 'Failover',
+  restartPendingExplanation:
+    'Its node is offline. After fencing the node, HA will probably restart it on {node}.',
+  staysDown: 'Down, HA cannot restart it',
+  nodeOffline: 'Its node is offline.',
+});

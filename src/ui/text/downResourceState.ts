@@ -1,0 +1,44 @@
+import { joinSentences, plainText } from '../../base/text.ts';
+import type { StateView, Tone } from '../../contract/stateView.ts';
+import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { stateMessages } from '../../domain/states/stateMessages.ts';
+import { stateView } from '../../domain/states/states.ts';
+import { nameText } from '../../domain/text/labels.ts';
+import { downGuestMessages } from './downGuestMessages.ts';
+import { downResourceMessages as messages } from './downResourceMessages.ts';
+
+/**
+ * Returns the state of an HA resource whose guest is down. HA reports it as started until its node is fenced, so the
+ * state comes from the prediction that the node's alarm also uses.
+ *
+ * @param tone the tone of the outage.
+ */
+export function downResourceState(
+  model: FleetModel,
+  clusterId: string,
+  sid: string,
+  reported: StateView,
+  tone: Tone,
+): StateView {
+  if (reported.code !== stateMessages.lastSeen.code) return reported;
+  const {
+    fate = 'unknown',
+    to = null,
+    why = null,
+  } = model.recoveryPrediction(clusterId)?.outcomes.get(sid) ?? {};
+  if (fate === 'recovers') {
+    const explanation = messages.restartPendingExplanation({ node: nameText(to ?? '?') });
+    return {
+      ...stateView(messages.restartPending, tone, 'debug-restart', explanation),
+      shortLabel: messages.restartPendingShort(),
+    };
+  }
+  const label = ['stuck', 'fails', 'down', 'waits'].includes(fate)
+    ? messages.staysDown
+    : downGuestMessages.down;
+  const explanation = joinSentences(messages.nodeOffline(), plainText(why ?? '', 300));
+  return {
+    ...stateView(label, tone, tone === 'fail' ? 'error' : 'warning', explanation, reported.nextStep),
+    shortLabel: downGuestMessages.down(),
+  };
+}
