@@ -16,7 +16,7 @@ const heights: Readonly<Record<Tone, number>> = {
   held: 10,
   busy: 10,
   ok: 5,
-  calm: 5,
+  neutral: 5,
   off: 3,
 };
 /** Estimated width of a character. Bars that are too narrow for their label show it on hover and in the table. */

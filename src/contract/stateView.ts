@@ -3,9 +3,9 @@ import type { TimedText } from './timedText.ts';
 
 /**
  * The severities of a state, each with its own color. `held`: deliberately paused or restricted, such as maintenance.
- * `calm`: neutral information. `off`: stopped or disabled.
+ * `neutral`: information only. `off`: stopped or disabled.
  */
-export const tones = ['fail', 'unknown', 'warn', 'held', 'busy', 'ok', 'calm', 'off'] as const;
+export const tones = ['fail', 'unknown', 'warn', 'held', 'busy', 'ok', 'neutral', 'off'] as const;
 export type Tone = (typeof tones)[number];
 
 /** Precedence of the tones in a summary: the highest rank wins. */
@@ -16,7 +16,7 @@ export const toneRank: Readonly<Record<Tone, number>> = {
   held: 3,
   busy: 2,
   ok: 1,
-  calm: 0,
+  neutral: 0,
   off: 0,
 };
 

@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import type { Tone } from '../contract/stateView.ts';
 
 /**
- * The theme color of each tone's icon. `calm` (normal) uses the text color, and `held` means paused or in
+ * The theme color of each tone's icon. `neutral` (normal) uses the text color, and `held` means paused or in
  * maintenance.
  */
 const toneTokens: Readonly<Record<Tone, string | null>> = {
@@ -12,7 +12,7 @@ const toneTokens: Readonly<Record<Tone, string | null>> = {
   held: 'charts.purple',
   busy: 'charts.blue',
   ok: 'charts.green',
-  calm: null,
+  neutral: null,
   off: 'descriptionForeground',
 };
 

@@ -357,7 +357,7 @@ describe('a node for which Proxmox has no statistics', () => {
       messagePattern(nodeStateMessages.noStatistics),
     );
     assert.equal(toneOf('node:demo.x/n2'), 'unknown');
-    assert.equal(toneOf('node:demo.x/n3'), 'calm');
+    assert.equal(toneOf('node:demo.x/n3'), 'neutral');
   });
 });
 

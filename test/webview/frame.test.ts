@@ -35,7 +35,7 @@ const content = (filter = ''): PageContent => ({
     tab: 'x',
     title: 'VM 100 (db)',
     subtitle: '',
-    state: [{ badge: 'tag', tone: 'calm' }],
+    state: [{ badge: 'tag', tone: 'neutral' }],
     summary: '',
     banners: [],
   },
@@ -123,7 +123,7 @@ describe('the page frame and the dashboard blocks', () => {
 
   it('show a banner that has a badge only as that badge', async () => {
     const banner = {
-      ...verdictBanner('demo', { tone: 'calm', icon: 'beaker' }, 'Simulated.'),
+      ...verdictBanner('demo', { tone: 'neutral', icon: 'beaker' }, 'Simulated.'),
       badge: 'Demo',
     };
     await shown.show({ ...content(), banners: [banner] }, 0);

@@ -145,9 +145,9 @@ describe('timeline page in a browser', () => {
   it('draws all healthy states in the color of the legend', async () => {
     await post();
     const colors = await shown.page
-      .locator('.bar:is(.tone-ok, .tone-calm)')
+      .locator('.bar:is(.tone-ok, .tone-neutral)')
       .evaluateAll((bars) => bars.map((bar) => getComputedStyle(bar).color));
-    assert.ok((await shown.page.locator('.bar.tone-calm').count()) > 0);
+    assert.ok((await shown.page.locator('.bar.tone-neutral').count()) > 0);
     assert.equal(new Set(colors).size, 1);
   });
 
@@ -187,7 +187,7 @@ describe('timeline page in a browser', () => {
       .evaluateAll((list) => list.map((each) => each.getAttribute('class')));
     assert.deepEqual(
       tones.map((text) => text?.replace('bar tone-', '')),
-      ['calm', 'fail', 'fail', 'fail', 'unknown', 'fail', 'held'],
+      ['neutral', 'fail', 'fail', 'fail', 'unknown', 'fail', 'held'],
     );
     assert.deepEqual(shown.errors, []);
   });

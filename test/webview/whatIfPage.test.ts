@@ -44,7 +44,7 @@ describe('what-if page in a browser', () => {
       guest(200, 'pve3', { haManaged: 'notManaged' }),
     ],
   });
-  const freshness = stateView(freshnessStateMessages.live, 'calm', 'pass', 'Up to date.');
+  const freshness = stateView(freshnessStateMessages.live, 'neutral', 'pass', 'Up to date.');
   const context = {
     freshness,
     breadcrumb: [],

@@ -167,7 +167,7 @@ function renderCell(cell: Cell, about = ''): TemplateResult {
   if (cell.icon === undefined && cell.ratio === undefined)
     return html`<span class=${isNoWrap ? 'whole' : nothing} title=${hint}>${content}</span>`;
   return html`<span class="cell" title=${hint}>${
-    cell.icon === undefined ? nothing : toneIcon(cell.icon, cell.tone ?? 'calm')
+    cell.icon === undefined ? nothing : toneIcon(cell.icon, cell.tone ?? 'neutral')
   }<span class=${isNoWrap ? 'whole' : nothing}>${content}</span>${
     cell.ratio === undefined
       ? nothing

@@ -109,7 +109,7 @@ const inputsByKind: Partial<Record<AlarmKind, AlarmInputs>> = {
   storageAway: {
     ...defaultInputs,
     isKnown: ({ source, clusterId }, recordId) =>
-      !isProblemTone(source.health(recordId ?? '')?.state.tone ?? 'calm') ||
+      !isProblemTone(source.health(recordId ?? '')?.state.tone ?? 'neutral') ||
       source.storage(recordId ?? '')?.silentNodes.every((node) => source.isOffline(clusterId, node)) !==
         false,
   },

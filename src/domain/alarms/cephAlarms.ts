@@ -140,7 +140,7 @@ function checkAlarms(input: AlarmContext, ceph: Ceph, isBlocked: boolean): Alarm
     if (category === 'redundancy' || category === 'manager' || (category === 'blocking' && isBlocked))
       return [];
     const state = checkState(check);
-    if (state.tone === 'calm') return cephAlarm(input, 'cephNotice', state, check.code);
+    if (state.tone === 'neutral') return cephAlarm(input, 'cephNotice', state, check.code);
     const affected = ownStorages(ceph).filter(
       ({ pools }) => check.pools.length === 0 || (pools?.some((pool) => check.pools.includes(pool)) ?? true),
     );

@@ -47,7 +47,7 @@ export class ClusterIndex {
   };
   /** Records whose own tone is `fail` or `warn`. */
   readonly problems = new Set<string>();
-  /** Guests whose tone is not `calm`, `ok` or `off`. */
+  /** Guests whose tone is not `neutral`, `ok` or `off`. */
   readonly unusualGuests = new Set<string>();
   /** Records whose health can change with time alone. */
   readonly timeDependent = new Set<string>();
@@ -203,7 +203,7 @@ export class ClusterIndex {
 }
 
 function isOrdinary({ state: { tone } }: Health): boolean {
-  return tone === 'calm' || tone === 'ok' || tone === 'off';
+  return tone === 'neutral' || tone === 'ok' || tone === 'off';
 }
 
 function sameState(a: Health, b: Health): boolean {

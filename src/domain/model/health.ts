@@ -82,7 +82,7 @@ export function evaluateNode(node: ClusterNode, context: NodeHealthContext): Hea
   const baseState = nodeState(node, context);
   // The LRM adds information only on a healthy member. On an offline node, it is unresponsive for the same reason.
   const reported =
-    isNodeOffline(node) === false && baseState.tone === 'calm'
+    isNodeOffline(node) === false && baseState.tone === 'neutral'
       ? worstState(noStatisticsState(node) ?? baseState, worstWithLrm(node, baseState, context))
       : baseState;
   const { isStarting = false, shutdown = null } = context;
@@ -129,7 +129,7 @@ function nodeCategory(node: ClusterNode, state: StateView): string | null {
   }
   if (isNodeOffline(node) === true && state.tone !== 'warn')
     return node.haState === 'gone' ? rollUpMessages.removed() : rollUpMessages.offline();
-  return state.tone === 'calm' || state.tone === 'off' ? null : rollUpCategory(state);
+  return state.tone === 'neutral' || state.tone === 'off' ? null : rollUpCategory(state);
 }
 
 /** Evaluates the health of an HA resource. */
@@ -194,7 +194,7 @@ export class Tally {
     held: 0,
     busy: 0,
     ok: 0,
-    calm: 0,
+    neutral: 0,
     off: 0,
   };
   readonly #categories = new Map<string, { tone: Tone; count: number }>();
@@ -213,9 +213,9 @@ export class Tally {
     return this.#runStates.get(runState) ?? 0;
   }
 
-  /** The most severe tone among the records; `calm` if there are no records. */
+  /** The most severe tone among the records; `neutral` if there are no records. */
   get worst(): Tone {
-    let worst: Tone = 'calm';
+    let worst: Tone = 'neutral';
     for (const tone of tones) if (this.#tones[tone] > 0 && toneRank[tone] > toneRank[worst]) worst = tone;
     return worst;
   }

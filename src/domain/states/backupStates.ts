@@ -9,9 +9,9 @@ export function backupJobState({ state, reason }: Pick<BackupJob, 'state' | 'rea
   const detail = reason === null ? null : plainText(reason, 300);
   switch (state) {
     case 'ok':
-      return stateView(messages.ok, 'calm', 'pass', messages.okExplanation());
+      return stateView(messages.ok, 'neutral', 'pass', messages.okExplanation());
     case 'running':
-      return stateView(messages.running, 'calm', 'sync', messages.runningExplanation());
+      return stateView(messages.running, 'neutral', 'sync', messages.runningExplanation());
     case 'notRun':
       return stateView(messages.notRun, 'off', 'history', messages.notRunExplanation());
     case 'disabled':

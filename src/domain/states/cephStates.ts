@@ -121,7 +121,7 @@ export function degradedState(
   };
 }
 
-/** Returns the state for one health check. A harmless or muted one is calm. */
+/** Returns the state for one health check. A harmless or muted one is neutral. */
 export function checkState(check: CephCheck): StateView {
   const category = categoryOf(check);
   const isCalm = check.isMuted || category === 'harmless';
@@ -136,7 +136,7 @@ export function checkState(check: CephCheck): StateView {
   const params = { code: check.code, message: check.message };
   return stateView(
     messages.check.message(params),
-    isCalm ? 'calm' : tone,
+    isCalm ? 'neutral' : tone,
     isCalm ? 'info' : 'database',
     joinSentences(messages.checkExplanation(params), note),
     messages.checkNextStep(),
@@ -178,7 +178,7 @@ export function cephState(ceph: Ceph, offline: readonly string[], storage?: Ceph
   const [worst, ...others] = [
     unknownState(ceph),
     degradedState(ceph, offline)?.state ?? null,
-    ...(ceph.status?.checks.map(checkState).filter(({ tone }) => tone !== 'calm') ?? []),
+    ...(ceph.status?.checks.map(checkState).filter(({ tone }) => tone !== 'neutral') ?? []),
   ].filter((state) => state !== null);
   if (blocked !== null) return blocked.state;
   return worst === undefined

@@ -102,7 +102,7 @@ export function freshnessState(cluster: Cluster, connection: ConnectionStatus, n
   if (age === 'late') {
     return stateView(
       freshnessStateMessages.late.message({ age: formatAge(nowMs - readAtMs) }),
-      'calm',
+      'neutral',
       'clock',
       freshnessStateMessages.lateExplanation(),
       null,
@@ -116,7 +116,7 @@ export function freshnessState(cluster: Cluster, connection: ConnectionStatus, n
 const liveState: StateView = {
   ...stateView(
     freshnessStateMessages.live,
-    'calm',
+    'neutral',
     'circle-filled',
     freshnessStateMessages.liveExplanation(),
   ),
@@ -156,7 +156,7 @@ function pausedState(): StateView {
 function pollingState(intervalMs: number): StateView {
   return stateView(
     freshnessStateMessages.polling.message({ interval: formatAge(intervalMs) }),
-    'calm',
+    'neutral',
     'watch',
     freshnessStateMessages.pollingExplanation(),
   );
@@ -210,21 +210,21 @@ export function tlsState(tls: ClusterEndpoint['tls'] | null): StateView {
     case 'verified':
       return stateView(
         freshnessStateMessages.tlsVerified,
-        'calm',
+        'neutral',
         'shield',
         freshnessStateMessages.tlsVerifiedExplanation(),
       );
     case 'pinned':
       return stateView(
         freshnessStateMessages.tlsPinned,
-        'calm',
+        'neutral',
         'shield',
         freshnessStateMessages.tlsPinnedExplanation(),
       );
     case 'customCa':
       return stateView(
         freshnessStateMessages.tlsCustomCa,
-        'calm',
+        'neutral',
         'shield',
         freshnessStateMessages.tlsCustomCaExplanation(),
       );
@@ -260,7 +260,7 @@ export function sectionStateView(section: Section, requirement: string): StateVi
     case 'read':
       return stateView(
         freshnessStateMessages.sectionLoaded,
-        'calm',
+        'neutral',
         'pass',
         freshnessStateMessages.sectionLoadedExplanation(),
       );

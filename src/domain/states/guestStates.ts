@@ -40,7 +40,7 @@ export const unexpectedStopStates = {
 // Nearly all guests are in one of these states, so they share the objects.
 const running = stateView(
   guestStateMessages.running,
-  'calm',
+  'neutral',
   'vm-running',
   guestStateMessages.runningExplanation(),
 );
@@ -172,7 +172,7 @@ export function haManagedState(guest: Pick<Guest, 'haManaged'>): StateView {
     case 'managed':
       return stateView(
         guestStateMessages.haManaged,
-        'calm',
+        'neutral',
         'shield',
         guestStateMessages.haManagedExplanation(),
       );

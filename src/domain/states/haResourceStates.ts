@@ -187,7 +187,7 @@ interface StateNameContext {
 
 const started = stateView(
   haResourceStateMessages.started,
-  'calm',
+  'neutral',
   'play-circle',
   haResourceStateMessages.startedExplanation(),
 );

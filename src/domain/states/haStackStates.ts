@@ -50,7 +50,7 @@ export function masterState(master: HaMaster, clockOffsetMs = 0): StateView {
 /** The label names the scheduler unless it is the default one. The short label never does. */
 function activeMasterState({ node, scheduler }: HaMaster): StateView {
   const label = node === null ? messages.masterUnnamed : messages.master.message({ node });
-  const state = stateView(label, 'calm', 'star-full', messages.masterExplanation());
+  const state = stateView(label, 'neutral', 'star-full', messages.masterExplanation());
   if (scheduler !== 'static' && scheduler !== 'dynamic') return state;
   return {
     ...state,
@@ -170,7 +170,7 @@ export function lrmState(lrm: Lrm | null, context: LrmContext): StateView {
   }
   switch (lrm.state) {
     case 'active':
-      return stateView(messages.lrmActive, 'calm', 'pulse', messages.lrmActiveExplanation());
+      return stateView(messages.lrmActive, 'neutral', 'pulse', messages.lrmActiveExplanation());
     case 'idle':
       return stateView(messages.lrmIdle, 'off', 'circle-large-outline', messages.lrmIdleExplanation());
     case 'waitingForLock':
@@ -302,7 +302,7 @@ function isReportOutdated(lrm: Lrm, context: LrmContext): boolean {
 export function watchdogState(watchdog: Lrm['watchdog'] | undefined): StateView {
   switch (watchdog) {
     case 'active':
-      return stateView(messages.armed, 'calm', 'lock', messages.watchdogArmedExplanation());
+      return stateView(messages.armed, 'neutral', 'lock', messages.watchdogArmedExplanation());
     case 'standby':
       return stateView(messages.watchdogStandby, 'off', 'unlock', messages.watchdogStandbyExplanation());
     case 'released':

@@ -117,7 +117,7 @@ export function nodeState(node: ClusterNode, context: NodeContext): StateView {
   if (hasMaintenanceMode) return maintenanceState(pendingResources, context.drain ?? null);
   if (isOffline === null) return notReportedState(messages.membershipNotReported());
   if (node.haState !== null && node.haState !== 'online') return unrecognizedState(node.haState);
-  return stateView(messages.online, 'calm', 'server', messages.onlineExplanation());
+  return stateView(messages.online, 'neutral', 'server', messages.onlineExplanation());
 }
 
 /** Returns the label for a node's row. For an offline node it omits the details that the node's alarm shows. */

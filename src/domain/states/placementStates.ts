@@ -26,7 +26,7 @@ export function ruleState(rule: HaRule, violations: readonly string[] = []): Sta
   if (rule.fromGroup !== null)
     return stateView(
       messages.fromGroup.message({ group: plainText(rule.fromGroup, 60) }),
-      'calm',
+      'neutral',
       'references',
       messages.fromGroupExplanation(),
     );
@@ -46,7 +46,7 @@ export function ruleState(rule: HaRule, violations: readonly string[] = []): Sta
       messages.conflictsUnknownExplanation(),
       messages.conflictsUnknownNextStep(),
     );
-  return stateView(messages.active, 'calm', 'law', messages.ruleActiveExplanation());
+  return stateView(messages.active, 'neutral', 'law', messages.ruleActiveExplanation());
 }
 
 function ignoredRuleState(rule: HaRule): StateView {
@@ -78,14 +78,14 @@ function violatedRuleState(violations: readonly string[]): StateView {
 export function groupState({ restricted }: HaGroup, movedToRule: boolean): StateView {
   if (movedToRule)
     return {
-      ...stateView(messages.groupMigrated, 'calm', 'references', messages.groupMigratedExplanation()),
+      ...stateView(messages.groupMigrated, 'neutral', 'references', messages.groupMigratedExplanation()),
       shortLabel: messages.active(),
     };
   if (restricted === null)
-    return stateView(messages.active, 'calm', 'layers', messages.groupRestrictionUnknownExplanation());
+    return stateView(messages.active, 'neutral', 'layers', messages.groupRestrictionUnknownExplanation());
   return stateView(
     messages.active,
-    'calm',
+    'neutral',
     'layers',
     restricted ? messages.groupRestrictedExplanation() : messages.groupPreferredExplanation(),
   );

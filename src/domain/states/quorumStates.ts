@@ -107,7 +107,7 @@ function withVotes(state: StateView, quorum: Quorum): StateView {
 
 function quorateState({ margin, votes, expectedVotes }: Quorum): StateView {
   if (margin === null)
-    return stateView(messages.quorate, 'calm', 'info', messages.marginUnknownExplanation());
+    return stateView(messages.quorate, 'neutral', 'info', messages.marginUnknownExplanation());
   if (margin >= 1)
     return stateView(messages.quorate, 'ok', 'pass', messages.quorateExplanation({ count: margin }));
   if (margin < 0)
@@ -121,7 +121,7 @@ function quorateState({ margin, votes, expectedVotes }: Quorum): StateView {
   if (votes !== null && votes === expectedVotes)
     return stateView(
       messages.quorate,
-      'calm',
+      'neutral',
       'info',
       messages.tooSmallExplanation(),
       messages.tooSmallNextStep(),
@@ -147,7 +147,7 @@ export function lastQuorumState(quorum: Quorum, cluster: LoadHistory): StateView
 export function quorumDeviceState(quorum: Quorum): StateView {
   switch (quorum.device.state) {
     case 'connected':
-      return stateView(messages.deviceConnected, 'calm', 'plug', messages.deviceConnectedExplanation());
+      return stateView(messages.deviceConnected, 'neutral', 'plug', messages.deviceConnectedExplanation());
     case 'notConnected':
       return stateView(
         messages.deviceDisconnected,

@@ -49,7 +49,7 @@ export function storageState(storage: ClusterStorage, context: StorageContext): 
   if (usedRatio === null) return notReportedState(messages.usageNotReported());
   return stateView(
     messages.used.message({ percent: formatPercent(usedRatio) }),
-    'calm',
+    'neutral',
     'database',
     messages.usedExplanation(),
   );

@@ -137,7 +137,7 @@ function journalRow(
     id: 'journal',
     label: activityMessages.journal(),
     description,
-    state: stateView(activityMessages.journal, 'calm', 'book', activityMessages.journalExplanation()),
+    state: stateView(activityMessages.journal, 'neutral', 'book', activityMessages.journalExplanation()),
     accessibleLabel: `${activityMessages.journal()}, ${description}`,
     tooltip: activityMessages.journalExplanation(),
     contextValue: 'journal',

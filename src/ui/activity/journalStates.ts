@@ -44,7 +44,12 @@ export function journalState({ result, outcome }: AuditEntry): StateView {
   if (finalState !== null) return finalState;
   switch (result) {
     case 'succeeded':
-      return stateView(activityMessages.succeeded, 'calm', 'pass', activityMessages.succeededExplanation());
+      return stateView(
+        activityMessages.succeeded,
+        'neutral',
+        'pass',
+        activityMessages.succeededExplanation(),
+      );
     case 'failed':
       return stateView(activityMessages.failed, 'fail', 'error', activityMessages.failedExplanation());
     case 'blocked':

@@ -16,7 +16,7 @@ const maxNamedGuests = 50;
 const severityStyles: Readonly<Record<AlarmSeverity, readonly [Tone, icon: string]>> = {
   critical: ['fail', 'error'],
   warning: ['warn', 'warning'],
-  info: ['calm', 'info'],
+  info: ['neutral', 'info'],
 };
 
 export const alarmColumns = {

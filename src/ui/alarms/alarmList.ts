@@ -116,7 +116,7 @@ function ageCell(alarm: Alarm): Line {
   const start = startOf(alarm);
   if (start === null) return [{ toned: '–', tone: 'unknown', hint: messages.startUnknown() }];
   const age = { ageSinceMs: start.atMs };
-  return start.isExact ? [age] : [{ toned: '≥', tone: 'calm', hint: messages.atLeast() }, ' ', age];
+  return start.isExact ? [age] : [{ toned: '≥', tone: 'neutral', hint: messages.atLeast() }, ' ', age];
 }
 
 function acknowledgmentSpan({ id, acknowledged }: Alarm, title: string): Span {

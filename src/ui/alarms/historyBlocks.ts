@@ -117,7 +117,7 @@ function historyRow(model: FleetModel, entry: HistoryEntry, expanded: ExpandedRo
       summary,
       [{ atMs: sinceMs }],
       endedMs === null
-        ? [{ toned: messages.ongoing(), tone: 'calm', hint: messages.ongoingHint() }]
+        ? [{ toned: messages.ongoing(), tone: 'neutral', hint: messages.ongoingHint() }]
         : formatDuration(endedMs - sinceMs),
     ],
   };

@@ -374,7 +374,7 @@ function twoPersonRuleState(me: Me | null): StateView {
       'unverified',
       `${approvalViewMessages.selfApprovalExplanation()} ${identity}`,
     );
-  return stateView(approvalViewMessages.fourEyesEnforced, 'calm', 'shield', identity);
+  return stateView(approvalViewMessages.fourEyesEnforced, 'neutral', 'shield', identity);
 }
 
 const stepLabels: Readonly<Record<Exclude<DeletionRequest['state'], 'succeeded'>, () => string>> = {

@@ -120,7 +120,7 @@ function identityRows(snapshot: ChangesSnapshot): ListRow[] {
     const state = me.four_eyes
       ? stateView(
           approvalViewMessages.fourEyesEnforced,
-          'calm',
+          'neutral',
           'account',
           approvalViewMessages.fourEyesEnforcedExplanation(),
         )

@@ -58,7 +58,7 @@ export function connectionBanners(connection: ModelConnection): Banner[] {
   if (connection.kind === 'demo') {
     banners.push({
       id: `${id}/demo`,
-      tone: 'calm',
+      tone: 'neutral',
       icon: 'beaker',
       badge: bannerMessages.demoBadge(),
       what: bannerMessages.demo(),

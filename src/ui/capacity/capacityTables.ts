@@ -158,7 +158,7 @@ function hiddenStoragesNotice(entries: readonly ClusterEntry[]): string | null {
 /** Returns the state without the percentage, which has its own column. */
 function storageStatusLabel({ tone, code, label }: StateView): string {
   if (code === storageStateMessages.full.code) return capacityMessages.lowSpace();
-  return tone === 'calm' ? capacityMessages.available() : label;
+  return tone === 'neutral' ? capacityMessages.available() : label;
 }
 
 function storageRow(

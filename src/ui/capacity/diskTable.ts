@@ -72,7 +72,7 @@ function nodeRow(
     cache: cellOf('zfsCache', cacheCell(node.zfsCacheBytes, zfsPools)),
   };
   const tones = Object.values(cells).map(({ tone }) => tone);
-  const tone = tones.includes('fail') ? 'fail' : tones.includes('warn') ? 'warn' : 'calm';
+  const tone = tones.includes('fail') ? 'fail' : tones.includes('warn') ? 'warn' : 'neutral';
   const cluster = clusterDisplayName(model, entry);
   return {
     id,
@@ -80,7 +80,7 @@ function nodeRow(
     groups: {},
     cells: { node: { text: nameText(node.name) }, cluster: linkCell(entry.id, cluster), ...cells },
     open: { kind: 'open', id },
-    problem: tone !== 'calm',
+    problem: tone !== 'neutral',
     haystack: `${node.name} ${cluster}`.toLowerCase(),
   };
 }

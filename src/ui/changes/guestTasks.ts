@@ -93,8 +93,8 @@ export function taskState(
   }
   if (status === 'OK') {
     return task.type.startsWith('ha')
-      ? stateView(guestTaskMessages.requested, 'calm', 'pass', guestTaskMessages.requestedExplanation())
-      : stateView(runStateMessages.completed, 'calm', 'pass', runStateMessages.completedExplanation());
+      ? stateView(guestTaskMessages.requested, 'neutral', 'pass', guestTaskMessages.requestedExplanation())
+      : stateView(runStateMessages.completed, 'neutral', 'pass', runStateMessages.completedExplanation());
   }
   const message = plainText(redactText(status), 200);
   if (status.startsWith('WARNINGS'))

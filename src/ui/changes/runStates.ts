@@ -33,7 +33,12 @@ export function runItemState(
         sinceMs,
       );
     case 'succeeded':
-      return stateView(runStateMessages.completed, 'calm', 'pass', runStateMessages.completedExplanation());
+      return stateView(
+        runStateMessages.completed,
+        'neutral',
+        'pass',
+        runStateMessages.completedExplanation(),
+      );
     case 'skipped':
       return stateView(
         runStateMessages.noChange,

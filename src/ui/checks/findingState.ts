@@ -8,7 +8,7 @@ const severities: Readonly<Record<FindingSeverity, readonly [label: StateLabel, 
     error: [haDocumentMessages.severityError, 'fail', 'error'],
     unknown: [haDocumentMessages.severityUnknown, 'unknown', 'question'],
     warning: [haDocumentMessages.severityWarning, 'warn', 'warning'],
-    information: [haDocumentMessages.severityInformation, 'calm', 'info'],
+    information: [haDocumentMessages.severityInformation, 'neutral', 'info'],
   };
 
 /** Returns a finding's severity as a state, so that it is displayed like every other state. */

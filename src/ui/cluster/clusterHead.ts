@@ -111,7 +111,7 @@ export function missingClusterHead(model: FleetModel, clusterId: string): PageHe
 
 /** Reduces the overall state to one word. Its explanation remains as the tooltip. */
 function healthState(state: StateView): StateView {
-  const tone = state.tone === 'calm' || state.tone === 'off' ? 'ok' : state.tone;
+  const tone = state.tone === 'neutral' || state.tone === 'off' ? 'ok' : state.tone;
   const label = state.code === cephStateMessages.healthUnknown.code ? state.label : healthLabels[tone];
   return label === undefined
     ? state

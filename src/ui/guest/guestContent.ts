@@ -80,9 +80,9 @@ function stateLine({ id, guest, header, readOnly }: GuestPageModel, isEditable: 
     [{ state }],
     uptime === null ? [] : [{ quiet: uptime }],
     lock === null ? [] : [{ state: lock }],
-    ...tags.map((tag): Span[] => [{ badge: tag, tone: 'calm' }]),
+    ...tags.map((tag): Span[] => [{ badge: tag, tone: 'neutral' }]),
     isEditable ? [tagsLink(id)] : [],
-    freshness.tone === 'calm' || freshness.tone === 'ok' ? [] : [{ state: freshness }],
+    freshness.tone === 'neutral' || freshness.tone === 'ok' ? [] : [{ state: freshness }],
     readOnly,
   ];
   return parts

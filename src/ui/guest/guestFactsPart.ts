@@ -63,7 +63,7 @@ export function networkFacts({ facts: { value, error } }: FactsResult): Fact[] {
 const agentStates: Readonly<Record<NonNullable<GuestFacts['agent']>, StateView>> = {
   answering: stateView(
     guestPageMessages.agentRunning,
-    'calm',
+    'neutral',
     'pass',
     guestPageMessages.agentRunningExplanation(),
   ),
@@ -267,7 +267,7 @@ function replicationState(job: GuestReplication, formatAgo: (seconds: number) =>
     );
   return stateView(
     guestPageMessages.lastSync.message({ age: lastSync }),
-    'calm',
+    'neutral',
     'pass',
     guestPageMessages.lastSyncExplanation(),
   );

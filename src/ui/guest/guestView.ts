@@ -204,7 +204,7 @@ function asCurrent(fact: Fact): Fact {
 
 /** A good result from before an outage must not look current. A problem stays visible. */
 function asLastKnown(fact: Fact): Fact {
-  if (fact.state?.tone !== 'calm') return fact;
+  if (fact.state?.tone !== 'neutral') return fact;
   const state = lastKnownState(withLabel(fact.state, fact.value));
   return { ...fact, value: state.label, state };
 }

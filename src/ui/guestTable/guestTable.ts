@@ -193,7 +193,7 @@ export class GuestTable implements Disposable {
           id: row.id,
           label: guestTitle(row),
           unfit: menuTags(model, row.id),
-          tone: isProblemTone(tone) ? tone : 'calm',
+          tone: isProblemTone(tone) ? tone : 'neutral',
           isSelected: rows.selected.has(row),
           cells: columns.map(({ cell }) => cell(row, nowMs)),
         };

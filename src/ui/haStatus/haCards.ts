@@ -111,7 +111,7 @@ function versionState(version: string | null): StateView {
     ? notReportedState(haStatusMessages.versionNotReported())
     : stateView(
         haStatusMessages.version.message({ version: nameText(version) }),
-        'calm',
+        'neutral',
         'server',
         haStatusMessages.versionExplanation(),
       );

@@ -21,7 +21,7 @@ export function nodeProblems(model: FleetModel, clusterId: string, nodeId: strin
 /** Shows the problems of a node whose own state is normal, such as a degraded ZFS pool: "Online, 1 warning". */
 export function withNodeProblems(state: StateView, problems: readonly Alarm[]): StateView {
   const worst = problems.find(({ tone }) => tone === 'fail') ?? problems[0];
-  if (worst === undefined || (state.tone !== 'calm' && state.tone !== 'ok')) return state;
+  if (worst === undefined || (state.tone !== 'neutral' && state.tone !== 'ok')) return state;
   return {
     ...withLabel(
       state,

@@ -228,7 +228,7 @@ class NetBoxPage extends BasePage implements PageController {
     const more = differences.length - maxDifferences;
     const list = differences.slice(0, maxDifferences).join(' · ');
     return {
-      tone: isNew ? 'calm' : 'warn',
+      tone: isNew ? 'neutral' : 'warn',
       cells: [
         isSelected ? [{ strong: label }, ` ${netboxViewMessages.selected()}`] : label,
         more > 0 ? commonMessages.listAndMore({ list, count: more }) : list,

@@ -276,6 +276,6 @@ function stateDetails({ entry, node, isOutdated }: NodeContext): Span[] {
   const uptimeMs = Math.floor((node.uptimeS ?? 0) / 60) * 60_000;
   return [
     ...(uptimeMs > 0 ? [{ quiet: messages.uptime({ duration: formatDuration(uptimeMs) }) }] : []),
-    ...(isMaster ? [{ badge: messages.haMaster(), tone: 'calm' } as const] : []),
+    ...(isMaster ? [{ badge: messages.haMaster(), tone: 'neutral' } as const] : []),
   ];
 }

@@ -107,7 +107,7 @@ export function nodesOf(model: FleetModel, clusterId: string): { id: string; nam
 function nodeSquare(model: FleetModel, id: string, name: string): Square {
   const { tone, label } = model.state(id) ?? notReportedState();
   return {
-    tone: tone === 'calm' ? 'ok' : tone,
+    tone: tone === 'neutral' ? 'ok' : tone,
     hint: messages.nodeState({ node: nameText(name), state: label }),
     action: { kind: 'open', id },
   };

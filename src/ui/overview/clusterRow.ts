@@ -105,7 +105,7 @@ function clusterCells(
     running:
       guests === null
         ? unknown('guests')
-        : countCell(guests.running, 'calm', {
+        : countCell(guests.running, 'neutral', {
             hint: messages.guestCounts({ ...guests }),
             action: runningAction,
           }),
@@ -126,7 +126,7 @@ function clusterCells(
 
 /** Returns the tone of a cluster's health. A standalone node has no quorum, which alone would leave it gray. */
 export function healthTone({ state, context }: ClusterFigures): Tone {
-  if (state.tone !== 'off' && state.tone !== 'calm') return state.tone;
+  if (state.tone !== 'off' && state.tone !== 'neutral') return state.tone;
   return context.lastKnown === null ? 'ok' : 'unknown';
 }
 
@@ -188,7 +188,7 @@ function usageCell(
     history.filter((value) => value !== null).length >= minSparklineValues
       ? { sparkline: history }
       : usageBar(ratio, tone);
-  return { line: [chart, { toned: formatPercent(ratio), tone: tone ?? 'calm', ...details }], key: ratio };
+  return { line: [chart, { toned: formatPercent(ratio), tone: tone ?? 'neutral', ...details }], key: ratio };
 }
 
 function storageCell({ storage, entry }: ClusterFigures): SortableCell | null {
@@ -215,7 +215,7 @@ function alarmsCell(figures: ClusterFigures): SortableCell {
   if (alarms.length === 0) return { line: '', key };
   const badge: Span = {
     badge: String(alarms.length),
-    tone: alarms.some(needsAttention) ? tone : 'calm',
+    tone: alarms.some(needsAttention) ? tone : 'neutral',
     hint: severityCountsText(alarms),
     action: { kind: 'alarms', id: entry.id },
   };

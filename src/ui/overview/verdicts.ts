@@ -40,7 +40,7 @@ export function votesVerdict({ context }: ClusterFigures): Verdict {
   if (state === 'standalone') return notApplicable(messages.standalone());
   if (quorum.tone === 'unknown') return unknown(quorum.explanation);
   const hasVotes = votes !== null && expected !== null;
-  const tone = quorum.tone === 'ok' ? (hasVotes && votes < expected ? 'warn' : 'calm') : quorum.tone;
+  const tone = quorum.tone === 'ok' ? (hasVotes && votes < expected ? 'warn' : 'neutral') : quorum.tone;
   return {
     label: hasVotes ? messages.voteCounts({ votes, expected }) : quorum.shortLabel,
     tone,
@@ -72,7 +72,7 @@ export function toleranceVerdict(model: FleetModel, { entry, context }: ClusterF
   const label = cause === undefined ? toleranceLabels.get(code) : causeLabels[cause];
   if (label === undefined)
     return (entry.record.configProgress === undefined ? unknown : checking)(explanation);
-  return { label, tone: tone === 'warn' ? tone : 'calm', hint: `${badge}. ${explanation}` };
+  return { label, tone: tone === 'warn' ? tone : 'neutral', hint: `${badge}. ${explanation}` };
 }
 
 /** Returns the health of a cluster's Ceph. */
@@ -91,7 +91,7 @@ export function cephVerdict(model: FleetModel, { entry, context, storage }: Clus
   if (tone === 'off') return { label: messages.cephExternal(), tone, hint };
   if (code === cephStateMessages.check.code)
     return { label: tone === 'fail' ? messages.cephError() : messages.cephWarning(), tone, hint };
-  return { label: capitalized(label), tone: tone === 'ok' ? 'calm' : tone, hint };
+  return { label: capitalized(label), tone: tone === 'ok' ? 'neutral' : tone, hint };
 }
 
 const backupProblems: Partial<Record<AlarmKind, string>> = {
@@ -143,5 +143,9 @@ export function backupVerdict(model: FleetModel, figures: ClusterFigures, nowMs:
       : messages.oldestBackup({
           age: formatAge(nowMs - model.toLocalTime(entry.connection.id, oldestSuccessMs)),
         });
-  return { label: backupStateMessages.ok(), tone: 'calm', hint: joinSentences(messages.backupsOk(), oldest) };
+  return {
+    label: backupStateMessages.ok(),
+    tone: 'neutral',
+    hint: joinSentences(messages.backupsOk(), oldest),
+  };
 }

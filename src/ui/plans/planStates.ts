@@ -51,7 +51,7 @@ export function planState(status: PlanStatus): StateView {
     case 'ready':
       return stateView(
         planPageMessages.ready,
-        'calm',
+        'neutral',
         'checklist',
         planPageMessages.readyExplanation(),
         planPageMessages.applyPlan(),
@@ -105,7 +105,12 @@ export function planState(status: PlanStatus): StateView {
 export function verdictState(verdict: PlanVerdict['verdict']): StateView {
   switch (verdict) {
     case 'permitted':
-      return stateView(planPageMessages.permitted, 'calm', 'pass', planPageMessages.permittedExplanation());
+      return stateView(
+        planPageMessages.permitted,
+        'neutral',
+        'pass',
+        planPageMessages.permittedExplanation(),
+      );
     case 'warning':
       return stateView(planPageMessages.warning, 'warn', 'warning', planPageMessages.warningExplanation());
     case 'blocked':

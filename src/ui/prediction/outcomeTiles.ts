@@ -27,7 +27,7 @@ export function outcomeSentences(counts: readonly OutcomeCount[]): string[] {
 }
 
 function figure(text: string, tone: Tone): Tile['value'] {
-  return tone === 'calm' ? text : [{ icon: toneIcons[tone], tone, label: toneLabels[tone] }, ` ${text}`];
+  return tone === 'neutral' ? text : [{ icon: toneIcons[tone], tone, label: toneLabels[tone] }, ` ${text}`];
 }
 
 /**

@@ -20,7 +20,7 @@ function outcomeState(predicted: ResourceOutcome | undefined): StateView {
   if (predicted === undefined)
     return stateView(
       predictionPageMessages.guestUnchanged,
-      'calm',
+      'neutral',
       'circle-outline',
       predictionPageMessages.guestUnchangedExplanation(),
     );
@@ -37,7 +37,7 @@ function outcomeState(predicted: ResourceOutcome | undefined): StateView {
     case 'takenOver':
       return stateView(
         predictionPageMessages.guestReassigned.message({ node }),
-        'calm',
+        'neutral',
         'arrow-right',
         reason,
       );
@@ -59,7 +59,7 @@ function outcomeState(predicted: ResourceOutcome | undefined): StateView {
     case 'waits':
       return stateView(predictionPageMessages.guestWaits, 'warn', 'watch', reason);
     case 'stays':
-      return stateView(predictionPageMessages.guestUnchanged, 'calm', 'circle-outline', reason);
+      return stateView(predictionPageMessages.guestUnchanged, 'neutral', 'circle-outline', reason);
     case 'unknown':
       return notReportedState(reason === '' ? predictionPageMessages.guestStateNotReported() : reason);
   }
@@ -131,7 +131,7 @@ function limitCells(cells: readonly LazyCell[]): GuestCell[] {
     .slice(0, maxCellsPerNode);
   const state = stateView(
     predictionPageMessages.guestsHidden,
-    'calm',
+    'neutral',
     'ellipsis',
     predictionPageMessages.guestsHiddenExplanation(),
   );
@@ -190,7 +190,7 @@ export function targetState(
       )
     : stateView(
         predictionPageMessages.nodeOnline,
-        'calm',
+        'neutral',
         'server',
         predictionPageMessages.nodeOnlineExplanation(),
       );

@@ -45,7 +45,7 @@ function movementState({ movement, isExact }: PlacementExplanation): StateView {
     case 'stays':
       return stateView(
         isExact ? placementViewMessages.stays : placementViewMessages.probablyStays,
-        'calm',
+        'neutral',
         'circle-outline',
         placementViewMessages.staysExplanation(),
       );
@@ -104,7 +104,7 @@ function effectState({ effect }: ConsideredRule): StateView {
     case 'decides':
       return stateView(
         placementViewMessages.ruleDecides,
-        'calm',
+        'neutral',
         'law',
         placementViewMessages.ruleDecidesExplanation(),
       );
@@ -135,7 +135,7 @@ function nodeVerdict({ verdict, isCurrent }: EvaluatedNode): StateView {
       return markCurrent(
         stateView(
           placementViewMessages.eligible,
-          'calm',
+          'neutral',
           'pass',
           placementViewMessages.eligibleExplanation(),
         ),

@@ -156,7 +156,7 @@ function dataState(context: PredictionContext): StateView {
 }
 
 function isCurrent({ freshness }: PredictionContext): boolean {
-  return freshness.tone === 'calm' || freshness.tone === 'ok';
+  return freshness.tone === 'neutral' || freshness.tone === 'ok';
 }
 
 /** A good result that is based on stale data is not shown in green. */

@@ -95,7 +95,7 @@ export class Rankings {
       cells: [
         [linkTo(id, label())],
         [{ quiet: location }],
-        [usageBar(ratio, tone), { toned: formatPercent(ratio), tone: tone ?? 'calm' }],
+        [usageBar(ratio, tone), { toned: formatPercent(ratio), tone: tone ?? 'neutral' }],
       ],
     };
   }

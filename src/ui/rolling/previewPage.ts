@@ -82,7 +82,7 @@ export class PreviewPage extends BasePage implements PageController {
       title,
       subtitle: '',
       state: [
-        { state: stateView(messages.preview, 'calm', 'eye', messages.previewExplanation()) },
+        { state: stateView(messages.preview, 'neutral', 'eye', messages.previewExplanation()) },
         ' ',
         ...readOnlyState(model, this.#clusterId),
       ],

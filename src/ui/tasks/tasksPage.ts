@@ -191,7 +191,7 @@ function outcomeStates(responses: readonly ServerTasks[]): StateView[] {
   const failures = failedTaskMessages.summary.message({ count });
   return [
     ...(count > 0 ? [stateView(failures, 'fail', 'error', '')] : []),
-    ...(count === 0 && !isIncomplete ? [stateView(failures, 'calm', 'info', '')] : []),
+    ...(count === 0 && !isIncomplete ? [stateView(failures, 'neutral', 'info', '')] : []),
     ...(warnings > 0
       ? [stateView(failedTaskMessages.withWarnings.message({ count: warnings }), 'warn', 'warning', '')]
       : []),

@@ -21,7 +21,9 @@ export function stateWithCeph(model: FleetModel, id: string): StateView | undefi
     storage,
   );
   const isWorse =
-    own.tone === 'calm' ? isProblemTone(tone) || tone === 'unknown' : own.tone === 'warn' && tone === 'fail';
+    own.tone === 'neutral'
+      ? isProblemTone(tone) || tone === 'unknown'
+      : own.tone === 'warn' && tone === 'fail';
   if (!isWorse) return own;
   const checkLabel = tone === 'fail' ? messages.error : messages.warning;
   const shown =

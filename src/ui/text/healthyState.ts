@@ -2,5 +2,5 @@ import type { StateView } from '../../contract/stateView.ts';
 
 /** Colors a normal state green. Use it where the state reports health, and not merely a setting. */
 export function withHealthyTone(state: StateView): StateView {
-  return state.tone === 'calm' ? { ...state, tone: 'ok' } : state;
+  return state.tone === 'neutral' ? { ...state, tone: 'ok' } : state;
 }

@@ -19,7 +19,7 @@ export const toneLabels: Readonly<Record<Tone, string>> = {
   held: commonMessages.tonePlanned(),
   busy: commonMessages.toneInTransition(),
   ok: commonMessages.toneOk(),
-  calm: '',
+  neutral: '',
   off: '',
 };
 
@@ -75,6 +75,6 @@ export const toneIcons: Readonly<Record<Tone, string>> = {
   held: 'debug-pause',
   busy: 'sync',
   ok: 'pass',
-  calm: 'circle-filled',
+  neutral: 'circle-filled',
   off: 'circle-large-outline',
 };

@@ -87,7 +87,7 @@ export function stateAfter(event: FleetEvent): StateView {
   if (event.kind === 'reading' && event.from === null)
     return stateView(
       recordedStateMessages.recordingStarted,
-      'calm',
+      'neutral',
       'eye',
       recordedStateMessages.recordingStartedExplanation(),
     );

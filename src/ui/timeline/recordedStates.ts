@@ -38,7 +38,7 @@ export function formatRecordedState({ kind, subject, state, node }: RecordedStat
       return recordedArmingState(state);
     case 'rule':
       return withLabel(
-        stateView(recordedStateMessages.rule, 'calm', 'law', recordedStateMessages.ruleExplanation()),
+        stateView(recordedStateMessages.rule, 'neutral', 'law', recordedStateMessages.ruleExplanation()),
         plainText(state, 420),
       );
     case 'reading':
@@ -84,7 +84,7 @@ function removedState(kind: FleetEventKind | 'unknown'): StateView {
 function requestedState(state: string): StateView {
   return stateView(
     recordedStateMessages.requested.message({ state: plainText(state, 40) }),
-    'calm',
+    'neutral',
     'person',
     recordedStateMessages.requestedExplanation(),
   );
@@ -105,7 +105,7 @@ function recordedNodeState(state: string): StateView {
     case 'online':
       return stateView(
         recordedStateMessages.online,
-        'calm',
+        'neutral',
         'server',
         recordedStateMessages.onlineExplanation(),
       );
@@ -184,7 +184,7 @@ function recordedDeviceState(state: string): StateView {
     case 'connected':
       return stateView(
         recordedStateMessages.deviceConnected,
-        'calm',
+        'neutral',
         'plug',
         recordedStateMessages.deviceConnectedExplanation(),
       );
@@ -213,7 +213,7 @@ function recordedMasterState(state: string, node: string | null): StateView {
     case 'active':
       return stateView(
         recordedStateMessages.master.message(master),
-        'calm',
+        'neutral',
         'star-full',
         recordedStateMessages.masterExplanation(),
       );
@@ -271,7 +271,7 @@ function connectionState(state: string): StateView {
     case 'read':
       return stateView(
         recordedStateMessages.connected,
-        'calm',
+        'neutral',
         'eye',
         recordedStateMessages.connectedExplanation(),
       );

@@ -132,7 +132,7 @@ function freshnessOf({ model, filter, nowMs }: TimelineInput, entries: readonly 
   if (filter.cluster === allClusters)
     return stateView(
       timelinePageMessages.clusterCount.message({ count: entries.length }),
-      'calm',
+      'neutral',
       'server',
       timelinePageMessages.allClustersExplanation(),
     );
@@ -250,7 +250,7 @@ function bannersOf({ model, snapshot }: TimelineInput, entries: readonly Cluster
   const notices = [...snapshot.notices].map(
     ([connectionId, notice]): Banner => ({
       id: `notice:${connectionId}`,
-      tone: 'calm',
+      tone: 'neutral',
       icon: 'info',
       what: `${nameOf(connectionId)}: ${plainText(notice, 200)}`,
       why: null,

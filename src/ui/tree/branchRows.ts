@@ -36,7 +36,7 @@ export function branchRow(
       id,
       label,
       [commonMessages.guestCount({ count })],
-      'calm',
+      'neutral',
       guestGroupIcons[group.kind],
       'collapsed',
       isStale,
@@ -65,7 +65,7 @@ export function branchRow(
     id,
     isPartial ? partialLabel : categories[name].label,
     [...facts, templates === 0 ? null : treeMessages.templateCount({ count: templates })],
-    icon === null ? 'calm' : tone,
+    icon === null ? 'neutral' : tone,
     icon ?? categories[name].icon,
     name === 'nodes' ? 'expanded' : 'collapsed',
     isStale,
@@ -81,7 +81,7 @@ function tallyOfRows(model: FleetModel, clusterId: string, rows: readonly Listed
     const rowId = rowOf(model, row.rowId);
     const { guestId = rowId } = row;
     // Fast path for long lists: most guests add nothing to the state of their HA resource.
-    const isPlain = guestId === rowId || toneRank[index.health(guestId)?.state.tone ?? 'calm'] === 0;
+    const isPlain = guestId === rowId || toneRank[index.health(guestId)?.state.tone ?? 'neutral'] === 0;
     const health = index.health(isPlain ? rowId : primaryRecord(model, rowId));
     if (health !== undefined) tally.add(health);
   }

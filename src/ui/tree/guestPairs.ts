@@ -69,6 +69,6 @@ export function primaryRecord(model: FleetModel, rowId: string): string {
   const additionalState = rowId.startsWith('ha:') ? additionalGuestState(model, rowId) : undefined;
   const isWorse =
     additionalState !== undefined &&
-    toneRank[additionalState.tone] > toneRank[model.state(rowId)?.tone ?? 'calm'];
+    toneRank[additionalState.tone] > toneRank[model.state(rowId)?.tone ?? 'neutral'];
   return (isWorse ? guestInRow(model, rowId) : undefined) ?? rowId;
 }

@@ -67,7 +67,7 @@ const runningCodes: ReadonlySet<string> = new Set([
 
 /** Returns the tone of a row's icon, which is green for a running guest and an online node. */
 function rowTone({ tone, code }: StateView): Tone {
-  return tone === 'calm' && runningCodes.has(code) ? 'ok' : tone;
+  return tone === 'neutral' && runningCodes.has(code) ? 'ok' : tone;
 }
 
 /** Returns the state of a record. A guest that is down with its node has the same state as in the guest table. */
@@ -210,7 +210,7 @@ function ruleRow(model: FleetModel, id: string, location: MemberLocation): Rende
   const rule = model.rule(id);
   const base = memberBase(model, id, id, location);
   if (rule === undefined || base === undefined) return undefined;
-  const isNormal = base.state.tone === 'calm' && base.state.icon === 'law';
+  const isNormal = base.state.tone === 'neutral' && base.state.icon === 'law';
   return {
     isTimed: false,
     row: toRow({
@@ -232,7 +232,7 @@ function groupRow(model: FleetModel, id: string, location: MemberLocation): Rend
   const group = model.group(id);
   const base = memberBase(model, id, id, location);
   if (group === undefined || base === undefined) return undefined;
-  const isNormal = base.state.tone === 'calm' && base.state.icon === 'layers';
+  const isNormal = base.state.tone === 'neutral' && base.state.icon === 'layers';
   return {
     isTimed: false,
     row: toRow({

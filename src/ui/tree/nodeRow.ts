@@ -33,7 +33,7 @@ export function nodeRow(
   const isStale = model.isStale(id);
   const { master } = entry.record;
   const isMaster = master.node === node.name && master.state === 'active' && !isOffline && !isStale;
-  const isNormal = state.tone === 'calm' && state.icon === 'server';
+  const isNormal = state.tone === 'neutral' && state.icon === 'server';
   const guests = index.guestsOn(node.name);
   const count = [...guests].filter((guestId) => index.fields(guestId)?.template !== true).length;
   // The guests of a failed node have no problem of their own.
@@ -57,6 +57,6 @@ export function nodeRow(
     open: { kind: 'command', command: 'proxbox.openNode', argument: id },
   });
   // The badge reveals a problem among the guests while the row is collapsed.
-  const guestBadge = badgeLetter(problems?.worst ?? 'calm', false);
+  const guestBadge = badgeLetter(problems?.worst ?? 'neutral', false);
   return { isTimed: false, row: { ...row, badgeLetter: row.badgeLetter ?? guestBadge } };
 }

@@ -65,7 +65,7 @@ export function matchesFilter(
   }
   const records = recordsInRow(model, id);
   const isProblem = (recordId: string): boolean =>
-    toneRank[model.health(recordId)?.state.tone ?? 'calm'] >= toneRank.warn;
+    toneRank[model.health(recordId)?.state.tone ?? 'neutral'] >= toneRank.warn;
   if (filter.problemsOnly && !records.some(isProblem)) return false;
   if (terms.length === 0) return true;
   const searchText = records.map((recordId) => searchTextOf(model, recordId)).join('\n');

@@ -32,13 +32,13 @@ export function pendingState(node: NodeUpdates, serverNowMs: number): StateView 
         ? messages.needsSysModify()
         : messages.listFailed({ reason: reasonOf(pendingError) });
     return count > 0
-      ? stateView(messages.atLeast.message({ count }), 'calm', 'package', why)
+      ? stateView(messages.atLeast.message({ count }), 'neutral', 'package', why)
       : stateView(messages.notVisible, 'unknown', 'eye-closed', why);
   }
   if (count > 0)
     return stateView(
       messages.available.message({ count }),
-      'calm',
+      'neutral',
       'package',
       messages.availableExplanation(),
     );

@@ -45,7 +45,7 @@ describe('a storage on Ceph', () => {
     const fixture = await open({});
     const tree = createFleetTree(fixture.model, fixture.clock);
     const id = storageTable(fixture.model, fixture.model.clusters(), false).rows[0]?.id ?? '';
-    assert.equal(tree.row(id)?.tone, 'calm');
+    assert.equal(tree.row(id)?.tone, 'neutral');
     onlyConnection(fixture).change({
       clusters: [buildCluster('prod', { ceph: await readCeph({ down: [2] }) })],
     });
@@ -73,7 +73,7 @@ describe('a node with a degraded ZFS pool', () => {
       tabs: ['disks'],
       row: 'warn',
     });
-    assert.deepEqual(await tonesOf(buildFleet()), { header: 'ok', tabs: [], row: 'calm' });
+    assert.deepEqual(await tonesOf(buildFleet()), { header: 'ok', tabs: [], row: 'neutral' });
   });
 });
 

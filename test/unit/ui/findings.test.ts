@@ -161,7 +161,7 @@ describe('findings on the HA status page', () => {
     assert.equal(title, haTableMessages.findings());
     assert.deepEqual(
       rows.map(({ tone }) => tone),
-      ['warn', 'warn', 'calm'],
+      ['warn', 'warn', 'neutral'],
     );
     const [first] = rows.filter(({ id }) => id.includes('outside'));
     assert.ok(first);

@@ -474,7 +474,7 @@ describe('timeline page', () => {
       ]);
       assert.deepEqual(
         strips[0]?.segments.map(({ tone }) => tone),
-        ['calm', 'fail', 'fail', 'fail', 'busy', 'calm'],
+        ['neutral', 'fail', 'fail', 'fail', 'busy', 'neutral'],
       );
     });
 

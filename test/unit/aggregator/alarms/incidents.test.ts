@@ -254,6 +254,6 @@ describe('alarms in a simulated incident', () => {
     };
     assert.deepEqual(await withLevels(70, 80), ['warning', 'warn']);
     assert.deepEqual(await withLevels(70, 75), ['critical', 'fail']);
-    assert.deepEqual(await withLevels(76, 80), [undefined, 'calm']);
+    assert.deepEqual(await withLevels(76, 80), [undefined, 'neutral']);
   });
 });

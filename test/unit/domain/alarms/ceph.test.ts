@@ -144,7 +144,7 @@ describe('Ceph alarms', () => {
     const [warning = ''] = nodeShutdownLines(model, clusterId, 'pve2', 'reboot_node');
     assert.match(warning, messagePattern(cephMessages.waitForCeph, { node: 'pve2' }));
     await alarmsFor(await readCeph(twoPools));
-    assert.deepEqual(shown(), ['calm', cephStateMessages.healthy.code, 'ok']);
+    assert.deepEqual(shown(), ['neutral', cephStateMessages.healthy.code, 'ok']);
     assert.equal(
       nodeShutdownLines(model, clusterId, 'pve2', 'reboot_node').at(-1),
       nodeImpactMessages.cephContinues(),

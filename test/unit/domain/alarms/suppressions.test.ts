@@ -144,7 +144,7 @@ describe('a mark as intentionally off', () => {
 
   it('has no effect on a node that is online', async () => {
     await fixture.change(marked('node', 'pve2'), { nodes: [buildNode('pve2')] });
-    assert.equal(fixture.model.state('node:c0.prod/pve2')?.tone, 'calm');
+    assert.equal(fixture.model.state('node:c0.prod/pve2')?.tone, 'neutral');
   });
 
   it('removes the alarm of an unavailable storage, which mentions no disks if it holds only backups', async () => {

@@ -268,7 +268,7 @@ describe('fleet model', () => {
     assert.deepEqual(shown(), [haResourceStateMessages.notRunning.code, 'warn']);
     assert.ok(fixture.model.index('cluster:demo.prod').problems.has('ha:demo.prod/vm:101'));
     onlyConnection(fixture).change({ guests: [buildGuest(101)] });
-    assert.deepEqual(shown(), [haResourceStateMessages.started.code, 'calm']);
+    assert.deepEqual(shown(), [haResourceStateMessages.started.code, 'neutral']);
   });
 
   it('removes only the records of a removed connection', async () => {

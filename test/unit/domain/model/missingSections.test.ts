@@ -92,7 +92,7 @@ describe('sections that are missing or incomplete', () => {
       [rule?.cells.state?.text, rule?.tone],
       [stateMessages.lastKnown({ state: placementStateMessages.active() }), 'unknown'],
     );
-    assert.equal(page.tables.nodes.rows[0]?.tone, 'calm');
+    assert.equal(page.tables.nodes.rows[0]?.tone, 'neutral');
     assert.equal(model.state('guest:server.prod/101')?.tone, 'unknown');
   });
 
@@ -176,7 +176,7 @@ describe('a record whose latest version could not be parsed', () => {
       );
     assert.ok(next(position.seq + 1, ['node:prod/pve2']));
     assert.equal(model.state('node:server.prod/pve2')?.tone, 'unknown');
-    assert.equal(model.state('node:server.prod/pve1')?.tone, 'calm');
+    assert.equal(model.state('node:server.prod/pve1')?.tone, 'neutral');
     assert.ok(next(position.seq + 2, ['cluster:prod']));
     assert.equal(model.context('cluster:server.prod', builtAtMs)?.lastKnown, 'stale');
     assert.notEqual(model.context('cluster:server.prod', builtAtMs)?.quorum.tone, 'ok');

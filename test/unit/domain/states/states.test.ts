@@ -90,7 +90,7 @@ describe('quorum state', () => {
       'no margin by design',
       { votes: 2, expectedVotes: 2, neededVotes: 2, margin: 0 },
       quorate(2, 2, messages.noMargin()),
-      'calm',
+      'neutral',
       'info',
     ],
     [
@@ -104,7 +104,7 @@ describe('quorum state', () => {
       'votes not reported',
       { votes: null, expectedVotes: null, neededVotes: null, margin: null },
       messages.withMargin({ state: messages.quorate(), margin: messages.marginUnknown() }),
-      'calm',
+      'neutral',
       'info',
     ],
     [
@@ -166,7 +166,7 @@ describe('quorum state', () => {
         device('notConnected', 0),
       ].map(codeAndTone),
       [
-        [messages.deviceConnected.code, 'calm'],
+        [messages.deviceConnected.code, 'neutral'],
         [messages.noDevice.code, 'off'],
         [messages.deviceUnknown.code, 'unknown'],
         [messages.deviceDisconnected.code, 'warn'],
@@ -302,7 +302,7 @@ describe('missing or unrecognized data', () => {
 
   it('is shown as last known if it is stale', () => {
     const { started } = haResourceStateMessages;
-    const shown = lastKnownState(stateView(started, 'calm', 'play-circle', ''));
+    const shown = lastKnownState(stateView(started, 'neutral', 'play-circle', ''));
     assert.deepEqual(
       [shown.label, shown.params.stateCode, shown.tone, shown.icon],
       [stateMessages.lastKnown({ state: started() }), started.code, 'unknown', 'history'],
@@ -316,16 +316,16 @@ describe('freshness', () => {
     buildCluster('prod', { freshness: { lastSuccessMs: builtAtMs - ageMs, ...overrides } });
 
   const rows: [string, number, ConnectionState, string, string, string][] = [
-    ['15s on a stream', 15_000, live, messages.liveWithAge({ age: '15s' }), 'calm', 'circle-filled'],
-    ['16s on a stream', 16_000, live, messages.late({ age: '16s' }), 'calm', 'clock'],
-    ['60s on a stream', 60_000, live, messages.late({ age: '1m' }), 'calm', 'clock'],
+    ['15s on a stream', 15_000, live, messages.liveWithAge({ age: '15s' }), 'neutral', 'circle-filled'],
+    ['16s on a stream', 16_000, live, messages.late({ age: '16s' }), 'neutral', 'clock'],
+    ['60s on a stream', 60_000, live, messages.late({ age: '1m' }), 'neutral', 'clock'],
     ['61s on a stream', 61_000, live, messages.staleWithAge({ age: '1m' }), 'unknown', 'history'],
     [
       'two slow polls',
       60_000,
       { kind: 'live', via: 'polling', intervalMs: 30_000 },
       messages.polling({ interval: '30s' }),
-      'calm',
+      'neutral',
       'watch',
     ],
     [
@@ -333,7 +333,7 @@ describe('freshness', () => {
       120_000,
       { kind: 'live', via: 'polling', intervalMs: 30_000 },
       messages.late({ age: '2m' }),
-      'calm',
+      'neutral',
       'clock',
     ],
     [
@@ -582,7 +582,7 @@ describe('HA resource state', () => {
   });
 
   const rows: [string, { readonly code: string }, string][] = [
-    ['started', messages.started, 'calm'],
+    ['started', messages.started, 'neutral'],
     ['request_start', messages.starting, 'busy'],
     ['starting', messages.starting, 'busy'],
     ['queued', messages.queued, 'busy'],
@@ -657,7 +657,7 @@ describe('guest state', () => {
         codeAndTone(stateOf(status)),
       ),
       [
-        [messages.running.code, 'calm'],
+        [messages.running.code, 'neutral'],
         [messages.stopped.code, 'off'],
         [messages.paused.code, 'warn'],
         [messages.suspended.code, 'held'],

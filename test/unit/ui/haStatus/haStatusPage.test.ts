@@ -240,7 +240,7 @@ describe('the HA tab', () => {
       }),
     );
     const tones = model.header.cards.map(({ state }) => state.tone);
-    assert.deepEqual(tones, ['fail', 'unknown', 'unknown', 'unknown', 'calm']);
+    assert.deepEqual(tones, ['fail', 'unknown', 'unknown', 'unknown', 'neutral']);
   });
 
   it('shows the guests that a node failure would leave down', () => {
@@ -459,7 +459,7 @@ describe('banners of the HA tab', () => {
     });
     assert.deepEqual(
       model.header.banners.map(({ tone }) => tone),
-      ['fail', 'warn', 'calm'],
+      ['fail', 'warn', 'neutral'],
     );
     assert.equal(banner(model, '/demo').what, bannerMessages.demo());
     assert.equal(

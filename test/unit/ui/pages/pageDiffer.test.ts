@@ -71,7 +71,7 @@ describe('page updates', () => {
   it('send a live table once, then patches, and in full again when its subject changes', () => {
     const row = (id: string, text: string): TableRow => ({
       id,
-      tone: 'calm',
+      tone: 'neutral',
       problem: false,
       groups: {},
       cells: { name: { text } },

@@ -189,7 +189,7 @@ describe('clusters tree', () => {
       `vm:102 guest-102 | ${facts(started, 'pve2')}`,
     ]);
     for (const { id, tone, icon, badgeLetter } of rows) {
-      assert.deepEqual([tone, badgeLetter], [/^(cat|rule):/.test(id) ? 'calm' : 'ok', null], id);
+      assert.deepEqual([tone, badgeLetter], [/^(cat|rule):/.test(id) ? 'neutral' : 'ok', null], id);
       assert.notEqual(icon, null, id);
     }
     assert.equal(tree.description, '');
