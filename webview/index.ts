@@ -86,12 +86,16 @@ function announce(region: string, text: string): void {
 }
 
 function showHead(head: PageHead): void {
-  const { record, unfit } = head;
+  const { record, menuTags } = head;
   document.title = head.tab;
   const isGuest = record?.startsWith('guest:') === true;
   if (record === undefined) delete document.body.dataset.vscodeContext;
   else
-    document.body.dataset.vscodeContext = rowContext(record, { hasGuest: isGuest, hasNode: isGuest, unfit });
+    document.body.dataset.vscodeContext = rowContext(record, {
+      hasGuest: isGuest,
+      hasNode: isGuest,
+      menuTags,
+    });
   draw('head', renderHead(head));
   // Screen readers announce critical banners immediately, and everything else politely.
   const critical = head.banners.filter(({ tone }) => tone === 'fail');

@@ -43,10 +43,10 @@ function renderHeader(column: ListColumn): TemplateResult {
 }
 
 function renderRow(
-  { tone, cells, record, unfit, expander }: ListRow,
+  { tone, cells, record, menuTags, expander }: ListRow,
   columns: readonly ListColumn[],
 ): TemplateResult {
-  const context = record === undefined ? nothing : rowContext(record, { unfit, hideDefaultItems: true });
+  const context = record === undefined ? nothing : rowContext(record, { menuTags, hideDefaultItems: true });
   return html`<tr class=${tone === undefined ? '' : `edge-${tone}`} data-vscode-context=${context}>${cells.map(
     (cell, index) => {
       const column = columns[index];

@@ -7,7 +7,7 @@ export interface RowContextOptions {
   /** The record's node is known. */
   readonly hasNode?: boolean;
   /** Space-separated tags of the menu items that are hidden (not applicable) or disabled. */
-  readonly unfit?: string | undefined;
+  readonly menuTags?: string | undefined;
   /** Hides VS Code's Cut, Copy and Paste, which do not apply to a row. */
   readonly hideDefaultItems?: boolean;
 }
@@ -25,7 +25,7 @@ export function rowContext(rowId: string, options: RowContextOptions): string {
     connectionId: /:(.*?)\./s.exec(rowId)?.[1] ?? '',
     hasGuest: options.hasGuest === true,
     hasNode: options.hasNode === true,
-    unfit: options.unfit ?? '',
+    menuTags: options.menuTags ?? '',
     preventDefaultContextMenuItems: options.hideDefaultItems === true,
   });
 }

@@ -155,8 +155,8 @@ export interface ListRow {
   readonly id?: string;
   /** The record that its context menu applies to. */
   readonly record?: string;
-  /** Operations to hide from that menu. See {@link TableRow.unfit}. */
-  readonly unfit?: string;
+  /** Operations to hide from that menu. See {@link TableRow.menuTags}. */
+  readonly menuTags?: string;
   /** Makes the row expandable. `details` is `null` while it is collapsed, and `subject` names it for screen readers. */
   readonly expander?: {
     readonly subject: string;
@@ -208,7 +208,7 @@ export interface GridRow {
   /** Names the row for screen readers. */
   readonly label: string;
   /** Operations to hide from the context menu. */
-  readonly unfit: string;
+  readonly menuTags: string;
   readonly tone: Tone;
   readonly isSelected: boolean;
   /** In column order. The first cell is the row header. */
@@ -381,8 +381,8 @@ export interface SectionBlock {
   readonly isTitleHidden?: boolean;
   /** The record that its context menu applies to. */
   readonly record?: string;
-  /** Operations to hide from that menu. See {@link TableRow.unfit}. */
-  readonly unfit?: string;
+  /** Operations to hide from that menu. See {@link TableRow.menuTags}. */
+  readonly menuTags?: string;
   /** Draws a border in this tone. */
   readonly tone?: Tone;
   /** Whether it starts collapsed. If omitted, the section cannot be collapsed. */
@@ -434,8 +434,8 @@ export interface PageHead {
   readonly tabs?: { readonly name: string; readonly options: readonly (Choice & { readonly tone?: Tone })[] };
   /** The record that the page's context menu applies to. */
   readonly record?: string;
-  /** Operations to hide from that menu. See {@link TableRow.unfit}. */
-  readonly unfit?: string;
+  /** Operations to hide from that menu. See {@link TableRow.menuTags}. */
+  readonly menuTags?: string;
   /** A one-sentence summary, which screen readers announce when it changes. */
   readonly summary: string;
 }

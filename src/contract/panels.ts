@@ -155,7 +155,7 @@ export interface TableRow {
   /** The record that the row's menu applies to, if it differs from `id`. `null` if there is none. */
   readonly about?: string | null;
   /** Operations that do not apply in the record's current state and are hidden from its menu: "start resume". */
-  readonly unfit?: string;
+  readonly menuTags?: string;
   /** The ID of the parent row that summarizes this one. */
   readonly partOf?: string;
   /** The row's most severe tone, used for sorting and for the border color. */

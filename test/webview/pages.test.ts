@@ -250,7 +250,7 @@ describe('the HA tab', () => {
       connectionId: 'c0',
       hasGuest: true,
       hasNode: true,
-      unfit: 'add_to_ha unlock recover',
+      menuTags: 'add_to_ha unlock recover',
       preventDefaultContextMenuItems: true,
     });
     for (const [selector, section, rowId] of [

@@ -85,6 +85,11 @@ function classOf(column: GridColumn | undefined): string {
   return column?.isPinned === true ? 'pinned' : (column?.align ?? '');
 }
 
-function contextOf({ id, unfit }: GridRow): string {
-  return rowContext(id, { hasGuest: id.startsWith('guest:'), hasNode: true, unfit, hideDefaultItems: true });
+function contextOf({ id, menuTags }: GridRow): string {
+  return rowContext(id, {
+    hasGuest: id.startsWith('guest:'),
+    hasNode: true,
+    menuTags,
+    hideDefaultItems: true,
+  });
 }

@@ -72,7 +72,7 @@ export function tableRow(
       : rowContext(about, {
           hasGuest: /^(ha|guest):/.test(about) && (row.about !== undefined || row.open?.kind === 'open'),
           hasNode: isOnNode(row),
-          unfit: row.unfit,
+          menuTags: row.menuTags,
           hideDefaultItems: true,
         });
   return html`<tr class=${classes} data-id=${row.id} data-vscode-context=${context} aria-rowindex=${position.index + 2} tabindex=${position.tabIndex}

@@ -18,7 +18,7 @@ export interface Rows {
 export function rows(kinds: string, tags = '', unless?: string): Required<Rows> {
   return {
     tree: `viewItem =~ /^(${kinds})\\b${tags}/`,
-    page: `webviewSection =~ /^(${kinds})$/${unless === undefined ? '' : ` && !(unfit =~ /\\b${unless}\\b/)`}`,
+    page: `webviewSection =~ /^(${kinds})$/${unless === undefined ? '' : ` && !(menuTags =~ /\\b${unless}\\b/)`}`,
   };
 }
 
@@ -30,7 +30,7 @@ export function guests(tags = '', unless?: string): Required<Rows> {
 
 /** Selects the rows whose operations are disabled for a reason; see `disabledTags`. */
 export function disabledBy(reason: string): Required<Rows> {
-  return { tree: `viewItem =~ /!why_${reason}\\b/`, page: `unfit =~ /\\bwhy_${reason}\\b/` };
+  return { tree: `viewItem =~ /!why_${reason}\\b/`, page: `menuTags =~ /\\bwhy_${reason}\\b/` };
 }
 
 /** Limits a selection to the rows of clusters that are not simulated. */

@@ -94,7 +94,7 @@ function problemRow(model: FleetModel, entry: ClusterEntry, problem: BackupProbl
   return {
     id: `backup:${vmid} ${key}`,
     about: guest === undefined ? null : guestId,
-    ...(guest === undefined ? {} : { unfit: menuTags(model, guestId) }),
+    ...(guest === undefined ? {} : { menuTags: menuTags(model, guestId) }),
     tone: 'warn',
     groups: { problem: label },
     cells: {

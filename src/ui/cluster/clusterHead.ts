@@ -89,7 +89,7 @@ export function clusterHead(
     tiles: clusterTiles(model, view),
     tabs: tabs(tab, tabLabels, tabTones(alarms)),
     record: id,
-    unfit: menuTags(model, id),
+    menuTags: menuTags(model, id),
     summary: alarmAnnouncement(model, [entry]),
   };
 }

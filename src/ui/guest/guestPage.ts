@@ -112,7 +112,7 @@ class GuestPage extends BasePage implements PageController {
         this.#tab === 'timeline'
           ? (this.#timeline?.blocks(nowMs) ?? [])
           : tabBlocks(this.#tab, view, actions),
-      unfit: menuTags(this.#services.model, this.about),
+      menuTags: menuTags(this.#services.model, this.about),
     };
   }
 

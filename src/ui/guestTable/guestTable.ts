@@ -192,7 +192,7 @@ export class GuestTable implements Disposable {
         return {
           id: row.id,
           label: guestTitle(row),
-          unfit: menuTags(model, row.id),
+          menuTags: menuTags(model, row.id),
           tone: isProblemTone(tone) ? tone : 'neutral',
           isSelected: rows.selected.has(row),
           cells: columns.map(({ cell }) => cell(row, nowMs)),

@@ -28,7 +28,7 @@ function checkOf(model: FleetModel, id: string): (operation: GuestRowOperation) 
   const check = availabilityOf(model, id);
   return (operation) => {
     const reason = guest === undefined ? null : inapplicableReason(operation, guest);
-    return reason === null ? check(operation) : rejection('unfit', reason);
+    return reason === null ? check(operation) : rejection('notApplicable', reason);
   };
 }
 

@@ -106,7 +106,7 @@ export function tableRow(
     },
     cells,
     ...openAction(model, table, id, entry),
-    unfit: menuTags(model, id),
+    menuTags: menuTags(model, id),
     haystack: Object.values(cells)
       .map(({ text }) => text)
       .join('\n')

@@ -118,7 +118,7 @@ class NodePage extends BasePage implements PageController {
         tabTones(alarmsOfRecord(model, entry, id), nodeTabKinds),
       ),
       record: id,
-      unfit: menuTags(model, id),
+      menuTags: menuTags(model, id),
       summary: messages.summary({ node: name, state: state.label }),
       blocks: this.#blocks(context, nowMs),
     };

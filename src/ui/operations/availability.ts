@@ -56,7 +56,7 @@ export function availabilityOf(model: FleetModel, id: string): AvailabilityCheck
       return accessRejection ?? checkGuestPreconditions(command, guest, location);
     if (isHaOperation(command)) return haRejection ?? checkGuestPreconditions(command, guest, location);
     return command === 'recover' && resource?.state !== 'error'
-      ? rejection('unfit', availabilityMessages.notInErrorState())
+      ? rejection('notApplicable', availabilityMessages.notInErrorState())
       : haRejection;
   };
 }
@@ -88,9 +88,9 @@ function checkNodeOperation(
   if (accessRejection !== null) return accessRejection;
   const isOffline = isNodeOffline(node);
   if (command === 'wake_node' && isOffline === false)
-    return rejection('unfit', availabilityMessages.nodeOnline());
+    return rejection('notApplicable', availabilityMessages.nodeOnline());
   if (command !== 'wake_node' && isOffline === true)
-    return rejection('unfit', availabilityMessages.nodeOffline());
+    return rejection('notApplicable', availabilityMessages.nodeOffline());
   if (isForGuests && quorum.state === 'notQuorate') return noQuorum;
   return command === 'recover' ? null : checkPrivileges(command === 'drain' ? 'migrate' : command, cluster);
 }

@@ -36,7 +36,7 @@ function disabledCommands(
   return Object.entries(commandsByRecordKind[id.slice(0, id.indexOf(':'))] ?? {}).map(([group, commands]) => {
     const applicable = commands
       .map((command) => ({ command, rejection: check(command) }))
-      .filter(({ rejection }) => rejection?.reason !== 'unfit');
+      .filter(({ rejection }) => rejection?.reason !== 'notApplicable');
     const disabled = applicable.flatMap(({ command, rejection }) =>
       rejection === null ? [] : [{ command, rejection }],
     );

@@ -16,7 +16,7 @@ import { availabilityMessages } from './availabilityMessages.ts';
 
 /** Client-side checks of whether an operation can run: permissions, privileges, quorum and the guest's state. */
 
-/** Why an operation is disabled. `unfit` means "not applicable" to the target, so waiting will not help. */
+/** Why an operation is disabled. With `notApplicable`, waiting will not help. */
 export type DisabledReason =
   | 'notPermitted'
   | 'writesOff'
@@ -25,7 +25,7 @@ export type DisabledReason =
   | 'inError'
   | 'haDisarmed'
   | 'locked'
-  | 'unfit';
+  | 'notApplicable';
 
 /** The reason why an operation cannot run, and the action that resolves it, if any. */
 export interface OperationRejection {
@@ -154,7 +154,7 @@ export function checkGuestPreconditions(
 ): OperationRejection | null {
   const { quorum, fencing, isNodeOffline } = location;
   const inapplicable = inapplicableReason(operation, guest);
-  if (inapplicable !== null) return rejection('unfit', inapplicable);
+  if (inapplicable !== null) return rejection('notApplicable', inapplicable);
   const { lock, haManaged, haState } = guest;
   const isDisarmed = fencing?.state === 'disarmed' || fencing?.state === 'disarming';
   const blocker = operationBlocker(operation, {

@@ -54,16 +54,16 @@ export function clusterRow(
     ceph: cephVerdict(model, figures),
   };
   let cells: ClusterRow['cells'] | undefined;
-  let unfit: string | undefined;
+  let tags: string | undefined;
   return {
     ...figures,
     id,
     tone: healthTone(figures),
     backupTone: verdicts.backups.tone,
     isFullyChecked: Object.values(verdicts).every(({ tone }) => tone !== 'unknown'),
-    get unfit() {
-      unfit ??= menuTags(model, id);
-      return unfit;
+    get menuTags() {
+      tags ??= menuTags(model, id);
+      return tags;
     },
     get cells() {
       cells ??= clusterCells(model, figures, verdicts, cpuHistory);

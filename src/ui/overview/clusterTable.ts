@@ -35,7 +35,7 @@ export interface ClusterTableRow {
   readonly name: string;
   readonly tone: Tone;
   /** Operations to hide from the row's context menu. */
-  readonly unfit: string;
+  readonly menuTags: string;
   readonly cells: Readonly<Record<ColumnId, SortableCell>>;
 }
 
@@ -80,8 +80,8 @@ export function clusterTable(
       ...(isProblemTone(row.tone) ? { tone: row.tone } : {}),
       record: row.id,
       // The first screen of a large fleet leaves out most rows, whose cells are not built until they are sent.
-      get unfit() {
-        return row.unfit;
+      get menuTags() {
+        return row.menuTags;
       },
       get cells() {
         return columnIds.map((columnId) => row.cells[columnId].line);

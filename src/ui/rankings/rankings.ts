@@ -91,7 +91,7 @@ export class Rankings {
     return {
       id,
       record: id,
-      unfit: menuTags(model, id),
+      menuTags: menuTags(model, id),
       cells: [
         [linkTo(id, label())],
         [{ quiet: location }],

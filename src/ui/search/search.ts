@@ -89,7 +89,7 @@ export function* searchInSteps(
         if (candidate === undefined || !matchesTerms(candidate, terms)) continue;
         const rejection = rejectionFor(id);
         // An object that the user has typed the name of stays listed, so that the reason is shown.
-        if (rejection?.reason !== 'unfit' || words.length > 0)
+        if (rejection?.reason !== 'notApplicable' || words.length > 0)
           found.push({
             id,
             entry,

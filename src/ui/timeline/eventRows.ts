@@ -156,7 +156,7 @@ export function summaryRow(
   return {
     id,
     about: recordId,
-    unfit: menuTags,
+    menuTags,
     ...(partOf === null ? {} : { partOf }),
     tone: state.tone,
     groups: { day: formatDay(event.atMs), kind, subject, cluster: clusterName },

@@ -46,7 +46,7 @@ function treeContext(row: TreeRow | undefined): WhenContext {
 }
 
 function pageContext(model: FleetModel, id: string): WhenContext {
-  const row = JSON.parse(rowContext(id, { hasGuest: true, hasNode: true, unfit: menuTags(model, id) }));
+  const row = JSON.parse(rowContext(id, { hasGuest: true, hasNode: true, menuTags: menuTags(model, id) }));
   return { ...always, ...row, webviewId: 'proxbox.guests' };
 }
 
@@ -132,14 +132,14 @@ describe('a row menu omits operations that do not apply', () => {
   });
 
   it('on pages too', () => {
-    const unfit = (over: object, resource?: object) =>
+    const tagsOf = (over: object, resource?: object) =>
       hiddenOnGuestPage(
         buildGuest(150, over),
         resource === undefined ? undefined : buildResource(150, resource),
       );
-    assert.match(unfit({ haManaged: 'notManaged' }), /remove_from_ha.* unlock recover$/);
-    assert.doesNotMatch(unfit({ haManaged: 'notManaged' }), /add_to_ha/);
-    assert.match(unfit({ lock: 'backup', haManaged: 'managed' }, { state: 'error' }), /add_to_ha$/);
+    assert.match(tagsOf({ haManaged: 'notManaged' }), /remove_from_ha.* unlock recover$/);
+    assert.doesNotMatch(tagsOf({ haManaged: 'notManaged' }), /add_to_ha/);
+    assert.match(tagsOf({ lock: 'backup', haManaged: 'managed' }, { state: 'error' }), /add_to_ha$/);
   });
 });
 

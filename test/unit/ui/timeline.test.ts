@@ -488,7 +488,7 @@ describe('timeline page', () => {
 
   it('tags each row with the hidden and disabled items of its context menu', async () => {
     const fixture = fixtureWith([guestEvent(5, 'running', 'stopped')]);
-    const menu = async () => (await pageOf(fixture)).table.rows[0]?.unfit?.split(' ') ?? [];
+    const menu = async () => (await pageOf(fixture)).table.rows[0]?.menuTags?.split(' ') ?? [];
     assert.deepEqual(await menu(), ['start', 'resume', 'add_to_ha', 'unlock', 'recover']);
     onlyConnection(fixture).change({
       guests: [buildGuest(101, { status: 'stopped', haManaged: 'notManaged', lock: 'backup' })],

@@ -179,7 +179,8 @@ describe('search', () => {
 
   it('omits objects that the operation does not apply to, unless they are searched by name', () => {
     const found = (query: string) =>
-      searchFleet(model, query, builtAtMs, new Map(), () => rejection('unfit', 'It is running.')).hits;
+      searchFleet(model, query, builtAtMs, new Map(), () => rejection('notApplicable', 'It is running.'))
+        .hits;
     assert.deepEqual(found('is:guest'), []);
     assert.deepEqual(
       found('is:guest 1010').map(({ isDisabled }) => isDisabled),
