@@ -9,20 +9,23 @@ import { webviewMessages } from './webviewMessages.ts';
  */
 export function renderButtons(buttons: readonly ActionButton[]): TemplateResult[] {
   return buttons.map((button, index) =>
-    renderButton(button, button.isReasonShown === true || button.off === buttons[index + 1]?.off),
+    renderButton(
+      button,
+      button.isReasonShown === true || button.disabledReason === buttons[index + 1]?.disabledReason,
+    ),
   );
 }
 
 /** Renders a button, followed by the reason if it is disabled. */
 function renderButton(
-  { label, off = null, isPrimary, isDanger, isExpanded, action }: ActionButton,
+  { label, disabledReason = null, isPrimary, isDanger, isExpanded, action }: ActionButton,
   isReasonShownElsewhere: boolean,
 ): TemplateResult {
-  return html`<span class="action" title=${off ?? nothing}><vscode-button class=${isDanger === true ? 'danger' : nothing} appearance=${isPrimary === true || isDanger === true ? 'primary' : 'secondary'} ?disabled=${off !== null}
-    aria-expanded=${isExpanded ?? nothing} aria-label=${off === null ? label : webviewMessages.disabledButton({ label, reason: off })} @click=${({
+  return html`<span class="action" title=${disabledReason ?? nothing}><vscode-button class=${isDanger === true ? 'danger' : nothing} appearance=${isPrimary === true || isDanger === true ? 'primary' : 'secondary'} ?disabled=${disabledReason !== null}
+    aria-expanded=${isExpanded ?? nothing} aria-label=${disabledReason === null ? label : webviewMessages.disabledButton({ label, reason: disabledReason })} @click=${({
       detail: clicks,
     }: MouseEvent) => {
       // Ignore the second click of a double click. It could hit another button that has moved into this position.
-      if (off === null && clicks < 2) sendAction(action);
-    }}>${label}</vscode-button>${off === null || isReasonShownElsewhere ? nothing : html`<span class="reason">${off}</span>`}</span>`;
+      if (disabledReason === null && clicks < 2) sendAction(action);
+    }}>${label}</vscode-button>${disabledReason === null || isReasonShownElsewhere ? nothing : html`<span class="reason">${disabledReason}</span>`}</span>`;
 }

@@ -16,16 +16,22 @@ export function renderMenu({ label, isPrimary, groups }: ActionMenu): TemplateRe
   </span>`;
 }
 
-function renderEntry({ label, off = null, isDanger, isChecked, action }: ActionButton): TemplateResult {
+function renderEntry({
+  label,
+  disabledReason = null,
+  isDanger,
+  isChecked,
+  action,
+}: ActionButton): TemplateResult {
   const run = (event: Event): void => {
-    if (off !== null) return;
+    if (disabledReason !== null) return;
     if (isChecked === undefined) setOpen(event, false);
     sendAction(action);
   };
   return html`<button type="button" role=${isChecked === undefined ? 'menuitem' : 'menuitemcheckbox'} aria-checked=${isChecked ?? nothing}
     tabindex="-1" class=${isDanger === true ? 'danger' : ''}
-    aria-disabled=${off !== null} title=${off ?? nothing}
-    aria-label=${off === null ? nothing : webviewMessages.disabledButton({ label, reason: off })} @click=${run}>${
+    aria-disabled=${disabledReason !== null} title=${disabledReason ?? nothing}
+    aria-label=${disabledReason === null ? nothing : webviewMessages.disabledButton({ label, reason: disabledReason })} @click=${run}>${
       isChecked === undefined ? nothing : html`<span class="codicon codicon-check" aria-hidden="true"></span>`
     }${label}</button>`;
 }

@@ -78,7 +78,7 @@ export interface ActionButton {
   readonly label: string;
   readonly action: PageAction;
   /** If set, the button is disabled for this reason. */
-  readonly off?: string | null;
+  readonly disabledReason?: string | null;
   /** Whether the page shows the reason elsewhere, so that the button exposes it only on hover and to screen readers. */
   readonly isReasonShown?: boolean;
   /** Whether this is the primary action. */

@@ -69,7 +69,7 @@ describe('rolling updates in a real extension host', function () {
     return {
       input,
       async start(): Promise<void> {
-        await waitFor('a preview without blockers', () => content().buttons[0]?.off === null);
+        await waitFor('a preview without blockers', () => content().buttons[0]?.disabledReason === null);
         const press = (...args: readonly unknown[]) => startButtons.find((button) => args.includes(button));
         await withStubbedPrompt('showWarningMessage', press, () => input('start'));
       },

@@ -11,8 +11,12 @@ describe('buttons and links on a page', () => {
   });
   after(() => shown.close());
 
-  const button = (label: string, off: string | null = null, isOffSaid = false): ActionButton => ({
-    ...{ label, off, isReasonShown: isOffSaid },
+  const button = (
+    label: string,
+    disabledReason: string | null = null,
+    isReasonShown = false,
+  ): ActionButton => ({
+    ...{ label, disabledReason, isReasonShown },
     action: { kind: 'input', name: label, value: '' },
   });
   const page = (buttons: readonly ActionButton[]): PageContent => ({

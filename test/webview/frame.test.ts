@@ -46,7 +46,7 @@ const content = (filter = ''): PageContent => ({
     {
       label: 'More',
       groups: [
-        [{ label: 'Clone', off: 'Locked', action: input('clone') }],
+        [{ label: 'Clone', disabledReason: 'Locked', action: input('clone') }],
         [{ label: 'Stop', action: input('stop') }],
       ],
     },

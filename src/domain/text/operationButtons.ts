@@ -7,18 +7,18 @@ const immediateOperations: readonly OperationName[] = ['start', 'resume', 'wake_
 
 /**
  * Creates a button that runs an operation on records. Its label ends in an ellipsis if the operation asks for
- * options or confirmation. `off` is the reason why the button is disabled, or `null` if it is enabled.
+ * options or confirmation.
  */
 export function operationButton(
   verb: OperationName,
   ids: readonly string[],
-  off: string | null = null,
+  disabledReason: string | null = null,
 ): ActionButton {
   const { title } = operationLabels[verb];
   return {
     label: immediateOperations.includes(verb) ? title : `${title}…`,
     action: { kind: 'operate', verb, ids: [...ids] },
-    off,
+    disabledReason,
   };
 }
 
@@ -28,6 +28,10 @@ export function drainButton(id: string): ActionButton {
 }
 
 /** Creates the button that recovers guests from the HA error state. */
-export function recoverButton(ids: readonly string[], off: string | null = null): ActionButton {
-  return { label: operationLabelMessages.recover(), action: { kind: 'recover', ids: [...ids] }, off };
+export function recoverButton(ids: readonly string[], disabledReason: string | null = null): ActionButton {
+  return {
+    label: operationLabelMessages.recover(),
+    action: { kind: 'recover', ids: [...ids] },
+    disabledReason,
+  };
 }

@@ -163,11 +163,11 @@ function withAvailability(model: FleetModel, button: ActionButton): ActionButton
   const { action } = button;
   switch (action.kind) {
     case 'operate':
-      return { ...button, off: checkAvailability(model, action.verb, action.ids)?.text ?? null };
+      return { ...button, disabledReason: checkAvailability(model, action.verb, action.ids)?.text ?? null };
     case 'recover':
-      return { ...button, off: checkAvailability(model, 'recover', action.ids)?.text ?? null };
+      return { ...button, disabledReason: checkAvailability(model, 'recover', action.ids)?.text ?? null };
     case 'drain':
-      return { ...button, off: checkAvailability(model, 'drain', [action.id])?.text ?? null };
+      return { ...button, disabledReason: checkAvailability(model, 'drain', [action.id])?.text ?? null };
     default:
       return button;
   }

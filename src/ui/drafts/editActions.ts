@@ -22,12 +22,12 @@ export const guestEdits = {
 export function editButton(
   setting: EditedSetting,
   ids: readonly string[],
-  off: string | null = null,
+  disabledReason: string | null = null,
 ): ActionButton {
   return {
     label: messages.opensPrompt({ title: guestEdits[setting].title }),
     action: { kind: 'editGuest', setting, ids: [...ids] },
-    off,
+    disabledReason,
     isReasonShown: true,
   };
 }

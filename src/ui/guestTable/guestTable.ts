@@ -145,7 +145,7 @@ export class GuestTable implements Disposable {
         {
           label: messages.exportButton(),
           action: input('export'),
-          off: rows.all.length === 0 ? messages.nothingToExport() : null,
+          disabledReason: rows.all.length === 0 ? messages.nothingToExport() : null,
           isReasonShown: true,
         },
       ],

@@ -45,8 +45,8 @@ export function selectionActions(
   const toButton = (operation: GuestRowOperation): ActionButton => {
     // A rejection with a remedy does not disable the button, because the command offers the remedy.
     const ids = guests.filter(({ check }) => check(operation)?.remedy !== null).map(({ id }) => id);
-    const off = ids.length > 0 ? null : (guests[0]?.check(operation)?.text ?? noSelection);
-    const button = { ...operationButton(operation, ids, off), isReasonShown: true };
+    const disabledReason = ids.length > 0 ? null : (guests[0]?.check(operation)?.text ?? noSelection);
+    const button = { ...operationButton(operation, ids, disabledReason), isReasonShown: true };
     if (ids.length === 0 || ids.length === guests.length) return button;
     const { title } = operationLabels[operation];
     const partial = messages.partialOperation({ operation: title, count: ids.length, total: guests.length });

@@ -35,7 +35,7 @@ export function nodeActions(
     messages.shell(),
     isOffline ? messages.nodeOffline() : shellRejection?.text,
   );
-  const drain = { ...drainButton(id), off: check('drain')?.text ?? null };
+  const drain = { ...drainButton(id), disabledReason: check('drain')?.text ?? null };
   const isCluster = entry.record.mode !== 'standalone';
   const hidden = hiddenNodeOperations(node);
   const power = (['reboot_node', 'shut_down_node', 'wake_node'] as const)
@@ -46,7 +46,7 @@ export function nodeActions(
     isMaintenanceRequested(node)
       ? pageButton('leaveMaintenance', messages.leaveMaintenance())
       : pageButton('enterMaintenance', messages.enterMaintenance()),
-    pageButton('returnGuests', messages.returnGuests(), drain.off),
+    pageButton('returnGuests', messages.returnGuests(), drain.disabledReason),
   ];
   const other: ActionButton[][] = [
     [

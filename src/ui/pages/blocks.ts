@@ -140,5 +140,5 @@ export function linkTo(id: string, label: string): Span {
 
 /** Creates a button that the page handles itself. It is disabled if a reason is given. */
 export function pageButton(name: string, label: string, disabledReason: string | null = null): ActionButton {
-  return { label, off: disabledReason, action: { kind: 'input', name, value: '' } };
+  return { label, disabledReason, action: { kind: 'input', name, value: '' } };
 }

@@ -92,8 +92,8 @@ class PredictionPage extends BasePage implements PageController {
   }
 
   #drainButton(nodeId: string, isRecommended: boolean): ActionButton {
-    const off = checkAvailability(this.#services.model, 'drain', [nodeId])?.text ?? null;
-    return { ...drainButton(nodeId), off, isPrimary: isRecommended };
+    const disabledReason = checkAvailability(this.#services.model, 'drain', [nodeId])?.text ?? null;
+    return { ...drainButton(nodeId), disabledReason, isPrimary: isRecommended };
   }
 
   handle({ name, value }: PageInput): void | Promise<void> {

@@ -57,7 +57,7 @@ function stepButton(
 ): ActionButton {
   return {
     label,
-    off: scope.controlRejection,
+    disabledReason: scope.controlRejection,
     isReasonShown: true,
     action: { kind: 'input', name, value: stepKey(step) },
   };

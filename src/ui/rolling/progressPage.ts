@@ -191,11 +191,11 @@ function controlButtons(
   rejection: string | null,
 ): ActionButton[] {
   if (endedAt !== null) return [pageButton('updates', messages.showUpdates())];
-  const off = state === 'cancelling' ? messages.cancelingExplanation() : rejection;
+  const disabledReason = state === 'cancelling' ? messages.cancelingExplanation() : rejection;
   return [
     state === 'paused'
-      ? { ...pageButton('resume', messages.resume(), off), isPrimary: true }
-      : pageButton('pause', messages.pause(), off),
-    pageButton('cancel', messages.cancel(), off),
+      ? { ...pageButton('resume', messages.resume(), disabledReason), isPrimary: true }
+      : pageButton('pause', messages.pause(), disabledReason),
+    pageButton('cancel', messages.cancel(), disabledReason),
   ];
 }

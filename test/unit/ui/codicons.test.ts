@@ -12,7 +12,7 @@ const mapping = createRequire(import.meta.url)('@vscode/codicons/src/template/ma
 
 /** Finds the icon ids in a source file: the argument after a state's tone, and `icon` properties. */
 function iconsIn(source: string): string[] {
-  const states = source.matchAll(/'(?:fail|unknown|warn|held|busy|ok|calm|off)',\s*'([a-z~-]+)'/g);
+  const states = source.matchAll(/'(?:fail|unknown|warn|held|busy|ok|neutral|off)',\s*'([a-z~-]+)'/g);
   const properties = source.matchAll(/\bicon: '([a-z~-]+)'/g);
   return [...states, ...properties].flatMap((match) => match[1] ?? []);
 }

@@ -99,7 +99,7 @@ describe('the node page', () => {
     );
     assert.match(text(), messagePattern(nodePageMessages.offline));
     assert.match(text(), messagePattern(readNoticeMessages.staleData));
-    assert.ok(content().buttons.every(({ off }) => typeof off === 'string'));
+    assert.ok(content().buttons.every(({ disabledReason }) => typeof disabledReason === 'string'));
   });
 
   it('leads with the affected guests and the next step while the node is offline', async () => {

@@ -64,7 +64,7 @@ const decisions = (content: PageContent) =>
   Object.fromEntries(
     content.blocks
       .flatMap((block) => (block.kind === 'buttons' ? block.buttons : []))
-      .map(({ label, off }) => [label, off]),
+      .map(({ label, disabledReason }) => [label, disabledReason]),
   );
 
 describe('the page of an approval request', () => {

@@ -440,8 +440,8 @@ describe('guest page', () => {
         of(null),
       ],
       [
-        `${runStateMessages.completed()}: calm`,
-        `${guestTaskMessages.requested()}: calm`,
+        `${runStateMessages.completed()}: neutral`,
+        `${guestTaskMessages.requested()}: neutral`,
         `${runStateMessages.completedWithWarnings()}: warn`,
         `${guestTaskMessages.failed({ error: 'unable to start' })}: fail`,
         `${runStateMessages.running()}: busy`,

@@ -50,9 +50,9 @@ describe('the header of the guest page', () => {
   it('says once that the cluster is read-only, and keeps the reasons in tooltips', async () => {
     const content = await open({ isWritable: false });
     assert.equal(pageText(content).split(commonMessages.readOnly()).length, 2);
-    for (const { off, isReasonShown } of content.buttons)
+    for (const { disabledReason, isReasonShown } of content.buttons)
       assert.deepEqual(
-        [off, isReasonShown],
+        [disabledReason, isReasonShown],
         [availabilityMessages.clusterReadOnly({ cluster: 'prod' }), true],
       );
     assert.doesNotMatch(pageText(await open()), messagePattern(commonMessages.readOnly));
@@ -163,7 +163,7 @@ describe('the guest page after its node has failed', () => {
     assert.ok(typeof title === 'object' && 'state' in title);
     assert.deepEqual([title.state.code, title.state.tone], [downGuestMessages.nodeOffline.code, 'fail']);
     assert.equal(banners[0]?.why, messages.unmanagedNodeOffline({ node: 'pve1' }));
-    assert.equal(buttons[0]?.off, availabilityMessages.guestNodeOffline());
+    assert.equal(buttons[0]?.disabledReason, availabilityMessages.guestNodeOffline());
   });
 
   it('marks the last response of the guest agent as outdated', async () => {

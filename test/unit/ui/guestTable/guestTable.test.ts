@@ -132,7 +132,7 @@ describe('the guest table', () => {
   it('runs an operation on the selected guests that allow it, and never on hidden ones', async () => {
     const { shown } = await open();
     const [start, shutDown] = [0, 1].map((index) => () => shown.toolbar.buttons[index]);
-    assert.equal(start?.()?.off, messages.selectGuests());
+    assert.equal(start?.()?.disabledReason, messages.selectGuests());
     await shown.send('selectRange', '0,3');
     await shown.send('selectRange', '0,2');
     assert.deepEqual(start?.()?.action, { kind: 'operate', verb: 'start', ids: ['guest:c.prod/103'] });
@@ -140,7 +140,7 @@ describe('the guest table', () => {
     await shown.send('filter', 'web-9');
     await shown.send('filter', '');
     assert.deepEqual(shutDown?.()?.action, { kind: 'operate', verb: 'shutdown', ids: ['guest:c.prod/102'] });
-    assert.equal(typeof start?.()?.off, 'string');
+    assert.equal(typeof start?.()?.disabledReason, 'string');
   });
 
   it('does not offer to start running guests on a read-only cluster', async () => {
@@ -207,7 +207,7 @@ describe('the guest table', () => {
     await shown.send('scroll', '5090,1000');
     assert.deepEqual([shown.grid.firstRow, shown.grid.rows.length], [4_900, 200]);
     await shown.send('selectAll', 'true');
-    assert.match(shown.toolbar.buttons[0]?.off ?? '', messagePattern(messages.tooManySelected));
+    assert.match(shown.toolbar.buttons[0]?.disabledReason ?? '', messagePattern(messages.tooManySelected));
     assert.ok(!requests.includes('backups b'));
     await shown.send('preset', 'noBackup');
     assert.equal((await shown.settle()).grid.empty, messages.allBackedUp());

@@ -96,8 +96,8 @@ describe('the HA tab', () => {
         `quorum: ${quorateLabel()} (ok)`,
         `survival: ${clusterLabelMessages.calculating()} (busy)`,
         `stack: ${haStackStateMessages.armed()} (ok)`,
-        `manager: ${haStackStateMessages.master({ node: 'pve1' })} (calm)`,
-        `cluster: ${haStatusMessages.version({ version: '9.1.4' })} (calm)`,
+        `manager: ${haStackStateMessages.master({ node: 'pve1' })} (neutral)`,
+        `cluster: ${haStatusMessages.version({ version: '9.1.4' })} (neutral)`,
       ],
     );
     assert.deepEqual(

@@ -50,7 +50,7 @@ describe('the NetBox page', () => {
   it('disables the update if there are no differences', async () => {
     difference = reportOf();
     await fixture.poller.compare('api');
-    assert.equal(content().buttons[0]?.off, netboxViewMessages.noDifferences());
+    assert.equal(content().buttons[0]?.disabledReason, netboxViewMessages.noDifferences());
     assert.ok(pageText(content()).includes(`prod: ${netboxViewMessages.inSync()}`));
   });
 });

@@ -41,7 +41,9 @@ const all = ['operate_guests', 'operate_nodes', 'manage_ha'];
 
 /** Returns the label of each button, followed by the reason if it is disabled. */
 const describeButtons = (buttons: readonly ActionButton[]) =>
-  buttons.map(({ label, off }) => (off == null ? label : `${label}: ${off}`));
+  buttons.map(({ label, disabledReason }) =>
+    disabledReason == null ? label : `${label}: ${disabledReason}`,
+  );
 const enabled = (...operations: OperationName[]) =>
   operations.map((operation) => operationButton(operation, []).label);
 const disabled = (reason: string, ...operations: OperationName[]) =>
