@@ -12,7 +12,7 @@ import { linkTo } from '../pages/blocks.ts';
 import { listText } from '../table/tableCells.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { withHealthyTone } from '../text/healthyState.ts';
-import type { GuestProtection } from './guestProtection.ts';
+import type { BackupSummary } from './backupSummary.ts';
 import { type GuestRow, hasOldSnapshot } from './guestRow.ts';
 import { guestTableMessages as messages } from './guestTableMessages.ts';
 
@@ -153,7 +153,7 @@ export function haCell({ guest, haState }: GuestRow): GridCell {
 
 /** Returns the text for the age of the last backup, which names the problem if there is one. */
 function backupAgeMessage(
-  { isCorrupt, jobState }: GuestProtection,
+  { isCorrupt, jobState }: BackupSummary,
   hasProblem: boolean,
 ): typeof commonMessages.ago {
   if (isCorrupt) return messages.ageCorrupt;
@@ -163,10 +163,10 @@ function backupAgeMessage(
   return jobState === 'noJob' && hasProblem ? messages.ageNoJob : commonMessages.ago;
 }
 
-export function backupCell({ guest, protection, owner }: GuestRow, nowMs: number): GridCell {
-  if (protection === undefined) return missing(owner.protections);
-  const { backup, lastBackupMs, backupReason, jobState } = protection;
-  const problem = guest.template && jobState === 'noJob' ? null : protection.warning;
+export function backupCell({ guest, backupSummary, owner }: GuestRow, nowMs: number): GridCell {
+  if (backupSummary === undefined) return missing(owner.backupSummaries);
+  const { backup, lastBackupMs, backupReason, jobState } = backupSummary;
+  const problem = guest.template && jobState === 'noJob' ? null : backupSummary.warning;
   const cell = (text: string, explanation: string | null, isWarning = problem !== null): GridCell => ({
     line: isWarning ? warning(text) : backup === 'found' ? text : [{ quiet: text }],
     hint: plainText(joinSentences(explanation, problem), 600),
@@ -175,7 +175,7 @@ export function backupCell({ guest, protection, owner }: GuestRow, nowMs: number
   if (lastBackupMs !== null)
     return cell(
       backupAgeMessage(
-        protection,
+        backupSummary,
         problem !== null,
       )({ age: formatAge(Math.max(60_000, nowMs - lastBackupMs)) }),
       messages.lastBackupAt({ time: `${formatDay(lastBackupMs)} ${formatTime(lastBackupMs)}` }),
@@ -184,9 +184,9 @@ export function backupCell({ guest, protection, owner }: GuestRow, nowMs: number
   return cell(backup === 'notVisible' ? messages.notVisible() : commonMessages.unknown(), backupReason);
 }
 
-export function snapshotCell({ protection, owner }: GuestRow, nowMs: number): GridCell {
-  if (protection === undefined) return missing(owner.protections);
-  const { snapshotCount: count, oldestSnapshotName, oldestSnapshotMs, snapshotReason } = protection;
+export function snapshotCell({ backupSummary, owner }: GuestRow, nowMs: number): GridCell {
+  if (backupSummary === undefined) return missing(owner.backupSummaries);
+  const { snapshotCount: count, oldestSnapshotName, oldestSnapshotMs, snapshotReason } = backupSummary;
   if (count === null) return unknown(snapshotReason);
   if (count === 0) return notApplicable(messages.noSnapshots());
   const name = nameText(oldestSnapshotName ?? '');
@@ -195,7 +195,7 @@ export function snapshotCell({ protection, owner }: GuestRow, nowMs: number): Gr
       ? commonMessages.unknown()
       : formatAge(Math.max(60_000, nowMs - oldestSnapshotMs));
   return {
-    line: [...(hasOldSnapshot(protection, nowMs) ? warning(age) : [age]), ' ', { quiet: name }],
+    line: [...(hasOldSnapshot(backupSummary, nowMs) ? warning(age) : [age]), ' ', { quiet: name }],
     hint: messages.snapshotHint({ name, count }),
   };
 }

@@ -13,7 +13,7 @@ export interface GuestColumn extends Omit<GridColumn, 'order'> {
   /** Whether the first click sorts in descending order. */
   readonly startsDescending?: true;
   /** The details that sorting needs for all clusters. */
-  readonly needs?: 'protections' | 'addresses';
+  readonly needs?: 'backupSummaries' | 'addresses';
 }
 
 const stateKeys = new WeakMap<StateView, string>();
@@ -95,15 +95,16 @@ export const guestColumns: readonly GuestColumn[] = [
     title: messages.lastBackup(),
     widthEm: 7.6,
     cell: cells.backupCell,
-    sortKey: ({ protection }) => (protection?.backup === 'none' ? 0 : (protection?.lastBackupMs ?? null)),
-    needs: 'protections',
+    sortKey: ({ backupSummary }) =>
+      backupSummary?.backup === 'none' ? 0 : (backupSummary?.lastBackupMs ?? null),
+    needs: 'backupSummaries',
   },
   {
     id: 'snapshot',
     title: messages.oldestSnapshot(),
     widthEm: 9.2,
     cell: cells.snapshotCell,
-    sortKey: (row) => row.protection?.oldestSnapshotMs ?? null,
-    needs: 'protections',
+    sortKey: (row) => row.backupSummary?.oldestSnapshotMs ?? null,
+    needs: 'backupSummaries',
   },
 ];

@@ -4,9 +4,9 @@ import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
 import { fleetConnectionOf } from '../fleetConnectionOf.ts';
 import type { PageServices } from '../pages/pageController.ts';
+import { type BackupSummary, toBackupSummaries } from './backupSummary.ts';
 import { ClusterPoller } from './clusterPoller.ts';
 import { type AddressList, toAddressLists } from './guestAddresses.ts';
-import { type GuestProtection, toProtections } from './guestProtection.ts';
 
 /** The polling interval while the server is still reading guests, and afterward. */
 const loadingIntervalMs = 3_000;
@@ -17,19 +17,19 @@ const guestsPerInterval = 10_000;
 
 /** Polls the backups, snapshots and addresses of guests, which are not part of the fleet records. */
 export class GuestDetails implements Disposable {
-  readonly protections: ClusterPoller<ReadonlyMap<number, GuestProtection>>;
+  readonly backupSummaries: ClusterPoller<ReadonlyMap<number, BackupSummary>>;
   readonly addresses: ClusterPoller<ReadonlyMap<number, AddressList>>;
   readonly #guestCount: (cluster: ClusterEntry) => number;
   #slowdown = 1;
 
   constructor({ model, clock }: PageServices, onDidRead: (clusterId: string) => void) {
     this.#guestCount = ({ id }) => model.index(id).ids.guest.size;
-    this.protections = new ClusterPoller({
+    this.backupSummaries = new ClusterPoller({
       clock,
       onDidRead,
       maxConcurrency: 2,
       read: async ({ id, connection, record }) =>
-        toProtections(
+        toBackupSummaries(
           await fleetConnectionOf(connection).read(routes.fleetBackups, {}, { cluster: record.key }),
           explainHiddenData(model.cluster(id) ?? record, 'storages'),
           model.clockOffsetMs(connection.id),
@@ -49,27 +49,27 @@ export class GuestDetails implements Disposable {
     });
   }
 
-  /** Sets the clusters whose protections and whose addresses are polled, most urgent first. */
-  setClusters(forProtections: readonly ClusterEntry[], forAddresses: readonly ClusterEntry[]): void {
-    const polled = [...new Set([...forProtections, ...forAddresses])];
+  /** Sets the clusters whose backup summaries and whose addresses are polled, most urgent first. */
+  setClusters(forBackupSummaries: readonly ClusterEntry[], forAddresses: readonly ClusterEntry[]): void {
+    const polled = [...new Set([...forBackupSummaries, ...forAddresses])];
     const guests = polled.reduce((sum, cluster) => sum + this.#guestCount(cluster), 0);
     this.#slowdown = Math.max(1, guests / guestsPerInterval);
-    this.protections.setClusters(forProtections);
+    this.backupSummaries.setClusters(forBackupSummaries);
     this.addresses.setClusters(forAddresses);
   }
 
   refresh(): void {
-    this.protections.refresh();
+    this.backupSummaries.refresh();
     this.addresses.refresh();
   }
 
   /** Resolves once each of these clusters has current results or errors. */
   async load(clusters: readonly ClusterEntry[]): Promise<void> {
-    await Promise.all([this.protections.load(clusters), this.addresses.load(clusters)]);
+    await Promise.all([this.backupSummaries.load(clusters), this.addresses.load(clusters)]);
   }
 
   dispose(): void {
-    this.protections.dispose();
+    this.backupSummaries.dispose();
     this.addresses.dispose();
   }
 
@@ -81,8 +81,8 @@ export class GuestDetails implements Disposable {
   }
 }
 
-function countRead(protections: ReadonlyMap<number, GuestProtection>): number {
-  return [...protections.values()].filter(
+function countRead(backupSummaries: ReadonlyMap<number, BackupSummary>): number {
+  return [...backupSummaries.values()].filter(
     ({ snapshotCount, backup }) => snapshotCount !== null && backup !== 'unknown',
   ).length;
 }

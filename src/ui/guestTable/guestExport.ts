@@ -25,12 +25,12 @@ const fields: Readonly<Record<string, (row: GuestRow) => string | number | null>
   tags: ({ guest }) => guest.tags.join(' '),
   pool: ({ guest }) => guest.pool,
   ha: ({ haState }) => haState.label,
-  backup: ({ protection }) => protection?.backup ?? 'unknown',
-  last_backup: ({ protection }) => isoTime(protection?.lastBackupMs),
-  backup_job: ({ protection }) => protection?.jobState ?? 'unknown',
-  snapshots: ({ protection }) => protection?.snapshotCount ?? null,
-  oldest_snapshot: ({ protection }) => protection?.oldestSnapshotName ?? null,
-  oldest_snapshot_time: ({ protection }) => isoTime(protection?.oldestSnapshotMs),
+  backup: ({ backupSummary }) => backupSummary?.backup ?? 'unknown',
+  last_backup: ({ backupSummary }) => isoTime(backupSummary?.lastBackupMs),
+  backup_job: ({ backupSummary }) => backupSummary?.jobState ?? 'unknown',
+  snapshots: ({ backupSummary }) => backupSummary?.snapshotCount ?? null,
+  oldest_snapshot: ({ backupSummary }) => backupSummary?.oldestSnapshotName ?? null,
+  oldest_snapshot_time: ({ backupSummary }) => isoTime(backupSummary?.oldestSnapshotMs),
 };
 
 /** The rows of a guest table, as the argument of the export command. */

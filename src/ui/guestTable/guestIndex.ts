@@ -123,7 +123,7 @@ export class GuestIndex {
       name: clusterDisplayName(model, entry),
       terms: clusterTerms(entry),
       down: downGuests(model, id),
-      protections: this.#details.protections.get(id)?.value,
+      backupSummaries: this.#details.backupSummaries.get(id)?.value,
       addresses: this.#details.addresses.get(id)?.value,
       signature: [
         ...clusterTerms(entry),
@@ -142,7 +142,7 @@ export class GuestIndex {
     };
     const isOutdated =
       known?.signature !== next.signature ||
-      known.protections !== next.protections ||
+      known.backupSummaries !== next.backupSummaries ||
       known.addresses !== next.addresses;
     for (const guestId of [...cluster.down.keys(), ...next.down.keys()])
       if (cluster.down.get(guestId) !== next.down.get(guestId)) cluster.dirty.add(guestId);

@@ -9,7 +9,7 @@ import { guestColumns } from './guestColumns.ts';
 import { GuestDetails } from './guestDetails.ts';
 import { GuestFilter } from './guestFilter.ts';
 import { GuestIndex, type GuestScope } from './guestIndex.ts';
-import { filtersByProtection, undecidedNotices } from './guestNotices.ts';
+import { filtersByBackupSummary, undecidedNotices } from './guestNotices.ts';
 import type { GuestRow } from './guestRow.ts';
 import { type GuestView, guestViewSchema, sortOf, termsOf } from './guestView.ts';
 
@@ -108,7 +108,7 @@ export class GuestList implements Disposable {
   /** Returns the matching rows after reading the details of their clusters. */
   async loadAll(): Promise<readonly GuestRow[]> {
     const { clock } = this.#services;
-    const dependsOnDetails = this.#needs('protections') || this.#needs('addresses');
+    const dependsOnDetails = this.#needs('backupSummaries') || this.#needs('addresses');
     await this.details.load(dependsOnDetails ? this.index.clusters : clustersOf(this.rows.all));
     this.index.syncClusters();
     while (!this.index.rebuild(rowsPerTurn, clock.now())) await delay(clock, 0);
@@ -191,11 +191,13 @@ export class GuestList implements Disposable {
   }
 
   /** Whether the view's filter or order depends on these details. */
-  #needs(details: 'protections' | 'addresses'): boolean {
+  #needs(details: 'backupSummaries' | 'addresses'): boolean {
     const view = this.#view;
     const sortColumn = sortOf(view)?.column;
     if (guestColumns.some(({ id, needs }) => id === sortColumn && needs === details)) return true;
-    return details === 'protections' ? filtersByProtection(view) : parseAddressQuery(view.query) !== null;
+    return details === 'backupSummaries'
+      ? filtersByBackupSummary(view)
+      : parseAddressQuery(view.query) !== null;
   }
 
   #poll(): void {
@@ -207,7 +209,7 @@ export class GuestList implements Disposable {
     const all = [...new Set([...inView, ...this.index.clusters])];
     const isSmall = !this.isLoading && this.#source.rows.length <= maxEagerGuests;
     this.details.setClusters(
-      isSmall || this.#needs('protections') ? all : inView,
+      isSmall || this.#needs('backupSummaries') ? all : inView,
       isSmall || this.#needs('addresses') ? all : inView,
     );
   }

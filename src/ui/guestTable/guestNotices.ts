@@ -58,7 +58,7 @@ export function detailNotices(details: GuestDetails, clusters: readonly ClusterE
         : [failed({ error: formatFleetError(error, { connectionName: connection.name }) })];
     };
     return [
-      ...describe(details.protections.get(id)?.error, messages.backupsNotOffered, messages.backupsFailed),
+      ...describe(details.backupSummaries.get(id)?.error, messages.backupsNotOffered, messages.backupsFailed),
       ...describe(details.addresses.get(id)?.error, messages.addressesNotOffered, messages.addressesFailed),
     ];
   });
@@ -73,7 +73,7 @@ const unknownFlags = new Map([
 ]);
 
 /** Whether a view filters by backups or snapshots. */
-export function filtersByProtection(view: GuestView): boolean {
+export function filtersByBackupSummary(view: GuestView): boolean {
   return termsOf(view).some(
     ({ key, value }) =>
       key === 'is' && [...unknownFlags].some(([known, { flag }]) => value === known || value === flag),

@@ -8,8 +8,8 @@ import type { Facets } from '../search/searchTerms.ts';
 import { naturalKey } from '../table/sortedRows.ts';
 import { downState } from '../text/downGuests.ts';
 import { downResourceState } from '../text/downResourceState.ts';
+import type { BackupSummary } from './backupSummary.ts';
 import type { AddressList } from './guestAddresses.ts';
-import type { GuestProtection } from './guestProtection.ts';
 
 /** A snapshot counts as old after this many days. */
 export const oldSnapshotDays = 30;
@@ -25,7 +25,7 @@ export interface RowCluster {
   /** The guests that should be running but are not, each with the tone of its outage. */
   down: ReadonlyMap<string, Tone>;
   /** `undefined` until the server has responded, and `null` if that failed. */
-  protections: ReadonlyMap<number, GuestProtection> | null | undefined;
+  backupSummaries: ReadonlyMap<number, BackupSummary> | null | undefined;
   addresses: ReadonlyMap<number, AddressList> | null | undefined;
 }
 
@@ -39,7 +39,7 @@ export interface GuestRow {
   readonly haState: StateView;
   /** Whether the guest's status and usage are current. */
   readonly isCurrent: boolean;
-  readonly protection: GuestProtection | undefined;
+  readonly backupSummary: BackupSummary | undefined;
   readonly addresses: AddressList | undefined;
   readonly nameKey: string | null;
   readonly nodeKey: string | null;
@@ -81,12 +81,12 @@ export class GuestRowFactory {
       downTone === undefined
         ? reported
         : downState(reported, downTone, model.isOffline(entry.id, guest.node));
-    const protection = owner.protections?.get(guest.vmid);
+    const backupSummary = owner.backupSummaries?.get(guest.vmid);
     const addresses = owner.addresses?.get(guest.vmid);
     // Proxmox reports templates as stopped, but they should not match `is:stopped`.
     const status = guest.template ? '' : (guest.status ?? '');
     const isProblem = isProblemTone(base.tone) || isProblemTone(haState.tone) || downTone !== undefined;
-    const flags = `${guestFlags(guest)}${downTone === undefined ? '' : ' down'}${isProblem ? ' problem' : ''}${protectionFlags(guest, protection, nowMs)}${addresses === undefined ? ' address-unknown' : ''}`;
+    const flags = `${guestFlags(guest)}${downTone === undefined ? '' : ' down'}${isProblem ? ' problem' : ''}${backupFlags(guest, backupSummary, nowMs)}${addresses === undefined ? ' address-unknown' : ''}`;
     const states = `${state.label}\n${base.label}\n${status}\n${resourceId === undefined ? '' : `${haState.label}\n${model.resource(resourceId)?.state ?? ''}`}`;
     const tags = guest.tags.join('\n');
     const { name, node, pool } = guest;
@@ -97,7 +97,7 @@ export class GuestRowFactory {
       state,
       haState,
       isCurrent: reported.tone !== 'unknown',
-      protection,
+      backupSummary,
       addresses,
       nameKey: name === null ? null : naturalKey(name),
       nodeKey: node === null ? null : cached(this.#keys, node, naturalKey),
@@ -118,7 +118,7 @@ export class GuestRowFactory {
 }
 
 /** Whether the guest's oldest snapshot is older than {@link oldSnapshotDays}. */
-export function hasOldSnapshot({ oldestSnapshotMs }: GuestProtection, nowMs: number): boolean {
+export function hasOldSnapshot({ oldestSnapshotMs }: BackupSummary, nowMs: number): boolean {
   return oldestSnapshotMs !== null && nowMs - oldestSnapshotMs > oldSnapshotDays * 86_400_000;
 }
 
@@ -130,16 +130,12 @@ function guestFlags({ kind, template, status, haManaged }: Guest): string {
 }
 
 /** Templates are not expected to have backups. */
-function protectionFlags(
-  { template }: Guest,
-  protection: GuestProtection | undefined,
-  nowMs: number,
-): string {
-  if (protection === undefined)
+function backupFlags({ template }: Guest, backupSummary: BackupSummary | undefined, nowMs: number): string {
+  if (backupSummary === undefined)
     return template ? ' snapshots-unknown' : ' backup-unknown backup-job-unknown snapshots-unknown';
-  const { backup, jobState, snapshotCount, oldestSnapshotMs } = protection;
+  const { backup, jobState, snapshotCount, oldestSnapshotMs } = backupSummary;
   const isAgeKnown = snapshotCount === 0 || oldestSnapshotMs !== null;
-  const snapshots = hasOldSnapshot(protection, nowMs)
+  const snapshots = hasOldSnapshot(backupSummary, nowMs)
     ? ' old-snapshot'
     : isAgeKnown
       ? ''

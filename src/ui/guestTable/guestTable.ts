@@ -13,7 +13,7 @@ import { guestColumns } from './guestColumns.ts';
 import { GuestExport } from './guestExport.ts';
 import type { GuestScope } from './guestIndex.ts';
 import { GuestList, showUndecidedInput } from './guestList.ts';
-import { clusterNotices, detailNotices, filtersByProtection } from './guestNotices.ts';
+import { clusterNotices, detailNotices, filtersByBackupSummary } from './guestNotices.ts';
 import { guestTableMessages as messages } from './guestTableMessages.ts';
 import {
   type GuestView,
@@ -212,8 +212,8 @@ export class GuestTable implements Disposable {
     const isServerMissing =
       this.#scope.clusterId === undefined && emptyConnectionBanners(this.#services.model).length > 0;
     const hasFailed =
-      filtersByProtection(view) &&
-      index.clusters.some(({ id }) => details.protections.get(id)?.error != null);
+      filtersByBackupSummary(view) &&
+      index.clusters.some(({ id }) => details.backupSummaries.get(id)?.error != null);
     if (hasGaps || isServerMissing || hasFailed) return messages.noKnownMatches();
     if (counts.total === 0) return messages.noGuests();
     return view.query.trim() === '' ? guestPresets[view.preset].empty : messages.noMatches();

@@ -5,7 +5,7 @@ import { nameText } from '../../domain/text/labels.ts';
 import { guestTableMessages as messages } from './guestTableMessages.ts';
 
 /** What the guest table keeps of a guest's backups and snapshots. Times are on the local clock. */
-export interface GuestProtection {
+export interface BackupSummary {
   /** `none` only if every backup storage was listed and has no backup of the guest. */
   readonly backup: 'found' | 'none' | 'notVisible' | 'unknown';
   readonly lastBackupMs: number | null;
@@ -29,11 +29,11 @@ export interface GuestProtection {
  * @param storagesHidden why the token may not see every storage; `null` if it does.
  * @param clockOffsetMs converts the server's times to the local clock.
  */
-export function toProtections(
+export function toBackupSummaries(
   { clusters, guests }: FleetBackups,
   storagesHidden: string | null,
   clockOffsetMs: number,
-): ReadonlyMap<number, GuestProtection> {
+): ReadonlyMap<number, BackupSummary> {
   // A server that has not listed the storages reports none for any guest, as it does for a cluster without backups.
   const [problem = null] = guests.some(({ storages }) => storages.length > 0)
     ? []
@@ -43,7 +43,7 @@ export function toProtections(
     guests.map((guest) => {
       const { backup, backupReason } = backupOf(guest, storagesHidden, problem);
       const oldest = guest.snapshots?.find(({ takenMs }) => takenMs !== null) ?? guest.snapshots?.[0];
-      const protection: GuestProtection = {
+      const backupSummary: BackupSummary = {
         backup,
         backupReason,
         lastBackupMs: backup === 'found' ? toLocal(guest.lastSuccessMs) : null,
@@ -55,7 +55,7 @@ export function toProtections(
         oldestSnapshotMs: toLocal(oldest?.takenMs ?? null),
         snapshotReason: guest.detailsReason,
       };
-      return [guest.vmid, protection];
+      return [guest.vmid, backupSummary];
     }),
   );
 }
@@ -64,7 +64,7 @@ function backupOf(
   { storages, lastSuccessMs }: GuestCoverage,
   storagesHidden: string | null,
   problem: string | null,
-): Pick<GuestProtection, 'backup' | 'backupReason'> {
+): Pick<BackupSummary, 'backup' | 'backupReason'> {
   const unlisted = storages.find(({ content, count }) => content !== 'listed' || count === null);
   const isEmpty = unlisted === undefined && storages.every(({ count }) => count === 0);
   // The task history still has a backup that was deleted since.
