@@ -15,6 +15,7 @@ import { notReportedState } from '../../domain/states/states.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { missingPrivilegeFor } from '../../ha/checks/missingPrivileges.ts';
 import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
+import { nodeProblems, withNodeProblems } from '../haStatus/nodeAlarmState.ts';
 import { clusterState } from '../quorum/clusterState.ts';
 import { overviewMessages as messages } from './overviewMessages.ts';
 
@@ -96,7 +97,7 @@ export function clusterFigures(
 export function nodeSquares(model: FleetModel, clusterId: string): Square[] {
   return nodesOf(model, clusterId)
     .sort((a, b) => compareNatural(a.name, b.name))
-    .map(({ id, name }) => nodeSquare(model, id, name));
+    .map(({ id, name }) => nodeSquare(model, clusterId, id, name));
 }
 
 /** Returns the nodes of a cluster, in no particular order. */
@@ -104,8 +105,11 @@ export function nodesOf(model: FleetModel, clusterId: string): { id: string; nam
   return [...model.index(clusterId).ids.node].map((id) => ({ id, name: model.node(id)?.name ?? '' }));
 }
 
-function nodeSquare(model: FleetModel, id: string, name: string): Square {
-  const { tone, label } = model.state(id) ?? notReportedState();
+function nodeSquare(model: FleetModel, clusterId: string, id: string, name: string): Square {
+  const { tone, label } = withNodeProblems(
+    model.state(id) ?? notReportedState(),
+    nodeProblems(model, clusterId, id),
+  );
   return {
     tone: tone === 'neutral' ? 'ok' : tone,
     hint: messages.nodeState({ node: nameText(name), state: label }),

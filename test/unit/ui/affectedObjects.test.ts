@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { PredictionMonitor } from '../../../src/domain/prediction/predictionMonitor.ts';
 import { storageTable } from '../../../src/ui/capacity/capacityTables.ts';
 import { tableRow } from '../../../src/ui/haStatus/haTables.ts';
+import { nodeSquares } from '../../../src/ui/overview/clusterFigures.ts';
 import { downGuestMessages } from '../../../src/ui/text/downGuestMessages.ts';
 import { downResourceMessages } from '../../../src/ui/text/downResourceMessages.ts';
 import { createFleetTree } from '../../../src/ui/tree/fleetTree.ts';
@@ -64,16 +65,18 @@ describe('a node with a degraded ZFS pool', () => {
       header: typeof first === 'object' && 'state' in first ? first.state.tone : null,
       tabs: tabs?.options.flatMap(({ value, tone }) => (tone === undefined ? [] : value)),
       row: tableRow(model, 'nodes', 'node:demo.prod/pve1', model.clusters()[0] ?? assert.fail())?.tone,
+      square: nodeSquares(model, 'cluster:demo.prod')[0]?.tone,
     };
   };
 
-  it('is marked in its header, on its Disks tab and in the table of nodes', async () => {
+  it('is marked in its header, on its Disks tab, in the table of nodes and in the Overview', async () => {
     assert.deepEqual(await tonesOf({ ...nodePageFleet(), storages: [] }), {
       header: 'warn',
       tabs: ['disks'],
       row: 'warn',
+      square: 'warn',
     });
-    assert.deepEqual(await tonesOf(buildFleet()), { header: 'ok', tabs: [], row: 'neutral' });
+    assert.deepEqual(await tonesOf(buildFleet()), { header: 'ok', tabs: [], row: 'neutral', square: 'ok' });
   });
 });
 

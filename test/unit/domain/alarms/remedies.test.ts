@@ -57,7 +57,8 @@ describe('actions of an alarm', () => {
     assert.equal(alarm?.kind, 'nodeExhausted');
     assert.deepEqual(actionsOf(alarm), [`migrate ${node}`, 'drain']);
 
-    const buttons = () => alarmButtons(fixture.model, alarm).map(({ label, off }) => [label, off]);
+    const buttons = () =>
+      alarmButtons(fixture.model, alarm).map(({ label, disabledReason }) => [label, disabledReason]);
     const me = { permissions: [], writes_enabled: true, writable_clusters: [] };
     fixture.model.setPermissions('c0', {
       connectionName: 'Office',
