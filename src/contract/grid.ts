@@ -11,7 +11,7 @@
 export type GridInput = 'scroll' | 'sort' | 'toggle' | 'selectRange' | 'selectAll' | 'hold';
 
 /** The number of rows that a grid has until the page requests others, and the most that it can request. */
-export const gridRowLimits = { initial: 40, max: 200 } as const;
+export const gridRowLimits = { initial: 32, max: 200 } as const;
 
 export interface GridColumn {
   readonly id: string;

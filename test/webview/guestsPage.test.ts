@@ -90,6 +90,17 @@ describe('the Guests page', () => {
     await exchange();
   });
 
+  it('shows the tooltip of the cell under the pointer, also after its row has changed', async () => {
+    const cell = shown.page.locator('tbody th').first();
+    await cell.hover();
+    assert.match((await cell.getAttribute('title')) ?? '', /\b100\b/);
+    await controller.handle({ kind: 'input', name: 'guests.filter', value: 'cluster:prod :250' });
+    await exchange();
+    assert.match((await cell.getAttribute('title')) ?? '', /\b250\b/);
+    await shown.page.mouse.move(0, 0);
+    await exchange();
+  });
+
   it('selects rows from the keyboard and runs an operation on them', async () => {
     await shown.page.getByRole('grid').focus();
     await press(

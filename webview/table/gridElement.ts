@@ -6,6 +6,7 @@ import { gridTemplate } from './gridTemplate.ts';
 
 /** Extra rows above and below the viewport, so that scrolling shows no gaps while the next rows are requested. */
 const overscanRows = 12;
+const headerRows = 1;
 const minHeightPx = 240;
 const bottomMarginPx = 34;
 
@@ -24,6 +25,7 @@ export class GridElement extends HTMLElement {
   #isAtStart = true;
   #requested = '';
   #isHeld = false;
+  #hoveredCell: Element | null = null;
   readonly #resizeObserver = new ResizeObserver(() => requestAnimationFrame(() => this.#fit()));
   readonly #onResize = (): void => this.#fit();
 
@@ -33,6 +35,7 @@ export class GridElement extends HTMLElement {
     this.addEventListener('click', (event) => this.#onClick(event));
     this.addEventListener('dblclick', (event) => this.#onDoubleClick(event));
     this.addEventListener('keydown', (event) => this.#onKey(event));
+    this.addEventListener('pointerover', ({ target }) => this.#showTooltip(target));
     for (const type of ['pointerover', 'pointerleave', 'focusin', 'focusout'])
       this.addEventListener(type, () => this.#updateHold());
   }
@@ -78,11 +81,19 @@ export class GridElement extends HTMLElement {
     const { firstRow, rows, rowCount } = this.#grid;
     const isClipped = this.#isAtStart && firstRow === 0 && rowCount > rows.length;
     const grid = isClipped
-      ? { ...this.#grid, rows: rows.slice(0, Math.ceil(this.#heightPx / this.#rowPx)) }
+      ? { ...this.#grid, rows: rows.slice(0, Math.ceil(this.#heightPx / this.#rowPx) - headerRows) }
       : this.#grid;
     render(gridTemplate(grid, { active: this.#active, rowPx: this.#rowPx, send }), this);
     // The rows are a single tab stop.
     for (const link of this.querySelectorAll<HTMLElement>('tbody a:not([tabindex])')) link.tabIndex = -1;
+    this.#showTooltip(this.#hoveredCell);
+  }
+
+  /** Only the cell under the pointer has a title, because changing one restyles its cell. */
+  #showTooltip(target: EventTarget | null): void {
+    this.#hoveredCell?.removeAttribute('title');
+    this.#hoveredCell = target instanceof Element ? target.closest('tbody [aria-description]') : null;
+    this.#hoveredCell?.setAttribute('title', this.#hoveredCell.getAttribute('aria-description') ?? '');
   }
 
   #fit(): void {

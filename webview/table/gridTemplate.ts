@@ -75,8 +75,8 @@ function gridRow({ name, columns }: GridBlock, row: GridRow, index: number, acti
       aria-label=${webviewMessages.selectRow({ row: row.label })}></td>
     ${row.cells.map(({ line, hint }, column) =>
       column === 0
-        ? html`<th scope="row" title=${hint}>${renderLine(line)}</th>`
-        : html`<td class=${classOf(columns[column])} title=${hint}>${renderLine(line)}</td>`,
+        ? html`<th scope="row" aria-description=${hint}>${renderLine(line)}</th>`
+        : html`<td class=${classOf(columns[column])} aria-description=${hint}>${renderLine(line)}</td>`,
     )}
   </tr>`;
 }

@@ -72,11 +72,15 @@ export class ClusterColumns {
   }
 }
 
+const maxRecentMatches = 16;
+
 /** Filters the rows of several clusters, as they were when their columns were built. */
 export class GuestFilter {
   /** All rows, by cluster and VMID. */
   readonly rows: readonly GuestRow[];
   readonly #clusters: readonly ClusterColumns[];
+  /** By query, least recently used first. A keystroke usually changes only the last condition. */
+  readonly #recentMatches = new Map<string, Uint8Array>();
   #flagCounts: Map<string, number> | null = null;
 
   constructor(clusters: readonly ClusterColumns[]) {
@@ -111,12 +115,25 @@ export class GuestFilter {
     return this.#flagCounts;
   }
 
+  /** Returns 1 for each row that meets all conditions, and 0 for the others. Callers must not change the result. */
   #match(terms: readonly SearchTerm[]): Uint8Array {
-    const matches = new Uint8Array(this.rows.length).fill(1);
+    const key = JSON.stringify(terms);
+    const matches = this.#recentMatches.get(key) ?? this.#narrow(terms);
+    this.#recentMatches.delete(key);
+    this.#recentMatches.set(key, matches);
+    const [oldest = ''] = this.#recentMatches.keys();
+    if (this.#recentMatches.size > maxRecentMatches) this.#recentMatches.delete(oldest);
+    return matches;
+  }
+
+  #narrow(terms: readonly SearchTerm[]): Uint8Array {
+    const last = terms.at(-1);
+    if (last === undefined) return new Uint8Array(this.rows.length).fill(1);
+    const matches = this.#match(terms.slice(0, -1)).slice();
     let start = 0;
     for (const cluster of this.#clusters) {
       const clusterMatches = matches.subarray(start, start + cluster.rows.length);
-      for (const term of terms) cluster.exclude(term, clusterMatches);
+      if (clusterMatches.includes(1)) cluster.exclude(last, clusterMatches);
       start += cluster.rows.length;
     }
     return matches;
