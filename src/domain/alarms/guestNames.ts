@@ -13,19 +13,9 @@ export interface GuestNames {
   readonly name: string;
 }
 
-const cache = new WeakMap<Guest, GuestNames>();
-
-/**
- * Returns the names of a guest. They are cached per record, because an offline node or a full storage can affect
- * thousands.
- */
+/** Returns the names of a guest. A weak cache with an entry per guest would lengthen garbage collection pauses. */
 export function namesOf(guest: Guest): GuestNames {
-  const names = cache.get(guest) ?? {
-    label: guestLabel(guest),
-    name: nameText(guest.name ?? String(guest.vmid)),
-  };
-  cache.set(guest, names);
-  return names;
+  return { label: guestLabel(guest), name: nameText(guest.name ?? String(guest.vmid)) };
 }
 
 /** Returns the names of an HA resource. */

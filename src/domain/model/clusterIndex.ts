@@ -54,6 +54,8 @@ export class ClusterIndex {
   readonly guestCounts = { managed: 0, notManaged: 0, unknown: 0, templates: 0 };
   /** Increases whenever a record is added or removed, or its indexed fields change. */
   revision = 0;
+  /** The values of each `RevisionCache`. In a `WeakMap`, they would be traced while garbage collection blocks the thread. */
+  readonly caches = new Map<object, { readonly revision: number; readonly values: Map<string, unknown> }>();
   readonly #fields = new Map<string, IndexedFields>();
   readonly #health = new Map<string, Health>();
   readonly #resourcesByNode = new Map<string, Set<string>>();
