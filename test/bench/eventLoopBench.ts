@@ -33,10 +33,11 @@ function showPage(open: OpenPage, pageKey: string, model: FleetModel, disposable
  * The `fleet` benchmark covers loading the fleet from a real aggregator.
  */
 export async function measureEventLoop(): Promise<Figure[]> {
-  const { model, connection, keys, changeLoad } = createLargeFleet();
+  const { model, connection, keys, load, changeLoad } = createLargeFleet();
   const disposables = new DisposableStore();
   const { state: live } = connection;
   const events: Readonly<Record<string, () => unknown>> = {
+    'loading the fleet': () => load().then(() => pause(2 * settleMs)),
     'opening the Overview': () => showPage(openOverviewPage, '', model, disposables),
     'opening Alarms': () => showPage(openAlarmsPage, '', model, disposables),
     'opening Guests': () => showPage(openGuestsPage, '{"preset":"topCpu"}', model, disposables),
@@ -59,7 +60,6 @@ export async function measureEventLoop(): Promise<Figure[]> {
   };
   try {
     startViews(model, systemClock, disposables);
-    await pause(3 * settleMs);
     const figures: Figure[] = [];
     for (const [name, run] of Object.entries(events)) {
       const stopWatching = watchEventLoop();

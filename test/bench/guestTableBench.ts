@@ -31,7 +31,8 @@ const timingScript = `window.draw = (message) => {
  * without the editor's message transport.
  */
 export async function measureGuestTable(): Promise<Figure[]> {
-  const { model, changeLoad } = createLargeFleet();
+  const { model, load, changeLoad } = createLargeFleet();
+  await load();
   const shown = await openPage(1090);
   try {
     await shown.page.evaluate(timingScript);

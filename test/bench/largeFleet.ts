@@ -1,27 +1,30 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { systemClock } from '../../src/base/clock.ts';
 import { FleetModel } from '../../src/domain/fleet/fleetModel.ts';
-import { buildCluster, FakeConnection, joinFleets } from '../support/fleetBuilders.ts';
+import { buildCluster, FakeConnection } from '../support/fleetBuilders.ts';
 import { buildGuestFleet, serveGuestDetails } from '../support/guestFleet.ts';
 
 /** The size that the extension is designed for. */
 export const size = { clusters: 100, guests: 1_000 };
 
-/** Creates the fleet. Its server responds in a later turn of the event loop, as a real one does. */
+/** Creates the fleet, which is empty until `load` is called. Its server responds in a later turn of the event loop, as a real one does. */
 export function createLargeFleet() {
   const keys = Array.from({ length: size.clusters }, (_unused, index) => `c${index}`);
   const connection = new FakeConnection();
-  const clusters = () =>
-    keys.map((key) => buildCluster(key, { freshness: { lastSuccessMs: Date.now(), intervalMs: 600_000 } }));
-  connection.show(
-    { ...joinFleets(...keys.map((key) => buildGuestFleet(key, size.guests))), clusters: clusters() },
-    Date.now(),
-  );
+  connection.show({}, Date.now());
   serveGuestDetails(connection);
   const read = connection.read.bind(connection);
   connection.read = (...args) => pause(5).then(() => read(...args));
   const model = new FleetModel(systemClock);
   model.setConnections([{ id: 'bench', name: 'bench', kind: 'aggregator', tls: null, connection }]);
+  /** Adds one cluster at a time, as the aggregator's stream does. */
+  const load = async (): Promise<void> => {
+    for (const key of keys) {
+      const cluster = buildCluster(key, { freshness: { lastSuccessMs: Date.now(), intervalMs: 600_000 } });
+      connection.change({ ...buildGuestFleet(key, size.guests), clusters: [cluster] }, [], Date.now());
+      await pause(20);
+    }
+  };
   /** Changes the load of every third guest, one cluster at a time. */
   const changeLoad = async (): Promise<void> => {
     for (const key of keys) {
@@ -31,5 +34,5 @@ export function createLargeFleet() {
       await pause(20);
     }
   };
-  return { model, connection, keys, changeLoad };
+  return { model, connection, keys, load, changeLoad };
 }

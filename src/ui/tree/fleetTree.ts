@@ -6,7 +6,7 @@ import type { FleetModel, ModelChange } from '../../domain/fleet/fleetModel.ts';
 import type { ClusterOrder } from './clusterOrder.ts';
 import type { GuestGrouping } from './guestGrouping.ts';
 import { pairedIds } from './guestPairs.ts';
-import { categoryNames } from './treeCategories.ts';
+import { type CategoryName, categoryNames } from './treeCategories.ts';
 import { treeBadge, treeDescription } from './treeHeadline.ts';
 import { categoryId } from './treeIds.ts';
 import { TreeLists } from './treeLists.ts';
@@ -148,8 +148,18 @@ class ModelTree implements FleetTree {
       parents.add(null);
     }
     const groups = new Set<string>();
-    for (const id of change.removed) this.#invalidate(id, true, rows, parents, groups);
-    for (const id of change.changed) this.#invalidate(id, false, rows, parents, groups);
+    const categoriesByCluster = new Map<string, Set<CategoryName>>();
+    for (const id of change.removed) this.#invalidate(id, true, rows, parents, groups, categoriesByCluster);
+    for (const id of change.changed) this.#invalidate(id, false, rows, parents, groups, categoriesByCluster);
+    for (const [clusterId, names] of categoriesByCluster) {
+      // Nodes count their guests even if no group leads to their rows.
+      if (this.#members.hasCombinedGuestList)
+        for (const nodeId of this.#model.index(clusterId).ids.node) rows.add(nodeId);
+      for (const id of [clusterId, ...[...names].map((name) => categoryId(clusterId, name))]) {
+        rows.add(id);
+        parents.add(id);
+      }
+    }
     for (const group of groups) {
       const id = this.#lists.rowOfBranch(group);
       rows.add(id);
@@ -183,6 +193,7 @@ class ModelTree implements FleetTree {
     rows: Set<string>,
     parents: Set<string | null>,
     groups: Set<string>,
+    categoriesByCluster: Map<string, Set<CategoryName>>,
   ): void {
     rows.add(id);
     const clusterId = id.startsWith('cluster:') ? id : this.#lists.clusterOfRow(id);
@@ -190,7 +201,6 @@ class ModelTree implements FleetTree {
       this.#members.evict(id);
       return;
     }
-    rows.add(clusterId);
     if (id === clusterId) {
       if (removed) this.#members.evictCluster(clusterId);
       parents.add(null);
@@ -202,15 +212,10 @@ class ModelTree implements FleetTree {
       return;
     }
     for (const group of this.#members.invalidate(id, clusterId, removed)) groups.add(group);
-    for (const recordId of [id, ...pairedIds(id)]) rows.add(recordId);
-    // Nodes count their guests even if no group leads to their rows.
-    if (this.#members.hasCombinedGuestList)
-      for (const nodeId of this.#model.index(clusterId).ids.node) rows.add(nodeId);
-    for (const name of categoriesAffectedBy(id)) {
-      rows.add(categoryId(clusterId, name));
-      parents.add(categoryId(clusterId, name));
-    }
-    parents.add(clusterId);
+    for (const pairedId of pairedIds(id)) if (this.#rows.has(pairedId)) rows.add(pairedId);
+    const names = categoriesByCluster.get(clusterId) ?? new Set();
+    categoriesByCluster.set(clusterId, names);
+    for (const name of categoriesAffectedBy(id)) names.add(name);
   }
 
   /** Re-renders these rows and child lists, and fires an event for those that differ from the cache. */

@@ -123,10 +123,12 @@ export class TreeMembers {
     else this.#knownIds.add(id);
     const wasAddedOrRemoved = removed || isNew;
     const visibilityMayChange = wasAddedOrRemoved || this.#matches.isFiltering;
-    for (const name of categoriesAffectedBy(id)) {
-      if (wasAddedOrRemoved) this.#rowCache.delete(categoryId(clusterId, name));
-      if (visibilityMayChange) this.#visibleCache.delete(categoryId(clusterId, name));
-    }
+    if (visibilityMayChange)
+      for (const name of categoriesAffectedBy(id)) {
+        const key = categoryId(clusterId, name);
+        if (wasAddedOrRemoved) this.#rowCache.delete(key);
+        this.#visibleCache.delete(key);
+      }
     const guestId = id.startsWith('guest:') ? id : pairedIds(id)[0];
     return guestId === undefined ? [] : this.groups.invalidate(clusterId, guestId, visibilityMayChange);
   }
