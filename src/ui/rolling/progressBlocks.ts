@@ -106,6 +106,7 @@ function manualStepSection(scope: ProgressScope, step: ManualStep): PageBlock {
 
 function leftoverSection(scope: PageScope, leftovers: readonly Leftover[]): PageBlock {
   const caption = rollingLabelMessages.notBackToNormal();
+  const hasCommands = leftovers.some(({ command }) => command !== null);
   const rows = leftovers.map(({ message, vmid, command }): ListRow => {
     const sentence = serverText(message);
     const code = plainText(command ?? '', 400);
@@ -113,11 +114,14 @@ function leftoverSection(scope: PageScope, leftovers: readonly Leftover[]): Page
     return {
       cells: [
         [vmid === null ? sentence : recordLink(scope, vmid, sentence)],
-        ...(command === null ? ['', ''] : [[{ code }], [copy]]),
+        ...(command !== null ? [[{ code }], [copy]] : hasCommands ? ['', ''] : []),
       ],
     };
   });
-  const columns = [{ title: messages.change() }, { title: messages.remedy() }, { title: '' }];
+  const columns = [
+    { title: messages.change() },
+    ...(hasCommands ? [{ title: messages.remedy() }, { title: '' }] : []),
+  ];
   return { ...section('leftovers', caption, { kind: 'list', caption, columns, rows }), tone: 'warn' };
 }
 
@@ -133,10 +137,8 @@ function nodeList(scope: ProgressScope, run: RollingUpdate): ListBlock {
     ],
     rows: run.nodes.map((node, index) => {
       const started = node.steps.find((step) => step.started_at !== null)?.started_at ?? null;
-      const ended =
-        node.state === 'active'
-          ? null
-          : (node.steps.findLast((step) => step.ended_at !== null)?.ended_at ?? null);
+      // A step that was canceled has no end of its own.
+      const ended = node.steps.findLast((step) => step.started_at !== null)?.ended_at ?? run.ended_at;
       return {
         id: node.node,
         expander: nodeExpander(scope, node.node, node.state === 'active', () =>

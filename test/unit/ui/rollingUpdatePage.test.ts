@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { gateMessages, previewMessages } from '../../../src/aggregator/rolling/rollingMessages.ts';
+import { formatDuration } from '../../../src/base/format.ts';
 import { ServerRejectionError } from '../../../src/client/contractCalls.ts';
 import { rollingLabelMessages as labels } from '../../../src/domain/text/rollingLabelMessages.ts';
 import { cephMessages } from '../../../src/ha/ceph/cephMessages.ts';
@@ -156,6 +157,15 @@ describe('the progress of a rolling update', () => {
     const { text, content } = await showRollingPage(runAddress, { run: canceledFields });
     for (const { message } of canceledFields.leftovers) assert.ok(text().includes(message.text));
     assert.equal(bannerOf(content())?.tone, 'warn');
+  });
+
+  it('counts the canceled step in the duration of its node', async () => {
+    const nodes = buildRollingUpdate().nodes.map((node) =>
+      node.state === 'active' ? { ...node, state: 'pending' } : node,
+    );
+    const { text } = await showRollingPage(runAddress, { run: { ...canceledFields, nodes } });
+    // The second node started 480s into a run of 700s.
+    assert.ok(text().includes(formatDuration(220_000)));
   });
 
   it('withdraws the manual step while the aggregator does not respond', async () => {
