@@ -178,10 +178,9 @@ class ModelTree implements FleetTree {
         ...(alarmKind(kind).hasGuestsDown === true ? guests.map(({ id }) => id) : []),
       ])
       .flatMap((id) => [id, ...pairedIds(id)]);
-    for (const id of this.#model.cluster(clusterId)?.ceph == null
-      ? []
-      : this.#model.index(clusterId).ids.storage)
-      if (this.#model.storage(id)?.node === null) subjects.push(id);
+    if (this.#model.cluster(clusterId)?.ceph != null)
+      for (const id of this.#model.index(clusterId).ids.storage)
+        if (this.#model.storage(id)?.node === null) subjects.push(id);
     for (const id of [...(this.#alarmSubjects.get(clusterId) ?? []), ...subjects]) rows.add(id);
     if (subjects.length === 0) this.#alarmSubjects.delete(clusterId);
     else this.#alarmSubjects.set(clusterId, subjects);
