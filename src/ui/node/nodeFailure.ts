@@ -5,6 +5,7 @@ import type { Tone } from '../../contract/stateView.ts';
 import { snapshotForPrediction } from '../../domain/prediction/modelSnapshot.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
+import { failingFates } from '../../ha/prediction/failingFates.ts';
 import { reasonsFor } from '../../ha/prediction/storageOutage.ts';
 import { isShortOfMemory, lowMemoryWarning } from '../../ha/prediction/targetLoads.ts';
 import { whatIf } from '../../ha/prediction/whatIf.ts';
@@ -53,7 +54,7 @@ function outcomeFacts(
   const vmidOf = ({ sid }: { readonly sid: string }): number => Number(sid.split(':')[1]);
   const withFate = (...fates: ResourceOutcome['fate'][]) =>
     resources.filter(({ fate }) => fates.includes(fate));
-  const failing = withFate('stuck', 'fails', 'down', 'waits').map(vmidOf);
+  const failing = withFate(...failingFates).map(vmidOf);
   const down = [...new Set([...failing, ...unmanaged.map(({ vmid }) => vmid)])];
   // An empty list proves nothing if the lists behind it are incomplete.
   const isComplete =

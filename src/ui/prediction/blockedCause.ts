@@ -3,6 +3,7 @@ import type { ResourceOutcome, WhatIf } from '../../contract/model/whatIf.ts';
 import { degradedState } from '../../domain/states/cephStates.ts';
 import { stateMessages } from '../../domain/states/stateMessages.ts';
 import type { ClusterSnapshot } from '../../ha/prediction/clusterSnapshot.ts';
+import { isFailingFate } from '../../ha/prediction/failingFates.ts';
 import { reasonsFor } from '../../ha/prediction/storageOutage.ts';
 import { nodeListParams, offlineNodeNames } from './offlineNodeNotes.ts';
 import { blockedCauseMessages as messages } from './predictionPageMessages.ts';
@@ -56,10 +57,8 @@ function cephCause(snapshot: ClusterSnapshot, reason: string): BlockedCause {
   return { why: reason, next: repair ?? messages.reviewCeph() };
 }
 
-const failingFates: ReadonlySet<ResourceOutcome['fate']> = new Set(['stuck', 'fails', 'down', 'waits']);
-
 function guestCause(resources: readonly ResourceOutcome[]): BlockedCause | null {
-  const failing = resources.filter(({ fate }) => failingFates.has(fate));
+  const failing = resources.filter(({ fate }) => isFailingFate(fate));
   const [first] = failing;
   if (first === undefined) return null;
   const guest = plainText(first.name ?? first.sid, 60);

@@ -2,6 +2,7 @@ import { joinSentences, plainText } from '../../base/text.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { snapshotForPrediction } from '../../domain/prediction/modelSnapshot.ts';
+import { isFailingFate } from '../../ha/prediction/failingFates.ts';
 import { whatIf } from '../../ha/prediction/whatIf.ts';
 import { placementViewMessages } from './placementViewMessages.ts';
 
@@ -46,25 +47,20 @@ export function failoverPredictionText(
   const reason = plainText(predicted?.why ?? '', 200);
   const isOffline = clusterId !== null && model.outageOf(model.nodeId(clusterId, node)) !== undefined;
   const formats = isOffline ? offlineNodeFormats : onlineNodeFormats;
-  switch (predicted?.fate) {
-    case 'recovers': {
-      const format = prediction.isExact ? formats.restart : formats.probableRestart;
-      const target = plainText(predicted.to ?? placementViewMessages.anotherNode(), 60);
-      return { text: joinSentences(format({ node: name, target }), reason), staysDown: false };
-    }
-    case 'stuck':
-      return { text: joinSentences(formats.stuck({ node: name }), reason), staysDown: true };
-    case 'fails':
-    case 'down':
-    case 'waits':
-      return { text: joinSentences(formats.down({ node: name }), reason), staysDown: true };
-    default:
-      return {
-        text: joinSentences(
-          formats.unknown({ node: name }),
-          reason || plainText(prediction.unknowns[0] ?? '', 200),
-        ),
-        staysDown: false,
-      };
+  if (predicted?.fate === 'recovers') {
+    const format = prediction.isExact ? formats.restart : formats.probableRestart;
+    const target = plainText(predicted.to ?? placementViewMessages.anotherNode(), 60);
+    return { text: joinSentences(format({ node: name, target }), reason), staysDown: false };
   }
+  if (predicted !== undefined && isFailingFate(predicted.fate)) {
+    const format = predicted.fate === 'stuck' ? formats.stuck : formats.down;
+    return { text: joinSentences(format({ node: name }), reason), staysDown: true };
+  }
+  return {
+    text: joinSentences(
+      formats.unknown({ node: name }),
+      reason || plainText(prediction.unknowns[0] ?? '', 200),
+    ),
+    staysDown: false,
+  };
 }

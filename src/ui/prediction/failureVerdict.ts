@@ -1,5 +1,6 @@
 import type { WhatIf } from '../../contract/model/whatIf.ts';
 import type { Tone } from '../../contract/stateView.ts';
+import { type FailingFate, failingFates } from '../../ha/prediction/failingFates.ts';
 import { isShortOfMemory } from '../../ha/prediction/targetLoads.ts';
 import type { BlockedCause } from './blockedCause.ts';
 import {
@@ -13,6 +14,13 @@ import {
 } from './outcomeTiles.ts';
 import { predictionPageMessages as messages } from './predictionPageMessages.ts';
 import type { PredictionReport } from './predictionReport.ts';
+
+const failingFormats: Readonly<Record<FailingFate, OutcomeCount[1]>> = {
+  stuck: messages.resourcesStuck,
+  fails: messages.resourcesFail,
+  down: messages.resourcesDown,
+  waits: messages.resourcesWait,
+};
 
 /**
  * Summarizes a predicted node failure as its worst consequence and as figures.
@@ -28,10 +36,7 @@ export function failureVerdict(
   const { quorum, resources, unmanaged, isExact } = prediction;
   const count = (fate: Parameters<typeof countFate>[1]): number => countFate(resources, fate);
   const down: OutcomeCount[] = [
-    [count('stuck'), messages.resourcesStuck],
-    [count('fails'), messages.resourcesFail],
-    [count('down'), messages.resourcesDown],
-    [count('waits'), messages.resourcesWait],
+    ...failingFates.map((fate): OutcomeCount => [count(fate), failingFormats[fate]]),
     [unmanaged.length, messages.unmanagedDown],
   ];
   const isComplete = areGuestsKnown && quorum.holds !== null && count('unknown') === 0;
