@@ -1,5 +1,5 @@
 import { type CountdownMark, countdownText } from '../../contract/countdown.ts';
-import { fenceS, recoveryAfterTakeoverS, recoveryS } from '../../ha/prediction/timeline.ts';
+import { fenceS, recoveryAfterTakeoverS, recoveryS } from '../../ha/prediction/haTimings.ts';
 import type { ClusterEntry } from '../model/connectedRecords.ts';
 import { isRecoverable } from '../states/haResourceStates.ts';
 import { isMaintenanceRequested, isNodeOffline, isOutageStartKnown } from '../states/nodeStates.ts';

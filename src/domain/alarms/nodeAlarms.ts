@@ -1,7 +1,7 @@
 import { formatCoarseDuration } from '../../base/format.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import { timedText } from '../../contract/timedText.ts';
-import { fenceS } from '../../ha/prediction/timeline.ts';
+import { fenceS } from '../../ha/prediction/haTimings.ts';
 import { flappingDepartures, stableAfterMs } from '../model/nodeDepartures.ts';
 import { isOutagePlanned, type NodeOutage, plannedOutageMs } from '../model/nodeOutages.ts';
 import { isMaintenanceRequested, isNodeOffline, isOutageStartKnown } from '../states/nodeStates.ts';

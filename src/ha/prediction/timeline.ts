@@ -1,17 +1,8 @@
 import type { ResourceOutcome, WhatIf } from '../../contract/model/whatIf.ts';
 import { failoverStepMessages } from './failoverStepMessages.ts';
+import { fenceS, recoveryAfterTakeoverS, recoveryS, takeoverS } from './haTimings.ts';
 
 /** Builds the timeline of a node failure prediction. */
-
-/**
- * Timings of the Proxmox HA stack, in seconds. An unreachable node is fenced after 60s. Its lock expires 120s after
- * the last renewal, and its resources are recovered then. If the master fails too, its lock must expire first, and
- * the new master waits another 60s.
- */
-export const fenceS = 60;
-export const recoveryS = 120;
-const takeoverS = 120;
-export const recoveryAfterTakeoverS = 180;
 
 /** The results of a prediction that determine its timeline. */
 export interface TimelineInput {

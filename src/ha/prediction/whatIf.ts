@@ -6,6 +6,7 @@ import { LocalResourceChecker } from '../localResources/localResourceChecker.ts'
 import { type ClusterSnapshot, isIgnored } from './clusterSnapshot.ts';
 import { failoverStepMessages } from './failoverStepMessages.ts';
 import { sidOf } from './guestIds.ts';
+import { fenceS } from './haTimings.ts';
 import { isSupposedToRun } from './maintenanceState.ts';
 import { hasValidRequestState, isPlacementConfigMissing, missingInputs } from './missingInputs.ts';
 import { predictionMessages } from './predictionMessages.ts';
@@ -16,7 +17,7 @@ import { violatedRules } from './ruleViolations.ts';
 import { simulateRecovery } from './simulateRecovery.ts';
 import { applyOutage, createOutagePredictor, describeFrozen, reasonsFor } from './storageOutage.ts';
 import { predictTargetLoads } from './targetLoads.ts';
-import { fenceS, timelineOf } from './timeline.ts';
+import { timelineOf } from './timeline.ts';
 import { unrecoverable } from './unrecoverable.ts';
 import { outcomeWithoutQuorum, quorumLoss } from './withoutQuorum.ts';
 

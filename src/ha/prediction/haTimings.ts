@@ -1,0 +1,9 @@
+/**
+ * Timings of the Proxmox HA stack, in seconds. An unreachable node is fenced after 60s. Its lock expires 120s after
+ * the last renewal, and its resources are recovered then. If the master fails too, its lock must expire first, and
+ * the new master waits another 60s.
+ */
+export const fenceS = 60;
+export const recoveryS = 120;
+export const takeoverS = 120;
+export const recoveryAfterTakeoverS = 180;
