@@ -2,8 +2,16 @@ import type { StateView } from '../../contract/stateView.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { cephStateMessages } from '../../domain/states/cephStateMessages.ts';
 import { cephState } from '../../domain/states/cephStates.ts';
-import { isProblemTone, stateView } from '../../domain/states/states.ts';
+import { isProblemTone, type StateLabel, stateView } from '../../domain/states/states.ts';
 import { cephStorageMessages as messages } from './cephStorageMessages.ts';
+
+/** The label of a storage for each state of Ceph. A health check is labeled by its severity. */
+const labels = new Map<string, StateLabel>([
+  [cephStateMessages.blocked.code, messages.blocked],
+  [cephStateMessages.degraded.code, messages.degraded],
+  [cephStateMessages.recovering.code, messages.recovering],
+  [cephStateMessages.unknown.code, cephStateMessages.healthUnknown],
+]);
 
 /**
  * Returns the state of a record. For a storage on Ceph, it includes the health of Ceph, because Proxmox lists such a
@@ -15,18 +23,12 @@ export function stateWithCeph(model: FleetModel, id: string): StateView | undefi
   const ceph = entry?.record.ceph;
   const storage = ceph?.storages.find(({ name }) => name === model.storage(id)?.name);
   if (own === undefined || entry === undefined || ceph == null || storage === undefined) return own;
-  const { code, label, tone, icon, explanation, nextStep } = cephState(
-    ceph,
-    model.offlineNodes(entry.id),
-    storage,
-  );
+  const { code, tone, icon, explanation, nextStep } = cephState(ceph, model.offlineNodes(entry.id), storage);
   const isWorse =
     own.tone === 'neutral'
       ? isProblemTone(tone) || tone === 'unknown'
       : own.tone === 'warn' && tone === 'fail';
   if (!isWorse) return own;
-  const checkLabel = tone === 'fail' ? messages.error : messages.warning;
-  const shown =
-    code === cephStateMessages.check.code ? checkLabel : messages.condition.message({ condition: label });
-  return stateView(shown, tone, icon, explanation, nextStep);
+  const label = labels.get(code) ?? (tone === 'fail' ? messages.error : messages.warning);
+  return stateView(label, tone, icon, explanation, nextStep);
 }
