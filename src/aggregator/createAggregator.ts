@@ -237,6 +237,7 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
   const addTaskActors = createTaskActorLookup(writeServices?.store.taskActors ?? null, clock);
   registerFleetRoutes(registrar, {
     addTaskActors,
+    alarms: options.alarms,
     collector,
     views,
     maxAgeMs: options.maxAgeMs ?? 5_000,

@@ -175,6 +175,47 @@ describe('a predicted node failure', () => {
     });
 });
 
+describe('a prediction while a node is offline', () => {
+  it('includes the guests without HA that went down with that node', async () => {
+    const service = await startService({
+      simulator: { clusters: ['prod'], speed: 20, listenersPerCluster: 5 },
+    });
+    try {
+      const ask = async (node: string): Promise<WhatIf> =>
+        (await predict<WhatIf>(service, '/fleet/what-if', { cluster: 'prod', nodes: [node] })).body;
+      const vmidsOn = ({ unmanaged }: WhatIf, name: string): number[] =>
+        unmanaged.flatMap(({ vmid, node }) => (node === name ? vmid : []));
+      await service.ask('/fleet/alarms');
+      const before = await eventually(
+        () => ask('px-04'),
+        ({ unmanaged }) => unmanaged?.length > 0,
+      );
+      const { url, token } = service.simulator.admin;
+      await fetch(`${url}/clusters/prod/nodes/px-04/power`, {
+        method: 'POST',
+        headers: { authorization: `Bearer ${token}` },
+        body: JSON.stringify({ on: false }),
+      });
+      await eventually(
+        async () => {
+          await service.ask('/fleet/refresh', { method: 'POST' });
+          return fleetSnapshotSchema.parse((await service.ask('/fleet')).body);
+        },
+        ({ nodes, guests }) =>
+          nodes.some(({ online }) => online === false) &&
+          guests.every(({ node, status }) => node !== 'px-04' || status !== 'running'),
+      );
+      for (const node of ['px-04', 'px-03']) {
+        const after = await ask(node);
+        assert.deepEqual([after.lost, after.alreadyOffline], [[node], ['px-04']]);
+        assert.deepEqual(vmidsOn(after, 'px-04'), vmidsOn(before, 'px-04'));
+      }
+    } finally {
+      await service.stop();
+    }
+  });
+});
+
 describe('a predicted drain', () => {
   let service: Service;
   beforeEach(async () => {

@@ -1,10 +1,11 @@
 import type { Guest } from '../../contract/model/guest.ts';
 import { routes } from '../../contract/routes.ts';
 import { snapshotHeader, snapshotInParts } from '../../contract/stream.ts';
-import type { ClusterSnapshot } from '../../ha/prediction/clusterSnapshot.ts';
+import { downVmids, predictFailure } from '../../domain/prediction/predictFailure.ts';
+import { type ClusterSnapshot, offlineNodeNames } from '../../ha/prediction/clusterSnapshot.ts';
 import { explainPlacement } from '../../ha/prediction/explainPlacement.ts';
 import { maintenanceReadiness } from '../../ha/prediction/maintenance.ts';
-import { whatIf } from '../../ha/prediction/whatIf.ts';
+import type { AlarmEngine } from '../alarms/alarmEngine.ts';
 import type { FleetCollector } from '../collector.ts';
 import { ensureVisibleFresh, visibleClusters } from './access/limitedFleet.ts';
 import { apiErrorMessages } from './apiErrorMessages.ts';
@@ -20,6 +21,8 @@ import type { AddTaskActors } from './taskActors.ts';
 export interface FleetRoutesOptions {
   readonly collector: FleetCollector;
   readonly views: FleetViews;
+  /** Knows which guests went down with an offline node. */
+  readonly alarms: AlarmEngine | undefined;
   readonly addTaskActors: AddTaskActors;
   /** The maximum data age for `GET /fleet`. */
   readonly maxAgeMs: number;
@@ -29,7 +32,7 @@ export interface FleetRoutesOptions {
 
 /** Registers the `/fleet` routes: the snapshot, its stream, predictions and guest details. */
 export function registerFleetRoutes(registrar: RouteRegistrar, options: FleetRoutesOptions): void {
-  const { collector, views, maxAgeMs, waitMs } = options;
+  const { collector, views, alarms, maxAgeMs, waitMs } = options;
 
   const snapshotOf = async (
     key: string,
@@ -79,9 +82,10 @@ export function registerFleetRoutes(registrar: RouteRegistrar, options: FleetRou
     return { refreshed: (await Promise.all(keys.map((key) => collector.refresh(key, true)))).flat() };
   });
 
-  registrar.route(routes.whatIf, async ({ body }) =>
-    whatIf(await snapshotOf(body.cluster, body.nodes), body.nodes),
-  );
+  registrar.route(routes.whatIf, async ({ body }) => {
+    const snapshot = await snapshotOf(body.cluster, body.nodes);
+    return predictFailure(snapshot, body.nodes, await readDownVmids(alarms, snapshot));
+  });
 
   registrar.route(routes.maintenanceReadiness, async ({ body }) =>
     maintenanceReadiness(await snapshotOf(body.cluster, [body.node]), body.node),
@@ -108,6 +112,16 @@ export function registerFleetRoutes(registrar: RouteRegistrar, options: FleetRou
     if (addresses === null) throw unknownCluster();
     return addresses;
   });
+}
+
+async function readDownVmids(
+  alarms: AlarmEngine | undefined,
+  snapshot: ClusterSnapshot,
+): Promise<ReadonlySet<number>> {
+  if (alarms === undefined || offlineNodeNames(snapshot).length === 0) return new Set();
+  const { key } = snapshot.cluster;
+  await alarms.ensureCurrent(key);
+  return downVmids(alarms.model, alarms.clusterId(key));
 }
 
 function requireCluster(collector: FleetCollector, key: string): void {

@@ -48,8 +48,10 @@ export type TargetNode = z.infer<typeof targetNodeSchema>;
 /** Response of `POST /fleet/what-if`: the predicted effect of node failures. Times are seconds after the failure. */
 export const whatIfSchema = z.object({
   cluster: z.string(),
-  /** Names of the failed nodes. */
+  /** Names of the nodes that were requested to fail. */
   lost: z.array(z.string()).catch([]).default([]),
+  /** Names of the nodes that are already offline. The prediction includes them and their guests. */
+  alreadyOffline: z.array(z.string()).catch([]).default([]),
   /** True if HA uses the basic or static scheduler and every input was reported. */
   isExact: z.boolean().catch(false).default(false),
   /** One sentence for each missing input. */
@@ -69,7 +71,7 @@ export const whatIfSchema = z.object({
   resources: lenientRows(resourceOutcomeSchema),
   /** The number of unaffected HA resources. */
   staying: lenientNumber,
-  /** Running guests that will stay down because HA does not manage them. */
+  /** Guests that will stay down because HA does not manage them, including those of the offline nodes. */
   unmanaged: lenientRows(
     z.object({ vmid: z.number(), name: lenientText, node: lenientText, kind: openEnum(['qemu', 'lxc']) }),
   ),

@@ -18,6 +18,11 @@ export interface ClusterSnapshot {
   readonly storages?: readonly ClusterStorage[];
 }
 
+/** Returns the names of the nodes that are already offline. */
+export function offlineNodeNames({ nodes }: ClusterSnapshot): string[] {
+  return nodes.filter(({ online }) => online === false).map(({ name }) => name);
+}
+
 /** Converts rules and groups to configuration file sections. Rules of an unknown type are omitted. */
 export function sectionsOf({ rules, groups, nodes }: ClusterSnapshot): {
   readonly rules: Section[];

@@ -3,7 +3,7 @@ import type { HaResource } from '../../contract/model/placement.ts';
 import type { ResourceOutcome, WhatIf } from '../../contract/model/whatIf.ts';
 import { missingDataMessages } from '../checks/missingDataMessages.ts';
 import { LocalResourceChecker } from '../localResources/localResourceChecker.ts';
-import { type ClusterSnapshot, isIgnored } from './clusterSnapshot.ts';
+import { type ClusterSnapshot, isIgnored, offlineNodeNames } from './clusterSnapshot.ts';
 import { failoverStepMessages } from './failoverStepMessages.ts';
 import { sidOf } from './guestIds.ts';
 import { fenceS } from './haTimings.ts';
@@ -83,6 +83,7 @@ function predict(prepared: PreparedSnapshot, nodeNames: readonly string[]): What
   const { snapshot, services, localResources, missing, unmanaged } = prepared;
   const offline = new Set(nodeNames);
   const lost = [...offline];
+  const alreadyOffline = offlineNodeNames(snapshot).filter((name) => offline.has(name));
   const unknownNodes = lost.filter((name) => snapshot.nodes.every((node) => node.name !== name));
   const unknowns = [
     ...unknownNodes.map((name) => missingDataMessages.nodeNotFound({ node: name })),
@@ -121,6 +122,7 @@ function predict(prepared: PreparedSnapshot, nodeNames: readonly string[]): What
   return {
     cluster: snapshot.cluster.key,
     lost,
+    alreadyOffline,
     isExact: unknowns.length === 0,
     unknowns,
     quorum,
@@ -136,9 +138,7 @@ function predict(prepared: PreparedSnapshot, nodeNames: readonly string[]): What
     brokenRules: quorum.holds === true ? violatedRules(snapshot, outcomes, services.ignoredRules) : [],
     timeline: timelineOf({
       lost,
-      alreadyOffline: snapshot.nodes.flatMap(({ name, online }) =>
-        offline.has(name) && online === false ? [name] : [],
-      ),
+      alreadyOffline,
       quorum,
       isMasterLost: offline.has(snapshot.cluster.master.node ?? ''),
       resets: [...(loss?.resets ?? [])],

@@ -3,15 +3,17 @@ import type { ResourceOutcome, WhatIf } from '../../contract/model/whatIf.ts';
 import type { Block, Line, LineFact, Span } from '../../contract/page.ts';
 import type { Tone } from '../../contract/stateView.ts';
 import { snapshotForPrediction } from '../../domain/prediction/modelSnapshot.ts';
+import { downVmids, predictFailure } from '../../domain/prediction/predictFailure.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
 import { failingFates } from '../../ha/prediction/failingFates.ts';
 import { reasonsFor } from '../../ha/prediction/storageOutage.ts';
 import { isShortOfMemory, lowMemoryWarning } from '../../ha/prediction/targetLoads.ts';
-import { whatIf } from '../../ha/prediction/whatIf.ts';
 import { changeLabel } from '../changes/planText.ts';
 import { linkTo, section, text } from '../pages/blocks.ts';
 import { warningNotice } from '../pages/readNotice.ts';
+import { nodeListParams } from '../prediction/offlineNodeNotes.ts';
+import { predictionPageMessages } from '../prediction/predictionPageMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { type NodeContext, quietText } from './nodeContext.ts';
 import { nodeFailureMessages as messages } from './nodePageMessages.ts';
@@ -20,9 +22,9 @@ import { nodeFailureMessages as messages } from './nodePageMessages.ts';
 const maxNames = 3;
 
 /** Predicts the node's failure. Returns `null` if the node is offline or the cluster's state is not current. */
-export function predictFailure({ model, entry, node, isOutdated }: NodeContext): WhatIf | null {
+export function predictNodeFailure({ model, entry, node, isOutdated }: NodeContext): WhatIf | null {
   const snapshot = isOutdated ? null : snapshotForPrediction(model, entry.id);
-  return snapshot === null ? null : whatIf(snapshot, [node.name]);
+  return snapshot === null ? null : predictFailure(snapshot, [node.name], downVmids(model, entry.id));
 }
 
 /** Builds the section that summarizes what the node's failure would do. */
@@ -34,12 +36,14 @@ export function failureSection(context: NodeContext, prediction: WhatIf | null):
     ...reasonsFor(prediction.ceph, 'blocks', 'unsafe').map((reason) => plainText(reason)),
     ...prediction.targets.filter(isShortOfMemory).map((target) => lowMemoryWarning(nameText(target.node))),
   ];
+  const offline = nodeListParams(prediction.alreadyOffline);
   const [unknown = null] = prediction.unknowns;
   const caveat = joinSentences(messages.approximate(), unknown && plainText(unknown));
   return section(
     'failure',
     title,
     { kind: 'facts', facts: outcomeFacts(context, prediction) },
+    offline.count === 0 ? null : quietText(predictionPageMessages.alreadyOffline(offline)),
     ...concerns.map((concern) => warningNotice(concern)),
     prediction.isExact ? null : quietText(caveat),
     text([{ link: messages.details(), action: { kind: 'whatIf', id } }]),

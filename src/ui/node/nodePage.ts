@@ -28,7 +28,7 @@ import { UpdateStatusPoller } from '../updates/updateStatusPoller.ts';
 import { nodeActions, nodeCommands } from './nodeActions.ts';
 import { type NodeContext, quietText } from './nodeContext.ts';
 import { diskBlocks } from './nodeDisks.ts';
-import { failureSection, predictFailure } from './nodeFailure.ts';
+import { failureSection, predictNodeFailure } from './nodeFailure.ts';
 import { logBlocks, logInputs, matchingLines } from './nodeLog.ts';
 import { networkBlocks } from './nodeNetwork.ts';
 import { nodePageMessages as messages } from './nodePageMessages.ts';
@@ -171,7 +171,7 @@ class NodePage extends BasePage implements PageController {
     switch (this.#tab) {
       case 'summary':
         if (context.isOffline) return offlineSummaryBlocks(context, this.#reader.timeframe);
-        this.#prediction ??= predictFailure(context);
+        this.#prediction ??= predictNodeFailure(context);
         return summaryBlocks(context, this.#reader.timeframe, failureSection(context, this.#prediction));
       case 'guests':
         return this.#guestTable(context).blocks(nowMs);

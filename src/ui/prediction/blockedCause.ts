@@ -2,10 +2,10 @@ import { joinSentences, plainText } from '../../base/text.ts';
 import type { ResourceOutcome, WhatIf } from '../../contract/model/whatIf.ts';
 import { degradedState } from '../../domain/states/cephStates.ts';
 import { stateMessages } from '../../domain/states/stateMessages.ts';
-import type { ClusterSnapshot } from '../../ha/prediction/clusterSnapshot.ts';
+import { type ClusterSnapshot, offlineNodeNames } from '../../ha/prediction/clusterSnapshot.ts';
 import { isFailingFate } from '../../ha/prediction/failingFates.ts';
 import { reasonsFor } from '../../ha/prediction/storageOutage.ts';
-import { nodeListParams, offlineNodeNames } from './offlineNodeNotes.ts';
+import { nodeListParams } from './offlineNodeNotes.ts';
 import { blockedCauseMessages as messages } from './predictionPageMessages.ts';
 
 /** Why a prediction has a bad result, and what to do about it. */

@@ -2,8 +2,8 @@ import { joinSentences, plainText } from '../../base/text.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { snapshotForPrediction } from '../../domain/prediction/modelSnapshot.ts';
+import { downVmids, predictFailure } from '../../domain/prediction/predictFailure.ts';
 import { isFailingFate } from '../../ha/prediction/failingFates.ts';
-import { whatIf } from '../../ha/prediction/whatIf.ts';
 import { placementViewMessages } from './placementViewMessages.ts';
 
 const onlineNodeFormats = {
@@ -39,13 +39,13 @@ export function failoverPredictionText(
 ): FailoverPrediction {
   const snapshot = clusterId === null ? null : snapshotForPrediction(model, clusterId);
   const { node } = resource;
-  if (snapshot === null || node === null)
+  if (clusterId === null || snapshot === null || node === null)
     return { text: placementViewMessages.failoverUnknown(), staysDown: false };
-  const prediction = whatIf(snapshot, [node]);
+  const prediction = predictFailure(snapshot, [node], downVmids(model, clusterId));
   const predicted = prediction.resources.find(({ sid }) => sid === resource.sid);
   const name = plainText(node, 60);
   const reason = plainText(predicted?.why ?? '', 200);
-  const isOffline = clusterId !== null && model.outageOf(model.nodeId(clusterId, node)) !== undefined;
+  const isOffline = model.outageOf(model.nodeId(clusterId, node)) !== undefined;
   const formats = isOffline ? offlineNodeFormats : onlineNodeFormats;
   if (predicted?.fate === 'recovers') {
     const format = prediction.isExact ? formats.restart : formats.probableRestart;

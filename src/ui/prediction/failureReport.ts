@@ -1,19 +1,19 @@
 import { formatDuration } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { WhatIf } from '../../contract/model/whatIf.ts';
+import { predictFailure } from '../../domain/prediction/predictFailure.ts';
 import { stateView } from '../../domain/states/states.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
 import type { ClusterSnapshot } from '../../ha/prediction/clusterSnapshot.ts';
 import { sidOf } from '../../ha/prediction/guestIds.ts';
 import { reasonsFor } from '../../ha/prediction/storageOutage.ts';
 import { isShortOfMemory, lowMemoryWarning } from '../../ha/prediction/targetLoads.ts';
-import { whatIf } from '../../ha/prediction/whatIf.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { blockedCause } from './blockedCause.ts';
 import { degradesCeph } from './cephDegradation.ts';
 import { failureVerdict } from './failureVerdict.ts';
 import { withFrozenGuests } from './frozenGuestRows.ts';
-import { offlineNodeNames, offlineNodeNotes } from './offlineNodeNotes.ts';
+import { offlineNodeNotes } from './offlineNodeNotes.ts';
 import { cellsByNode, type NodeCells, outcomeRow, sortBySeverity, targetState } from './placementDiagram.ts';
 import { predictionPageMessages } from './predictionPageMessages.ts';
 import type { GuestOutcome, NodeColumn, PredictionReport } from './predictionReport.ts';
@@ -23,23 +23,16 @@ import type { GuestOutcome, NodeColumn, PredictionReport } from './predictionRep
  * are included.
  *
  * @param name the display name of the cluster.
- * @param wasRunning whether a guest on an offline node went down with it. Proxmox no longer reports its status.
+ * @param downVmids the guests that are already down.
  */
 export function failureReport(
-  reported: ClusterSnapshot,
+  snapshot: ClusterSnapshot,
   name: string,
   failedNodes: readonly string[],
-  wasRunning: (vmid: number) => boolean = () => false,
+  downVmids: ReadonlySet<number> = new Set(),
 ): PredictionReport {
-  const offlineNodes = offlineNodeNames(reported);
-  const guests = reported.guests.map((guest) =>
-    offlineNodes.includes(guest.node ?? '') && wasRunning(guest.vmid)
-      ? { ...guest, status: 'running' }
-      : guest,
-  );
-  const snapshot = { ...reported, guests };
-  const prediction = whatIf(snapshot, [...failedNodes, ...offlineNodes]);
-  const down = unmanagedGuestRows(prediction, snapshot, offlineNodes);
+  const prediction = predictFailure(snapshot, failedNodes, downVmids);
+  const down = unmanagedGuestRows(prediction, snapshot);
   const rows = withFrozenGuests([...prediction.resources.map(outcomeRow), ...down], prediction.frozen);
   const cells = cellsByNode(
     snapshot,
@@ -50,8 +43,12 @@ export function failureReport(
   const nodes = [...snapshot.nodes].sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
   return {
     subtitle: subtitleText(failedNodes, plainText(name, 60)),
-    ...failureVerdict(prediction, areGuestsKnown(snapshot, prediction), blockedCause(snapshot, prediction)),
-    offlineNodes,
+    ...failureVerdict(
+      prediction,
+      areGuestsKnown(snapshot, prediction, downVmids),
+      blockedCause(snapshot, prediction),
+    ),
+    offlineNodes: prediction.alreadyOffline,
     reasons: [
       ...offlineNodeNotes(snapshot, failedNodes),
       ...reasonsFor(prediction.ceph, 'blocks', 'unsafe').map((reason) => plainText(reason, 300)),
@@ -75,12 +72,17 @@ export function failureReport(
 }
 
 /** Whether the prediction covers every guest of the nodes that go down. */
-function areGuestsKnown({ cluster, guests }: ClusterSnapshot, { lost, resets }: WhatIf): boolean {
-  const down = new Set<string | null>([...lost, ...resets.map(({ node }) => node)]);
+function areGuestsKnown(
+  { cluster, guests }: ClusterSnapshot,
+  { lost, alreadyOffline, resets }: WhatIf,
+  downVmids: ReadonlySet<number>,
+): boolean {
+  const down = new Set<string | null>([...lost, ...alreadyOffline, ...resets.map(({ node }) => node)]);
   return (
     explainHiddenData(cluster, 'guests') === null &&
     !guests.some(
-      ({ node, status, haManaged }) => haManaged === 'unknown' && status === 'running' && down.has(node),
+      ({ vmid, node, status, haManaged }) =>
+        haManaged === 'unknown' && (status === 'running' || downVmids.has(vmid)) && down.has(node),
     )
   );
 }
@@ -91,13 +93,13 @@ function nodeColumn(
   prediction: WhatIf,
   cells: NodeCells | undefined,
 ): NodeColumn {
-  const hasFailed = prediction.lost.includes(node);
-  const isAssumed = hasFailed && !offlineNodeNames(snapshot).includes(node);
+  const isOffline = prediction.alreadyOffline.includes(node);
+  const isAssumed = !isOffline && prediction.lost.includes(node);
   const willSelfFence = prediction.resets.some((reset) => reset.node === node);
   const target = prediction.targets.find((candidate) => candidate.node === node);
   return {
     node,
-    isOffline: hasFailed,
+    isOffline: isOffline || isAssumed,
     state: isAssumed
       ? stateView(
           predictionPageMessages.nodeFailed,
@@ -121,9 +123,8 @@ function nodeColumn(
 
 /** Returns the rows for guests on failed nodes that HA does not manage. */
 function unmanagedGuestRows(
-  { unmanaged }: WhatIf,
+  { unmanaged, alreadyOffline }: WhatIf,
   { resources }: ClusterSnapshot,
-  offlineNodes: readonly string[],
 ): GuestOutcome[] {
   // The only HA resources in this list are those in the `ignored` state.
   const configured = new Set(resources.map(({ sid }) => sid));
@@ -132,7 +133,7 @@ function unmanagedGuestRows(
     const reason = configured.has(id)
       ? predictionPageMessages.guestIgnored()
       : predictionPageMessages.guestUnmanaged();
-    const label = offlineNodes.includes(node ?? '')
+    const label = alreadyOffline.includes(node ?? '')
       ? predictionPageMessages.guestAlreadyDown
       : predictionPageMessages.guestDown;
     const state = stateView(label, 'fail', 'circle-slash', reason);

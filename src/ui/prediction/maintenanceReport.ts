@@ -2,13 +2,13 @@ import { compareNatural, joinSentences, plainText } from '../../base/text.ts';
 import type { DrainProgress, MaintenanceReadiness } from '../../contract/model/maintenance.ts';
 import type { StateView, Tone } from '../../contract/stateView.ts';
 import { notReportedState, stateView } from '../../domain/states/states.ts';
-import type { ClusterSnapshot } from '../../ha/prediction/clusterSnapshot.ts';
+import { type ClusterSnapshot, offlineNodeNames } from '../../ha/prediction/clusterSnapshot.ts';
 import { maintenanceReadiness } from '../../ha/prediction/maintenance.ts';
 import { type BlockedCause, blockedCause } from './blockedCause.ts';
 import { degradesCeph } from './cephDegradation.ts';
 import { drainStatusText } from './drainStatus.ts';
 import { withFrozenGuests } from './frozenGuestRows.ts';
-import { offlineNodeNames, offlineNodeNotes } from './offlineNodeNotes.ts';
+import { offlineNodeNotes } from './offlineNodeNotes.ts';
 import {
   countFate,
   countTile,

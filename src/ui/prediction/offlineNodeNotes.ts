@@ -1,12 +1,7 @@
 import { formatNameList } from '../../base/format.ts';
 import { nameText } from '../../domain/text/labels.ts';
-import type { ClusterSnapshot } from '../../ha/prediction/clusterSnapshot.ts';
+import { type ClusterSnapshot, offlineNodeNames } from '../../ha/prediction/clusterSnapshot.ts';
 import { predictionPageMessages as messages } from './predictionPageMessages.ts';
-
-/** Returns the names of the nodes that are already offline. */
-export function offlineNodeNames({ nodes }: ClusterSnapshot): string[] {
-  return nodes.filter(({ online }) => online === false).map(({ name }) => name);
-}
 
 /** Returns the parameters of a message that names some nodes. */
 export function nodeListParams(names: readonly string[]): { nodes: string; count: number } {

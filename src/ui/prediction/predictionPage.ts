@@ -5,6 +5,7 @@ import type { ActionButton } from '../../contract/panels.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ModelChange } from '../../domain/fleet/fleetModel.ts';
 import { snapshotForPrediction } from '../../domain/prediction/modelSnapshot.ts';
+import { downVmids } from '../../domain/prediction/predictFailure.ts';
 import { notReportedState } from '../../domain/states/states.ts';
 import { drainButton } from '../../domain/text/operationButtons.ts';
 import { checkAvailability } from '../operations/availability.ts';
@@ -12,7 +13,6 @@ import { BasePage } from '../pages/basePage.ts';
 import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
 import { parsePageParams } from '../pages/pageParams.ts';
 import { pageText } from '../pages/pageText.ts';
-import { downGuests } from '../text/downGuests.ts';
 import { failureReport } from './failureReport.ts';
 import { maintenanceReport } from './maintenanceReport.ts';
 import { predictionContent, unknownClusterContent } from './predictionContent.ts';
@@ -74,11 +74,10 @@ class PredictionPage extends BasePage implements PageController {
     const entry = model.clusterEntry(clusterId);
     if (snapshot === null || entry === undefined) return unknownClusterContent(mode);
     const name = clusterDisplayName(model, entry);
-    const down = downGuests(model, clusterId);
     const report =
       mode === 'maintenance'
         ? maintenanceReport(snapshot, name, nodes[0] ?? '')
-        : failureReport(snapshot, name, nodes, (vmid) => down.has(model.guestId(clusterId, vmid)));
+        : failureReport(snapshot, name, nodes, downVmids(model, clusterId));
     const freshness =
       model.context(clusterId)?.freshness ?? notReportedState(predictionPageMessages.ageNotReported());
     const nodeId = model.nodeId(clusterId, nodes[0] ?? '');
