@@ -4,6 +4,7 @@ import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { type CompletionSource, completionsAt, hoverAt } from '../../ui/documents/completions.ts';
 import type { SchemaNode } from '../../ui/documents/documentSchema.ts';
 import { intentFileGlob, intentLanguageOf } from '../../ui/documents/intentFile.ts';
+import { shownState } from '../../ui/text/shownState.ts';
 import { intentCommandMessages } from '../commands/intent/intentCommandMessages.ts';
 import type { IntentDocument } from './intentDocument.ts';
 import type { IntentDocumentManager } from './intentDocumentManager.ts';
@@ -191,7 +192,7 @@ function createCompletionSource(model: FleetModel, targetId: string | undefined)
           .filter((node) => node.cluster === cluster)
           .map((node) => ({
             value: node.name,
-            detail: model.state(model.nodeId(entry.id, node.name))?.label ?? '',
+            detail: shownState(model, model.nodeId(entry.id, node.name))?.label ?? '',
           })),
       ),
     guests: (cluster) =>

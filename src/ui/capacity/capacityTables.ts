@@ -24,8 +24,8 @@ import { tableNotice } from '../pages/readNotice.ts';
 import { memoryTone } from '../pages/usageSpans.ts';
 import { clusterState } from '../quorum/clusterState.ts';
 import { healthCell, linkCell, ratioCell, unknownCell, withTone } from '../table/tableCells.ts';
-import { stateWithCeph } from '../text/cephStorageState.ts';
 import { commonMessages } from '../text/commonMessages.ts';
+import { shownState } from '../text/shownState.ts';
 import type { AllocationCache } from './allocationCache.ts';
 import { capacityMessages } from './capacityMessages.ts';
 import { allocationCell, headroomCell } from './memoryCells.ts';
@@ -168,7 +168,7 @@ function storageRow(
   levels: UsageLevels,
 ): TableRow | undefined {
   const storage = model.storage(id);
-  const state = stateWithCeph(model, id);
+  const state = shownState(model, id);
   const clusterId = model.clusterIdOf(id);
   if (storage === undefined || state === undefined || clusterId === undefined) return undefined;
   const name = nameText(storage.name);

@@ -21,8 +21,8 @@ import { BasePage } from '../pages/basePage.ts';
 import { pageButton, section, text, timeframeDropdown } from '../pages/blocks.ts';
 import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
 import { PagePoller } from '../pages/pagePoller.ts';
-import { stateWithCeph } from '../text/cephStorageState.ts';
 import { commonMessages } from '../text/commonMessages.ts';
+import { shownState } from '../text/shownState.ts';
 import { capacityMessages } from './capacityMessages.ts';
 import { growthText } from './storageGrowth.ts';
 
@@ -79,7 +79,7 @@ class StoragePage extends BasePage implements PageController {
       title: label,
       subtitle: cluster === null ? commonMessages.storage() : capacityMessages.storageSubtitle({ cluster }),
       state: [
-        { state: stateWithCeph(model, this.about) ?? notReportedState(capacityMessages.storageNotFound()) },
+        { state: shownState(model, this.about) ?? notReportedState(capacityMessages.storageNotFound()) },
       ],
       buttons: [
         ...(storage?.content.includes('backup') === true ? [operationButton('restore', [this.about])] : []),

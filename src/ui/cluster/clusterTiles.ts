@@ -15,6 +15,7 @@ import { memoryTone, usageFigure, usageTone } from '../pages/usageSpans.ts';
 import { minorityNodes } from '../quorum/minorityNodes.ts';
 import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
+import { shownTally } from '../text/shownState.ts';
 import { isToleranceUncertain } from '../text/uncertainTolerance.ts';
 import { clusterPageMessages as messages } from './clusterPageMessages.ts';
 import type { ClusterView } from './clusterTabView.ts';
@@ -81,10 +82,10 @@ function listedCount(count: number): string {
 
 function nodesTile(model: FleetModel, { entry, context }: ClusterView): Tile {
   const label = messages.nodesOnline();
-  const { ids, tallies } = model.index(entry.id);
+  const { ids } = model.index(entry.id);
   const total = ids.node.size;
   const isCurrent = context.lastKnown === null && entry.record.sections.status.state === 'read';
-  const tally = minorityNodes(model, entry.id) ?? (isCurrent ? tallies.node : null);
+  const tally = minorityNodes(model, entry.id) ?? (isCurrent ? shownTally(model, entry.id, 'node') : null);
   if (tally === null || total === 0) return { label, value: unknown, detail: listedCount(total) };
   const count = [...ids.node].filter((id) => model.node(id)?.online === true).length;
   const notable = tally.categories

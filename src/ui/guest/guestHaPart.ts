@@ -16,7 +16,10 @@ import { nameText } from '../../domain/text/labels.ts';
 import { resourceConfigCells } from '../haStatus/resourceConfigCells.ts';
 import { failoverPredictionText } from '../prediction/failoverPredictionText.ts';
 import { commonMessages } from '../text/commonMessages.ts';
+import { downGuests } from '../text/downGuests.ts';
+import { downResourceState } from '../text/downResourceState.ts';
 import { withHealthyTone } from '../text/healthyState.ts';
+import { shownState } from '../text/shownState.ts';
 import { notListedText, proxmoxErrorContext } from './guestDetailParts.ts';
 import type { GuestPageModel } from './guestModel.ts';
 import type { GuestPageInput } from './guestPageInput.ts';
@@ -184,7 +187,7 @@ function resourceFacts(
   const isNodeOffline = entry !== undefined && model.isOffline(entry.id, resource.node);
   const nodeShutdown = entry === undefined ? null : model.shutdownOf(entry.id, resource.node);
   const inactiveStatus = inactiveStatusOf(facts.guest);
-  const state = markStale(
+  const reported = markStale(
     haResourceState(resource, {
       nowMs,
       clockOffsetMs,
@@ -193,6 +196,14 @@ function resourceFacts(
       inactiveStatus,
     }),
   );
+  const downTone =
+    entry === undefined || resource.vmid === null
+      ? undefined
+      : downGuests(model, entry.id).get(model.guestId(entry.id, resource.vmid));
+  const state =
+    entry === undefined || downTone === undefined
+      ? reported
+      : downResourceState(model, entry.id, resource.sid, reported, downTone);
   const crm = markStale(crmState(resource, { nowMs }));
   const {
     requestState,
@@ -261,7 +272,7 @@ function placementFacts(facts: GuestPageInput, resource: HaResource): Fact[] {
   return [
     ...list,
     ...rules.map((rule, index): Fact => {
-      const healthState = entry === undefined ? undefined : model.state(toRuleId(entry, rule.name));
+      const healthState = entry === undefined ? undefined : shownState(model, toRuleId(entry, rule.name));
       const state = healthState ?? ruleState(rule);
       return {
         label: index === 0 ? guestPageMessages.rules() : '',

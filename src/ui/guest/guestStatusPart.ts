@@ -7,7 +7,7 @@ import { nameText } from '../../domain/text/labels.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
 import { netboxFacts } from '../netbox/netboxFacts.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { downState, downToneOf } from '../text/downGuests.ts';
+import { downGuests, downState } from '../text/downGuests.ts';
 import { withHealthyTone } from '../text/healthyState.ts';
 import { cachedAt } from './guestDetailParts.ts';
 import { unavailableFact } from './guestFactsPart.ts';
@@ -68,7 +68,7 @@ export function guestStatusPart(input: GuestPageInput): GuestPageModel['guest'] 
   const disk = current?.maxDiskBytes ?? guest.maxDiskBytes;
   const isLastKnown = isStale || isNodeOffline;
   const reported = isStale ? lastKnownState(powerState) : withHealthyTone(powerState);
-  const downTone = entry === undefined || id === null ? undefined : downToneOf(model, entry.id, id);
+  const downTone = entry === undefined || id === null ? undefined : downGuests(model, entry.id).get(id);
   return {
     state: downTone === undefined ? reported : downState(reported, downTone, isNodeOffline),
     isLastKnown,

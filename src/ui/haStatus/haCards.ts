@@ -16,6 +16,7 @@ import { netboxFacts } from '../netbox/netboxFacts.ts';
 import { minorityNodes } from '../quorum/minorityNodes.ts';
 import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
+import { shownTally } from '../text/shownState.ts';
 import { isToleranceUncertain } from '../text/uncertainTolerance.ts';
 import { haFieldMessages } from './haFieldMessages.ts';
 import { haStatusMessages } from './haStatusMessages.ts';
@@ -202,16 +203,16 @@ function managerCard(context: ClusterContext): ClusterCard {
 }
 
 function haStackCard(model: FleetModel, entry: ClusterEntry, context: ClusterContext): ClusterCard {
-  const { tallies } = model.index(entry.id);
   const { sections } = entry.record;
   const count = (kind: MemberKind, section: keyof typeof sections): string => {
     const { state, droppedRows } = sections[section];
-    const { total } = tallies[kind];
+    const tally = shownTally(model, entry.id, kind);
+    const { total } = tally;
     if (total === 0 && state === 'notOffered') return haStatusMessages.notSupported();
     if (total === 0 && (state !== 'read' || droppedRows > 0)) return commonMessages.notReported();
     if (state === 'failed') return haStatusMessages.lastKnownCount({ count: total });
-    const tally = tallyText(tallies[kind], context);
-    return droppedRows > 0 ? `${tally} · ${haStatusMessages.droppedCount({ count: droppedRows })}` : tally;
+    const text = tallyText(tally, context);
+    return droppedRows > 0 ? `${text} · ${haStatusMessages.droppedCount({ count: droppedRows })}` : text;
   };
   const facts: Fact[] = [{ label: clusterLabelMessages.haResources(), value: count('ha', 'haResources') }];
   const { placementModel } = entry.record;
@@ -228,7 +229,7 @@ function haStackCard(model: FleetModel, entry: ClusterEntry, context: ClusterCon
 export function nodesText(model: FleetModel, clusterId: string, context: ClusterContext): string {
   const minority = minorityNodes(model, clusterId);
   return minority === null
-    ? tallyText(model.index(clusterId).tallies.node, context)
+    ? tallyText(shownTally(model, clusterId, 'node'), context)
     : tallyText(minority, { lastKnown: null });
 }
 

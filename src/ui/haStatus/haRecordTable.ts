@@ -4,6 +4,7 @@ import { type StateView, toneRank } from '../../contract/stateView.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { TableSource } from '../pages/pageController.ts';
 import { compareTableRows, sameTableRow } from '../table/tableRowOrder.ts';
+import { shownHealth, shownState } from '../text/shownState.ts';
 import type { HaRecordTableId } from './haTableIds.ts';
 import { emptyTableText, tableNotice } from './haTableNotices.ts';
 import { tableColumns, tableGroupings, tableKinds, tableRow, tableTitles } from './haTables.ts';
@@ -97,8 +98,8 @@ export class HaRecordTable implements TableSource {
     const rankOf = (state: StateView | undefined): number => toneRank[state?.tone ?? 'unknown'];
     return [...model.index(this.#clusterId).ids[tableKinds[this.id]]]
       .map((id) => {
-        const isProblem = rankOf(model.health(id)?.state) >= toneRank.warn;
-        return { id, rank: rankOf(model.state(id)) + (isProblem ? 100 : 0) };
+        const isProblem = rankOf(shownHealth(model, id)?.state) >= toneRank.warn;
+        return { id, rank: rankOf(shownState(model, id)) + (isProblem ? 100 : 0) };
       })
       .sort((a, b) => b.rank - a.rank || compareNatural(a.id, b.id))
       .map(({ id }) => id);

@@ -10,7 +10,6 @@ export const haTableMessages = defineMessages('haTable', {
   conflict: 'Conflict',
   noFailback: 'No failback',
 
-  stateWithAlarms: '{state}, {alarms}',
   masterState: '{state} (master)',
   totalMemory: '{size} total',
   nodeOffline: 'The node is offline.',

@@ -2,20 +2,18 @@ import type { Column, TableRow } from '../../contract/panels.ts';
 import { type StateView, toneRank } from '../../contract/stateView.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { MemberKind } from '../../domain/model/health.ts';
-import { stateMessages } from '../../domain/states/stateMessages.ts';
 import { isProblemTone } from '../../domain/states/states.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { menuTags } from '../operations/hiddenOperations.ts';
 import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { downToneOf } from '../text/downGuests.ts';
 import { downResourceState } from '../text/downResourceState.ts';
+import { withRelatedProblems } from '../text/shownState.ts';
 import { haFieldMessages } from './haFieldMessages.ts';
 import { haStatusMessages } from './haStatusMessages.ts';
 import { cellsOf } from './haTableCells.ts';
 import type { HaRecordTableId } from './haTableIds.ts';
 import { haTableMessages } from './haTableMessages.ts';
-import { nodeProblems, withNodeProblems } from './nodeAlarmState.ts';
 
 /** Titles, columns and rows of the record tables on the HA tab. */
 
@@ -90,7 +88,7 @@ export function tableRow(
   id: string,
   entry: ClusterEntry,
 ): TableRow | undefined {
-  const state = shownState(model, table, id, entry);
+  const state = rowState(model, id, entry);
   const base = model.health(id)?.state;
   if (state === undefined || base === undefined) return undefined;
   const cells = cellsOf(model, table, id, entry, state);
@@ -114,20 +112,13 @@ export function tableRow(
   };
 }
 
-/** Returns the state of a record, together with what the alarms report about it. */
-function shownState(
-  model: FleetModel,
-  table: HaRecordTableId,
-  id: string,
-  entry: ClusterEntry,
-): StateView | undefined {
-  const state = model.state(id);
-  if (state === undefined) return undefined;
-  if (table === 'nodes') return withNodeProblems(state, nodeProblems(model, entry.id, id));
-  const resource = state.code === stateMessages.lastSeen.code ? model.resource(id) : undefined;
-  if (resource?.vmid == null) return state;
-  const tone = downToneOf(model, entry.id, model.guestId(entry.id, resource.vmid));
-  return tone === undefined ? state : downResourceState(model, entry.id, resource.sid, state, tone);
+/** Returns the state of a row. For a resource that is down with its node, it adds what HA will do. */
+function rowState(model: FleetModel, id: string, entry: ClusterEntry): StateView | undefined {
+  const own = model.state(id);
+  if (own === undefined) return undefined;
+  const state = withRelatedProblems(model, id, own);
+  const resource = state === own ? undefined : model.resource(id);
+  return resource === undefined ? state : downResourceState(model, entry.id, resource.sid, own, state.tone);
 }
 
 function openAction(

@@ -6,13 +6,16 @@ import type { ClusterStorage } from '../../contract/model/storage.ts';
 import { zfsPoolCondition } from '../../contract/model/zfsPoolCondition.ts';
 import type { Block, Line, PageBlock } from '../../contract/page.ts';
 import type { StateView } from '../../contract/stateView.ts';
+import { toneRank } from '../../contract/stateView.ts';
+import { stateMessages } from '../../domain/states/stateMessages.ts';
 import { notReportedState, stateView, unrecognizedState } from '../../domain/states/states.ts';
+import { storageStateMessages } from '../../domain/states/storageStateMessages.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { storageHealthMessages } from '../capacity/storageHealthMessages.ts';
 import { linkTo, section } from '../pages/blocks.ts';
 import { warningNotice } from '../pages/readNotice.ts';
-import { stateWithCeph } from '../text/cephStorageState.ts';
 import { commonMessages } from '../text/commonMessages.ts';
+import { shownState } from '../text/shownState.ts';
 import {
   listContent,
   type NodeContext,
@@ -165,15 +168,24 @@ function storageList(context: NodeContext): Block {
         nameText(storage.type ?? ''),
         storage.node === null ? messages.shared() : messages.local(),
         storage.content.map(nameText).join(', '),
-        withCephProblem(context, id, storageUsage(context, storage)),
+        withProblem(context, id, storageUsage(context, storage)),
       ],
     })),
   };
 }
 
-function withCephProblem({ model }: NodeContext, id: string, usage: Line): Line {
-  const state = stateWithCeph(model, id);
-  if (state === undefined || state.code === model.state(id)?.code) return usage;
+/** The states that {@link storageUsage} already conveys. */
+const usageCodes: ReadonlySet<string> = new Set([
+  stateMessages.notReported.code,
+  storageStateMessages.full.code,
+  storageStateMessages.unavailable.code,
+  storageStateMessages.unavailableOn.code,
+]);
+
+function withProblem({ model }: NodeContext, id: string, usage: Line): Line {
+  const state = shownState(model, id);
+  if (state === undefined || toneRank[state.tone] < toneRank.warn) return usage;
+  if (usageCodes.has(state.code) || model.isStale(id)) return usage;
   return [...(typeof usage === 'string' ? [usage] : usage), ' ', { state }];
 }
 

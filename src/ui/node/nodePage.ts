@@ -14,7 +14,6 @@ import type { ChangesPoller } from '../changes/changesPoller.ts';
 import { tabTones } from '../cluster/tabTones.ts';
 import { GuestTable } from '../guestTable/guestTable.ts';
 import { guestCountOn } from '../haStatus/guestCountCell.ts';
-import { nodeProblems, withNodeProblems } from '../haStatus/nodeAlarmState.ts';
 import { menuTags } from '../operations/hiddenOperations.ts';
 import { overviewMessages } from '../overview/overviewMessages.ts';
 import { BasePage } from '../pages/basePage.ts';
@@ -24,6 +23,7 @@ import { readOnlyState } from '../pages/readOnlyState.ts';
 import { RecentTasks } from '../tasks/recentTasks.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { withHealthyTone } from '../text/healthyState.ts';
+import { shownState } from '../text/shownState.ts';
 import { UpdateStatusPoller } from '../updates/updateStatusPoller.ts';
 import { nodeActions, nodeCommands } from './nodeActions.ts';
 import { type NodeContext, quietText } from './nodeContext.ts';
@@ -84,9 +84,7 @@ class NodePage extends BasePage implements PageController {
     const { model, entry, id, node } = context;
     const name = nameText(node.name);
     const cluster = clusterDisplayName(model, entry);
-    const state = withHealthyTone(
-      withNodeProblems(model.state(id) ?? notReportedState(), nodeProblems(model, entry.id, id)),
-    );
+    const state = withHealthyTone(shownState(model, id) ?? notReportedState());
     const count = guestCountOn(model, entry.id, node.name);
     const isCountKnown =
       entry.record.sections.resources.state === 'read' && explainHiddenData(entry.record, 'guests') === null;

@@ -15,8 +15,8 @@ import { notReportedState } from '../../domain/states/states.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { missingPrivilegeFor } from '../../ha/checks/missingPrivileges.ts';
 import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
-import { nodeProblems, withNodeProblems } from '../haStatus/nodeAlarmState.ts';
 import { clusterState } from '../quorum/clusterState.ts';
+import { shownState } from '../text/shownState.ts';
 import { overviewMessages as messages } from './overviewMessages.ts';
 
 /** The figures of one cluster. A figure is `null` if it is not reported, hidden by a privilege, or stale. */
@@ -97,7 +97,7 @@ export function clusterFigures(
 export function nodeSquares(model: FleetModel, clusterId: string): Square[] {
   return nodesOf(model, clusterId)
     .sort((a, b) => compareNatural(a.name, b.name))
-    .map(({ id, name }) => nodeSquare(model, clusterId, id, name));
+    .map(({ id, name }) => nodeSquare(model, id, name));
 }
 
 /** Returns the nodes of a cluster, in no particular order. */
@@ -105,11 +105,8 @@ export function nodesOf(model: FleetModel, clusterId: string): { id: string; nam
   return [...model.index(clusterId).ids.node].map((id) => ({ id, name: model.node(id)?.name ?? '' }));
 }
 
-function nodeSquare(model: FleetModel, clusterId: string, id: string, name: string): Square {
-  const { tone, label } = withNodeProblems(
-    model.state(id) ?? notReportedState(),
-    nodeProblems(model, clusterId, id),
-  );
+function nodeSquare(model: FleetModel, id: string, name: string): Square {
+  const { tone, label } = shownState(model, id) ?? notReportedState();
   return {
     tone: tone === 'neutral' ? 'ok' : tone,
     hint: messages.nodeState({ node: nameText(name), state: label }),

@@ -13,6 +13,7 @@ import { BasePage } from '../pages/basePage.ts';
 import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
 import { parsePageParams } from '../pages/pageParams.ts';
 import { pageText } from '../pages/pageText.ts';
+import { withRelatedProblems } from '../text/shownState.ts';
 import { failureReport } from './failureReport.ts';
 import { maintenanceReport } from './maintenanceReport.ts';
 import { predictionContent, unknownClusterContent } from './predictionContent.ts';
@@ -81,13 +82,21 @@ class PredictionPage extends BasePage implements PageController {
     const freshness =
       model.context(clusterId)?.freshness ?? notReportedState(predictionPageMessages.ageNotReported());
     const nodeId = model.nodeId(clusterId, nodes[0] ?? '');
-    return predictionContent(this.#params, report, {
-      freshness,
-      breadcrumb: [{ label: name, action: { kind: 'open', id: clusterId } }],
-      buttons: mode === 'maintenance' ? [this.#drainButton(nodeId, report.verdict.tone !== 'fail')] : [],
-      nodeId: (node) => model.nodeId(clusterId, node),
-      guestId: (vmid) => model.guestId(clusterId, vmid),
-    });
+    const columns = report.columns.map((column) => ({
+      ...column,
+      state: withRelatedProblems(model, model.nodeId(clusterId, column.node), column.state),
+    }));
+    return predictionContent(
+      this.#params,
+      { ...report, columns },
+      {
+        freshness,
+        breadcrumb: [{ label: name, action: { kind: 'open', id: clusterId } }],
+        buttons: mode === 'maintenance' ? [this.#drainButton(nodeId, report.verdict.tone !== 'fail')] : [],
+        nodeId: (node) => model.nodeId(clusterId, node),
+        guestId: (vmid) => model.guestId(clusterId, vmid),
+      },
+    );
   }
 
   #drainButton(nodeId: string, isRecommended: boolean): ActionButton {

@@ -9,6 +9,8 @@ import type { OperationRejection } from '../operations/operationChecks.ts';
 import { clusterState } from '../quorum/clusterState.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { escapeIcons } from '../text/markdown.ts';
+import { problemIds } from '../text/problemIds.ts';
+import { shownState, withRelatedProblems } from '../text/shownState.ts';
 import { searchTextOf } from '../tree/treeFilter.ts';
 import { treeMessages } from '../tree/treeMessages.ts';
 import type { RowTarget } from '../tree/treeRow.ts';
@@ -79,8 +81,9 @@ export function* searchInSteps(
       });
     const index = model.index(entry.id);
     const down = filtersByDown ? downGuestIds(model, entry.id) : new Set<string>();
+    const problems = isEmptyQuery ? problemIds(model, entry.id) : null;
     for (const kind of memberKinds) {
-      for (const id of terms.length === 0 ? index.problems : index.ids[kind]) {
+      for (const id of problems ?? index.ids[kind]) {
         if (!id.startsWith(`${kind}:`)) continue;
         const candidate = memberToCandidate(model, entry, kind, id, {
           address: addresses.get(id),
@@ -107,7 +110,7 @@ export function* searchInSteps(
       .concat(results)
       .sort((a, b) => sortRank(a) - sortRank(b) || b.severity - a.severity || (a.id < b.id ? -1 : 1))
       .slice(0, maxHits);
-    yield isEmptyQuery ? index.problems.size : index.ids.guest.size + index.ids.ha.size;
+    yield problems?.size ?? index.ids.guest.size + index.ids.ha.size;
   }
   return {
     hits: best
@@ -207,8 +210,9 @@ function memberToCandidate(
   id: string,
   { address, isDown }: { readonly address: string | undefined; readonly isDown: boolean },
 ): Candidate | undefined {
-  const base = model.health(id)?.state;
-  if (base === undefined) return undefined;
+  const own = model.health(id)?.state;
+  if (own === undefined) return undefined;
+  const base = withRelatedProblems(model, id, own);
   const node = model.node(id);
   const resource = kind === 'ha' ? model.resource(id) : undefined;
   const guest = kind === 'guest' ? model.guest(id) : undefined;
@@ -234,7 +238,15 @@ function memberToCandidate(
       .filter((name) => name !== null)
       .map((name) => name.toLowerCase()),
     searchText: address === undefined ? searchTextOf(model, id) : `${searchTextOf(model, id)}\n${address}`,
-    states: [base.label, resource?.state, resource?.crmState, status, node?.haState, node?.status]
+    states: [
+      base.label,
+      own === base ? null : own.label,
+      resource?.state,
+      resource?.crmState,
+      status,
+      node?.haState,
+      node?.status,
+    ]
       .filter((word) => word !== null && word !== undefined)
       .map((word) => word.toLowerCase()),
     cluster: clusterTerms(entry),
@@ -294,7 +306,7 @@ function toHit(
       argument: id,
     });
   }
-  const state = model.state(id);
+  const state = shownState(model, id);
   if (state === undefined) return undefined;
   const command = id.startsWith('node:') ? 'proxbox.openNode' : 'proxbox.row.revealInTree';
   const ownTarget: RowTarget = { kind: 'command', command, argument: id };

@@ -13,16 +13,12 @@ const labels = new Map<string, StateLabel>([
   [cephStateMessages.unknown.code, cephStateMessages.healthUnknown],
 ]);
 
-/**
- * Returns the state of a record. For a storage on Ceph, it includes the health of Ceph, because Proxmox lists such a
- * storage as available regardless.
- */
-export function stateWithCeph(model: FleetModel, id: string): StateView | undefined {
-  const own = model.state(id);
-  const entry = id.startsWith('storage:') ? model.entryOf(id) : undefined;
+/** Adds the health of Ceph to the state of a storage on it, because Proxmox lists it as available regardless. */
+export function withCephHealth(model: FleetModel, id: string, own: StateView): StateView {
+  const entry = model.entryOf(id);
   const ceph = entry?.record.ceph;
   const storage = ceph?.storages.find(({ name }) => name === model.storage(id)?.name);
-  if (own === undefined || entry === undefined || ceph == null || storage === undefined) return own;
+  if (entry === undefined || ceph == null || storage === undefined) return own;
   const { code, tone, icon, explanation, nextStep } = cephState(ceph, model.offlineNodes(entry.id), storage);
   const isWorse =
     own.tone === 'neutral'

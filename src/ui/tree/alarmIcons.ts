@@ -17,9 +17,16 @@ export function alarmOfRow(model: FleetModel, clusterId: string, rowId: string):
     .find((alarm) => records.includes(alarm.recordId) && needsAttention(alarm));
 }
 
+/** Returns the headline of an alarm that has no subject besides the row. Others do not fit into a description. */
+export function headlineInRow(alarm: Alarm, label: string): string | null {
+  return (alarm.subject ?? label) === label
+    ? capitalized(staticHeadline({ ...alarm, subject: null, impact: null }))
+    : null;
+}
+
 /**
- * Shows an alarm on the row of a record that is otherwise healthy, such as a node with an expired certificate or a
- * failed backup. Returns any other row unchanged.
+ * Shows an alarm on the row of a record that is otherwise healthy, such as a guest with a failed backup. Returns any
+ * other row unchanged.
  */
 export function withAlarmIcon(model: FleetModel, clusterId: string, rendered: RenderedRow): RenderedRow {
   const { row } = rendered;
@@ -28,14 +35,12 @@ export function withAlarmIcon(model: FleetModel, clusterId: string, rendered: Re
   if (alarm === undefined) return rendered;
   const tone = toneOfAlarm(alarm);
   if (toneRank[tone] <= toneRank[row.tone]) return rendered;
-  // Only a headline without a subject fits into the description. The tooltip has the others.
   const subject = alarm.subject === row.label ? null : alarm.subject;
   return {
     isTimed: false,
     row: {
       ...row,
-      description:
-        subject === null ? capitalized(staticHeadline({ ...alarm, subject, impact: null })) : row.description,
+      description: headlineInRow(alarm, row.label) ?? row.description,
       icon: alarm.icon,
       tone,
       badgeLetter: row.badgeLetter === 'E' ? 'E' : badgeLetter(tone, false),

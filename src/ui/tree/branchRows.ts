@@ -6,6 +6,7 @@ import { missingPrivilegeFor } from '../../ha/checks/missingPrivileges.ts';
 import { minorityNodes } from '../quorum/minorityNodes.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { rollUpIcon } from '../text/rowFormatting.ts';
+import { shownHealth, shownTally } from '../text/shownState.ts';
 import { guestGroupIcons, guestGroupLabel } from './guestGrouping.ts';
 import { primaryRecord, rowOf } from './guestPairs.ts';
 import { categoryRow } from './placeholderAndCategoryRows.ts';
@@ -51,7 +52,7 @@ export function branchRow(
   const tally =
     kind === 'guest' || kind === 'ha'
       ? tallyOfRows(model, clusterId, rows)
-      : (minority ?? index.tallies[kind]);
+      : (minority ?? shownTally(model, clusterId, kind));
   const isPartial = rows.length > 0 && rows.length < index.ids[kind].size;
   const partialLabel = kind === 'guest' ? treeMessages.otherGuests() : treeMessages.otherHaResources();
   // Templates never run, so they are counted separately.
@@ -82,7 +83,8 @@ function tallyOfRows(model: FleetModel, clusterId: string, rows: readonly Listed
     const { guestId = rowId } = row;
     // Fast path for long lists: most guests add nothing to the state of their HA resource.
     const isPlain = guestId === rowId || toneRank[index.health(guestId)?.state.tone ?? 'neutral'] === 0;
-    const health = index.health(isPlain ? rowId : primaryRecord(model, rowId));
+    const shownId = isPlain ? rowId : primaryRecord(model, rowId);
+    const health = shownHealth(model, shownId, index.health(shownId));
     if (health !== undefined) tally.add(health);
   }
   return tally;

@@ -13,6 +13,8 @@ import { clusterState } from '../quorum/clusterState.ts';
 import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { escapeCopiedMarkdown } from '../text/markdown.ts';
+import { problemIds } from '../text/problemIds.ts';
+import { shownState, shownTally } from '../text/shownState.ts';
 import { treeTooltipMessages } from './treeTooltipMessages.ts';
 
 /** The texts that the tree's copy commands put on the clipboard. */
@@ -43,7 +45,7 @@ export function copyMarkdown(model: FleetModel, id: string, nowMs: number): stri
   const context = entry === undefined ? undefined : model.context(entry.id, nowMs);
   if (entry === undefined || context === undefined) return null;
   if (id === entry.id) return clusterSummary(model, id, nowMs);
-  const state = model.state(id);
+  const state = shownState(model, id);
   if (state === undefined) return null;
   const resource = model.resource(id);
   const guest = model.guest(id);
@@ -71,7 +73,7 @@ export function clusterSummary(model: FleetModel, clusterId: string, nowMs: numb
   const entry = model.clusterEntry(clusterId);
   const context = model.context(clusterId, nowMs);
   if (entry === undefined || context === undefined) return null;
-  const { tallies, problems } = model.index(clusterId);
+  const problems = problemIds(model, clusterId);
   const alarms = model.alarms.forCluster(clusterId);
   const state = clusterState(model, context, clusterId);
   const isStandalone = context.cluster.quorum.state === 'standalone';
@@ -85,7 +87,7 @@ export function clusterSummary(model: FleetModel, clusterId: string, nowMs: numb
     `- ${clusterLabelMessages.manager()}: ${escapeCopiedMarkdown(context.master.label)}`,
     `- ${clusterLabelMessages.haStack()}: ${escapeCopiedMarkdown(stateText(context.fencing, nowMs))}`,
     `- ${commonMessages.nodes()}: ${nodesText(model, clusterId, context)}`,
-    `- ${clusterLabelMessages.haResources()}: ${tallyText(tallies.ha, context)}`,
+    `- ${clusterLabelMessages.haResources()}: ${tallyText(shownTally(model, clusterId, 'ha'), context)}`,
     `- ${treeTooltipMessages.proxmoxVersion()}: ${escapeCopiedMarkdown(entry.record.pveVersion ?? commonMessages.notReported())}`,
   ];
   if (alarms.length > 0)
@@ -98,7 +100,7 @@ export function clusterSummary(model: FleetModel, clusterId: string, nowMs: numb
       ),
     );
   const listed = [...problems].slice(0, 20).flatMap((id) => {
-    const shown = model.state(id);
+    const shown = shownState(model, id);
     return shown === undefined
       ? []
       : [

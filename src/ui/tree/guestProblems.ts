@@ -1,5 +1,6 @@
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { Tally } from '../../domain/model/health.ts';
+import { shownHealth } from '../text/shownState.ts';
 import { guestInRow, primaryRecord, rowOf } from './guestPairs.ts';
 
 /** Counts the guests that have a problem, or whose HA resource has one. The cost grows with the cluster's problems. */
@@ -9,7 +10,7 @@ export function problemsAmong(model: FleetModel, clusterId: string, guestIds: Re
   const tally = new Tally();
   for (const guestId of new Set(affected)) {
     const health = guestIds.has(guestId)
-      ? index.health(primaryRecord(model, rowOf(model, guestId)))
+      ? shownHealth(model, primaryRecord(model, rowOf(model, guestId)))
       : undefined;
     if (health !== undefined) tally.add(health);
   }

@@ -8,7 +8,6 @@ import { haResourceStateMessages } from '../../domain/states/haResourceStateMess
 import { differsFromRequested, requestedStateOf } from '../../domain/states/haResourceStates.ts';
 import { nodeStateMessages } from '../../domain/states/nodeStateMessages.ts';
 import { describeGroup, describeRule } from '../../domain/states/placementStates.ts';
-import { stateMessages } from '../../domain/states/stateMessages.ts';
 import { stateText } from '../../domain/states/states.ts';
 import { formatFreeSpace } from '../../domain/states/storageStates.ts';
 import { guestLabel, nameText, resourceLabel, storageLabel } from '../../domain/text/labels.ts';
@@ -18,11 +17,10 @@ import {
   hiddenResourceOperations,
   hiddenTreeTags,
 } from '../operations/hiddenOperations.ts';
-import { stateWithCeph } from '../text/cephStorageState.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { downGuestMessages } from '../text/downGuestMessages.ts';
-import { downState, downToneOf } from '../text/downGuests.ts';
 import { guestKindLabel } from '../text/rowFormatting.ts';
+import { shownState } from '../text/shownState.ts';
 import { additionalGuestState, guestInRow, primaryRecord } from './guestPairs.ts';
 import { treeMessages } from './treeMessages.ts';
 import { type RenderedRow, toRow } from './treeRowParts.ts';
@@ -70,14 +68,6 @@ function rowTone({ tone, code }: StateView): Tone {
   return tone === 'neutral' && runningCodes.has(code) ? 'ok' : tone;
 }
 
-/** Returns the state of a record. A guest that is down with its node has the same state as in the guest table. */
-function shownState(model: FleetModel, clusterId: string, recordId: string): StateView | undefined {
-  const state = stateWithCeph(model, recordId);
-  if (state?.code !== stateMessages.lastSeen.code) return state;
-  const tone = downToneOf(model, clusterId, guestInRow(model, recordId) ?? recordId);
-  return tone === undefined ? state : downState(state, tone, true);
-}
-
 /** Returns the parts that all rows have, for a row that shows the state of the given record. */
 export function memberBase(
   model: FleetModel,
@@ -85,7 +75,7 @@ export function memberBase(
   recordId: string,
   { clusterId }: MemberLocation,
 ) {
-  const state = shownState(model, clusterId, recordId);
+  const state = shownState(model, recordId);
   const entry = model.clusterEntry(clusterId);
   if (state === undefined || entry === undefined) return undefined;
   return {
@@ -120,7 +110,7 @@ function resourceRow(
   location: MemberLocation,
 ): RenderedRow | undefined {
   const resource = model.resource(id);
-  const state = shownState(model, location.clusterId, id);
+  const state = shownState(model, id);
   const primary = primaryRecord(model, id);
   const base = memberBase(model, rowId, primary, location);
   if (resource === undefined || state === undefined || base === undefined) return undefined;
@@ -134,7 +124,7 @@ function resourceRow(
   const asGuest = isInGuestList && guestInRow(model, id) !== undefined ? guest : undefined;
   const ha = asGuest === undefined ? state.label : treeMessages.haState({ state: state.label });
   const additionalLabel = additionalGuestState(model, id)?.label ?? null;
-  const guestState = asGuest === undefined ? undefined : model.state(guestId ?? '');
+  const guestState = asGuest === undefined ? undefined : shownState(model, guestId ?? '');
   const isRunning =
     guestState !== undefined &&
     rowTone(guestState) === 'ok' &&

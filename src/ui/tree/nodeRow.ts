@@ -1,3 +1,4 @@
+import { staticHeadline } from '../../domain/alarms/alarmText.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { isNodeOffline, nodeRowLabel } from '../../domain/states/nodeStates.ts';
 import { isProblemTone } from '../../domain/states/states.ts';
@@ -7,6 +8,7 @@ import { disabledTags } from '../operations/disabledOperations.ts';
 import { hiddenTreeTags } from '../operations/hiddenOperations.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { badgeLetter } from '../text/rowFormatting.ts';
+import { alarmOfRow, headlineInRow } from './alarmIcons.ts';
 import { problemsAmong } from './guestProblems.ts';
 import { type MemberLocation, markTag, memberBase } from './memberRows.ts';
 import { treeMessages } from './treeMessages.ts';
@@ -36,16 +38,29 @@ export function nodeRow(
   const isNormal = state.tone === 'neutral' && state.icon === 'server';
   const guests = index.guestsOn(node.name);
   const count = [...guests].filter((guestId) => index.fields(guestId)?.template !== true).length;
+  const ownTone = index.health(id)?.state.tone ?? 'unknown';
+  const name = nameText(node.name);
+  const alarm = isStale || state.tone === ownTone ? undefined : alarmOfRow(model, location.clusterId, id);
+  const stateFact =
+    alarm?.tone === state.tone
+      ? {
+          text: headlineInRow(alarm, name) ?? state.label,
+          accessibleText: staticHeadline({
+            ...alarm,
+            subject: alarm.subject === name ? null : alarm.subject,
+          }),
+        }
+      : nodeRowLabel(node, state);
   // The guests of a failed node have no problem of their own.
   const problems =
-    isStale || isProblemTone(state.tone) ? null : problemsAmong(model, location.clusterId, guests);
+    isStale || isProblemTone(ownTone) ? null : problemsAmong(model, location.clusterId, guests);
   const [worst] = problems?.categories ?? [];
   const maintenanceTag = isInMaintenance(node) === true ? '+maintenance' : '';
   const row = toRow({
     ...base.parts,
-    label: nameText(node.name),
+    label: name,
     facts: [
-      isNormal && count > 0 ? { text: '', accessibleText: state.label } : nodeRowLabel(node, state),
+      isNormal && count > 0 ? { text: '', accessibleText: state.label } : stateFact,
       // A narrow view cuts off the end, so the problem comes first.
       worst === undefined ? null : `${worst.count} ${worst.category}`,
       count === 0 ? null : commonMessages.guestCount({ count }),
@@ -57,6 +72,10 @@ export function nodeRow(
     open: { kind: 'command', command: 'proxbox.openNode', argument: id },
   });
   // The badge reveals a problem among the guests while the row is collapsed.
-  const guestBadge = badgeLetter(problems?.worst ?? 'neutral', false);
-  return { isTimed: false, row: { ...row, badgeLetter: row.badgeLetter ?? guestBadge } };
+  const guestTone = problems?.worst ?? 'neutral';
+  const guestBadge = badgeLetter(guestTone, false);
+  return {
+    isTimed: false,
+    row: { ...row, badgeLetter: guestTone === 'fail' ? guestBadge : (row.badgeLetter ?? guestBadge) },
+  };
 }

@@ -92,6 +92,11 @@ export class TreeMembers {
 
   /** Returns the ids of a category's rows that match the filter. */
   members(clusterId: string, name: CategoryName): readonly string[] {
+    // Alarms and Ceph make a node or storage a problem without changing its record.
+    if (this.#matches.filter.problemsOnly && (name === 'nodes' || name === 'storages')) {
+      for (const { rowId } of this.allRows(clusterId, name)) this.#matches.update(rowId);
+      this.#visibleCache.delete(categoryId(clusterId, name));
+    }
     return this.#visibleRows(clusterId, name).rowIds;
   }
 

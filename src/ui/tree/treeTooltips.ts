@@ -34,11 +34,11 @@ import { drainStatusText } from '../prediction/drainStatus.ts';
 import { clusterState } from '../quorum/clusterState.ts';
 import { flagCell } from '../table/tableCells.ts';
 import { severityCountsText } from '../text/alarmStatus.ts';
-import { stateWithCeph } from '../text/cephStorageState.ts';
 import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { escapeMarkdown } from '../text/markdown.ts';
 import { guestKindLabel } from '../text/rowFormatting.ts';
+import { shownState } from '../text/shownState.ts';
 import { alarmOfRow } from './alarmIcons.ts';
 import { guestInRow, primaryRecord, rowOf } from './guestPairs.ts';
 import { categories, categoryNames } from './treeCategories.ts';
@@ -71,7 +71,7 @@ export function rowTooltip(
   const state =
     recordId === clusterId
       ? clusterState(model, context, clusterId)
-      : stateWithCeph(model, primaryRecord(model, recordId));
+      : shownState(model, primaryRecord(model, recordId));
   if (state === undefined) return { markdown: '' };
   const lines =
     recordId === clusterId
@@ -203,7 +203,7 @@ function memberLines(model: FleetModel, id: string, clusterId: string, nowMs: nu
   if (resource !== undefined)
     return [
       ...resourceLines(model, resource, clusterId, nowMs),
-      [commonMessages.guest(), model.state(guestId)?.label],
+      [commonMessages.guest(), shownState(model, guestId)?.label],
       ...(guest === undefined ? [] : guestLines(guest)),
     ];
   if (guest !== undefined)

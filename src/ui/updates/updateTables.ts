@@ -9,6 +9,7 @@ import { lastKnownState } from '../../domain/states/states.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { linkTo } from '../pages/blocks.ts';
 import { commonMessages } from '../text/commonMessages.ts';
+import { shownState } from '../text/shownState.ts';
 import { updateMessages as messages } from './updateMessages.ts';
 import { differenceTexts, newerVersionIn, pendingState, readErrorText, rebootState } from './updateStates.ts';
 import type { ClusterReading } from './updateStatusPoller.ts';
@@ -199,7 +200,7 @@ function nodeRow(
       ? { text }
       : { text, icon: 'arrow-down', tone: 'warn', hint: messages.olderVersion({ version: newer }) };
   };
-  const offline = model.isOffline(entry.id, status.node) ? model.state(id) : undefined;
+  const offline = model.isOffline(entry.id, status.node) ? shownState(model, id) : undefined;
   const cells = {
     node: { text: nameText(status.node), action: open },
     cluster: { text: cluster },

@@ -12,6 +12,7 @@ import { rollingPageMessages } from '../rolling/rollingPageMessages.ts';
 import { activeRollingUpdate, rollingUpdateState } from '../rolling/rollingStates.ts';
 import { DiffedTable } from '../table/diffedTable.ts';
 import { commonMessages } from '../text/commonMessages.ts';
+import { shownState } from '../text/shownState.ts';
 import { updateMessages as messages } from './updateMessages.ts';
 import { UpdateStatusPoller } from './updateStatusPoller.ts';
 import {
@@ -121,7 +122,7 @@ class UpdatesPage extends BasePage implements PageController {
     const { model } = this.#services;
     return this.#entries()
       .flatMap(({ id }) => model.offlineNodes(id).map((name) => model.nodeId(id, name)))
-      .map((id) => `${id} ${model.state(id)?.label}`)
+      .map((id) => `${id} ${shownState(model, id)?.label}`)
       .join();
   }
 

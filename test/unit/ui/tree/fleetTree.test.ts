@@ -28,6 +28,7 @@ import { storageLabel } from '../../../../src/domain/text/labels.ts';
 import { haFieldMessages } from '../../../../src/ui/haStatus/haFieldMessages.ts';
 import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
 import { escapeMarkdown } from '../../../../src/ui/text/markdown.ts';
+import { shownState } from '../../../../src/ui/text/shownState.ts';
 import { createFleetTree } from '../../../../src/ui/tree/fleetTree.ts';
 import { emptyFilter } from '../../../../src/ui/tree/treeFilter.ts';
 import { treeMessages } from '../../../../src/ui/tree/treeMessages.ts';
@@ -130,10 +131,17 @@ describe('clusters tree', () => {
     const row = () => fixture.tree.row('node:demo.prod/pve2') ?? assert.fail();
     const condition = upkeepAlarmMessages.certificateExpired({ age: '12h' });
     const subject = upkeepAlarmMessages.certificate({ node: 'pve2' });
-    assert.deepEqual([row().tone, row().badgeLetter, row().description], ['fail', 'E', guestCount(1)]);
+    const { label } = shownState(fixture.model, row().id) ?? assert.fail();
+    assert.deepEqual(
+      [row().tone, row().badgeLetter, row().description],
+      ['fail', 'E', facts(label, guestCount(1))],
+    );
     assertIncludes(fixture.tree.tooltip(row().id).markdown, escapeMarkdown(headline(condition, { subject })));
     const impact = upkeepAlarmMessages.certificateRejected();
-    assertStartsWith(row().accessibleLabel, `pve2, ${headline(condition, { subject, impact })}`);
+    assertStartsWith(
+      row().accessibleLabel,
+      `pve2, ${commonMessages.node()}, ${headline(condition, { subject, impact })}`,
+    );
     onlyConnection(fixture).change({ clusters: [buildCluster('prod')] });
     await fixture.clock.advance(300);
     assert.equal(row().tone, 'ok');

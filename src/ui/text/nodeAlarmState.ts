@@ -1,0 +1,38 @@
+import { joinSentences } from '../../base/text.ts';
+import { type StateView, toneRank } from '../../contract/stateView.ts';
+import type { Alarm } from '../../domain/alarms/alarm.ts';
+import { toneOfAlarm } from '../../domain/alarms/alarmProminence.ts';
+import { staticHeadline } from '../../domain/alarms/alarmText.ts';
+import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { isProblemTone, withLabel } from '../../domain/states/states.ts';
+import { severityCountsText } from './alarmStatus.ts';
+import { shownStateMessages } from './shownStateMessages.ts';
+
+/** Returns the warnings and critical alarms about a node itself and its local storages. */
+function nodeProblems(model: FleetModel, nodeId: string): Alarm[] {
+  const [clusterId, node] = [model.clusterIdOf(nodeId), model.node(nodeId)];
+  if (clusterId === undefined || node === undefined) return [];
+  return model.alarms
+    .forCluster(clusterId)
+    .filter(({ recordId }) => recordId === nodeId || model.storage(recordId)?.node === node.name)
+    .filter((alarm) => isProblemTone(toneOfAlarm(alarm)));
+}
+
+/** Adds problems such as a degraded ZFS pool to the state of a node that has none of its own: "Online, 1 warning". */
+export function withNodeProblems(model: FleetModel, id: string, own: StateView): StateView {
+  if (toneRank[own.tone] >= toneRank.warn || own.tone === 'off') return own;
+  const problems = nodeProblems(model, id);
+  const worst = problems.find(({ tone }) => tone === 'fail') ?? problems[0];
+  if (worst === undefined) return own;
+  return {
+    ...withLabel(
+      own,
+      shownStateMessages.stateWithAlarms({ state: own.label, alarms: severityCountsText(problems) }),
+    ),
+    tone: worst.tone,
+    icon: worst.tone === 'fail' ? 'error' : 'warning',
+    explanation: joinSentences(`${staticHeadline(worst)}.`, worst.explanation),
+    nextStep: worst.nextStep === '' ? null : worst.nextStep,
+    sinceMs: null,
+  };
+}

@@ -1,0 +1,280 @@
+import assert from 'node:assert/strict';
+import { globSync, readFileSync } from 'node:fs';
+import { toFleetStatus } from '../../../../src/aggregator/cli/status/fleetStatus.ts';
+import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
+import type { ClusterNode } from '../../../../src/contract/model/node.ts';
+import type { StateView, Tone } from '../../../../src/contract/stateView.ts';
+import { toFleetAlarm } from '../../../../src/domain/alarms/fleetAlarms.ts';
+import { cephStateMessages } from '../../../../src/domain/states/cephStateMessages.ts';
+import { storageTable } from '../../../../src/ui/capacity/capacityTables.ts';
+import { openStoragePage } from '../../../../src/ui/capacity/storagePage.ts';
+import { nodesText } from '../../../../src/ui/haStatus/haCards.ts';
+import { tableRow } from '../../../../src/ui/haStatus/haTables.ts';
+import { nodeSquares } from '../../../../src/ui/overview/clusterFigures.ts';
+import { openPredictionPage, predictionPageKey } from '../../../../src/ui/prediction/predictionPage.ts';
+import { searchFleet } from '../../../../src/ui/search/search.ts';
+import { cephStorageMessages } from '../../../../src/ui/text/cephStorageMessages.ts';
+import { downGuestMessages } from '../../../../src/ui/text/downGuestMessages.ts';
+import { escapeCopiedMarkdown, escapeMarkdown } from '../../../../src/ui/text/markdown.ts';
+import { shownState } from '../../../../src/ui/text/shownState.ts';
+import { shownStateMessages } from '../../../../src/ui/text/shownStateMessages.ts';
+import { clusterSummary, copyId, copyMarkdown } from '../../../../src/ui/tree/copyText.ts';
+import { createFleetTree } from '../../../../src/ui/tree/fleetTree.ts';
+import { emptyFilter } from '../../../../src/ui/tree/treeFilter.ts';
+import { categoryId } from '../../../../src/ui/tree/treeIds.ts';
+import { rowTooltip } from '../../../../src/ui/tree/treeTooltips.ts';
+import { type FakeLayout, httpError, readCeph } from '../../../support/fakeCeph.ts';
+import {
+  buildCluster,
+  buildFleet,
+  buildGuest,
+  buildLrm,
+  buildNode,
+  buildOfflineNode,
+  buildResource,
+  buildStorage,
+  builtAtMs,
+} from '../../../support/fleetBuilders.ts';
+import { openGuestFixture } from '../../../support/guestPageFixture.ts';
+import { HaStatusHarness } from '../../../support/haStatusHarness.ts';
+import { showNodePage } from '../../../support/nodePageHarness.ts';
+import { assertIncludes } from '../expectedTexts.ts';
+
+const clusterId = 'cluster:demo.prod';
+const nodeId = 'node:demo.prod/pve1';
+
+/** Opens the page of pve1 and the tree. */
+async function open(records: Partial<FleetRecords>) {
+  const fixture = await showNodePage({ ...buildFleet(), ...records });
+  const { model, clock } = fixture;
+  const run = async () => undefined;
+  return { ...fixture, tree: createFleetTree(model, clock), services: { model, clock, run, copy: run } };
+}
+type Fixture = Awaited<ReturnType<typeof open>>;
+
+/** Returns the states anywhere in a part of a page. */
+function statesIn(content: unknown): StateView[] {
+  if (typeof content !== 'object' || content === null) return [];
+  return 'code' in content && 'tone' in content
+    ? [content as StateView]
+    : Object.values(content).flatMap(statesIn);
+}
+
+/** Checks the views that list every kind of record. */
+function assertListedAsProblem(
+  { model, tree }: Fixture,
+  id: string,
+  category: 'nodes' | 'storages',
+  tone: Tone,
+): void {
+  const { label } = shownState(model, id) ?? assert.fail();
+  const hitFor = (query: string) => searchFleet(model, query, builtAtMs).hits.find((hit) => hit.id === id);
+  assert.deepEqual(
+    {
+      row: tree.row(id)?.tone,
+      category: tree.row(categoryId(clusterId, category))?.tone,
+      emptySearch: hitFor('')?.state.tone,
+      problemSearch: hitFor('is:problem')?.state.tone,
+    },
+    { row: tone, category: tone, emptySearch: tone, problemSearch: tone },
+  );
+  assertIncludes(rowTooltip(model, id, tree.row(id), builtAtMs).markdown, escapeMarkdown(label));
+  assertIncludes(copyMarkdown(model, id, builtAtMs) ?? '', escapeCopiedMarkdown(label));
+  assertIncludes(
+    clusterSummary(model, clusterId, builtAtMs) ?? '',
+    `${copyId(model, id)}: ${escapeCopiedMarkdown(label)}`,
+  );
+  tree.filter = { ...emptyFilter, problemsOnly: true };
+  assert.deepEqual(tree.children(categoryId(clusterId, category)), [id]);
+}
+
+function monitoringState({ model }: Fixture): string {
+  const entry = model.clusterEntry(clusterId) ?? assert.fail();
+  const alarms = model.alarms.forCluster(clusterId).map((alarm) => toFleetAlarm(alarm, entry, builtAtMs));
+  return toFleetStatus({ ...buildFleet(), alarms }, []).state;
+}
+
+describe('every view of a storage on Ceph', () => {
+  const storages = [
+    buildStorage('ceph', { node: null, type: 'rbd', nodes: ['pve1', 'pve2', 'pve3'] }),
+    buildStorage('local-lvm'),
+  ];
+  const id = storages[0]?.id.replace(':', ':demo.') ?? '';
+  const clusters = async (layout: FakeLayout) => [buildCluster('prod', { ceph: await readCeph(layout) })];
+
+  const cases: [title: string, FakeLayout, Tone, code: string, status: string][] = [
+    ['degraded', { down: [2] }, 'warn', cephStorageMessages.degraded.code, 'warning'],
+    [
+      'blocked',
+      { checks: { OSDMAP_FLAGS: { message: 'pauserd,pausewr flag(s) set' } } },
+      'fail',
+      cephStateMessages.blocked.code,
+      'critical',
+    ],
+    [
+      'not responding',
+      { responses: { '/status': httpError(500, 'got timeout') } },
+      'unknown',
+      cephStateMessages.healthUnknown.code,
+      'warning',
+    ],
+  ];
+  for (const [title, layout, tone, code, status] of cases)
+    it(`shows that Ceph is ${title}`, async () => {
+      const fixture = await open({ clusters: await clusters(layout), storages });
+      const { model, services, content } = fixture;
+      assertListedAsProblem(fixture, id, 'storages', tone);
+      const page = openStoragePage(id, services);
+      assert.deepEqual(
+        statesIn(page.build(builtAtMs).state).map((state) => [state.code, state.tone]),
+        [[code, tone]],
+      );
+      page.dispose();
+      assert.equal(storageTable(model, model.clusters(), false).rows[0]?.cells.state?.tone, tone);
+      await fixture.input('tab', 'disks');
+      assert.ok(statesIn(content().blocks).some((state) => state.code === code && state.tone === tone));
+      assert.equal(monitoringState(fixture), status);
+    });
+
+  it('follows Ceph in the filtered tree, although its own record does not change', async () => {
+    const { tree, connection, clock } = await open({ clusters: await clusters({}), storages });
+    const category = categoryId(clusterId, 'storages');
+    tree.filter = { ...emptyFilter, problemsOnly: true };
+    assert.deepEqual(tree.children(category), []);
+    for (const [layout, expected] of [
+      [{ down: [2] }, [id]],
+      [{}, []],
+    ] as [FakeLayout, string[]][]) {
+      connection.change({ clusters: await clusters(layout) });
+      await clock.advance(1_000);
+      assert.deepEqual(tree.children(category), expected);
+    }
+  });
+});
+
+describe('every view of a node', () => {
+  const pool = (health: string): Partial<ClusterNode> => ({
+    diskHealth: { zfsPools: [{ name: 'rpool', health, storages: [] }], disks: null, unread: [] },
+  });
+  const flagged = [
+    { path: '/dev/sda', model: null, serial: null, smartFailure: 'FAILED!', lifeLeftPercent: null },
+  ];
+  const disks = { count: 2, unknownCount: 0, minLifeLeftPercent: null, flagged };
+  const withNode = (change: Partial<ClusterNode>): Partial<FleetRecords> => ({
+    nodes: [buildNode('pve1', change), ...buildFleet().nodes.slice(1)],
+  });
+
+  const cases: [title: string, Partial<FleetRecords>, Tone][] = [
+    ['a degraded pool', withNode(pool('DEGRADED')), 'warn'],
+    ['a failed pool', withNode(pool('SUSPENDED')), 'fail'],
+    ['a failing disk', withNode({ diskHealth: { zfsPools: null, disks, unread: [] } }), 'warn'],
+    ['a full local storage', { storages: [buildStorage('local-lvm', { usedRatio: 1 })] }, 'fail'],
+    [
+      'a degraded pool in maintenance mode',
+      {
+        ...withNode({ ...pool('DEGRADED'), haState: 'maintenance', lrm: buildLrm({ state: 'maintenance' }) }),
+        resources: [],
+        guests: [],
+      },
+      'warn',
+    ],
+  ];
+  for (const [title, records, tone] of cases)
+    it(`shows ${title}`, async () => {
+      const fixture = await open(records);
+      const { model, services, content } = fixture;
+      assertListedAsProblem(fixture, nodeId, 'nodes', tone);
+      const predicted = (['failure', 'maintenance'] as const).map((mode) => {
+        const key = predictionPageKey({ clusterId, nodes: ['pve3'], mode });
+        const page = openPredictionPage(key, services) ?? assert.fail();
+        const [first] = statesIn(page.build(builtAtMs).blocks.find((block) => block.id === 'nodes'));
+        page.dispose();
+        return first?.tone;
+      });
+      assert.deepEqual(
+        {
+          header: statesIn(content().state)[0]?.tone,
+          table: tableRow(model, 'nodes', nodeId, model.clusters()[0] ?? assert.fail())?.cells.state?.tone,
+          square: nodeSquares(model, clusterId)[0]?.tone,
+          predicted,
+        },
+        { header: tone, table: tone, square: tone, predicted: [tone, tone] },
+      );
+      assert.equal(monitoringState(fixture), tone === 'fail' ? 'critical' : 'warning');
+    });
+
+  it('counts a node with alarms', async () => {
+    const { model } = await open(withNode(pool('DEGRADED')));
+    const context = model.context(clusterId) ?? assert.fail();
+    assertIncludes(nodesText(model, clusterId, context), `1 ${shownStateMessages.withAlarms()}`);
+  });
+
+  it('keeps the problem of a guest visible on the row of a node with alarms', async () => {
+    const { tree } = await open({
+      ...withNode(pool('DEGRADED')),
+      resources: [buildResource(101, { state: 'error', crmState: 'error' })],
+    });
+    assert.deepEqual([tree.row(nodeId)?.tone, tree.row(nodeId)?.badgeLetter], ['warn', 'E']);
+  });
+});
+
+describe('the HA resources of a node that has just gone offline', () => {
+  it('are counted as down wherever their rows say so', async () => {
+    const vmids = [101, 102, 103];
+    const { model, tree, connection, clock } = await open({
+      resources: [
+        ...vmids.map((vmid) => buildResource(vmid, { node: 'pve2' })),
+        buildResource(104, { node: 'pve1' }),
+      ],
+      guests: [...vmids.map((vmid) => buildGuest(vmid, { node: 'pve2' })), buildGuest(104, { node: 'pve1' })],
+    });
+    const category = categoryId(clusterId, 'resources');
+    tree.row(category);
+    connection.change({ nodes: [buildOfflineNode('pve2', builtAtMs)] });
+    await clock.advance(1_000);
+    const { header, tables } = new HaStatusHarness(model, clusterId).whole(clock.now());
+    assert.equal(tables.resources.rows.filter(({ tone }) => tone === 'fail').length, 3);
+    for (const text of [
+      header.cards.find(({ id }) => id === 'stack')?.facts[0]?.value,
+      tree.row(category)?.description,
+      clusterSummary(model, clusterId, clock.now()),
+    ])
+      assertIncludes(text ?? '', `3 ${shownStateMessages.down()}`);
+    assert.equal(tree.row(category)?.tone, 'fail');
+  });
+
+  it('are down on the HA tab of their guest', async () => {
+    const { connection, clock, select } = await openGuestFixture();
+    connection.change({ nodes: [buildOfflineNode('pve1', builtAtMs)] });
+    await clock.advance(1_000);
+    const [state] = statesIn((await select('ha')).blocks);
+    assert.deepEqual([state?.code, state?.tone], [downGuestMessages.down.code, 'fail']);
+  });
+});
+
+describe('a view', () => {
+  /** These files read guests only, count by membership, or add the related problems themselves. */
+  const exceptions = [
+    'src/ui/guest/guestStatusPart.ts',
+    'src/ui/guestTable/',
+    'src/ui/haStatus/haTables.ts',
+    'src/ui/overview/clusterFigures.ts',
+    'src/ui/quorum/minorityNodes.ts',
+    'src/ui/search/search.ts',
+    'src/ui/text/shownState.ts',
+    'src/ui/tree/branchRows.ts',
+    'src/ui/tree/guestPairs.ts',
+    'src/ui/tree/nodeRow.ts',
+  ];
+
+  it('reads the state of a record through shownState.ts', () => {
+    const direct = globSync('src/{ui,extension}/**/*.ts').filter((file) =>
+      /\b(model|index(\(.*\))?)\.(state|health)\(|\btallies\b/.test(readFileSync(file, 'utf8')),
+    );
+    assert.ok(direct.length > 0);
+    assert.deepEqual(
+      direct.filter((file) => !exceptions.some((prefix) => file.startsWith(prefix))),
+      [],
+    );
+  });
+});
