@@ -5,9 +5,10 @@ import type { DrainMigrations } from './drainMigrations.ts';
 import { failoverStepMessages } from './failoverStepMessages.ts';
 import { sidOf } from './guestIds.ts';
 import { isMigrating } from './maintenanceState.ts';
+import { isShortOfMemory } from './memoryShortage.ts';
 import { readinessMessages } from './readinessMessages.ts';
 import { powerOffConcerns } from './storageOutage.ts';
-import { isShortOfMemory, lowMemoryWarning } from './targetLoads.ts';
+import { lowMemoryWarning } from './targetLoads.ts';
 
 type ReadinessFacts = Omit<MaintenanceReadiness, 'answer' | 'reasons'>;
 

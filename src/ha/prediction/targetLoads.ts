@@ -5,6 +5,7 @@ import { usedMemoryBytes } from '../../contract/model/nodeMemory.ts';
 import type { ResourceOutcome, TargetNode } from '../../contract/model/whatIf.ts';
 import { expectedMemoryBytes } from '../localResources/expectedMemory.ts';
 import { failoverStepMessages } from './failoverStepMessages.ts';
+import { isShortOfMemory } from './memoryShortage.ts';
 
 /** Predicts the load of the remaining nodes after resources have moved. */
 
@@ -68,13 +69,6 @@ export function predictTargetLoads(
 
 function finiteOrNull(value: number): number | null {
   return Number.isFinite(value) ? value : null;
-}
-
-/** Returns whether a node runs out of memory if every incoming VM uses its full allocation. */
-export function isShortOfMemory({ arriving, afterBytes, maxBytes }: TargetNode): boolean {
-  return (
-    arriving !== null && arriving > 0 && afterBytes !== null && maxBytes !== null && afterBytes > maxBytes
-  );
 }
 
 /** Returns the warning for a node that will run out of memory. */

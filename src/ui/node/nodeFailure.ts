@@ -7,8 +7,9 @@ import { downVmids, predictFailure } from '../../domain/prediction/predictFailur
 import { nameText } from '../../domain/text/labels.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
 import { failingFates } from '../../ha/prediction/failingFates.ts';
+import { isShortOfMemory } from '../../ha/prediction/memoryShortage.ts';
 import { reasonsFor } from '../../ha/prediction/storageOutage.ts';
-import { isShortOfMemory, lowMemoryWarning } from '../../ha/prediction/targetLoads.ts';
+import { lowMemoryWarning } from '../../ha/prediction/targetLoads.ts';
 import { changeLabel } from '../changes/planText.ts';
 import { linkTo, section, text } from '../pages/blocks.ts';
 import { warningNotice } from '../pages/readNotice.ts';

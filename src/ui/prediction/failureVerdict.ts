@@ -1,7 +1,7 @@
 import type { WhatIf } from '../../contract/model/whatIf.ts';
 import type { Tone } from '../../contract/stateView.ts';
 import { type FailingFate, failingFates } from '../../ha/prediction/failingFates.ts';
-import { isShortOfMemory } from '../../ha/prediction/targetLoads.ts';
+import { isShortOfMemory } from '../../ha/prediction/memoryShortage.ts';
 import type { BlockedCause } from './blockedCause.ts';
 import {
   countFate,

@@ -6,7 +6,7 @@ import type { TargetNode, WhatIf } from '../../../contract/model/whatIf.ts';
 import { nodesToSimulate } from '../../../domain/states/failureTolerance.ts';
 import type { ClusterSnapshot } from '../../../ha/prediction/clusterSnapshot.ts';
 import { sidOf } from '../../../ha/prediction/guestIds.ts';
-import { isShortOfMemory } from '../../../ha/prediction/targetLoads.ts';
+import { isShortOfMemory } from '../../../ha/prediction/memoryShortage.ts';
 import { createFailurePredictor } from '../../../ha/prediction/whatIf.ts';
 import type { GuestSize } from '../guest/preparedChange.ts';
 import { warning } from '../preflight/findings.ts';
