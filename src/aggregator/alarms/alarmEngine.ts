@@ -17,7 +17,7 @@ import type { MutableFleetCollector } from '../collect/fleetCollector.ts';
 import type { AlarmFeed, AlarmReference, AlarmUpdates } from './alarmFeed.ts';
 import { ClusterAlarmState } from './clusterAlarmState.ts';
 import { CollectorSource, ownConnectionId } from './collectorSource.ts';
-import { areBackupsPending, notReadAlarm } from './notReadAlarm.ts';
+import { notReadAlarm, pendingPart } from './notReadAlarm.ts';
 import { PollingSession } from './pollingSession.ts';
 
 export interface AlarmEngineOptions {
@@ -181,16 +181,18 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
   }
 
   /**
-   * Returns the alarms for a reply, after {@link ensureCurrent}. A cluster that has not responded yet, or whose backups
-   * have not been read, has an alarm of the kind `notRead`, so that it never looks healthy. Such alarms are neither
-   * stored nor sent.
+   * Returns the alarms for a reply, after {@link ensureCurrent}. A cluster that has not responded yet, or whose backups,
+   * Ceph or disks have not been read, has an alarm of the kind `notRead`, so that it never looks healthy. Such alarms
+   * are neither stored nor sent.
    */
   async read(clusterKey?: string): Promise<readonly FleetAlarm[]> {
     await this.ensureCurrent(clusterKey);
     const sinceMs = this.#session?.startedMs ?? this.#options.clock.now();
     const unread = this.#entries().flatMap((entry) => {
       if (this.#isUnread(entry)) return notReadAlarm(entry.record, 'cluster', sinceMs);
-      return areBackupsPending(entry.record) ? notReadAlarm(entry.record, 'backups', sinceMs) : [];
+      const nodes = [...this.model.index(entry.id).ids.node].flatMap((id) => this.model.node(id) ?? []);
+      const part = pendingPart(entry.record, nodes, this.#session?.isStarting === true);
+      return part === null ? [] : notReadAlarm(entry.record, part, sinceMs);
     });
     const alarms = unread.length === 0 ? this.all() : sortBySeverity([...this.all(), ...unread]);
     return clusterKey === undefined ? alarms : alarms.filter(({ cluster }) => cluster === clusterKey);

@@ -7,5 +7,9 @@ export const alarmEngineMessages = defineMessages('alarmEngine', {
   backupsNotRead: 'Backups not read yet',
   backupsNotReadExplanation:
     'The backup jobs and tasks are still being read, so backup alarms may be missing.',
+  cephNotRead: 'Ceph not read yet',
+  cephNotReadExplanation: 'Ceph has not responded yet, so Ceph alarms may be missing.',
+  disksNotRead: 'Disks not read yet',
+  disksNotReadExplanation: 'The disks and ZFS pools are still being read, so disk alarms may be missing.',
   notReadNextStep: 'Try again in a few seconds.',
 });

@@ -1,22 +1,57 @@
+import type { Ceph } from '../../contract/model/ceph.ts';
 import type { Cluster } from '../../contract/model/cluster.ts';
 import type { FleetAlarm } from '../../contract/model/fleetAlarm.ts';
+import type { ClusterNode } from '../../contract/model/node.ts';
+import { ownStorages } from '../../domain/states/cephStates.ts';
 import { alarmEngineMessages as messages } from './alarmEngineMessages.ts';
 
-/** Whether a cluster's backups are being read for the first time. A failed read also ends this. */
-export function areBackupsPending({ backups, freshness, sections }: Cluster): boolean {
-  return backups === null && freshness.error === null && sections.resources.readAtMs !== null;
+const texts = {
+  cluster: [messages.notRead, messages.notReadExplanation],
+  ceph: [messages.cephNotRead, messages.cephNotReadExplanation],
+  disks: [messages.disksNotRead, messages.disksNotReadExplanation],
+  backups: [messages.backupsNotRead, messages.backupsNotReadExplanation],
+} as const;
+type Part = keyof typeof texts;
+
+/**
+ * Returns a part of a cluster that is being read for the first time, or `null`. A failed read also ends this.
+ *
+ * @param isStarting whether polling has just started, so that a status of Ceph can be arbitrarily old.
+ */
+export function pendingPart(
+  { backups, ceph, freshness, sections }: Cluster,
+  nodes: readonly ClusterNode[],
+  isStarting: boolean,
+): Part | null {
+  if (freshness.error !== null || sections.resources.readAtMs === null) return null;
+  if (backups === null) return 'backups';
+  if (ceph !== null && isCephPending(ceph, isStarting)) return 'ceph';
+  return nodes.some(areDisksPending) ? 'disks' : null;
 }
 
-/** Returns the alarm that marks a reply as incomplete, because a cluster or its backups have not been read yet. */
-export function notReadAlarm(cluster: Cluster, part: 'cluster' | 'backups', sinceMs: number): FleetAlarm {
+function isCephPending(ceph: Ceph, isStarting: boolean): boolean {
+  const isAwaited = ceph.state === 'never' || ceph.state === 'pending';
+  return isAwaited && (isStarting || ceph.status === null) && ownStorages(ceph).length > 0;
+}
+
+function areDisksPending({ online, diskHealth }: ClusterNode): boolean {
+  if (online !== true || diskHealth === null) return false;
+  return (['zfsPools', 'disks'] as const).some(
+    (name) => diskHealth[name] === null && !diskHealth.unread.some(({ part }) => part === name),
+  );
+}
+
+/** Returns the alarm that marks a reply as incomplete, because a cluster or a part of it has not been read yet. */
+export function notReadAlarm(cluster: Cluster, part: Part, sinceMs: number): FleetAlarm {
+  const [summary, explanation] = texts[part];
   return {
     id: `notRead ${cluster.id}`,
     kind: 'notRead',
     severity: 'warning',
     cluster: cluster.key,
     subject: cluster.name,
-    summary: part === 'cluster' ? messages.notRead() : messages.backupsNotRead(),
-    explanation: part === 'cluster' ? messages.notReadExplanation() : messages.backupsNotReadExplanation(),
+    summary: summary(),
+    explanation: explanation(),
     nextStep: messages.notReadNextStep(),
     guests: [],
     sinceMs,

@@ -74,6 +74,35 @@ describe('alarm engine', () => {
     assert.equal(kindsOf(await aggregator.read(), 'west').includes('notRead'), false);
   });
 
+  const rbd = {
+    id: 'storage/w1/ceph',
+    type: 'storage',
+    storage: 'ceph',
+    node: 'w1',
+    plugintype: 'rbd',
+    shared: 1,
+    status: 'available',
+    content: 'images',
+  };
+  for (const [path, summary] of [
+    ['/cluster/ceph/status', alarmEngineMessages.cephNotRead()],
+    ['/nodes/w2/disks/list', alarmEngineMessages.disksNotRead()],
+    ['/nodes/w2/disks/zfs', alarmEngineMessages.disksNotRead()],
+  ] as const)
+    it(`marks a reply as incomplete until ${path} has responded`, async () => {
+      Object.assign(west.lists, {
+        '/cluster/resources': [...rowsOf(west.lists['/cluster/resources']), rbd],
+        [path]: new Promise((resolve) => clock.setTimeout(() => resolve([]), 8_000)),
+      });
+      const notRead = async () =>
+        (await aggregator.read()).flatMap((alarm) =>
+          alarm.kind === 'notRead' ? [[alarm.cluster, alarm.summary]] : [],
+        );
+      assert.deepEqual(await notRead(), [['west', summary]]);
+      await clock.advance(10_000);
+      assert.deepEqual(await notRead(), []);
+    });
+
   it('does not report old data as a failure when polling resumes', async () => {
     await aggregator.read();
     const seen = new Set<string>();
