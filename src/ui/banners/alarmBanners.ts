@@ -1,6 +1,7 @@
 import type { Banner } from '../../contract/panels.ts';
 import { timedText } from '../../contract/timedText.ts';
 import { type Alarm, severityOf } from '../../domain/alarms/alarm.ts';
+import { type AlarmKind, alarmKind } from '../../domain/alarms/alarmKinds.ts';
 import { needsAttention, toneOfAlarm } from '../../domain/alarms/alarmProminence.ts';
 import { headlineWithAge, staticHeadline } from '../../domain/alarms/alarmText.ts';
 import { allClusters } from '../../domain/fleet/clusterNames.ts';
@@ -19,24 +20,26 @@ import { bannerMessages } from './bannerMessages.ts';
  * @param recordId for the page of a node, guest or storage: limits the line to alarms that affect it, and omits the
  * all-clear.
  * @param isFleetPage includes the servers that have not reported any cluster.
+ * @param tabKinds the alarms that concern the selected tab, which take precedence.
  */
 export function alarmBanners(
   model: FleetModel,
   clusters: readonly ClusterEntry[],
   recordId: string | null = null,
   isFleetPage = false,
+  tabKinds: readonly AlarmKind[] = [],
 ): Banner[] {
   const [entry] = clusters;
   const scope = isFleetPage || clusters.length > 1 ? allClusters : entry?.id;
   if (scope === undefined) return [];
   if (recordId !== null && entry !== undefined) {
     const alarms = alarmsOfRecord(model, entry, recordId);
-    return alarmLine(model, alarms, model.record(recordId) === undefined ? entry.id : recordId);
+    return alarmLine(model, alarms, model.record(recordId) === undefined ? entry.id : recordId, tabKinds);
   }
   const alarms = alarmsIn(model, scope);
   // A cluster without spare votes has only an informational alarm, but its row is not green either.
   const isClear = alarms.every((alarm) => !needsAttention(alarm) && alarm.kind !== 'marginGone');
-  if (!isClear || !isFullyRead(model, scope)) return alarmLine(model, alarms, scope);
+  if (!isClear || !isFullyRead(model, scope)) return alarmLine(model, alarms, scope, tabKinds);
   const what = alarms.length === 0 ? alarmViewMessages.allClear() : alarmViewMessages.onlyInformation();
   return [
     { ...lineFields(alarms, scope), id: 'well', tone: 'ok', icon: 'pass', what, why: null, sinceMs: null },
@@ -51,8 +54,22 @@ export function alarmAnnouncement(model: FleetModel, clusters: readonly ClusterE
   );
 }
 
-function alarmLine(model: FleetModel, alarms: readonly Alarm[], scope: string): Banner[] {
-  const alarm = alarms.find(needsAttention) ?? alarms[0];
+/** An outage of the whole cluster leads on every tab, because it makes the data stale and blocks other remedies. */
+function leadingAlarm(alarms: readonly Alarm[], tabKinds: readonly AlarmKind[]): Alarm | undefined {
+  const urgent = alarms.filter(needsAttention);
+  const [worst] = urgent;
+  if (worst === undefined) return alarms[0];
+  if (worst.tone !== 'warn' && alarmKind(worst.kind).scope === 'cluster') return worst;
+  return urgent.find(({ kind }) => tabKinds.includes(kind)) ?? worst;
+}
+
+function alarmLine(
+  model: FleetModel,
+  alarms: readonly Alarm[],
+  scope: string,
+  tabKinds: readonly AlarmKind[],
+): Banner[] {
+  const alarm = leadingAlarm(alarms, tabKinds);
   if (alarm === undefined) return [];
   const { id, icon, sinceMs, explanation, nextStep, subject } = alarm;
   const count = alarms.filter((other) => other !== alarm && severityOf(other) === 'critical').length;

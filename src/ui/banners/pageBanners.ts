@@ -1,5 +1,6 @@
 import type { Banner } from '../../contract/panels.ts';
 import { toneRank } from '../../contract/stateView.ts';
+import type { AlarmKind } from '../../domain/alarms/alarmKinds.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { addressBanners } from './addressBanners.ts';
 import { alarmBanners } from './alarmBanners.ts';
@@ -17,6 +18,7 @@ import { groupMigrationBanners } from './groupMigrationBanners.ts';
  *
  * @param guestId the guest that the page shows; alarms of other guests are then omitted.
  * @param isFleetPage whether the page shows all clusters.
+ * @param tabKinds the alarms that concern the selected tab, which take precedence.
  */
 export function pageBanners(
   model: FleetModel,
@@ -24,9 +26,10 @@ export function pageBanners(
   nowMs: number,
   guestId: string | null = null,
   isFleetPage = false,
+  tabKinds: readonly AlarmKind[] = [],
 ): Banner[] {
   return [
-    ...alarmBanners(model, clusters, guestId, isFleetPage).filter(
+    ...alarmBanners(model, clusters, guestId, isFleetPage, tabKinds).filter(
       ({ id }) => !clusters.some((entry) => isMissingPrivilegeAlarm(entry, id)),
     ),
     ...noticeBanners(model, clusters, nowMs),

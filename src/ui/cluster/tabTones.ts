@@ -6,7 +6,7 @@ import { isProblemTone } from '../../domain/states/states.ts';
 import type { ClusterTab } from './clusterPageKey.ts';
 
 /** The alarms whose cause each tab shows. */
-const clusterTabKinds: Readonly<Record<ClusterTab, readonly AlarmKind[]>> = {
+export const clusterTabKinds: Readonly<Record<ClusterTab, readonly AlarmKind[]>> = {
   nodes: ['nodeLost', 'nodeFailing', 'nodeFlapping', 'nodeExhausted', 'nodeSilent', 'plannedOutage'],
   guests: ['guestHalted', 'guestOff'],
   ha: [

@@ -100,7 +100,7 @@ class NodePage extends BasePage implements PageController {
         index === 0 ? [span] : [' ', span],
       ),
       ...nodeActions(context, this.#poller.snapshot(entry.connection.id)),
-      banners: pageBanners(model, [entry], nowMs, id),
+      banners: pageBanners(model, [entry], nowMs, id, false, nodeTabKinds[this.#tab]),
       tabs: tabs(
         this.#tab,
         {

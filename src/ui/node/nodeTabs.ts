@@ -15,10 +15,10 @@ export const nodeTabs = [
 export type NodeTab = (typeof nodeTabs)[number];
 
 /** The alarms whose cause a tab shows. */
-export const nodeTabKinds = {
+export const nodeTabKinds: Readonly<Partial<Record<NodeTab, readonly AlarmKind[]>>> = {
   guests: ['guestHalted', 'guestOff', 'resourceError', 'resourceStuck'],
   disks: ['zfsPoolUnhealthy', 'thinMetadataFull', 'storageFull', 'storageAway', 'diskFailing', 'diskWornOut'],
-} as const satisfies Partial<Record<NodeTab, readonly AlarmKind[]>>;
+};
 
 /** What each tab reads while it is visible. Disks and packages are expensive for the node, and a log is being read. */
 export const tabReads: Readonly<
