@@ -65,6 +65,7 @@ const replies: Readonly<Record<string, object>> = {
 
 export interface GuestPageSetup {
   readonly guest?: Partial<Guest>;
+  readonly cluster?: Parameters<typeof buildFleet>[1];
   readonly detail?: Partial<GuestDetail>;
   /** Fields of the reply of the backups route. */
   readonly backups?: object;
@@ -76,7 +77,9 @@ export interface GuestPageSetup {
 export async function openGuestFixture(setup: GuestPageSetup = {}) {
   const { guest, detail, backups, isWritable = true, hasResource = true } = setup;
   const guests = [buildGuest(101, guest)];
-  const fixture = openModel({ demo: { ...buildFleet(), guests, ...(hasResource ? {} : { resources: [] }) } });
+  const fixture = openModel({
+    demo: { ...buildFleet('prod', setup.cluster), guests, ...(hasResource ? {} : { resources: [] }) },
+  });
   const { model, clock } = fixture;
   const requests: string[] = [];
   onlyConnection(fixture).detail = async () =>

@@ -1,15 +1,22 @@
 import { formatDayAndTime } from '../../base/formatTime.ts';
 import { plainText } from '../../base/text.ts';
 import type { Cluster } from '../../contract/model/cluster.ts';
-import type { PageAction, TableModel, TableRow } from '../../contract/panels.ts';
+import type { ActionButton, PageAction, TableModel, TableRow } from '../../contract/panels.ts';
+import { alarmMessages } from '../../domain/alarms/alarmMessages.ts';
+import { backupAlarmMessages } from '../../domain/alarms/backupAlarmMessages.ts';
+import { upkeepAlarmMessages } from '../../domain/alarms/upkeepAlarmMessages.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { nameText } from '../../domain/text/labels.ts';
+import { operationButton } from '../../domain/text/operationButtons.ts';
+import { alarmViewMessages } from '../alarms/alarmViewMessages.ts';
 import { changeLabel } from '../changes/planText.ts';
+import { checkAvailability } from '../operations/availability.ts';
 import { menuTags } from '../operations/hiddenOperations.ts';
+import { commonMessages } from '../text/commonMessages.ts';
 import { clusterPageMessages as messages } from './clusterPageMessages.ts';
 
 /** A backup problem of one guest, or of a task whose guests are unknown. */
-interface BackupProblem {
+export interface BackupProblem {
   /** Distinguishes the problems of one guest. */
   readonly key: string;
   readonly label: string;
@@ -19,7 +26,12 @@ interface BackupProblem {
   /** On the server's clock. */
   readonly atMs?: number | null;
   readonly details?: string;
+  readonly nextStep: string;
+  /** Whether a new backup of the guest solves the problem. */
+  readonly needsBackup: boolean;
 }
+
+const maxGuestsPerRun = 1_000;
 
 /** Whether the result of every backup job is known and current. */
 export function areBackupsKnown(model: FleetModel, entry: ClusterEntry | undefined): boolean {
@@ -39,8 +51,11 @@ export function backupProblemTable(model: FleetModel, entry: ClusterEntry | unde
     columns: [
       { id: 'guest', title: messages.subject(), priority: 1 },
       { id: 'problem', title: messages.problem(), priority: 1 },
+      { id: 'node', title: commonMessages.node(), priority: 3 },
       { id: 'time', title: messages.time(), priority: 2 },
       { id: 'details', title: messages.details(), priority: 2 },
+      { id: 'nextStep', title: alarmViewMessages.nextStep(), priority: 3 },
+      { id: 'log', title: messages.log(), priority: 1 },
     ],
     rows:
       entry === undefined ? [] : problemsOf(entry.record).map((problem) => problemRow(model, entry, problem)),
@@ -55,7 +70,10 @@ export function problemsOf({ failedBackups, backups }: Cluster): BackupProblem[]
   return [
     ...(failedBackups ?? []).flatMap(({ upid, node, vmid, endMs, status, hasFailed, warnings, guests }) => {
       const label = hasFailed ? messages.backupFailed() : messages.backupWarnings();
-      const task = { key: upid, label, node, upid, atMs: endMs };
+      const nextStep = hasFailed
+        ? upkeepAlarmMessages.backupNextStep()
+        : upkeepAlarmMessages.backupWarnedNextStep();
+      const task = { key: upid, label, node, upid, atMs: endMs, nextStep, needsBackup: hasFailed };
       return guests === null || guests.length === 0
         ? [{ ...task, vmid, details: warnings?.[0] ?? status ?? '' }]
         : guests.map((guest) => ({ ...task, vmid: guest.vmid, details: guest.reason }));
@@ -67,6 +85,8 @@ export function problemsOf({ failedBackups, backups }: Cluster): BackupProblem[]
       node,
       upid,
       atMs: startMs,
+      nextStep: backupAlarmMessages.hangingNextStep(),
+      needsBackup: false,
     })),
     ...(backups?.jobs ?? []).flatMap(({ id, comment, missedVmids, missedAtMs }) =>
       missedVmids.map((vmid) => ({
@@ -75,10 +95,33 @@ export function problemsOf({ failedBackups, backups }: Cluster): BackupProblem[]
         vmid,
         atMs: missedAtMs,
         details: messages.job({ job: nameText(comment || id) }),
+        nextStep: messages.missedNextStep(),
+        needsBackup: true,
       })),
     ),
-    ...(backups?.tooOldVmids ?? []).map((vmid) => ({ key: 'tooOld', label: messages.backupTooOld(), vmid })),
+    ...(backups?.tooOldVmids ?? []).map((vmid) => ({
+      key: 'tooOld',
+      label: messages.backupTooOld(),
+      vmid,
+      nextStep: messages.tooOldNextStep(),
+      needsBackup: true,
+    })),
   ];
+}
+
+/** Returns the button that backs up the guests with a backup problem; `null` if there are none. */
+export function retryButton(model: FleetModel, { id, record }: ClusterEntry): ActionButton | null {
+  const guests = problemsOf(record).flatMap(({ vmid, needsBackup }) =>
+    vmid === null || !needsBackup ? [] : model.guestId(id, vmid),
+  );
+  const ids = [...new Set(guests)]
+    .filter((guest) => model.guest(guest) !== undefined)
+    .slice(0, maxGuestsPerRun);
+  if (ids.length === 0) return null;
+  return {
+    ...operationButton('backup', ids, checkAvailability(model, 'backup', ids)?.text ?? null),
+    label: messages.backUpGuests({ count: ids.length }),
+  };
 }
 
 function problemRow(model: FleetModel, entry: ClusterEntry, problem: BackupProblem): TableRow {
@@ -100,11 +143,14 @@ function problemRow(model: FleetModel, entry: ClusterEntry, problem: BackupProbl
     cells: {
       guest: { text: subject, sort: vmid ?? 0 },
       problem: { text: label, tone: 'warn', icon: 'warning' },
+      node: { text: nameText(problem.node ?? guest?.node ?? '') },
       time:
         atMs === null
           ? { text: '', sort: 0 }
           : { text: formatDayAndTime(model.toLocalTime(entry.connection.id, atMs)), sort: atMs },
       details: { text: details },
+      nextStep: { text: problem.nextStep },
+      log: open?.kind === 'taskLog' ? { text: alarmMessages.openTaskLog(), action: open } : { text: '' },
     },
     ...(open === undefined ? {} : { open }),
     problem: true,

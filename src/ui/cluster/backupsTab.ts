@@ -11,7 +11,7 @@ import { buttons, columns, liveTable, pageButton, section, text } from '../pages
 import type { PageServices } from '../pages/pageController.ts';
 import { DiffedTable } from '../table/diffedTable.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { areBackupsKnown, backupProblemTable, problemsOf } from './backupProblemTable.ts';
+import { areBackupsKnown, backupProblemTable, problemsOf, retryButton } from './backupProblemTable.ts';
 import { clusterPageMessages as messages } from './clusterPageMessages.ts';
 import type { ClusterTabView, ClusterView } from './clusterTabView.ts';
 import { guestLink } from './recordLinks.ts';
@@ -24,34 +24,44 @@ const guestPresets = { noBackup: 'noBackup', noBackupJob: 'noBackupJob' };
 
 const unknown = withLabel(notReportedState(messages.backupProblemsUnknown()), commonMessages.unknown());
 
-/** Creates the Backups tab: coverage, jobs, and the backups that need attention. */
+/** Creates the Backups tab: the backups that need attention, coverage and jobs. */
 export function backupsTab({ model, run }: PageServices, clusterId: string): ClusterTabView {
   const jobs = new DiffedTable(() => backupJobTable(model, selectedClusters(model, clusterId), false));
   const problems = new DiffedTable(() => backupProblemTable(model, model.clusterEntry(clusterId)));
   return {
-    blocks: (view) => [
-      columns(
-        'coverage',
-        section(
-          'facts',
-          messages.coverage(),
-          { kind: 'facts', facts: coverageFacts(model, view) },
-          buttons(
-            pageButton(guestPresets.noBackup, messages.showWithoutBackup()),
-            operationButton('restore', [clusterId]),
+    blocks: (view) => {
+      const overview = [
+        columns(
+          'coverage',
+          section(
+            'facts',
+            messages.coverage(),
+            { kind: 'facts', facts: coverageFacts(model, view) },
+            buttons(
+              pageButton(guestPresets.noBackup, messages.showWithoutBackup()),
+              operationButton('restore', [clusterId]),
+            ),
           ),
         ),
-      ),
-      liveTable('backupJobs', clusterId, jobs),
-      // An empty table would show a count of 0.
-      areBackupsKnown(model, view.entry) || problemsOf(view.entry.record).length > 0
-        ? liveTable('backupProblems', clusterId, problems)
-        : section(
-            'backupProblemsUnknown',
-            messages.backupProblems(),
-            text([{ state: unknown }, { note: unknown.explanation }]),
-          ),
-    ],
+        liveTable('backupJobs', clusterId, jobs),
+      ];
+      const problemTable = liveTable('backupProblems', clusterId, problems);
+      if (problemsOf(view.entry.record).length > 0) {
+        const retry = retryButton(model, view.entry);
+        return [problemTable, ...(retry === null ? [] : [{ id: 'retry', ...buttons(retry) }]), ...overview];
+      }
+      return [
+        ...overview,
+        // An empty table would show a count of 0.
+        areBackupsKnown(model, view.entry)
+          ? problemTable
+          : section(
+              'backupProblemsUnknown',
+              messages.backupProblems(),
+              text([{ state: unknown }, { note: unknown.explanation }]),
+            ),
+      ];
+    },
     handle: ({ name }) =>
       Object.hasOwn(guestPresets, name) ? run('proxbox.showGuests', { preset: name, clusterId }) : undefined,
   };

@@ -6,6 +6,7 @@ import type { Fact, PageAction } from '../../contract/panels.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import type { PageStatus } from '../pages/pageController.ts';
 import type { PlacementView } from '../prediction/placementViewTypes.ts';
+import type { BackupAdvice } from './backupAdvice.ts';
 import type { HardwareRow } from './guestHardware.ts';
 
 /** The view model of the guest page. */
@@ -39,6 +40,7 @@ export interface GuestPageModel {
   readonly network: readonly Fact[];
   /** Last backup and replication. */
   readonly dataProtection: readonly Fact[];
+  readonly backupAdvice: BackupAdvice | null;
   readonly guest: {
     readonly state: StateView;
     /** Whether the cluster's data is stale or the guest's node is offline. */

@@ -1,15 +1,16 @@
 import type { Block, PageBlock, Span } from '../../contract/page.ts';
 import type { Fact } from '../../contract/panels.ts';
 import { isProblemTone, withLabel } from '../../domain/states/states.ts';
-import { columns, section, text, timeframeDropdown } from '../pages/blocks.ts';
+import { buttons, columns, section, text, timeframeDropdown } from '../pages/blocks.ts';
 import { commonMessages } from '../text/commonMessages.ts';
+import { buttonsFor, type GuestActions } from './guestActions.ts';
 import { chartTiles, loadTable } from './guestCharts.ts';
 import type { GuestPageModel } from './guestModel.ts';
 import { guestPageMessages as messages } from './guestPageMessages.ts';
-import { noticeBlocks } from './guestTabs.ts';
+import { adviceBlock, noticeBlocks } from './guestTabs.ts';
 
 /** Lays out the Summary tab of the guest page: the charts, followed by the main facts. */
-export function summaryTab(page: GuestPageModel): PageBlock[] {
+export function summaryTab(page: GuestPageModel, actions: GuestActions | null): PageBlock[] {
   const { guest, load, ha, snapshots, tasks } = page;
   const group = (id: string, title: string, facts: readonly (Fact | null)[]): Block | null =>
     facts.length === 0
@@ -18,6 +19,7 @@ export function summaryTab(page: GuestPageModel): PageBlock[] {
   return [
     { id: 'timeframe', ...timeframeDropdown(load.timeframe) },
     ...riskBlocks([...ha.keyFacts, ...page.dataProtection]),
+    ...backupBlocks(page, actions),
     ...noticeBlocks('loadNotice', load.notice),
     chartTiles(page),
     columns(
@@ -38,6 +40,12 @@ export function summaryTab(page: GuestPageModel): PageBlock[] {
     ),
     ...(load.points.length === 0 ? [] : [loadTable(load.points)]),
   ];
+}
+
+function backupBlocks({ backupAdvice: advice }: GuestPageModel, actions: GuestActions | null): PageBlock[] {
+  if (advice === null) return [];
+  const backUp = advice.needsBackup ? buttonsFor(actions, 'backup') : [];
+  return [adviceBlock(advice), { id: 'backupActions', ...buttons(advice.taskLog, ...backUp) }];
 }
 
 /** Repeats the problems among the facts above the charts, where they are seen without scrolling. */

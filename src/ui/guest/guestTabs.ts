@@ -8,6 +8,7 @@ import { editButton, editLink } from '../drafts/editActions.ts';
 import { buttons, columns, pageButton, section, text } from '../pages/blocks.ts';
 import { placementBlock } from '../prediction/placementBlock.ts';
 import { commonMessages } from '../text/commonMessages.ts';
+import type { BackupAdvice } from './backupAdvice.ts';
 import { buttonsFor, type GuestActions, haVerbs } from './guestActions.ts';
 import { verificationState } from './guestFactsPart.ts';
 import type { GuestPageModel } from './guestModel.ts';
@@ -19,6 +20,11 @@ import { hardwareMessages } from './hardwareMessages.ts';
 /** Returns the paragraph that explains missing or stale data, if there is an explanation. */
 export function noticeBlocks(id: string, notice: string | null): PageBlock[] {
   return notice === null ? [] : [{ id, ...text([{ quiet: notice }]) }];
+}
+
+/** Returns the paragraph with the cause of a backup problem and the next step. */
+export function adviceBlock({ cause, nextStep }: BackupAdvice): PageBlock {
+  return { id: 'backupAdvice', ...text([`${cause} `, { strong: nextStep }]) };
 }
 
 function toolbar(list: readonly ActionButton[]): PageBlock[] {
@@ -136,8 +142,11 @@ export function snapshotsTab({ snapshots }: GuestPageModel, actions: GuestAction
 /** Lays out the backup jobs, the replication jobs and the backups. */
 export function backupsTab(page: GuestPageModel, actions: GuestActions | null): PageBlock[] {
   const { rows, notice } = page.backups;
+  const advice = page.backupAdvice;
   return [
+    ...(advice === null ? [] : [adviceBlock(advice)]),
     ...toolbar([
+      ...(advice?.taskLog == null ? [] : [advice.taskLog]),
       ...buttonsFor(actions, 'backup'),
       ...(rows.length === 0 ? [] : [pageButton('restore', messages.restoreBackup())]),
     ]),

@@ -19,6 +19,7 @@ import { PlacementCache } from '../prediction/placementCache.ts';
 import { hasWebInterface } from '../proxmoxUrl.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { withHealthyTone } from '../text/healthyState.ts';
+import { backupAdvice } from './backupAdvice.ts';
 import { guestConfigPart, guestLoadPart, guestSnapshotsPart, guestTasksPart } from './guestDetailParts.ts';
 import {
   backupsPart,
@@ -142,6 +143,7 @@ export class GuestView {
         dataProtectionFacts(extraFacts, nowMs, clockOffsetMs),
         extraFacts.backups.error ?? extraFacts.facts.error,
       ),
+      backupAdvice: backupAdvice(input, extraFacts.backups.value),
       backups: backupsPart(extraFacts, clockOffsetMs),
       load: guestLoadPart(input, timeframe),
       snapshots: guestSnapshotsPart(input),

@@ -13,6 +13,7 @@ import { pageText } from '../../../../src/ui/pages/pageText.ts';
 import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
 import { settle } from '../../../support/fakeClock.ts';
 import {
+  buildCluster,
   buildFleet,
   buildGuest,
   buildNode,
@@ -264,6 +265,33 @@ describe('the Backups tab', () => {
     );
     assertIncludes(text(), commonMessages.usedOfTotal({ used: 2, total: 3 }));
     assertIncludes(text(), 'guest-103');
+  });
+
+  it('leads with the problems, their logs and a backup of the affected guests', () => {
+    const { build, table } = open(buildTroubledFleet(), 'backups');
+    const [first, second] = build().blocks;
+    assert.equal(first?.id, 'backupProblems');
+    const { rows } = table('backupProblems');
+    assert.deepEqual(
+      rows.map(({ cells }) => cells.log?.action?.kind),
+      ['taskLog', undefined],
+    );
+    assert.ok(rows.every(({ cells }) => cells.nextStep?.text));
+    assert.deepEqual(second?.kind === 'buttons' && second.buttons.map(({ action }) => action), [
+      { kind: 'operate', verb: 'backup', ids: ['guest:demo.prod/101', 'guest:demo.prod/102'] },
+    ]);
+  });
+
+  it('shows its own alarm instead of a worse one, unless the cluster has no quorum', () => {
+    const nodes = [buildNode('pve1'), buildOfflineNode('pve2', builtAtMs - 60_000), buildNode('pve3')];
+    const kindOn = (tab: ClusterTab, fleet = buildTroubledFleet()) =>
+      open({ ...fleet, nodes }, tab)
+        .build()
+        .banners[0]?.id.split(' ')[0];
+    assert.equal(kindOn('backups'), 'backupFailed');
+    assert.equal(kindOn('tasks'), 'nodeLost');
+    const { quorum } = buildCluster('prod', { quorum: { state: 'notQuorate', margin: -1 } });
+    assert.equal(kindOn('backups', buildTroubledFleet({ quorum })), 'quorumLost');
   });
 
   it('opens the guests of the cluster that have no backup', async () => {

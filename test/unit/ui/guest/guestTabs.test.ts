@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { failedBackupSchema } from '../../../../src/contract/model/failedBackup.ts';
 import type { OperationName } from '../../../../src/contract/operate/operationNames.ts';
 import { guestStateMessages } from '../../../../src/domain/states/guestStateMessages.ts';
 import { stateMessages } from '../../../../src/domain/states/stateMessages.ts';
@@ -186,5 +187,49 @@ describe('the timeline of the guest page', () => {
     requests.splice(0);
     await clock.advance(20_000);
     assert.deepEqual(requests, []);
+  });
+});
+
+describe('a backup problem on the guest page', () => {
+  const failedBackups = (vmid: number) => [
+    failedBackupSchema.parse({
+      upid: 'UPID:x',
+      node: 'pve1',
+      endMs: builtAtMs,
+      guests: [{ vmid, reason: 'disk full' }],
+    }),
+  ];
+  const actionsOf = ({ blocks }: Awaited<ReturnType<typeof open>>) =>
+    blocks
+      .flatMap((block) => (block.kind === 'buttons' ? block.buttons : []))
+      .map(({ action }) => (action.kind === 'operate' ? action.verb : action.kind));
+
+  it('has its cause, the task log and a new backup on the Summary and Backups tabs', async () => {
+    for (const tab of ['summary', 'backups']) {
+      const content = await open({ cluster: { failedBackups: failedBackups(101) } }, tab);
+      assert.deepEqual(actionsOf(content).slice(0, 2), ['taskLog', 'backup']);
+      assert.match(pageText({ ...content, banners: [] }), /disk full/);
+    }
+  });
+
+  it('is not shown for the failure of another guest', async () => {
+    assert.deepEqual(actionsOf(await open({ cluster: { failedBackups: failedBackups(102) } })), []);
+  });
+
+  it('explains a missing backup by the state of the job', async () => {
+    for (const [state, cause] of [
+      ['ok', messages.backupMissingExplanation()],
+      ['noJob', messages.noJobCause()],
+      ['notRun', messages.notRunCause()],
+    ] as const) {
+      const coverage = { cluster: 'prod', vmid: 101, state };
+      const content = await open({ backups: { backups: [], count: 0, coverage } });
+      assert.ok(pageText(content).includes(cause), state);
+      assert.deepEqual(actionsOf(content), ['backup']);
+    }
+  });
+
+  it('is not assumed while some backups are not visible', async () => {
+    assert.deepEqual(actionsOf(await open({ backups: { backups: [], hasAllBackups: false } })), []);
   });
 });
