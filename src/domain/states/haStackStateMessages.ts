@@ -43,7 +43,7 @@ export const haStackStateMessages = defineMessages('haStackState', {
   disarmedFreezeExplanation:
     'HA will not fence nodes or recover guests. Guests remain in their current state.',
   disarmedIgnoreExplanation: 'HA will not fence nodes or recover guests. HA is not monitoring any guests.',
-  armStateUnsupported: 'Armed status unavailable',
+  armStateUnsupported: 'Disarming not supported',
   armStateUnsupportedExplanation:
     'The armed status requires pve-ha-manager 5.1.3 or later. This does not mean that HA is disarmed.',
   armStateNotReported: 'The server did not report whether HA is armed.',

@@ -15,6 +15,7 @@ import { memoryTone, usageFigure, usageTone } from '../pages/usageSpans.ts';
 import { minorityNodes } from '../quorum/minorityNodes.ts';
 import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
+import { hasLostQuorum } from '../text/quorumLoss.ts';
 import { shownTally } from '../text/shownState.ts';
 import { isToleranceUncertain } from '../text/uncertainTolerance.ts';
 import { clusterPageMessages as messages } from './clusterPageMessages.ts';
@@ -114,6 +115,8 @@ function quorumTile({ entry, context }: ClusterView): Tile {
 
 function toleranceTile(model: FleetModel, { entry, context }: ClusterView): Tile {
   const label = messages.toleratesFailure();
+  if (hasLostQuorum(model, entry.id))
+    return { label, value: [toned(commonMessages.no(), 'fail')], detail: context.quorum.shortLabel };
   const tolerance = model.failureTolerance(entry.id);
   if (tolerance === undefined)
     return {

@@ -19,6 +19,7 @@ import { commonMessages } from '../text/commonMessages.ts';
 import { downGuests } from '../text/downGuests.ts';
 import { downResourceState } from '../text/downResourceState.ts';
 import { withHealthyTone } from '../text/healthyState.ts';
+import { stateWithoutQuorum } from '../text/quorumLoss.ts';
 import { shownState } from '../text/shownState.ts';
 import { notListedText, proxmoxErrorContext } from './guestDetailParts.ts';
 import type { GuestPageModel } from './guestModel.ts';
@@ -62,12 +63,16 @@ export function guestHaPart(
     const management = (isStale ? guestPageMessages.wasManagedBy : guestPageMessages.managedBy)({
       cluster: clusterName,
     });
-    const failover = failoverFact(model, clusterId, resource);
+    const outage = clusterId === null ? null : stateWithoutQuorum(model, clusterId, resource);
+    const failover =
+      outage === null
+        ? failoverFact(model, clusterId, resource)
+        : { label: guestPageMessages.failover(), value: outage.explanation };
     return {
       managed: 'yes',
       summary: joinSentences(management, failover.value),
       failover: failover.value,
-      ...resourceFacts(facts, resource, isStale, failover),
+      ...resourceFacts(facts, resource, isStale, failover, outage),
       clusterPage,
     };
   }
@@ -111,7 +116,9 @@ export function guestHaPart(
       'no',
       isGuestNodeOffline
         ? guestPageMessages.unmanagedNodeOffline({ node })
-        : guestPageMessages.unmanaged({ node }),
+        : guest.status === 'stopped'
+          ? guestPageMessages.unmanagedStopped()
+          : guestPageMessages.unmanaged({ node }),
     );
   }
   return withoutResource('unknown', unknownSummary(facts, notManaged));
@@ -179,6 +186,7 @@ function resourceFacts(
   resource: HaResource,
   isStale: boolean,
   failover: Fact,
+  outage: StateView | null,
 ): Pick<HaPart, 'facts' | 'keyFacts'> {
   const { model, entry, nowMs } = facts;
   const clockOffsetMs = entry === undefined ? 0 : model.clockOffsetMs(entry.connection.id);
@@ -201,9 +209,10 @@ function resourceFacts(
       ? undefined
       : downGuests(model, entry.id).get(model.guestId(entry.id, resource.vmid));
   const state =
-    entry === undefined || downTone === undefined
+    outage ??
+    (entry === undefined || downTone === undefined
       ? reported
-      : downResourceState(model, entry.id, resource.sid, reported, downTone);
+      : downResourceState(model, entry.id, resource.sid, reported, downTone));
   const crm = markStale(crmState(resource, { nowMs }));
   const {
     requestState,

@@ -49,6 +49,7 @@ export const guestPageMessages = defineMessages('guestPage', {
   requestedStopped: 'Its requested state is "stopped", so it will be moved but not started if {node} fails.',
   unmanagedNodeOffline: 'HA will not restart this guest. Bring {node} back online, or restore a backup.',
   unmanaged: 'If {node} fails, this guest will stay down, because HA does not manage it.',
+  unmanagedStopped: 'HA does not manage this guest, so it will not start or move it.',
   clusterUnreachable: 'The cluster is unreachable.',
   managementNotReported: 'The server does not report this information.',
   wasUnmanaged: 'At the last update ({time}), it was not managed by HA.',

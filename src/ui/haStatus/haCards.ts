@@ -16,6 +16,8 @@ import { netboxFacts } from '../netbox/netboxFacts.ts';
 import { minorityNodes } from '../quorum/minorityNodes.ts';
 import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
+import { hasLostQuorum, stateWithoutQuorum } from '../text/quorumLoss.ts';
+import { quorumLossMessages } from '../text/quorumLossMessages.ts';
 import { shownTally } from '../text/shownState.ts';
 import { isToleranceUncertain } from '../text/uncertainTolerance.ts';
 import { haFieldMessages } from './haFieldMessages.ts';
@@ -31,12 +33,12 @@ export interface ClusterCard {
 
 /** Returns the cards for a cluster's quorum and failure tolerance. */
 export function quorumCards(model: FleetModel, entry: ClusterEntry, context: ClusterContext): ClusterCard[] {
-  return [
-    quorumCard(context),
-    ...(entry.record.mode === 'cluster'
-      ? [failureToleranceCard(context, shownTolerance(model, entry.id))]
-      : []),
-  ];
+  const quorum = quorumCard(context);
+  if (entry.record.mode !== 'cluster') return [quorum];
+  const tolerance = failureToleranceCard(context, shownTolerance(model, entry.id));
+  if (!hasLostQuorum(model, entry.id)) return [quorum, tolerance];
+  const state = stateView(quorumLossMessages.noFailover, 'fail', 'error', quorumLossMessages.explanation());
+  return [quorum, { ...tolerance, state, facts: [] }];
 }
 
 function shownTolerance(model: FleetModel, clusterId: string): FailureTolerance | undefined {
@@ -161,7 +163,9 @@ function failureToleranceCard({ lastKnown }: ClusterContext, tolerance?: Failure
           haStatusMessages.toleranceUnknown,
           'unknown',
           'question',
-          haStatusMessages.toleranceStale(),
+          lastKnown === 'noQuorum' || lastKnown === 'quorumUnknown'
+            ? haStatusMessages.toleranceNeedsQuorum()
+            : haStatusMessages.toleranceStale(),
         );
   return {
     id: 'survival',
@@ -214,7 +218,9 @@ function haStackCard(model: FleetModel, entry: ClusterEntry, context: ClusterCon
     const text = tallyText(tally, context);
     return droppedRows > 0 ? `${text} · ${haStatusMessages.droppedCount({ count: droppedRows })}` : text;
   };
-  const facts: Fact[] = [{ label: clusterLabelMessages.haResources(), value: count('ha', 'haResources') }];
+  const isWithoutQuorum = hasLostQuorum(model, entry.id);
+  const resources = (isWithoutQuorum ? outageText(model, entry.id) : null) ?? count('ha', 'haResources');
+  const facts: Fact[] = [{ label: clusterLabelMessages.haResources(), value: resources }];
   const { placementModel } = entry.record;
   if (placementModel !== 'rules') {
     if (placementModel === 'groups' || placementModel === 'both')
@@ -222,7 +228,29 @@ function haStackCard(model: FleetModel, entry: ClusterEntry, context: ClusterCon
   }
   if (placementModel !== 'groups')
     facts.push({ label: clusterLabelMessages.rules(), value: count('rule', 'haRules') });
-  return { id: 'stack', title: clusterLabelMessages.haStack(), state: context.fencing, facts };
+  const state = isWithoutQuorum
+    ? stateView(quorumLossMessages.haInactive, 'fail', 'error', quorumLossMessages.explanation())
+    : context.fencing;
+  return { id: 'stack', title: clusterLabelMessages.haStack(), state, facts };
+}
+
+/** Counts the HA guests of a cluster without quorum: "7 (2 down, 4 may be down)". Returns `null` if none is affected. */
+function outageText(model: FleetModel, clusterId: string): string | null {
+  const tones = [...model.index(clusterId).ids.ha].map(
+    (id) => stateWithoutQuorum(model, clusterId, model.resource(id))?.tone,
+  );
+  const states = (
+    [
+      ['fail', quorumLossMessages.downCount],
+      ['warn', quorumLossMessages.mayBeDownCount],
+    ] as const
+  ).flatMap(([tone, format]) => {
+    const count = tones.filter((other) => other === tone).length;
+    return count === 0 ? [] : format({ count });
+  });
+  return states.length === 0
+    ? null
+    : haStatusMessages.totalWithStates({ total: tones.length, states: states.join(', ') });
 }
 
 /** Formats the node count: "5 (1 offline)". Without quorum, it reflects what the connected node can reach. */

@@ -21,6 +21,7 @@ export const haStatusMessages = defineMessages('haStatus', {
   failureTolerance: 'Guest failover',
   calculatingExplanation: 'The prediction is being calculated.',
   toleranceUnknown: 'Unknown',
+  toleranceNeedsQuorum: 'No prediction is available until the connected node reports quorum.',
   toleranceStale: 'No prediction is available because the data is stale.',
 
   scheduling: 'Scheduling',

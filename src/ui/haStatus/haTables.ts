@@ -8,6 +8,7 @@ import { menuTags } from '../operations/hiddenOperations.ts';
 import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { downResourceState } from '../text/downResourceState.ts';
+import { stateWithoutQuorum } from '../text/quorumLoss.ts';
 import { withRelatedProblems } from '../text/shownState.ts';
 import { haFieldMessages } from './haFieldMessages.ts';
 import { haStatusMessages } from './haStatusMessages.ts';
@@ -116,6 +117,8 @@ export function tableRow(
 function rowState(model: FleetModel, id: string, entry: ClusterEntry): StateView | undefined {
   const own = model.state(id);
   if (own === undefined) return undefined;
+  const withoutQuorum = stateWithoutQuorum(model, entry.id, model.resource(id));
+  if (withoutQuorum !== null) return withoutQuorum;
   const state = withRelatedProblems(model, id, own);
   const resource = state === own ? undefined : model.resource(id);
   return resource === undefined ? state : downResourceState(model, entry.id, resource.sid, own, state.tone);

@@ -315,6 +315,17 @@ describe('guest page', () => {
     assert.equal(model.guest.state.tone, 'unknown');
   });
 
+  it('shows a stopped HA guest as down without quorum, and predicts no failure for it', () => {
+    const fleet = buildFleet('prod', { quorum: { state: 'notQuorate', margin: -1 } });
+    const guests = [buildGuest(101, { status: 'stopped' })];
+    const { guest, ha } = page(101, { ...fleet, guests });
+    assert.equal(guest.state.tone, 'fail');
+    assert.equal(ha.keyFacts[0]?.state?.tone, 'fail');
+    assert.equal(ha.failover, guest.state.explanation);
+    const resources = [buildResource(101, { requestState: 'stopped', state: 'stopped' })];
+    assert.equal(page(101, { ...fleet, guests, resources }).guest.state.tone, 'unknown');
+  });
+
   it('reports a missing HA status if only the guest list marks the guest as managed', () => {
     const model = page(101, { ...buildFleet(), resources: [] }, read({ resource: null }));
     assert.equal(model.ha.managed, 'yes');

@@ -27,6 +27,7 @@ import { haStatusMessages } from '../../../../src/ui/haStatus/haStatusMessages.t
 import { haTableMessages } from '../../../../src/ui/haStatus/haTableMessages.ts';
 import { clusterLabelMessages } from '../../../../src/ui/text/clusterLabelMessages.ts';
 import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
+import { quorumLossMessages } from '../../../../src/ui/text/quorumLossMessages.ts';
 import {
   buildCluster,
   buildError,
@@ -240,7 +241,28 @@ describe('the HA tab', () => {
       }),
     );
     const tones = model.header.cards.map(({ state }) => state.tone);
-    assert.deepEqual(tones, ['fail', 'unknown', 'unknown', 'unknown', 'neutral']);
+    assert.deepEqual(tones, ['fail', 'fail', 'fail', 'unknown', 'neutral']);
+  });
+
+  it('shows which HA guests are down or may be down without quorum', () => {
+    const { tables, header } = page({
+      ...buildFleet('prod', { quorum: { state: 'notQuorate', votes: 1, margin: -1 } }),
+      nodes: [buildNode('pve1'), buildOfflineNode('pve2', builtAtMs), buildOfflineNode('pve3', builtAtMs)],
+      guests: [
+        buildGuest(101, { status: 'stopped' }),
+        buildGuest(102, { node: 'pve2' }),
+        buildGuest(103, { status: 'stopped' }),
+      ],
+      resources: [
+        buildResource(101),
+        buildResource(102, { node: 'pve2' }),
+        buildResource(103, { requestState: 'stopped', state: 'stopped' }),
+      ],
+    });
+    assert.deepEqual(tables.resources.rows.map(({ tone }) => tone).sort(), ['fail', 'unknown', 'warn']);
+    const counts = header.cards.find(({ id }) => id === 'stack')?.facts[0]?.value;
+    assertIncludes(counts, quorumLossMessages.downCount({ count: 1 }));
+    assertIncludes(counts, quorumLossMessages.mayBeDownCount({ count: 1 }));
   });
 
   it('shows the guests that a node failure would leave down', () => {

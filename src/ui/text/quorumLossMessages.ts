@@ -1,0 +1,16 @@
+import { defineMessages } from '../../base/messageCatalog.ts';
+
+/** The state of HA and its guests in a cluster without quorum. */
+export const quorumLossMessages = defineMessages('quorumLoss', {
+  downExplanation:
+    'This guest should be running on {node} but is not. HA cannot start it until quorum is restored.',
+  mayBeDown: 'May be down',
+  mayBeDownExplanation:
+    'This guest may be down, because {node} is unreachable. HA cannot restart it until quorum is restored.',
+  restartUnseen: 'If the unreachable nodes have quorum among themselves, they may have restarted it.',
+  downCount: '{count} down',
+  mayBeDownCount: '{count} may be down',
+  haInactive: 'Cannot act without quorum',
+  noFailover: 'Not possible without quorum',
+  explanation: 'HA cannot start, move or recover guests until quorum is restored.',
+});
