@@ -6,7 +6,7 @@ export const failureToleranceMessages = defineMessages('failureTolerance', {
   toleratedBadge: 'Tolerates one node failure',
   toleratedShortBadge: 'Tolerated',
   toleratedExplanation:
-    'If any one node fails, the cluster will keep quorum and every HA resource can start on another node.',
+    'If any one node fails, the cluster will keep quorum and every HA resource can start on another node. Guests without HA will stay down.',
   probablyTolerated: 'Yes, based on the available data',
   probablyToleratedBadge: 'Probably tolerates one node failure',
   probablyToleratedShortBadge: 'Probably tolerated',

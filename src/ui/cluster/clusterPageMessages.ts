@@ -23,6 +23,9 @@ export const clusterPageMessages = defineMessages('clusterPage', {
   votes: '{count} / {total} votes',
   toleratesFailure: 'Tolerates a node failure',
   anyOnlineNode: 'Any single node',
+  exceptUnmanaged: 'Except {count} {count:guest|guests} without HA',
+  toleranceScope:
+    'This covers quorum, HA guests and Ceph. Guests without HA will stay down if their node fails.',
   showReason: 'Show Reason',
   probably: 'Probably',
   guestsRunning: 'Guests running',

@@ -125,15 +125,29 @@ function toleranceTile(model: FleetModel, { entry, context }: ClusterView): Tile
       ...(context.lastKnown === null ? { detail: clusterLabelMessages.calculating() } : {}),
     };
   const { tone, badge, explanation } = tolerance;
-  if (tone === 'ok') return { label, value: commonMessages.yes(), detail: messages.anyOnlineNode() };
+  if (tone === 'ok') return { label, value: commonMessages.yes(), detail: toleranceScope(model, entry.id) };
   const action = { kind: 'input', name: tabInput, value: 'ha' } as const;
   const detail = [{ link: messages.showReason(), action }];
   if (isToleranceUncertain(model, entry.id))
     return { label, value: [toned(clusterLabelMessages.toleranceUncertain(), 'warn', explanation)], detail };
-  if (tone === 'held') return { label, value: messages.probably() };
+  if (tone === 'held') return { label, value: messages.probably(), detail: toleranceScope(model, entry.id) };
   const value = isProblemTone(tone) ? [toned(commonMessages.no(), tone, explanation)] : unknown;
   if (badge !== unknownToleranceBadge) return { label, value, detail: badge };
   return { label, value: [{ toned: commonMessages.unknown(), tone, hint: explanation }], detail };
+}
+
+/** The tolerance ignores the guests that HA does not restart, whereas What If counts them as down. */
+function toleranceScope(model: FleetModel, clusterId: string): Line {
+  const count = [...model.index(clusterId).ids.guest].filter((id) => {
+    const guest = model.guest(id);
+    if (guest?.status !== 'running' || model.isOffline(clusterId, guest.node)) return false;
+    return (
+      guest.haManaged === 'notManaged' ||
+      model.resource(model.resourceIdOf(id) ?? '')?.requestState === 'ignored'
+    );
+  }).length;
+  const scope = count === 0 ? messages.anyOnlineNode() : messages.exceptUnmanaged({ count });
+  return [{ toned: scope, tone: 'neutral', hint: messages.toleranceScope() }];
 }
 
 function guestsTile(model: FleetModel, { entry }: ClusterView, isCurrent: boolean): Tile {

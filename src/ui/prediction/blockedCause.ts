@@ -1,4 +1,5 @@
 import { joinSentences, plainText } from '../../base/text.ts';
+import type { Quorum } from '../../contract/model/cluster.ts';
 import type { ResourceOutcome, WhatIf } from '../../contract/model/whatIf.ts';
 import { degradedState } from '../../domain/states/cephStates.ts';
 import { stateMessages } from '../../domain/states/stateMessages.ts';
@@ -22,7 +23,7 @@ export function blockedCause(
   snapshot: ClusterSnapshot,
   { quorum, ceph, resources }: Pick<WhatIf, 'quorum' | 'ceph' | 'resources'>,
 ): BlockedCause | null {
-  if (quorum.holds === false) return quorumCause(snapshot);
+  if (quorum.holds === false) return quorumCause(snapshot, quorum.votesAfter);
   const [reason] = reasonsFor(ceph, 'blocks');
   if (reason !== undefined) return cephCause(snapshot, plainText(reason, 300));
   const [risk] = reasonsFor(ceph, 'unsafe');
@@ -33,7 +34,7 @@ export function blockedCause(
   return guestCause(resources);
 }
 
-function quorumCause(snapshot: ClusterSnapshot): BlockedCause {
+function quorumCause(snapshot: ClusterSnapshot, votesAfter: number | null): BlockedCause {
   const { mode, quorum } = snapshot.cluster;
   if (mode === 'standalone') return { why: messages.standalone(), next: messages.planDowntime() };
   if (quorum.state === 'notQuorate') return { why: messages.noQuorum(), next: messages.restoreQuorum() };
@@ -42,7 +43,19 @@ function quorumCause(snapshot: ClusterSnapshot): BlockedCause {
     return { why: messages.offlineLosesQuorum(offline), next: messages.bringBack(offline) };
   return quorum.device.state === 'notConnected'
     ? { why: messages.deviceLosesQuorum(), next: messages.reconnectDevice() }
-    : { why: messages.tooFewVotes(), next: messages.addVotes() };
+    : { why: messages.tooFewVotes(), next: voteAdvice(quorum, votesAfter) };
+}
+
+/** Quorum is a majority, so losing n votes takes a cluster of 2n + 1. One more vote helps only if it reaches that. */
+function voteAdvice(
+  { expectedVotes: expected, neededVotes: needed, device }: Quorum,
+  votesAfter: number | null,
+): string {
+  if (expected === null || needed === null || votesAfter === null) return messages.keepMajority();
+  const total = 2 * (expected - votesAfter) + 1;
+  return total === expected + 1 && device.state !== 'connected'
+    ? messages.addVotes()
+    : messages.keepVotes({ needed, total, expected });
 }
 
 function cephCause(snapshot: ClusterSnapshot, reason: string): BlockedCause {

@@ -1,18 +1,21 @@
+import { joinSentences } from '../../base/text.ts';
 import type { WhatIf } from '../../contract/model/whatIf.ts';
 import type { Tone } from '../../contract/stateView.ts';
 import { type FailingFate, failingFates } from '../../ha/prediction/failingFates.ts';
 import { isShortOfMemory } from '../../ha/prediction/memoryShortage.ts';
 import type { BlockedCause } from './blockedCause.ts';
+import { nodeListParams } from './offlineNodeNotes.ts';
 import {
   countFate,
   countTile,
   frozenTiles,
+  hasNoSpareVote,
   type OutcomeCount,
   outcomeSentences,
   quorumTile,
   totalOf,
 } from './outcomeTiles.ts';
-import { predictionPageMessages as messages } from './predictionPageMessages.ts';
+import { blockedCauseMessages, predictionPageMessages as messages } from './predictionPageMessages.ts';
 import type { PredictionReport } from './predictionReport.ts';
 
 const failingFormats: Readonly<Record<FailingFate, OutcomeCount[1]>> = {
@@ -50,7 +53,25 @@ export function failureVerdict(
     [count('moves'), messages.resourcesMoveByRule],
   ]);
   const shownCause = tone === 'fail' ? cause : null;
-  const next = shownCause?.next ?? (unmanaged.length > 0 ? messages.addToHa() : undefined);
+  const remedy = shownCause?.next ?? (unmanaged.length > 0 ? messages.addToHa() : null);
+  const offline = prediction.alreadyOffline;
+  // A cause in quorum or Ceph has its own advice about offline nodes.
+  const shouldRestore =
+    offline.length > 0 &&
+    !isQuorumLost &&
+    prediction.ceph?.io !== 'blocks' &&
+    (tone !== 'ok' || hasNoSpareVote(quorum));
+  const next = joinSentences(
+    shouldRestore ? blockedCauseMessages.bringBack(nodeListParams(offline)) : null,
+    remedy,
+  );
+  const isOnlyUnmanaged =
+    isComplete &&
+    isExact &&
+    !isQuorumLost &&
+    shownCause === null &&
+    unmanaged.length > 0 &&
+    totalOf(down) === unmanaged.length;
   return {
     verdict: {
       tone,
@@ -59,13 +80,14 @@ export function failureVerdict(
         ...(shownCause === null
           ? outcomeSentences([[unmanaged.length, messages.guestsUnmanaged]])
           : [shownCause.why]),
+        ...(isOnlyUnmanaged ? [messages.onlyUnmanagedDown()] : []),
         ...details,
         isExact ? messages.exact() : messages.approximate(),
       ],
-      ...(next === undefined ? {} : { next }),
+      ...(next === '' ? {} : { next }),
     },
     tiles: [
-      quorumTile(quorum.holds, quorumText(quorum)),
+      quorumTile(quorum, quorumText(quorum)),
       countTile(
         messages.restartedTile(),
         'busy',

@@ -137,7 +137,7 @@ function maintenanceTiles(prediction: MaintenanceReadiness): PredictionReport['t
     [countFate(resources, 'waits'), messages.resourcesCannotMove],
   ];
   return [
-    quorumTile(quorum.holds, votesText(prediction)),
+    quorumTile(quorum, votesText(prediction)),
     countTile(
       messages.movedTile(),
       'busy',

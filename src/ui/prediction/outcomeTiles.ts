@@ -51,13 +51,24 @@ export function countTile(
   };
 }
 
+type PredictedQuorum = Pick<WhatIf['quorum'], 'holds' | 'votesAfter' | 'neededVotes'>;
+
+/** Whether the cluster will keep quorum, but lose it with one more vote. */
+export function hasNoSpareVote({ holds, votesAfter, neededVotes }: PredictedQuorum): boolean {
+  return holds === true && votesAfter !== null && votesAfter === neededVotes;
+}
+
 /** Returns the tile that says whether the cluster will keep quorum. */
-export function quorumTile(holds: boolean | null, detail: string): Tile {
+export function quorumTile(quorum: PredictedQuorum, detail: string): Tile {
+  const { holds } = quorum;
+  const kept = hasNoSpareVote(quorum)
+    ? figure(messages.quorumNoSpareValue(), 'warn')
+    : figure(messages.quorumKeptValue(), 'ok');
   const value =
     holds === null
       ? figure(commonMessages.unknown(), 'unknown')
       : holds
-        ? figure(messages.quorumKeptValue(), 'ok')
+        ? kept
         : figure(messages.quorumLostValue(), 'fail');
   return { label: messages.quorumTile(), value, detail };
 }

@@ -34,6 +34,7 @@ export const predictionPageMessages = defineMessages('predictionPage', {
 
   quorumTile: 'Quorum',
   quorumKeptValue: 'Holds',
+  quorumNoSpareValue: 'Holds, no spare vote',
   quorumLostValue: 'Lost',
   restartedTile: 'Will restart',
   downTile: 'Will be down',
@@ -46,6 +47,7 @@ export const predictionPageMessages = defineMessages('predictionPage', {
   guestsWillFreeze: '{count} {count:guest|guests} will freeze.',
   nodesSelfFence: '{count} more {count:node|nodes} will self-fence.',
   guestsUnmanaged: '{count} {count:guest is|guests are} not managed by HA.',
+  onlyUnmanagedDown: 'Quorum will hold, and no HA guest will stay down.',
   addToHa: 'Add guests to HA to restart them automatically.',
   outcomeUnknown: 'It is unknown whether all guests will be recovered.',
   survivesWithConcerns: 'No guests are predicted to stay down, but review the concerns.',
@@ -155,6 +157,9 @@ export const blockedCauseMessages = defineMessages('blockedCause', {
   reconnectDevice: 'Reconnect the quorum device first.',
   tooFewVotes: 'Too few votes would remain for quorum.',
   addVotes: 'Add a node or a quorum device first.',
+  keepMajority: 'Keep a majority of the nodes online.',
+  keepVotes:
+    'Keep at least {needed} votes online. To tolerate this failure, the cluster would need {total} votes instead of {expected}.',
   offlineBlocksCeph: '{nodes} {count:is|are} already offline, so Ceph would block I/O.',
   bringBack: 'Bring {nodes} back online first.',
   reviewCeph: 'Review the redundancy and the health of Ceph on the Storage tab of the cluster.',

@@ -1,8 +1,15 @@
 import assert from 'node:assert/strict';
 import { whatIfSchema } from '../../../../src/contract/model/whatIf.ts';
+import { snapshotForPrediction } from '../../../../src/domain/prediction/modelSnapshot.ts';
+import { blockedCause } from '../../../../src/ui/prediction/blockedCause.ts';
 import { failureVerdict } from '../../../../src/ui/prediction/failureVerdict.ts';
-import { predictionPageMessages as messages } from '../../../../src/ui/prediction/predictionPageMessages.ts';
+import {
+  blockedCauseMessages,
+  predictionPageMessages as messages,
+} from '../../../../src/ui/prediction/predictionPageMessages.ts';
 import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
+import { buildFleet } from '../../../support/fleetBuilders.ts';
+import { openModel } from '../support.ts';
 
 const resources = (...fates: string[]) => fates.map((fate, index) => ({ sid: `vm:${100 + index}`, fate }));
 
@@ -48,6 +55,41 @@ describe('the verdict on a node failure', () => {
       messages.quorumLost(),
       messages.quorumLostValue(),
     ]);
+  });
+
+  it('warns about quorum without a spare vote', () => {
+    const quorumOf = (votesAfter: number) =>
+      summarize({ quorum: { holds: true, votesAfter, neededVotes: 3 } })[2];
+    assert.deepEqual([quorumOf(4), quorumOf(3)], [kept, messages.quorumNoSpareValue()]);
+  });
+
+  it('advises restoring an offline node before anything else', () => {
+    const fields = {
+      cluster: 'prod',
+      alreadyOffline: ['pve4'],
+      quorum: { holds: true },
+      unmanaged: [{ vmid: 200, kind: 'qemu' }],
+    };
+    assert.equal(
+      failureVerdict(whatIfSchema.parse(fields), true).verdict.next,
+      `${blockedCauseMessages.bringBack({ nodes: 'pve4' })} ${messages.addToHa()}`,
+    );
+  });
+
+  it('advises one more vote only if that would keep quorum', () => {
+    const adviceFor = (expectedVotes: number, votesAfter: number) => {
+      const neededVotes = Math.floor(expectedVotes / 2) + 1;
+      const { model } = openModel({ demo: buildFleet('prod', { quorum: { expectedVotes, neededVotes } }) });
+      const snapshot = snapshotForPrediction(model, 'cluster:demo.prod');
+      assert.ok(snapshot);
+      return blockedCause(
+        snapshot,
+        whatIfSchema.parse({ cluster: 'prod', quorum: { holds: false, votesAfter } }),
+      )?.next;
+    };
+    assert.equal(adviceFor(2, 1), blockedCauseMessages.addVotes());
+    assert.equal(adviceFor(4, 2), blockedCauseMessages.addVotes());
+    assert.equal(adviceFor(3, 1), blockedCauseMessages.keepVotes({ needed: 2, total: 5, expected: 3 }));
   });
 
   it('is never OK if something is unknown', () => {
