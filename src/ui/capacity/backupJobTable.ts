@@ -35,7 +35,7 @@ export function backupJobTable(
       ...(isAllClusters ? [{ id: 'cluster', title: commonMessages.cluster(), priority: 1 } as const] : []),
       { id: 'state', title: commonMessages.state(), priority: 1 },
       { id: 'lastRun', title: messages.lastRun(), priority: 1 },
-      { id: 'guests', title: commonMessages.guests(), priority: 2, align: 'end' },
+      { id: 'guests', title: messages.jobGuests(), priority: 2, align: 'end' },
       { id: 'storage', title: commonMessages.storage(), priority: 2 },
       { id: 'schedule', title: messages.schedule(), priority: 3 },
     ],

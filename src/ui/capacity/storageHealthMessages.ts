@@ -5,6 +5,7 @@ export const storageHealthMessages = defineMessages('storageHealth', {
   backupJobs: 'Backup jobs',
   job: 'Job',
   schedule: 'Schedule',
+  jobGuests: 'Guests and templates',
   lastRun: 'Last run',
   defaultStorage: 'Default',
   noJobs: 'No backup jobs are listed.',

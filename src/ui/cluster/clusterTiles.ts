@@ -39,7 +39,7 @@ export function clusterTiles(model: FleetModel, view: ClusterView): Tile[] {
     if (!isCurrent) return { label, value: [{ quiet: formatPercent(ratio) }], detail: messages.lastKnown() };
     return { label, value: usageFigure(ratio, toneOf(ratio)), detail: total(usage) };
   };
-  const storageTile = usageTile(clusterLabelMessages.guestStorage(), storage, (ratio) =>
+  const storageTile = usageTile(messages.totalStorage(), storage, (ratio) =>
     usageTone(ratio, record.thresholds.storage),
   );
   const [ceph] = cephCards(model, id).map(({ state }) => state);
@@ -162,12 +162,13 @@ function guestsTile(model: FleetModel, { entry }: ClusterView, isCurrent: boolea
         alarmKind(kind).hasGuestsDown === true ? guests.map(({ id }) => id) : [],
       ),
   );
-  const counts = { running: 0, stopped: 0 };
+  const counts = { running: 0, stopped: 0, unknown: 0, paused: 0 };
   for (const id of ids.guest) {
     const guest = model.guest(id);
     if (guest === undefined || guest.template || down.has(id)) continue;
     if (guest.status === 'stopped') counts.stopped += 1;
-    else if (guest.status === 'running' && !model.isOffline(entry.id, guest.node)) counts.running += 1;
+    else if (guest.status === 'unknown' || model.isOffline(entry.id, guest.node)) counts.unknown += 1;
+    else counts[guest.status === 'running' ? 'running' : 'paused'] += 1;
   }
   const isPartial =
     explainHiddenData(entry.record, 'guests') !== null || entry.record.sections.resources.droppedRows > 0;
@@ -178,6 +179,8 @@ function guestsTile(model: FleetModel, { entry }: ClusterView, isCurrent: boolea
     detail: commaSeparated([
       ...(down.size === 0 ? [] : [toned(messages.guestsDown({ count: down.size }), 'fail')]),
       isPartial ? messages.guestsHidden() : messages.guestsStopped({ count: counts.stopped }),
+      ...(counts.paused === 0 ? [] : [messages.guestsPaused({ count: counts.paused })]),
+      ...(counts.unknown === 0 ? [] : [messages.guestsUnknown({ count: counts.unknown })]),
     ]),
   };
 }

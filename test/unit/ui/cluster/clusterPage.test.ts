@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
 import { capitalized } from '../../../../src/base/text.ts';
 import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
+import { whatIfSchema } from '../../../../src/contract/model/whatIf.ts';
 import type { TableModel } from '../../../../src/contract/panels.ts';
 import { cephStateMessages } from '../../../../src/domain/states/cephStateMessages.ts';
+import { evaluateFailureTolerance } from '../../../../src/domain/states/failureTolerance.ts';
 import { stateMessages } from '../../../../src/domain/states/stateMessages.ts';
 import { openClusterPage } from '../../../../src/ui/cluster/clusterPage.ts';
 import { type ClusterTab, clusterPageKey, clusterTabs } from '../../../../src/ui/cluster/clusterPageKey.ts';
@@ -176,6 +178,32 @@ describe('the summary strip of the cluster page', () => {
     assertIncludes(strip, commonMessages.toneCritical());
     assertIncludes(strip, `${messages.nodesOnline()}: ${messages.fraction({ count: 2, total: 3 })}`);
     assertIncludes(strip, `${messages.guestsRunning()}: 2 (${messages.guestsDown({ count: 1 })}`);
+  });
+
+  it('accounts for every guest', () => {
+    const guests = (['running', 'stopped', 'paused', 'unknown'] as const).map((status, index) =>
+      buildGuest(index + 1, { status }),
+    );
+    const strip = open({ ...buildFleet(), resources: [], guests }).strip();
+    for (const format of [messages.guestsStopped, messages.guestsPaused, messages.guestsUnknown])
+      assertIncludes(strip, format({ count: 1 }));
+  });
+
+  it('excludes the running guests without HA from a tolerated failure', () => {
+    const unmanaged = { haManaged: 'notManaged' } as const;
+    const guests = [
+      buildGuest(101),
+      buildGuest(1, unmanaged),
+      buildGuest(2, { ...unmanaged, status: 'stopped' }),
+    ];
+    const { fixture, strip } = open({ ...buildFleet(), guests });
+    const quorum = { holds: true };
+    const tolerance = evaluateFailureTolerance(
+      [whatIfSchema.parse({ cluster: 'prod', isExact: true, quorum })],
+      [],
+    );
+    fixture.model.failureTolerance = () => tolerance;
+    assertIncludes(strip(), messages.exceptUnmanaged({ count: 1 }));
   });
 
   it('does not count templates', () => {
