@@ -13,8 +13,9 @@ const manyColumns = 10;
 export function renderList(list: ListBlock, renderBlock: (block: Block) => TemplateResult): TemplateResult {
   const { caption, columns, rows, isDense } = list;
   const previews = list.hasPreviews === true ? ' previews' : '';
+  const clamped = list.isPreviewClamped === true ? ' clamped' : '';
   const width = columns.length >= manyColumns ? ' many-columns' : '';
-  return html`<table class=${isDense === true ? `stacks dense${previews}${width}` : 'stacks'}>
+  return html`<table class=${isDense === true ? `stacks dense${previews}${clamped}${width}` : 'stacks'}>
     <caption class="sr">${caption}</caption>
     <thead class=${list.isHeaderHidden === true ? 'sr' : nothing}><tr>${columns.map(renderHeader)}</tr></thead>
     <tbody>${repeat(

@@ -129,6 +129,8 @@ export interface ListBlock {
   readonly isDense?: boolean;
   /** In a dense list, the wide column has a headline, and a `note` and an `aside` on lines of their own. */
   readonly hasPreviews?: boolean;
+  /** Limits the `aside` of a preview to one line. */
+  readonly isPreviewClamped?: boolean;
   /** Shows the column headings only to screen readers. */
   readonly isHeaderHidden?: boolean;
 }

@@ -45,6 +45,7 @@ export class AlarmList {
       caption: messages.title(),
       isDense: true,
       hasPreviews: true,
+      isPreviewClamped: isCompact,
       isHeaderHidden: isCompact,
       columns: [
         severity,
