@@ -54,6 +54,12 @@ export const planPageMessages = defineMessages('planPage', {
   operationNotReported: 'The server did not report the operation.',
   noReason: 'The server gave no reason.',
   requiresApproval: 'Requires approval by a second person',
+  fullClone: 'full clone of template {template}',
+  linkedClone: 'linked clone of template {template}',
+  addTag: 'add tag {tag}',
+  removeTag: 'remove tag {tag}',
+  startAtBoot: 'start at boot',
+  noStartAtBoot: 'do not start at boot',
   upToDate: 'Already up to date',
   quickFix: 'Change {field} to {value}',
 

@@ -1,9 +1,8 @@
 import { plainText } from '../../base/text.ts';
-import type { PlanChange, PlanReply, PlanVerdict } from '../../contract/intent/plan.ts';
+import type { PlanReply, PlanVerdict } from '../../contract/intent/plan.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import {
   changeLabel,
-  changeText,
   countChanges,
   countsText,
   countVerdicts,
@@ -13,6 +12,7 @@ import {
 } from '../changes/planText.ts';
 import { runStateMessages } from '../changes/runStateMessages.ts';
 import { applyBlockerMessages } from './applyBlockerMessages.ts';
+import { changesText } from './changesText.ts';
 import { planBanners, planVerdict } from './planBanners.ts';
 import { planPageMessages } from './planPageMessages.ts';
 import { noChangeSign, operationSign, planState, verdictState } from './planStates.ts';
@@ -162,28 +162,6 @@ function summaryOf(verdict: PlanVerdict): string {
   if (verdict.op === 'delete') return plainText(verdict.message ?? planPageMessages.requiresApproval());
   if (verdict.no_change) return planPageMessages.upToDate();
   return verdict.changes.length === 0 ? plainText(verdict.message ?? '') : changesText(verdict);
-}
-
-const maxListedChanges = 6;
-
-/** The label of a new guest already shows these settings. */
-const labelKeys = ['vmid', 'name', 'hostname'];
-
-/** Proxmox stores these sizes in MiB. They are not rounded, because that could hide the change. */
-function withMemoryUnits(change: PlanChange): PlanChange {
-  if (!['memory', 'swap', 'balloon'].includes(change.key)) return change;
-  const format = (mib: string | null): string | null => {
-    if (mib === null || !/^[1-9]\d*$/.test(mib)) return mib;
-    return Number(mib) % 1024 === 0 ? `${Number(mib) / 1024} GiB` : `${mib} MiB`;
-  };
-  return { ...change, before: format(change.before), after: format(change.after) };
-}
-
-function changesText({ op, changes }: PlanVerdict): string {
-  const listed = changes.filter(({ key }) => op !== 'create' || !labelKeys.includes(key));
-  const count = listed.length - maxListedChanges;
-  const more = count > 0 ? ` ${changeTextMessages.andMore({ count })}` : '';
-  return `${listed.slice(0, maxListedChanges).map(withMemoryUnits).map(changeText).join(', ')}${more}`;
 }
 
 function emptyText({ plan, status, run, documentError }: PlanViewInput): string | null {

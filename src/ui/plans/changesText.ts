@@ -1,0 +1,61 @@
+import { plainText } from '../../base/text.ts';
+import type { PlanChange, PlanVerdict } from '../../contract/intent/plan.ts';
+import { changeTextMessages } from '../changes/changeTextMessages.ts';
+import { changeText } from '../changes/planText.ts';
+import { planPageMessages as messages } from './planPageMessages.ts';
+
+const maxListedChanges = 6;
+
+/** The label of a new guest already shows these settings. */
+const labelKeys = ['vmid', 'name', 'hostname', 'newid', 'target'];
+
+/** The parameters that {@link cloneText} covers. */
+const cloneKeys = ['template', 'full'];
+
+/** Proxmox stores these sizes in MiB. They are not rounded, because that could hide the change. */
+function withMemoryUnits(change: PlanChange): PlanChange {
+  if (!['memory', 'swap', 'balloon'].includes(change.key)) return change;
+  const format = (mib: string | null): string | null => {
+    if (mib === null || !/^[1-9]\d*$/.test(mib)) return mib;
+    return Number(mib) % 1024 === 0 ? `${Number(mib) / 1024} GiB` : `${mib} MiB`;
+  };
+  return { ...change, before: format(change.before), after: format(change.after) };
+}
+
+function cloneText(changes: readonly PlanChange[]): string | null {
+  const [template, full] = cloneKeys.map((name) => changes.find(({ key }) => key === name)?.after);
+  if (template == null || full == null) return null;
+  return (full === '0' ? messages.linkedClone : messages.fullClone)({ template: plainText(template, 20) });
+}
+
+function tagTexts({ before, after }: PlanChange): string[] {
+  const tagsOf = (list: string | null): string[] => (list ?? '').split(/[;, ]+/).filter((tag) => tag !== '');
+  const missingIn = (list: string | null, tags: string | null): string[] =>
+    tagsOf(tags)
+      .filter((tag) => !tagsOf(list).includes(tag))
+      .map((tag) => plainText(tag, 60));
+  return [
+    ...missingIn(before, after).map((tag) => messages.addTag({ tag })),
+    ...missingIn(after, before).map((tag) => messages.removeTag({ tag })),
+  ];
+}
+
+function settingText(change: PlanChange): string {
+  const { key, after } = change;
+  if (key === 'onboot' && after !== null)
+    return after === '1' ? messages.startAtBoot() : messages.noStartAtBoot();
+  return (key === 'tags' && tagTexts(change).join(', ')) || changeText(withMemoryUnits(change));
+}
+
+/** Summarizes the settings that a change sets. Its diff has the parameters as Proxmox receives them. */
+export function changesText({ op, changes }: Pick<PlanVerdict, 'op' | 'changes'>): string {
+  const clone = op === 'create' ? cloneText(changes) : null;
+  const omitted = op === 'create' ? [...labelKeys, ...(clone === null ? [] : cloneKeys)] : [];
+  const listed = [
+    ...(clone === null ? [] : [clone]),
+    ...changes.filter(({ key }) => !omitted.includes(key)).map(settingText),
+  ];
+  const count = listed.length - maxListedChanges;
+  const more = count > 0 ? ` ${changeTextMessages.andMore({ count })}` : '';
+  return `${listed.slice(0, maxListedChanges).join(', ')}${more}`;
+}

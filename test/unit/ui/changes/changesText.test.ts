@@ -1,0 +1,34 @@
+import assert from 'node:assert/strict';
+import { changesText } from '../../../../src/ui/plans/changesText.ts';
+import { planPageMessages as messages } from '../../../../src/ui/plans/planPageMessages.ts';
+
+const created = (params: Record<string, string>): string =>
+  changesText({
+    op: 'create',
+    changes: Object.entries(params).map(([key, after]) => ({ key, before: null, after })),
+  });
+const retagged = (before: string | null, after: string | null): string =>
+  changesText({ op: 'update', changes: [{ key: 'tags', before, after }] });
+
+describe('the summary of a planned change', () => {
+  it('describes a clone without the parameters of its call', () => {
+    const clone = { newid: '140', target: 'pve2', template: '900' };
+    assert.equal(
+      created({ ...clone, full: '1', cores: '2' }),
+      `${messages.fullClone({ template: 900 })}, cores 2`,
+    );
+    assert.equal(created({ ...clone, full: '0' }), messages.linkedClone({ template: 900 }));
+  });
+
+  it('names only the tags that are added or removed', () => {
+    assert.equal(
+      retagged('infra;old', 'dns;infra'),
+      `${messages.addTag({ tag: 'dns' })}, ${messages.removeTag({ tag: 'old' })}`,
+    );
+    assert.equal(retagged('old', null), messages.removeTag({ tag: 'old' }));
+  });
+
+  it('does not hide a change that only reorders tags', () => {
+    assert.notEqual(retagged('b;a', 'a;b'), '');
+  });
+});
