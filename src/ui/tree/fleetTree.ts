@@ -194,26 +194,26 @@ class ModelTree implements FleetTree {
     groups: Set<string>,
     categoriesByCluster: Map<string, Set<CategoryName>>,
   ): void {
-    rows.add(id);
-    const clusterId = id.startsWith('cluster:') ? id : this.#lists.clusterOfRow(id);
-    if (clusterId === undefined) {
-      this.#members.evict(id);
-      return;
-    }
-    if (id === clusterId) {
-      if (removed) this.#members.evictCluster(clusterId);
+    if (id.startsWith('cluster:')) {
+      if (removed) this.#members.evictCluster(id);
+      rows.add(id);
       parents.add(null);
-      parents.add(clusterId);
+      parents.add(id);
       for (const name of categoryNames) {
-        parents.add(categoryId(clusterId, name));
-        rows.add(categoryId(clusterId, name));
+        parents.add(categoryId(id, name));
+        rows.add(categoryId(id, name));
       }
       return;
     }
-    for (const group of this.#members.invalidate(id, clusterId, removed)) groups.add(group);
-    for (const pairedId of pairedIds(id)) if (this.#rows.has(pairedId)) rows.add(pairedId);
+    this.#matches.update(id);
+    if (this.#rows.has(id)) rows.add(id);
+    const clusterId = this.#lists.clusterOfRow(id);
+    if (clusterId === undefined) return;
     const names = categoriesByCluster.get(clusterId) ?? new Set();
     categoriesByCluster.set(clusterId, names);
+    if (!this.#members.isTracked(clusterId)) return;
+    for (const group of this.#members.invalidate(id, clusterId, removed)) groups.add(group);
+    for (const pairedId of pairedIds(id)) if (this.#rows.has(pairedId)) rows.add(pairedId);
     for (const name of categoriesAffectedBy(id)) names.add(name);
   }
 
@@ -253,6 +253,7 @@ class ModelTree implements FleetTree {
     else this.#timedRows.delete(id);
     const clusterId = id.startsWith('cluster:') ? id : this.#lists.clusterOfRow(id);
     if (clusterId === undefined) return;
+    if (id !== clusterId) this.#members.track(clusterId);
     const cached = this.#rowsByCluster.get(clusterId);
     if (cached === undefined) this.#rowsByCluster.set(clusterId, new Set([id]));
     else cached.add(id);

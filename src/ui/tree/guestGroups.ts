@@ -11,19 +11,24 @@ export interface GuestGroupsSource {
   readonly guests: (clusterId: string) => ReadonlyMap<string, string>;
 }
 
+interface CachedGroup {
+  /** All guests of the group when its rows were listed. */
+  readonly guestIds: ReadonlySet<string>;
+  readonly rowIds: readonly string[];
+}
+
 /**
  * Groups the guests of each cluster. A group's list is cached until a guest is added, removed or moved, so that a
  * state change only affects that guest's groups.
  */
 export class GuestGroups {
   readonly #source: GuestGroupsSource;
-  readonly #groupOf = new Map<string, string>();
-  readonly #lists = new Map<string, readonly string[]>();
+  /** The groups that were listed, by cluster id and row id. */
+  readonly #clusters = new Map<string, Map<string, CachedGroup>>();
   #grouping: GuestGrouping = 'automatic';
 
   constructor(source: GuestGroupsSource) {
     this.#source = source;
-    this.#assignGroups();
   }
 
   get grouping(): GuestGrouping {
@@ -32,8 +37,7 @@ export class GuestGroups {
 
   set grouping(grouping: GuestGrouping) {
     this.#grouping = grouping;
-    this.#lists.clear();
-    this.#assignGroups();
+    this.#clusters.clear();
   }
 
   /** The property by which guests are grouped, or `null` for a flat list. */
@@ -52,8 +56,9 @@ export class GuestGroups {
   /** Returns the visible rows of a group, in order. */
   guests(clusterId: string, kind: GuestGroupKind, key: string): readonly string[] {
     const id = guestGroupId(clusterId, kind, key);
-    const cached = this.#lists.get(id);
-    if (cached !== undefined) return cached;
+    const groups = this.#clusters.get(clusterId) ?? new Map<string, CachedGroup>();
+    const cached = groups.get(id);
+    if (cached !== undefined) return cached.rowIds;
     const inGroup = this.#source.model.index(clusterId).guestsIn(kind, key);
     const all = this.#source.guests(clusterId);
     // For a large group, filter the sorted list of all guests. A small group is cheaper to sort.
@@ -61,9 +66,9 @@ export class GuestGroups {
       inGroup.size * 8 > all.size
         ? [...all.keys()].filter((guestId) => inGroup.has(guestId))
         : sortMemberIds(inGroup, 'guest');
-    const list = guests.flatMap((guestId) => all.get(guestId) ?? []);
-    this.#lists.set(id, list);
-    return list;
+    const rowIds = guests.flatMap((guestId) => all.get(guestId) ?? []);
+    this.#clusters.set(clusterId, groups.set(id, { guestIds: new Set(inGroup), rowIds }));
+    return rowIds;
   }
 
   /** Returns the row id of a guest's group, or `null` if guests are not grouped. */
@@ -74,36 +79,27 @@ export class GuestGroups {
   }
 
   /** Updates the cache for a guest that was changed, added or removed. Returns the row ids of the affected groups. */
-  invalidate(clusterId: string, guestId: string, wasAddedOrRemoved: boolean): readonly string[] {
-    const before = this.#groupOf.get(guestId);
-    const after = this.groupOf(clusterId, guestId) ?? undefined;
-    if (after === undefined) this.#groupOf.delete(guestId);
-    else this.#groupOf.set(guestId, after);
-    const groups = [...new Set([before, after])].filter((id) => id !== undefined);
-    if (wasAddedOrRemoved || before !== after) for (const id of groups) this.#lists.delete(id);
-    return groups;
+  invalidate(clusterId: string, guestId: string, visibilityMayChange: boolean): readonly string[] {
+    const groups = this.#clusters.get(clusterId);
+    if (groups === undefined) return [];
+    const current = this.groupOf(clusterId, guestId);
+    const affected: string[] = [];
+    for (const [id, { guestIds }] of groups) {
+      const [wasMember, isMember] = [guestIds.has(guestId), id === current];
+      if (!wasMember && !isMember) continue;
+      affected.push(id);
+      if (visibilityMayChange || wasMember !== isMember) groups.delete(id);
+    }
+    return affected;
   }
 
-  /** Removes a guest whose cluster was removed as well. */
-  evict(guestId: string): void {
-    const group = this.#groupOf.get(guestId);
-    if (group !== undefined) this.#lists.delete(group);
-    this.#groupOf.delete(guestId);
+  /** Clears the groups of a removed cluster. */
+  evictCluster(clusterId: string): void {
+    this.#clusters.delete(clusterId);
   }
 
   /** Clears all cached lists. Call this when the set of visible guests changes. */
   reset(): void {
-    this.#lists.clear();
-  }
-
-  #assignGroups(): void {
-    this.#groupOf.clear();
-    const { model } = this.#source;
-    for (const { id: clusterId } of model.clusters()) {
-      for (const guestId of model.index(clusterId).ids.guest) {
-        const group = this.groupOf(clusterId, guestId);
-        if (group !== null) this.#groupOf.set(guestId, group);
-      }
-    }
+    this.#clusters.clear();
   }
 }

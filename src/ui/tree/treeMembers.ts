@@ -33,14 +33,12 @@ export class TreeMembers {
   readonly #matches: TreeMatches;
   readonly #rowCache = new Map<string, readonly ListedRow[]>();
   readonly #visibleCache = new Map<string, VisibleRows>();
-  readonly #knownIds = new Set<string>();
+  /** The records of each tracked cluster, as of its last change. */
+  readonly #knownIds = new Map<string, Set<string>>();
 
   constructor(model: FleetModel, matches: TreeMatches) {
     this.#model = model;
     this.#matches = matches;
-    for (const { id } of model.clusters())
-      for (const kind of memberKinds)
-        for (const member of model.index(id).ids[kind]) this.#knownIds.add(member);
     this.groups = new GuestGroups({
       model,
       guests: (clusterId) => this.#visibleRows(clusterId, 'guests').byGuest,
@@ -53,6 +51,21 @@ export class TreeMembers {
    */
   get hasCombinedGuestList(): boolean {
     return this.groups.grouping !== 'automatic';
+  }
+
+  /** Whether anything below a cluster's row is cached. Most clusters of a large fleet are never expanded. */
+  isTracked(clusterId: string): boolean {
+    return this.#knownIds.has(clusterId);
+  }
+
+  /** Starts to track which records are added to a cluster, and returns the known ones. */
+  track(clusterId: string): Set<string> {
+    const { ids } = this.#model.index(clusterId);
+    return getOrCompute(
+      this.#knownIds,
+      clusterId,
+      () => new Set(memberKinds.flatMap((kind) => [...ids[kind]])),
+    );
   }
 
   regroup(grouping: GuestGrouping): void {
@@ -83,11 +96,15 @@ export class TreeMembers {
   allRows(clusterId: string, name: CategoryName): readonly ListedRow[] {
     const { kind } = categories[name];
     const omitsGuests = this.hasCombinedGuestList && name === 'resources';
-    return getOrCompute(this.#rowCache, categoryId(clusterId, name), () =>
-      sortMemberIds(this.#model.index(clusterId).ids[kind], kind)
+    return getOrCompute(this.#rowCache, categoryId(clusterId, name), () => {
+      const index = this.#model.index(clusterId);
+      const knownIds = this.track(clusterId);
+      // A record that is missing now counts as new, even if it returns before its removal is reported.
+      for (const id of knownIds) if (index.fields(id) === undefined) knownIds.delete(id);
+      return sortMemberIds(index.ids[kind], kind)
         .map((id) => ({ rowId: this.rowOf(id), guestId: guestInRow(this.#model, id) }))
-        .filter(({ guestId }) => guestId === undefined || !omitsGuests),
-    );
+        .filter(({ guestId }) => guestId === undefined || !omitsGuests);
+    });
   }
 
   /** Returns the ids of a category's rows that match the filter. */
@@ -117,10 +134,11 @@ export class TreeMembers {
 
   /** Updates the caches for a changed record. Returns the row ids of the affected guest groups. */
   invalidate(id: string, clusterId: string, removed: boolean): readonly string[] {
-    this.#matches.update(id);
-    const isNew = !this.#knownIds.has(id);
-    if (removed) this.#knownIds.delete(id);
-    else this.#knownIds.add(id);
+    const knownIds = this.#knownIds.get(clusterId);
+    if (knownIds === undefined) return [];
+    const isNew = !knownIds.has(id);
+    if (removed) knownIds.delete(id);
+    else knownIds.add(id);
     const wasAddedOrRemoved = removed || isNew;
     const visibilityMayChange = wasAddedOrRemoved || this.#matches.isFiltering;
     if (visibilityMayChange)
@@ -133,14 +151,10 @@ export class TreeMembers {
     return guestId === undefined ? [] : this.groups.invalidate(clusterId, guestId, visibilityMayChange);
   }
 
-  /** Removes a record whose cluster was removed as well, so that it counts as new if both return. */
-  evict(id: string): void {
-    this.#knownIds.delete(id);
-    this.groups.evict(id);
-  }
-
   /** Clears the lists of a removed cluster. */
   evictCluster(clusterId: string): void {
+    this.#knownIds.delete(clusterId);
+    this.groups.evictCluster(clusterId);
     for (const name of categoryNames)
       for (const lists of [this.#rowCache, this.#visibleCache]) lists.delete(categoryId(clusterId, name));
   }
