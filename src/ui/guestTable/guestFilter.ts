@@ -7,6 +7,8 @@ import type { GuestRow } from './guestRow.ts';
  */
 export class ClusterColumns {
   readonly rows: readonly GuestRow[];
+  /** The number of rows that have each value of `is:`. */
+  readonly flagCounts = new Map<string, number>();
   /** The search texts of all rows, and where each of them ends. */
   readonly #text: string;
   readonly #textEnds: Uint32Array;
@@ -29,6 +31,7 @@ export class ClusterColumns {
       this.#facetIndexes[position] = index;
     });
     this.#facets = [...indexes.keys()];
+    this.#countFlags();
   }
 
   /** Clears the entry of each row that does not meet the condition. */
@@ -37,12 +40,11 @@ export class ClusterColumns {
     else this.#excludeByFacet(key, value, negated, matches);
   }
 
-  /** Adds the number of rows that have each value of `is:`. */
-  countFlags(counts: Map<string, number>): void {
+  #countFlags(): void {
     const rowCounts = new Uint32Array(this.#facets.length);
     for (const index of this.#facetIndexes) rowCounts[index] = (rowCounts[index] ?? 0) + 1;
     this.#facets.forEach(({ flags }, index) => {
-      for (const flag of flags) counts.set(flag, (counts.get(flag) ?? 0) + (rowCounts[index] ?? 0));
+      for (const flag of flags) addCount(this.flagCounts, flag, rowCounts[index] ?? 0);
     });
   }
 
@@ -78,14 +80,17 @@ const maxRecentMatches = 16;
 export class GuestFilter {
   /** All rows, by cluster and VMID. */
   readonly rows: readonly GuestRow[];
+  /** The number of rows that have each value of `is:`. */
+  readonly flagCounts = new Map<string, number>();
   readonly #clusters: readonly ClusterColumns[];
   /** By query, least recently used first. A keystroke usually changes only the last condition. */
   readonly #recentMatches = new Map<string, Uint8Array>();
-  #flagCounts: Map<string, number> | null = null;
 
   constructor(clusters: readonly ClusterColumns[]) {
     this.#clusters = clusters;
     this.rows = ([] as GuestRow[]).concat(...clusters.map(({ rows }) => rows));
+    for (const { flagCounts } of clusters)
+      for (const [flag, count] of flagCounts) addCount(this.flagCounts, flag, count);
   }
 
   /** Returns the rows that meet all conditions. `order` holds their positions in {@link rows}, in display order. */
@@ -104,15 +109,6 @@ export class GuestFilter {
 
   count(terms: readonly SearchTerm[]): number {
     return countOnes(this.#match(terms));
-  }
-
-  /** Counts the rows for each value of `is:`. */
-  countFlags(): ReadonlyMap<string, number> {
-    if (this.#flagCounts === null) {
-      this.#flagCounts = new Map();
-      for (const cluster of this.#clusters) cluster.countFlags(this.#flagCounts);
-    }
-    return this.#flagCounts;
   }
 
   /** Returns 1 for each row that meets all conditions, and 0 for the others. Callers must not change the result. */
@@ -138,6 +134,10 @@ export class GuestFilter {
     }
     return matches;
   }
+}
+
+function addCount(counts: Map<string, number>, key: string, count: number): void {
+  counts.set(key, (counts.get(key) ?? 0) + count);
 }
 
 function countOnes(bits: Uint8Array): number {

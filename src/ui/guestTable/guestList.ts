@@ -41,7 +41,6 @@ export class GuestList implements Disposable {
   /** The rows as of the last sort, and their positions in display order. `null` is the filter's own order. */
   #source = new GuestFilter([]);
   #order: Uint32Array | null = null;
-  #flagCounts: ReadonlyMap<string, number> = new Map();
   #undecided: readonly Line[] = [];
   #phase: 'new' | 'loading' | 'loaded' = 'new';
   #isOutdated = true;
@@ -73,7 +72,7 @@ export class GuestList implements Disposable {
 
   /** The number of guests in the scope, and how many of them have each value of `is:`. */
   get counts(): { readonly total: number; readonly byFlag: ReadonlyMap<string, number> } {
-    return { total: this.#source.rows.length, byFlag: this.#flagCounts };
+    return { total: this.#source.rows.length, byFlag: this.#source.flagCounts };
   }
 
   /** Notices about the guests for which the filter cannot be decided. */
@@ -168,7 +167,6 @@ export class GuestList implements Disposable {
   }
 
   #showRows(phase: 'loading' | 'loaded'): void {
-    this.#flagCounts = this.#source.countFlags();
     this.rows.update(this.#filter(), (row) => this.index.has(row));
     // The order of an incomplete list is not worth holding.
     if (this.#phase !== 'loaded') this.rows.applyOrder();

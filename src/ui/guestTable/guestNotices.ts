@@ -65,18 +65,23 @@ export function detailNotices(details: GuestDetails, clusters: readonly ClusterE
   return [...new Set(notices)];
 }
 
-/** For each value of `is:` that depends on details, the value for guests whose details are unknown. */
-const unknownFlags = new Map([
+/** For each value of `is:` that depends on backups or snapshots, the value for guests whose data is unknown. */
+const unknownBackupFlags = new Map([
   ['no-backup', { flag: 'backup-unknown', message: messages.backupsUnknown }],
   ['no-backup-job', { flag: 'backup-job-unknown', message: messages.jobsUnknown }],
   ['old-snapshot', { flag: 'snapshots-unknown', message: messages.snapshotsUnknown }],
+]);
+
+const unknownFlags = new Map([
+  ...unknownBackupFlags,
+  ['down', { flag: 'state-unknown', message: messages.statesUnknown }],
 ]);
 
 /** Whether a view filters by backups or snapshots. */
 export function filtersByBackupSummary(view: GuestView): boolean {
   return termsOf(view).some(
     ({ key, value }) =>
-      key === 'is' && [...unknownFlags].some(([known, { flag }]) => value === known || value === flag),
+      key === 'is' && [...unknownBackupFlags].some(([known, { flag }]) => value === known || value === flag),
   );
 }
 
@@ -87,13 +92,13 @@ export function filtersByBackupSummary(view: GuestView): boolean {
  */
 export function undecidedNotices(filter: GuestFilter, view: GuestView, showInput: string): Line[] {
   const terms = termsOf(view);
-  const dependsOnDetails = ({ key, value }: SearchTerm): boolean => key === 'is' && unknownFlags.has(value);
-  const others = terms.filter((term) => !dependsOnDetails(term));
-  const notices = terms.filter(dependsOnDetails).flatMap(({ value }): Line[] => {
+  const mayBeUndecided = ({ key, value }: SearchTerm): boolean => key === 'is' && unknownFlags.has(value);
+  const others = terms.filter((term) => !mayBeUndecided(term));
+  const notices = terms.filter(mayBeUndecided).flatMap(({ value }): Line[] => {
     const unknown = unknownFlags.get(value);
     if (unknown === undefined) return [];
     const count = filter.count([flagTerm(unknown.flag), ...others]);
-    const kept = parseQuery(view.query).some(dependsOnDetails) ? '' : view.query;
+    const kept = parseQuery(view.query).some(mayBeUndecided) ? '' : view.query;
     const query = `is:${unknown.flag} ${kept}`.trim().slice(0, 400);
     const link = {
       link: messages.showUnknown(),
@@ -101,8 +106,7 @@ export function undecidedNotices(filter: GuestFilter, view: GuestView, showInput
     } as const;
     return count === 0 ? [] : [[unknown.message({ count: count.toLocaleString('en') }), ' ', link]];
   });
-  const count =
-    parseAddressQuery(view.query) === null ? 0 : (filter.countFlags().get('address-unknown') ?? 0);
+  const count = parseAddressQuery(view.query) === null ? 0 : (filter.flagCounts.get('address-unknown') ?? 0);
   return count === 0
     ? notices
     : [...notices, messages.addressesUnknown({ count: count.toLocaleString('en') })];

@@ -86,7 +86,9 @@ export class GuestRowFactory {
     // Proxmox reports templates as stopped, but they should not match `is:stopped`.
     const status = guest.template ? '' : (guest.status ?? '');
     const isProblem = isProblemTone(base.tone) || isProblemTone(haState.tone) || downTone !== undefined;
-    const flags = `${guestFlags(guest)}${downTone === undefined ? '' : ' down'}${isProblem ? ' problem' : ''}${backupFlags(guest, backupSummary, nowMs)}${addresses === undefined ? ' address-unknown' : ''}`;
+    const isCurrent = reported.tone !== 'unknown';
+    const downFlag = downTone !== undefined ? ' down' : isCurrent || guest.template ? '' : ' state-unknown';
+    const flags = `${guestFlags(guest)}${downFlag}${isProblem ? ' problem' : ''}${backupFlags(guest, backupSummary, nowMs)}${addresses === undefined ? ' address-unknown' : ''}`;
     const states = `${state.label}\n${base.label}\n${status}\n${resourceId === undefined ? '' : `${haState.label}\n${model.resource(resourceId)?.state ?? ''}`}`;
     const tags = guest.tags.join('\n');
     const { name, node, pool } = guest;
@@ -96,7 +98,7 @@ export class GuestRowFactory {
       guest,
       state,
       haState,
-      isCurrent: reported.tone !== 'unknown',
+      isCurrent,
       backupSummary,
       addresses,
       nameKey: name === null ? null : naturalKey(name),

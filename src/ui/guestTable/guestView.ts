@@ -27,7 +27,7 @@ interface GuestPreset {
   readonly query: string;
   readonly sort: GuestSort | null;
   /** The values of `is:` that its label counts: the matching guests, and those for which that is unknown. */
-  readonly counted?: readonly [matching: string, unknown?: string];
+  readonly counted?: readonly [matching: string, unknown: string];
   /** Shown if no guest matches and all data is known. */
   readonly empty: string;
 }
@@ -44,7 +44,7 @@ export const guestPresets: Readonly<Record<GuestView['preset'], GuestPreset>> = 
     label: messages.presetDown(),
     hint: messages.presetDownHint(),
     query: 'is:down',
-    counted: ['down'],
+    counted: ['down', 'state-unknown'],
     sort: null,
     empty: messages.noneDown(),
   },

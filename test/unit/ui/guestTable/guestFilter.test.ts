@@ -37,7 +37,7 @@ describe('the filter of the guest table', () => {
           positions(filter.select(terms, null)),
           positions(filter.select(terms, reversed)),
           filter.count(terms),
-          filter.countFlags().get('a') ?? 0,
+          filter.flagCounts.get('a') ?? 0,
         ],
         [
           positions(expected),

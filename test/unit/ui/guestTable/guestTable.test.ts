@@ -114,8 +114,21 @@ describe('the guest table', () => {
       connection.change({ clusters: buildFleet('prod', overrides).clusters });
       const { empty, notices } = (await shown.settle()).grid;
       assert.equal(empty, messages.noKnownMatches());
-      assert.match(String(notices[0]), messagePattern(messages.clusterNotice, { cluster: 'prod' }));
+      assert.match(String(notices.at(-1)), messagePattern(messages.clusterNotice, { cluster: 'prod' }));
     }
+  });
+
+  it('counts and lists the guests that may be down because their state is unknown', async () => {
+    const { shown, connection } = await open();
+    await shown.send('preset', 'down');
+    assert.deepEqual(shown.grid.notices, []);
+    const freshness = { error: buildError(), consecutiveFailures: 9, lastSuccessMs: builtAtMs - 600_000 };
+    connection.change({ clusters: buildFleet('prod', { freshness }).clusters });
+    const [count, , link] = (await shown.settle()).grid.notices[0] ?? [];
+    assert.equal(count, messages.statesUnknown({ count: 4 }));
+    assert.ok(typeof link === 'object' && 'action' in link && link.action.kind === 'input');
+    await shown.table.handle(link.action);
+    assert.deepEqual(shown.vmids, [101, 102, 103, 104]);
   });
 
   it('holds the order under the pointer, but appends new matches', async () => {
