@@ -29,6 +29,8 @@ export interface ClusterFigures {
   readonly nodes: NodeCounts | null;
   readonly guests: GuestCounts | null;
   readonly downCount: number | null;
+  /** The last known nodes and guests whose state is not current, and which the counts above omit. */
+  readonly uncounted: { readonly nodes: number; readonly guests: number };
   readonly cpu: Usage | null;
   readonly memory: Usage | null;
   readonly storage: FullestStorage | null;
@@ -76,6 +78,8 @@ export function clusterFigures(
     guests !== null &&
     record.sections.haStatus.state !== 'failed' &&
     model.index(id).tallies.guest.count('unknown') === 0;
+  const nodes = isCurrent && record.sections.status.state === 'read' ? nodeCounts(model, id) : null;
+  const index = model.index(id);
   const { cpu = null, memory = null } = hasResources ? clusterCapacity(model, id) : {};
   return {
     entry,
@@ -83,9 +87,13 @@ export function clusterFigures(
     context,
     state: clusterState(model, context, id),
     alarms,
-    nodes: isCurrent && record.sections.status.state === 'read' ? nodeCounts(model, id) : null,
+    nodes,
     guests,
     downCount: down.size > 0 || isNoneDown ? down.size : null,
+    uncounted: {
+      nodes: nodes === null ? index.ids.node.size : 0,
+      guests: hasResources ? 0 : Math.max(0, index.ids.guest.size - index.guestCounts.templates - down.size),
+    },
     cpu,
     memory,
     storage:

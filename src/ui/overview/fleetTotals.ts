@@ -16,15 +16,21 @@ type Detail = readonly [count: number, format: (params: { count: string }) => st
  * @param missingConnections the number of connections whose clusters are not known.
  */
 export function fleetTotals(rows: readonly ClusterRow[], missingConnections: number): Tile[] {
+  const uncounted = (kind: 'nodes' | 'guests'): number =>
+    rows.reduce((count, row) => count + row.uncounted[kind], 0);
   return [
     clustersTile(rows, missingConnections),
     total(
       messages.nodesOnline(),
       rows.map(({ nodes }) => nodes),
       (sum) => [
-        messages.onlineOfTotal({ online: formatCount(sum('online')), total: formatCount(sum('total')) }),
+        messages.onlineOfTotal({
+          online: formatCount(sum('online')),
+          total: formatCount(sum('total') + uncounted('nodes')),
+        }),
         counts(
           [sum('offline'), messages.offlineCount, 'fail'],
+          [uncounted('nodes'), messages.unknownCount, 'unknown'],
           [sum('maintenance'), messages.maintenanceCount],
           [sum('intentionallyOff'), messages.offCount],
         ),
@@ -37,6 +43,7 @@ export function fleetTotals(rows: readonly ClusterRow[], missingConnections: num
         formatCount(sum('running')),
         counts(
           [rows.reduce((count, { downCount }) => count + (downCount ?? 0), 0), messages.downCount, 'fail'],
+          [uncounted('guests'), messages.unknownCount, 'unknown'],
           [sum('stopped'), messages.stoppedCount],
         ),
       ],

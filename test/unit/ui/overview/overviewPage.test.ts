@@ -121,7 +121,7 @@ describe('the Overview', () => {
     assert.ok(view.text().includes(messages.noMatch()));
   });
 
-  it('shows no figure of a stale cluster as current, and leaves it out of the totals', () => {
+  it('shows no figure of a stale cluster as current, and counts its nodes and guests as unknown', () => {
     const view = openOverview(buildSite('a', { cluster: stale }), buildSite('b'));
     for (const title of [
       messages.votes(),
@@ -136,9 +136,10 @@ describe('the Overview', () => {
     assert.ok(typeof age === 'object' && 'state' in age);
     assert.equal(age.state.sinceMs, builtAtMs - 600_000);
     assert.deepEqual(view.tile(messages.nodesOnline()), [
-      messages.onlineOfTotal({ online: 3, total: 3 }),
-      messages.partial({ count: 1 }),
+      messages.onlineOfTotal({ online: 3, total: 6 }),
+      `${messages.unknownCount({ count: 3 })} ${messages.partial({ count: 1 })}`,
     ]);
+    assert.ok(view.tile(messages.guestsRunning())[1]?.startsWith(messages.unknownCount({ count: 12 })));
     assert.equal(view.tile(messages.clusters())[1], messages.criticalCount({ count: 1 }));
   });
 
