@@ -11,11 +11,14 @@ const entrySelector = '.action-label';
 export class ContextMenu {
   readonly #page: Page;
   readonly #row: Locator;
+  readonly #owner: Locator;
   readonly #menus: Locator;
 
-  constructor(page: Page, row: Locator) {
+  /** @param owner matches the row only while the open menu is the row's. */
+  constructor(page: Page, row: Locator, owner: Locator = row) {
     this.#page = page;
     this.#row = row;
+    this.#owner = owner;
     this.#menus = page.locator('.monaco-menu');
   }
 
@@ -66,6 +69,10 @@ export class ContextMenu {
       await this.#page.mouse.move(2, 2);
       await this.#row.click({ ...attempt, button: 'right' });
       await entries.first().waitFor(attempt);
+    }
+    if ((await this.#owner.count()) === 0) {
+      await closeMenus(this.#page);
+      throw new Error('The menu belongs to another row.');
     }
     if (submenu === undefined) return this.#menus.first();
     await entries.filter({ hasText: exactly(submenu) }).hover(attempt);

@@ -127,7 +127,9 @@ export class Tree {
     return this.#menu(label).choose(path);
   }
 
+  /** VS Code reuses a row's element for another row when the tree changes, so a click can reach the wrong one. */
   #menu(label: string): ContextMenu {
-    return new ContextMenu(this.pane.page(), this.row(label));
+    const page = this.pane.page();
+    return new ContextMenu(page, this.row(label), this.row(label).and(page.locator('.focused')));
   }
 }

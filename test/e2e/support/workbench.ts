@@ -286,11 +286,13 @@ export async function launchWorkbench(options: WorkbenchOptions = {}): Promise<W
         await workbench.waitForNotification(messagePattern(intentCommandMessages.writesEnabled, { cluster }));
       },
       async waitForNotification(expected, withinMs = waitMs) {
+        const seen = new Set<string>();
         await waitUntil(
           `a notification ${expected}`,
           async () => {
             const texts = await workbench.notifications();
-            if (!texts.some((text) => expected.test(text))) throw new Error(texts.join(' | '));
+            for (const text of texts) seen.add(text);
+            if (!texts.some((text) => expected.test(text))) throw new Error(`Seen: ${[...seen].join(' | ')}`);
             return true;
           },
           withinMs,
