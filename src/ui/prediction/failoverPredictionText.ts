@@ -2,7 +2,8 @@ import { joinSentences, plainText } from '../../base/text.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { snapshotForPrediction } from '../../domain/prediction/modelSnapshot.ts';
-import { whatIf } from '../../ha/prediction/whatIf.ts';
+import { downVmids, predictFailure } from '../../domain/prediction/predictFailure.ts';
+import { isFailingFate } from '../../ha/prediction/failingFates.ts';
 import { placementViewMessages } from './placementViewMessages.ts';
 
 const onlineNodeFormats = {
@@ -38,33 +39,28 @@ export function failoverPredictionText(
 ): FailoverPrediction {
   const snapshot = clusterId === null ? null : snapshotForPrediction(model, clusterId);
   const { node } = resource;
-  if (snapshot === null || node === null)
+  if (clusterId === null || snapshot === null || node === null)
     return { text: placementViewMessages.failoverUnknown(), staysDown: false };
-  const prediction = whatIf(snapshot, [node]);
+  const prediction = predictFailure(snapshot, [node], downVmids(model, clusterId));
   const predicted = prediction.resources.find(({ sid }) => sid === resource.sid);
   const name = plainText(node, 60);
   const reason = plainText(predicted?.why ?? '', 200);
-  const isOffline = clusterId !== null && model.outageOf(model.nodeId(clusterId, node)) !== undefined;
+  const isOffline = model.outageOf(model.nodeId(clusterId, node)) !== undefined;
   const formats = isOffline ? offlineNodeFormats : onlineNodeFormats;
-  switch (predicted?.fate) {
-    case 'recovers': {
-      const format = prediction.isExact ? formats.restart : formats.probableRestart;
-      const target = plainText(predicted.to ?? placementViewMessages.anotherNode(), 60);
-      return { text: joinSentences(format({ node: name, target }), reason), staysDown: false };
-    }
-    case 'stuck':
-      return { text: joinSentences(formats.stuck({ node: name }), reason), staysDown: true };
-    case 'fails':
-    case 'down':
-    case 'waits':
-      return { text: joinSentences(formats.down({ node: name }), reason), staysDown: true };
-    default:
-      return {
-        text: joinSentences(
-          formats.unknown({ node: name }),
-          reason || plainText(prediction.unknowns[0] ?? '', 200),
-        ),
-        staysDown: false,
-      };
+  if (predicted?.fate === 'recovers') {
+    const format = prediction.isExact ? formats.restart : formats.probableRestart;
+    const target = plainText(predicted.to ?? placementViewMessages.anotherNode(), 60);
+    return { text: joinSentences(format({ node: name, target }), reason), staysDown: false };
   }
+  if (predicted !== undefined && isFailingFate(predicted.fate)) {
+    const format = predicted.fate === 'stuck' ? formats.stuck : formats.down;
+    return { text: joinSentences(format({ node: name }), reason), staysDown: true };
+  }
+  return {
+    text: joinSentences(
+      formats.unknown({ node: name }),
+      reason || plainText(prediction.unknowns[0] ?? '', 200),
+    ),
+    staysDown: false,
+  };
 }

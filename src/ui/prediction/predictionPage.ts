@@ -5,6 +5,7 @@ import type { ActionButton } from '../../contract/panels.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ModelChange } from '../../domain/fleet/fleetModel.ts';
 import { snapshotForPrediction } from '../../domain/prediction/modelSnapshot.ts';
+import { downVmids } from '../../domain/prediction/predictFailure.ts';
 import { notReportedState } from '../../domain/states/states.ts';
 import { drainButton } from '../../domain/text/operationButtons.ts';
 import { checkAvailability } from '../operations/availability.ts';
@@ -12,7 +13,7 @@ import { BasePage } from '../pages/basePage.ts';
 import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
 import { parsePageParams } from '../pages/pageParams.ts';
 import { pageText } from '../pages/pageText.ts';
-import { downGuests } from '../text/downGuests.ts';
+import { withRelatedProblems } from '../text/shownState.ts';
 import { failureReport } from './failureReport.ts';
 import { maintenanceReport } from './maintenanceReport.ts';
 import { predictionContent, unknownClusterContent } from './predictionContent.ts';
@@ -74,21 +75,28 @@ class PredictionPage extends BasePage implements PageController {
     const entry = model.clusterEntry(clusterId);
     if (snapshot === null || entry === undefined) return unknownClusterContent(mode);
     const name = clusterDisplayName(model, entry);
-    const down = downGuests(model, clusterId);
     const report =
       mode === 'maintenance'
         ? maintenanceReport(snapshot, name, nodes[0] ?? '')
-        : failureReport(snapshot, name, nodes, (vmid) => down.has(model.guestId(clusterId, vmid)));
+        : failureReport(snapshot, name, nodes, downVmids(model, clusterId));
     const freshness =
       model.context(clusterId)?.freshness ?? notReportedState(predictionPageMessages.ageNotReported());
     const nodeId = model.nodeId(clusterId, nodes[0] ?? '');
-    return predictionContent(this.#params, report, {
-      freshness,
-      breadcrumb: [{ label: name, action: { kind: 'open', id: clusterId } }],
-      buttons: mode === 'maintenance' ? [this.#drainButton(nodeId, report.verdict.tone !== 'fail')] : [],
-      nodeId: (node) => model.nodeId(clusterId, node),
-      guestId: (vmid) => model.guestId(clusterId, vmid),
-    });
+    const columns = report.columns.map((column) => ({
+      ...column,
+      state: withRelatedProblems(model, model.nodeId(clusterId, column.node), column.state),
+    }));
+    return predictionContent(
+      this.#params,
+      { ...report, columns },
+      {
+        freshness,
+        breadcrumb: [{ label: name, action: { kind: 'open', id: clusterId } }],
+        buttons: mode === 'maintenance' ? [this.#drainButton(nodeId, report.verdict.tone !== 'fail')] : [],
+        nodeId: (node) => model.nodeId(clusterId, node),
+        guestId: (vmid) => model.guestId(clusterId, vmid),
+      },
+    );
   }
 
   #drainButton(nodeId: string, isRecommended: boolean): ActionButton {
