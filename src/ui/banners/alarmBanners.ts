@@ -76,7 +76,9 @@ function alarmLine(
   const inContext = (text: string): string => {
     const headline =
       scope === allClusters || subject === null ? headlineWithCluster(model, alarm, text) : text;
-    return count === 0 ? headline : bannerMessages.withMoreCritical({ headline, count });
+    const format =
+      severityOf(alarm) === 'critical' ? bannerMessages.withMoreCritical : bannerMessages.withCritical;
+    return count === 0 ? headline : format({ headline, count });
   };
   return [
     {

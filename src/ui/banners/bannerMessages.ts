@@ -3,6 +3,7 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 /** Texts of the banners at the top of pages. */
 export const bannerMessages = defineMessages('banner', {
   showAlarms: 'Show {count} {count:Alarm|Alarms}',
+  withCritical: '{headline} (and {count} critical {count:alarm|alarms})',
   withMoreCritical: '{headline} (and {count} more critical {count:alarm|alarms})',
 
   fallbackUnavailable: 'The fallback address {endpoint} is unavailable: {error}',

@@ -22,7 +22,7 @@ import type { ClusterTab } from './clusterPageKey.ts';
 import { clusterPageMessages as messages } from './clusterPageMessages.ts';
 import type { ClusterView } from './clusterTabView.ts';
 import { clusterTiles } from './clusterTiles.ts';
-import { clusterTabKinds, tabTones } from './tabTones.ts';
+import { bannerKinds, tabTones } from './tabTones.ts';
 
 /** The part of the cluster page that all tabs share. */
 
@@ -85,7 +85,7 @@ export function clusterHead(
       { label: messages.timeline(), action: { kind: 'timeline', id } },
     ],
     menus: menusOf(entry, permissions),
-    banners: pageBanners(model, [entry], nowMs, null, false, clusterTabKinds[tab]),
+    banners: pageBanners(model, [entry], nowMs, null, false, bannerKinds(tab)),
     tiles: clusterTiles(model, view),
     tabs: tabs(tab, tabLabels, tabTones(alarms)),
     record: id,

@@ -167,8 +167,8 @@ function guestsTile(model: FleetModel, { entry }: ClusterView, isCurrent: boolea
     const guest = model.guest(id);
     if (guest === undefined || guest.template || down.has(id)) continue;
     if (guest.status === 'stopped') counts.stopped += 1;
-    else if (guest.status === 'unknown' || model.isOffline(entry.id, guest.node)) counts.unknown += 1;
-    else counts[guest.status === 'running' ? 'running' : 'paused'] += 1;
+    else if (model.isOffline(entry.id, guest.node)) counts.unknown += 1;
+    else counts[guest.status === 'running' || guest.status === 'paused' ? guest.status : 'unknown'] += 1;
   }
   const isPartial =
     explainHiddenData(entry.record, 'guests') !== null || entry.record.sections.resources.droppedRows > 0;

@@ -6,7 +6,7 @@ import { isProblemTone } from '../../domain/states/states.ts';
 import type { ClusterTab } from './clusterPageKey.ts';
 
 /** The alarms whose cause each tab shows. */
-export const clusterTabKinds: Readonly<Record<ClusterTab, readonly AlarmKind[]>> = {
+const clusterTabKinds: Readonly<Record<ClusterTab, readonly AlarmKind[]>> = {
   nodes: ['nodeLost', 'nodeFailing', 'nodeFlapping', 'nodeExhausted', 'nodeSilent', 'plannedOutage'],
   guests: ['guestHalted', 'guestOff'],
   ha: [
@@ -56,4 +56,9 @@ export function tabTones(
         .map((tone) => [tab, tone]),
     ),
   );
+}
+
+/** Returns the alarms that a tab's banner prefers. The outage of a node also concerns its guests and HA. */
+export function bannerKinds(tab: ClusterTab): readonly AlarmKind[] {
+  return [...clusterTabKinds[tab], ...(tab === 'guests' || tab === 'ha' ? clusterTabKinds.nodes : [])];
 }

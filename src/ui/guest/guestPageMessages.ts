@@ -15,6 +15,7 @@ export const guestPageMessages = defineMessages('guestPage', {
   hardwareWithPending: 'Hardware ({count} pending)',
   backupsTitle: 'Backups',
   haTab: 'HA',
+  haResource: 'HA resource',
   protectionTitle: 'Backups and snapshots',
   netboxTitle: 'NetBox',
   lastMove: 'Last move',

@@ -52,7 +52,7 @@ function backupBlocks({ backupAdvice: advice }: GuestPageModel, actions: GuestAc
 function riskBlocks(facts: readonly Fact[]): PageBlock[] {
   const risks = facts.flatMap(({ label, state }): Span[] => {
     if (state === undefined || !isProblemTone(state.tone)) return [];
-    const subject = label === commonMessages.state() || label === '' ? messages.haTab() : label;
+    const subject = label === commonMessages.state() || label === '' ? messages.haResource() : label;
     return [
       { state: withLabel({ ...state, sinceMs: null }, messages.risk({ subject, state: state.label })) },
       ' ',
