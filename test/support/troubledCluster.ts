@@ -25,7 +25,15 @@ export function buildTroubledFleet(overrides: ClusterOverrides = {}, guestName =
       monitors: fleetNodes.map((node) => ({ name: node, node, isInQuorum: true })),
       osds: fleetNodes.map((node) => {
         const down = node === 'pve3' ? 1 : 0;
-        return { node, deviceClass: 'ssd', buckets: [], up: 2 - down, down, leaving: 0 };
+        return {
+          node,
+          deviceClass: 'ssd',
+          buckets: [],
+          up: 2 - down,
+          down,
+          leaving: 0,
+          downIds: down === 0 ? [] : [4],
+        };
       }),
       pools: [{ name: 'vm', type: 'replicated', size: 3, minSize: 2, pgCount: 128 }],
     }),

@@ -212,10 +212,18 @@ function buildOsdGroups(input: CephInput): CephOsdGroup[] | null {
     const host = input.values.osdHosts?.get(id) ?? null;
     const node = nodeNamed(input.nodes, crushHostOf(osd)) ?? nodeNamed(input.nodes, host) ?? host;
     const key = JSON.stringify([node, deviceClass, buckets]);
-    const group = groups.get(key) ?? { node, deviceClass, buckets: [...buckets], up: 0, down: 0, leaving: 0 };
+    const group: CephOsdGroup = groups.get(key) ?? {
+      node,
+      deviceClass,
+      buckets: [...buckets],
+      up: 0,
+      down: 0,
+      leaving: 0,
+    };
     groups.set(key, group);
     if (isIn) group[isUp ? 'up' : 'down'] += 1;
     else if (isUp) group.leaving += 1;
+    if (isIn && !isUp) group.downIds = [...(group.downIds ?? []), id].sort((a, b) => a - b);
   }
   return [...groups.values()];
 }

@@ -75,6 +75,8 @@ export const cephOsdGroupSchema = z.object({
   up: z.number(),
   /** In and down. Their copies are missing until Ceph marks them out. */
   down: z.number(),
+  /** The numbers of those OSDs. Omitted if there are none, and by older servers. */
+  downIds: z.array(z.number()).optional().catch(undefined),
   /** Out or without weight, but up. They hold copies until backfill has finished. */
   leaving: z.number(),
 });

@@ -6,6 +6,7 @@ import { cephState } from '../../domain/states/cephStates.ts';
 import { lastKnownState } from '../../domain/states/states.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { countPgs } from '../../ha/ceph/pgStates.ts';
+import { listText } from '../table/tableCells.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { cephCardMessages as messages } from './cephCardMessages.ts';
 
@@ -43,9 +44,14 @@ export function cephStorageFacts(model: FleetModel, clusterId: string, name: str
   ];
 }
 
-function daemonFacts({ status, monitors }: Ceph): Fact[] {
+function daemonFacts({ status, monitors, osds }: Ceph): Fact[] {
   const pgs = status === null ? null : countPgs(status);
   const { osdCount = null, osdsUp = null, osdsIn = null, flags = [] } = status ?? {};
+  const down = (osds ?? []).flatMap(({ node, downIds = [] }) => {
+    const names = listText(downIds.map((id) => `osd.${id}`));
+    if (names === '') return [];
+    return node === null ? names : messages.osdsOnNode({ osds: names, node: nameText(node) });
+  });
   const notReported = commonMessages.notReported();
   return [
     {
@@ -65,6 +71,7 @@ function daemonFacts({ status, monitors }: Ceph): Fact[] {
           ? notReported
           : messages.osdCounts({ up: osdsUp, in: osdsIn, total: osdCount }),
     },
+    ...(down.length === 0 ? [] : [{ label: messages.downOsds(), value: down.join('; ') }]),
     {
       label: messages.pgs(),
       value:

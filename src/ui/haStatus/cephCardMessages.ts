@@ -7,6 +7,8 @@ export const cephCardMessages = defineMessages('cephCard', {
   monitorCounts: '{count} of {total} in quorum',
   osds: 'OSDs',
   osdCounts: '{up} of {total} up, {in} in',
+  downOsds: 'OSDs down',
+  osdsOnNode: '{osds} on {node}',
   pgs: 'Placement groups',
   pgCounts: '{active} of {total} active, {degraded} degraded',
   flags: 'Flags',

@@ -254,6 +254,10 @@ describe('the Storage tab', () => {
     assert.equal(table('storages').rows.length, 2);
   });
 
+  it('names the OSDs that are down', () => {
+    assert.match(open(buildTroubledFleet(), 'storage').text(), /osd\.4/);
+  });
+
   it("says so if the server does not report Ceph's health", () => {
     assertIncludes(
       open(buildTroubledFleet({ ceph: null }), 'storage').text(),
