@@ -91,6 +91,10 @@ describe('the Ceph poller', () => {
       ceph.record.osds?.map(({ down }) => down),
       [0, 1, 0],
     );
+    assert.deepEqual(
+      ceph.record.osds?.map(({ downIds }) => downIds),
+      [undefined, [1], undefined],
+    );
   });
 
   it('reads the status at once when a node leaves, even if a request is hanging', async () => {
