@@ -75,6 +75,16 @@ describe('the Overview and the Alarms page in a browser', () => {
     assert.equal(await shown.page.locator('#clusters thead th:visible').count(), columnIds.length);
   });
 
+  it('wrap the explanations on the Alarms page instead of cutting them off', async () => {
+    await shown.page.setViewportSize({ width: 920, height: 790 });
+    await show(openListPage(openAlarmsPage, fixture));
+    const heights = await shown.page
+      .locator('.previews .aside')
+      .evaluateAll((asides) => asides.map((aside) => [aside.clientHeight, aside.scrollHeight] as const));
+    assert.ok(heights.some(([visible]) => visible > 30));
+    assert.ok(heights.every(([visible, full]) => visible === full));
+  });
+
   for (const theme of Object.keys(themes) as ThemeName[])
     it(`are accessible in the ${theme} theme`, async () => {
       await show(openListPage(openOverviewPage, fixture));
