@@ -12,11 +12,12 @@ import { alarmViewMessages } from '../alarms/alarmViewMessages.ts';
 import { changeLabel } from '../changes/planText.ts';
 import { checkAvailability } from '../operations/availability.ts';
 import { menuTags } from '../operations/hiddenOperations.ts';
+import { backupStepMessages } from '../text/backupStepMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { clusterPageMessages as messages } from './clusterPageMessages.ts';
 
 /** A backup problem of one guest, or of a task whose guests are unknown. */
-export interface BackupProblem {
+interface BackupProblem {
   /** Distinguishes the problems of one guest. */
   readonly key: string;
   readonly label: string;
@@ -95,7 +96,7 @@ export function problemsOf({ failedBackups, backups }: Cluster): BackupProblem[]
         vmid,
         atMs: missedAtMs,
         details: messages.job({ job: nameText(comment || id) }),
-        nextStep: messages.missedNextStep(),
+        nextStep: backupStepMessages.missed(),
         needsBackup: true,
       })),
     ),
@@ -103,7 +104,7 @@ export function problemsOf({ failedBackups, backups }: Cluster): BackupProblem[]
       key: 'tooOld',
       label: messages.backupTooOld(),
       vmid,
-      nextStep: messages.tooOldNextStep(),
+      nextStep: backupStepMessages.tooOld(),
       needsBackup: true,
     })),
   ];

@@ -96,8 +96,6 @@ export const clusterPageMessages = defineMessages('clusterPage', {
   backupHanging: 'Running too long',
   backupMissed: 'Scheduled run did not start',
   backupTooOld: 'Last backup is too old',
-  missedNextStep: 'Back up the guest, and check pvescheduler on its node.',
-  tooOldNextStep: 'Back up the guest, and check the schedule of its job.',
   log: 'Log',
   backUpGuests: 'Back Up {count} {count:Guest|Guests} Now…',
   jobOnNode: 'Backup on {node}',

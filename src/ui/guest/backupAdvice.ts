@@ -1,12 +1,12 @@
-import { plainText } from '../../base/text.ts';
 import type { GuestCoverage } from '../../contract/model/backupCoverage.ts';
 import type { GuestBackups } from '../../contract/model/guestFacts.ts';
 import type { ActionButton } from '../../contract/panels.ts';
 import { alarmMessages } from '../../domain/alarms/alarmMessages.ts';
 import { backupAlarmMessages } from '../../domain/alarms/backupAlarmMessages.ts';
+import { upkeepAlarmMessages } from '../../domain/alarms/upkeepAlarmMessages.ts';
 import { backupStateMessages } from '../../domain/states/backupStateMessages.ts';
 import { backupJobState } from '../../domain/states/backupStates.ts';
-import { problemsOf } from '../cluster/backupProblemTable.ts';
+import { backupStepMessages as steps } from '../text/backupStepMessages.ts';
 import type { GuestPageInput } from './guestPageInput.ts';
 import { guestPageMessages as messages } from './guestPageMessages.ts';
 
@@ -39,35 +39,48 @@ export function backupAdvice(
       needsBackup: false,
     };
   const coverage = backups?.coverage ?? null;
-  // A job that aborted may not have logged its guests.
-  const problem = problemsOf(entry.record).find(
-    ({ vmid, node, needsBackup }) =>
-      needsBackup &&
-      (vmid === null ? node === guest.node && coverage?.state === 'failed' : vmid === guest.vmid),
-  );
-  if (problem !== undefined) {
-    const { upid, details, label, nextStep } = problem;
-    const cause =
-      upid === undefined
-        ? `${label}.`
-        : backupJobState({ state: 'failed', reason: plainText(details ?? '') || null }).explanation;
-    return { cause, nextStep, taskLog: logOf(upid), needsBackup: true };
+  const failed = entry.record.failedBackups?.find(({ hasFailed, guests, vmid, node }) => {
+    if (!hasFailed) return false;
+    if (guests !== null) return guests.some((other) => other.vmid === guest.vmid);
+    // A job that aborted may not have logged its guests.
+    return vmid === null ? node === guest.node && coverage?.state === 'failed' : vmid === guest.vmid;
+  });
+  if (failed !== undefined) {
+    const reason = failed.guests?.find(({ vmid }) => vmid === guest.vmid)?.reason ?? failed.status;
+    return {
+      cause: backupJobState({ state: 'failed', reason }).explanation,
+      nextStep: upkeepAlarmMessages.backupNextStep(),
+      taskLog: logOf(failed.upid),
+      needsBackup: true,
+    };
   }
-  if (backups?.hasAllBackups !== true || backups.backups?.length !== 0) return null;
-  return { ...missingBackupAdvice(coverage?.state), taskLog: null, needsBackup: true };
+  const hasNoBackup = backups?.hasAllBackups === true && backups.backups?.length === 0;
+  const advice = jobAdvice(coverage?.state) ?? (hasNoBackup ? missingBackupAdvice(coverage?.state) : null);
+  return advice === null ? null : { ...advice, taskLog: null, needsBackup: true };
 }
 
-function missingBackupAdvice(
-  state: GuestCoverage['state'] | undefined,
-): Pick<BackupAdvice, 'cause' | 'nextStep'> {
+type Explanation = Pick<BackupAdvice, 'cause' | 'nextStep'>;
+
+function jobAdvice(state: GuestCoverage['state'] | undefined): Explanation | null {
+  switch (state) {
+    case 'missed':
+      return { cause: backupStateMessages.missedExplanation(), nextStep: steps.missed() };
+    case 'tooOld':
+      return { cause: messages.tooOldCause(), nextStep: steps.tooOld() };
+    default:
+      return null;
+  }
+}
+
+function missingBackupAdvice(state: GuestCoverage['state'] | undefined): Explanation {
   switch (state) {
     case 'ok':
-      return { cause: messages.backupMissingExplanation(), nextStep: messages.backupMissingNextStep() };
+      return { cause: messages.backupMissingExplanation(), nextStep: steps.missing() };
     case 'noJob':
-      return { cause: messages.noJobCause(), nextStep: messages.noJobNextStep() };
+      return { cause: messages.noJobCause(), nextStep: steps.noJob() };
     case 'notRun':
-      return { cause: messages.notRunCause(), nextStep: messages.backUpNextStep() };
+      return { cause: messages.notRunCause(), nextStep: steps.backUp() };
     default:
-      return { cause: messages.noBackupExplanation(), nextStep: messages.backUpNextStep() };
+      return { cause: messages.noBackupExplanation(), nextStep: steps.backUp() };
   }
 }

@@ -221,6 +221,7 @@ describe('a backup problem on the guest page', () => {
       ['ok', messages.backupMissingExplanation()],
       ['noJob', messages.noJobCause()],
       ['notRun', messages.notRunCause()],
+      ['tooOld', messages.tooOldCause()],
     ] as const) {
       const coverage = { cluster: 'prod', vmid: 101, state };
       const content = await open({ backups: { backups: [], count: 0, coverage } });
