@@ -252,7 +252,8 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
     alarms,
     polling: fleetPolling(collector, clock, () => config.pollIntervalMs),
     store: store?.outbox ?? transientOutboxStore,
-    listPendingRequests: async () => store?.deletions.list({ states: ['pending'], limit: 10_000 }) ?? [],
+    listPendingRequests: async () =>
+      store?.approvalRequests.list({ states: ['pending'], limit: 10_000 }) ?? [],
     clock,
     logger,
     random,
@@ -423,7 +424,7 @@ function readIntentSettings(settings: SettingsRepository, approvals: ApprovalsCo
       hasStrictApprovals: approvals.strict,
       trustedNetBoxActors: approvals.trustedNetBoxActors,
       warnPlaintextPassword: current.intent_warn_plaintext_password,
-      deletionTtlDays: current.intent_deletion_request_ttl_days,
+      requestTtlDays: current.intent_deletion_request_ttl_days,
       allowsWrites: ({ key }) =>
         current.endpoints.some((row) => row.cluster === key && row.allow_writes === 1),
     };

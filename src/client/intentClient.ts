@@ -5,18 +5,18 @@ import {
   type OffMarkRequest,
   type SilenceRequest,
 } from '../contract/acknowledgementRoutes.ts';
+import type {
+  ApprovalRequest,
+  ApprovalRequestInput,
+  ConfirmedTarget,
+  RequestComparison,
+} from '../contract/intent/approvalRequest.ts';
 import {
   type AuditEntry,
   type AuditQuery,
   type AuditVerification,
   auditRoutes,
 } from '../contract/intent/audit.ts';
-import type {
-  DeletionComparison,
-  DeletionRequest,
-  DeletionRequestInput,
-  DeletionTarget,
-} from '../contract/intent/deletionRequest.ts';
 import type { IntentDiff } from '../contract/intent/diff.ts';
 import type { GuestKind } from '../contract/intent/guestPayload.ts';
 import {
@@ -142,20 +142,20 @@ export interface IntentClient {
   /** @param afterId the ID of the last received event, or an empty string for all events. */
   followRun(runUuid: string, afterId: string, listeners: RunListeners): Disposable;
   /** @param query `action` is supported only by servers that report it. See {@link Me.guarded_actions}. */
-  deletionRequests(query: {
+  approvalRequests(query: {
     readonly action?: 'any';
     readonly states?: readonly string[];
     readonly before?: number;
     readonly limit: number;
-  }): Promise<Page<DeletionRequest>>;
-  deletionRequest(id: number): Promise<DeletionRequest>;
+  }): Promise<Page<ApprovalRequest>>;
+  approvalRequest(id: number): Promise<ApprovalRequest>;
   /** Creates an approval request. Nothing happens until a second person approves it. */
-  requestApproval(request: DeletionRequestInput): Promise<DeletionRequest>;
-  compareDeletion(id: number): Promise<DeletionComparison>;
-  approveDeletion(id: number, target: DeletionTarget): Promise<DeletionRequest>;
-  rejectDeletion(id: number, reason: string): Promise<DeletionRequest>;
+  requestApproval(request: ApprovalRequestInput): Promise<ApprovalRequest>;
+  compareRequest(id: number): Promise<RequestComparison>;
+  approveRequest(id: number, target: ConfirmedTarget): Promise<ApprovalRequest>;
+  rejectRequest(id: number, reason: string): Promise<ApprovalRequest>;
   /** Starts the deletion in the background. The result appears in the request. */
-  executeDeletion(id: number, target: DeletionTarget): Promise<void>;
+  executeRequest(id: number, target: ConfirmedTarget): Promise<void>;
   /** Fetches the log of a Proxmox task. */
   taskLog(cluster: string, upid: string): Promise<TaskLog>;
   audit(query: AuditQuery): Promise<Page<AuditEntry>>;
@@ -240,19 +240,19 @@ export function createIntentClient(client: () => Promise<HttpClient>): IntentCli
     pauseRun: (runUuid) => call(intentRoutes.pauseRun, { params: { run_uuid: runUuid } }),
     resumeRun: (runUuid) => call(intentRoutes.resumeRun, { params: { run_uuid: runUuid } }),
     followRun: (runUuid, afterId, listeners) => followRunEvents(client, runUuid, afterId, listeners),
-    async deletionRequests({ states, ...query }) {
-      const { requests, next_before: nextBefore } = await call(intentRoutes.deletionRequests, {
+    async approvalRequests({ states, ...query }) {
+      const { requests, next_before: nextBefore } = await call(intentRoutes.approvalRequests, {
         query: { ...query, state: states?.join(',') },
       });
       return { rows: requests, nextBefore };
     },
-    requestApproval: (body) => call(intentRoutes.createDeletionRequest, { body, deadlineMs: longDeadlineMs }),
-    deletionRequest: (id) => call(intentRoutes.deletionRequest, { params: { id } }),
-    compareDeletion: (id) => call(intentRoutes.compareDeletion, { params: { id } }),
-    approveDeletion: (id, target) => call(intentRoutes.approveDeletion, { params: { id }, body: target }),
-    rejectDeletion: (id, reason) => call(intentRoutes.rejectDeletion, { params: { id }, body: { reason } }),
-    async executeDeletion(id, target) {
-      await call(intentRoutes.executeDeletion, {
+    requestApproval: (body) => call(intentRoutes.createApprovalRequest, { body, deadlineMs: longDeadlineMs }),
+    approvalRequest: (id) => call(intentRoutes.approvalRequest, { params: { id } }),
+    compareRequest: (id) => call(intentRoutes.compareRequest, { params: { id } }),
+    approveRequest: (id, target) => call(intentRoutes.approveRequest, { params: { id }, body: target }),
+    rejectRequest: (id, reason) => call(intentRoutes.rejectRequest, { params: { id }, body: { reason } }),
+    async executeRequest(id, target) {
+      await call(intentRoutes.executeRequest, {
         params: { id },
         body: target,
         deadlineMs: longDeadlineMs,

@@ -7,7 +7,7 @@ export const draftScheme = 'proxbox-draft';
 /** The notes of a guest while they are edited. */
 export const notesScheme = 'proxbox-notes';
 /** Both sides of a deletion request's diff: the guest at the time of the request, and now. */
-export const deletionScheme = 'proxbox-deletion';
+export const requestComparisonScheme = 'proxbox-deletion';
 export const journalScheme = 'proxbox-journal';
 /** The log of a Proxmox task. */
 export const taskLogScheme = 'proxbox-task-log';

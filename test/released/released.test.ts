@@ -5,7 +5,7 @@ import path from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import pg from 'pg';
 import { parseConfigText, resolveConfig } from '../../src/aggregator/config.ts';
-import { deletionRequestSchema } from '../../src/contract/intent/deletionRequest.ts';
+import { approvalRequestSchema } from '../../src/contract/intent/approvalRequest.ts';
 import { fleetSnapshotSchema } from '../../src/contract/model/fleet.ts';
 import type { Simulator } from '../../src/simulator/simulator.ts';
 import { parseIntent } from '../../src/ui/documents/parseIntent.ts';
@@ -35,7 +35,7 @@ const renew = `update acknowledgements set at_ms = ${Date.now()}`;
 
 /** Every simulation gives its guests new identities. This restores the identity that a request was approved for. */
 function restoreApprovedGuest(simulator: Simulator, request: unknown): void {
-  const { vmid, metadata_snapshot: approved, snapshot } = deletionRequestSchema.parse(request);
+  const { vmid, metadata_snapshot: approved, snapshot } = approvalRequestSchema.parse(request);
   const guest = simulator.world.cluster('lab').world.guests.get(vmid);
   assert.ok(guest);
   const identity = Object.entries(approved?.config ?? {}).filter(([name]) =>

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { applyResultMessages } from '../../src/aggregator/changes/apply/applyResultMessages.ts';
 import { approvedActionMessages } from '../../src/aggregator/changes/approvals/actions/approvedActionMessages.ts';
 import { changeServiceMessages } from '../../src/aggregator/changes/changeServiceMessages.ts';
-import type { DeletionRequest } from '../../src/contract/intent/deletionRequest.ts';
+import type { ApprovalRequest } from '../../src/contract/intent/approvalRequest.ts';
 import type { PlanReply } from '../../src/contract/intent/plan.ts';
 import type { IntentRun } from '../../src/contract/intent/run.ts';
 import { messagePattern } from '../support/messagePattern.ts';
@@ -69,9 +69,9 @@ describe('plans, applies and approvals over real sockets', () => {
     assert.equal(response.status, 200, response.text);
     return response.body as unknown as IntentRun;
   };
-  const request = async (id: number): Promise<DeletionRequest> =>
+  const request = async (id: number): Promise<ApprovalRequest> =>
     (await service.request('tom', 'GET', `/intent/deletion-requests/${id}`))
-      .body as unknown as DeletionRequest;
+      .body as unknown as ApprovalRequest;
 
   it('creates and deletes a guest with two people and a complete audit log', async () => {
     const dryRun = await plan(retag, create, clone, remove);
@@ -261,7 +261,7 @@ describe('plans, applies and approvals over real sockets', () => {
     await service.request('tom', 'POST', `/intent/deletion-requests/${id}/approve`, target);
     return id;
   };
-  const executed = async (id: number): Promise<DeletionRequest> => {
+  const executed = async (id: number): Promise<ApprovalRequest> => {
     await service.request('tom', 'POST', `/intent/deletion-requests/${id}/execute`, target);
     return eventually(
       () => request(id),

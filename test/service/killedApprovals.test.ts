@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import type { DeletionRequest } from '../../src/contract/intent/deletionRequest.ts';
+import type { ApprovalRequest } from '../../src/contract/intent/approvalRequest.ts';
 import { permissions } from '../../src/contract/intent/permissions.ts';
 import { enableWritesPhrase } from '../../src/contract/intent/settings.ts';
 import { type Simulator, startSimulator } from '../../src/simulator/simulator.ts';
@@ -92,7 +92,7 @@ describe('approval requests on an aggregator that is killed repeatedly', () => {
     let hasApproval = false;
     let repeatedRequests = 0;
     let killedIn = 'nothing';
-    let last: DeletionRequest | undefined;
+    let last: ApprovalRequest | undefined;
     const workflowStartMs = performance.now();
     let killing: Promise<void> | null = null;
     const killLater = async (): Promise<void> => {
@@ -116,7 +116,7 @@ describe('approval requests on an aggregator that is killed repeatedly', () => {
       const route = `/intent/deletion-requests/${id}`;
       const read = await send('tom', 'GET', route);
       if (read?.status !== 200) continue;
-      last = JSON.parse(read.text) as DeletionRequest;
+      last = JSON.parse(read.text) as ApprovalRequest;
       hasApproval ||= last.approved_at !== null;
       if (hasApproval) killing ??= killLater();
       if (last.state === 'succeeded') break;

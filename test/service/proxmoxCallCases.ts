@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
-import type { DeletionRequest } from '../../src/contract/intent/deletionRequest.ts';
+import type { ApprovalRequest } from '../../src/contract/intent/approvalRequest.ts';
 import type { IntentRun, RunItem } from '../../src/contract/intent/run.ts';
 import type { OperateStep } from '../../src/contract/operate/operateRoutes.ts';
 import { disksOf } from '../../src/simulator/world/guestDisks.ts';
@@ -495,14 +495,14 @@ export async function approvedRequest(service: ServiceClient, target: object): P
     cluster: 'lab',
   });
   assert.equal(requested.status, 200, requested.text);
-  const path = `/intent/deletion-requests/${(requested.body as unknown as DeletionRequest).id}`;
+  const path = `/intent/deletion-requests/${(requested.body as unknown as ApprovalRequest).id}`;
   assert.equal((await service.request('tom', 'POST', `${path}/approve`, target)).status, 200);
   return {
     person: 'tom',
     route: `${path}/execute`,
     body: target,
     async results() {
-      const request = (await service.request('tom', 'GET', path)).body as unknown as DeletionRequest;
+      const request = (await service.request('tom', 'GET', path)).body as unknown as ApprovalRequest;
       const { state, outcome, error, warning } = request;
       // A request that Proxmox rejected can be executed again.
       if (state === 'approved' && error !== null && request.executed_at === null)

@@ -2,10 +2,7 @@ import assert from 'node:assert/strict';
 import { overwriteMessages } from '../../src/aggregator/changes/approvals/actions/overwriteMessages.ts';
 import { pendingTag } from '../../src/aggregator/changes/guest/tags.ts';
 import { restoreMessages } from '../../src/aggregator/changes/restore/restoreMessages.ts';
-import {
-  deletionComparisonSchema,
-  deletionRequestSchema,
-} from '../../src/contract/intent/deletionRequest.ts';
+import { approvalRequestSchema, requestComparisonSchema } from '../../src/contract/intent/approvalRequest.ts';
 import type { RunItem } from '../../src/contract/intent/run.ts';
 import { backupListSchema, restorePreviewSchema } from '../../src/contract/operate/restore.ts';
 import { disksOf } from '../../src/simulator/world/guestDisks.ts';
@@ -208,7 +205,7 @@ describe('restoring backups', () => {
       service.request(person, 'POST', `/intent/deletion-requests${route}`, body);
     const request = (target: object) => send('mira', '', { ...target, cluster: 'lab' });
     const lossesOf = async (id: number) =>
-      deletionComparisonSchema
+      requestComparisonSchema
         .parse((await service.request('tom', 'GET', `/intent/deletion-requests/${id}/comparison`)).body)
         .along?.map(({ id: subject, message }) => [subject, message] as const) ?? [];
     const addDisk = ({ vmid, type, config }: SimGuest, key: string): string => {
@@ -229,7 +226,7 @@ describe('restoring backups', () => {
         guest.config.set('cores', '7');
         const volume = addDisk(guest, key);
         const target = targetOf(saved);
-        const { id, backup, snapshot } = deletionRequestSchema.parse((await request(target)).body);
+        const { id, backup, snapshot } = approvalRequestSchema.parse((await request(target)).body);
         assert.deepEqual([backup?.volume, backup?.is_of_other_guest, snapshot], [saved.backup, false, null]);
         const losses = new Map(await lossesOf(id));
         const format =
@@ -261,7 +258,7 @@ describe('restoring backups', () => {
         assert.equal((await send('mira', `/${id}/execute`, target)).status, 200);
         const ended = await eventually(
           async () =>
-            deletionRequestSchema.parse(
+            approvalRequestSchema.parse(
               (await service.request('tom', 'GET', `/intent/deletion-requests/${id}`)).body,
             ),
           ({ state }) => state !== 'executing',
@@ -293,7 +290,7 @@ describe('restoring backups', () => {
             : ['net0', 'name=eth0,hwaddr=BC:24:11:FF:FF:FF'];
         saved.guest.config.set(key, value);
         assert.equal(
-          deletionRequestSchema.parse((await request(targetOf(saved))).body).backup?.is_of_other_guest,
+          approvalRequestSchema.parse((await request(targetOf(saved))).body).backup?.is_of_other_guest,
           true,
         );
       });
@@ -303,7 +300,7 @@ describe('restoring backups', () => {
       const saved = backedUp({ type: 'lxc' });
       await damage(saved.backup, 'data');
       await restore(nextVmid++, { backup: saved.backup });
-      const { id } = deletionRequestSchema.parse((await request(targetOf(saved))).body);
+      const { id } = approvalRequestSchema.parse((await request(targetOf(saved))).body);
       assert.deepEqual((await lossesOf(id))[0], [
         'restore_failed_before',
         restoreMessages.failedBefore({ node }),

@@ -3,7 +3,7 @@ import { approvedActionMessages } from '../../src/aggregator/changes/approvals/a
 import { approvalRequestMessages } from '../../src/aggregator/changes/approvals/approvalRequestMessages.ts';
 import { changeServiceMessages } from '../../src/aggregator/changes/changeServiceMessages.ts';
 import { preflightMessages } from '../../src/aggregator/changes/preflight/preflightMessages.ts';
-import type { DeletionComparison, DeletionRequest } from '../../src/contract/intent/deletionRequest.ts';
+import type { ApprovalRequest, RequestComparison } from '../../src/contract/intent/approvalRequest.ts';
 import { stopGuest } from '../../src/simulator/world/guestJobs.ts';
 import { createSnapshot } from '../../src/simulator/world/snapshots.ts';
 import { messagePattern } from '../support/messagePattern.ts';
@@ -32,7 +32,7 @@ describe('rolling back a snapshot with two people', () => {
   const send = (person: 'mira' | 'tom', method: string, route: string, body?: object) =>
     service.request(person, method, `/intent/deletion-requests${route}`, body);
   const request = async (id: number) =>
-    (await send('tom', 'GET', `/${id}`)).body as unknown as DeletionRequest;
+    (await send('tom', 'GET', `/${id}`)).body as unknown as ApprovalRequest;
   const finished = (id: number) =>
     eventually(
       () => request(id),
@@ -41,7 +41,7 @@ describe('rolling back a snapshot with two people', () => {
   const approved = async (): Promise<number> => {
     const filed = await send('mira', 'POST', '', newRequest);
     assert.equal(filed.status, 200, filed.text);
-    const { id } = filed.body as unknown as DeletionRequest;
+    const { id } = filed.body as unknown as ApprovalRequest;
     const decided = await send('tom', 'POST', `/${id}/approve`, target);
     assert.equal(decided.status, 200, decided.text);
     return id;
@@ -49,13 +49,13 @@ describe('rolling back a snapshot with two people', () => {
 
   it('rolls the guest back after approval, and starts it again', async () => {
     world().config.set('cores', '16');
-    const filed = (await send('mira', 'POST', '', newRequest)).body as unknown as DeletionRequest;
+    const filed = (await send('mira', 'POST', '', newRequest)).body as unknown as ApprovalRequest;
     assert.deepEqual(
       [filed.action, filed.snapshot?.name, filed.snapshot?.description, filed.state],
       ['rollback', 'before-upgrade', 'PostgreSQL 16 to 17', 'pending'],
     );
     const compared = (await send('tom', 'GET', `/${filed.id}/comparison`))
-      .body as unknown as DeletionComparison;
+      .body as unknown as RequestComparison;
     assert.deepEqual(
       compared.along?.map(({ subject, message }) => [subject, message]),
       [
@@ -80,7 +80,7 @@ describe('rolling back a snapshot with two people', () => {
     await send('mira', 'POST', '', newRequest);
     const listed = async (query: string) => {
       const { requests } = (await send('tom', 'GET', query)).body as unknown as {
-        requests: DeletionRequest[];
+        requests: ApprovalRequest[];
       };
       return requests.length;
     };
@@ -173,7 +173,7 @@ describe('rolling back a snapshot with two people', () => {
     if (isOff) stopGuest(found);
     const target = { vmid, node, kind, action: 'rollback', snapshot: 'good' };
     const filed = await send('mira', 'POST', '', { ...target, cluster: 'lab' });
-    const { id } = filed.body as unknown as DeletionRequest;
+    const { id } = filed.body as unknown as ApprovalRequest;
     for (const step of ['approve', 'execute']) {
       const taken = await send('tom', 'POST', `/${id}/${step}`, target);
       assert.equal(taken.status, 200, taken.text);

@@ -81,7 +81,7 @@ describe('secrets in texts from Proxmox', () => {
       assert.ok(!text.includes(secret), route);
       assert.ok(text.includes('[redacted]'), `${route}: ${text.slice(0, 300)}`);
     }
-    const stored = await service.opened[0]?.writeServices?.store.deletions.find(Number(id));
+    const stored = await service.opened[0]?.writeServices?.store.approvalRequests.find(Number(id));
     assert.equal(JSON.stringify(stored).includes(secret), false);
     await service.request('mira', 'POST', `/intent/deletion-requests/${id}/reject`, {
       reason: 'end of the test',

@@ -61,16 +61,16 @@ describe('the two-person rule over HTTP', () => {
    * approved.
    */
   const getsApproved = async (requester: string, approver: string, target: object): Promise<boolean> => {
-    const { deletions } = backend.opened.writeServices?.store ?? assert.fail();
-    const [before] = await deletions.list({ limit: 1 });
+    const { approvalRequests } = backend.opened.writeServices?.store ?? assert.fail();
+    const [before] = await approvalRequests.list({ limit: 1 });
     const id = (before?.id ?? 0) + 1;
     await call(requester, 'POST', `${requests}/7700/execute`, target);
     await file(requester, target);
     await call(approver, 'POST', `${requests}/${id}/approve`, target);
-    const isApproved = (await deletions.find(id))?.authorizer != null;
+    const isApproved = (await approvalRequests.find(id))?.authorizer != null;
     if (!isApproved) await call(approver, 'POST', `${requests}/${id}/execute`, target);
     await call(requester, 'POST', `${requests}/${id}/reject`, { reason: 'end of the attempt' });
-    return (await deletions.find(id))?.authorizer != null;
+    return (await approvalRequests.find(id))?.authorizer != null;
   };
 
   it('lets no single key approve a deletion or a rollback', async () => {

@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { sendChange } from '../../src/aggregator/changes/guest/sendChange.ts';
 import { sendDelete } from '../../src/aggregator/changes/operations/sendDelete.ts';
 import { sendOperationCall } from '../../src/aggregator/changes/operations/sendOperationCall.ts';
-import { requestActions } from '../../src/contract/intent/deletionRequest.ts';
+import { requestActions } from '../../src/contract/intent/approvalRequest.ts';
 import { type IntentDiff, intentOps } from '../../src/contract/intent/diff.ts';
 import type { OperateStep } from '../../src/contract/operate/operateRoutes.ts';
 import { operationNames } from '../../src/contract/operate/operationNames.ts';

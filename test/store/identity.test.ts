@@ -9,7 +9,7 @@ import { issuersOf } from '../../src/aggregator/identity/keyIssuers.ts';
 import { intentValidationMessages } from '../../src/contract/intent/intentValidationMessages.ts';
 import { enableWritesPhrase } from '../../src/contract/intent/settings.ts';
 import { messagePattern } from '../support/messagePattern.ts';
-import { firstStep, request } from './support/deletionRecords.ts';
+import { firstStep, request } from './support/approvalRequestRecords.ts';
 import { describeOnEngines } from './support/engines.ts';
 import { miraKey, startWriteServer, tomKey, viewerKey, type WriteServer } from './support/writeServer.ts';
 
@@ -53,9 +53,9 @@ describeOnEngines('identity', (stores) => {
       netbox_to_proxmox_typed_confirmation: enableWritesPhrase,
       endpoints: [{ cluster: 'lab', allow_writes: true }],
     });
-    const { deletions, clock } = opened.writeServices!.store;
+    const { approvalRequests, clock } = opened.writeServices!.store;
     const expiresMs = clock.now() + 24 * 3600_000;
-    const filed = await deletions.create(
+    const filed = await approvalRequests.create(
       request({ cluster: 'lab', requested_by: 'mira', expires_at_ms: expiresMs }),
       firstStep,
     );
@@ -67,7 +67,7 @@ describeOnEngines('identity', (stores) => {
     }
     assert.equal((await ask(miraKey, 'POST', url, { ...target, actor: 'tom' })).status, 422);
     assert.equal((await ask(miraKey, 'POST', `${url}?actor=tom`, target)).status, 422);
-    assert.equal((await deletions.find(filed!.id))?.state, 'pending');
+    assert.equal((await approvalRequests.find(filed!.id))?.state, 'pending');
   });
 
   it('lets only an administrator list, create, rotate and revoke keys', async () => {

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { sql } from 'kysely';
-import type { DeletionRecord } from '../../src/aggregator/store/deletionRepository.ts';
+import type { ApprovalRequestRecord } from '../../src/aggregator/store/approvalRequestRepository.ts';
 import type { RunItemRecord, RunRecord } from '../../src/aggregator/store/runRepository.ts';
 import { storeMessages } from '../../src/aggregator/store/storeMessages.ts';
-import { firstStep, request } from './support/deletionRecords.ts';
+import { firstStep, request } from './support/approvalRequestRecords.ts';
 import { describeOnEngines } from './support/engines.ts';
 import { notContinued } from './support/notContinued.ts';
 import { undoMigrations } from './support/undoMigrations.ts';
@@ -68,7 +68,7 @@ const done = { name: 'done', data_json: '{}' } as const;
 describeOnEngines('the plan, run and approval repositories', (stores) => {
   it('return records as they were written', async () => {
     const location = await stores.next();
-    const { plans, runs, deletions } = await stores.open(location);
+    const { plans, runs, approvalRequests } = await stores.open(location);
     const plan = {
       plan_hash: 'h',
       diffs_hash: 'd',
@@ -80,16 +80,16 @@ describeOnEngines('the plan, run and approval repositories', (stores) => {
     };
     await plans.save(plan);
     await runs.create(run(), [item], planned);
-    const filed = await deletions.create(request(), firstStep);
+    const filed = await approvalRequests.create(request(), firstStep);
     const again = await stores.open(location);
     assert.deepEqual(await again.plans.find('h'), plan);
     assert.deepEqual(await again.runs.find('r-1'), stored(run(), item));
-    assert.deepEqual(await again.deletions.find(filed!.id), filed);
+    assert.deepEqual(await again.approvalRequests.find(filed!.id), filed);
     const step = { request_id: filed!.id, seq: 1, at_ms: 1, from_state: null, to_state: 'pending' };
-    assert.deepEqual(await again.deletions.history(filed!.id), [{ ...firstStep, ...step }]);
+    assert.deepEqual(await again.approvalRequests.history(filed!.id), [{ ...firstStep, ...step }]);
     assert.equal(await again.plans.find('other'), undefined);
     assert.equal(await again.runs.find('other'), null);
-    assert.equal(await again.deletions.find(99), null);
+    assert.equal(await again.approvalRequests.find(99), null);
   });
 
   it('let one step at a time claim the migration of a guest, until it ends', async () => {
@@ -251,26 +251,28 @@ describeOnEngines('the plan, run and approval repositories', (stores) => {
     const location = await stores.next();
     const processes = [await stores.open(location), await stores.open(location)];
     const filed = await Promise.all(
-      Array.from({ length: 10 }, (_, index) => processes[index % 2]!.deletions.create(request(), firstStep)),
+      Array.from({ length: 10 }, (_, index) =>
+        processes[index % 2]!.approvalRequests.create(request(), firstStep),
+      ),
     );
     const won = filed.filter((record) => record !== null);
     assert.equal(won.length, 1);
-    const { deletions } = processes[0]!;
-    assert.equal((await deletions.findOpen('prod', 105))?.id, won[0]!.id);
-    assert.notEqual(await deletions.create(request({ vmid: 106 }), firstStep), null);
-    assert.notEqual(await deletions.create(request({ cluster: 'lab' }), firstStep), null);
-    await deletions.change(won[0]!, { state: 'rejected' });
-    assert.equal(await deletions.findOpen('prod', 105), null);
-    assert.notEqual(await deletions.create(request(), firstStep), null);
+    const { approvalRequests } = processes[0]!;
+    assert.equal((await approvalRequests.findOpen('prod', 105))?.id, won[0]!.id);
+    assert.notEqual(await approvalRequests.create(request({ vmid: 106 }), firstStep), null);
+    assert.notEqual(await approvalRequests.create(request({ cluster: 'lab' }), firstStep), null);
+    await approvalRequests.change(won[0]!, { state: 'rejected' });
+    assert.equal(await approvalRequests.findOpen('prod', 105), null);
+    assert.notEqual(await approvalRequests.create(request(), firstStep), null);
   });
 
   it('let exactly one process claim a deletion request', async () => {
     const location = await stores.next();
     const processes = [await stores.open(location), await stores.open(location)];
-    const seen = (await processes[0]!.deletions.create(request({ state: 'approved' }), firstStep))!;
+    const seen = (await processes[0]!.approvalRequests.create(request({ state: 'approved' }), firstStep))!;
     const taken = await Promise.all(
       Array.from({ length: 20 }, (_, index) =>
-        processes[index % 2]!.deletions.change(
+        processes[index % 2]!.approvalRequests.change(
           seen,
           { state: 'executing', lease_owner: `p${index}`, lease_expires_at_ms: 99 },
           { ...firstStep, actor: `p${index}` },
@@ -280,54 +282,54 @@ describeOnEngines('the plan, run and approval repositories', (stores) => {
     const winner = taken.filter((record) => record !== null);
     assert.equal(winner.length, 1);
     assert.equal(winner[0]!.version, seen.version + 1);
-    assert.deepEqual(await processes[1]!.deletions.find(seen.id), winner[0]);
+    assert.deepEqual(await processes[1]!.approvalRequests.find(seen.id), winner[0]);
     assert.deepEqual(
-      (await processes[0]!.deletions.history(seen.id)).map(({ actor }) => actor),
+      (await processes[0]!.approvalRequests.history(seen.id)).map(({ actor }) => actor),
       ['anna', winner[0]!.lease_owner],
     );
   });
 
   it('still list a request whose recorded guest state is unreadable', async () => {
-    const { deletions, db } = await stores.fresh();
-    for (const vmid of [401, 402, 403]) await deletions.create(request({ vmid }), firstStep);
+    const { approvalRequests, db } = await stores.fresh();
+    for (const vmid of [401, 402, 403]) await approvalRequests.create(request({ vmid }), firstStep);
     await sql`update deletion_requests set snapshot_json = '{"vmid":' where vmid = 401`.execute(db);
     await sql`update deletion_requests set snapshot_json = '{"vmid":"many"}' where vmid = 402`.execute(db);
-    const listed = await deletions.list({ limit: 9 });
+    const listed = await approvalRequests.list({ limit: 9 });
     assert.deepEqual(listed.map(({ vmid }) => vmid).sort(), [401, 402, 403]);
     const [bad] = listed.filter(({ vmid }) => vmid === 401);
     assert.deepEqual([bad?.snapshot.config, bad?.snapshot.identity], [{}, null]);
     assert.equal(bad?.snapshot.ha[0]?.message, storeMessages.unreadableGuestRecord());
-    assert.notEqual(await deletions.change(bad!, { state: 'rejected' }), null);
+    assert.notEqual(await approvalRequests.change(bad!, { state: 'rejected' }), null);
   });
 
   it('list closed requests whose guest may still be tagged', async () => {
-    const { deletions } = await stores.fresh();
+    const { approvalRequests } = await stores.fresh();
     for (const [index, tagged] of ([1, null, 0] as const).entries())
-      await deletions.create(request({ vmid: 200 + index, state: 'rejected', tagged }), firstStep);
-    await deletions.create(request({ vmid: 203, state: 'failed', tagged: 1 }), firstStep);
-    await deletions.create(request({ vmid: 300, state: 'pending', tagged: 1 }), firstStep);
-    assert.deepEqual((await deletions.listTagged()).map(({ vmid }) => vmid).sort(), [200, 201, 203]);
+      await approvalRequests.create(request({ vmid: 200 + index, state: 'rejected', tagged }), firstStep);
+    await approvalRequests.create(request({ vmid: 203, state: 'failed', tagged: 1 }), firstStep);
+    await approvalRequests.create(request({ vmid: 300, state: 'pending', tagged: 1 }), firstStep);
+    assert.deepEqual((await approvalRequests.listTagged()).map(({ vmid }) => vmid).sort(), [200, 201, 203]);
   });
 
   it('list expired and abandoned requests', async () => {
-    const { deletions } = await stores.fresh();
-    const pending = (await deletions.create(request({ expires_at_ms: 10 }), firstStep))!;
-    const running = (await deletions.create(
+    const { approvalRequests } = await stores.fresh();
+    const pending = (await approvalRequests.create(request({ expires_at_ms: 10 }), firstStep))!;
+    const running = (await approvalRequests.create(
       request({ vmid: 106, state: 'executing', lease_owner: 'gone', lease_expires_at_ms: 20 }),
       firstStep,
     ))!;
-    const approved = (await deletions.create(
+    const approved = (await approvalRequests.create(
       request({ vmid: 107, state: 'approved', expires_at_ms: 10 }),
       firstStep,
     ))!;
-    const ids = (records: readonly DeletionRecord[]): number[] => records.map(({ id }) => id);
-    assert.deepEqual(ids(await deletions.expired(9)), []);
-    assert.deepEqual(ids(await deletions.expired(10)).sort(), [pending.id, approved.id]);
-    await deletions.change(approved, { state: 'rejected' });
-    assert.deepEqual(ids(await deletions.abandoned(19)), []);
-    assert.deepEqual(ids(await deletions.abandoned(20)), [running.id]);
-    assert.deepEqual(ids(await deletions.list({ limit: 5, states: ['executing'] })), [running.id]);
-    assert.deepEqual(ids(await deletions.list({ limit: 1 })), [approved.id]);
-    assert.deepEqual(ids(await deletions.list({ limit: 5, beforeId: running.id })), [pending.id]);
+    const ids = (records: readonly ApprovalRequestRecord[]): number[] => records.map(({ id }) => id);
+    assert.deepEqual(ids(await approvalRequests.expired(9)), []);
+    assert.deepEqual(ids(await approvalRequests.expired(10)).sort(), [pending.id, approved.id]);
+    await approvalRequests.change(approved, { state: 'rejected' });
+    assert.deepEqual(ids(await approvalRequests.abandoned(19)), []);
+    assert.deepEqual(ids(await approvalRequests.abandoned(20)), [running.id]);
+    assert.deepEqual(ids(await approvalRequests.list({ limit: 5, states: ['executing'] })), [running.id]);
+    assert.deepEqual(ids(await approvalRequests.list({ limit: 1 })), [approved.id]);
+    assert.deepEqual(ids(await approvalRequests.list({ limit: 5, beforeId: running.id })), [pending.id]);
   });
 });

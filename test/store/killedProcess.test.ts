@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { DeletionRequest } from '../../src/contract/intent/deletionRequest.ts';
+import type { ApprovalRequest } from '../../src/contract/intent/approvalRequest.ts';
 import { permissions } from '../../src/contract/intent/permissions.ts';
 import { configFor, eventually } from '../service/harness.ts';
 import { enableWrites, type IntentService, people, startIntentService } from '../service/intentHarness.ts';
@@ -135,7 +135,7 @@ describe('an aggregator that is killed', () => {
       const ended = await eventually(
         async () => {
           await recover();
-          return (await service.request('tom', 'GET', route)).body as unknown as DeletionRequest;
+          return (await service.request('tom', 'GET', route)).body as unknown as ApprovalRequest;
         },
         // An approved request whose execution was requested continues automatically.
         ({ state, executed_at: orderedS }) =>

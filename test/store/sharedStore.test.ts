@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { ResolvedStore } from '../../src/aggregator/store/store.ts';
-import type { DeletionRequest } from '../../src/contract/intent/deletionRequest.ts';
+import type { ApprovalRequest } from '../../src/contract/intent/approvalRequest.ts';
 import { eventually } from '../service/harness.ts';
 import { enableWrites, type IntentService, startIntentService } from '../service/intentHarness.ts';
 import { type PostgresServer, startPostgres } from '../support/postgresServer.ts';
@@ -10,7 +10,7 @@ const run = {
   run_uuid: 'run-1',
   diffs: [{ op: 'create', kind: 'qemu', payload: { vmid: 160, node: 'pve1', name: 'web-4' } }],
 };
-const isOver = ({ state }: DeletionRequest): boolean => !['approved', 'executing'].includes(state);
+const isOver = ({ state }: ApprovalRequest): boolean => !['approved', 'executing'].includes(state);
 
 describe('several aggregators with one PostgreSQL database', () => {
   let postgres: PostgresServer;
@@ -41,9 +41,9 @@ describe('several aggregators with one PostgreSQL database', () => {
     assert.equal(answer.status, 200, answer.text);
     return id;
   };
-  const read = async (id: number): Promise<DeletionRequest> =>
+  const read = async (id: number): Promise<ApprovalRequest> =>
     (await service.request('tom', 'GET', `/intent/deletion-requests/${id}`))
-      .body as unknown as DeletionRequest;
+      .body as unknown as ApprovalRequest;
 
   it('execute a request once under concurrent attempts', async () => {
     const id = await approved();

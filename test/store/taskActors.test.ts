@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { queuedItem } from '../../src/aggregator/changes/runs/queuedItem.ts';
 import { progressEvent } from '../../src/aggregator/changes/runs/runView.ts';
-import { firstStep, request } from './support/deletionRecords.ts';
+import { firstStep, request } from './support/approvalRequestRecords.ts';
 import { describeOnEngines } from './support/engines.ts';
 import { notContinued } from './support/notContinued.ts';
 
@@ -9,7 +9,7 @@ const upidOf = (type: string): string => `UPID:pve1:00000001:00000002:00000003:$
 
 describeOnEngines('task actors', (stores) => {
   it('are found in runs, approval requests and the journal, by exact UPID and cluster', async () => {
-    const { runs, deletions, audit, db, clock, taskActors } = await stores.fresh();
+    const { runs, approvalRequests, audit, db, clock, taskActors } = await stores.fresh();
     const nowMs = Math.round(clock.now());
     const step = queuedItem({
       ...{ run_uuid: 'r-1', item_index: 0, op: 'update', vmid: 105, name: 'db', node: 'pve1' },
@@ -25,7 +25,7 @@ describeOnEngines('task actors', (stores) => {
       [step],
       progressEvent({ ...step, upid: upidOf('qmconfig') }),
     );
-    await deletions.create(request(), firstStep);
+    await approvalRequests.create(request(), firstStep);
     await db
       .updateTable('deletion_requests')
       .set({ upid: upidOf('qmdestroy'), executed_by: 'tom' })

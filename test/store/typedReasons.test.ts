@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { firstStep, request } from './support/deletionRecords.ts';
+import { firstStep, request } from './support/approvalRequestRecords.ts';
 import { describeOnEngines } from './support/engines.ts';
 
 const secret = '4b2f7c11-0d5e-4f7a-9a6e-2f1c7b9e8d33';
@@ -7,13 +7,16 @@ const ownKey = 'a-key-of-the-configuration-of-32-letters';
 
 describeOnEngines('a user-entered reason', (stores) => {
   it('is stored without its secrets', async () => {
-    const { deletions } = await stores.fresh([ownKey]);
+    const { approvalRequests } = await stores.fresh([ownKey]);
     const reason = `gone, see ops@pve!console=${secret} and ${ownKey}`;
-    const filed = await deletions.create(request({ reason }), { ...firstStep, note: reason });
+    const filed = await approvalRequests.create(request({ reason }), { ...firstStep, note: reason });
     assert.ok(filed !== null);
     const change = { state: 'rejected', reject_reason: `wrong password=${secret}` } as const;
-    const rejected = await deletions.change(filed, change, { ...firstStep, note: change.reject_reason });
-    const stored = JSON.stringify([filed, rejected, await deletions.history(filed.id)]);
+    const rejected = await approvalRequests.change(filed, change, {
+      ...firstStep,
+      note: change.reject_reason,
+    });
+    const stored = JSON.stringify([filed, rejected, await approvalRequests.history(filed.id)]);
     for (const hidden of [secret, ownKey]) assert.ok(!stored.includes(hidden), stored);
     assert.match(filed.reason ?? '', /^gone, see /);
   });

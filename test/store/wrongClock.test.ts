@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { firstStep, request } from './support/deletionRecords.ts';
+import { firstStep, request } from './support/approvalRequestRecords.ts';
 import { describeOnEngines } from './support/engines.ts';
 import { notContinued } from './support/notContinued.ts';
 
@@ -7,7 +7,7 @@ const dayMs = 24 * 3_600_000;
 
 describeOnEngines('the lease of a process that died before the clock was set back by a day', (stores) => {
   it('expires immediately, unlike a valid lease', async () => {
-    const { runs, deletions } = await stores.fresh();
+    const { runs, approvalRequests } = await stores.fresh();
     const nowMs = stores.clock.now();
     const begin = (uuid: string, leaseUntilMs: number) =>
       runs.create(
@@ -37,10 +37,16 @@ describeOnEngines('the lease of a process that died before the clock was set bac
     assert.equal(await runs.takeOver('ahead', 'two', nowMs, nowMs + 30_000), true);
     assert.equal(await runs.takeOver('alive', 'two', nowMs, nowMs + 30_000), false);
     const work = { state: 'executing', lease_owner: 'dead' } as const;
-    await deletions.create(request({ ...work, vmid: 105, lease_expires_at_ms: nowMs + dayMs }), firstStep);
-    await deletions.create(request({ ...work, vmid: 106, lease_expires_at_ms: nowMs + 120_000 }), firstStep);
+    await approvalRequests.create(
+      request({ ...work, vmid: 105, lease_expires_at_ms: nowMs + dayMs }),
+      firstStep,
+    );
+    await approvalRequests.create(
+      request({ ...work, vmid: 106, lease_expires_at_ms: nowMs + 120_000 }),
+      firstStep,
+    );
     assert.deepEqual(
-      (await deletions.abandoned(nowMs)).map(({ vmid }) => vmid),
+      (await approvalRequests.abandoned(nowMs)).map(({ vmid }) => vmid),
       [105],
     );
   });

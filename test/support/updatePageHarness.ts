@@ -8,7 +8,7 @@ import type { PreviewAddress, RunAddress } from '../../src/ui/rolling/rollingPag
 import type { RollingPort } from '../../src/ui/rolling/rollingPort.ts';
 import { openRollingUpdatePage } from '../../src/ui/rolling/rollingUpdatePage.ts';
 import { openUpdatesPage } from '../../src/ui/updates/updatesPage.ts';
-import { snapshotWith } from '../unit/ui/changes/deletionSupport.ts';
+import { snapshotWith } from '../unit/ui/changes/approvalRequestSupport.ts';
 import { onlyConnection, openModel } from '../unit/ui/support.ts';
 import { settle } from './fakeClock.ts';
 import { buildFleet, builtAtMs } from './fleetBuilders.ts';

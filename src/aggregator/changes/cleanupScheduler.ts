@@ -5,8 +5,8 @@ import type { AuditJournal } from '../audit/auditJournal.ts';
 import type { AuditRow } from '../database/schema.ts';
 import type { IntentStore } from '../store/intentStore.ts';
 import { type RecoverRunOptions, recoverRun } from './apply/recoverRun.ts';
-import type { DeletionExecutor } from './approvals/deletionExecutor.ts';
-import type { DeletionService } from './approvals/deletionService.ts';
+import type { ApprovalService } from './approvals/approvalService.ts';
+import type { RequestExecutor } from './approvals/requestExecutor.ts';
 import { orphanedAfterMs, orphanedEntryResult } from './orphanedAuditEntries.ts';
 
 /** Schedules the background cleanup of approval requests, runs and audit log entries. */
@@ -16,8 +16,8 @@ export interface CleanupSchedulerOptions {
   readonly journal: AuditJournal;
   readonly clock: Clock;
   readonly logger: Logger;
-  readonly requests: DeletionService;
-  readonly executor: DeletionExecutor;
+  readonly requests: ApprovalService;
+  readonly executor: RequestExecutor;
   readonly recovery: RecoverRunOptions;
   readonly renewClock: () => Promise<void>;
   /** Delay between rounds. */
@@ -55,25 +55,25 @@ export class CleanupScheduler implements Disposable {
     }
     await this.#processAll(
       'expired deletion requests',
-      () => store.deletions.expired(clock.now()),
+      () => store.approvalRequests.expired(clock.now()),
       ({ id }) => `request ${id}`,
       (record) => requests.expire(record),
     );
     await this.#processAll(
       'tags of closed requests',
-      () => store.deletions.listTagged(),
+      () => store.approvalRequests.listTagged(),
       ({ id }) => `mark ${id}`,
       (record) => requests.pendingTags.retry(record),
     );
     await this.#processAll(
       'abandoned deletions',
-      () => store.deletions.abandoned(clock.now()),
+      () => store.approvalRequests.abandoned(clock.now()),
       ({ id }) => `request ${id}`,
       (record) => executor.recover(record),
     );
     await this.#processAll(
       'interrupted executions',
-      () => store.deletions.listUnsent(),
+      () => store.approvalRequests.listUnsent(),
       ({ id }) => `request ${id}`,
       (record) => executor.resumeExecution(record),
     );

@@ -8,8 +8,8 @@ import type { TaskLog } from '../../contract/intent/taskLog.ts';
 import type { AuditJournal } from '../audit/auditJournal.ts';
 import type { IntentStore } from '../store/intentStore.ts';
 import { ApplyService } from './apply/applyService.ts';
-import { DeletionExecutor } from './approvals/deletionExecutor.ts';
-import { DeletionService } from './approvals/deletionService.ts';
+import { ApprovalService } from './approvals/approvalService.ts';
+import { RequestExecutor } from './approvals/requestExecutor.ts';
 import { ChangeRejectedError } from './changeRejectedError.ts';
 import { changeServiceMessages } from './changeServiceMessages.ts';
 import { CleanupScheduler } from './cleanupScheduler.ts';
@@ -54,7 +54,7 @@ export interface IntentServiceOptions {
 /** How long a plan may be applied. */
 export const planTtlMs = 5 * 60_000;
 
-const deletionLeaseMs = 30_000;
+const executionLeaseMs = 30_000;
 const cleanupIntervalMs = 15_000;
 
 /** The entry point for all changes: plans, applies, operations, approval requests and their background cleanup. */
@@ -62,8 +62,8 @@ export class IntentService {
   readonly runs: RunEngine;
   readonly apply: ApplyService;
   readonly operate: OperateService;
-  readonly deletions: DeletionService;
-  readonly executor: DeletionExecutor;
+  readonly approvals: ApprovalService;
+  readonly executor: RequestExecutor;
   readonly cleanup: CleanupScheduler;
   readonly store: IntentStore;
   readonly settings: ReadIntentSettings;
@@ -87,7 +87,7 @@ export class IntentService {
     const tasks = { taskRunner };
     const clusterOf = (key: string): IntentCluster | null => this.clusterOf(key);
     const onDidChangeRun = (uuid: string): void => this.#runChanged.fire(uuid);
-    this.deletions = new DeletionService({ ...shared, store: store.deletions, clusterOf });
+    this.approvals = new ApprovalService({ ...shared, store: store.approvalRequests, clusterOf });
     this.runs = new RunEngine({
       ...shared,
       store,
@@ -98,7 +98,7 @@ export class IntentService {
       ...shared,
       ...tasks,
       store,
-      deletions: this.deletions,
+      approvals: this.approvals,
       runs: this.runs,
     });
     this.operate = new OperateService({
@@ -108,24 +108,24 @@ export class IntentService {
       runs: this.runs,
       findActorByKey: options.findActorByKey ?? (() => Promise.resolve(null)),
       conflictBlocker: async (cluster, step) =>
-        (await this.deletions.approvalBlocker(cluster, step)) ??
+        (await this.approvals.approvalBlocker(cluster, step)) ??
         (await options.conflictBlocker?.(cluster, step)) ??
         null,
     });
-    this.executor = new DeletionExecutor({
+    this.executor = new RequestExecutor({
       ...shared,
       ...tasks,
-      store: store.deletions,
-      requests: this.deletions,
+      store: store.approvalRequests,
+      requests: this.approvals,
       hasAnyPermission: options.hasAnyPermission,
-      leaseMs: deletionLeaseMs,
+      leaseMs: executionLeaseMs,
     });
     this.cleanup = new CleanupScheduler({
       store,
       journal,
       clock,
       logger,
-      requests: this.deletions,
+      requests: this.approvals,
       executor: this.executor,
       recovery: {
         ...shared,
@@ -198,7 +198,7 @@ export class IntentService {
       cluster,
       actor,
       settings,
-      openRequest: (vmid) => store.deletions.findOpen(cluster.key, vmid),
+      openRequest: (vmid) => store.approvalRequests.findOpen(cluster.key, vmid),
       readSnapshot: this.readSnapshot,
     });
     const createdMs = clock.now();

@@ -14,7 +14,7 @@ export interface IntentSettings {
   readonly trustedNetBoxActors?: readonly string[] | undefined;
   readonly warnPlaintextPassword: boolean;
   /** Days after which a pending deletion request is rejected. */
-  readonly deletionTtlDays: number;
+  readonly requestTtlDays: number;
   /** Returns whether write access is enabled for a cluster. */
   allowsWrites(cluster: IntentCluster): boolean;
 }

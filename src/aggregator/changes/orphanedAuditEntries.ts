@@ -42,10 +42,10 @@ export async function orphanedEntryResult(entry: AuditRow, store: IntentStore): 
   if (/^intent_run_(?:pause|resume)$/.test(action)) return unknown;
   if (/^(?:intent|operate)(?:_|$)/.test(action)) return runEntryResult(id, runUuid, store);
   if (!/^deletion_request_(create|approve|reject|execute)$/.test(action)) return unknown;
-  const step = await store.deletions.findStep(id);
+  const step = await store.approvalRequests.findStep(id);
   if (step === undefined) return notDone;
   if (step.to_state !== 'executing') return done;
-  const request = await store.deletions.find(step.request_id);
+  const request = await store.approvalRequests.find(step.request_id);
   // An execution that did not reach Proxmox is reset together with its entry ID.
   if (request !== null && request.audit_entry_id !== id) return notDone;
   const state = request?.state;

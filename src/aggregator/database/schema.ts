@@ -1,5 +1,5 @@
 import type { ColumnType, Generated, Selectable } from 'kysely';
-import type { DeletionState, RequestAction } from '../../contract/intent/deletionRequest.ts';
+import type { ApprovalRequestState, RequestAction } from '../../contract/intent/approvalRequest.ts';
 import type { IntentOp } from '../../contract/intent/diff.ts';
 import type { GuestKind } from '../../contract/intent/guestPayload.ts';
 import type { Outcome } from '../../contract/intent/outcome.ts';
@@ -188,7 +188,7 @@ export interface IntentRunEventsTable {
   data_json: string;
 }
 
-export interface DeletionRequestsTable extends LeaseColumns {
+export interface ApprovalRequestsTable extends LeaseColumns {
   id: Generated<number>;
   action: Immutable<RequestAction>;
   /** The parameters of the action, such as the snapshot to roll back to. */
@@ -200,7 +200,7 @@ export interface DeletionRequestsTable extends LeaseColumns {
   kind: Immutable<GuestKind>;
   name: string | null;
   /** Changed only by `UPDATE … WHERE id = ? AND state = ? AND version = ?`. */
-  state: Exclude<DeletionState, 'unknown'>;
+  state: Exclude<ApprovalRequestState, 'unknown'>;
   version: Generated<number>;
   created_at_ms: Immutable<number>;
   updated_at_ms: number;
@@ -235,15 +235,15 @@ export interface DeletionRequestsTable extends LeaseColumns {
   audit_entry_id: string | null;
 }
 
-export interface DeletionHistoryTable {
+export interface RequestHistoryTable {
   request_id: number;
   /** Consecutive per request. */
   seq: number;
   at_ms: number;
   /** `null` for automatic steps, such as expiration. */
   actor: string | null;
-  from_state: Exclude<DeletionState, 'unknown'> | null;
-  to_state: Exclude<DeletionState, 'unknown'>;
+  from_state: Exclude<ApprovalRequestState, 'unknown'> | null;
+  to_state: Exclude<ApprovalRequestState, 'unknown'>;
   note: string | null;
   /** The step's entry in the audit journal. */
   audit_entry_id: string | null;
@@ -400,8 +400,8 @@ export interface StoreSchema {
   intent_run_events: IntentRunEventsTable;
   migration_claims: MigrationClaimsTable;
   rolling_updates: RollingUpdatesTable;
-  deletion_requests: DeletionRequestsTable;
-  deletion_history: DeletionHistoryTable;
+  deletion_requests: ApprovalRequestsTable;
+  deletion_history: RequestHistoryTable;
   timeline_lanes: TimelineLanesTable;
   timeline_events: TimelineEventsTable;
   placement_inputs: { cluster: string; subject: string; read_at_ms: number; value_json: string };
@@ -430,8 +430,8 @@ export type KeyRow = Selectable<KeysTable>;
 export type EndpointSettingRow = Selectable<EndpointSettingsTable>;
 export type IntentPlanRow = Selectable<IntentPlansTable>;
 export type AuditRow = Selectable<AuditTable>;
-export type DeletionRequestRow = Selectable<DeletionRequestsTable>;
-export type DeletionStepRow = Selectable<DeletionHistoryTable>;
+export type ApprovalRequestRow = Selectable<ApprovalRequestsTable>;
+export type RequestHistoryRow = Selectable<RequestHistoryTable>;
 export type IntentRunRow = Selectable<IntentRunsTable>;
 export type TimelineLaneRow = Selectable<TimelineLanesTable>;
 export type TimelineEventRow = Selectable<TimelineEventsTable>;

@@ -3,14 +3,14 @@ import type { Disposable } from '../../base/lifecycle.ts';
 import { Poller } from '../../base/poller.ts';
 import { joinSentences } from '../../base/text.ts';
 import type { FleetAlarm } from '../../contract/model/fleetAlarm.ts';
-import type { DeletionRequestRow } from '../database/schema.ts';
+import type { ApprovalRequestRow } from '../database/schema.ts';
 import { approvalKind } from './notificationRules.ts';
 import { formatTimestamp } from './notificationText.ts';
 import { notificationTextMessages as messages } from './notificationTextMessages.ts';
 
 /** The fields of an approval request that its notification shows. */
 export type WaitingRequest = Pick<
-  DeletionRequestRow,
+  ApprovalRequestRow,
   | 'id'
   | 'action'
   | 'cluster'

@@ -1,5 +1,5 @@
 import { joinSentences } from '../../base/text.ts';
-import type { DeletionExecution, DeletionTarget } from '../../contract/intent/deletionRequest.ts';
+import type { ConfirmedTarget, RequestExecution } from '../../contract/intent/approvalRequest.ts';
 import { decidePermission } from '../changes/approvals/approvalRules.ts';
 import { isTrustedNetBox } from '../changes/approvals/keyTrust.ts';
 import { requireTarget } from '../changes/approvals/requestGuards.ts';
@@ -12,7 +12,7 @@ import { pluginBackendMessages } from './pluginBackendMessages.ts';
 export interface NetBoxDeletionsOptions {
   readonly intent: IntentService;
   /** Finds the cluster of a NetBox deletion request. A `null` ID selects the guest's newest request. */
-  readonly clusterOf: (target: DeletionTarget, netboxId: number | null) => Promise<IntentCluster>;
+  readonly clusterOf: (target: ConfirmedTarget, netboxId: number | null) => Promise<IntentCluster>;
 }
 
 /**
@@ -34,8 +34,8 @@ export class NetBoxDeletions {
    * @param netboxId ID of the deletion request in NetBox
    * @throws ChangeRejectedError if the request still needs approval, or cannot be filed or executed
    */
-  async execute(netboxId: number, target: DeletionTarget, actor: IntentActor): Promise<DeletionExecution> {
-    const { deletions, executor, settings } = this.#options.intent;
+  async execute(netboxId: number, target: ConfirmedTarget, actor: IntentActor): Promise<RequestExecution> {
+    const { approvals, executor, settings } = this.#options.intent;
     const isTrusted = isTrustedNetBox(actor, await settings());
     // NetBox requests only deletions. A user whose key also has the plugin's permission is referring to the
     // aggregator's own request.
@@ -47,7 +47,7 @@ export class NetBoxDeletions {
       return { upid: record.upid, run_uuid: record.executor_run_uuid ?? '' };
     }
     const id = await this.#findOrCreateRequest(netboxId, target, actor);
-    const request = await deletions.find(id);
+    const request = await approvals.find(id);
     // The open request of this key may be a rollback or a restore, which NetBox's approval does not cover.
     requireTarget(request, target);
     if (request.state === 'pending') {
@@ -61,11 +61,11 @@ export class NetBoxDeletions {
           ),
           { deletion_request_id: id },
         );
-      await deletions.approve(id, approverOf(actor), target);
+      await approvals.approve(id, approverOf(actor), target);
     }
     if (request.state !== 'executing') await executor.execute(id, actor, target);
     await executor.settled(id);
-    const { state, error, executor_run_uuid: executorRunUuid, upid } = await deletions.find(id);
+    const { state, error, executor_run_uuid: executorRunUuid, upid } = await approvals.find(id);
     if (state === 'succeeded') return { run_uuid: executorRunUuid ?? '', upid };
     throw new ChangeRejectedError(
       502,
@@ -84,7 +84,7 @@ export class NetBoxDeletions {
    * @returns the ID of the approval request
    * @throws ChangeRejectedError
    */
-  markPending(target: DeletionTarget, actor: IntentActor): Promise<number> {
+  markPending(target: ConfirmedTarget, actor: IntentActor): Promise<number> {
     return this.#findOrCreateRequest(null, target, actor);
   }
 
@@ -94,17 +94,17 @@ export class NetBoxDeletions {
    * @returns the ID of the approval request, or `null` if there was none
    * @throws ChangeRejectedError
    */
-  async withdraw(target: DeletionTarget, actor: IntentActor): Promise<number | null> {
+  async withdraw(target: ConfirmedTarget, actor: IntentActor): Promise<number | null> {
     const { intent, clusterOf } = this.#options;
     const cluster = await clusterOf(target, null);
-    const open = await intent.store.deletions.findOpen(cluster.key, target.vmid);
+    const open = await intent.store.approvalRequests.findOpen(cluster.key, target.vmid);
     if (open === null || open.action !== 'destroy' || open.requested_by !== actor.actor) return null;
-    return (await intent.deletions.reject(open.id, actor, pluginBackendMessages.withdrawnInNetBox())).id;
+    return (await intent.approvals.reject(open.id, actor, pluginBackendMessages.withdrawnInNetBox())).id;
   }
 
   /** Returns whether the approval request with this ID is approved and concerns this guest. */
-  async #isApproved(id: number, { vmid, node, kind }: DeletionTarget): Promise<boolean> {
-    const request = await this.#options.intent.store.deletions.find(id);
+  async #isApproved(id: number, { vmid, node, kind }: ConfirmedTarget): Promise<boolean> {
+    const request = await this.#options.intent.store.approvalRequests.find(id);
     return (
       request?.state === 'approved' && request.vmid === vmid && request.node === node && request.kind === kind
     );
@@ -113,22 +113,22 @@ export class NetBoxDeletions {
   /** Returns the ID of the approval request for a NetBox deletion, filing one unless an earlier call did. */
   async #findOrCreateRequest(
     netboxId: number | null,
-    target: DeletionTarget,
+    target: ConfirmedTarget,
     actor: IntentActor,
   ): Promise<number> {
-    const { deletions } = this.#options.intent;
+    const { approvals } = this.#options.intent;
     const cluster = await this.#options.clusterOf(target, netboxId);
     try {
       const reason =
         netboxId === null
           ? pluginBackendMessages.requestedInNetBox()
           : pluginBackendMessages.approvedInNetBox({ id: netboxId });
-      return (await deletions.request(cluster, actor, { ...target, reason, runUuid: null })).id;
+      return (await approvals.request(cluster, actor, { ...target, reason, runUuid: null })).id;
     } catch (error) {
       const existing = error instanceof ChangeRejectedError ? error.extra.deletion_request_id : null;
       if (!(error instanceof ChangeRejectedError) || typeof existing !== 'number') throw error;
       // Another user's request may be for a different action.
-      if ((await deletions.find(existing)).requested_by !== actor.actor) throw error;
+      if ((await approvals.find(existing)).requested_by !== actor.actor) throw error;
       return existing;
     }
   }

@@ -1,6 +1,6 @@
 import type { FastifyRequest } from 'fastify';
 import { canAccessCluster, coversClusters } from '../../contract/clusterLimit.ts';
-import { requestActions } from '../../contract/intent/deletionRequest.ts';
+import { requestActions } from '../../contract/intent/approvalRequest.ts';
 import { identityRoutes } from '../../contract/intent/identity.ts';
 import { actorSchema, permissionWarning } from '../../contract/intent/permissions.ts';
 import type { PluginKeyRow } from '../../contract/plugin/pluginKeys.ts';

@@ -1,10 +1,10 @@
 import type { FastifyRequest } from 'fastify';
 import { canAccessCluster, coversClusters } from '../../contract/clusterLimit.ts';
 import type {
-  DeletionExecution,
-  DeletionRequest,
-  DeletionTarget,
-} from '../../contract/intent/deletionRequest.ts';
+  ApprovalRequest,
+  ConfirmedTarget,
+  RequestExecution,
+} from '../../contract/intent/approvalRequest.ts';
 import type { IntentDiff } from '../../contract/intent/diff.ts';
 import { intentRoutes } from '../../contract/intent/intentRoutes.ts';
 import type { PlanReply } from '../../contract/intent/plan.ts';
@@ -12,7 +12,7 @@ import type { ApplyRequest, IntentRun } from '../../contract/intent/run.ts';
 import { operateRoutes } from '../../contract/operate/operateRoutes.ts';
 import { pluginRoutes } from '../../contract/plugin/pluginRoutes.ts';
 import type { ClusterSnapshot } from '../../ha/prediction/clusterSnapshot.ts';
-import { toWireDeletion } from '../changes/approvals/deletionView.ts';
+import { toWireApprovalRequest } from '../changes/approvals/approvalRequestView.ts';
 import { ChangeRejectedError } from '../changes/changeRejectedError.ts';
 import type { IntentActor } from '../changes/intentActor.ts';
 import type { IntentCluster } from '../changes/intentCluster.ts';
@@ -23,7 +23,7 @@ import { diffsHash } from '../changes/plan/planHash.ts';
 import { requireRunPermissions } from '../changes/runPermissions.ts';
 import { toWireRun } from '../changes/runs/runView.ts';
 import { isPluginKey, type KeyIdentity } from '../identity/apiKeys.ts';
-import type { DeletionRecord } from '../store/deletionRepository.ts';
+import type { ApprovalRequestRecord } from '../store/approvalRequestRepository.ts';
 import { requireRouteScope } from './access/clusterScope.ts';
 import { apiErrorMessages } from './apiErrorMessages.ts';
 import { registerCompatOperationRoutes } from './compatOperationRoutes.ts';
@@ -41,9 +41,9 @@ interface PluginChanges {
 
 /** Handles the deletions that users requested in NetBox. */
 interface NetBoxDeletions {
-  execute(netboxId: number, target: DeletionTarget, actor: IntentActor): Promise<DeletionExecution>;
-  markPending(target: DeletionTarget, actor: IntentActor): Promise<number>;
-  withdraw(target: DeletionTarget, actor: IntentActor): Promise<number | null>;
+  execute(netboxId: number, target: ConfirmedTarget, actor: IntentActor): Promise<RequestExecution>;
+  markPending(target: ConfirmedTarget, actor: IntentActor): Promise<number>;
+  withdraw(target: ConfirmedTarget, actor: IntentActor): Promise<number | null>;
 }
 
 export interface IntentRoutesOptions {
@@ -81,12 +81,12 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
     (selector.endpoint_id !== undefined || selector.cluster === undefined) && isFromPlugin(request)
       ? options.pluginChanges
       : undefined;
-  const findRequest = (id: number, request: FastifyRequest): Promise<DeletionRecord> =>
-    intent.deletions.find(id, identityOf(request));
+  const findRequest = (id: number, request: FastifyRequest): Promise<ApprovalRequestRecord> =>
+    intent.approvals.find(id, identityOf(request));
   const diffsOf = ({ diffs }: { readonly diffs: readonly IntentDiff[] }, request: FastifyRequest) =>
     isPluginKey(identityOf(request)) ? diffs.map(normalizeNetBoxDiff) : diffs;
-  const toWire = async (record: DeletionRecord, actor: IntentActor): Promise<DeletionRequest> =>
-    toWireDeletion(record, await intent.store.deletions.history(record.id), {
+  const toWire = async (record: ApprovalRequestRecord, actor: IntentActor): Promise<ApprovalRequest> =>
+    toWireApprovalRequest(record, await intent.store.approvalRequests.history(record.id), {
       actor,
       settings: await intent.settings(),
       cluster: intent.clusterOf(record.cluster),
@@ -262,11 +262,11 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
     );
 
   registrar.route(
-    intentRoutes.deletionRequests,
+    intentRoutes.approvalRequests,
     translateErrors(async ({ query }, request) => {
       const actor = actorOf(request);
       const limit = query.limit ?? defaultLimit;
-      const records = await intent.store.deletions.list({
+      const records = await intent.store.approvalRequests.list({
         limit,
         clusters: identityOf(request).clusters,
         ...(query.action === 'any' ? {} : { action: query.action ?? 'destroy' }),
@@ -283,10 +283,10 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
   );
 
   registrar.route(
-    intentRoutes.createDeletionRequest,
+    intentRoutes.createApprovalRequest,
     translateErrors(async ({ body }, request) => {
       const actor = actorOf(request);
-      const record = await intent.deletions.request(clusterOf(body, request), actor, {
+      const record = await intent.approvals.request(clusterOf(body, request), actor, {
         vmid: body.vmid,
         node: body.node,
         kind: body.kind,
@@ -302,7 +302,7 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
   );
 
   registrar.route(
-    intentRoutes.deletionRequest,
+    intentRoutes.approvalRequest,
     translateErrors(async ({ params }, request) => {
       const actor = actorOf(request);
       return toWire(await findRequest(params.id, request), actor);
@@ -310,32 +310,32 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
   );
 
   registrar.route(
-    intentRoutes.compareDeletion,
+    intentRoutes.compareRequest,
     translateErrors(async ({ params }, request) =>
-      intent.deletions.compare((await findRequest(params.id, request)).id),
+      intent.approvals.compare((await findRequest(params.id, request)).id),
     ),
   );
 
   registrar.route(
-    intentRoutes.approveDeletion,
+    intentRoutes.approveRequest,
     translateErrors(async ({ params, body }, request) => {
       const actor = actorOf(request);
       const { id } = await findRequest(params.id, request);
-      return toWire(await intent.deletions.approve(id, actor, body), actor);
+      return toWire(await intent.approvals.approve(id, actor, body), actor);
     }),
   );
 
   registrar.route(
-    intentRoutes.rejectDeletion,
+    intentRoutes.rejectRequest,
     translateErrors(async ({ params, body }, request) => {
       const actor = actorOf(request);
       const { id } = await findRequest(params.id, request);
-      return toWire(await intent.deletions.reject(id, actor, body.reason), actor);
+      return toWire(await intent.approvals.reject(id, actor, body.reason), actor);
     }),
   );
 
   registrar.route(
-    intentRoutes.executeDeletion,
+    intentRoutes.executeRequest,
     translateErrors(async ({ params, body }, request) => {
       const actor = actorOf(request);
       if (options.pluginDeletions !== undefined && isFromPlugin(request))

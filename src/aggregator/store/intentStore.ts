@@ -1,4 +1,4 @@
-import type { DeletionStore } from './deletionRepository.ts';
+import type { ApprovalRequestStore } from './approvalRequestRepository.ts';
 import type { PlanStore } from './planRepository.ts';
 import type { RunStore } from './runRepository.ts';
 
@@ -9,5 +9,5 @@ import type { RunStore } from './runRepository.ts';
 export interface IntentStore {
   readonly plans: PlanStore;
   readonly runs: RunStore;
-  readonly deletions: DeletionStore;
+  readonly approvalRequests: ApprovalRequestStore;
 }

@@ -7,7 +7,7 @@ import type { StoreSchema } from '../database/schema.ts';
 import { KeyRepository } from '../identity/keyRepository.ts';
 import { acknowledgementRepository } from './acknowledgementRepository.ts';
 import { alarmRepository } from './alarmRepository.ts';
-import { deletionRepository } from './deletionRepository.ts';
+import { approvalRequestRepository } from './approvalRequestRepository.ts';
 import { describePostgresUrl } from './describePostgresUrl.ts';
 import { historyRepository } from './historyRepository.ts';
 import { kernelRepository } from './kernelRepository.ts';
@@ -58,7 +58,7 @@ export async function openDatabase(
     outbox: outboxRepository(db, clock),
     plans: planRepository(db),
     runs: runRepository(db),
-    deletions: deletionRepository(db, (text) => scrubText(text, secrets)),
+    approvalRequests: approvalRequestRepository(db, (text) => scrubText(text, secrets)),
     history: historyRepository(db, clock),
     alarms: alarmRepository(db),
     placement: placementRepository(db),

@@ -1,15 +1,15 @@
 import * as z from 'zod';
 import { noParams, noQuery, route } from '../routes.ts';
 import {
-  deletionComparisonSchema,
-  deletionCreateSchema,
-  deletionExecutionSchema,
-  deletionListQuerySchema,
-  deletionRejectSchema,
-  deletionRequestListSchema,
-  deletionRequestSchema,
-  deletionTargetSchema,
-} from './deletionRequest.ts';
+  approvalRequestListSchema,
+  approvalRequestQuerySchema,
+  approvalRequestSchema,
+  confirmedTargetSchema,
+  newApprovalRequestSchema,
+  requestComparisonSchema,
+  requestExecutionSchema,
+  requestRejectionSchema,
+} from './approvalRequest.ts';
 import { permissions } from './permissions.ts';
 import { planReplySchema, planRequestSchema } from './plan.ts';
 import { applyQuerySchema, applyRequestSchema, runListSchema, runSchema } from './run.ts';
@@ -140,17 +140,17 @@ export const intentRoutes = {
     ...runControl,
     reply: runSchema,
   }),
-  deletionRequests: route({
+  approvalRequests: route({
     method: 'GET',
     path: '/intent/deletion-requests',
     keyless: false,
     scope: 'filtered',
     summary: 'Lists approval requests, newest first',
     params: noParams,
-    query: deletionListQuerySchema,
-    reply: deletionRequestListSchema,
+    query: approvalRequestQuerySchema,
+    reply: approvalRequestListSchema,
   }),
-  createDeletionRequest: route({
+  createApprovalRequest: route({
     method: 'POST',
     path: '/intent/deletion-requests',
     keyless: false,
@@ -158,12 +158,12 @@ export const intentRoutes = {
     summary: 'Requests the deletion or rollback of a guest, or a restore over it; nothing is changed yet',
     params: noParams,
     query: noQuery,
-    body: deletionCreateSchema,
+    body: newApprovalRequestSchema,
     oneOf: requestPermissions,
     permissionRule: `Requires ${requestRule}.`,
-    reply: deletionRequestSchema,
+    reply: approvalRequestSchema,
   }),
-  deletionRequest: route({
+  approvalRequest: route({
     method: 'GET',
     path: '/intent/deletion-requests/{id}',
     keyless: false,
@@ -171,9 +171,9 @@ export const intentRoutes = {
     summary: 'Returns an approval request',
     params: requestId,
     query: noQuery,
-    reply: deletionRequestSchema,
+    reply: approvalRequestSchema,
   }),
-  compareDeletion: route({
+  compareRequest: route({
     method: 'GET',
     path: '/intent/deletion-requests/{id}/comparison',
     keyless: false,
@@ -181,9 +181,9 @@ export const intentRoutes = {
     summary: 'Compares the current state of the guest with its state at the time of the request',
     params: requestId,
     query: noQuery,
-    reply: deletionComparisonSchema,
+    reply: requestComparisonSchema,
   }),
-  approveDeletion: route({
+  approveRequest: route({
     method: 'POST',
     path: '/intent/deletion-requests/{id}/approve',
     keyless: false,
@@ -191,11 +191,11 @@ export const intentRoutes = {
     summary: 'Approves a request without executing it',
     params: requestId,
     query: noQuery,
-    body: deletionTargetSchema,
+    body: confirmedTargetSchema,
     oneOf: ['authorize_deletion_request'],
-    reply: deletionRequestSchema,
+    reply: approvalRequestSchema,
   }),
-  rejectDeletion: route({
+  rejectRequest: route({
     method: 'POST',
     path: '/intent/deletion-requests/{id}/reject',
     keyless: false,
@@ -203,12 +203,12 @@ export const intentRoutes = {
     summary: 'Rejects an approval request, with a reason',
     params: requestId,
     query: noQuery,
-    body: deletionRejectSchema,
+    body: requestRejectionSchema,
     oneOf: ['authorize_deletion_request'],
     permissionRule: 'Requires authorize_deletion_request, unless the requester withdraws their own request.',
-    reply: deletionRequestSchema,
+    reply: approvalRequestSchema,
   }),
-  executeDeletion: route({
+  executeRequest: route({
     method: 'POST',
     path: '/intent/deletion-requests/{id}/execute',
     keyless: false,
@@ -216,10 +216,10 @@ export const intentRoutes = {
     summary: 'Starts the deletion, rollback or restore of an approved request',
     params: requestId,
     query: noQuery,
-    body: deletionTargetSchema,
+    body: confirmedTargetSchema,
     oneOf: [...requestPermissions, 'authorize_deletion_request'],
     permissionRule: `Requires authorize_deletion_request, or else ${requestRule}. With netbox_plugin, the ID refers to a deletion request in NetBox.`,
-    reply: deletionExecutionSchema,
+    reply: requestExecutionSchema,
   }),
   taskLog: route({
     method: 'GET',

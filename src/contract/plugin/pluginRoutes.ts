@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { deletionTargetSchema } from '../intent/deletionRequest.ts';
+import { confirmedTargetSchema } from '../intent/approvalRequest.ts';
 import { noParams, route, selectorQuery } from '../routes.ts';
 import {
   pluginNetBoxChangeSchema,
@@ -19,7 +19,7 @@ const pluginRouteDefaults = { keyless: false, permission: 'netbox_plugin' } as c
 
 const setupStatusSchema = z.object({ ok: z.boolean(), detail: z.string() });
 
-const pendingDeletionSchema = deletionTargetSchema
+const pendingDeletionSchema = confirmedTargetSchema
   .pick({ vmid: true, node: true, kind: true })
   .extend({ tag: z.literal('proxbox-pending-deletion').optional() });
 const pendingDeletionReplySchema = z.object({ ok: z.boolean(), deletion_request_id: z.number().nullable() });

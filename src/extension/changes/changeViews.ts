@@ -4,7 +4,11 @@ import { type Disposable, DisposableStore, toDisposable } from '../../base/lifec
 import { ToggledSubscription } from '../../base/toggledSubscription.ts';
 import { clusterNameByKey } from '../../domain/fleet/clusterNames.ts';
 import { activityRows } from '../../ui/activity/activityRows.ts';
-import { badgeText, deletionRows, pendingDecisionCount } from '../../ui/approvals/deletionRows.ts';
+import {
+  approvalRequestRows,
+  badgeText,
+  pendingDecisionCount,
+} from '../../ui/approvals/approvalRequestRows.ts';
 import { RequestNotifier } from '../../ui/approvals/requestNotifier.ts';
 import { ChangesPoller } from '../../ui/changes/changesPoller.ts';
 import { RollingEventDetector } from '../../ui/rolling/rollingEvents.ts';
@@ -63,7 +67,7 @@ export class ChangeViews implements ChangeContext, Disposable {
     this.approvals = this.#disposables.add(
       new ListView({
         viewId: 'proxbox.deletions',
-        rows: () => deletionRows(this.poller.snapshots, serverNowMs),
+        rows: () => approvalRequestRows(this.poller.snapshots, serverNowMs),
         canSelectMany: true,
         onDidChangeVisibility: createVisibilityHandler(),
       }),

@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore, toDisposable } from '../../base/lifecycle.ts';
 import { loadOnce } from '../../base/loadOnce.ts';
-import { deletionScheme, journalScheme, snapshotScheme, taskLogScheme } from '../documentSchemes.ts';
+import { journalScheme, requestComparisonScheme, snapshotScheme, taskLogScheme } from '../documentSchemes.ts';
 import type { Services } from '../services.ts';
 
 /**
@@ -33,7 +33,7 @@ export class ChangesFeature implements Disposable {
       }),
     );
     register(
-      vscode.workspace.registerTextDocumentContentProvider(deletionScheme, {
+      vscode.workspace.registerTextDocumentContentProvider(requestComparisonScheme, {
         provideTextDocumentContent: async (uri) => (await this.load()).comparisons.text(uri),
       }),
     );

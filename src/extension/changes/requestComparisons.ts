@@ -1,10 +1,10 @@
 import * as vscode from 'vscode';
 import { systemClock } from '../../base/clock.ts';
-import { comparisonTexts } from '../../ui/approvals/deletionComparison.ts';
-import type { DeletionAddress } from '../../ui/approvals/deletionRows.ts';
+import type { RequestAddress } from '../../ui/approvals/approvalRequestRows.ts';
+import { comparisonTexts } from '../../ui/approvals/requestComparison.ts';
 import type { ChangesPoller } from '../../ui/changes/changesPoller.ts';
 import { formatIntentError } from '../../ui/changes/intentErrors.ts';
-import { deletionScheme } from '../documentSchemes.ts';
+import { requestComparisonScheme } from '../documentSchemes.ts';
 import { extensionMessages } from '../extensionMessages.ts';
 import { virtualDocumentMessages } from '../virtualDocumentMessages.ts';
 
@@ -19,13 +19,13 @@ export class RequestComparisons {
   }
 
   /** Opens a diff between the guest at the time of the request and the guest now. */
-  async open({ connectionId, requestId }: DeletionAddress): Promise<void> {
+  async open({ connectionId, requestId }: RequestAddress): Promise<void> {
     const connection = this.#poller.connection(connectionId);
     if (connection === undefined) throw new Error(extensionMessages.requestConnectionDisabled());
     const { intent, name } = connection;
     const [request, comparison] = await Promise.all([
-      intent.deletionRequest(requestId),
-      intent.compareDeletion(requestId),
+      intent.approvalRequest(requestId),
+      intent.compareRequest(requestId),
     ]).catch((error: unknown) => {
       throw new Error(formatIntentError(error, name));
     });
@@ -35,7 +35,7 @@ export class RequestComparisons {
     const uri = (side: 'requested' | 'now'): vscode.Uri => {
       const path = `/${connectionId}/${requestId}/${stamp}/${request.vmid} ${side}.conf`;
       this.#texts.set(path, texts[side]);
-      return vscode.Uri.from({ scheme: deletionScheme, path });
+      return vscode.Uri.from({ scheme: requestComparisonScheme, path });
     };
     await vscode.commands.executeCommand(
       'vscode.diff',

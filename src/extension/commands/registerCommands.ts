@@ -257,16 +257,16 @@ export function registerCommands(services: Services, targets: CommandTargets): D
     (await import('./approvals/reviewRequest.ts')).openRequest(await changes.load(), pages, argument),
   );
   register('proxbox.deletion.compare', async (argument) =>
-    (await import('./approvals/reviewRequest.ts')).compareDeletion(await changes.load(), argument),
+    (await import('./approvals/reviewRequest.ts')).compareRequest(await changes.load(), argument),
   );
   register('proxbox.deletion.approve', async (argument, selection) =>
-    (await import('./approvals/reviewRequest.ts')).approveDeletion(await changes.load(), argument, selection),
+    (await import('./approvals/reviewRequest.ts')).approveRequest(await changes.load(), argument, selection),
   );
   register('proxbox.deletion.reject', async (argument, selection) =>
-    (await import('./approvals/rejectRequest.ts')).rejectDeletion(await changes.load(), argument, selection),
+    (await import('./approvals/rejectRequest.ts')).rejectRequest(await changes.load(), argument, selection),
   );
   register('proxbox.deletion.execute', async (argument, selection) =>
-    (await import('./approvals/reviewRequest.ts')).executeDeletion(await changes.load(), argument, selection),
+    (await import('./approvals/reviewRequest.ts')).executeRequest(await changes.load(), argument, selection),
   );
   register('proxbox.guest.rollBack', async (argument) => {
     const id =

@@ -51,11 +51,11 @@ export const pageKinds = {
     return (address, pageServices) => openPlanPage(address, pageServices, plans, poller);
   },
   'proxbox.deletion': async (sources: PageSources): Promise<OpenPage> => {
-    const [{ openDeletionPage }, poller] = await Promise.all([
-      import('../../ui/approvals/deletionPage.ts'),
+    const [{ openRequestPage }, poller] = await Promise.all([
+      import('../../ui/approvals/requestPage.ts'),
       sources.poller(),
     ]);
-    return (pageKey, pageServices) => openDeletionPage(pageKey, pageServices, poller);
+    return (pageKey, pageServices) => openRequestPage(pageKey, pageServices, poller);
   },
   'proxbox.difference': async (sources: PageSources): Promise<OpenPage> => {
     const [{ openNetBoxPage }, poller] = await Promise.all([

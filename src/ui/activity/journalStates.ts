@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { plainText } from '../../base/text.ts';
+import { requestActions } from '../../contract/intent/approvalRequest.ts';
 import { type AuditEntry, auditedChangeSchema } from '../../contract/intent/audit.ts';
-import { requestActions } from '../../contract/intent/deletionRequest.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import type { TaskAddress } from '../../domain/model/taskAddress.ts';
 import { notReportedState, stateView } from '../../domain/states/states.ts';

@@ -1,4 +1,4 @@
-import type { DeletionRequest } from '../../contract/intent/deletionRequest.ts';
+import type { ApprovalRequest } from '../../contract/intent/approvalRequest.ts';
 import { actorName } from '../../domain/text/actorName.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import { actionMessagesOf } from '../changes/requestActions.ts';
@@ -11,7 +11,7 @@ import { approvalViewMessages } from './approvalViewMessages.ts';
 const maxNamedGuests = 5;
 
 /** Returns the prompt that asks for the reason to reject one or more requests. */
-export function rejectionPrompt(requests: readonly DeletionRequest[]): {
+export function rejectionPrompt(requests: readonly ApprovalRequest[]): {
   readonly title: string;
   readonly prompt: string;
 } {

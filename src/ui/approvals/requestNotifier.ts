@@ -1,10 +1,10 @@
 import { plainText } from '../../base/text.ts';
-import type { DeletionRequest, DeletionState } from '../../contract/intent/deletionRequest.ts';
+import type { ApprovalRequest, ApprovalRequestState } from '../../contract/intent/approvalRequest.ts';
 import { escapeLinks } from '../../domain/notifications/notificationText.ts';
 import type { Notification, NotificationSettings } from '../../domain/notifications/notificationTypes.ts';
 import { actorName } from '../../domain/text/actorName.ts';
+import { needsMyDecision } from '../changes/approvalRequestStates.ts';
 import type { ChangesSnapshot } from '../changes/changesPoller.ts';
-import { needsMyDecision } from '../changes/deletionStates.ts';
 import { actionMessagesOf, withSnapshot } from '../changes/requestActions.ts';
 import { requestGuestLabel } from '../changes/requestGuestLabel.ts';
 import { requestStateMessages } from '../changes/requestStateMessages.ts';
@@ -15,7 +15,7 @@ import { approvalViewMessages } from './approvalViewMessages.ts';
 /** The request states of one server at the previous check, and the user they were polled for. */
 interface KnownRequestStates {
   readonly actor: string | null;
-  readonly states: ReadonlyMap<number, DeletionState>;
+  readonly states: ReadonlyMap<number, ApprovalRequestState>;
 }
 
 /**
@@ -50,7 +50,7 @@ export class RequestNotifier {
       states: new Map(requests.map(({ id, state }) => [id, state])),
     });
     if (previous === undefined || previous.actor !== me.actor) return [];
-    const toNotification = (text: string, request: DeletionRequest): Notification => ({
+    const toNotification = (text: string, request: ApprovalRequest): Notification => ({
       kind: 'deletion',
       transition: 'deletion',
       text: escapeLinks(text),
@@ -63,7 +63,7 @@ export class RequestNotifier {
       ],
       isRelevant: () => this.#known.get(connectionId)?.states.get(request.id) === request.state,
     });
-    const withClusterName = (request: DeletionRequest): DeletionRequest => ({
+    const withClusterName = (request: ApprovalRequest): ApprovalRequest => ({
       ...request,
       cluster: request.cluster && clusterNameOf(request.cluster),
     });
@@ -89,7 +89,7 @@ export class RequestNotifier {
   }
 }
 
-function requestedText(request: DeletionRequest, otherCount: number): string {
+function requestedText(request: ApprovalRequest, otherCount: number): string {
   const guest = withSnapshot(requestGuestLabel(request), request);
   return [
     actionMessagesOf(request).requested({ requester: actorName(request.requested_by), guest }),
@@ -102,7 +102,7 @@ function requestedText(request: DeletionRequest, otherCount: number): string {
   ].join(' ');
 }
 
-function decidedText(request: DeletionRequest): string {
+function decidedText(request: ApprovalRequest): string {
   const subject = { id: request.id, guest: requestGuestLabel(request) };
   if (request.state === 'rejected' && request.reject_reason === 'TTL')
     return approvalViewMessages.yourRequestExpired(subject);
@@ -116,6 +116,6 @@ function decidedText(request: DeletionRequest): string {
 }
 
 /** Returns the user who made the latest decision. For a rejection, only the history records that user. */
-function deciderOf({ history, state, authorizer }: DeletionRequest): string | null {
+function deciderOf({ history, state, authorizer }: ApprovalRequest): string | null {
   return history.findLast(({ to_state }) => to_state === state)?.actor ?? authorizer;
 }

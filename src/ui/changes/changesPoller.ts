@@ -1,7 +1,7 @@
 import { isUnsupportedRoute } from '../../client/contractCalls.ts';
 import type { IntentClient, Page } from '../../client/intentClient.ts';
+import type { ApprovalRequest } from '../../contract/intent/approvalRequest.ts';
 import type { AuditEntry } from '../../contract/intent/audit.ts';
-import type { DeletionRequest } from '../../contract/intent/deletionRequest.ts';
 import type { Me } from '../../contract/intent/identity.ts';
 import type { IntentRun } from '../../contract/intent/run.ts';
 import type { RollingUpdate } from '../../contract/rolling/rollingUpdate.ts';
@@ -23,7 +23,7 @@ export interface ChangesSnapshot {
   /** Returns the display name for the key of one of this server's clusters. */
   readonly clusterNameOf: (key: string) => string;
   readonly me: Me | null;
-  readonly requests: readonly DeletionRequest[];
+  readonly requests: readonly ApprovalRequest[];
   readonly runs: readonly IntentRun[];
   /** The latest rolling updates, and all that have not ended. Absent if the server does not support changes. */
   readonly rollingUpdates?: readonly RollingUpdate[];
@@ -52,7 +52,7 @@ const closedStates = ['rejected', 'succeeded', 'failed'];
 
 /** Polls the user's identity, the approval requests and the runs of every reachable server that allows changes. */
 export class ChangesPoller extends ServerPoller<ChangesConnection, ChangesSnapshot> {
-  request(connectionId: string, requestId: number): DeletionRequest | undefined {
+  request(connectionId: string, requestId: number): ApprovalRequest | undefined {
     return this.cached.get(connectionId)?.requests.find(({ id }) => id === requestId);
   }
 
@@ -113,11 +113,11 @@ export class ChangesPoller extends ServerPoller<ChangesConnection, ChangesSnapsh
       const actionFilter = me.guarded_actions.length > 1 ? { action: 'any' as const } : {};
       const [open, closed, runs, entries, rollingUpdates] = await Promise.all([
         rowsOrPrevious(
-          intent.deletionRequests({ ...actionFilter, states: openStates, limit: maxOpenRequests }),
+          intent.approvalRequests({ ...actionFilter, states: openStates, limit: maxOpenRequests }),
           previous?.requests.filter(isOpen),
         ),
         rowsOrPrevious(
-          intent.deletionRequests({ ...actionFilter, states: closedStates, limit: maxRows }),
+          intent.approvalRequests({ ...actionFilter, states: closedStates, limit: maxRows }),
           previous?.requests.filter((request) => !isOpen(request)),
         ),
         rowsOrPrevious(intent.runs({ limit: maxRows }), previous?.runs),
@@ -159,7 +159,7 @@ async function readRollingUpdates({ rolling }: IntentClient): Promise<{ rows: Ro
   }
 }
 
-function isOpen({ state }: DeletionRequest): boolean {
+function isOpen({ state }: ApprovalRequest): boolean {
   return openStates.includes(state);
 }
 

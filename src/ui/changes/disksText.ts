@@ -1,5 +1,5 @@
 import { formatBytes } from '../../base/format.ts';
-import type { GuestSnapshot } from '../../contract/intent/deletionRequest.ts';
+import type { GuestSnapshot } from '../../contract/intent/approvalRequest.ts';
 import { changeTextMessages } from './changeTextMessages.ts';
 
 /** Returns the disks and mount points of a guest. CD-ROM drives are excluded, because they hold no guest data. */

@@ -1,8 +1,8 @@
 import type { RunItem } from '../../contract/intent/run.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { lastKnownState } from '../../domain/states/states.ts';
+import { approvalRequestState } from './approvalRequestStates.ts';
 import type { ChangesSnapshot } from './changesPoller.ts';
-import { deletionState } from './deletionStates.ts';
 import { runItemState } from './runStates.ts';
 
 /** Combines a run item with its approval request to get the item's current status. */
@@ -34,7 +34,7 @@ export function itemStatus(
   const request = polled?.requests.find(({ id }) => id === item.deletion_request_id);
   if (polled === null || request === undefined)
     return { state: runItemState(item, sinceMs), message: item.message, upid: item.proxmox_upid };
-  const state = deletionState(request);
+  const state = approvalRequestState(request);
   return {
     state: polled.failure === null ? state : lastKnownState(state),
     message: request.error ?? request.warning,

@@ -1,6 +1,6 @@
 import { formatAge } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
-import type { DeletionRequest } from '../../contract/intent/deletionRequest.ts';
+import type { ApprovalRequest } from '../../contract/intent/approvalRequest.ts';
 import { changeTextMessages } from './changeTextMessages.ts';
 import { destroyRequestMessages } from './destroyRequestMessages.ts';
 import { disksOf, disksText } from './disksText.ts';
@@ -16,7 +16,7 @@ import { unknownRequestMessages } from './unknownRequestMessages.ts';
 /** The texts that depend on the action of an approval request. Every action has a catalog with these keys. */
 export type RequestActionMessages = typeof destroyRequestMessages;
 
-const messagesByAction: Readonly<Record<DeletionRequest['action'], RequestActionMessages>> = {
+const messagesByAction: Readonly<Record<ApprovalRequest['action'], RequestActionMessages>> = {
   destroy: destroyRequestMessages,
   rollback: rollbackRequestMessages,
   restore: restoreRequestMessages,
@@ -24,12 +24,12 @@ const messagesByAction: Readonly<Record<DeletionRequest['action'], RequestAction
 };
 
 /** Returns the message catalog for the action of a request. */
-export function actionMessagesOf({ action }: Pick<DeletionRequest, 'action'>): RequestActionMessages {
+export function actionMessagesOf({ action }: Pick<ApprovalRequest, 'action'>): RequestActionMessages {
   return messagesByAction[action];
 }
 
 /** Describes the data that is lost when a request is executed. */
-export function dataLossWarning(request: DeletionRequest, serverNowMs: number): string {
+export function dataLossWarning(request: ApprovalRequest, serverNowMs: number): string {
   switch (request.action) {
     case 'destroy': {
       const guest = request.metadata_snapshot;
@@ -59,7 +59,7 @@ export function dataLossWarning(request: DeletionRequest, serverNowMs: number): 
 /** Appends the target snapshot of a request, if it has one: "Rollback to snapshot before-upgrade". */
 export function withSnapshot(
   subject: string,
-  { snapshot }: { readonly snapshot: Pick<NonNullable<DeletionRequest['snapshot']>, 'name'> | null },
+  { snapshot }: { readonly snapshot: Pick<NonNullable<ApprovalRequest['snapshot']>, 'name'> | null },
 ): string {
   return snapshot === null
     ? subject

@@ -1,12 +1,12 @@
 import { plainText } from '../../base/text.ts';
-import type { DeletionRequest } from '../../contract/intent/deletionRequest.ts';
+import type { ApprovalRequest } from '../../contract/intent/approvalRequest.ts';
 import { clusterNameByKey } from '../../domain/fleet/clusterNames.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { changeTextMessages } from './changeTextMessages.ts';
 import { changeLabel } from './planText.ts';
 
 /** Formats the guest of an approval request: "VM 105 (db-01) on prod". */
-export function requestGuestLabel(request: DeletionRequest): string {
+export function requestGuestLabel(request: ApprovalRequest): string {
   const guest = changeLabel(request);
   return request.cluster === null
     ? guest
@@ -20,8 +20,8 @@ export function requestGuestLabel(request: DeletionRequest): string {
 export function withClusterDisplayName(
   model: FleetModel,
   connectionId: string,
-  request: DeletionRequest,
-): DeletionRequest {
+  request: ApprovalRequest,
+): ApprovalRequest {
   const { cluster } = request;
   return cluster === null ? request : { ...request, cluster: clusterNameByKey(model, connectionId, cluster) };
 }

@@ -1,7 +1,7 @@
 import { formatAge } from '../../base/format.ts';
 import { formatDayAndTime } from '../../base/formatTime.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
-import type { RequestBackup } from '../../contract/intent/deletionRequest.ts';
+import type { RequestBackup } from '../../contract/intent/approvalRequest.ts';
 import { restoreImpactMessages as messages } from './restoreImpactMessages.ts';
 
 /** Describes the backup of a request to overwrite a guest. */

@@ -1,5 +1,5 @@
 import { plainText } from '../../base/text.ts';
-import type { DeletionRequest } from '../../contract/intent/deletionRequest.ts';
+import type { ApprovalRequest } from '../../contract/intent/approvalRequest.ts';
 import type { IntentRun } from '../../contract/intent/run.ts';
 import type { TaskLog } from '../../contract/intent/taskLog.ts';
 import type { TaskAddress } from '../../domain/model/taskAddress.ts';
@@ -21,7 +21,7 @@ export interface TaskPickItem {
 /** Returns the address of a request's task; `null` if it has none. */
 export function taskOfRequest(
   connectionId: string,
-  { cluster, upid }: Pick<DeletionRequest, 'cluster' | 'upid'>,
+  { cluster, upid }: Pick<ApprovalRequest, 'cluster' | 'upid'>,
 ): TaskAddress | null {
   return cluster === null || upid === null ? null : { connectionId, cluster, upid };
 }
@@ -46,7 +46,7 @@ export function taskPickItems(snapshot: {
   readonly connectionId: string;
   readonly clusterNameOf: (key: string) => string;
   readonly runs: readonly IntentRun[];
-  readonly requests: readonly DeletionRequest[];
+  readonly requests: readonly ApprovalRequest[];
 }): TaskPickItem[] {
   const { connectionId, clusterNameOf } = snapshot;
   const requestTasks = snapshot.requests.flatMap((request) => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
-import { deletionRequestSchema } from '../../../src/contract/intent/deletionRequest.ts';
+import { approvalRequestSchema } from '../../../src/contract/intent/approvalRequest.ts';
 import type { IntentDiff } from '../../../src/contract/intent/diff.ts';
 import { type PlanReply, planReplySchema } from '../../../src/contract/intent/plan.ts';
 import type { RunItem } from '../../../src/contract/intent/run.ts';
@@ -101,7 +101,7 @@ function defineTests(lab: Lab): void {
       node: layout.nodeA,
       kind: 'qemu',
     };
-    const { id } = deletionRequestSchema.parse(
+    const { id } = approvalRequestSchema.parse(
       await aggregator.ok('POST', '/intent/deletion-requests', { ...target, cluster }),
     );
     await aggregator.refuse({ verb: 'delete_snapshot', vmid: vm.vmid, options: { name: 'before' } });

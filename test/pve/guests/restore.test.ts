@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { deletionRequestSchema } from '../../../src/contract/intent/deletionRequest.ts';
+import { approvalRequestSchema } from '../../../src/contract/intent/approvalRequest.ts';
 import { backupListSchema, restorePreviewSchema } from '../../../src/contract/operate/restore.ts';
 import type { Guest } from '../support/guest.ts';
 import type { AcceptanceTests, Lab } from '../support/lab.ts';
@@ -98,7 +98,7 @@ function defineTests(lab: Lab, kind: Guest['kind']): void {
   test('overwrites the guest only after a second person has approved', async () => {
     const mac = await macOf(original);
     const target = { action: 'restore', backup, vmid: original.vmid, node, kind };
-    const request = deletionRequestSchema.parse(
+    const request = approvalRequestSchema.parse(
       await aggregator.ok('POST', '/intent/deletion-requests', { ...target, cluster }),
     );
     assert.equal(request.backup?.is_of_other_guest, false);

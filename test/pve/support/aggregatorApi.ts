@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
-import { deletionRequestSchema } from '../../../src/contract/intent/deletionRequest.ts';
+import { approvalRequestSchema } from '../../../src/contract/intent/approvalRequest.ts';
 import { type IntentRun, type RunItem, runSchema } from '../../../src/contract/intent/run.ts';
 import type { OperateStep } from '../../../src/contract/operate/operateRoutes.ts';
 import type { Proxmox } from './proxmox.ts';
@@ -121,7 +121,7 @@ export class AggregatorApi {
     assertUnchanged: () => Promise<void>,
   ): Promise<void> {
     const route = `/intent/deletion-requests/${id}`;
-    const read = async () => deletionRequestSchema.parse(await this.ok('GET', route));
+    const read = async () => approvalRequestSchema.parse(await this.ok('GET', route));
     assert.equal((await this.send('POST', `${route}/approve`, target)).status, 403);
     assert.equal((await this.send('POST', `${route}/execute`, target)).status, 409);
     assert.equal((await read()).state, 'pending');

@@ -22,7 +22,7 @@ export class BranchStandIn {
   readonly changes: Row[] = [];
   readonly applyJobs: Row[] = [];
   readonly intents: Row[] = [];
-  readonly deletionRequests: Row[] = [];
+  readonly approvalRequests: Row[] = [];
   /** Routes that answer 403; `'/'` stands for all. */
   readonly forbidden = new Set<string>();
   readonly #standIn: NetBoxStandIn;
@@ -37,7 +37,7 @@ export class BranchStandIn {
       '/plugins/branching/changes/': () => this.changes,
       '/plugins/proxbox/apply-jobs/': () => this.applyJobs,
       '/plugins/proxbox/vm-intents/': () => this.intents,
-      '/plugins/proxbox/deletion-requests/': () => this.deletionRequests,
+      '/plugins/proxbox/deletion-requests/': () => this.approvalRequests,
     };
     this.#standIn.interfere = ({ path, branch }) => {
       if (this.forbidden.has(path) || this.forbidden.has('/'))

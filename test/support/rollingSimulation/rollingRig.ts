@@ -149,7 +149,11 @@ export class RollingRig {
     const intent = new IntentService({
       ...shared,
       clusters: [{ ...intentCluster, api: killSwitch.wrap(api) }],
-      store: { plans: store.plans, runs: killSwitch.wrap(store.runs), deletions: store.deletions },
+      store: {
+        plans: store.plans,
+        runs: killSwitch.wrap(store.runs),
+        approvalRequests: store.approvalRequests,
+      },
       settings: async () => settingsWith({ writesEnabled: this.writesEnabled }),
       hasAnyPermission: async () => true,
       conflictBlocker: otherNodeBlocker(store.rolling),

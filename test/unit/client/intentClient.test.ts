@@ -58,7 +58,7 @@ describe('the intent client', () => {
 
   it('reports a rejection with its reason and message', async () => {
     http.reply = { status: 409, body: { reason: 'target_mismatch', detail: 'Not that guest.' } };
-    await assert.rejects(client.approveDeletion(1, { vmid: 1, node: 'a', kind: 'qemu' }), (error: Error) => {
+    await assert.rejects(client.approveRequest(1, { vmid: 1, node: 'a', kind: 'qemu' }), (error: Error) => {
       assert.ok(error instanceof ServerRejectionError);
       assert.deepEqual(
         [error.status, error.reason, error.message],

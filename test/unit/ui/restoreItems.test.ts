@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { requestBackupSchema } from '../../../src/contract/intent/deletionRequest.ts';
+import { requestBackupSchema } from '../../../src/contract/intent/approvalRequest.ts';
 import { listedBackupSchema, restorePreviewSchema } from '../../../src/contract/operate/restore.ts';
 import { overwriteWarning } from '../../../src/ui/changes/restoreImpact.ts';
 import { restoreImpactMessages } from '../../../src/ui/changes/restoreImpactMessages.ts';

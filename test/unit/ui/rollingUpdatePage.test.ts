@@ -20,7 +20,7 @@ import {
   serverMessage,
 } from '../../support/updateFixtures.ts';
 import { previewAddress, runAddress, showRollingPage } from '../../support/updatePageHarness.ts';
-import { snapshotWith } from './changes/deletionSupport.ts';
+import { snapshotWith } from './changes/approvalRequestSupport.ts';
 
 function bannerOf({ blocks }: PageContent) {
   return blocks.flatMap((block) => (block.kind === 'banner' ? [block.banner] : []))[0];

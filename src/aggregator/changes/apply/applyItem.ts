@@ -2,7 +2,7 @@ import type { Clock } from '../../../base/clock.ts';
 import type { AuditJournal } from '../../audit/auditJournal.ts';
 import type { IntentStore } from '../../store/intentStore.ts';
 import type { RunItemRecord } from '../../store/runRepository.ts';
-import type { DeletionService } from '../approvals/deletionService.ts';
+import type { ApprovalService } from '../approvals/approvalService.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { IntentActor } from '../intentActor.ts';
@@ -26,7 +26,7 @@ export interface ApplyItemOptions extends RunControl {
   readonly store: IntentStore;
   readonly journal: AuditJournal;
   readonly settings: ReadIntentSettings;
-  readonly deletions: DeletionService;
+  readonly approvals: ApprovalService;
   readonly clock: Clock;
   readonly taskRunner: TaskRunner;
   /** Fingerprint of the live state at planning time; `null` for a run that is not bound to a plan. */
@@ -67,7 +67,7 @@ export async function applyItem(
   if (replanned.prepared.isNoChange && diff.op === 'delete') {
     const { vmid } = diff.payload;
     const open = await options.withStoreRetry(() =>
-      options.store.deletions.findOpen(options.cluster.key, vmid),
+      options.store.approvalRequests.findOpen(options.cluster.key, vmid),
     );
     item = { ...item, deletion_request_id: open?.id ?? null };
   }
@@ -90,7 +90,7 @@ export async function applyItem(
         runUuid: options.runUuid,
       };
       const request = await options.withStoreRetry(() =>
-        options.deletions.request(options.cluster, options.actor, deletion),
+        options.approvals.request(options.cluster, options.actor, deletion),
       );
       item = { ...item, deletion_request_id: request.id };
       return finish(
@@ -139,7 +139,7 @@ async function replan(
     cluster,
     actor,
     settings,
-    openRequest: (vmid) => options.store.deletions.findOpen(cluster.key, vmid),
+    openRequest: (vmid) => options.store.approvalRequests.findOpen(cluster.key, vmid),
   });
   const [blocker] = plan.blockers;
   if (blocker !== undefined)

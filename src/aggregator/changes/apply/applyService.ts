@@ -6,7 +6,7 @@ import type { AuditJournal } from '../../audit/auditJournal.ts';
 import type { IntentPlanRow } from '../../database/schema.ts';
 import type { IntentStore } from '../../store/intentStore.ts';
 import type { RunWithItems } from '../../store/runRepository.ts';
-import type { DeletionService } from '../approvals/deletionService.ts';
+import type { ApprovalService } from '../approvals/approvalService.ts';
 import { requireOneOf } from '../approvals/requestGuards.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
@@ -26,7 +26,7 @@ export interface ApplyServiceOptions {
   readonly store: IntentStore;
   readonly journal: AuditJournal;
   readonly settings: ReadIntentSettings;
-  readonly deletions: DeletionService;
+  readonly approvals: ApprovalService;
   readonly clock: Clock;
   readonly runs: RunEngine;
   readonly taskRunner: TaskRunner;
@@ -75,7 +75,7 @@ export class ApplyService {
       cluster,
       actor,
       settings,
-      openRequest: (vmid) => store.deletions.findOpen(cluster.key, vmid),
+      openRequest: (vmid) => store.approvalRequests.findOpen(cluster.key, vmid),
     });
     if (storedPlan !== null) requireSameState(cluster, storedPlan, plan);
     for (const blocker of plan.blockers)

@@ -1,7 +1,7 @@
 import type { Clock } from '../../../base/clock.ts';
 import { isOperationName } from '../../../contract/operate/operationNames.ts';
 import type { AuditJournal } from '../../audit/auditJournal.ts';
-import type { DeletionRecord } from '../../store/deletionRepository.ts';
+import type { ApprovalRequestRecord } from '../../store/approvalRequestRepository.ts';
 import type { IntentStore } from '../../store/intentStore.ts';
 import type { RunItemRecord, RunRecord } from '../../store/runRepository.ts';
 import type { ChangeResult } from '../changeResult.ts';
@@ -150,9 +150,9 @@ async function findDeletionRequest(
   { vmid }: RunItemRecord,
   uuid: string,
   cluster: string,
-  { deletions }: IntentStore,
-): Promise<DeletionRecord | null> {
+  { approvalRequests }: IntentStore,
+): Promise<ApprovalRequestRecord | null> {
   if (vmid === null) return null;
-  const guestRequests = await deletions.list({ cluster, vmid, limit: 100 });
+  const guestRequests = await approvalRequests.list({ cluster, vmid, limit: 100 });
   return guestRequests.find((request) => request.run_uuid === uuid) ?? null;
 }

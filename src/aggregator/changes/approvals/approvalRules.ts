@@ -1,6 +1,6 @@
-import type { ActionPermission } from '../../../contract/intent/deletionRequest.ts';
+import type { ActionPermission } from '../../../contract/intent/approvalRequest.ts';
 import { isSameActor } from '../../actorNames.ts';
-import type { DeletionRecord } from '../../store/deletionRepository.ts';
+import type { ApprovalRequestRecord } from '../../store/approvalRequestRepository.ts';
 import type { IntentActor } from '../intentActor.ts';
 import type { IntentSettings } from '../intentSettings.ts';
 import { actionOf } from './actions/guardedActions.ts';
@@ -20,7 +20,7 @@ export const decidePermission = 'authorize_deletion_request';
  * is enabled. The actor's identity comes from their key.
  */
 export function canDecide(
-  record: DeletionRecord,
+  record: ApprovalRequestRecord,
   actor: IntentActor,
   settings: IntentSettings,
 ): ActionPermission {
@@ -45,7 +45,7 @@ export function canDecide(
 
 /** Returns whether an actor may approve a request in its current state. */
 export function canApprove(
-  record: DeletionRecord,
+  record: ApprovalRequestRecord,
   actor: IntentActor,
   settings: IntentSettings,
 ): ActionPermission {
@@ -56,7 +56,7 @@ export function canApprove(
 }
 
 /** Returns whether an actor may reject a request. Approvers can reject any request, and requesters their own. */
-export function canReject(record: DeletionRecord, actor: IntentActor): ActionPermission {
+export function canReject(record: ApprovalRequestRecord, actor: IntentActor): ActionPermission {
   if (!actor.has(decidePermission) && !isSameActor(actor.actor, record.requested_by))
     return deny('permission_missing', approvalRequestMessages.cannotDecide({ permission: decidePermission }));
   if (record.state === 'executing' || record.state === 'succeeded')
@@ -66,7 +66,7 @@ export function canReject(record: DeletionRecord, actor: IntentActor): ActionPer
 
 /** Returns whether an actor may execute a request. It checks again that the approver is not the requester. */
 export function canExecute(
-  record: DeletionRecord,
+  record: ApprovalRequestRecord,
   actor: IntentActor,
   settings: IntentSettings,
 ): ActionPermission {
@@ -83,7 +83,7 @@ export function canExecute(
 
 /** Returns whether an approval is still valid under the current settings. */
 export function hasApproval(
-  record: Pick<DeletionRecord, 'authorizer' | 'requested_by'>,
+  record: Pick<ApprovalRequestRecord, 'authorizer' | 'requested_by'>,
   settings: IntentSettings,
 ): ActionPermission {
   if (record.authorizer === null) return deny('not_authorized', approvalRequestMessages.approverMissing());

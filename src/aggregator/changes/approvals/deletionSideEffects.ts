@@ -1,4 +1,4 @@
-import type { LatestBackup, SideEffect } from '../../../contract/intent/deletionRequest.ts';
+import type { LatestBackup, SideEffect } from '../../../contract/intent/approvalRequest.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { readBackupJobs, readBackups, readReplications } from '../../../pve/clusterRecords.ts';
 import type { ClusterApi } from '../intentCluster.ts';

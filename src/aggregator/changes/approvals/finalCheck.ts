@@ -1,5 +1,5 @@
 import { HttpFailure } from '../../../http/httpFailure.ts';
-import type { DeletionRecord } from '../../store/deletionRepository.ts';
+import type { ApprovalRequestRecord } from '../../store/approvalRequestRepository.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
 import type { IntentCluster } from '../intentCluster.ts';
 import type { ApprovalBlocker } from './actions/guardedAction.ts';
@@ -28,7 +28,7 @@ export function isTemporary({ reason }: ChangeRejectedError): boolean {
  * the action.
  */
 export async function checkBeforeExecution(
-  record: DeletionRecord,
+  record: ApprovalRequestRecord,
   cluster: IntentCluster,
   guests: LiveGuests,
 ): Promise<LiveGuest> {

@@ -1,5 +1,5 @@
-import type { GuestSnapshot } from '../../../contract/intent/deletionRequest.ts';
-import type { DeletionRecord } from '../../store/deletionRepository.ts';
+import type { GuestSnapshot } from '../../../contract/intent/approvalRequest.ts';
+import type { ApprovalRequestRecord } from '../../store/approvalRequestRepository.ts';
 import { parseTags, pendingTag } from '../guest/tags.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
 import type { LiveGuest } from './guestSnapshot.ts';
@@ -13,7 +13,7 @@ import type { LiveGuest } from './guestSnapshot.ts';
  * @param mayBeRolledBack whether a VM that has since been rolled back counts as the same guest
  */
 export function replacementReason(
-  record: Pick<DeletionRecord, 'cluster' | 'vmid' | 'kind' | 'snapshot' | 'tagged' | 'action'>,
+  record: Pick<ApprovalRequestRecord, 'cluster' | 'vmid' | 'kind' | 'snapshot' | 'tagged' | 'action'>,
   live: LiveGuest,
   { mayBeRolledBack = false } = {},
 ): string | null {

@@ -1,5 +1,5 @@
 import { parsePropertyString } from '../../../base/propertyString.ts';
-import type { GuestSnapshot } from '../../../contract/intent/deletionRequest.ts';
+import type { GuestSnapshot } from '../../../contract/intent/approvalRequest.ts';
 import type { HaConsequence } from '../../../contract/intent/plan.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { redactedConfig } from '../../../pve/guestDetail.ts';

@@ -1,10 +1,10 @@
-import type { DeletionStep } from '../../store/deletionRepository.ts';
+import type { RequestHistoryEntry } from '../../store/approvalRequestRepository.ts';
 import type { IntentActor } from '../intentActor.ts';
 
 /** Builds the history entries of an approval request. */
 
 /** Returns a history entry without an actor, such as an expiry. */
-export function systemEntry(note: string | null, auditEntry: string | null = null): DeletionStep {
+export function systemEntry(note: string | null, auditEntry: string | null = null): RequestHistoryEntry {
   return { actor: null, key_made_by: null, audit_entry_id: auditEntry, note };
 }
 
@@ -13,6 +13,6 @@ export function actorEntry(
   { actor, keyIssuer }: IntentActor,
   auditEntry: string,
   note: string | null = null,
-): DeletionStep {
+): RequestHistoryEntry {
   return { actor, key_made_by: keyIssuer, audit_entry_id: auditEntry, note };
 }

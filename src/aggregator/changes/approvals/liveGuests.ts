@@ -1,7 +1,7 @@
 import type { Clock } from '../../../base/clock.ts';
-import type { DeletionComparison } from '../../../contract/intent/deletionRequest.ts';
+import type { RequestComparison } from '../../../contract/intent/approvalRequest.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
-import type { DeletionRecord, DeletionStore } from '../../store/deletionRepository.ts';
+import type { ApprovalRequestRecord, ApprovalRequestStore } from '../../store/approvalRequestRepository.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { IntentCluster } from '../intentCluster.ts';
@@ -29,10 +29,10 @@ export function guestUnreadable(
 
 /** Reads the current state of a request's guest and compares it with the recorded state. */
 export class LiveGuests {
-  readonly #store: DeletionStore;
+  readonly #store: ApprovalRequestStore;
   readonly #clock: Clock;
 
-  constructor(store: DeletionStore, clock: Clock) {
+  constructor(store: ApprovalRequestStore, clock: Clock) {
     this.#store = store;
     this.#clock = clock;
   }
@@ -40,7 +40,7 @@ export class LiveGuests {
   /** Reads a guest; `null` when it no longer exists. Throws a 502 when the cluster does not respond. */
   async read(
     cluster: IntentCluster,
-    { kind, vmid }: Pick<DeletionRecord, 'kind' | 'vmid'>,
+    { kind, vmid }: Pick<ApprovalRequestRecord, 'kind' | 'vmid'>,
   ): Promise<LiveGuest | null> {
     try {
       const live = await readLiveGuest(cluster.api, kind, vmid, this.#clock.now());
@@ -52,7 +52,7 @@ export class LiveGuests {
   }
 
   /** Compares the guest with its state at the time of the request. */
-  async compare(record: DeletionRecord, cluster: IntentCluster): Promise<DeletionComparison> {
+  async compare(record: ApprovalRequestRecord, cluster: IntentCluster): Promise<RequestComparison> {
     const emptyDetails = {
       ...{ changes: [], material: null, status: null, node: null, ha: [] },
       ...{ along: null, last_backup: null },
@@ -99,7 +99,7 @@ export class LiveGuests {
   }
 
   /** Returns the names of the changed properties that invalidate the request. Notes and tags do not count. */
-  significantChanges({ snapshot }: DeletionRecord, live: LiveGuest): string[] {
+  significantChanges({ snapshot }: ApprovalRequestRecord, live: LiveGuest): string[] {
     const [requested, now] = [significantProperties(snapshot), significantProperties(live.snapshot)];
     return [...new Set([...requested.keys(), ...now.keys()])]
       .filter((part) => requested.get(part) !== now.get(part))
@@ -107,7 +107,7 @@ export class LiveGuests {
   }
 
   /** Returns the live guest of a request. Throws a 409 when it was deleted, replaced or moved. */
-  async requireSameGuest(record: DeletionRecord, cluster: IntentCluster): Promise<LiveGuest> {
+  async requireSameGuest(record: ApprovalRequestRecord, cluster: IntentCluster): Promise<LiveGuest> {
     const live = await this.read(cluster, record);
     const notPerformed = actionOf(record).notPerformedText;
     if (live === null)

@@ -3,7 +3,7 @@ import type { Logger } from '../../../base/logger.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { mayHaveTakenEffect } from '../../../pve/writeOutcome.ts';
 import type { AuditJournal, AuditResult } from '../../audit/auditJournal.ts';
-import type { DeletionRecord, DeletionStore } from '../../store/deletionRepository.ts';
+import type { ApprovalRequestRecord, ApprovalRequestStore } from '../../store/approvalRequestRepository.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
 import type { IntentCluster } from '../intentCluster.ts';
 import { type ReadIntentSettings, requireWrites } from '../intentSettings.ts';
@@ -15,7 +15,7 @@ import { setPendingTag } from './pendingTag.ts';
 /** Keeps the pending-deletion tag of guests in step with their requests. */
 
 export interface PendingTagManagerOptions {
-  readonly store: DeletionStore;
+  readonly store: ApprovalRequestStore;
   readonly journal: AuditJournal;
   readonly settings: ReadIntentSettings;
   readonly clusterOf: (key: string) => IntentCluster | null;
@@ -44,7 +44,11 @@ export class PendingTagManager {
   }
 
   /** Tags the guest of a new request. If that fails, the request remains valid and records that it is untagged. */
-  add(record: DeletionRecord, cluster: IntentCluster, actor: TagActor): Promise<DeletionRecord> {
+  add(
+    record: ApprovalRequestRecord,
+    cluster: IntentCluster,
+    actor: TagActor,
+  ): Promise<ApprovalRequestRecord> {
     if (!actionOf(record).tagsGuest || record.tagged === 1) return Promise.resolve(record);
     return this.#set(record, cluster, true, actor);
   }
@@ -53,7 +57,7 @@ export class PendingTagManager {
    * Removes the tag if write access is enabled. If that fails, the record is not marked as untagged, so {@link retry}
    * will find it.
    */
-  async remove(record: DeletionRecord): Promise<DeletionRecord> {
+  async remove(record: ApprovalRequestRecord): Promise<ApprovalRequestRecord> {
     const { store, clock, guests } = this.#options;
     const cluster = this.#options.clusterOf(record.cluster);
     if (cluster === null || record.tagged === 0) return record;
@@ -78,21 +82,21 @@ export class PendingTagManager {
   }
 
   /** Retries a failed {@link remove}, at most once every few minutes. */
-  async retry(record: DeletionRecord): Promise<void> {
+  async retry(record: ApprovalRequestRecord): Promise<void> {
     const lastAttemptMs = this.#lastAttemptMs.get(record.id);
     if (lastAttemptMs === undefined || this.#options.clock.monotonicMs() - lastAttemptMs >= retryMs)
       await this.remove(record);
   }
 
   async #set(
-    record: DeletionRecord,
+    record: ApprovalRequestRecord,
     cluster: IntentCluster,
     isOn: boolean,
     { actor, keyId }: TagActor,
-  ): Promise<DeletionRecord> {
+  ): Promise<ApprovalRequestRecord> {
     const { store, clock, journal, logger } = this.#options;
     const entries: string[] = [];
-    let tagged: DeletionRecord['tagged'] = isOn ? 1 : 0;
+    let tagged: ApprovalRequestRecord['tagged'] = isOn ? 1 : 0;
     let result: AuditResult = 'succeeded';
     try {
       await setPendingTag(cluster.api, record.node, record.kind, record.vmid, isOn, async () => {

@@ -1,5 +1,5 @@
-import type { DeletionTarget, RequestTarget } from '../../../contract/intent/deletionRequest.ts';
-import type { DeletionRecord } from '../../store/deletionRepository.ts';
+import type { ConfirmedTarget, RequestTarget } from '../../../contract/intent/approvalRequest.ts';
+import type { ApprovalRequestRecord } from '../../store/approvalRequestRepository.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { IntentActor } from '../intentActor.ts';
@@ -27,13 +27,13 @@ export function requireOneOf(actor: IntentActor, permissions: readonly string[])
 }
 
 /** Names the snapshot or backup of a request, as callers repeat it and as the audit journal records it. */
-export function targetFields(target: RequestTarget | null): Pick<DeletionTarget, 'snapshot' | 'backup'> {
+export function targetFields(target: RequestTarget | null): Pick<ConfirmedTarget, 'snapshot' | 'backup'> {
   if (target === null) return {};
   return target.backup === undefined ? { snapshot: target.name } : { backup: target.name };
 }
 
 /** Throws a 409 when the target that the caller repeats differs from the target of the request. */
-export function requireTarget(record: DeletionRecord, target: DeletionTarget): void {
+export function requireTarget(record: ApprovalRequestRecord, target: ConfirmedTarget): void {
   const { snapshot, backup } = targetFields(record.target);
   const isSameAction =
     (target.action ?? 'destroy') === record.action &&
@@ -57,7 +57,7 @@ export function requireTarget(record: DeletionRecord, target: DeletionTarget): v
   );
 }
 
-function describeTarget({ action = 'destroy', snapshot, backup, kind, vmid, node }: DeletionTarget): string {
+function describeTarget({ action = 'destroy', snapshot, backup, kind, vmid, node }: ConfirmedTarget): string {
   const guest = { kind, vmid, node };
   if (action === 'restore')
     return backup === undefined

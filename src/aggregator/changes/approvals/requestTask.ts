@@ -3,7 +3,11 @@ import type { Logger } from '../../../base/logger.ts';
 import { redactText } from '../../../base/redact.ts';
 import { mayHaveStartedTask } from '../../../pve/writeOutcome.ts';
 import type { AuditJournal } from '../../audit/auditJournal.ts';
-import type { DeletionPatch, DeletionRecord, DeletionStore } from '../../store/deletionRepository.ts';
+import type {
+  ApprovalRequestPatch,
+  ApprovalRequestRecord,
+  ApprovalRequestStore,
+} from '../../store/approvalRequestRepository.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
 import type { IntentCluster } from '../intentCluster.ts';
 import { isVmidFree } from '../probe/vmidAvailability.ts';
@@ -21,7 +25,7 @@ import type { TaskRunner } from '../tasks/taskRunner.ts';
 import { approvedActionMessages } from './actions/approvedActionMessages.ts';
 import { type ActionResult, type FailureEvidence, unknownResult } from './actions/guardedAction.ts';
 import { actionOf } from './actions/guardedActions.ts';
-import type { DeletionService } from './deletionService.ts';
+import type { ApprovalService } from './approvalService.ts';
 import type { LiveGuest } from './guestSnapshot.ts';
 import { systemEntry } from './historyEntries.ts';
 import { resetToApproved } from './resetToApproved.ts';
@@ -29,9 +33,9 @@ import { resetToApproved } from './resetToApproved.ts';
 /** Follows the Proxmox task of an approved request. */
 
 export interface RequestTaskOptions {
-  readonly store: DeletionStore;
+  readonly store: ApprovalRequestStore;
   readonly journal: AuditJournal;
-  readonly requests: DeletionService;
+  readonly requests: ApprovalService;
   readonly taskRunner: TaskRunner;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -51,9 +55,9 @@ export class RequestTask {
   readonly #cluster: IntentCluster;
   readonly #job: TaskJob<ActionResult>;
   readonly #context: TaskContext;
-  #record: DeletionRecord;
+  #record: ApprovalRequestRecord;
 
-  constructor(record: DeletionRecord, cluster: IntentCluster, options: RequestTaskOptions) {
+  constructor(record: ApprovalRequestRecord, cluster: IntentCluster, options: RequestTaskOptions) {
     this.#options = options;
     this.#cluster = cluster;
     this.#record = record;
@@ -80,7 +84,7 @@ export class RequestTask {
   }
 
   /** The request as this task last stored it. */
-  get record(): DeletionRecord {
+  get record(): ApprovalRequestRecord {
     return this.#record;
   }
 
@@ -203,11 +207,11 @@ export class RequestTask {
       });
   }
 
-  #renewedLease(): DeletionPatch {
+  #renewedLease(): ApprovalRequestPatch {
     return { lease_expires_at_ms: this.#options.clock.now() + this.#options.leaseMs };
   }
 
-  async #change(patch: DeletionPatch): Promise<void> {
+  async #change(patch: ApprovalRequestPatch): Promise<void> {
     const changed = await this.#options.store.change(this.#record, patch);
     if (changed === null) throw new RequestTakenOverError(this.#record.id);
     this.#record = changed;

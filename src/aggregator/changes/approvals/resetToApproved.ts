@@ -1,7 +1,7 @@
-import type { DeletionPatch } from '../../store/deletionRepository.ts';
+import type { ApprovalRequestPatch } from '../../store/approvalRequestRepository.ts';
 
 /** The patch that returns a request to `approved` when its execution had no effect, so that it can be executed again. */
-export const resetToApproved: DeletionPatch = {
+export const resetToApproved: ApprovalRequestPatch = {
   state: 'approved',
   executed_by: null,
   executed_at_ms: null,

@@ -1,5 +1,5 @@
 import type { OptionChoices } from '../../../contract/operate/optionChoices.ts';
-import type { DeletionStore } from '../../store/deletionRepository.ts';
+import type { ApprovalRequestStore } from '../../store/approvalRequestRepository.ts';
 import type { ApprovalBlocker } from './actions/guardedAction.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
 
@@ -15,7 +15,7 @@ export interface GuardedStep {
 
 /** Returns why a step would remove the snapshot that an open rollback request needs, or `null` if it would not. */
 export async function snapshotInUseBlocker(
-  store: Pick<DeletionStore, 'findOpen'>,
+  store: Pick<ApprovalRequestStore, 'findOpen'>,
   cluster: string,
   { verb, vmid, options }: GuardedStep,
 ): Promise<ApprovalBlocker | null> {

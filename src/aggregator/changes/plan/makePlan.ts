@@ -7,7 +7,7 @@ import {
 import type { PlanBlocker, PlanFinding, PlanVerdict } from '../../../contract/intent/plan.ts';
 import type { ClusterSnapshot } from '../../../ha/prediction/clusterSnapshot.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
-import type { DeletionRecord } from '../../store/deletionRepository.ts';
+import type { ApprovalRequestRecord } from '../../store/approvalRequestRepository.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import { deviceFindings } from '../guest/deviceRules.ts';
 import { desiredName } from '../guest/guestParams.ts';
@@ -32,7 +32,7 @@ import { prepareUpdate } from './prepareUpdate.ts';
 
 /** Builds a plan by checking each requested change against the live cluster. */
 
-export type OpenRequest = Pick<DeletionRecord, 'id' | 'action'>;
+export type OpenRequest = Pick<ApprovalRequestRecord, 'id' | 'action'>;
 
 /** Returns the inputs of predictions with the configurations of these guests, or `null` if the cluster has no records. */
 export type ReadSnapshot = (cluster: string, vmids: ReadonlySet<number>) => Promise<ClusterSnapshot | null>;

@@ -1,6 +1,6 @@
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
-import type { DeletionRecord } from '../../store/deletionRepository.ts';
+import type { ApprovalRequestRecord } from '../../store/approvalRequestRepository.ts';
 import { actionOf, guardedActions, privilegeRequirementOf } from '../approvals/actions/guardedActions.ts';
 import { identityOf } from '../approvals/guestSnapshot.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
@@ -22,7 +22,7 @@ import { findGuest } from './prepareUpdate.ts';
 export async function prepareDelete(
   diff: ParsedDiff,
   probe: ClusterProbe,
-  openRequest: Pick<DeletionRecord, 'id' | 'action'> | null,
+  openRequest: Pick<ApprovalRequestRecord, 'id' | 'action'> | null,
 ): Promise<PreparedChange> {
   const facts = await probe.facts();
   const found = findGuest(diff, facts);

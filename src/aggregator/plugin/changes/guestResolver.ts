@@ -1,6 +1,6 @@
 import type { Disposable } from '../../../base/lifecycle.ts';
 import { parsePropertyString } from '../../../base/propertyString.ts';
-import type { DeletionTarget } from '../../../contract/intent/deletionRequest.ts';
+import type { ConfirmedTarget } from '../../../contract/intent/approvalRequest.ts';
 import type { IntentDiff } from '../../../contract/intent/diff.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { defaultGuestName, isNameOfGuest } from '../../../netbox/nameResolver.ts';
@@ -157,7 +157,7 @@ export class GuestResolver implements Disposable {
    * @param requestId ID of that request, or `null` for the guest's newest one
    * @throws ChangeRejectedError
    */
-  async clusterOfDeletion(target: DeletionTarget, requestId: number | null): Promise<IntentCluster> {
+  async clusterOfDeletion(target: ConfirmedTarget, requestId: number | null): Promise<IntentCluster> {
     const netbox = await orReadError(
       this.main().then((client) => Promise.all([this.#links(), readDeletedVm(client, target, requestId)])),
     );

@@ -2,7 +2,7 @@ import type { Clock } from '../../../base/clock.ts';
 import type { Disposable } from '../../../base/lifecycle.ts';
 import type { Logger } from '../../../base/logger.ts';
 import { plainText } from '../../../base/text.ts';
-import type { DeletionTarget } from '../../../contract/intent/deletionRequest.ts';
+import type { ConfirmedTarget } from '../../../contract/intent/approvalRequest.ts';
 import { type IntentDiff, parseDiff } from '../../../contract/intent/diff.ts';
 import type { PlanReply, PlanVerdict } from '../../../contract/intent/plan.ts';
 import type { ApplyRequest, IntentRun, RunItem } from '../../../contract/intent/run.ts';
@@ -138,7 +138,7 @@ export class PluginChanges implements Disposable {
   }
 
   /** Returns the cluster of a deletion request in NetBox. @throws ChangeRejectedError */
-  clusterOfDeletion(target: DeletionTarget, requestId: number | null): Promise<IntentCluster> {
+  clusterOfDeletion(target: ConfirmedTarget, requestId: number | null): Promise<IntentCluster> {
     return this.#withResolver((resolver) => resolver.clusterOfDeletion(target, requestId));
   }
 

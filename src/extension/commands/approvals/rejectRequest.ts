@@ -11,7 +11,7 @@ import {
 } from './selectRequest.ts';
 
 /** Rejects the selected approval requests with a reason that their requesters can see. */
-export async function rejectDeletion(
+export async function rejectRequest(
   views: ChangeViews,
   argument: unknown,
   selection: unknown,
@@ -36,7 +36,7 @@ export async function rejectDeletion(
   for (const selectedRequest of chosen)
     try {
       await sendDecision(views, selectedRequest, (intent) =>
-        intent.rejectDeletion(selectedRequest.request.id, reason.trim()),
+        intent.rejectRequest(selectedRequest.request.id, reason.trim()),
       );
     } catch (error) {
       if (!(error instanceof UserFacingError)) throw error;

@@ -1,6 +1,6 @@
 import { parseFleetId } from '../../../domain/model/fleetIds.ts';
 import { formatFleetError } from '../../../domain/text/errorText.ts';
-import { deletionPageKey } from '../../../ui/approvals/deletionPage.ts';
+import { requestPageKey } from '../../../ui/approvals/requestPage.ts';
 import { snapshotChoices } from '../../../ui/approvals/snapshotChoices.ts';
 import { formatIntentError } from '../../../ui/changes/intentErrors.ts';
 import { changeLabel } from '../../../ui/changes/planText.ts';
@@ -64,10 +64,7 @@ export async function requestRollback(
     // VS Code sets a webview's accessible name only once, so load the request before opening its page.
     await views.poller.refresh();
     void showInfo(approvalCommandMessages.rollbackRequested({ guest: requestGuestLabel(request) }));
-    await pages.open(
-      'proxbox.deletion',
-      deletionPageKey({ connectionId: setting.id, requestId: request.id }),
-    );
+    await pages.open('proxbox.deletion', requestPageKey({ connectionId: setting.id, requestId: request.id }));
   } catch (error) {
     throw new UserFacingError(formatIntentError(error, setting.name));
   }

@@ -1,15 +1,15 @@
 import * as vscode from 'vscode';
 import { systemClock } from '../../../base/clock.ts';
 import { type Disposable, DisposableStore } from '../../../base/lifecycle.ts';
-import type { DeletionRequest, DeletionTarget } from '../../../contract/intent/deletionRequest.ts';
+import type { ApprovalRequest, ConfirmedTarget } from '../../../contract/intent/approvalRequest.ts';
+import type { RequestAddress } from '../../../ui/approvals/approvalRequestRows.ts';
 import {
   approvalBlocker,
   approveConfirmation,
   executeConfirmation,
-} from '../../../ui/approvals/deletionConfirmations.ts';
-import { deletionPageKey } from '../../../ui/approvals/deletionPage.ts';
-import type { DeletionAddress } from '../../../ui/approvals/deletionRows.ts';
-import { requestResultText } from '../../../ui/changes/deletionStates.ts';
+} from '../../../ui/approvals/requestConfirmations.ts';
+import { requestPageKey } from '../../../ui/approvals/requestPage.ts';
+import { requestResultText } from '../../../ui/changes/approvalRequestStates.ts';
 import { actionMessagesOf } from '../../../ui/changes/requestActions.ts';
 import { requestGuestLabel, withClusterDisplayName } from '../../../ui/changes/requestGuestLabel.ts';
 import { taskOfRequest } from '../../../ui/changes/taskLogText.ts';
@@ -35,17 +35,17 @@ import {
 /** Opens the page of a request. */
 export async function openRequest(views: ChangeViews, pages: PageManager, argument: unknown): Promise<void> {
   const address = await chooseRequestAddress(views, argument, null);
-  if (address !== undefined) await pages.open('proxbox.deletion', deletionPageKey(address));
+  if (address !== undefined) await pages.open('proxbox.deletion', requestPageKey(address));
 }
 
 /** Opens a diff between the guest at the time of the request and the guest now. */
-export async function compareDeletion(views: ChangeViews, argument: unknown): Promise<void> {
+export async function compareRequest(views: ChangeViews, argument: unknown): Promise<void> {
   const address = await chooseRequestAddress(views, argument, null);
   if (address !== undefined) await views.comparisons.open(address);
 }
 
 /** Approves another user's request after the VMID is typed as confirmation. */
-export async function approveDeletion(
+export async function approveRequest(
   views: ChangeViews,
   argument: unknown,
   selection: unknown,
@@ -55,7 +55,7 @@ export async function approveDeletion(
   if (!(await requestConfirmation(approveConfirmation(chosen.request, serverTimeMs(views, chosen.address)))))
     return;
   await sendDecision(views, chosen, (intent) =>
-    intent.approveDeletion(chosen.request.id, targetOf(chosen.request)),
+    intent.approveRequest(chosen.request.id, targetOf(chosen.request)),
   );
   void showInfo(
     actionMessagesOf(chosen.request).approvedNotification({ guest: requestGuestLabel(chosen.request) }),
@@ -63,7 +63,7 @@ export async function approveDeletion(
 }
 
 /** Executes an approved request after the guest's name is typed as confirmation, and shows its progress and result. */
-export async function executeDeletion(
+export async function executeRequest(
   views: ChangeViews,
   argument: unknown,
   selection: unknown,
@@ -75,7 +75,7 @@ export async function executeDeletion(
   )
     return;
   const { request, address } = chosen;
-  await sendDecision(views, chosen, (intent) => intent.executeDeletion(request.id, targetOf(request)));
+  await sendDecision(views, chosen, (intent) => intent.executeRequest(request.id, targetOf(request)));
   const execution = watchExecution(views, address);
   const watchResult = await watchWithProgress(
     actionMessagesOf(request).progress({ guest: requestGuestLabel(request) }),
@@ -126,7 +126,7 @@ export async function executeDeletion(
 /** Waits until the request is no longer executing. Keeps waiting while the aggregator is unreachable. */
 function watchExecution(
   views: ChangeViews,
-  { connectionId, requestId }: DeletionAddress,
+  { connectionId, requestId }: RequestAddress,
 ): Disposable & { readonly ended: Promise<void> } {
   const disposables = new DisposableStore();
   let hasStarted = false;
@@ -149,12 +149,12 @@ function watchExecution(
 }
 
 /** Returns the current time on the clock of the request's aggregator. */
-function serverTimeMs(views: ChangeViews, { connectionId }: DeletionAddress): number {
+function serverTimeMs(views: ChangeViews, { connectionId }: RequestAddress): number {
   return systemClock.now() - views.services.model.clockOffsetMs(connectionId);
 }
 
 /** Returns the target that the user saw and confirmed, so that the aggregator can detect a mismatch. */
-function targetOf({ vmid, node, kind, action, snapshot, backup }: DeletionRequest): DeletionTarget {
+function targetOf({ vmid, node, kind, action, snapshot, backup }: ApprovalRequest): ConfirmedTarget {
   if (node === null || kind === 'unknown' || action === 'unknown')
     throw new UserFacingError(approvalCommandMessages.targetUnknown());
   // Older aggregators support only deletions and reject unknown fields.
@@ -191,7 +191,7 @@ async function selectVerifiedRequest(
   const chosen = await fetchPermittedRequest(views, address, decision);
   // The page may be out of date, and the confirmation must apply to the guest's current state.
   const comparison = await callAggregator(views, address, (intent) =>
-    intent.compareDeletion(address.requestId),
+    intent.compareRequest(address.requestId),
   );
   const blocker = approvalBlocker(chosen.request, comparison);
   if (blocker !== null) throw new UserFacingError(blocker);

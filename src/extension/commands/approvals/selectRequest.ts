@@ -1,8 +1,8 @@
 import * as z from 'zod';
 import type { IntentClient } from '../../../client/intentClient.ts';
-import type { DeletionRequest } from '../../../contract/intent/deletionRequest.ts';
-import type { DeletionAddress } from '../../../ui/approvals/deletionRows.ts';
-import { deletionState, permissionFor } from '../../../ui/changes/deletionStates.ts';
+import type { ApprovalRequest } from '../../../contract/intent/approvalRequest.ts';
+import type { RequestAddress } from '../../../ui/approvals/approvalRequestRows.ts';
+import { approvalRequestState, permissionFor } from '../../../ui/changes/approvalRequestStates.ts';
 import { formatIntentError } from '../../../ui/changes/intentErrors.ts';
 import { actionMessagesOf } from '../../../ui/changes/requestActions.ts';
 import { requestGuestLabel, withClusterDisplayName } from '../../../ui/changes/requestGuestLabel.ts';
@@ -35,18 +35,18 @@ const noCandidateMessages = {
 
 /** The current state of the selected request. Its cluster has the display name, not the key. */
 export interface SelectedRequest {
-  readonly address: DeletionAddress;
-  readonly request: DeletionRequest;
+  readonly address: RequestAddress;
+  readonly request: ApprovalRequest;
 }
 
 /** Fetches a request, and throws if the current user is not permitted to make this decision. */
 export async function fetchPermittedRequest(
   views: ChangeViews,
-  address: DeletionAddress,
+  address: RequestAddress,
   decision: Decision,
 ): Promise<SelectedRequest> {
   const response = await callAggregator(views, address, (intent) =>
-    intent.deletionRequest(address.requestId),
+    intent.approvalRequest(address.requestId),
   );
   const request = withClusterDisplayName(views.services.model, address.connectionId, response);
   const permission = permissionFor(request, decision);
@@ -63,7 +63,7 @@ export async function fetchPermittedRequest(
 /** Calls the aggregator that holds a request, and converts any failure into a user-facing error. */
 export async function callAggregator<T>(
   { services }: ChangeViews,
-  { connectionId }: DeletionAddress,
+  { connectionId }: RequestAddress,
   call: (intent: IntentClient) => Promise<T>,
 ): Promise<T> {
   const active = services.registry.active.get(connectionId);
@@ -93,7 +93,7 @@ export async function chooseRequestAddress(
   views: ChangeViews,
   argument: unknown,
   decision: Decision | null,
-): Promise<DeletionAddress | undefined> {
+): Promise<RequestAddress | undefined> {
   const provided = addressOf(argument);
   if (provided !== null) return provided;
   const items = views.poller.snapshots.flatMap(({ connectionId, connectionName, requests }) =>
@@ -101,7 +101,7 @@ export async function chooseRequestAddress(
       .filter((request) => decision === null || permissionFor(request, decision)?.allowed === true)
       .map((request) => ({
         label: requestGuestLabel(request),
-        description: `${connectionName} · ${actionMessagesOf(request).name()} · ${deletionState(request).label}`,
+        description: `${connectionName} · ${actionMessagesOf(request).name()} · ${approvalRequestState(request).label}`,
         address: { connectionId, requestId: request.id },
       })),
   );
@@ -113,7 +113,7 @@ export async function chooseRequestAddress(
 }
 
 /** Pages pass an address, view menus pass a row, and notifications pass a row ID. */
-function addressOf(argument: unknown): DeletionAddress | null {
+function addressOf(argument: unknown): RequestAddress | null {
   const provided = addressSchema.safeParse(argument);
   if (provided.success) return provided.data;
   const [, connectionId, requestId] =
@@ -124,6 +124,6 @@ function addressOf(argument: unknown): DeletionAddress | null {
 }
 
 /** Returns the requests in a multiple selection. */
-export function selectedAddresses(selection: unknown): DeletionAddress[] {
+export function selectedAddresses(selection: unknown): RequestAddress[] {
   return Array.isArray(selection) ? selection.map(addressOf).filter((address) => address !== null) : [];
 }

@@ -135,7 +135,7 @@ describe('an apply run', () => {
         ['succeeded', null],
       ],
     );
-    assert.equal(await store.deletions.find(1), null);
+    assert.equal(await store.approvalRequests.find(1), null);
     assert.equal(cluster.writes.length, 1);
   });
 
@@ -218,7 +218,7 @@ describe('an apply run', () => {
       ['succeeded', 'delete-pending-approval', 1],
     );
     assert.deepEqual(cluster.destroys, []);
-    const request = await store.deletions.find(1);
+    const request = await store.approvalRequests.find(1);
     assert.deepEqual(
       [request?.state, request?.requested_by, request?.reason, request?.run_uuid, request?.tagged],
       ['pending', 'mira', 'decommissioned', 'run-1', 1],

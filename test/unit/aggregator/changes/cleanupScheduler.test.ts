@@ -2,30 +2,30 @@ import assert from 'node:assert/strict';
 import { approvedActionMessages } from '../../../../src/aggregator/changes/approvals/actions/approvedActionMessages.ts';
 import { FakeClock, settle } from '../../../support/fakeClock.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
-import { DeletionHarness, destroyUpid, mira, target, tom } from './deletionHarness.ts';
+import { ApprovalHarness, destroyUpid, mira, target, tom } from './approvalHarness.ts';
 import { lostResponse } from './fakeCluster.ts';
 
 const minuteMs = 60_000;
 const dayMs = 24 * 60 * minuteMs;
 
 /** Lets the current process die silently, so that its timers never fire again. */
-function killProcess(harness: DeletionHarness, forMs: number): void {
+function killProcess(harness: ApprovalHarness, forMs: number): void {
   harness.clock = new FakeClock(harness.clock.now() + forMs);
   harness.cluster.setNodeClock('pve1', harness.clock);
 }
 
 describe('the cleanup scheduler', () => {
-  let harness: DeletionHarness;
+  let harness: ApprovalHarness;
 
   beforeEach(() => {
-    harness = new DeletionHarness();
+    harness = new ApprovalHarness();
   });
 
   it('continues other work while it follows a destroy on an unreachable node', async () => {
     const other = { vmid: 106, node: 'pve1', kind: 'qemu' } as const;
     await harness.approved();
     await harness.service.executor.execute(1, tom, target);
-    await harness.service.deletions.request(harness.cluster, mira, { ...other, reason: 'x', runUuid: null });
+    await harness.service.approvals.request(harness.cluster, mira, { ...other, reason: 'x', runUuid: null });
     killProcess(harness, 7 * dayMs - minuteMs);
     harness.setTaskStatus(lostResponse());
     const { cleanup } = harness.process('two');
@@ -64,7 +64,7 @@ describe('the cleanup scheduler', () => {
         }),
       );
       assert.ok(harness.journal.lines.includes('tom deletion_request_execute qemu/105 outcome_unknown'));
-      assert.equal(await harness.store.deletions.findOpen('lab', 105), null);
+      assert.equal(await harness.store.approvalRequests.findOpen('lab', 105), null);
     });
 
     it('reports success when the VMID is free', async () => {
@@ -91,10 +91,10 @@ describe('the cleanup scheduler', () => {
 
 describe('the rounds of the cleanup scheduler', () => {
   it('repeat until it is disposed', async () => {
-    const harness = new DeletionHarness();
+    const harness = new ApprovalHarness();
     let polls = 0;
-    const { expired } = harness.store.deletions;
-    harness.store.deletions.expired = (nowMs) => {
+    const { expired } = harness.store.approvalRequests;
+    harness.store.approvalRequests.expired = (nowMs) => {
       polls += 1;
       return expired(nowMs);
     };
@@ -109,23 +109,23 @@ describe('the rounds of the cleanup scheduler', () => {
   });
 
   it('continue after the store was unavailable', async () => {
-    const harness = new DeletionHarness();
-    await harness.service.deletions.request(harness.cluster, mira, { ...target, reason: 'x', runUuid: null });
-    const { expired } = harness.store.deletions;
-    harness.store.deletions.expired = () => Promise.reject(new Error('the store is unavailable'));
+    const harness = new ApprovalHarness();
+    await harness.service.approvals.request(harness.cluster, mira, { ...target, reason: 'x', runUuid: null });
+    const { expired } = harness.store.approvalRequests;
+    harness.store.approvalRequests.expired = () => Promise.reject(new Error('the store is unavailable'));
     const { cleanup } = harness.service;
     await harness.clock.advance(7 * dayMs);
     cleanup.start();
     await harness.clock.advance(1_000);
     assert.equal((await harness.record()).state, 'pending');
-    harness.store.deletions.expired = expired;
+    harness.store.approvalRequests.expired = expired;
     await harness.clock.advance(15_000);
     cleanup.dispose();
     assert.equal((await harness.record()).state, 'rejected');
   });
 
   it('expire no lease while the time cannot be read from the store', async () => {
-    const harness = new DeletionHarness();
+    const harness = new ApprovalHarness();
     await harness.approved();
     await harness.service.executor.execute(1, tom, target);
     const before = await harness.record();

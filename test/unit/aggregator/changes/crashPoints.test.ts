@@ -40,8 +40,8 @@ describe('a process that is killed during a deletion', () => {
       clock,
     };
     const before = startProcess('before', world);
-    await before.deletions.request(world.cluster, mira, { ...target, reason: 'gone', runUuid: null });
-    await before.deletions.approve(1, tom, target);
+    await before.approvals.request(world.cluster, mira, { ...target, reason: 'gone', runUuid: null });
+    await before.approvals.approve(1, tom, target);
     const killSwitch = new KillSwitch(ioCalls, isKilledAfter);
     const first = startProcess('first', world, killSwitch);
     void first.executor.execute(1, tom, target).catch(() => undefined);
@@ -53,7 +53,7 @@ describe('a process that is killed during a deletion', () => {
       void second.cleanup.runOnce();
     }
     await clock.advance(10 * 60_000);
-    const record = await world.store.deletions.find(1);
+    const record = await world.store.approvalRequests.find(1);
     return { died: killSwitch.isDead, record, destroys: world.cluster.destroys.length, world };
   };
 

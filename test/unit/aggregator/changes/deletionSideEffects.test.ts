@@ -4,19 +4,19 @@ import { preflightMessages } from '../../../../src/aggregator/changes/preflight/
 import { HttpFailure } from '../../../../src/http/httpFailure.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 import { patternSequence } from '../../../support/patternSequence.ts';
-import { DeletionHarness, mira, request } from './deletionHarness.ts';
+import { ApprovalHarness, mira, request } from './approvalHarness.ts';
 
 describe('the side effects of a destroy', () => {
-  let harness: DeletionHarness;
+  let harness: ApprovalHarness;
 
   beforeEach(async () => {
-    harness = new DeletionHarness();
-    await harness.service.deletions.request(harness.cluster, mira, request);
+    harness = new ApprovalHarness();
+    await harness.service.approvals.request(harness.cluster, mira, request);
     harness.cluster.set('/cluster/replication', []);
     harness.cluster.set('/cluster/backup', []);
   });
 
-  const compare = () => harness.service.deletions.compare(1);
+  const compare = () => harness.service.approvals.compare(1);
 
   it('include replication jobs and backup jobs', async () => {
     harness.cluster.set('/cluster/replication', [
@@ -49,9 +49,9 @@ describe('the side effects of a destroy', () => {
 
   describe('on HA rules', () => {
     const ruleWith = async (installed: unknown) => {
-      harness = new DeletionHarness();
+      harness = new ApprovalHarness();
       harness.cluster.set('/nodes/pve1/apt/versions', installed);
-      const { snapshot } = await harness.service.deletions.request(harness.cluster, mira, request);
+      const { snapshot } = await harness.service.approvals.request(harness.cluster, mira, request);
       const { effect, message } = snapshot.ha.find(({ id }) => id === 'keep-db') ?? {};
       return `${effect}: ${message}`;
     };

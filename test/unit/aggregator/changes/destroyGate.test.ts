@@ -176,7 +176,7 @@ describe('the ability to destroy a guest', () => {
     );
     assert.deepEqual(
       filesWith(/\.\s*send\s*\(/, (file) => file.startsWith('aggregator/changes/')),
-      ['aggregator/changes/approvals/deletionExecutor.ts'],
+      ['aggregator/changes/approvals/requestExecutor.ts'],
     );
   });
 

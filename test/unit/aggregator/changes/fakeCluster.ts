@@ -248,7 +248,7 @@ export function settingsWith(changes: Partial<IntentSettings> = {}): IntentSetti
     writesEnabled: true,
     selfApprovalAllowed: false,
     warnPlaintextPassword: true,
-    deletionTtlDays: 7,
+    requestTtlDays: 7,
     allowsWrites: () => true,
     ...changes,
   };

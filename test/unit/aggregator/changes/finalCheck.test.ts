@@ -3,11 +3,11 @@ import { approvedActionMessages } from '../../../../src/aggregator/changes/appro
 import { approvalRequestMessages } from '../../../../src/aggregator/changes/approvals/approvalRequestMessages.ts';
 import { changeServiceMessages } from '../../../../src/aggregator/changes/changeServiceMessages.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
-import { assertRejected, DeletionHarness, mira, request, target, tom } from './deletionHarness.ts';
+import { ApprovalHarness, assertRejected, mira, request, target, tom } from './approvalHarness.ts';
 import { actorNamed, settingsWith } from './fakeCluster.ts';
 
 describe('the final check before a destroy', () => {
-  let harness: DeletionHarness;
+  let harness: ApprovalHarness;
 
   /** Runs a callback between the claim and the final check. */
   const onClaim = (callback: () => void): void => {
@@ -26,7 +26,7 @@ describe('the final check before a destroy', () => {
   };
 
   beforeEach(async () => {
-    harness = new DeletionHarness();
+    harness = new ApprovalHarness();
     await harness.approved();
   });
 
@@ -57,10 +57,10 @@ describe('the final check before a destroy', () => {
 });
 
 describe('the guards of an approval request', () => {
-  let harness: DeletionHarness;
+  let harness: ApprovalHarness;
 
   beforeEach(async () => {
-    harness = new DeletionHarness();
+    harness = new ApprovalHarness();
     await harness.approved();
   });
 
@@ -73,7 +73,7 @@ describe('the guards of an approval request', () => {
 
   it("block rejecting another user's request without the permission to approve", async () => {
     const ann = actorNamed('ann', ['view', 'intent_delete_vm']);
-    await assertRejected(harness.service.deletions.reject(1, ann, 'mine now'), 403, 'permission_missing');
+    await assertRejected(harness.service.approvals.reject(1, ann, 'mine now'), 403, 'permission_missing');
     assert.equal((await harness.record()).state, 'approved');
   });
 
@@ -91,30 +91,30 @@ describe('the guards of an approval request', () => {
   });
 
   it('record an execution that violates the two-person rule as blocked', async () => {
-    harness = new DeletionHarness();
+    harness = new ApprovalHarness();
     harness.settings = settingsWith({ selfApprovalAllowed: true });
     const both = actorNamed('mira', ['view', 'intent_delete_vm', 'authorize_deletion_request']);
-    await harness.service.deletions.request(harness.cluster, both, request);
-    await harness.service.deletions.approve(1, both, target);
+    await harness.service.approvals.request(harness.cluster, both, request);
+    await harness.service.approvals.approve(1, both, target);
     harness.settings = settingsWith();
     await assertRejected(harness.service.executor.execute(1, tom, target), 403, 'self_approval_not_allowed');
     assert.ok(harness.journal.lines.includes('tom deletion_request_execute qemu/105 blocked'));
   });
 
   it("require the guest's actual node and type in a new request", async () => {
-    harness = new DeletionHarness();
-    const { deletions } = harness.service;
+    harness = new ApprovalHarness();
+    const { approvals } = harness.service;
     await assertRejected(
-      deletions.request(harness.cluster, mira, { ...request, node: 'pve2' }),
+      approvals.request(harness.cluster, mira, { ...request, node: 'pve2' }),
       409,
       'target_mismatch',
     );
     const lxc = actorNamed('mira', ['view', 'intent_delete_lxc']);
     await assertRejected(
-      deletions.request(harness.cluster, lxc, { ...request, kind: 'lxc' }),
+      approvals.request(harness.cluster, lxc, { ...request, kind: 'lxc' }),
       409,
       'target_mismatch',
     );
-    assert.deepEqual(await harness.store.deletions.list({ limit: 9 }), []);
+    assert.deepEqual(await harness.store.approvalRequests.list({ limit: 9 }), []);
   });
 });

@@ -1,6 +1,6 @@
 import type { AuditJournal } from '../../../../src/aggregator/audit/auditJournal.ts';
 import { IntentService } from '../../../../src/aggregator/changes/intentService.ts';
-import type { DeletionStore } from '../../../../src/aggregator/store/deletionRepository.ts';
+import type { ApprovalRequestStore } from '../../../../src/aggregator/store/approvalRequestRepository.ts';
 import type { IntentStore } from '../../../../src/aggregator/store/intentStore.ts';
 import type { RunStore, RunWithItems } from '../../../../src/aggregator/store/runRepository.ts';
 import { nullLogger } from '../../../../src/base/logger.ts';
@@ -73,7 +73,7 @@ export function startProcess(
   const store: IntentStore = {
     plans: wrap(world.store.plans),
     runs: wrap<RunStore>(world.store.runs),
-    deletions: wrap<DeletionStore>(world.store.deletions),
+    approvalRequests: wrap<ApprovalRequestStore>(world.store.approvalRequests),
   };
   const journal = wrap<AuditJournal>(world.journal);
   return new IntentService({

@@ -1,6 +1,6 @@
 import { DatabaseSync } from 'node:sqlite';
 import { AuditJournal } from '../../../../src/aggregator/audit/auditJournal.ts';
-import { deletionRepository } from '../../../../src/aggregator/store/deletionRepository.ts';
+import { approvalRequestRepository } from '../../../../src/aggregator/store/approvalRequestRepository.ts';
 import type { IntentStore } from '../../../../src/aggregator/store/intentStore.ts';
 import { migrate } from '../../../../src/aggregator/store/migrations.ts';
 import { planRepository } from '../../../../src/aggregator/store/planRepository.ts';
@@ -29,7 +29,7 @@ export class MemoryStore implements IntentStore {
   readonly plans = planRepository(this.#db);
   readonly runs = runRepository(this.#db);
   readonly rolling = rollingRepository(this.#db);
-  readonly deletions = deletionRepository(this.#db, (text) => text);
+  readonly approvalRequests = approvalRequestRepository(this.#db, (text) => text);
 }
 
 interface Entry {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { FakeClock, settle } from '../../../support/fakeClock.ts';
-import { DeletionHarness, mira, request, target, tom } from './deletionHarness.ts';
+import { ApprovalHarness, mira, request, target, tom } from './approvalHarness.ts';
 import { KillSwitch, startProcess } from './killableProcess.ts';
 import { MemoryJournal, MemoryStore } from './memoryStore.ts';
 
@@ -15,14 +15,14 @@ describe('an audit log entry whose process was killed', () => {
   /** Requests, approves and rejects in a process that dies after `contacts` I/O calls, then lets two others clean up. */
   const scenario = async (ioCalls: number, isKilledAfter: boolean) => {
     const clock = new FakeClock();
-    const { cluster } = new DeletionHarness();
+    const { cluster } = new ApprovalHarness();
     const world = { cluster, store: new MemoryStore(), journal: new MemoryJournal(clock), clock };
     const killSwitch = new KillSwitch(ioCalls, isKilledAfter);
-    const { deletions } = startProcess('first', world, killSwitch);
+    const { approvals } = startProcess('first', world, killSwitch);
     void (async () => {
-      await deletions.request(cluster, mira, request);
-      await deletions.approve(1, tom, target);
-      await deletions.reject(1, tom, 'still needed');
+      await approvals.request(cluster, mira, request);
+      await approvals.approve(1, tom, target);
+      await approvals.reject(1, tom, 'still needed');
     })();
     await settle();
     const others = ['second', 'third'].map((owner) => startProcess(owner, world));
@@ -45,7 +45,7 @@ describe('an audit log entry whose process was killed', () => {
         if (!died) break;
         wasOpen += early;
         const where = `killed at I/O call ${ioCalls}`;
-        const reached = (await world.store.deletions.history(1)).map((step) => step.to_state);
+        const reached = (await world.store.approvalRequests.history(1)).map((step) => step.to_state);
         for (const { action, result } of world.journal.entries) {
           assert.notEqual(result, null, `${where}: ${action} is open`);
           results.add(`${action} ${result}`);

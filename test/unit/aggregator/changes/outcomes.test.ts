@@ -14,7 +14,7 @@ import { runStateMessages } from '../../../../src/ui/changes/runStateMessages.ts
 import { FakeClock } from '../../../support/fakeClock.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 import { patternSequence } from '../../../support/patternSequence.ts';
-import { DeletionHarness, destroyUpid, mira, request, target, tom } from './deletionHarness.ts';
+import { ApprovalHarness, destroyUpid, mira, request, target, tom } from './approvalHarness.ts';
 import { actorNamed, FakeCluster, lostResponse, settingsWith } from './fakeCluster.ts';
 import { MemoryJournal, MemoryStore } from './memoryStore.ts';
 
@@ -264,7 +264,7 @@ describe('the outcome of an operation without a response', () => {
     waitMs: number,
     then: (cluster: FakeCluster) => void = () => undefined,
   ) => {
-    const { cluster, clock, service, store } = new DeletionHarness();
+    const { cluster, clock, service, store } = new ApprovalHarness();
     cluster.onWrite = () => Promise.reject(lostResponse());
     const steps = [{ verb: 'start', vmid: 105 }] as const;
     await service.operate.start(cluster, actorNamed('mira'), { runUuid: 'r', steps, concurrency: 1 });
@@ -294,10 +294,10 @@ describe('the outcome of an operation without a response', () => {
 });
 
 describe('the outcome of a destroy', () => {
-  let harness: DeletionHarness;
+  let harness: ApprovalHarness;
 
   beforeEach(async () => {
-    harness = new DeletionHarness();
+    harness = new ApprovalHarness();
     await harness.approved();
   });
 
@@ -338,7 +338,7 @@ describe('the outcome of a destroy', () => {
     for (const status of ['cleanup of replication failed', undefined]) {
       const result = await finished(status, deleted);
       assert.deepEqual([result.state, result.outcome], ['succeeded', 'done_with_warnings']);
-      harness = new DeletionHarness();
+      harness = new ApprovalHarness();
       await harness.approved();
     }
   });
@@ -367,7 +367,7 @@ describe('the outcome of a destroy', () => {
       rejected.text,
       patternSequence(/is locked/, messagePattern(approvedActionMessages.notDeleted)),
     );
-    harness = new DeletionHarness();
+    harness = new ApprovalHarness();
     await harness.approved();
     const died = await finished('unexpected status');
     assert.deepEqual([died.state, died.outcome], ['failed', 'unknown']);
@@ -377,7 +377,7 @@ describe('the outcome of a destroy', () => {
   describe('that failed with the configuration intact', () => {
     const disks = ['local-lvm:vm-105-disk-0', 'ceph:vm-105-disk-1'];
     beforeEach(async () => {
-      harness = new DeletionHarness();
+      harness = new ApprovalHarness();
       const config = harness.cluster.responses.get('/nodes/pve1/qemu/105/config') as object;
       harness.cluster.setConfig('pve1', 'qemu', 105, {
         ...config,
@@ -490,7 +490,7 @@ describe('the outcome of a destroy', () => {
     const stoppedAt = async (agoMs: number) => {
       const record = await harness.record();
       const nowMs = harness.clock.now();
-      await harness.store.deletions.change(
+      await harness.store.approvalRequests.change(
         record,
         {
           state: 'executing',
@@ -538,10 +538,14 @@ describe('the outcome of a destroy', () => {
         const record = await stoppedAt(30_000);
         assert.deepEqual([record.state, record.authorizer, record.executed_by], ['approved', 'tom', 'tom']);
         assert.match(record.error ?? '', reason);
-        const steps = await harness.store.deletions.history(1);
+        const steps = await harness.store.approvalRequests.history(1);
         await harness.service.cleanup.runOnce();
         await harness.clock.advance(1_000);
-        assert.deepEqual(await harness.store.deletions.history(1), steps, 'the reason is not recorded twice');
+        assert.deepEqual(
+          await harness.store.approvalRequests.history(1),
+          steps,
+          'the reason is not recorded twice',
+        );
         passes();
         await harness.service.cleanup.runOnce();
         await harness.clock.advance(1_000);
@@ -587,11 +591,11 @@ describe('the outcome of a destroy', () => {
       });
 
     it('does not resume when its approval is no longer valid', async () => {
-      harness = new DeletionHarness();
+      harness = new ApprovalHarness();
       harness.settings = settingsWith({ selfApprovalAllowed: true });
-      await harness.service.deletions.request(harness.cluster, mira, request);
+      await harness.service.approvals.request(harness.cluster, mira, request);
       const both = actorNamed('mira', ['view', 'authorize_deletion_request']);
-      await harness.service.deletions.approve(1, both, target);
+      await harness.service.approvals.approve(1, both, target);
       harness.settings = settingsWith();
       const { state, error: reason } = await stoppedAt(30_000);
       assert.deepEqual([state, harness.cluster.destroys.length], ['approved', 0]);

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { HttpFailure } from '../../../../src/http/httpFailure.ts';
 import { settle } from '../../../support/fakeClock.ts';
-import { DeletionHarness, mira, request, target, tom } from './deletionHarness.ts';
+import { ApprovalHarness, mira, request, target, tom } from './approvalHarness.ts';
 import { actorNamed, lostResponse, settingsWith } from './fakeCluster.ts';
 
 const fiveMinutes = 5 * 60_000;
 
 describe('the pending-deletion tag', () => {
-  let harness: DeletionHarness;
+  let harness: ApprovalHarness;
 
   const tags = (): string =>
     (harness.cluster.responses.get('/nodes/pve1/qemu/105/config') as { tags: string }).tags;
@@ -18,14 +18,14 @@ describe('the pending-deletion tag', () => {
   };
 
   beforeEach(async () => {
-    harness = new DeletionHarness();
-    await harness.service.deletions.request(harness.cluster, mira, request);
+    harness = new ApprovalHarness();
+    await harness.service.approvals.request(harness.cluster, mira, request);
     assert.equal(tags(), 'prod;db;proxbox-pending-deletion');
   });
 
   it('is removed once write access returns, after a rejection without write access', async () => {
     harness.settings = settingsWith({ writesEnabled: false });
-    assert.equal((await harness.service.deletions.reject(1, tom, 'no')).state, 'rejected');
+    assert.equal((await harness.service.approvals.reject(1, tom, 'no')).state, 'rejected');
     assert.equal(tags(), 'prod;db;proxbox-pending-deletion');
     await harness.clock.advance(fiveMinutes);
     await round();
@@ -40,7 +40,7 @@ describe('the pending-deletion tag', () => {
   it('is removed once the cluster is reachable, with a delay between attempts', async () => {
     const status = harness.cluster.responses.get('/cluster/status');
     harness.cluster.set('/cluster/status', lostResponse());
-    await harness.service.deletions.reject(1, tom, 'no');
+    await harness.service.approvals.reject(1, tom, 'no');
     const requested = harness.cluster.readPaths.length;
     await round();
     assert.equal(harness.cluster.readPaths.length, requested);
@@ -53,7 +53,7 @@ describe('the pending-deletion tag', () => {
   });
 
   it('is removed after a failed destroy', async () => {
-    await harness.service.deletions.approve(1, tom, target);
+    await harness.service.approvals.approve(1, tom, target);
     await harness.service.executor.execute(1, tom, target);
     harness.setTaskStatus({ status: 'stopped', exitstatus: 'unexpected status' });
     await harness.clock.advance(2_000);
@@ -64,34 +64,34 @@ describe('the pending-deletion tag', () => {
 
   it('needs no removal when the guest is gone', async () => {
     harness.settings = settingsWith({ writesEnabled: false });
-    await harness.service.deletions.reject(1, tom, 'no');
+    await harness.service.approvals.reject(1, tom, 'no');
     harness.settings = settingsWith();
     harness.cluster.change(105, null);
     await harness.clock.advance(fiveMinutes);
     await round();
-    assert.deepEqual(await harness.store.deletions.listTagged(), []);
+    assert.deepEqual(await harness.store.approvalRequests.listTagged(), []);
   });
 
   it('stays when a newer request for the guest needs it', async () => {
     harness.settings = settingsWith({ writesEnabled: false });
-    await harness.service.deletions.reject(1, tom, 'no');
+    await harness.service.approvals.reject(1, tom, 'no');
     harness.settings = settingsWith();
-    await harness.service.deletions.request(harness.cluster, mira, request);
+    await harness.service.approvals.request(harness.cluster, mira, request);
     await harness.clock.advance(fiveMinutes);
     await round();
     assert.equal(tags(), 'prod;db;proxbox-pending-deletion');
-    assert.deepEqual(await harness.store.deletions.listTagged(), []);
+    assert.deepEqual(await harness.store.approvalRequests.listTagged(), []);
   });
 
   it('is added at approval if tagging failed at the time of the request', async () => {
-    await harness.service.deletions.reject(1, tom, 'no');
+    await harness.service.approvals.reject(1, tom, 'no');
     const write = harness.cluster.onWrite;
     harness.cluster.onWrite = () =>
       Promise.reject(new HttpFailure('httpError', 'pve1', 'no quorum', { httpStatus: 500 }));
-    const again = await harness.service.deletions.request(harness.cluster, mira, request);
+    const again = await harness.service.approvals.request(harness.cluster, mira, request);
     assert.deepEqual([again.tagged, tags()], [0, 'prod;db']);
     harness.cluster.onWrite = write;
-    const approved = await harness.service.deletions.approve(again.id, tom, target);
+    const approved = await harness.service.approvals.approve(again.id, tom, target);
     assert.deepEqual(
       [approved.state, approved.tagged, tags()],
       ['approved', 1, 'prod;db;proxbox-pending-deletion'],
@@ -117,7 +117,7 @@ describe('the pending-deletion tag', () => {
   });
 
   it('is written with a digest, and retried after a concurrent change', async () => {
-    await harness.service.deletions.reject(1, tom, 'no');
+    await harness.service.approvals.reject(1, tom, 'no');
     const path = '/nodes/pve1/qemu/105/config';
     const write = harness.cluster.onWrite;
     let tries = 0;
@@ -132,23 +132,23 @@ describe('the pending-deletion tag', () => {
       });
       throw new HttpFailure('httpError', 'pve1', 'detected modified configuration', { httpStatus: 500 });
     };
-    const again = await harness.service.deletions.request(harness.cluster, mira, request);
+    const again = await harness.service.approvals.request(harness.cluster, mira, request);
     assert.deepEqual([again.tagged, tags(), tries], [1, 'hot;proxbox-pending-deletion', 2]);
   });
 
   it('is not written when the audit log is unavailable', async () => {
-    await harness.service.deletions.reject(1, tom, 'no');
+    await harness.service.approvals.reject(1, tom, 'no');
     const begin = harness.journal.begin.bind(harness.journal);
     harness.journal.begin = (action) =>
       action.action === 'deletion_request_mark' ? Promise.reject(new Error('disk full')) : begin(action);
-    const again = await harness.service.deletions.request(harness.cluster, mira, request);
+    const again = await harness.service.approvals.request(harness.cluster, mira, request);
     assert.deepEqual([again.tagged, tags()], [0, 'prod;db']);
   });
 
   it('is unknown when the response to setting it was lost', async () => {
-    await harness.service.deletions.reject(1, tom, 'no');
+    await harness.service.approvals.reject(1, tom, 'no');
     harness.cluster.onWrite = () => Promise.reject(lostResponse());
-    const again = await harness.service.deletions.request(harness.cluster, mira, request);
+    const again = await harness.service.approvals.request(harness.cluster, mira, request);
     assert.equal(again.tagged, null);
   });
 });

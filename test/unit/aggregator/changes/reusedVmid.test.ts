@@ -3,7 +3,7 @@ import { approvedActionMessages } from '../../../../src/aggregator/changes/appro
 import { approvalRequestMessages } from '../../../../src/aggregator/changes/approvals/approvalRequestMessages.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 import { patternSequence } from '../../../support/patternSequence.ts';
-import { assertRejected, DeletionHarness, tom } from './deletionHarness.ts';
+import { ApprovalHarness, assertRejected, tom } from './approvalHarness.ts';
 import { actorNamed } from './fakeCluster.ts';
 
 const container = { vmid: 201, node: 'pve2', kind: 'lxc' } as const;
@@ -12,7 +12,7 @@ const path = '/nodes/pve2/lxc/201/config';
 /** A container recreated from the same document gets the same VMID, name, disks and MAC address. */
 describe('a container recreated with the same VMID', () => {
   const lena = actorNamed('lena', ['view', 'intent_delete_lxc']);
-  let harness: DeletionHarness;
+  let harness: ApprovalHarness;
 
   const config = (): Record<string, unknown> =>
     harness.cluster.responses.get(path) as Record<string, unknown>;
@@ -22,9 +22,9 @@ describe('a container recreated with the same VMID', () => {
   };
 
   beforeEach(async () => {
-    harness = new DeletionHarness();
+    harness = new ApprovalHarness();
     harness.cluster.change(201, { status: 'stopped' });
-    await harness.service.deletions.request(harness.cluster, lena, {
+    await harness.service.approvals.request(harness.cluster, lena, {
       ...container,
       reason: null,
       runUuid: null,
@@ -32,7 +32,7 @@ describe('a container recreated with the same VMID', () => {
   });
 
   it('is not destroyed under the approval for its predecessor', async () => {
-    await harness.service.deletions.approve(1, tom, container);
+    await harness.service.approvals.approve(1, tom, container);
     recreate();
     const rejection = await assertRejected(
       harness.service.executor.execute(1, tom, container),
@@ -51,13 +51,13 @@ describe('a container recreated with the same VMID', () => {
 
   it('cannot be approved, and is shown as replaced', async () => {
     recreate();
-    assert.equal((await harness.service.deletions.compare(1)).live, 'replaced');
-    await assertRejected(harness.service.deletions.approve(1, tom, container), 409, 'guest_replaced');
+    assert.equal((await harness.service.approvals.compare(1)).live, 'replaced');
+    await assertRejected(harness.service.approvals.approve(1, tom, container), 409, 'guest_replaced');
   });
 
   it('counts as the same guest while it has the pending-deletion tag', async () => {
     harness.cluster.set(path, { ...config(), tags: 'dns proxbox-pending-deletion' });
-    await harness.service.deletions.approve(1, tom, container);
+    await harness.service.approvals.approve(1, tom, container);
     await harness.service.executor.execute(1, tom, container);
     assert.equal(harness.cluster.destroys.length, 1);
   });

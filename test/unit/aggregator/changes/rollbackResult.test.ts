@@ -4,7 +4,7 @@ import type { TaskSuccess } from '../../../../src/aggregator/changes/approvals/a
 import { rollBackGuest } from '../../../../src/aggregator/changes/approvals/actions/rollBackGuest.ts';
 import { readLiveGuest } from '../../../../src/aggregator/changes/approvals/guestSnapshot.ts';
 import { changeServiceMessages } from '../../../../src/aggregator/changes/changeServiceMessages.ts';
-import type { DeletionRecord } from '../../../../src/aggregator/store/deletionRepository.ts';
+import type { ApprovalRequestRecord } from '../../../../src/aggregator/store/approvalRequestRepository.ts';
 import { HttpFailure } from '../../../../src/http/httpFailure.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
@@ -22,11 +22,15 @@ describe('the result of a rollback', () => {
     cluster.set('/nodes/pve1/tasks', []);
   });
 
-  const of = async (kind: 'qemu' | 'lxc', vmid: number): Promise<DeletionRecord> => {
+  const of = async (kind: 'qemu' | 'lxc', vmid: number): Promise<ApprovalRequestRecord> => {
     const live = await readLiveGuest(cluster.api, kind, vmid, 0);
     assert.ok(!('gone' in live));
     const { snapshot, node } = live;
-    return { ...{ kind, vmid, node, snapshot }, was_running: 1, target: { name: 's' } } as DeletionRecord;
+    return {
+      ...{ kind, vmid, node, snapshot },
+      was_running: 1,
+      target: { name: 's' },
+    } as ApprovalRequestRecord;
   };
   const observed = (sinceFinishedS: number): TaskSuccess => ({
     warnings: 0,

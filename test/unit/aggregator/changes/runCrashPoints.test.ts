@@ -58,7 +58,7 @@ describe('a process that is killed during an apply', () => {
           cluster.writes.filter((write) => write.path === path && write.params.tags !== 'prod;db').length;
         const open = journal.entries.filter(({ result }) => result === null);
         assert.deepEqual(open, [], `${where}: an audit log entry is still open`);
-        const requests = await store.deletions.list({ limit: 10 });
+        const requests = await store.approvalRequests.list({ limit: 10 });
         const reported = [sent('/nodes/pve1/qemu'), sent('/nodes/pve1/qemu/106/config'), requests.length];
         assert.ok(
           reported.every((count) => count <= 1),

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { IntentDiff } from '../../../../src/contract/intent/diff.ts';
 import { settle } from '../../../support/fakeClock.ts';
-import { DeletionHarness, destroyUpid, target, tom } from './deletionHarness.ts';
+import { ApprovalHarness, destroyUpid, target, tom } from './approvalHarness.ts';
 import { actorNamed, lostResponse } from './fakeCluster.ts';
 
 const createUpid = 'UPID:pve1:0001:0002:69200000:qmcreate:140:root@pam:';
@@ -11,7 +11,7 @@ const diffs: readonly IntentDiff[] = [
 ];
 
 describe('a run whose lease has expired', () => {
-  let harness: DeletionHarness;
+  let harness: ApprovalHarness;
 
   const setCreateTaskStatus = (status: object): void => {
     const path = `/nodes/pve1/tasks/${encodeURIComponent(createUpid)}`;
@@ -26,7 +26,7 @@ describe('a run whose lease has expired', () => {
   const statuses = async () => (await found()).items.map(({ status }) => status);
 
   beforeEach(async () => {
-    harness = new DeletionHarness();
+    harness = new ApprovalHarness();
     const { cluster, service } = harness;
     const write = cluster.onWrite;
     cluster.onWrite = (call) => (call.method === 'POST' ? Promise.resolve(createUpid) : write(call));
@@ -71,11 +71,11 @@ describe('a run whose lease has expired', () => {
 });
 
 describe('a destroy whose call takes longer than a lease', () => {
-  let harness: DeletionHarness;
+  let harness: ApprovalHarness;
   let response: (upid: string) => void;
 
   beforeEach(async () => {
-    harness = new DeletionHarness();
+    harness = new ApprovalHarness();
     await harness.approved();
     harness.cluster.onDestroy = () =>
       new Promise((resolve) => {
@@ -86,7 +86,7 @@ describe('a destroy whose call takes longer than a lease', () => {
   it('stays with its process', async () => {
     const executing = harness.service.executor.execute(1, tom, target);
     await harness.clock.advance(60_000);
-    assert.deepEqual(await harness.store.deletions.abandoned(harness.clock.now()), []);
+    assert.deepEqual(await harness.store.approvalRequests.abandoned(harness.clock.now()), []);
     response(destroyUpid);
     assert.equal((await executing).upid, destroyUpid);
   });

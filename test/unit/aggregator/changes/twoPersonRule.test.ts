@@ -3,12 +3,12 @@ import { ChangeRejectedError } from '../../../../src/aggregator/changes/changeRe
 import type { IntentActor } from '../../../../src/aggregator/changes/intentActor.ts';
 import { NetBoxDeletions } from '../../../../src/aggregator/plugin/netboxDeletions.ts';
 import { permissions } from '../../../../src/contract/intent/permissions.ts';
-import { DeletionHarness, request, target } from './deletionHarness.ts';
+import { ApprovalHarness, request, target } from './approvalHarness.ts';
 import { actorNamed } from './fakeCluster.ts';
 
 /** Tries every way to an approval with one key, and returns whether one of them worked. */
 async function approvesAlone(actor: IntentActor): Promise<boolean> {
-  const { service, cluster, store } = new DeletionHarness();
+  const { service, cluster, store } = new ApprovalHarness();
   const netbox = new NetBoxDeletions({
     intent: service,
     clusterOf: async () => cluster,
@@ -17,13 +17,13 @@ async function approvesAlone(actor: IntentActor): Promise<boolean> {
   service.executor.execute = () => Promise.reject(new ChangeRejectedError(409, 'not_executed', ''));
   for (const attempt of [
     () => netbox.execute(77, target, actor),
-    () => service.deletions.request(cluster, actor, request),
-    () => service.deletions.approve(1, actor, target),
+    () => service.approvals.request(cluster, actor, request),
+    () => service.approvals.approve(1, actor, target),
     () => netbox.execute(1, target, actor),
   ])
     await attempt().catch((error: unknown) => assert.ok(error instanceof ChangeRejectedError, String(error)));
   await service.dispose();
-  return (await store.deletions.find(1))?.authorizer != null;
+  return (await store.approvalRequests.find(1))?.authorizer != null;
 }
 
 /**

@@ -4,14 +4,14 @@ import { clusterProbeMessages } from '../../../../src/aggregator/changes/probe/c
 import { taskRunnerMessages } from '../../../../src/aggregator/changes/tasks/taskRunnerMessages.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 import { patternSequence } from '../../../support/patternSequence.ts';
-import { DeletionHarness, destroyUpid, target, tom } from './deletionHarness.ts';
+import { ApprovalHarness, destroyUpid, target, tom } from './approvalHarness.ts';
 import { lostResponse } from './fakeCluster.ts';
 
 describe('a destroy whose response is lost', () => {
-  let harness: DeletionHarness;
+  let harness: ApprovalHarness;
 
   beforeEach(async () => {
-    harness = new DeletionHarness();
+    harness = new ApprovalHarness();
     await harness.approved();
     harness.cluster.onDestroy = () => Promise.reject(lostResponse());
     harness.cluster.tasksStartWithNextCall = true;
@@ -140,7 +140,7 @@ describe('a destroy whose response is lost', () => {
     await wait();
     const record = await harness.record();
     assert.deepEqual([record.state, record.upid], ['approved', null]);
-    const [last] = (await harness.store.deletions.history(1)).slice(-1);
+    const [last] = (await harness.store.approvalRequests.history(1)).slice(-1);
     assert.match(last?.note ?? '', messagePattern(approvedActionMessages.notDeleted));
     const [entry] = (await harness.journal.list({ action: 'deletion_request_execute' })).entries;
     assert.match(entry?.message ?? '', messagePattern(approvedActionMessages.notDeleted));
@@ -164,11 +164,11 @@ describe('a destroy whose response is lost', () => {
 
 describe('a guest that the token cannot see', () => {
   it('does not count as deleted', async () => {
-    const harness = new DeletionHarness();
+    const harness = new ApprovalHarness();
     await harness.approved();
     harness.cluster.hidden.add(105);
     harness.cluster.change(105, null);
-    const comparison = await harness.service.deletions.compare(1);
+    const comparison = await harness.service.approvals.compare(1);
     assert.equal(comparison.live, 'unknown');
     assert.match(comparison.message ?? '', messagePattern(clusterProbeMessages.guestHidden, { vmid: 105 }));
   });

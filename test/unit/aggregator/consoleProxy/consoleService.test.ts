@@ -85,7 +85,7 @@ function harness() {
         writesEnabled: true,
         selfApprovalAllowed: false,
         warnPlaintextPassword: false,
-        deletionTtlDays: 7,
+        requestTtlDays: 7,
         allowsWrites: () => state.allowsWrites,
       }),
     },

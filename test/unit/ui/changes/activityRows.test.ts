@@ -10,7 +10,7 @@ import { requestStateMessages } from '../../../../src/ui/changes/requestStateMes
 import { runStateMessages } from '../../../../src/ui/changes/runStateMessages.ts';
 import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
-import { nowMs, requestWith, snapshotWith } from './deletionSupport.ts';
+import { nowMs, requestWith, snapshotWith } from './approvalRequestSupport.ts';
 
 const run = (fields: object = {}) =>
   runSchema.parse({

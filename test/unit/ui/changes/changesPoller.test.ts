@@ -2,17 +2,17 @@ import assert from 'node:assert/strict';
 import { ClientError, fleetError } from '../../../../src/client/clientError.ts';
 import { ServerRejectionError } from '../../../../src/client/contractCalls.ts';
 import type { IntentClient } from '../../../../src/client/intentClient.ts';
-import type { DeletionRequest } from '../../../../src/contract/intent/deletionRequest.ts';
+import type { ApprovalRequest } from '../../../../src/contract/intent/approvalRequest.ts';
 import type { Me } from '../../../../src/contract/intent/identity.ts';
 import { ChangesPoller } from '../../../../src/ui/changes/changesPoller.ts';
 import { pollingMessages } from '../../../../src/ui/polling/pollingMessages.ts';
 import { FakeClock, settle } from '../../../support/fakeClock.ts';
-import { meWith, requestWith } from './deletionSupport.ts';
+import { meWith, requestWith } from './approvalRequestSupport.ts';
 
 /** A server that implements the requests of the poller. */
 class FakeServer {
   requestCount = 0;
-  requests: DeletionRequest[] = [];
+  requests: ApprovalRequest[] = [];
   me: () => Promise<Me> = () => Promise.resolve(meWith());
   isLive = true;
 
@@ -22,7 +22,7 @@ class FakeServer {
         this.requestCount += 1;
         return this.me();
       },
-      deletionRequests: ({ states }: { readonly states: readonly string[] }) =>
+      approvalRequests: ({ states }: { readonly states: readonly string[] }) =>
         Promise.resolve({
           rows: this.requests.filter(({ state }) => states.includes(state)),
           nextBefore: null,

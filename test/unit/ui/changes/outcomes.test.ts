@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
+import { approvalRequestSchema } from '../../../../src/contract/intent/approvalRequest.ts';
 import { auditEntrySchema } from '../../../../src/contract/intent/audit.ts';
-import { deletionRequestSchema } from '../../../../src/contract/intent/deletionRequest.ts';
 import { runSchema } from '../../../../src/contract/intent/run.ts';
 import { stateText } from '../../../../src/domain/states/states.ts';
 import { activityMessages } from '../../../../src/ui/activity/activityMessages.ts';
 import { journalState } from '../../../../src/ui/activity/journalStates.ts';
-import { deletionState, requestResultText } from '../../../../src/ui/changes/deletionStates.ts';
+import { approvalRequestState, requestResultText } from '../../../../src/ui/changes/approvalRequestStates.ts';
 import { destroyRequestMessages } from '../../../../src/ui/changes/destroyRequestMessages.ts';
 import { requestStateMessages } from '../../../../src/ui/changes/requestStateMessages.ts';
 import { runStateMessages } from '../../../../src/ui/changes/runStateMessages.ts';
@@ -104,7 +104,7 @@ describe('the outcome of a change', () => {
   it("appears in the notification of a request, with Proxmox's warning", () => {
     const notificationOf = (fields: object) =>
       requestResultText(
-        deletionRequestSchema.parse({ id: 1, cluster: 'lab', vmid: 105, kind: 'qemu', ...fields }),
+        approvalRequestSchema.parse({ id: 1, cluster: 'lab', vmid: 105, kind: 'qemu', ...fields }),
       );
     const guest = vmOnCluster('lab', 105);
     assert.equal(
@@ -134,7 +134,7 @@ describe('the outcome of a change', () => {
     [undefined, 'failed', requestStateMessages.failed],
   ] as const)
     it(`maps ${outcome ?? 'a missing outcome'} of a deletion to ${code}`, () => {
-      const request = deletionRequestSchema.parse({ id: 1, vmid: 105, kind: 'qemu', state, outcome });
-      assert.equal(deletionState(request).code, code);
+      const request = approvalRequestSchema.parse({ id: 1, vmid: 105, kind: 'qemu', state, outcome });
+      assert.equal(approvalRequestState(request).code, code);
     });
 });

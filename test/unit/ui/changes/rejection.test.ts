@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { approvalViewMessages } from '../../../../src/ui/approvals/approvalViewMessages.ts';
 import { rejectionPrompt, rejectionReport } from '../../../../src/ui/approvals/rejection.ts';
+import { permissionFor } from '../../../../src/ui/changes/approvalRequestStates.ts';
 import { changeTextMessages } from '../../../../src/ui/changes/changeTextMessages.ts';
-import { permissionFor } from '../../../../src/ui/changes/deletionStates.ts';
 import { destroyRequestMessages } from '../../../../src/ui/changes/destroyRequestMessages.ts';
 import { requestStateMessages } from '../../../../src/ui/changes/requestStateMessages.ts';
 import { vmOnCluster } from '../../../support/guestLabels.ts';
-import { requestWith } from './deletionSupport.ts';
+import { requestWith } from './approvalRequestSupport.ts';
 
 describe('rejecting deletion requests', () => {
   it('names the guest and the requester in the prompt', () => {

@@ -1,19 +1,19 @@
 import assert from 'node:assert/strict';
-import type { DeletionRequest } from '../../../../src/contract/intent/deletionRequest.ts';
+import type { ApprovalRequest } from '../../../../src/contract/intent/approvalRequest.ts';
 import type { Me } from '../../../../src/contract/intent/identity.ts';
 import { approvalViewMessages } from '../../../../src/ui/approvals/approvalViewMessages.ts';
 import { RequestNotifier } from '../../../../src/ui/approvals/requestNotifier.ts';
 import { destroyRequestMessages } from '../../../../src/ui/changes/destroyRequestMessages.ts';
 import { vmOnCluster } from '../../../support/guestLabels.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
-import { meWith, ownRequest, requestWith, snapshotWith } from './deletionSupport.ts';
+import { meWith, ownRequest, requestWith, snapshotWith } from './approvalRequestSupport.ts';
 
 const guest = vmOnCluster('prod', 105, 'db-01');
 
 describe('notifications for approval requests', () => {
   let isOn: boolean;
   let notifier: RequestNotifier;
-  const check = (requests: readonly DeletionRequest[], me: Me | null = meWith()) =>
+  const check = (requests: readonly ApprovalRequest[], me: Me | null = meWith()) =>
     notifier.check([snapshotWith({ requests, me })]);
   const asMira = meWith({ actor: 'mira' });
 
@@ -41,7 +41,7 @@ describe('notifications for approval requests', () => {
   });
 
   it("use the cluster's display name", () => {
-    const marked = (requests: readonly DeletionRequest[], me: Me) =>
+    const marked = (requests: readonly ApprovalRequest[], me: Me) =>
       notifier.check([snapshotWith({ requests, me, clusterNameOf: (key) => `${key} (demo)` })])[0]?.text ??
       '';
     marked([], meWith());

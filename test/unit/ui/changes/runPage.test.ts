@@ -13,7 +13,7 @@ import { pageText } from '../../../../src/ui/pages/pageText.ts';
 import { openPlanPage, runPageKey } from '../../../../src/ui/plans/planPage.ts';
 import { FakeClock, settle } from '../../../support/fakeClock.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
-import { requestWith, snapshotWith } from './deletionSupport.ts';
+import { requestWith, snapshotWith } from './approvalRequestSupport.ts';
 import { buildRun, FakePort } from './support.ts';
 
 describe('the page of a run that created an approval request', () => {

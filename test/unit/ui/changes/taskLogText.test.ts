@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { deletionRequestSchema } from '../../../../src/contract/intent/deletionRequest.ts';
+import { approvalRequestSchema } from '../../../../src/contract/intent/approvalRequest.ts';
 import { runSchema } from '../../../../src/contract/intent/run.ts';
 import { taskLogSchema, upidSchema } from '../../../../src/contract/intent/taskLog.ts';
 import { taskAddressOf } from '../../../../src/domain/model/taskAddress.ts';
@@ -130,7 +130,7 @@ describe('the log of a task', () => {
   it("is labeled with its request's action", () => {
     const asked = { cluster: 'lab', vmid: 105, kind: 'qemu', upid: upid('69200000') };
     const requests = ['rollback', 'destroy'].map((action, id) =>
-      deletionRequestSchema.parse({ ...asked, id, action }),
+      approvalRequestSchema.parse({ ...asked, id, action }),
     );
     assert.deepEqual(
       taskPickItems({ clusterNameOf: (key) => `${key} (demo)`, connectionId: 'c', runs: [], requests }).map(

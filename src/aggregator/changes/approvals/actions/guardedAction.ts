@@ -2,9 +2,9 @@ import type {
   RequestAction,
   RequestTarget,
   SideEffect,
-} from '../../../../contract/intent/deletionRequest.ts';
+} from '../../../../contract/intent/approvalRequest.ts';
 import type { Outcome } from '../../../../contract/intent/outcome.ts';
-import type { DeletionRecord } from '../../../store/deletionRepository.ts';
+import type { ApprovalRequestRecord } from '../../../store/approvalRequestRepository.ts';
 import { deriveOutcome } from '../../changeResult.ts';
 import type { IntentCluster } from '../../intentCluster.ts';
 import type { LiveGuest } from '../guestSnapshot.ts';
@@ -74,10 +74,10 @@ export interface GuardedAction {
   /** Lists the side effects for the approver; `null` when they cannot be read. */
   sideEffects(record: ActionSubject, live: LiveGuest, cluster: IntentCluster): Promise<SideEffect[] | null>;
   /** Sends the call and returns the task's UPID. Rejects with `HttpFailure`. */
-  send(record: DeletionRecord, live: LiveGuest, cluster: IntentCluster): Promise<unknown>;
+  send(record: ApprovalRequestRecord, live: LiveGuest, cluster: IntentCluster): Promise<unknown>;
   /** Returns the result after a successful task; `null` while it is not yet known. */
   successResult(
-    record: DeletionRecord,
+    record: ApprovalRequestRecord,
     result: TaskSuccess,
     cluster: IntentCluster,
   ): Promise<ActionResult | null>;
@@ -86,7 +86,7 @@ export interface GuardedAction {
    * longer exists.
    */
   failureResult(
-    record: DeletionRecord,
+    record: ApprovalRequestRecord,
     live: LiveGuest | null,
     evidence: FailureEvidence,
     cluster: IntentCluster,
@@ -107,11 +107,11 @@ export interface ActionRequest {
 }
 
 /** The target of a request, which is also available before the request is stored. */
-export type ActionSubject = Pick<DeletionRecord, 'cluster' | 'vmid' | 'kind' | 'node' | 'target'>;
+export type ActionSubject = Pick<ApprovalRequestRecord, 'cluster' | 'vmid' | 'kind' | 'node' | 'target'>;
 
 /** Returns an unknown result whose message says where to check. `reason` is a clause, and `detail` a whole sentence. */
 export function unknownResult(
-  { vmid, cluster, node }: DeletionRecord,
+  { vmid, cluster, node }: ApprovalRequestRecord,
   { label }: Pick<GuardedAction, 'label'>,
   reason: string,
   detail?: string,

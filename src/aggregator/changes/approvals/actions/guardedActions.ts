@@ -1,4 +1,4 @@
-import type { RequestAction } from '../../../../contract/intent/deletionRequest.ts';
+import type { RequestAction } from '../../../../contract/intent/approvalRequest.ts';
 import type { PrivilegeRequirement } from '../../preflight/privilegeFindings.ts';
 import { approvedActionMessages } from './approvedActionMessages.ts';
 import { destroyGuest } from './destroyGuest.ts';

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import type { RequestBackup } from '../../../../contract/intent/deletionRequest.ts';
+import type { RequestBackup } from '../../../../contract/intent/approvalRequest.ts';
 import type { PlanFinding } from '../../../../contract/intent/plan.ts';
 import { HttpFailure } from '../../../../http/httpFailure.ts';
 import { redactedConfig } from '../../../../pve/guestDetail.ts';

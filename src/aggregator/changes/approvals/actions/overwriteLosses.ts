@@ -1,4 +1,4 @@
-import type { SideEffect } from '../../../../contract/intent/deletionRequest.ts';
+import type { SideEffect } from '../../../../contract/intent/approvalRequest.ts';
 import { redactedConfig } from '../../../../pve/guestDetail.ts';
 import { isDiskKey } from '../../guest/deviceRules.ts';
 import { parseTags, pendingTag } from '../../guest/tags.ts';

@@ -1,4 +1,4 @@
-import type { SideEffect } from '../../../../contract/intent/deletionRequest.ts';
+import type { SideEffect } from '../../../../contract/intent/approvalRequest.ts';
 import { approvedActionMessages } from './approvedActionMessages.ts';
 
 /** Compares a guest's settings with those that a snapshot or backup will bring back. */

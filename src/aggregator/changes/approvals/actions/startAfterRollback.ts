@@ -1,5 +1,5 @@
 import { HttpFailure } from '../../../../http/httpFailure.ts';
-import type { DeletionRecord } from '../../../store/deletionRepository.ts';
+import type { ApprovalRequestRecord } from '../../../store/approvalRequestRepository.ts';
 import { changeServiceMessages } from '../../changeServiceMessages.ts';
 import type { ClusterApi } from '../../intentCluster.ts';
 import { locateGuest, readGuestStatus } from '../../probe/guestState.ts';
@@ -23,7 +23,7 @@ export const startFailurePattern = /^(?:(?:CT|VM) \d+ already running|cluster no
  * is not yet known. Proxmox starts the guest in a separate task, whose result the rollback task does not report.
  */
 export async function restartWarnings(
-  record: DeletionRecord,
+  record: ApprovalRequestRecord,
   success: TaskSuccess,
   api: ClusterApi,
 ): Promise<readonly string[] | null> {
@@ -47,7 +47,10 @@ export async function restartWarnings(
 }
 
 /** Describes a guest that is not running after its rollback. */
-export function notRunningText({ was_running: wasRunning }: DeletionRecord, state: string | null): string {
+export function notRunningText(
+  { was_running: wasRunning }: ApprovalRequestRecord,
+  state: string | null,
+): string {
   const status = state ?? changeServiceMessages.unknownState();
   return wasRunning === 1
     ? approvedActionMessages.notRestarted({ status })

@@ -1,7 +1,7 @@
 import {
-  type DeletionRequest,
-  deletionRequestSchema,
-} from '../../../../src/contract/intent/deletionRequest.ts';
+  type ApprovalRequest,
+  approvalRequestSchema,
+} from '../../../../src/contract/intent/approvalRequest.ts';
 import { type Me, meSchema } from '../../../../src/contract/intent/identity.ts';
 import type { ChangesSnapshot } from '../../../../src/ui/changes/changesPoller.ts';
 
@@ -11,8 +11,8 @@ const may = { allowed: true, code: null, message: null };
 const denied = (message: string) => ({ allowed: false, code: 'x', message });
 
 /** Builds a request that mira created two hours ago, as the server reports it to tom. */
-export function requestWith(fields: Record<string, unknown> = {}): DeletionRequest {
-  return deletionRequestSchema.parse({
+export function requestWith(fields: Record<string, unknown> = {}): ApprovalRequest {
+  return approvalRequestSchema.parse({
     id: 42,
     cluster: 'prod',
     vmid: 105,
@@ -46,7 +46,7 @@ export function requestWith(fields: Record<string, unknown> = {}): DeletionReque
 }
 
 /** Builds the same request as the server reports it to mira. */
-export function ownRequest(fields: Record<string, unknown> = {}): DeletionRequest {
+export function ownRequest(fields: Record<string, unknown> = {}): ApprovalRequest {
   return requestWith({
     may: {
       approve: denied('You asked for this, so somebody else decides.'),

@@ -1,6 +1,6 @@
 import type { Disposable } from '../../base/lifecycle.ts';
 import { plainText } from '../../base/text.ts';
-import type { ActionPermission, DeletionRequest } from '../../contract/intent/deletionRequest.ts';
+import type { ActionPermission, ApprovalRequest } from '../../contract/intent/approvalRequest.ts';
 import type { Me } from '../../contract/intent/identity.ts';
 import type { Line, PageHead, PageInput } from '../../contract/page.ts';
 import type { ActionButton } from '../../contract/panels.ts';
@@ -10,8 +10,8 @@ import { stateMessages } from '../../domain/states/stateMessages.ts';
 import { notReportedState, stateView } from '../../domain/states/states.ts';
 import { actorName } from '../../domain/text/actorName.ts';
 import { operationButton } from '../../domain/text/operationButtons.ts';
+import { approvalRequestState, permissionFor } from '../changes/approvalRequestStates.ts';
 import type { ChangesPoller } from '../changes/changesPoller.ts';
-import { deletionState, permissionFor } from '../changes/deletionStates.ts';
 import { formatIntentError } from '../changes/intentErrors.ts';
 import { changeLabel } from '../changes/planText.ts';
 import { actionMessagesOf } from '../changes/requestActions.ts';
@@ -31,14 +31,14 @@ import {
   verdictBanner,
 } from '../pages/blocks.ts';
 import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
+import type { RequestAddress } from './approvalRequestRows.ts';
 import { approvalViewMessages } from './approvalViewMessages.ts';
-import { deletionBanners } from './deletionBanners.ts';
-import { type ComparisonResult, comparisonSection } from './deletionComparison.ts';
-import { requestedByText } from './deletionConfirmations.ts';
-import { dataLossLines, haImpactLines, sideEffectLines } from './deletionImpact.ts';
-import type { DeletionAddress } from './deletionRows.ts';
-import { verdictBanners } from './deletionVerdict.ts';
+import { requestBanners } from './requestBanners.ts';
+import { type ComparisonResult, comparisonSection } from './requestComparison.ts';
+import { requestedByText } from './requestConfirmations.ts';
+import { dataLossLines, haImpactLines, sideEffectLines } from './requestImpact.ts';
 import { requestPageMessages } from './requestPageMessages.ts';
+import { verdictBanners } from './requestVerdict.ts';
 
 /** The page of an approval request: its impact, changes to the guest, history and available actions. */
 
@@ -46,37 +46,37 @@ import { requestPageMessages } from './requestPageMessages.ts';
 const comparisonTtlMs = 15_000;
 
 /** Returns the key that identifies the page of a request. */
-export function deletionPageKey({ connectionId, requestId }: DeletionAddress): string {
+export function requestPageKey({ connectionId, requestId }: RequestAddress): string {
   return `${connectionId}/${requestId}`;
 }
 
 /** Opens the page of a request. Returns `null` if the key is invalid. */
-export function openDeletionPage(
+export function openRequestPage(
   about: string,
   services: PageServices,
   poller: ChangesPoller,
 ): PageController | null {
   const [, connectionId, requestId] = /^([a-z0-9-]+)\/(\d{1,15})$/.exec(about) ?? [];
   if (connectionId === undefined || requestId === undefined) return null;
-  return new DeletionPage({ connectionId, requestId: Number(requestId) }, services, poller);
+  return new RequestPage({ connectionId, requestId: Number(requestId) }, services, poller);
 }
 
 /** Shows the polled request. Compares it with the live guest whenever the request changes or the comparison expires. */
-class DeletionPage extends BasePage implements PageController {
+class RequestPage extends BasePage implements PageController {
   readonly about: string;
-  readonly #address: DeletionAddress;
+  readonly #address: RequestAddress;
   readonly #services: PageServices;
   readonly #poller: ChangesPoller;
   #watch: Disposable | null = null;
-  #request: DeletionRequest | null = null;
+  #request: ApprovalRequest | null = null;
   #failure: string | null = null;
   #comparison: ComparisonResult = { kind: 'reading' };
   #comparedVersion = '';
   #comparedAtMs = 0;
 
-  constructor(address: DeletionAddress, services: PageServices, poller: ChangesPoller) {
+  constructor(address: RequestAddress, services: PageServices, poller: ChangesPoller) {
     super();
-    this.about = deletionPageKey(address);
+    this.about = requestPageKey(address);
     this.#address = address;
     this.#services = services;
     this.#poller = poller;
@@ -93,7 +93,7 @@ class DeletionPage extends BasePage implements PageController {
     const { connectionId, requestId } = this.#address;
     const snapshot = this.#poller.snapshot(connectionId);
     const { model } = this.#services;
-    return deletionContent({
+    return requestContent({
       requestId,
       request: this.#request === null ? null : withClusterDisplayName(model, connectionId, this.#request),
       comparison: this.#comparison,
@@ -105,7 +105,7 @@ class DeletionPage extends BasePage implements PageController {
     });
   }
 
-  #guestLinks(): Pick<DeletionPageInput, 'runningGuest' | 'breadcrumb'> {
+  #guestLinks(): Pick<RequestPageInput, 'runningGuest' | 'breadcrumb'> {
     const { model } = this.#services;
     const entry = model
       .clusters()
@@ -161,7 +161,7 @@ class DeletionPage extends BasePage implements PageController {
     try {
       const request =
         this.#poller.request(connectionId, requestId) ??
-        (await connection?.intent.deletionRequest(requestId));
+        (await connection?.intent.approvalRequest(requestId));
       this.#failure = null;
       if (request !== undefined) this.#setRequest(request);
     } catch (error) {
@@ -170,7 +170,7 @@ class DeletionPage extends BasePage implements PageController {
     this.changed.fire();
   }
 
-  #setRequest(request: DeletionRequest): void {
+  #setRequest(request: ApprovalRequest): void {
     this.#request = request;
     const version = `${request.state}/${request.updated_at}`;
     const isOpen = request.state === 'pending' || request.state === 'approved';
@@ -186,7 +186,7 @@ class DeletionPage extends BasePage implements PageController {
     const { connectionId, requestId } = this.#address;
     const connection = this.#poller.connection(connectionId);
     if (connection === undefined) return;
-    const result = await connection.intent.compareDeletion(requestId).then(
+    const result = await connection.intent.compareRequest(requestId).then(
       (comparison): ComparisonResult => ({ kind: 'read', comparison }),
       (error: unknown): ComparisonResult => ({
         kind: 'failed',
@@ -199,10 +199,10 @@ class DeletionPage extends BasePage implements PageController {
   }
 }
 
-export interface DeletionPageInput {
+export interface RequestPageInput {
   readonly requestId: number;
   /** `null` until the request is loaded. */
-  readonly request: DeletionRequest | null;
+  readonly request: ApprovalRequest | null;
   readonly comparison: ComparisonResult;
   readonly me: Me | null;
   /** The error of the latest poll. */
@@ -217,7 +217,7 @@ export interface DeletionPageInput {
 }
 
 /** Builds the content of a request's page. */
-export function deletionContent(input: DeletionPageInput): PageContent {
+export function requestContent(input: RequestPageInput): PageContent {
   const { requestId, request, comparison, failure } = input;
   const title = actionMessagesOf(request ?? { action: 'unknown' }).title({ id: requestId });
   const header = { tab: title, title, buttons: [] };
@@ -241,7 +241,7 @@ export function deletionContent(input: DeletionPageInput): PageContent {
             ),
       ],
     };
-  const state = deletionState(request);
+  const state = approvalRequestState(request);
   const serverNowMs = input.nowMs - input.clockOffsetMs;
   return {
     ...header,
@@ -251,7 +251,7 @@ export function deletionContent(input: DeletionPageInput): PageContent {
         ? requestGuestLabel(request)
         : `${requestGuestLabel(request)}/${plainText(request.node, 60)}`,
     state: [{ state }],
-    banners: deletionBanners(request, comparison, failure),
+    banners: requestBanners(request, comparison, failure),
     summary: state.label,
     blocks: [
       ...verdictBanners(request, comparison, serverNowMs).map(bannerBlock),
@@ -291,13 +291,13 @@ export function deletionContent(input: DeletionPageInput): PageContent {
 }
 
 /** The impact is recorded with the request, in the future tense. */
-function haTitle({ state }: DeletionRequest): string {
+function haTitle({ state }: ApprovalRequest): string {
   return state === 'pending' || state === 'approved'
     ? requestPageMessages.haTitle()
     : requestPageMessages.haTitleAtRequest();
 }
 
-function lossTitle({ state, outcome }: DeletionRequest): string {
+function lossTitle({ state, outcome }: ApprovalRequest): string {
   if (state === 'succeeded' || outcome === 'partly_done') return requestPageMessages.lostTitle();
   return state === 'failed'
     ? requestPageMessages.possiblyLostTitle()
@@ -305,7 +305,7 @@ function lossTitle({ state, outcome }: DeletionRequest): string {
 }
 
 /** Returns the line with the requester, the reason and a countdown to the expiration. */
-function requestLine(request: DeletionRequest, serverNowMs: number, clockOffsetMs: number): Line {
+function requestLine(request: ApprovalRequest, serverNowMs: number, clockOffsetMs: number): Line {
   const { expires_at: expiresAtS, state } = request;
   const reason =
     request.reason === null
@@ -319,7 +319,7 @@ function requestLine(request: DeletionRequest, serverNowMs: number, clockOffsetM
 }
 
 /** Returns the buttons for a request. Those that the user may not use are disabled with the reason. */
-function decisionButtons(request: DeletionRequest): (ActionButton | null)[] {
+function decisionButtons(request: ApprovalRequest): (ActionButton | null)[] {
   const isPending = request.state === 'pending';
   const isOpen = isPending || request.state === 'approved';
   const button = (name: 'approve' | 'reject' | 'execute', label: string): ActionButton =>
@@ -342,7 +342,7 @@ function decisionButtons(request: DeletionRequest): (ActionButton | null)[] {
   ];
 }
 
-function shutDownButton({ request, runningGuest }: DeletionPageInput): ActionButton | null {
+function shutDownButton({ request, runningGuest }: RequestPageInput): ActionButton | null {
   const isOpen = request?.state === 'pending' || request?.state === 'approved';
   return isOpen && ['destroy', 'restore'].includes(request.action) && runningGuest != null
     ? operationButton('shutdown', [runningGuest])
@@ -377,7 +377,7 @@ function twoPersonRuleState(me: Me | null): StateView {
   return stateView(approvalViewMessages.fourEyesEnforced, 'neutral', 'shield', identity);
 }
 
-const stepLabels: Readonly<Record<Exclude<DeletionRequest['state'], 'succeeded'>, () => string>> = {
+const stepLabels: Readonly<Record<Exclude<ApprovalRequest['state'], 'succeeded'>, () => string>> = {
   pending: requestPageMessages.stepRequested,
   approved: requestPageMessages.stepApproved,
   rejected: requestPageMessages.stepRejected,
@@ -395,7 +395,7 @@ function stepWithUser(step: string, actor: string | null, keyCreator: string | n
     : requestPageMessages.stepByUserWithKey({ step, user, creator: actorName(keyCreator) });
 }
 
-function historyLines(request: DeletionRequest, clockOffsetMs: number): Line[] {
+function historyLines(request: ApprovalRequest, clockOffsetMs: number): Line[] {
   return request.history.map(({ at, to_state: state, actor, key_made_by: keyCreator, note }) => {
     const label = state === 'succeeded' ? actionMessagesOf(request).succeeded() : stepLabels[state]();
     const step = `${stepWithUser(label, actor, keyCreator)}${note === null ? '' : `: ${plainText(note, 255)}`}`;

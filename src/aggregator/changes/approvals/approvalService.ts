@@ -2,14 +2,14 @@ import type { Clock } from '../../../base/clock.ts';
 import type { Logger } from '../../../base/logger.ts';
 import { allClusters, type ClusterLimit, canAccessCluster } from '../../../contract/clusterLimit.ts';
 import type {
-  DeletionComparison,
-  DeletionTarget,
+  ConfirmedTarget,
   RequestAction,
+  RequestComparison,
   RequestTarget,
-} from '../../../contract/intent/deletionRequest.ts';
+} from '../../../contract/intent/approvalRequest.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import type { AuditAction, AuditJournal } from '../../audit/auditJournal.ts';
-import type { DeletionRecord, DeletionStore } from '../../store/deletionRepository.ts';
+import type { ApprovalRequestRecord, ApprovalRequestStore } from '../../store/approvalRequestRepository.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import { readClusterTime } from '../clusterTime.ts';
@@ -32,8 +32,8 @@ import { type GuardedStep, snapshotInUseBlocker } from './snapshotGuard.ts';
 
 /** Creates, approves, rejects and expires approval requests. */
 
-export interface DeletionServiceOptions {
-  readonly store: DeletionStore;
+export interface ApprovalServiceOptions {
+  readonly store: ApprovalRequestStore;
   readonly journal: AuditJournal;
   readonly settings: ReadIntentSettings;
   readonly clusterOf: (key: string) => IntentCluster | null;
@@ -60,13 +60,13 @@ const clockToleranceMs = 5 * 60_000;
  * Manages approval requests up to the decision: one person requests and another decides (safety model, invariants 3
  * and 4). It never deletes or rolls back a guest; the executor does that.
  */
-export class DeletionService {
-  readonly #options: DeletionServiceOptions;
+export class ApprovalService {
+  readonly #options: ApprovalServiceOptions;
 
   readonly guests: LiveGuests;
   readonly pendingTags: PendingTagManager;
 
-  constructor(options: DeletionServiceOptions) {
+  constructor(options: ApprovalServiceOptions) {
     this.#options = options;
     this.guests = new LiveGuests(options.store, options.clock);
     this.pendingTags = new PendingTagManager({ ...options, guests: this.guests });
@@ -77,7 +77,7 @@ export class DeletionService {
     cluster: IntentCluster,
     actor: IntentActor,
     request: NewApprovalRequest,
-  ): Promise<DeletionRecord> {
+  ): Promise<ApprovalRequestRecord> {
     const { store, clock, journal, logger } = this.#options;
     const settings = await this.#options.settings();
     requireWrites(settings, cluster);
@@ -161,7 +161,7 @@ export class DeletionService {
         state: 'pending',
         created_at_ms: nowMs,
         updated_at_ms: nowMs,
-        expires_at_ms: nowMs + settings.deletionTtlDays * dayMs,
+        expires_at_ms: nowMs + settings.requestTtlDays * dayMs,
         requested_by: actor.actor,
         reason: request.reason,
         run_uuid: request.runUuid,
@@ -202,7 +202,7 @@ export class DeletionService {
   }
 
   /** Approves a request without executing it, and tags the guest if the tag is missing. */
-  async approve(id: number, actor: IntentActor, target: DeletionTarget): Promise<DeletionRecord> {
+  async approve(id: number, actor: IntentActor, target: ConfirmedTarget): Promise<ApprovalRequestRecord> {
     const { store, clock, journal } = this.#options;
     const record = await this.find(id);
     const cluster = this.clusterOf(record);
@@ -258,7 +258,7 @@ export class DeletionService {
         approved_at_ms: nowMs,
         updated_at_ms: nowMs,
         // The approver has just reviewed the guest, so the expiry period starts again.
-        expires_at_ms: nowMs + settings.deletionTtlDays * dayMs,
+        expires_at_ms: nowMs + settings.requestTtlDays * dayMs,
         approved_material: approvalFingerprint(live.snapshot),
       },
       actorEntry(actor, entry),
@@ -270,7 +270,7 @@ export class DeletionService {
   }
 
   /** Rejects or withdraws a request. This works without write access, because it preserves the guest. */
-  async reject(id: number, actor: IntentActor, reason: string): Promise<DeletionRecord> {
+  async reject(id: number, actor: IntentActor, reason: string): Promise<ApprovalRequestRecord> {
     const { store, clock, journal } = this.#options;
     const record = await this.find(id);
     const permission = canReject({ ...record, state: 'pending' }, actor);
@@ -305,12 +305,12 @@ export class DeletionService {
    * Rejects an expired request with the reason `TTL`. The cluster must confirm the time, so that an aggregator that
    * starts with a wrong clock does not reject valid requests.
    */
-  async expire(record: DeletionRecord): Promise<void> {
+  async expire(record: ApprovalRequestRecord): Promise<void> {
     if ((await this.#isExpired(record)) === true) await this.#rejectExpired(record);
   }
 
   /** Rejects an expired request and throws a 409 that starts with `expiredText`. Does nothing for a valid request. */
-  async requireNotExpired(record: DeletionRecord, expiredText: string): Promise<void> {
+  async requireNotExpired(record: ApprovalRequestRecord, expiredText: string): Promise<void> {
     if (this.#options.clock.now() < record.expires_at_ms) return;
     const isExpired = await this.#isExpired(record);
     if (isExpired === false) return;
@@ -331,14 +331,14 @@ export class DeletionService {
    * Returns whether a request has also expired by the cluster's clock; `null` when the cluster does not report its
    * time.
    */
-  async #isExpired(record: DeletionRecord): Promise<boolean | null> {
+  async #isExpired(record: ApprovalRequestRecord): Promise<boolean | null> {
     const cluster = this.#options.clusterOf(record.cluster);
     if (cluster === null) return true;
     const timeMs = await readClusterTime(cluster.api);
     return timeMs === null ? null : timeMs >= record.expires_at_ms - clockToleranceMs;
   }
 
-  async #rejectExpired(record: DeletionRecord): Promise<void> {
+  async #rejectExpired(record: ApprovalRequestRecord): Promise<void> {
     const { store, clock, journal } = this.#options;
     const entry = await journal.begin({
       actor: 'proxbox',
@@ -364,12 +364,12 @@ export class DeletionService {
   }
 
   /** Compares the guest with its state at the time of the request. */
-  async compare(id: number): Promise<DeletionComparison> {
+  async compare(id: number): Promise<RequestComparison> {
     const record = await this.find(id);
     return this.guests.compare(record, this.clusterOf(record));
   }
 
-  async find(id: number, limit: ClusterLimit = allClusters): Promise<DeletionRecord> {
+  async find(id: number, limit: ClusterLimit = allClusters): Promise<ApprovalRequestRecord> {
     const record = await this.#options.store.find(id);
     if (record === null || !canAccessCluster(limit, record.cluster))
       throw new ChangeRejectedError(
@@ -380,7 +380,7 @@ export class DeletionService {
     return record;
   }
 
-  clusterOf(record: DeletionRecord): IntentCluster {
+  clusterOf(record: ApprovalRequestRecord): IntentCluster {
     const cluster = this.#options.clusterOf(record.cluster);
     if (cluster === null)
       throw new ChangeRejectedError(
@@ -403,7 +403,7 @@ export class DeletionService {
 
   /** Requires write access for a step of a request, and records a blocked attempt in the audit log. */
   async requireWrites(
-    record: DeletionRecord,
+    record: ApprovalRequestRecord,
     cluster: IntentCluster,
     settings: IntentSettings,
     actor: IntentActor,
@@ -434,7 +434,7 @@ export class DeletionService {
   }
 
   journalAction(
-    record: DeletionRecord,
+    record: ApprovalRequestRecord,
     actor: JournalActor,
     action: string,
     details: Readonly<Record<string, unknown>> = {},

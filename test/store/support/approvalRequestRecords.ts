@@ -1,7 +1,10 @@
-import type { DeletionStep, NewDeletion } from '../../../src/aggregator/store/deletionRepository.ts';
+import type {
+  NewRequestRecord,
+  RequestHistoryEntry,
+} from '../../../src/aggregator/store/approvalRequestRepository.ts';
 
 /** The first step in the history of a request. */
-export const firstStep: DeletionStep = {
+export const firstStep: RequestHistoryEntry = {
   actor: 'anna',
   note: 'decommissioned',
   audit_entry_id: 'e-1',
@@ -9,7 +12,7 @@ export const firstStep: DeletionStep = {
 };
 
 /** Builds a new deletion request, from anna by default. */
-export function request(fields: Partial<NewDeletion> = {}): NewDeletion {
+export function request(fields: Partial<NewRequestRecord> = {}): NewRequestRecord {
   return {
     action: 'destroy',
     target: null,

@@ -1,12 +1,16 @@
 import assert from 'node:assert/strict';
+import {
+  approvalRequestRows,
+  badgeText,
+  pendingDecisionCount,
+} from '../../../../src/ui/approvals/approvalRequestRows.ts';
 import { approvalViewMessages } from '../../../../src/ui/approvals/approvalViewMessages.ts';
-import { badgeText, deletionRows, pendingDecisionCount } from '../../../../src/ui/approvals/deletionRows.ts';
 import { destroyRequestMessages } from '../../../../src/ui/changes/destroyRequestMessages.ts';
 import type { ListRow } from '../../../../src/ui/changes/listRow.ts';
 import { requestStateMessages } from '../../../../src/ui/changes/requestStateMessages.ts';
 import { vmLabel } from '../../../support/guestLabels.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
-import { meWith, nowMs, ownRequest, requestWith, snapshotWith } from './deletionSupport.ts';
+import { meWith, nowMs, ownRequest, requestWith, snapshotWith } from './approvalRequestSupport.ts';
 
 const outline = (rows: readonly ListRow[]): unknown[] =>
   rows.map(({ label, description, children }) =>
@@ -18,7 +22,7 @@ const expiration = approvalViewMessages.expiresIn({ duration: '6d' });
 
 describe('the rows of the Approvals view', () => {
   it("show the user's identity, followed by the grouped requests", () => {
-    const rows = deletionRows(
+    const rows = approvalRequestRows(
       [
         snapshotWith({
           requests: [
@@ -51,7 +55,7 @@ describe('the rows of the Approvals view', () => {
   });
 
   it('have a complete label for screen readers', () => {
-    const [, group] = deletionRows([snapshotWith({ requests: [requestWith()] })], () => nowMs);
+    const [, group] = approvalRequestRows([snapshotWith({ requests: [requestWith()] })], () => nowMs);
     assert.equal(
       group?.children[0]?.accessibleLabel,
       [
@@ -68,7 +72,7 @@ describe('the rows of the Approvals view', () => {
 
   it('offer only the allowed actions in the context menu', () => {
     const contextOf = (request: ReturnType<typeof requestWith>): string | undefined =>
-      deletionRows([snapshotWith({ requests: [request] })], () => nowMs)[1]?.children[0]?.contextValue;
+      approvalRequestRows([snapshotWith({ requests: [request] })], () => nowMs)[1]?.children[0]?.contextValue;
     assert.equal(contextOf(requestWith()), 'deletion+pending+approve+reject');
     assert.equal(contextOf(ownRequest()), 'deletion+pending+reject');
     assert.equal(contextOf(requestWith({ may: null })), 'deletion+pending');
@@ -87,13 +91,13 @@ describe('the rows of the Approvals view', () => {
   });
 
   it('warn if the server does not enforce two-person approval', () => {
-    const [row] = deletionRows([snapshotWith({ me: meWith({ four_eyes: undefined }) })], () => nowMs);
+    const [row] = approvalRequestRows([snapshotWith({ me: meWith({ four_eyes: undefined }) })], () => nowMs);
     assert.match(row?.accessibleLabel ?? '', messagePattern(approvalViewMessages.fourEyesNotEnforced));
     assert.equal(row?.state?.tone, 'warn');
   });
 
   it('keep the requests of an unavailable server, and list servers without approvals', () => {
-    const rows = deletionRows(
+    const rows = approvalRequestRows(
       [
         snapshotWith({ requests: [requestWith()], failure: 'prod-api: no answer.' }),
         snapshotWith({ connectionId: 'old', connectionName: 'old-api', supportsChanges: false, me: null }),
@@ -114,13 +118,13 @@ describe('the rows of the Approvals view', () => {
   it('hide closed requests after 30 days', () => {
     const old = requestWith({ state: 'succeeded', updated_at: nowMs / 1000 - 31 * 86_400 });
     assert.deepEqual(
-      deletionRows([snapshotWith({ requests: [old] })], () => nowMs).map(({ label }) => label),
+      approvalRequestRows([snapshotWith({ requests: [old] })], () => nowMs).map(({ label }) => label),
       [identity, approvalViewMessages.empty()],
     );
   });
 
   it('remove control characters from guest and user names', () => {
-    const [, group] = deletionRows(
+    const [, group] = approvalRequestRows(
       [snapshotWith({ requests: [requestWith({ name: 'a\nb\u202e', requested_by: 'x\u0000y' })] })],
       () => nowMs,
     );

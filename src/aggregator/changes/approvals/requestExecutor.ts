@@ -1,9 +1,13 @@
 import { randomUUID } from 'node:crypto';
 import type { Clock } from '../../../base/clock.ts';
 import type { Logger } from '../../../base/logger.ts';
-import type { DeletionTarget } from '../../../contract/intent/deletionRequest.ts';
+import type { ConfirmedTarget } from '../../../contract/intent/approvalRequest.ts';
 import type { AuditJournal } from '../../audit/auditJournal.ts';
-import type { DeletionRecord, DeletionStep, DeletionStore } from '../../store/deletionRepository.ts';
+import type {
+  ApprovalRequestRecord,
+  ApprovalRequestStore,
+  RequestHistoryEntry,
+} from '../../store/approvalRequestRepository.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
 import type { IntentActor, PermissionCheck } from '../intentActor.ts';
 import type { IntentCluster } from '../intentCluster.ts';
@@ -14,7 +18,7 @@ import { taskRunnerMessages } from '../tasks/taskRunnerMessages.ts';
 import { actionOf } from './actions/guardedActions.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
 import { canExecute, decidePermission, hasApproval } from './approvalRules.ts';
-import type { DeletionService, JournalActor } from './deletionService.ts';
+import type { ApprovalService, JournalActor } from './approvalService.ts';
 import { checkBeforeExecution, isTemporary } from './finalCheck.ts';
 import type { LiveGuest } from './guestSnapshot.ts';
 import { actorEntry, systemEntry } from './historyEntries.ts';
@@ -24,11 +28,11 @@ import { resetToApproved } from './resetToApproved.ts';
 
 /** Executes approved deletions and rollbacks, and recovers them after a crash. */
 
-export interface DeletionExecutorOptions {
-  readonly store: DeletionStore;
+export interface RequestExecutorOptions {
+  readonly store: ApprovalRequestStore;
   readonly journal: AuditJournal;
   readonly settings: ReadIntentSettings;
-  readonly requests: DeletionService;
+  readonly requests: ApprovalService;
   readonly hasAnyPermission: PermissionCheck;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -40,7 +44,7 @@ export interface DeletionExecutorOptions {
 
 /** A request that is about to be sent, and its guest at the final check. */
 interface PreparedExecution {
-  readonly record: DeletionRecord;
+  readonly record: ApprovalRequestRecord;
   readonly live: LiveGuest;
 }
 
@@ -64,19 +68,19 @@ const resumeWindowMs = 15 * 60_000;
  * audit log entry, record the time of sending, and only then call Proxmox. A process that recovers a request
  * therefore knows whether Proxmox may have received the call, and never sends it twice.
  */
-export class DeletionExecutor {
-  readonly #options: DeletionExecutorOptions;
+export class RequestExecutor {
+  readonly #options: RequestExecutorOptions;
   readonly #running = new Map<number, Promise<void>>();
   /** Requests that are claimed and still waiting for Proxmox's response. */
   readonly #sending = new Set<number>();
   #isDisposed = false;
 
-  constructor(options: DeletionExecutorOptions) {
+  constructor(options: RequestExecutorOptions) {
     this.#options = options;
   }
 
   /** Executes a request and returns it once Proxmox has accepted the call. The result is stored in the request later. */
-  async execute(id: number, actor: IntentActor, target: DeletionTarget): Promise<DeletionRecord> {
+  async execute(id: number, actor: IntentActor, target: ConfirmedTarget): Promise<ApprovalRequestRecord> {
     const { clock, journal, requests } = this.#options;
     const record = await requests.find(id);
     const cluster = requests.clusterOf(record);
@@ -115,7 +119,7 @@ export class DeletionExecutor {
    * Resumes an execution that a stopped aggregator did not send, once no temporary blocker remains. Any other blocker
    * ends the execution and leaves the request approved, with the reason.
    */
-  async resumeExecution(record: DeletionRecord): Promise<void> {
+  async resumeExecution(record: ApprovalRequestRecord): Promise<void> {
     const { store, clock, requests, settings } = this.#options;
     const { id, executed_by: actor, executed_at_ms: requestedAtMs, error: reason } = record;
     if (actor === null || requestedAtMs === null || this.#sending.has(id)) return;
@@ -177,11 +181,11 @@ export class DeletionExecutor {
 
   /** Claims a request, records the execution and sends the call. */
   async #claimAndSend(
-    record: DeletionRecord,
+    record: ApprovalRequestRecord,
     cluster: IntentCluster,
     execution: Execution,
-    step: (auditEntry: string) => DeletionStep,
-  ): Promise<DeletionRecord> {
+    step: (auditEntry: string) => RequestHistoryEntry,
+  ): Promise<ApprovalRequestRecord> {
     const { store, clock, requests, leaseMs } = this.#options;
     const { id } = record;
     const nowMs = clock.now();
@@ -219,7 +223,7 @@ export class DeletionExecutor {
   }
 
   /** Finishes a request whose process died. It never repeats a call that may have been sent. */
-  async recover(abandoned: DeletionRecord): Promise<void> {
+  async recover(abandoned: ApprovalRequestRecord): Promise<void> {
     const { store, clock, requests } = this.#options;
     // This process may still be working on a request whose lease it failed to renew.
     if (this.#sending.has(abandoned.id) || this.#running.has(abandoned.id)) return;
@@ -259,7 +263,7 @@ export class DeletionExecutor {
   }
 
   /** Returns a request whose process died before sending to `approved`, and resumes it with {@link resumeExecution}. */
-  async #recoverUnsent(abandoned: DeletionRecord): Promise<void> {
+  async #recoverUnsent(abandoned: ApprovalRequestRecord): Promise<void> {
     const { store, clock, journal } = this.#options;
     const note = approvalRequestMessages.stoppedBeforeSending();
     if (abandoned.audit_entry_id !== null)
@@ -275,7 +279,7 @@ export class DeletionExecutor {
 
   /** Returns a request whose call was not sent to `approved`, and stores the reason. */
   async #revertToApproved(
-    expected: DeletionRecord,
+    expected: ApprovalRequestRecord,
     rejection: ChangeRejectedError,
     mayWait: boolean,
   ): Promise<void> {
@@ -306,7 +310,7 @@ export class DeletionExecutor {
    * of sending.
    */
   async #prepare(
-    claimed: DeletionRecord,
+    claimed: ApprovalRequestRecord,
     actor: JournalActor,
     cluster: IntentCluster,
   ): Promise<PreparedExecution> {
@@ -343,7 +347,7 @@ export class DeletionExecutor {
     return { record: sent ?? (await requests.throwConflict(id)), live };
   }
 
-  async #send({ record, live }: PreparedExecution, cluster: IntentCluster): Promise<DeletionRecord> {
+  async #send({ record, live }: PreparedExecution, cluster: IntentCluster): Promise<ApprovalRequestRecord> {
     const action = actionOf(record);
     const task = this.#taskOf(record, cluster);
     let dispatch: Dispatch;
@@ -374,7 +378,7 @@ export class DeletionExecutor {
     return sent;
   }
 
-  #taskOf(record: DeletionRecord, cluster: IntentCluster): RequestTask {
+  #taskOf(record: ApprovalRequestRecord, cluster: IntentCluster): RequestTask {
     return new RequestTask(record, cluster, { ...this.#options, isStopped: () => this.#isDisposed });
   }
 
@@ -383,7 +387,7 @@ export class DeletionExecutor {
     return `${this.#options.owner}/${randomUUID()}`;
   }
 
-  #track(record: DeletionRecord, work: Promise<void>): void {
+  #track(record: ApprovalRequestRecord, work: Promise<void>): void {
     const tracked = work
       .catch((error: unknown) =>
         this.#options.logger.error('could not track an approved request; it will be recovered later', {

@@ -1,11 +1,11 @@
-import type { DeletionRequest } from '../../contract/intent/deletionRequest.ts';
+import type { ApprovalRequest } from '../../contract/intent/approvalRequest.ts';
 import type { Banner } from '../../contract/panels.ts';
-import { deletionState } from '../changes/deletionStates.ts';
+import { approvalRequestState } from '../changes/approvalRequestStates.ts';
 import { actionMessagesOf, dataLossWarning, withSnapshot } from '../changes/requestActions.ts';
 import { requestGuestLabel } from '../changes/requestGuestLabel.ts';
 import { verdictBanner } from '../pages/blocks.ts';
-import type { ComparisonResult } from './deletionComparison.ts';
-import { backupLine } from './deletionImpact.ts';
+import type { ComparisonResult } from './requestComparison.ts';
+import { backupLine } from './requestImpact.ts';
 import { requestPageMessages as messages } from './requestPageMessages.ts';
 
 /**
@@ -13,11 +13,11 @@ import { requestPageMessages as messages } from './requestPageMessages.ts';
  * For a closed request, it returns the result.
  */
 export function verdictBanners(
-  request: DeletionRequest,
+  request: ApprovalRequest,
   comparison: ComparisonResult,
   serverNowMs: number,
 ): Banner[] {
-  const state = deletionState(request);
+  const state = approvalRequestState(request);
   if (request.state !== 'pending' && request.state !== 'approved') {
     // A failure or a warning already has a banner in the header, with its cause.
     const hasBanner =

@@ -1,18 +1,18 @@
 import assert from 'node:assert/strict';
 import type { IntentClient } from '../../../../src/client/intentClient.ts';
 import {
-  type DeletionRequest,
-  deletionComparisonSchema,
-} from '../../../../src/contract/intent/deletionRequest.ts';
+  type ApprovalRequest,
+  requestComparisonSchema,
+} from '../../../../src/contract/intent/approvalRequest.ts';
 import { FleetModel } from '../../../../src/domain/fleet/fleetModel.ts';
-import { deletionPageKey, openDeletionPage } from '../../../../src/ui/approvals/deletionPage.ts';
+import { openRequestPage, requestPageKey } from '../../../../src/ui/approvals/requestPage.ts';
 import { ChangesPoller } from '../../../../src/ui/changes/changesPoller.ts';
 import { requestStateMessages } from '../../../../src/ui/changes/requestStateMessages.ts';
 import type { PageController } from '../../../../src/ui/pages/pageController.ts';
 import { pageText } from '../../../../src/ui/pages/pageText.ts';
 import { FakeClock, settle } from '../../../support/fakeClock.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
-import { meWith, requestWith } from './deletionSupport.ts';
+import { meWith, requestWith } from './approvalRequestSupport.ts';
 
 describe('an open approval request page', () => {
   const address = { connectionId: 'api', requestId: 42 };
@@ -20,7 +20,7 @@ describe('an open approval request page', () => {
   let model: FleetModel;
   let poller: ChangesPoller;
   let page: PageController;
-  let listed: DeletionRequest[];
+  let listed: ApprovalRequest[];
   let compared: number;
   let commands: [string, unknown][];
 
@@ -33,23 +33,23 @@ describe('an open approval request page', () => {
     const rows = <Row>(list: readonly Row[]) => Promise.resolve({ rows: list, nextBefore: null });
     const intent = {
       me: () => Promise.resolve(meWith()),
-      deletionRequests: ({ states }: { readonly states: readonly string[] }) =>
+      approvalRequests: ({ states }: { readonly states: readonly string[] }) =>
         rows(listed.filter(({ state }) => states.includes(state))),
       runs: () => rows([]),
       audit: () => rows([]),
-      deletionRequest: () =>
+      approvalRequest: () =>
         Promise.resolve(requestWith({ state: 'rejected', reject_reason: 'still billed' })),
-      compareDeletion: () => {
+      compareRequest: () => {
         compared += 1;
-        return Promise.resolve(deletionComparisonSchema.parse({ live: 'same', message: '', changes: [] }));
+        return Promise.resolve(requestComparisonSchema.parse({ live: 'same', message: '', changes: [] }));
       },
     } as unknown as IntentClient;
     poller = new ChangesPoller({
       clock,
       connections: () => [{ clusterNameOf: (key) => key, id: 'api', name: 'api', intent, isLive: true }],
     });
-    const opened = openDeletionPage(
-      deletionPageKey(address),
+    const opened = openRequestPage(
+      requestPageKey(address),
       {
         model,
         clock,

@@ -17,7 +17,7 @@ import { clusterSelector, haConsequenceSchema } from './plan.ts';
 export const requestActions = ['destroy', 'rollback', 'restore'] as const;
 export type RequestAction = (typeof requestActions)[number];
 
-export const deletionStates = [
+export const approvalRequestStates = [
   'pending',
   'approved',
   'rejected',
@@ -25,8 +25,8 @@ export const deletionStates = [
   'succeeded',
   'failed',
 ] as const;
-export const deletionStateSchema = openEnum(deletionStates);
-export type DeletionState = z.infer<typeof deletionStateSchema>;
+export const approvalRequestStateSchema = openEnum(approvalRequestStates);
+export type ApprovalRequestState = z.infer<typeof approvalRequestStateSchema>;
 
 /** The state of the guest at the time of the request. Secrets are removed from `config`. */
 export const guestSnapshotSchema = z.object({
@@ -53,7 +53,7 @@ export const actionPermissionSchema = z
   .catch({ allowed: false, code: null, message: null });
 export type ActionPermission = z.infer<typeof actionPermissionSchema>;
 
-export const deletionHistorySchema = z.object({
+export const requestHistoryEntrySchema = z.object({
   at: lenientNumber,
   actor: lenientText,
   /**
@@ -62,8 +62,8 @@ export const deletionHistorySchema = z.object({
    * another key.
    */
   key_made_by: lenientText,
-  from_state: deletionStateSchema.nullable().catch('unknown').default(null),
-  to_state: deletionStateSchema,
+  from_state: approvalRequestStateSchema.nullable().catch('unknown').default(null),
+  to_state: approvalRequestStateSchema,
   note: lenientText,
 });
 
@@ -102,7 +102,7 @@ const requestSnapshotSchema = z.object({
 export const requestTargetSchema = requestSnapshotSchema.extend({ backup: optionalBackup });
 export type RequestTarget = z.infer<typeof requestTargetSchema>;
 
-export const deletionRequestSchema = z.object({
+export const approvalRequestSchema = z.object({
   id: z.number(),
   /** Not in proxbox-api: the requested action. Aggregators that omit it support only deletions. */
   action: openEnum(requestActions).default('destroy'),
@@ -116,7 +116,7 @@ export const deletionRequestSchema = z.object({
   node: lenientText,
   kind: openEnum(['qemu', 'lxc']),
   name: lenientText,
-  state: deletionStateSchema,
+  state: approvalRequestStateSchema,
   /** Seconds since the epoch, here and below. */
   created_at: lenientNumber,
   updated_at: lenientNumber,
@@ -145,7 +145,7 @@ export const deletionRequestSchema = z.object({
   /** Whether the guest has the tag `proxbox-pending-deletion`; `null` when unknown. */
   tagged: z.boolean().nullable().catch(null).default(null),
   metadata_snapshot: guestSnapshotSchema.nullable().catch(null).default(null),
-  history: lenientRows(deletionHistorySchema),
+  history: lenientRows(requestHistoryEntrySchema),
   /** The actions that the calling key may perform on this request now. */
   may: z
     .object({
@@ -157,20 +157,20 @@ export const deletionRequestSchema = z.object({
     .catch(null)
     .default(null),
 });
-export type DeletionRequest = z.infer<typeof deletionRequestSchema>;
+export type ApprovalRequest = z.infer<typeof approvalRequestSchema>;
 
-export const deletionRequestListSchema = z.object({
-  requests: lenientRows(deletionRequestSchema),
+export const approvalRequestListSchema = z.object({
+  requests: lenientRows(approvalRequestSchema),
   next_before: lenientNumber,
 });
 
-export const deletionListQuerySchema = z.strictObject({
+export const approvalRequestQuerySchema = z.strictObject({
   /** Comma-separated list of states. */
   state: z
     .string()
     .max(255)
     .transform((text) => text.split(',').map((word) => word.trim()))
-    .pipe(z.array(z.enum(deletionStates)))
+    .pipe(z.array(z.enum(approvalRequestStates)))
     .optional(),
   /** Not in proxbox-api. Defaults to deletions only, because older clients do not know rollbacks. */
   action: z.enum([...requestActions, 'any']).optional(),
@@ -186,7 +186,7 @@ const snapshotName = z
   .regex(/^[A-Za-z][A-Za-z0-9_-]+$/, intentValidationMessages.invalidSnapshotName());
 
 /** Body of `POST /intent/deletion-requests`, which requests a rollback, a restore, or a deletion outside a run. */
-export const deletionCreateSchema = z
+export const newApprovalRequestSchema = z
   .strictObject({
     /** Not in proxbox-api. Default: `destroy`. */
     action: z.enum(requestActions).optional(),
@@ -215,10 +215,10 @@ export const deletionCreateSchema = z
     error: restoreValidationMessages.storageOnlyForRestore(),
   });
 
-export type DeletionRequestInput = z.input<typeof deletionCreateSchema>;
+export type ApprovalRequestInput = z.input<typeof newApprovalRequestSchema>;
 
 /** Body of approve and execute. It repeats the target of the request, and a mismatch returns 409. */
-export const deletionTargetSchema = z.strictObject({
+export const confirmedTargetSchema = z.strictObject({
   /** Additive; required for any action other than a deletion. */
   action: z.enum(requestActions).optional(),
   snapshot: snapshotName.optional(),
@@ -227,9 +227,9 @@ export const deletionTargetSchema = z.strictObject({
   node: z.string().min(1).max(63),
   kind: guestKindSchema,
 });
-export type DeletionTarget = z.infer<typeof deletionTargetSchema>;
+export type ConfirmedTarget = z.infer<typeof confirmedTargetSchema>;
 
-export const deletionRejectSchema = z.strictObject({
+export const requestRejectionSchema = z.strictObject({
   reason: z.string().trim().min(3).max(255).pipe(plainLine),
 });
 
@@ -251,7 +251,7 @@ export const latestBackupSchema = z.object({
 export type LatestBackup = z.infer<typeof latestBackupSchema>;
 
 /** Compares the current state of a guest with its state at the time of the request. */
-export const deletionComparisonSchema = z.object({
+export const requestComparisonSchema = z.object({
   /**
    * `gone`: the guest no longer exists; `replaced`: another guest has its VMID; `unknown`: the cluster did not
    * respond.
@@ -270,11 +270,11 @@ export const deletionComparisonSchema = z.object({
   /** Not in proxbox-api. */
   last_backup: latestBackupSchema.nullable().catch(null).default(null),
 });
-export type DeletionComparison = z.infer<typeof deletionComparisonSchema>;
+export type RequestComparison = z.infer<typeof requestComparisonSchema>;
 
 /** Reply of execute: the job that was started. Its result appears in the request. */
-export const deletionExecutionSchema = z.object({
+export const requestExecutionSchema = z.object({
   upid: lenientText,
   run_uuid: z.string(),
 });
-export type DeletionExecution = z.infer<typeof deletionExecutionSchema>;
+export type RequestExecution = z.infer<typeof requestExecutionSchema>;

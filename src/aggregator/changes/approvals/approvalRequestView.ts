@@ -1,8 +1,8 @@
-import type { DeletionRequest } from '../../../contract/intent/deletionRequest.ts';
+import type { ApprovalRequest } from '../../../contract/intent/approvalRequest.ts';
 import { redactResponse } from '../../../pve/redactResponse.ts';
 import { pick, seconds } from '../../database/rowMapping.ts';
-import type { DeletionStepRow } from '../../database/schema.ts';
-import type { DeletionRecord } from '../../store/deletionRepository.ts';
+import type { RequestHistoryRow } from '../../database/schema.ts';
+import type { ApprovalRequestRecord } from '../../store/approvalRequestRepository.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { IntentActor } from '../intentActor.ts';
 import type { IntentCluster } from '../intentCluster.ts';
@@ -10,15 +10,15 @@ import { type IntentSettings, writeBlocker } from '../intentSettings.ts';
 import { canApprove, canExecute, canReject } from './approvalRules.ts';
 
 /** Converts an approval request to its API representation, including what the viewer may do with it now. */
-export function toWireDeletion(
-  record: DeletionRecord,
-  history: readonly DeletionStepRow[],
+export function toWireApprovalRequest(
+  record: ApprovalRequestRecord,
+  history: readonly RequestHistoryRow[],
   viewer: {
     readonly actor: IntentActor;
     readonly settings: IntentSettings;
     readonly cluster: IntentCluster | null;
   },
-): DeletionRequest {
+): ApprovalRequest {
   const { actor, settings, cluster } = viewer;
   const blocker =
     cluster === null

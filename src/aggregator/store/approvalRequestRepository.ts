@@ -5,11 +5,11 @@ import {
   guestSnapshotSchema,
   type RequestTarget,
   requestTargetSchema,
-} from '../../contract/intent/deletionRequest.ts';
+} from '../../contract/intent/approvalRequest.ts';
 import type {
-  DeletionRequestRow,
-  DeletionRequestsTable,
-  DeletionStepRow,
+  ApprovalRequestRow,
+  ApprovalRequestsTable,
+  RequestHistoryRow,
   StoreSchema,
 } from '../database/schema.ts';
 import { isLeaseExpired } from './leaseExpiry.ts';
@@ -28,45 +28,48 @@ interface JsonFields {
 }
 
 /** A stored request with its JSON columns parsed. */
-export type DeletionRecord = Omit<DeletionRequestRow, 'snapshot_json' | 'target_json'> & JsonFields;
+export type ApprovalRequestRecord = Omit<ApprovalRequestRow, 'snapshot_json' | 'target_json'> & JsonFields;
 
 /** A new request. Omitted fields are `null`. */
-export type NewDeletion = Omit<Insertable<DeletionRequestsTable>, 'snapshot_json' | 'target_json'> &
+export type NewRequestRecord = Omit<Insertable<ApprovalRequestsTable>, 'snapshot_json' | 'target_json'> &
   JsonFields;
 
 /** The fields that can be updated. */
-export type DeletionPatch = Updateable<DeletionRequestsTable>;
+export type ApprovalRequestPatch = Updateable<ApprovalRequestsTable>;
 
 /** The actor, journal entry and note of a step in a request's history. */
-export type DeletionStep = Pick<DeletionStepRow, 'actor' | 'key_made_by' | 'audit_entry_id' | 'note'>;
+export type RequestHistoryEntry = Pick<
+  RequestHistoryRow,
+  'actor' | 'key_made_by' | 'audit_entry_id' | 'note'
+>;
 
-interface DeletionFilter extends Partial<ClusterLimit> {
-  readonly action?: DeletionRecord['action'];
-  readonly states?: readonly DeletionRecord['state'][];
+interface ApprovalRequestFilter extends Partial<ClusterLimit> {
+  readonly action?: ApprovalRequestRecord['action'];
+  readonly states?: readonly ApprovalRequestRecord['state'][];
   readonly cluster?: string;
   readonly vmid?: number;
   readonly beforeId?: number;
   readonly limit: number;
 }
 
-export type DeletionStore = ReturnType<typeof deletionRepository>;
+export type ApprovalRequestStore = ReturnType<typeof approvalRequestRepository>;
 
 /**
  * Creates the repository for a database.
  *
  * @param scrub removes secrets from user-entered reasons, which anyone with `view` can read.
  */
-export function deletionRepository(db: Kysely<StoreSchema>, scrub: (text: string) => string) {
+export function approvalRequestRepository(db: Kysely<StoreSchema>, scrub: (text: string) => string) {
   const scrubOptional = <Text extends string | null | undefined>(text: Text) =>
     typeof text === 'string' ? scrub(text) : text;
   const select = () => db.selectFrom('deletion_requests').selectAll();
-  const records = async (query: ReturnType<typeof select>): Promise<DeletionRecord[]> =>
+  const records = async (query: ReturnType<typeof select>): Promise<ApprovalRequestRecord[]> =>
     (await query.execute()).map(toRecord);
   const addStep = async (
     tx: Kysely<StoreSchema>,
-    { id, state, updated_at_ms }: DeletionRequestRow,
-    from: DeletionRecord['state'] | null,
-    step: DeletionStep,
+    { id, state, updated_at_ms }: ApprovalRequestRow,
+    from: ApprovalRequestRecord['state'] | null,
+    step: RequestHistoryEntry,
   ): Promise<void> => {
     const steps = tx.selectFrom('deletion_history').where('request_id', '=', id);
     await tx
@@ -78,7 +81,7 @@ export function deletionRepository(db: Kysely<StoreSchema>, scrub: (text: string
       })
       .execute();
   };
-  const list = async (filter: DeletionFilter): Promise<DeletionRecord[]> => {
+  const list = async (filter: ApprovalRequestFilter): Promise<ApprovalRequestRecord[]> => {
     const { action, states, clusters = null, cluster, vmid, beforeId, limit } = filter;
     let query = select().orderBy('id', 'desc').limit(limit);
     if (action !== undefined) query = query.where('action', '=', action);
@@ -92,9 +95,9 @@ export function deletionRepository(db: Kysely<StoreSchema>, scrub: (text: string
   return {
     /** Creates a request. Returns `null` if the guest already has a pending, approved or executing one. */
     async create(
-      { snapshot, target, ...fields }: NewDeletion,
-      step: DeletionStep,
-    ): Promise<DeletionRecord | null> {
+      { snapshot, target, ...fields }: NewRequestRecord,
+      step: RequestHistoryEntry,
+    ): Promise<ApprovalRequestRecord | null> {
       const target_json = target === null ? null : JSON.stringify(target);
       const columns = {
         ...fields,
@@ -115,22 +118,22 @@ export function deletionRepository(db: Kysely<StoreSchema>, scrub: (text: string
       });
     },
 
-    find: async (id: number): Promise<DeletionRecord | null> =>
+    find: async (id: number): Promise<ApprovalRequestRecord | null> =>
       (await records(select().where('id', '=', id)))[0] ?? null,
 
     /** Returns the pending, approved or executing request of a guest. */
-    findOpen: async (cluster: string, vmid: number): Promise<DeletionRecord | null> =>
+    findOpen: async (cluster: string, vmid: number): Promise<ApprovalRequestRecord | null> =>
       (await list({ cluster, vmid, states: openStates, limit: 1 }))[0] ?? null,
 
     /** Returns requests newest first. */
     list,
 
     /** Returns the steps of a request in order. */
-    history: (id: number): Promise<DeletionStepRow[]> =>
+    history: (id: number): Promise<RequestHistoryRow[]> =>
       db.selectFrom('deletion_history').selectAll().where('request_id', '=', id).orderBy('seq').execute(),
 
     /** Returns the step that belongs to a journal entry, if it was stored. */
-    findStep: (entry: string): Promise<DeletionStepRow | undefined> =>
+    findStep: (entry: string): Promise<RequestHistoryRow | undefined> =>
       db.selectFrom('deletion_history').selectAll().where('audit_entry_id', '=', entry).executeTakeFirst(),
 
     /**
@@ -138,10 +141,10 @@ export function deletionRepository(db: Kysely<StoreSchema>, scrub: (text: string
      * and writes nothing after a concurrent update.
      */
     async change(
-      expected: Pick<DeletionRecord, 'id' | 'version' | 'state'>,
-      patch: DeletionPatch,
-      step: DeletionStep | null = null,
-    ): Promise<DeletionRecord | null> {
+      expected: Pick<ApprovalRequestRecord, 'id' | 'version' | 'state'>,
+      patch: ApprovalRequestPatch,
+      step: RequestHistoryEntry | null = null,
+    ): Promise<ApprovalRequestRecord | null> {
       return db.transaction().execute(async (tx) => {
         const row = await tx
           .updateTable('deletion_requests')
@@ -157,24 +160,24 @@ export function deletionRepository(db: Kysely<StoreSchema>, scrub: (text: string
     },
 
     /** Returns the pending and approved requests that have expired. */
-    expired: (nowMs: number): Promise<DeletionRecord[]> =>
+    expired: (nowMs: number): Promise<ApprovalRequestRecord[]> =>
       records(select().where('state', 'in', ['pending', 'approved']).where('expires_at_ms', '<=', nowMs)),
 
     /** Returns the rejected and failed requests whose guest may still have the pending-deletion tag. */
-    listTagged: (): Promise<DeletionRecord[]> =>
+    listTagged: (): Promise<ApprovalRequestRecord[]> =>
       records(select().where('state', 'in', ['rejected', 'failed']).where('tagged', 'is distinct from', 0)),
 
     /** Returns the approved requests whose execution was requested, but not sent before an aggregator stopped. */
-    listUnsent: (): Promise<DeletionRecord[]> =>
+    listUnsent: (): Promise<ApprovalRequestRecord[]> =>
       records(select().where('state', '=', 'approved').where('executed_at_ms', 'is not', null)),
 
     /** Returns the executing requests whose lease has expired. */
-    abandoned: (nowMs: number): Promise<DeletionRecord[]> =>
+    abandoned: (nowMs: number): Promise<ApprovalRequestRecord[]> =>
       records(select().where('state', '=', 'executing').where(isLeaseExpired(nowMs))),
   };
 }
 
-function toRecord({ snapshot_json, target_json, ...row }: DeletionRequestRow): DeletionRecord {
+function toRecord({ snapshot_json, target_json, ...row }: ApprovalRequestRow): ApprovalRequestRecord {
   return {
     ...row,
     snapshot: guestSnapshotSchema.safeParse(parseStoredJson(snapshot_json)).data ?? placeholderSnapshot(row),
@@ -192,7 +195,7 @@ function placeholderSnapshot({
   node,
   name,
   created_at_ms,
-}: Omit<DeletionRecord, keyof JsonFields>) {
+}: Omit<ApprovalRequestRecord, keyof JsonFields>) {
   const message = storeMessages.unreadableGuestRecord();
   const id = `${kind === 'lxc' ? 'ct' : 'vm'}:${vmid}`;
   const ha = [{ subject: 'resource', id, effect: 'unknown', message }];

@@ -18,7 +18,7 @@ export const mira = actorNamed('mira', ['view', 'intent_delete_vm']);
 export const tom = actorNamed('tom', ['view', 'authorize_deletion_request']);
 
 /** A fake cluster, a store and an audit log, shared by the processes of a test. Configuration writes take effect. */
-export class DeletionHarness {
+export class ApprovalHarness {
   readonly cluster = new FakeCluster();
   readonly store = new MemoryStore();
   readonly journal = new MemoryJournal();
@@ -70,12 +70,12 @@ export class DeletionHarness {
 
   /** Creates request 1 for guest 105 as mira, and approves it as tom. */
   async approved(): Promise<void> {
-    await this.service.deletions.request(this.cluster, mira, request);
-    await this.service.deletions.approve(1, tom, target);
+    await this.service.approvals.request(this.cluster, mira, request);
+    await this.service.approvals.approve(1, tom, target);
   }
 
   async record(id = 1) {
-    const record = await this.store.deletions.find(id);
+    const record = await this.store.approvalRequests.find(id);
     assert.ok(record);
     return record;
   }

@@ -1,22 +1,22 @@
 import assert from 'node:assert/strict';
 import {
-  type DeletionComparison,
-  deletionComparisonSchema,
-} from '../../../../src/contract/intent/deletionRequest.ts';
+  type RequestComparison,
+  requestComparisonSchema,
+} from '../../../../src/contract/intent/approvalRequest.ts';
 import type { Me } from '../../../../src/contract/intent/identity.ts';
 import { stateMessages } from '../../../../src/domain/states/stateMessages.ts';
 import { operationButton } from '../../../../src/domain/text/operationButtons.ts';
 import { approvalViewMessages } from '../../../../src/ui/approvals/approvalViewMessages.ts';
-import { comparisonTexts } from '../../../../src/ui/approvals/deletionComparison.ts';
+import { comparisonTexts } from '../../../../src/ui/approvals/requestComparison.ts';
 import {
   approvalBlocker,
   approveConfirmation,
   executeConfirmation,
-} from '../../../../src/ui/approvals/deletionConfirmations.ts';
-import { type DeletionPageInput, deletionContent } from '../../../../src/ui/approvals/deletionPage.ts';
+} from '../../../../src/ui/approvals/requestConfirmations.ts';
+import { type RequestPageInput, requestContent } from '../../../../src/ui/approvals/requestPage.ts';
 import { requestPageMessages } from '../../../../src/ui/approvals/requestPageMessages.ts';
+import { permissionFor } from '../../../../src/ui/changes/approvalRequestStates.ts';
 import { changeTextMessages } from '../../../../src/ui/changes/changeTextMessages.ts';
-import { permissionFor } from '../../../../src/ui/changes/deletionStates.ts';
 import { destroyRequestMessages } from '../../../../src/ui/changes/destroyRequestMessages.ts';
 import { disksText } from '../../../../src/ui/changes/disksText.ts';
 import { requestStateMessages } from '../../../../src/ui/changes/requestStateMessages.ts';
@@ -26,7 +26,7 @@ import type { PageContent } from '../../../../src/ui/pages/pageController.ts';
 import { pageText } from '../../../../src/ui/pages/pageText.ts';
 import { vmOnCluster } from '../../../support/guestLabels.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
-import { meWith, nowMs, ownRequest, requestWith } from './deletionSupport.ts';
+import { meWith, nowMs, ownRequest, requestWith } from './approvalRequestSupport.ts';
 
 const guest = vmOnCluster('prod', 105, 'db-01');
 const approveButton = requestPageMessages.approve();
@@ -44,11 +44,11 @@ function firstLineOf(content: PageContent, title: string): string {
   const lines = pageText(content).split('\n');
   return lines[lines.indexOf(`${title}:`) + 1] ?? '';
 }
-const compared = (fields: Record<string, unknown>): DeletionComparison =>
-  deletionComparisonSchema.parse({ message: 'Said by the server.', changes: [], ...fields });
+const compared = (fields: Record<string, unknown>): RequestComparison =>
+  requestComparisonSchema.parse({ message: 'Said by the server.', changes: [], ...fields });
 
-const page = (fields: Partial<DeletionPageInput> = {}) =>
-  deletionContent({
+const page = (fields: Partial<RequestPageInput> = {}) =>
+  requestContent({
     requestId: 42,
     request: requestWith(),
     comparison: { kind: 'read', comparison: compared({ live: 'same' }) },
@@ -122,7 +122,7 @@ describe('the page of an approval request', () => {
   });
 
   it('states the action and the backup status before the decisions', () => {
-    const lead = (comparison: DeletionPageInput['comparison']) => {
+    const lead = (comparison: RequestPageInput['comparison']) => {
       const { blocks } = page({ comparison });
       return blocks
         .slice(
@@ -322,7 +322,7 @@ describe('the page of an approval request', () => {
   });
 
   it('offers to shut down a running guest before it is destroyed', () => {
-    const offers = (fields: Partial<DeletionPageInput>) =>
+    const offers = (fields: Partial<RequestPageInput>) =>
       operationButton('shutdown', []).label in decisions(page(fields));
     const runningGuest = 'guest:c.prod/105';
     assert.ok(offers({ runningGuest }));

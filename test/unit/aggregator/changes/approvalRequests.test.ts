@@ -73,7 +73,8 @@ describe('deletion requests', () => {
     }
     throw new assert.AssertionError({ message: `expected ${reason}` });
   };
-  const stateOf = async (id = 1): Promise<string | undefined> => (await store.deletions.find(id))?.state;
+  const stateOf = async (id = 1): Promise<string | undefined> =>
+    (await store.approvalRequests.find(id))?.state;
   const finishTask = (exitstatus: string): void =>
     cluster.set(`/nodes/pve1/tasks/${encodeURIComponent(upid)}/status`, { status: 'stopped', exitstatus });
   /** Simulates a user changing the guest in Proxmox. */
@@ -83,18 +84,18 @@ describe('deletion requests', () => {
       ...values,
     });
   const approved = async (): Promise<void> => {
-    await service.deletions.request(cluster, mira, newRequest);
-    await service.deletions.approve(1, tom, target);
+    await service.approvals.request(cluster, mira, newRequest);
+    await service.approvals.approve(1, tom, target);
   };
 
   it('destroy the guest after a second person approves and executes them', async () => {
-    const request = await service.deletions.request(cluster, mira, newRequest);
+    const request = await service.approvals.request(cluster, mira, newRequest);
     assert.deepEqual([request.state, request.requested_by, request.tagged], ['pending', 'mira', 1]);
     assert.equal(
       (cluster.responses.get('/nodes/pve1/qemu/105/config') as { tags: string }).tags,
       'prod;db;proxbox-pending-deletion',
     );
-    await service.deletions.approve(1, tom, target);
+    await service.approvals.approve(1, tom, target);
     assert.deepEqual(cluster.destroys, []);
     const executing = await service.executor.execute(1, tom, target);
     assert.deepEqual([executing.state, executing.upid], ['executing', upid]);
@@ -111,7 +112,7 @@ describe('deletion requests', () => {
       'tom deletion_request_execute qemu/105 succeeded',
     ]);
     assert.deepEqual(
-      (await store.deletions.history(1)).map((step) => [step.actor, step.to_state]),
+      (await store.approvalRequests.history(1)).map((step) => [step.actor, step.to_state]),
       [
         ['mira', 'pending'],
         ['tom', 'approved'],
@@ -125,14 +126,14 @@ describe('deletion requests', () => {
     const both = ['view', 'intent_delete_vm', 'authorize_deletion_request'];
 
     it('cannot be approved by the requester, whatever their permissions', async () => {
-      await service.deletions.request(cluster, actorNamed('mira', both), newRequest);
+      await service.approvals.request(cluster, actorNamed('mira', both), newRequest);
       await rejected(
-        service.deletions.approve(1, actorNamed('mira', both), target),
+        service.approvals.approve(1, actorNamed('mira', both), target),
         403,
         'self_approval_not_allowed',
       );
       await rejected(
-        service.deletions.approve(1, actorNamed('mira'), target),
+        service.approvals.approve(1, actorNamed('mira'), target),
         403,
         'self_approval_not_allowed',
       );
@@ -141,35 +142,35 @@ describe('deletion requests', () => {
     });
 
     it('cannot be approved with another key or spelling of the same person', async () => {
-      await service.deletions.request(cluster, actorNamed('mira', both), newRequest);
+      await service.approvals.request(cluster, actorNamed('mira', both), newRequest);
       await rejected(
-        service.deletions.approve(1, { ...actorNamed('Mira ', both), keyId: 'other' }, target),
+        service.approvals.approve(1, { ...actorNamed('Mira ', both), keyId: 'other' }, target),
         403,
         'self_approval_not_allowed',
       );
     });
 
     it('cannot be approved with a key that the requester created or rotated', async () => {
-      await service.deletions.request(cluster, mira, newRequest);
+      await service.approvals.request(cluster, mira, newRequest);
       for (const issuer of ['mira', 'MIRA ', 'mira\uFE0F', 'm\u3164ira', 'm\u0131ra'])
         await rejected(
-          service.deletions.approve(1, { ...tom, keyIssuer: issuer, keyIssuers: [issuer] }, target),
+          service.approvals.approve(1, { ...tom, keyIssuer: issuer, keyIssuers: [issuer] }, target),
           403,
           'key_made_by_requester',
         );
       await rejected(
-        service.deletions.approve(1, { ...tom, keyIssuer: 'zed', keyIssuers: ['zed', 'mira'] }, target),
+        service.approvals.approve(1, { ...tom, keyIssuer: 'zed', keyIssuers: ['zed', 'mira'] }, target),
         403,
         'key_made_by_requester',
       );
       assert.ok(journal.lines.includes('tom deletion_request_approve qemu/105 blocked'));
       assert.equal(
-        (await service.deletions.approve(1, { ...tom, keyIssuer: 'anna', keyIssuers: ['anna'] }, target))
+        (await service.approvals.approve(1, { ...tom, keyIssuer: 'anna', keyIssuers: ['anna'] }, target))
           .state,
         'approved',
       );
       assert.deepEqual(
-        (await store.deletions.history(1)).map((step) => [step.to_state, step.key_made_by]),
+        (await store.approvalRequests.history(1)).map((step) => [step.to_state, step.key_made_by]),
         [
           ['pending', null],
           ['approved', 'anna'],
@@ -178,10 +179,10 @@ describe('deletion requests', () => {
     });
 
     it('treat lookalike names as the same person', async () => {
-      await service.deletions.request(cluster, mira, newRequest);
+      await service.approvals.request(cluster, mira, newRequest);
       for (const name of ['mira\uFE0F', '\u3164mira', 'm\u0131ra', 'mir\u0061\u0301', '\u200bMira'])
         await rejected(
-          service.deletions.approve(1, actorNamed(name, both), target),
+          service.approvals.approve(1, actorNamed(name, both), target),
           403,
           'self_approval_not_allowed',
         );
@@ -189,21 +190,21 @@ describe('deletion requests', () => {
 
     it('can be self-approved when the administrator allows it', async () => {
       settings = settingsWith({ selfApprovalAllowed: true });
-      await service.deletions.request(cluster, actorNamed('mira', both), newRequest);
-      assert.equal((await service.deletions.approve(1, actorNamed('mira', both), target)).state, 'approved');
+      await service.approvals.request(cluster, actorNamed('mira', both), newRequest);
+      assert.equal((await service.approvals.approve(1, actorNamed('mira', both), target)).state, 'approved');
       settings = settingsWith();
       await rejected(service.executor.execute(1, tom, target), 403, 'self_approval_not_allowed');
       assert.deepEqual(cluster.destroys, []);
     });
 
     it('need a separate permission for approval', async () => {
-      await service.deletions.request(cluster, mira, newRequest);
+      await service.approvals.request(cluster, mira, newRequest);
       await rejected(
-        service.deletions.approve(1, actorNamed('ann', ['view', 'intent_delete_vm']), target),
+        service.approvals.approve(1, actorNamed('ann', ['view', 'intent_delete_vm']), target),
         403,
         'permission_missing',
       );
-      await rejected(service.deletions.request(cluster, tom, newRequest), 403, 'permission_missing');
+      await rejected(service.approvals.request(cluster, tom, newRequest), 403, 'permission_missing');
     });
   });
 
@@ -220,7 +221,7 @@ describe('deletion requests', () => {
       'permission_missing',
     );
     await rejected(
-      service.deletions.reject(1, actorNamed('vera', ['view', 'intent_delete_vm']), 'not mine'),
+      service.approvals.reject(1, actorNamed('vera', ['view', 'intent_delete_vm']), 'not mine'),
       403,
       'permission_missing',
     );
@@ -266,15 +267,15 @@ describe('deletion requests', () => {
 
   it('require write access at every step that changes Proxmox', async () => {
     settings = settingsWith({ writesEnabled: false });
-    await rejected(service.deletions.request(cluster, mira, newRequest), 403, 'writes_disabled');
+    await rejected(service.approvals.request(cluster, mira, newRequest), 403, 'writes_disabled');
     settings = settingsWith({ allowsWrites: () => false });
-    await rejected(service.deletions.request(cluster, mira, newRequest), 403, 'endpoint_writes_disabled');
+    await rejected(service.approvals.request(cluster, mira, newRequest), 403, 'endpoint_writes_disabled');
     settings = settingsWith();
-    await service.deletions.request(cluster, mira, newRequest);
+    await service.approvals.request(cluster, mira, newRequest);
     settings = settingsWith({ writesEnabled: false });
-    await rejected(service.deletions.approve(1, tom, target), 403, 'writes_disabled');
+    await rejected(service.approvals.approve(1, tom, target), 403, 'writes_disabled');
     settings = settingsWith();
-    await service.deletions.approve(1, tom, target);
+    await service.approvals.approve(1, tom, target);
     settings = settingsWith({ writesEnabled: false });
     await rejected(service.executor.execute(1, tom, target), 403, 'writes_disabled');
     assert.deepEqual(
@@ -282,7 +283,7 @@ describe('deletion requests', () => {
       ['tom deletion_request_approve qemu/105 blocked', 'tom deletion_request_execute qemu/105 blocked'],
     );
     assert.equal(
-      (await service.deletions.reject(1, tom, 'not now')).state,
+      (await service.approvals.reject(1, tom, 'not now')).state,
       'rejected',
       'rejecting needs no write access',
     );
@@ -290,47 +291,47 @@ describe('deletion requests', () => {
   });
 
   it('require the exact target to be repeated for approval and execution', async () => {
-    await service.deletions.request(cluster, mira, newRequest);
+    await service.approvals.request(cluster, mira, newRequest);
     for (const invalid of [{ vmid: 106 }, { node: 'pve2' }, { kind: 'lxc' as const }])
-      await rejected(service.deletions.approve(1, tom, { ...target, ...invalid }), 409, 'target_mismatch');
-    await service.deletions.approve(1, tom, target);
+      await rejected(service.approvals.approve(1, tom, { ...target, ...invalid }), 409, 'target_mismatch');
+    await service.approvals.approve(1, tom, target);
     await rejected(service.executor.execute(1, tom, { ...target, vmid: 106 }), 409, 'target_mismatch');
-    await rejected(service.deletions.approve(99, tom, target), 404, 'deletion_request_unknown');
+    await rejected(service.approvals.approve(99, tom, target), 404, 'deletion_request_unknown');
   });
 
   it('allow only valid state transitions', async () => {
-    await service.deletions.request(cluster, mira, newRequest);
+    await service.approvals.request(cluster, mira, newRequest);
     await rejected(service.executor.execute(1, tom, target), 409, 'wrong_state');
-    await service.deletions.approve(1, tom, target);
+    await service.approvals.approve(1, tom, target);
     assert.equal(
-      (await service.deletions.approve(1, tom, target)).state,
+      (await service.approvals.approve(1, tom, target)).state,
       'approved',
       'the same decision again is fine',
     );
     await service.executor.execute(1, tom, target);
-    await rejected(service.deletions.approve(1, tom, target), 409, 'wrong_state');
-    await rejected(service.deletions.reject(1, tom, 'too late'), 409, 'wrong_state');
+    await rejected(service.approvals.approve(1, tom, target), 409, 'wrong_state');
+    await rejected(service.approvals.reject(1, tom, 'too late'), 409, 'wrong_state');
     await rejected(service.executor.execute(1, tom, target), 409, 'wrong_state');
     finishTask('unexpected status');
     await clock.advance(2_000);
     assert.equal(await stateOf(), 'failed');
-    await rejected(service.deletions.approve(1, tom, target), 409, 'wrong_state');
+    await rejected(service.approvals.approve(1, tom, target), 409, 'wrong_state');
     await rejected(service.executor.execute(1, tom, target), 409, 'wrong_state');
-    assert.equal((await service.deletions.reject(1, tom, 'give up')).state, 'rejected');
-    assert.equal((await service.deletions.reject(1, tom, 'give up')).state, 'rejected');
-    await rejected(service.deletions.approve(1, tom, target), 409, 'wrong_state');
+    assert.equal((await service.approvals.reject(1, tom, 'give up')).state, 'rejected');
+    assert.equal((await service.approvals.reject(1, tom, 'give up')).state, 'rejected');
+    await rejected(service.approvals.approve(1, tom, target), 409, 'wrong_state');
     assert.equal(cluster.destroys.length, 1);
   });
 
   it('are not created for a protected guest', async () => {
     configure({ protection: 1 });
-    await rejected(service.deletions.request(cluster, mira, newRequest), 409, 'guest_protected');
+    await rejected(service.approvals.request(cluster, mira, newRequest), 409, 'guest_protected');
   });
 
   it('are limited to one open request per guest', async () => {
-    await service.deletions.request(cluster, mira, newRequest);
+    await service.approvals.request(cluster, mira, newRequest);
     const rejection = await rejected(
-      service.deletions.request(cluster, mira, newRequest),
+      service.approvals.request(cluster, mira, newRequest),
       409,
       'already_requested',
     );
@@ -338,8 +339,8 @@ describe('deletion requests', () => {
   });
 
   it('remove only their own tag when they are rejected', async () => {
-    await service.deletions.request(cluster, mira, newRequest);
-    const rejected = await service.deletions.reject(1, tom, 'still needed');
+    await service.approvals.request(cluster, mira, newRequest);
+    const rejected = await service.approvals.reject(1, tom, 'still needed');
     assert.deepEqual(
       [rejected.state, rejected.reject_reason, rejected.tagged],
       ['rejected', 'still needed', 0],
@@ -348,25 +349,25 @@ describe('deletion requests', () => {
   });
 
   it('can be withdrawn by the requester', async () => {
-    await service.deletions.request(cluster, mira, newRequest);
-    assert.equal((await service.deletions.reject(1, mira, 'my mistake')).state, 'rejected');
+    await service.approvals.request(cluster, mira, newRequest);
+    assert.equal((await service.approvals.reject(1, mira, 'my mistake')).state, 'rejected');
   });
 
   it('expire with the reason TTL', async () => {
-    await service.deletions.request(cluster, mira, newRequest);
+    await service.approvals.request(cluster, mira, newRequest);
     await clock.advance(7 * dayMs - 1);
     await service.cleanup.runOnce();
     assert.equal(await stateOf(), 'pending');
     await clock.advance(1);
-    await rejected(service.deletions.approve(1, tom, target), 409, 'expired');
-    const record = await store.deletions.find(1);
+    await rejected(service.approvals.approve(1, tom, target), 409, 'expired');
+    const record = await store.approvalRequests.find(1);
     assert.deepEqual([record?.state, record?.reject_reason, record?.tagged], ['rejected', 'TTL', 0]);
     await service.cleanup.runOnce();
     assert.equal(journal.lines.filter((line) => line.includes('reject')).length, 1);
   });
 
   it("do not expire by the aggregator's clock alone", async () => {
-    await service.deletions.request(cluster, mira, newRequest);
+    await service.approvals.request(cluster, mira, newRequest);
     const correctClock = clock;
     // The aggregator starts with a clock that is 40 days ahead.
     clock = new FakeClock(correctClock.now() + 40 * dayMs);
@@ -374,7 +375,7 @@ describe('deletion requests', () => {
     await service.cleanup.runOnce();
     await settle();
     assert.equal(await stateOf(), 'pending');
-    assert.equal((await service.deletions.approve(1, tom, target)).state, 'approved');
+    assert.equal((await service.approvals.approve(1, tom, target)).state, 'approved');
     cluster.set('/nodes', []);
     clock = new FakeClock(correctClock.now() + 80 * dayMs);
     service = startProcess('three');
@@ -383,9 +384,9 @@ describe('deletion requests', () => {
   });
 
   it('also expire when they are approved but not executed', async () => {
-    await service.deletions.request(cluster, mira, newRequest);
+    await service.approvals.request(cluster, mira, newRequest);
     await clock.advance(6 * dayMs);
-    await service.deletions.approve(1, tom, target);
+    await service.approvals.approve(1, tom, target);
     await clock.advance(7 * dayMs - 1);
     await service.cleanup.runOnce();
     await settle();
@@ -394,7 +395,9 @@ describe('deletion requests', () => {
     await rejected(service.executor.execute(1, tom, target), 409, 'expired');
     assert.deepEqual(cluster.destroys, []);
     assert.deepEqual(
-      (await store.deletions.history(1)).map((step) => [step.from_state, step.to_state, step.note]).at(-1),
+      (await store.approvalRequests.history(1))
+        .map((step) => [step.from_state, step.to_state, step.note])
+        .at(-1),
       ['approved', 'rejected', 'TTL'],
     );
   });
@@ -409,7 +412,7 @@ describe('deletion requests', () => {
 
   it('remain valid and report it when the guest cannot be tagged', async () => {
     cluster.onWrite = () => Promise.reject(new HttpFailure('forbidden', 'pve1', 'Permission check failed'));
-    assert.equal((await service.deletions.request(cluster, mira, newRequest)).tagged, 0);
+    assert.equal((await service.approvals.request(cluster, mira, newRequest)).tagged, 0);
   });
 
   describe('when compared with the live guest', () => {
@@ -470,11 +473,11 @@ describe('deletion requests', () => {
     ];
     for (const [label, change, parts] of since)
       it(`are not approved when it has ${label}`, async () => {
-        await service.deletions.request(cluster, mira, newRequest);
+        await service.approvals.request(cluster, mira, newRequest);
         change();
-        const compared = await service.deletions.compare(1);
+        const compared = await service.approvals.compare(1);
         assert.deepEqual([compared.live, compared.material], ['changed', true]);
-        const rejection = await rejected(service.deletions.approve(1, tom, target), 409, 'guest_changed');
+        const rejection = await rejected(service.approvals.approve(1, tom, target), 409, 'guest_changed');
         assert.deepEqual(rejection.extra.changed, parts);
         assert.equal(await stateOf(), 'pending');
         assert.ok(journal.lines.includes('tom deletion_request_approve qemu/105 blocked'));
@@ -482,11 +485,11 @@ describe('deletion requests', () => {
       });
 
     it('are approved when only its notes and tags differ', async () => {
-      await service.deletions.request(cluster, mira, newRequest);
+      await service.approvals.request(cluster, mira, newRequest);
       configure({ description: 'goes on Friday', tags: 'prod;db;proxbox-pending-deletion;friday' });
-      const compared = await service.deletions.compare(1);
+      const compared = await service.approvals.compare(1);
       assert.deepEqual([compared.live, compared.material], ['changed', false]);
-      assert.equal((await service.deletions.approve(1, tom, target)).state, 'approved');
+      assert.equal((await service.approvals.approve(1, tom, target)).state, 'approved');
     });
 
     it('are blocked when the cluster does not respond', async () => {
@@ -536,7 +539,7 @@ describe('deletion requests', () => {
       it(`stay approved with the reason until a user executes them again (error in the ${label})`, async () => {
         await approved();
         await executeAndFail(label);
-        const record = await store.deletions.find(1);
+        const record = await store.approvalRequests.find(1);
         assert.deepEqual([record?.state, record?.authorizer, record?.executed_by], ['approved', 'tom', null]);
         assert.match(
           record?.error ?? '',
@@ -571,11 +574,11 @@ describe('deletion requests', () => {
     it('do not mistake the task of the previous attempt for the new one', async () => {
       await approved();
       await executeAndFail('task');
-      assert.equal((await store.deletions.find(1))?.upid, upid, 'its log can be read');
+      assert.equal((await store.approvalRequests.find(1))?.upid, upid, 'its log can be read');
       cluster.onDestroy = () => new Promise(() => undefined);
       void service.executor.execute(1, tom, target);
       await settle();
-      const { state, upid: now, destroy_sent_at_ms: sentMs } = (await store.deletions.find(1)) ?? {};
+      const { state, upid: now, destroy_sent_at_ms: sentMs } = (await store.approvalRequests.find(1)) ?? {};
       assert.deepEqual([state, now, sentMs !== null], ['executing', null, true]);
     });
   });
@@ -593,7 +596,7 @@ describe('deletion requests', () => {
       finishTask('OK');
       await clock.advance(3_000);
       assert.equal(await stateOf(), 'succeeded');
-      assert.equal((await store.deletions.find(1))?.upid, upid);
+      assert.equal((await store.approvalRequests.find(1))?.upid, upid);
     });
 
     it('stay approved when no task appears and the guest still exists', async () => {

@@ -1,11 +1,11 @@
 import { plainText } from '../../base/text.ts';
-import type { DeletionRequest } from '../../contract/intent/deletionRequest.ts';
+import type { ApprovalRequest } from '../../contract/intent/approvalRequest.ts';
 import type { Banner } from '../../contract/panels.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import { actionMessagesOf } from '../changes/requestActions.ts';
 import { requestStateMessages } from '../changes/requestStateMessages.ts';
 import { runStateMessages } from '../changes/runStateMessages.ts';
-import type { ComparisonResult } from './deletionComparison.ts';
+import type { ComparisonResult } from './requestComparison.ts';
 import { requestPageMessages } from './requestPageMessages.ts';
 
 /**
@@ -13,8 +13,8 @@ import { requestPageMessages } from './requestPageMessages.ts';
  *
  * @param failure the error of the latest poll
  */
-export function deletionBanners(
-  request: DeletionRequest,
+export function requestBanners(
+  request: ApprovalRequest,
   comparison: ComparisonResult,
   failure: string | null,
 ): Banner[] {
@@ -40,7 +40,7 @@ function banner(
 }
 
 /** Returns a banner if the request is blocked, has failed or has completed with warnings. */
-function outcomeBanners(request: DeletionRequest): Banner[] {
+function outcomeBanners(request: ApprovalRequest): Banner[] {
   const { state, error, warning } = request;
   const messages = actionMessagesOf(request);
   if (state === 'approved' && error !== null)

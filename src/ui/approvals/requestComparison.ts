@@ -1,5 +1,5 @@
 import { plainText } from '../../base/text.ts';
-import type { DeletionComparison, DeletionRequest } from '../../contract/intent/deletionRequest.ts';
+import type { ApprovalRequest, RequestComparison } from '../../contract/intent/approvalRequest.ts';
 import type { Block, PageBlock } from '../../contract/page.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { notReportedState, stateView } from '../../domain/states/states.ts';
@@ -15,10 +15,10 @@ import { requestPageMessages } from './requestPageMessages.ts';
 export type ComparisonResult =
   | { readonly kind: 'reading' }
   | { readonly kind: 'failed'; readonly message: string }
-  | { readonly kind: 'read'; readonly comparison: DeletionComparison };
+  | { readonly kind: 'read'; readonly comparison: RequestComparison };
 
 /** Returns the page section that lists the changes since the request. */
-export function comparisonSection(result: ComparisonResult, request: DeletionRequest): PageBlock {
+export function comparisonSection(result: ComparisonResult, request: ApprovalRequest): PageBlock {
   const sectionWith = (state: StateView, ...blocks: readonly (Block | null)[]): PageBlock =>
     section('comparison', requestPageMessages.comparisonTitle(), explainedState(state), ...blocks);
   if (result.kind === 'reading')
@@ -58,7 +58,7 @@ export function comparisonSection(result: ComparisonResult, request: DeletionReq
   );
 }
 
-function changesTable(changes: DeletionComparison['changes']): Block {
+function changesTable(changes: RequestComparison['changes']): Block {
   const formatValue = (value: string | null): string =>
     value === null ? changeTextMessages.notSet() : plainText(value, 200);
   return {
@@ -77,8 +77,8 @@ function changesTable(changes: DeletionComparison['changes']): Block {
 
 /** Returns the guest's configuration at request time and now, as the two sides for the diff editor. */
 export function comparisonTexts(
-  request: DeletionRequest,
-  comparison: DeletionComparison,
+  request: ApprovalRequest,
+  comparison: RequestComparison,
 ): { readonly requested: string; readonly now: string } {
   const config = request.metadata_snapshot?.config ?? {};
   const changed = new Map(comparison.changes.map((change) => [change.key, change]));

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { deletionComparisonSchema } from '../../src/contract/intent/deletionRequest.ts';
-import { type DeletionPageInput, deletionContent } from '../../src/ui/approvals/deletionPage.ts';
+import { requestComparisonSchema } from '../../src/contract/intent/approvalRequest.ts';
+import { type RequestPageInput, requestContent } from '../../src/ui/approvals/requestPage.ts';
 import { requestPageMessages } from '../../src/ui/approvals/requestPageMessages.ts';
 import { destroyRequestMessages } from '../../src/ui/changes/destroyRequestMessages.ts';
 import { messagePattern } from '../support/messagePattern.ts';
-import { meWith, nowMs, ownRequest, requestWith } from '../unit/ui/changes/deletionSupport.ts';
+import { meWith, nowMs, ownRequest, requestWith } from '../unit/ui/changes/approvalRequestSupport.ts';
 import { assertLayoutAndAccessibility } from './support/layoutChecks.ts';
 import { openPage, type PageHarness, type ThemeName, themes } from './support/pageHarness.ts';
 
@@ -18,14 +18,14 @@ describe('page of a deletion request in a browser', () => {
   });
   after(() => shown.close());
 
-  const post = (fields: Partial<DeletionPageInput> = {}) =>
+  const post = (fields: Partial<RequestPageInput> = {}) =>
     shown.show(
-      deletionContent({
+      requestContent({
         requestId: 42,
         request: requestWith(),
         comparison: {
           kind: 'read',
-          comparison: deletionComparisonSchema.parse({
+          comparison: requestComparisonSchema.parse({
             live: 'changed',
             message: 'Changed since.',
             changes: [{ key: 'name', when_asked: 'db-01', now: hostile }],

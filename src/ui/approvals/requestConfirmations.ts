@@ -1,6 +1,6 @@
 import { formatAge } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
-import type { DeletionComparison, DeletionRequest } from '../../contract/intent/deletionRequest.ts';
+import type { ApprovalRequest, RequestComparison } from '../../contract/intent/approvalRequest.ts';
 import { actorName } from '../../domain/text/actorName.ts';
 import type { Confirmation } from '../changes/applyConfirmation.ts';
 import { actionMessagesOf, dataLossWarning, withSnapshot } from '../changes/requestActions.ts';
@@ -14,7 +14,7 @@ import { requestPageMessages } from './requestPageMessages.ts';
  * Returns why a request must not be approved or executed, given a fresh comparison; `null` if it can proceed.
  * This ensures that the name or VMID that the user types belongs to the guest that will be affected.
  */
-export function approvalBlocker(request: DeletionRequest, comparison: DeletionComparison): string | null {
+export function approvalBlocker(request: ApprovalRequest, comparison: RequestComparison): string | null {
   const guest = requestGuestLabel(request);
   const { live, changes, material, message } = comparison;
   switch (live) {
@@ -44,7 +44,7 @@ export function approvalBlocker(request: DeletionRequest, comparison: DeletionCo
 
 /** Returns the sentence that says who created a request and how long ago. */
 export function requestedByText(
-  { requested_by: requester, created_at: createdAtS }: DeletionRequest,
+  { requested_by: requester, created_at: createdAtS }: ApprovalRequest,
   serverNowMs: number,
 ): string {
   const user = actorName(requester);
@@ -58,7 +58,7 @@ export function requestedByText(
  *
  * @param serverNowMs the current time on the server's clock, which the request's timestamps use
  */
-export function approveConfirmation(request: DeletionRequest, serverNowMs: number): Confirmation {
+export function approveConfirmation(request: ApprovalRequest, serverNowMs: number): Confirmation {
   const messages = actionMessagesOf(request);
   return {
     kind: 'typed',
@@ -77,7 +77,7 @@ export function approveConfirmation(request: DeletionRequest, serverNowMs: numbe
 }
 
 /** Returns the confirmation for executing a request. The user must type the guest's name, or its VMID if it has no name. */
-export function executeConfirmation(request: DeletionRequest, serverNowMs: number): Confirmation {
+export function executeConfirmation(request: ApprovalRequest, serverNowMs: number): Confirmation {
   const name = plainText(request.name ?? '', 80);
   const instruction =
     name === '' ? approvalViewMessages.typeVmidToConfirm() : approvalViewMessages.typeNameToConfirm();

@@ -1,10 +1,10 @@
 import { formatAge, formatCoarseDuration } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
-import type { DeletionRequest } from '../../contract/intent/deletionRequest.ts';
+import type { ApprovalRequest } from '../../contract/intent/approvalRequest.ts';
 import { stateView } from '../../domain/states/states.ts';
 import { actorName } from '../../domain/text/actorName.ts';
+import { approvalRequestState, needsMyDecision, permissionFor } from '../changes/approvalRequestStates.ts';
 import type { ChangesSnapshot } from '../changes/changesPoller.ts';
-import { deletionState, needsMyDecision, permissionFor } from '../changes/deletionStates.ts';
 import { type ListRow, messageRow } from '../changes/listRow.ts';
 import { changeLabel } from '../changes/planText.ts';
 import { actionMessagesOf, withSnapshot } from '../changes/requestActions.ts';
@@ -17,7 +17,7 @@ import { approvalViewMessages } from './approvalViewMessages.ts';
 const closedRetentionMs = 30 * 24 * 3600_000;
 
 /** Identifies a request in command arguments. */
-export interface DeletionAddress {
+export interface RequestAddress {
   readonly connectionId: string;
   readonly requestId: number;
 }
@@ -28,7 +28,7 @@ export interface DeletionAddress {
  *
  * @param serverNowMs returns the current time on a server's clock, which its requests' timestamps use
  */
-export function deletionRows(
+export function approvalRequestRows(
   snapshots: readonly ChangesSnapshot[],
   serverNowMs: (connectionId: string) => number,
 ): ListRow[] {
@@ -82,7 +82,7 @@ type GroupId = 'mine' | 'others' | 'approved' | 'closed';
 
 interface GroupedRequest {
   readonly snapshot: ChangesSnapshot;
-  readonly request: DeletionRequest;
+  readonly request: ApprovalRequest;
   readonly group: GroupId;
 }
 
@@ -93,7 +93,7 @@ const groups: readonly { readonly id: GroupId; readonly title: string; readonly 
   { id: 'closed', title: approvalViewMessages.groupClosed(), isExpanded: false },
 ];
 
-function groupOf(request: DeletionRequest): GroupId {
+function groupOf(request: ApprovalRequest): GroupId {
   switch (request.state) {
     case 'pending':
       return needsMyDecision(request) ? 'mine' : 'others';
@@ -200,12 +200,12 @@ function groupRow(id: GroupId, title: string, isExpanded: boolean, children: rea
 }
 
 function requestRow({ snapshot, request }: GroupedRequest, nowMs: number): ListRow {
-  const state = deletionState(request);
+  const state = approvalRequestState(request);
   const guest = `${request.vmid} ${plainText(request.name ?? '', 60)}`.trim();
   const cluster = plainText(snapshot.clusterNameOf(request.cluster ?? ''), 60);
   const age = request.created_at === null ? null : formatCoarseDuration(nowMs - request.created_at * 1000);
   const remaining = timeLeft(request, nowMs);
-  const address: DeletionAddress = { connectionId: snapshot.connectionId, requestId: request.id };
+  const address: RequestAddress = { connectionId: snapshot.connectionId, requestId: request.id };
   const messages = actionMessagesOf(request);
   const user = actorName(request.requested_by);
   const parts = [
@@ -250,7 +250,7 @@ function requestRow({ snapshot, request }: GroupedRequest, nowMs: number): ListR
 }
 
 /** Formats the time until a request expires; `null` if it cannot expire. */
-export function timeLeft(request: DeletionRequest, nowMs: number): string | null {
+export function timeLeft(request: ApprovalRequest, nowMs: number): string | null {
   if ((request.state !== 'pending' && request.state !== 'approved') || request.expires_at === null)
     return null;
   const remainingMs = request.expires_at * 1000 - nowMs;
@@ -259,7 +259,7 @@ export function timeLeft(request: DeletionRequest, nowMs: number): string | null
     : approvalViewMessages.expiresIn({ duration: formatAge(remainingMs) });
 }
 
-function contextValueOf(request: DeletionRequest): string {
+function contextValueOf(request: ApprovalRequest): string {
   const actions = ['approve', 'reject', 'execute'] as const;
   const allowed = actions.filter((action) => permissionFor(request, action)?.allowed === true);
   return ['deletion', request.state, ...allowed].join('+');

@@ -1,5 +1,5 @@
 import { plainText } from '../../base/text.ts';
-import type { ActionPermission, DeletionRequest } from '../../contract/intent/deletionRequest.ts';
+import type { ActionPermission, ApprovalRequest } from '../../contract/intent/approvalRequest.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { notReportedState, stateView } from '../../domain/states/states.ts';
 import { actorName } from '../../domain/text/actorName.ts';
@@ -11,7 +11,7 @@ import { runStateMessages } from './runStateMessages.ts';
 /** Display states and permission checks for approval requests. */
 
 /** Returns the state of an approval request from the current user's point of view. */
-export function deletionState(request: DeletionRequest): StateView {
+export function approvalRequestState(request: ApprovalRequest): StateView {
   const messages = actionMessagesOf(request);
   switch (request.state) {
     case 'pending':
@@ -77,7 +77,7 @@ export function deletionState(request: DeletionRequest): StateView {
   }
 }
 
-function failedState(request: DeletionRequest): StateView {
+function failedState(request: ApprovalRequest): StateView {
   const messages = actionMessagesOf(request);
   if (request.outcome === 'partly_done')
     return stateView(
@@ -105,15 +105,15 @@ function failedState(request: DeletionRequest): StateView {
 }
 
 /** Formats the result of a request for a notification. The server's error or warning replaces the generic explanation. */
-export function requestResultText(request: DeletionRequest): string {
-  const { label, explanation } = deletionState(request);
+export function requestResultText(request: ApprovalRequest): string {
+  const { label, explanation } = approvalRequestState(request);
   const serverMessage = request.error ?? request.warning;
   const details = serverMessage === null ? explanation : plainText(serverMessage, 300);
   return requestStateMessages.result({ guest: requestGuestLabel(request), state: label, details });
 }
 
 /** Whether the current user may approve a pending request. Returns `false` if the server did not report it. */
-export function needsMyDecision(request: DeletionRequest): boolean {
+export function needsMyDecision(request: ApprovalRequest): boolean {
   return request.state === 'pending' && request.may?.approve.allowed === true;
 }
 
@@ -122,7 +122,7 @@ export function needsMyDecision(request: DeletionRequest): boolean {
  * The server accepts a repeated approval or rejection as a no-op, so neither is offered.
  */
 export function permissionFor(
-  request: DeletionRequest,
+  request: ApprovalRequest,
   action: 'approve' | 'reject' | 'execute',
 ): ActionPermission | undefined {
   const isRepeated =

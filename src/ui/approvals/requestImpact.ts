@@ -1,18 +1,18 @@
 import { formatAge, formatBytes } from '../../base/format.ts';
 import { parsePropertyString } from '../../base/propertyString.ts';
 import { plainText } from '../../base/text.ts';
-import type { DeletionComparison, DeletionRequest } from '../../contract/intent/deletionRequest.ts';
+import type { ApprovalRequest, RequestComparison } from '../../contract/intent/approvalRequest.ts';
 import type { HaConsequence } from '../../contract/intent/plan.ts';
 import { disksOf, disksText, sizeOf } from '../changes/disksText.ts';
 import { haChanges, haConsequenceText } from '../changes/planText.ts';
 import { backupTargetLine } from '../changes/restoreImpact.ts';
-import type { ComparisonResult } from './deletionComparison.ts';
+import type { ComparisonResult } from './requestComparison.ts';
 import { requestPageMessages } from './requestPageMessages.ts';
 
 /** Describes the impact of an approval request: lost data, side effects and HA changes. */
 
 /** Lists the data that executing the request deletes, as recorded when the request was created. */
-export function dataLossLines(request: DeletionRequest, serverNowMs: number): string[] {
+export function dataLossLines(request: ApprovalRequest, serverNowMs: number): string[] {
   if (request.backup !== undefined)
     return [
       request.state === 'succeeded'
@@ -41,7 +41,7 @@ function diskLine(key: string, value: string): string {
 }
 
 function snapshotLine(
-  { name, taken_at: takenAtS, description }: NonNullable<DeletionRequest['snapshot']>,
+  { name, taken_at: takenAtS, description }: NonNullable<ApprovalRequest['snapshot']>,
   serverNowMs: number,
 ): string {
   const snapshot = plainText(name, 40);
@@ -63,7 +63,7 @@ export function sideEffectLines(comparison: ComparisonResult): string[] {
 }
 
 /** Describes the guest's last backup. */
-export function backupLine(backup: DeletionComparison['last_backup'], serverNowMs: number): string {
+export function backupLine(backup: RequestComparison['last_backup'], serverNowMs: number): string {
   if (backup === null || backup.state === 'unknown') return requestPageMessages.backupNotReported();
   if (backup.state === 'none_visible') return requestPageMessages.noBackup();
   const storage = plainText(backup.storage ?? requestPageMessages.unknownStorage(), 60);
@@ -73,7 +73,7 @@ export function backupLine(backup: DeletionComparison['last_backup'], serverNowM
 }
 
 /** Lists the HA resources, rules and groups that the request changes. */
-export function haImpactLines(request: DeletionRequest): string[] {
+export function haImpactLines(request: ApprovalRequest): string[] {
   const snapshot = request.metadata_snapshot;
   if (snapshot === null) return [requestPageMessages.haNotReported()];
   const isDone = request.state === 'succeeded';
