@@ -57,7 +57,7 @@ export class CleanupScheduler implements Disposable {
       'expired deletion requests',
       () => store.approvalRequests.expired(clock.now()),
       ({ id }) => `request ${id}`,
-      (record) => requests.expire(record),
+      (record) => requests.expiry.expire(record),
     );
     await this.#processAll(
       'tags of closed requests',

@@ -107,7 +107,7 @@ export class RequestExecutor {
         check.message ?? approvalRequestMessages.notAllowed(),
       );
     }
-    await requests.requireNotExpired(record, approvalRequestMessages.expiredUnexecuted({ id }));
+    await requests.expiry.requireNotExpired(record, approvalRequestMessages.expiredUnexecuted({ id }));
     await checkBeforeExecution(record, cluster, requests.guests);
 
     const requestedAtMs = clock.now();
