@@ -203,7 +203,7 @@ export class ClusterCollector {
   }
 
   /** Starts or stops reading guest configurations, replication, disks and backups in the background. */
-  setGuestReadsEnabled(isEnabled: boolean): void {
+  setBackgroundReadsEnabled(isEnabled: boolean): void {
     this.#areBackgroundReadsEnabled = isEnabled;
     this.#readStorageHealth();
     this.localResources.setEnabled(isEnabled);

@@ -239,7 +239,7 @@ export function createFleetCollector(options: FleetCollectorOptions): MutableFle
   });
   const guestConfigs = new DelayedRefCount(clock, (isActive) => {
     active.guestConfigs = isActive;
-    for (const { collector } of members) collector.setGuestReadsEnabled(isActive);
+    for (const { collector } of members) collector.setBackgroundReadsEnabled(isActive);
   });
   const finish = ({ collector, loop, lists }: Member): void => {
     loop.dispose();
@@ -269,7 +269,7 @@ export function createFleetCollector(options: FleetCollectorOptions): MutableFle
       member.published = emptyRecords();
       publish(member);
       if (active.loops) member.loop.setEnabled(true);
-      if (active.guestConfigs) member.collector.setGuestReadsEnabled(true);
+      if (active.guestConfigs) member.collector.setBackgroundReadsEnabled(true);
     },
     remove(clusterKey) {
       const member = memberOf(clusterKey);

@@ -44,7 +44,7 @@ describe('predictions after a restart', () => {
     collector.localResources.useArchive(
       new PlacementArchive({ repository, cluster: 'x', clock, logger: nullLogger }),
     );
-    collector.setGuestReadsEnabled(true);
+    collector.setBackgroundReadsEnabled(true);
     await cluster.round();
     await clock.advance(1_000);
     return cluster;
