@@ -19,13 +19,13 @@ interface PreviousCall {
  * briefly.
  */
 export class SerialQueue {
-  readonly #minWaitMs: number;
+  readonly #baseWaitMs: number;
   readonly #clock: Clock;
   #previous: PreviousCall = { sent: Promise.resolve(), settled: Promise.resolve(), maxWaitMs: 0 };
 
-  /** @param maxWaitMs how long to wait for the previous request, unless it typically takes longer. */
-  constructor(maxWaitMs: number, clock: Clock) {
-    this.#minWaitMs = maxWaitMs;
+  /** @param baseWaitMs how long to wait for the previous request, unless it typically takes longer. */
+  constructor(baseWaitMs: number, clock: Clock) {
+    this.#baseWaitMs = baseWaitMs;
     this.#clock = clock;
   }
 
@@ -41,7 +41,7 @@ export class SerialQueue {
     this.#previous = {
       sent: turn,
       settled: result.catch(() => undefined),
-      maxWaitMs: Math.max(this.#minWaitMs, Math.min(waitCapMs, waitFactor * (typicalMs ?? 0))),
+      maxWaitMs: Math.max(this.#baseWaitMs, Math.min(waitCapMs, waitFactor * (typicalMs ?? 0))),
     };
     return result;
   }
