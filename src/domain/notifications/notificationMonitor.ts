@@ -234,10 +234,10 @@ export class NotificationMonitor implements Disposable {
         continue;
       transition.state.accept();
       cluster.markReported('unreachable', elapsedMs);
-      const clusterIds = byConnection.get(entry.connection.id) ?? { entries: [], transitions: [] };
-      clusterIds.entries.push(entry);
-      clusterIds.transitions.push(transition);
-      byConnection.set(entry.connection.id, clusterIds);
+      const group = byConnection.get(entry.connection.id) ?? { entries: [], transitions: [] };
+      group.entries.push(entry);
+      group.transitions.push(transition);
+      byConnection.set(entry.connection.id, group);
     }
     for (const group of byConnection.values()) this.#notify('unreachable', { model, ...group });
   }
