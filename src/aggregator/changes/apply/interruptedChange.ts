@@ -21,7 +21,7 @@ export async function interruptedChangeResult(
   taskRunner: TaskRunner,
   context: TaskContext,
 ): Promise<ChangeResult> {
-  const { diff, path, keys, hidden } = recorded;
+  const { diff, path, keys, unverifiableKeys } = recorded;
   const { api } = context.cluster;
   const interrupted = {
     state: 'interrupted',
@@ -30,7 +30,9 @@ export async function interruptedChangeResult(
   } as const;
   const verifySettings = async (mayHaveBeenSent: boolean): Promise<ChangeResult> => {
     if (keys.length === 0)
-      return interruptedUnknownResult(applyResultMessages.secretNotComparable({ keys: hidden.join(', ') }));
+      return interruptedUnknownResult(
+        applyResultMessages.secretNotComparable({ keys: unverifiableKeys.join(', ') }),
+      );
     const job: TaskJob<ChangeResult> = {
       task: null,
       searchMs: mayHaveBeenSent ? undefined : 0,
@@ -80,7 +82,7 @@ export async function interruptedChangeResult(
       },
     },
   );
-  if (created.status !== 'succeeded' || keys.length + hidden.length === 0) return created;
+  if (created.status !== 'succeeded' || keys.length + unverifiableKeys.length === 0) return created;
   // The settings are sent after the task, so a server that died during the task did not send them.
   return mergeCreationResult(created, await verifySettings(!wasRunning));
 }

@@ -13,6 +13,7 @@ const schema = z.object({
   payload: guestPayloadSchema,
   path: z.string().nullable(),
   keys: z.array(z.string()),
+  /** The unverifiable keys. Released versions stored them under this name. */
   hidden: z.array(z.string()),
 });
 
@@ -24,7 +25,7 @@ export interface RecordedChange {
   /** Settings that the change sends. For a new guest, they are sent after its creation. */
   readonly keys: readonly string[];
   /** Keys of additional settings whose values contain a secret, and so are not recorded and cannot be verified. */
-  readonly hidden: readonly string[];
+  readonly unverifiableKeys: readonly string[];
 }
 
 /** Serializes the planned calls without secrets. */
@@ -57,7 +58,12 @@ export function parseRecordedChange(item: RunItemRecord): RecordedChange | null 
   if (text === null || kind === null || (op !== 'create' && op !== 'update')) return null;
   const parsed = schema.safeParse(JSON.parse(text));
   if (!parsed.success) return null;
-  const { payload, ...calls } = parsed.data;
+  const { payload, path, keys, hidden: unverifiableKeys } = parsed.data;
   const head = { index: item.item_index, op, kind, netboxId: item.netbox_id, reason: null };
-  return { diff: { ...head, payload: { ...payload, node: payload.node ?? item.node ?? '' } }, ...calls };
+  return {
+    diff: { ...head, payload: { ...payload, node: payload.node ?? item.node ?? '' } },
+    path,
+    keys,
+    unverifiableKeys,
+  };
 }
