@@ -16,7 +16,7 @@ export function buildDesiredObjects(source: FleetSource, globalSettings: NetBoxS
     source.records.clusters.flatMap(({ key }) => [...(source.tagColors.get(key) ?? [])]),
   );
   for (const cluster of source.records.clusters) {
-    if (unreadReason(cluster) !== null) continue;
+    if (unavailableReason(cluster) !== null) continue;
     const tenant = globalSettings.tenants?.get(cluster.key);
     if (typeof tenant === 'string') {
       objects.addProblem(
@@ -63,7 +63,7 @@ export function buildDesiredObjects(source: FleetSource, globalSettings: NetBoxS
 }
 
 /** Returns the reason why a cluster cannot be compared with NetBox, or `null` if its nodes and guests were read. */
-export function unreadReason(cluster: Cluster): string | null {
+export function unavailableReason(cluster: Cluster): string | null {
   const { freshness, sections, duplicateOf } = cluster;
   if (duplicateOf !== null) return netboxFindingMessages.duplicateCluster({ cluster: duplicateOf });
   const error = freshness.error ?? sections.status.error ?? sections.resources.error;

@@ -48,7 +48,7 @@ export function verdictAfterMove({ uuid, mac, name }: Similarity): Verdict {
  *
  * @param hasSameVmid clusters built from one image share VMIDs and UUIDs, so the name must match too
  */
-export function verdictForUnreadCluster({ uuid, mac, name }: Similarity, hasSameVmid: boolean): Verdict {
+export function verdictForUnavailableCluster({ uuid, mac, name }: Similarity, hasSameVmid: boolean): Verdict {
   const isSimilar = uuid === true || (uuid === null && mac === true);
   return isSimilar && (name || !hasSameVmid) ? 'likely' : 'different';
 }

@@ -12,7 +12,7 @@ import {
   type Verdict,
   verdictAfterMove,
   verdictForSameVmid,
-  verdictForUnreadCluster,
+  verdictForUnavailableCluster,
 } from './guestIdentity.ts';
 import { isSameName } from './hostNames.ts';
 import { Identities, isReplaced, localName, type TrackedKind, trackedKinds } from './identities.ts';
@@ -262,7 +262,7 @@ export class SubjectMatching {
     const similarity = this.#compare(guest, vm);
     if (isReplaced(vm) || this.orphanInfo(vm) !== null) return verdictAfterMove(similarity);
     if (this.#clustersOf(vm).some((key) => this.#options.readClusters.has(key))) return 'different';
-    return verdictForUnreadCluster(similarity, this.identities.nameOf(vm) === localName(guest.key));
+    return verdictForUnavailableCluster(similarity, this.identities.nameOf(vm) === localName(guest.key));
   }
 
   #compare(guest: DesiredObject, vm: ActualObject) {

@@ -1,6 +1,6 @@
 import type { FleetRecords } from '../../contract/model/fleet.ts';
 import { HttpFailure } from '../../http/httpFailure.ts';
-import { buildDesiredObjects, unreadReason } from '../../netbox/desiredObjects.ts';
+import { buildDesiredObjects, unavailableReason } from '../../netbox/desiredObjects.ts';
 import type { AdoptionPredicate } from '../../netbox/match.ts';
 import type { NetBoxPlan } from '../../netbox/plan.ts';
 import { reconcile } from '../../netbox/reconcile.ts';
@@ -66,15 +66,14 @@ export interface ComparisonOptions {
 }
 
 /** A cluster that a comparison skipped, with the reason. */
-export interface UnreadCluster {
+export interface UnavailableCluster {
   readonly cluster: string;
-  /** The reason. The field name is part of the API's report format. */
-  readonly why: string;
+  readonly reason: string;
 }
 
 export interface Comparison {
   readonly plan: NetBoxPlan;
-  readonly unread: readonly UnreadCluster[];
+  readonly unavailableClusters: readonly UnavailableCluster[];
   /** Each cluster's Proxmox endpoint in the plugin, where one was found. */
   readonly endpoints: ReadonlyMap<string, PluginEndpoint>;
   /** Keys of the VMs (`vm:prod/900`) that are templates. */
@@ -148,9 +147,9 @@ export async function compareWithNetBox(options: ComparisonOptions): Promise<Com
     parsesMetadata,
   });
   await readMatchCandidates(client, desired, actual, matchOptions);
-  const unread = clusters.flatMap((cluster): UnreadCluster[] => {
-    const reason = unreadReason(cluster);
-    return reason === null ? [] : [{ cluster: cluster.key, why: reason }];
+  const unavailableClusters = clusters.flatMap((cluster): UnavailableCluster[] => {
+    const reason = unavailableReason(cluster);
+    return reason === null ? [] : [{ cluster: cluster.key, reason }];
   });
   const draft = reconcile(desired, actual, matchOptions);
   const deletable = draft.orphans
@@ -166,7 +165,7 @@ export async function compareWithNetBox(options: ComparisonOptions): Promise<Com
       (key) => settings.endpoints?.get(key)?.syncOptions?.disabledModes ?? [],
       templates,
     ),
-    unread,
+    unavailableClusters,
     endpoints: settings.endpoints ?? new Map(),
     templates,
     version: release.version,
@@ -177,7 +176,7 @@ export async function compareWithNetBox(options: ComparisonOptions): Promise<Com
 function isComplete(cluster: FleetRecords['clusters'][number]): boolean {
   const { state } = cluster.quorum;
   return (
-    unreadReason(cluster) === null &&
+    unavailableReason(cluster) === null &&
     cluster.sections.resources.droppedRows === 0 &&
     (state === 'quorate' || state === 'standalone')
   );

@@ -2,7 +2,7 @@ import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
-import { unreadReason } from '../../netbox/desiredObjects.ts';
+import { unavailableReason } from '../../netbox/desiredObjects.ts';
 import type { FleetCollector } from '../collector.ts';
 import { type LiveGuests, readLiveGuests, withLiveValues } from './liveGuests.ts';
 
@@ -49,7 +49,7 @@ export class GuestPoller implements Disposable {
     this.#timer = clock.setTimeout(() => this.start(), tickMs);
     const nodes = collector.readers.flatMap(({ key }) => {
       const records = collector.records(key);
-      const isReadable = records?.clusters.every((cluster) => unreadReason(cluster) === null) === true;
+      const isReadable = records?.clusters.every((cluster) => unavailableReason(cluster) === null) === true;
       return isReadable ? records.nodes.filter(({ online }) => online === true) : [];
     });
     if (nodes.length > maxNodes) return;

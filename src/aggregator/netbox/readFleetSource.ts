@@ -3,7 +3,7 @@ import { redactText } from '../../base/redact.ts';
 import { plainText } from '../../base/text.ts';
 import type { FleetRecords } from '../../contract/model/fleet.ts';
 import type { Guest } from '../../contract/model/guest.ts';
-import { unreadReason } from '../../netbox/desiredObjects.ts';
+import { unavailableReason } from '../../netbox/desiredObjects.ts';
 import type {
   ClusterExtras,
   FleetSource,
@@ -42,7 +42,7 @@ export async function readFleetSource(
   await Promise.all(
     clusters.map(async ({ key, get }) => {
       const cluster = records.clusters.find((record) => record.key === key);
-      if (cluster === undefined || unreadReason(cluster) !== null) return;
+      if (cluster === undefined || unavailableReason(cluster) !== null) return;
       const clusterNodes = records.nodes.filter((node) => node.cluster === key);
       const offlineNodes = new Set(
         clusterNodes.filter(({ online }) => online === false).map(({ name }) => name),

@@ -21,7 +21,7 @@ export interface RunResult
 
 /** Converts the result of a run to the API's report format. */
 export function toReport({ comparison, outcome, url, ...run }: RunResult): NetBoxReport {
-  const { plan, unread, version } = comparison;
+  const { plan, unavailableClusters, version } = comparison;
   return {
     ...run,
     durationMs: Math.round(run.durationMs),
@@ -61,7 +61,7 @@ export function toReport({ comparison, outcome, url, ...run }: RunResult): NetBo
         : {}),
     })),
     sweepCode: sweepCodeOf(plan.orphans),
-    unreadClusters: [...unread],
+    unreadClusters: unavailableClusters.map(({ cluster, reason }) => ({ cluster, why: reason })),
     remarks: [
       ...plan.remarks.map(({ label, text }) => `${label}: ${text}`),
       ...(outcome?.declined ?? []).map(({ label, rejectionRemark }) => `${label}: ${rejectionRemark}`),

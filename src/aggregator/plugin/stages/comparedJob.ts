@@ -47,12 +47,12 @@ export async function compareJob(options: JobComparison): Promise<ComparedJob | 
     throw error;
   });
   if (comparison === null) return null;
-  const { plan, unread, endpoints } = comparison;
+  const { plan, unavailableClusters, endpoints } = comparison;
   const { stages } = scope;
   const clusters = scope.clusters.filter(
     (key) =>
       endpoints.get(key)?.id === request.registered.get(key) &&
-      !unread.some(({ cluster }) => cluster === key),
+      !unavailableClusters.some(({ cluster }) => cluster === key),
   );
   const orphans = await confirmOrphans(plan.orphans, fleet.apiClients);
   const orphansOf = (key: string): ClusterOrphans => ({

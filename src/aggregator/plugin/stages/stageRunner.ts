@@ -284,7 +284,7 @@ export class StageRunner implements Disposable {
     const { cluster, netbox, disabledModes, selection } = request;
     state.ended.delete(cluster);
     const fleet = this.#options.openFleet([cluster], onProgress);
-    const { plan, unread, templates, endpoints } = await compareWithNetBox({
+    const { plan, unavailableClusters, templates, endpoints } = await compareWithNetBox({
       client,
       config: netbox,
       fleet,
@@ -292,10 +292,10 @@ export class StageRunner implements Disposable {
       adopts: () => false,
       onProgress,
     });
-    const [missing] = unread;
+    const [missing] = unavailableClusters;
     if (missing !== undefined)
       throw new ClusterUnavailableError(
-        syncStageMessages.clusterUnavailable({ cluster: missing.cluster, reason: missing.why }),
+        syncStageMessages.clusterUnavailable({ cluster: missing.cluster, reason: missing.reason }),
       );
     for (const [key, endpoint] of endpoints) state.endpoints.set(key, endpoint);
     if (selection === null)
