@@ -89,7 +89,7 @@ export class StageRunner implements Disposable {
    */
   #fullUpdateFirstCluster: string | null = null;
   #lastWriteAtMs: number | null = null;
-  #publishedAtMs: number | null = null;
+  #reportedLastWriteAtMs: number | null = null;
 
   constructor(options: StageRunnerOptions) {
     this.#options = options;
@@ -107,8 +107,8 @@ export class StageRunner implements Disposable {
 
   /** The time of the last write by a finished job, in epoch milliseconds, or `null` if there was none. */
   get lastWriteAtMs(): number | null {
-    if (!this.#jobLock.isHeld) this.#publishedAtMs = this.#lastWriteAtMs;
-    return this.#publishedAtMs;
+    if (!this.#jobLock.isHeld) this.#reportedLastWriteAtMs = this.#lastWriteAtMs;
+    return this.#reportedLastWriteAtMs;
   }
 
   /** Discards all cached data, so that the following stages read again. */
