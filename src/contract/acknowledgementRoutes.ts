@@ -34,7 +34,7 @@ const note = {
 };
 const markedObject = { type: z.enum(offMarkTypes), name: objectNameSchema };
 const ended = z.object({ ended: z.boolean() });
-const ofCluster = {
+const clusterRouteDefaults = {
   keyless: false,
   scope: 'cluster',
   params: z.strictObject({ cluster: segment }),
@@ -66,14 +66,14 @@ export type OffMarkRequest = z.infer<typeof offMarkRequestSchema>;
 
 export const acknowledgementRoutes = {
   listAcknowledgements: route({
-    ...ofCluster,
+    ...clusterRouteDefaults,
     method: 'GET',
     path: '/fleet/clusters/{cluster}/acknowledgements',
     summary: 'Lists the acknowledgments of a cluster',
     reply: z.object({ acknowledgements: lenientRows(sharedAcknowledgementSchema) }),
   }),
   acknowledge: route({
-    ...ofCluster,
+    ...clusterRouteDefaults,
     method: 'POST',
     path: '/fleet/clusters/{cluster}/acknowledgements',
     summary: 'Stops the notifications of an alarm until it ends or gets worse',
@@ -81,7 +81,7 @@ export const acknowledgementRoutes = {
     reply: sharedAcknowledgementSchema,
   }),
   endAcknowledgement: route({
-    ...ofCluster,
+    ...clusterRouteDefaults,
     method: 'POST',
     path: '/fleet/clusters/{cluster}/acknowledgements/end',
     summary: 'Removes the acknowledgment of an alarm; with atMs, only if it was made at that time',
@@ -89,14 +89,14 @@ export const acknowledgementRoutes = {
     reply: ended,
   }),
   listSilences: route({
-    ...ofCluster,
+    ...clusterRouteDefaults,
     method: 'GET',
     path: '/fleet/clusters/{cluster}/silences',
     summary: 'Lists the active and scheduled silences of a cluster',
     reply: z.object({ silences: lenientRows(silenceSchema) }),
   }),
   silence: route({
-    ...ofCluster,
+    ...clusterRouteDefaults,
     method: 'POST',
     path: '/fleet/clusters/{cluster}/silences',
     oneOf: silencePermissions,
@@ -105,7 +105,7 @@ export const acknowledgementRoutes = {
     reply: silenceSchema,
   }),
   endSilence: route({
-    ...ofCluster,
+    ...clusterRouteDefaults,
     method: 'POST',
     path: '/fleet/clusters/{cluster}/silences/end',
     oneOf: silencePermissions,
@@ -114,14 +114,14 @@ export const acknowledgementRoutes = {
     reply: ended,
   }),
   listOffMarks: route({
-    ...ofCluster,
+    ...clusterRouteDefaults,
     method: 'GET',
     path: '/fleet/clusters/{cluster}/intentionally-off',
     summary: 'Lists the nodes and storages that are marked as intentionally off',
     reply: z.object({ intentionallyOff: lenientRows(offMarkSchema) }),
   }),
   markOff: route({
-    ...ofCluster,
+    ...clusterRouteDefaults,
     method: 'POST',
     path: '/fleet/clusters/{cluster}/intentionally-off',
     oneOf: silencePermissions,
@@ -130,7 +130,7 @@ export const acknowledgementRoutes = {
     reply: offMarkSchema,
   }),
   endOffMark: route({
-    ...ofCluster,
+    ...clusterRouteDefaults,
     method: 'POST',
     path: '/fleet/clusters/{cluster}/intentionally-off/end',
     oneOf: silencePermissions,
