@@ -245,7 +245,7 @@ export class AuditJournal {
     { actor, keyId, action, target, cluster, entryId }: AuditAction,
     content: RowContent,
   ): Promise<string> {
-    const head = {
+    const columns = {
       entry_id: entryId ?? randomUUID(),
       actor: this.#toText(actor) ?? '',
       key_id: keyId ?? null,
@@ -253,8 +253,8 @@ export class AuditJournal {
       target: this.#toText(target),
       cluster: cluster ?? null,
     };
-    await this.#transact((db) => this.#append(db, head, content));
-    return head.entry_id;
+    await this.#transact((db) => this.#append(db, columns, content));
+    return columns.entry_id;
   }
 
   async #transact(write: (db: Kysely<StoreSchema>) => Promise<void>): Promise<void> {
@@ -267,7 +267,7 @@ export class AuditJournal {
   }
 
   /** Appends a row unless the entry already has one of that phase, which makes retries safe. */
-  async #append(db: Kysely<StoreSchema>, head: EntryColumns, content: RowContent): Promise<void> {
+  async #append(db: Kysely<StoreSchema>, columns: EntryColumns, content: RowContent): Promise<void> {
     // SQLite transactions already hold the only write lock.
     if (this.#options.dialect === 'postgres')
       await sql`select pg_advisory_xact_lock(${sql.lit(chainLock)})`.execute(db);
@@ -278,7 +278,7 @@ export class AuditJournal {
       .limit(1)
       .executeTakeFirst();
     const row = {
-      ...head,
+      ...columns,
       phase: content.phase,
       result: content.result ?? null,
       message: this.#toText(content.message),
