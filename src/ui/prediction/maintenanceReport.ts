@@ -235,7 +235,7 @@ function remainingGuestRows({ staying, node }: MaintenanceReadiness): GuestOutco
       id: sid,
       name: plainText(name ?? '', 60),
       from: node,
-      state: stateView(predictionPageMessages.guestShutDown, 'warn', 'arrow-swap', reason),
+      state: stateView(predictionPageMessages.migratedByDrain, 'warn', 'arrow-swap', reason),
       reason,
     };
   });

@@ -135,7 +135,7 @@ export const predictionPageMessages = defineMessages('predictionPage', {
   guestDown: 'Will stay down',
   guestAlreadyDown: 'Already down',
   guestWaits: 'Will wait',
-  guestShutDown: 'Drain Node will try to migrate it',
+  migratedByDrain: 'Drain Node will try to migrate it',
   containerMigrationRestarts: 'Migrating a container restarts it.',
   guestStateNotReported: "The guest's state was not reported.",
   guestIgnored: 'Ignored by HA, so it will not be restarted.',

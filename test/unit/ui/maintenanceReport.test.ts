@@ -71,7 +71,7 @@ describe('the maintenance report', () => {
       shown.outcomes.map(({ id, state }) => [id, state.label]),
       [
         ['vm:104', predictionPageMessages.guestStuck()],
-        ['vm:200', predictionPageMessages.guestShutDown()],
+        ['vm:200', predictionPageMessages.migratedByDrain()],
         ['vm:103', predictionPageMessages.guestMoves({ node: 'pve1' })],
       ],
     );
