@@ -50,7 +50,7 @@ import { notFound, permissionMissing, ReplyError, storeFailure } from './serve/r
 import { registerRollingRoutes } from './serve/rollingRoutes.ts';
 import { type AnyRoute, RouteRegistrar } from './serve/routeRegistrar.ts';
 import { registerSettingsRoutes } from './serve/settingsRoutes.ts';
-import { registerOffMarkRoutes, registerSilenceRoutes } from './serve/silenceRoutes.ts';
+import { registerIntentionallyOffRoutes, registerSilenceRoutes } from './serve/silenceRoutes.ts';
 import { FleetViews } from './serve/stream/fleetViews.ts';
 import { OpenResponses } from './serve/stream/openResponses.ts';
 import { RunEventStreams } from './serve/stream/runEventStreams.ts';
@@ -304,7 +304,7 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
       const routeOptions = { store, publisher: options.suppressions, alarms, collector, clock };
       registerAcknowledgementRoutes(registrar, routeOptions);
       registerSilenceRoutes(registrar, routeOptions);
-      registerOffMarkRoutes(registrar, routeOptions);
+      registerIntentionallyOffRoutes(registrar, routeOptions);
     }
     registerConsoleRoutes(registrar, writeServices.consoles, new ConsoleSockets(app));
   }

@@ -2,7 +2,7 @@ import type { Disposable } from '../base/lifecycle.ts';
 import {
   type AcknowledgeRequest,
   acknowledgementRoutes,
-  type OffMarkRequest,
+  type IntentionallyOffRequest,
   type SilenceRequest,
 } from '../contract/acknowledgementRoutes.ts';
 import type {
@@ -42,7 +42,11 @@ import {
   settingsRoutes,
 } from '../contract/intent/settings.ts';
 import type { TaskLog } from '../contract/intent/taskLog.ts';
-import type { OffMark, SharedAcknowledgement, Silence } from '../contract/model/acknowledgement.ts';
+import type {
+  IntentionallyOffMark,
+  SharedAcknowledgement,
+  Silence,
+} from '../contract/model/acknowledgement.ts';
 import type { DrainPlan } from '../contract/operate/drain.ts';
 import type { GuestOperation } from '../contract/operate/guest/guestOperations.ts';
 import { type OperateStep, operateRoutes, type StepCheck } from '../contract/operate/operateRoutes.ts';
@@ -91,8 +95,8 @@ export interface IntentClient {
   silence(cluster: string, request: SilenceRequest): Promise<Silence>;
   endSilence(cluster: string, id: string): Promise<void>;
   /** Marks a node or a storage as intentionally off. */
-  markOff(cluster: string, request: OffMarkRequest): Promise<OffMark>;
-  endOffMark(cluster: string, mark: Pick<OffMark, 'type' | 'name'>): Promise<void>;
+  markIntentionallyOff(cluster: string, request: IntentionallyOffRequest): Promise<IntentionallyOffMark>;
+  unmarkIntentionallyOff(cluster: string, mark: Pick<IntentionallyOffMark, 'type' | 'name'>): Promise<void>;
   settings(): Promise<IntentSettings>;
   changeSettings(patch: IntentSettingsPatch): Promise<IntentSettings>;
   plan(cluster: string, diffs: readonly IntentDiff[]): Promise<PlanReply>;
@@ -181,9 +185,10 @@ export function createIntentClient(client: () => Promise<HttpClient>): IntentCli
     async endSilence(cluster, id) {
       await call(acknowledgementRoutes.endSilence, { params: { cluster }, body: { id } });
     },
-    markOff: (cluster, body) => call(acknowledgementRoutes.markOff, { params: { cluster }, body }),
-    async endOffMark(cluster, { type, name }) {
-      await call(acknowledgementRoutes.endOffMark, { params: { cluster }, body: { type, name } });
+    markIntentionallyOff: (cluster, body) =>
+      call(acknowledgementRoutes.markIntentionallyOff, { params: { cluster }, body }),
+    async unmarkIntentionallyOff(cluster, { type, name }) {
+      await call(acknowledgementRoutes.unmarkIntentionallyOff, { params: { cluster }, body: { type, name } });
     },
     settings: () => call(settingsRoutes.intentSettings),
     changeSettings: (patch) => call(settingsRoutes.changeIntentSettings, { body: patch }),

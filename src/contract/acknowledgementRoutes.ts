@@ -1,9 +1,9 @@
 import * as z from 'zod';
 import { lenientRows } from './lenient.ts';
 import {
+  intentionallyOffMarkSchema,
+  intentionallyOffTypes,
   objectNameSchema,
-  offMarkSchema,
-  offMarkTypes,
   sharedAcknowledgementSchema,
   silenceSchema,
 } from './model/acknowledgement.ts';
@@ -32,7 +32,7 @@ const note = {
   /** Epoch milliseconds. It must be in the future. */
   expiresAtMs: time.nullish(),
 };
-const markedObject = { type: z.enum(offMarkTypes), name: objectNameSchema };
+const markedObject = { type: z.enum(intentionallyOffTypes), name: objectNameSchema };
 const ended = z.object({ ended: z.boolean() });
 const clusterRouteDefaults = {
   keyless: false,
@@ -61,8 +61,8 @@ const silenceRequestSchema = z.strictObject({
 });
 export type SilenceRequest = z.infer<typeof silenceRequestSchema>;
 
-const offMarkRequestSchema = z.strictObject({ ...markedObject, ...note });
-export type OffMarkRequest = z.infer<typeof offMarkRequestSchema>;
+const intentionallyOffRequestSchema = z.strictObject({ ...markedObject, ...note });
+export type IntentionallyOffRequest = z.infer<typeof intentionallyOffRequestSchema>;
 
 export const acknowledgementRoutes = {
   listAcknowledgements: route({
@@ -113,23 +113,23 @@ export const acknowledgementRoutes = {
     body: z.strictObject({ id: z.uuid() }),
     reply: ended,
   }),
-  listOffMarks: route({
+  listIntentionallyOff: route({
     ...clusterRouteDefaults,
     method: 'GET',
     path: '/fleet/clusters/{cluster}/intentionally-off',
     summary: 'Lists the nodes and storages that are marked as intentionally off',
-    reply: z.object({ intentionallyOff: lenientRows(offMarkSchema) }),
+    reply: z.object({ intentionallyOff: lenientRows(intentionallyOffMarkSchema) }),
   }),
-  markOff: route({
+  markIntentionallyOff: route({
     ...clusterRouteDefaults,
     method: 'POST',
     path: '/fleet/clusters/{cluster}/intentionally-off',
     oneOf: silencePermissions,
     summary: 'Marks a node or a storage as intentionally off',
-    body: offMarkRequestSchema,
-    reply: offMarkSchema,
+    body: intentionallyOffRequestSchema,
+    reply: intentionallyOffMarkSchema,
   }),
-  endOffMark: route({
+  unmarkIntentionallyOff: route({
     ...clusterRouteDefaults,
     method: 'POST',
     path: '/fleet/clusters/{cluster}/intentionally-off/end',

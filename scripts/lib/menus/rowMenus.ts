@@ -210,8 +210,12 @@ export const submenus: Readonly<
       item('alarm.acknowledge', '2_silence@1', rows('cluster|node|storage')),
       item('alarm.silence', '2_silence@2', rows('cluster|node|storage')),
       item('alarm.manageSilences', '2_silence@3', rows('cluster')),
-      item('alarm.markOff', '3_mark', rows('node|storage', without('markedOff'))),
-      item('alarm.unmarkOff', '3_mark', inTree(rows('node|storage', having('markedOff')))),
+      item('alarm.markIntentionallyOff', '3_mark', rows('node|storage', without('intentionallyOff'))),
+      item(
+        'alarm.unmarkIntentionallyOff',
+        '3_mark',
+        inTree(rows('node|storage', having('intentionallyOff'))),
+      ),
     ],
   },
   demo: {

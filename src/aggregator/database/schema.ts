@@ -335,7 +335,7 @@ export interface SilencesTable {
 }
 
 /** The nodes and storages that are marked as intentionally off. */
-export interface OffMarksTable {
+export interface IntentionallyOffTable {
   cluster: string;
   type: 'node' | 'storage';
   name: string;
@@ -423,7 +423,7 @@ export interface StoreSchema {
   notification_outbox: { channel: string; seq: number; entry_json: string };
   acknowledgements: AcknowledgementsTable;
   silences: SilencesTable;
-  off_marks: OffMarksTable;
+  off_marks: IntentionallyOffTable;
 }
 
 export type KeyRow = Selectable<KeysTable>;

@@ -5,7 +5,7 @@ import {
   type SilenceRequest,
   silencePermissions,
 } from '../../contract/acknowledgementRoutes.ts';
-import type { OffMark, Silence } from '../../contract/model/acknowledgement.ts';
+import type { IntentionallyOffMark, Silence } from '../../contract/model/acknowledgement.ts';
 import { alarmKinds } from '../../domain/alarms/alarmKinds.ts';
 import { maxSilences, retentionMs } from '../silences/acknowledgementLimits.ts';
 import { auditActorOf, identityOf } from './identityRoutes.ts';
@@ -65,14 +65,17 @@ export function registerSilenceRoutes(registrar: RouteRegistrar, options: Suppre
 }
 
 /** Registers the routes that mark nodes and storages as intentionally off. */
-export function registerOffMarkRoutes(registrar: RouteRegistrar, options: SuppressionRoutesOptions): void {
+export function registerIntentionallyOffRoutes(
+  registrar: RouteRegistrar,
+  options: SuppressionRoutesOptions,
+): void {
   const { store, clock } = options;
 
-  registrar.route(routes.listOffMarks, async ({ params: { cluster } }) => ({
+  registrar.route(routes.listIntentionallyOff, async ({ params: { cluster } }) => ({
     intentionallyOff: (await readSuppressions(options, cluster)).intentionallyOff,
   }));
 
-  registrar.route(routes.markOff, async ({ params: { cluster }, body }, request) => {
+  registrar.route(routes.markIntentionallyOff, async ({ params: { cluster }, body }, request) => {
     requirePermission(request);
     const { intentionallyOff: marks } = await readSuppressions(options, cluster);
     const { type, name } = body;
@@ -93,7 +96,7 @@ export function registerOffMarkRoutes(registrar: RouteRegistrar, options: Suppre
     return mark;
   });
 
-  registrar.route(routes.endOffMark, async ({ params: { cluster }, body }, request) => {
+  registrar.route(routes.unmarkIntentionallyOff, async ({ params: { cluster }, body }, request) => {
     requirePermission(request);
     const mark = findChangeableMark((await readSuppressions(options, cluster)).intentionallyOff, body);
     if (mark === undefined) return { ended: false };
@@ -129,7 +132,7 @@ function toSilence(body: SilenceRequest, by: string, atMs: number): Silence {
 async function requireObject(
   { collector }: SuppressionRoutesOptions,
   cluster: string,
-  { type, name }: Pick<OffMark, 'type' | 'name'>,
+  { type, name }: Pick<IntentionallyOffMark, 'type' | 'name'>,
 ): Promise<void> {
   await collector.ensureFresh(recordsMaxAgeMs, recordsTimeoutMs, cluster);
   const known = collector.records(cluster)?.[type === 'node' ? 'nodes' : 'storages'] ?? [];
@@ -140,9 +143,9 @@ async function requireObject(
 
 /** Returns the mark of an object, and rejects the request if the configuration file sets it. */
 function findChangeableMark(
-  marks: readonly OffMark[],
-  { type, name }: Pick<OffMark, 'type' | 'name'>,
-): OffMark | undefined {
+  marks: readonly IntentionallyOffMark[],
+  { type, name }: Pick<IntentionallyOffMark, 'type' | 'name'>,
+): IntentionallyOffMark | undefined {
   const found = marks.find((mark) => mark.type === type && mark.name === name);
   if (found?.by === null)
     throw ReplyError.rejection(409, 'mark_configured', messages.configuredMark({ name }));
@@ -158,6 +161,10 @@ function silenceAction(action: string, cluster: string, silence: Silence) {
   return { action, cluster, target: target || null, details: { id, comment, ...times } };
 }
 
-function markAction(action: string, cluster: string, { type, name, comment, expiresAtMs }: OffMark) {
+function markAction(
+  action: string,
+  cluster: string,
+  { type, name, comment, expiresAtMs }: IntentionallyOffMark,
+) {
   return { action, cluster, target: `${type}:${name}`, details: { comment, expires_at_ms: expiresAtMs } };
 }

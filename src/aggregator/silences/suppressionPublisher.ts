@@ -3,7 +3,7 @@ import type { Disposable } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { IntentionallyOffConfig } from '../../contract/aggregatorConfig.ts';
 import type {
-  OffMark,
+  IntentionallyOffMark,
   SharedAcknowledgement,
   Silence,
   Suppressions,
@@ -41,7 +41,7 @@ export class SuppressionPublisher implements Disposable {
   #configured: readonly ConfiguredCluster[];
   #acknowledgements: ReadonlyMap<string, readonly SharedAcknowledgement[]> = new Map();
   #silences: ReadonlyMap<string, readonly Silence[]> = new Map();
-  #marks: ReadonlyMap<string, readonly OffMark[]> = new Map();
+  #marks: ReadonlyMap<string, readonly IntentionallyOffMark[]> = new Map();
   /** The acknowledgements that have ended but may still be stored, as `<cluster> <time> <alarm>`. */
   readonly #withdrawn = new Set<string>();
   #reloadedMs = Number.NEGATIVE_INFINITY;
@@ -62,7 +62,7 @@ export class SuppressionPublisher implements Disposable {
     const current = <Item extends Pick<Silence, 'expiresAtMs'>>(items: readonly Item[] = []): Item[] =>
       items.filter((item) => !hasExpired(item, nowMs));
     const configured = configuredMarks(this.#configured.find(({ name }) => name === cluster));
-    const isConfigured = ({ type, name }: OffMark): boolean =>
+    const isConfigured = ({ type, name }: IntentionallyOffMark): boolean =>
       configured.some((mark) => mark.type === type && mark.name === name);
     const acknowledgements = current(this.#acknowledgements.get(cluster)).filter(
       (item) => !this.#withdrawn.has(keyOf(cluster, item)),
@@ -143,9 +143,9 @@ export function keyOf(cluster: string, { alarm, atMs }: SharedAcknowledgement): 
   return `${cluster} ${atMs} ${alarm}`;
 }
 
-function configuredMarks(cluster: ConfiguredCluster | undefined): OffMark[] {
+function configuredMarks(cluster: ConfiguredCluster | undefined): IntentionallyOffMark[] {
   const { nodes = [], storages = [] } = cluster?.intentionallyOff ?? {};
-  const toMarks = (type: OffMark['type'], names: readonly string[]): OffMark[] =>
+  const toMarks = (type: IntentionallyOffMark['type'], names: readonly string[]): IntentionallyOffMark[] =>
     [...new Set(names)].map((name) => ({
       type,
       name,

@@ -1,9 +1,12 @@
 import type { Kysely } from 'kysely';
-import type { OffMark, Silence } from '../../contract/model/acknowledgement.ts';
+import type { IntentionallyOffMark, Silence } from '../../contract/model/acknowledgement.ts';
 import type { StoreSchema } from '../database/schema.ts';
 
 /** A mark that a user has set. */
-export type StoredOffMark = OffMark & { readonly by: string; readonly atMs: number };
+export type StoredIntentionallyOffMark = IntentionallyOffMark & {
+  readonly by: string;
+  readonly atMs: number;
+};
 
 /** Stores silences, and the marks of nodes and storages as intentionally off. */
 export interface SilenceRepository {
@@ -13,11 +16,11 @@ export interface SilenceRepository {
   /** Returns whether the silence existed. */
   deleteSilence(cluster: string, id: string): Promise<boolean>;
   /** Returns the marks by cluster key, oldest first. */
-  listMarks(): Promise<ReadonlyMap<string, readonly StoredOffMark[]>>;
+  listMarks(): Promise<ReadonlyMap<string, readonly StoredIntentionallyOffMark[]>>;
   /** Replaces an existing mark of the same object. */
-  saveMark(cluster: string, mark: StoredOffMark): Promise<void>;
+  saveMark(cluster: string, mark: StoredIntentionallyOffMark): Promise<void>;
   /** Returns whether the mark existed. */
-  deleteMark(cluster: string, mark: Pick<OffMark, 'type' | 'name'>): Promise<boolean>;
+  deleteMark(cluster: string, mark: Pick<IntentionallyOffMark, 'type' | 'name'>): Promise<boolean>;
   /** Deletes the silences and marks that expired before a time. */
   deleteExpired(beforeMs: number): Promise<void>;
 }

@@ -43,11 +43,11 @@ export type Silence = z.infer<typeof silenceSchema>;
 /** The name of a node or a storage. */
 export const objectNameSchema = z.string().regex(/^[A-Za-z0-9][A-Za-z0-9._-]{0,99}$/);
 
-export const offMarkTypes = ['node', 'storage'] as const;
+export const intentionallyOffTypes = ['node', 'storage'] as const;
 
 /** Marks a node or a storage as intentionally off, so that being off is not a failure. */
-export const offMarkSchema = z.object({
-  type: z.enum(offMarkTypes),
+export const intentionallyOffMarkSchema = z.object({
+  type: z.enum(intentionallyOffTypes),
   name: z.string(),
   /** The actor of the API key. `null` for a mark in the configuration file. */
   by: lenientText,
@@ -56,12 +56,12 @@ export const offMarkSchema = z.object({
   /** `null` if it lasts until it is removed. */
   expiresAtMs: lenientNumber,
 });
-export type OffMark = z.infer<typeof offMarkSchema>;
+export type IntentionallyOffMark = z.infer<typeof intentionallyOffMarkSchema>;
 
 /** The acknowledgments, silences and marks of one cluster. */
 export const suppressionsSchema = z.object({
   acknowledgements: lenientRows(sharedAcknowledgementSchema),
   silences: lenientRows(silenceSchema),
-  intentionallyOff: lenientRows(offMarkSchema),
+  intentionallyOff: lenientRows(intentionallyOffMarkSchema),
 });
 export type Suppressions = z.infer<typeof suppressionsSchema>;

@@ -1,4 +1,4 @@
-import type { OffMark } from '../../contract/model/acknowledgement.ts';
+import type { IntentionallyOffMark } from '../../contract/model/acknowledgement.ts';
 import type { Cluster } from '../../contract/model/cluster.ts';
 import type { ClusterStorage } from '../../contract/model/storage.ts';
 import { inactiveStatusOf } from '../states/guestStates.ts';
@@ -9,11 +9,11 @@ import type { NodeOutage } from './nodeOutages.ts';
 /** Decides whether a mark as intentionally off applies. It never does while guests suffer from the outage. */
 
 /** Returns the mark of a node or a storage, whether or not the object is off. */
-export function offMarkOf(
+export function intentionallyOffMarkOf(
   cluster: Pick<Cluster, 'intentionallyOff'> | undefined,
-  type: OffMark['type'],
+  type: IntentionallyOffMark['type'],
   name: string,
-): OffMark | undefined {
+): IntentionallyOffMark | undefined {
   return cluster?.intentionallyOff.find((mark) => mark.type === type && mark.name === name);
 }
 
@@ -24,7 +24,8 @@ export function isNodeIntentionallyOff(
   name: string,
   outage: NodeOutage | undefined,
 ): boolean {
-  if (outage === undefined || offMarkOf(model.cluster(clusterId), 'node', name) === undefined) return false;
+  if (outage === undefined || intentionallyOffMarkOf(model.cluster(clusterId), 'node', name) === undefined)
+    return false;
   const index = model.index(clusterId);
   const resources = [...index.resourcesOn(name)].flatMap((id) => model.resource(id) ?? []);
   return (
@@ -34,7 +35,7 @@ export function isNodeIntentionallyOff(
 
 /** Whether a storage is marked, and no running guest has a disk on it on a node that cannot reach it. */
 export function mayStorageBeOff(model: JoinedRecords, clusterId: string, storage: ClusterStorage): boolean {
-  if (offMarkOf(model.cluster(clusterId), 'storage', storage.name) === undefined) return false;
+  if (intentionallyOffMarkOf(model.cluster(clusterId), 'storage', storage.name) === undefined) return false;
   return !storage.silentNodes
     .filter((node) => !model.isOffline(clusterId, node))
     .flatMap((node) => [...model.index(clusterId).guestsOn(node)].flatMap((id) => model.guest(id) ?? []))

@@ -207,10 +207,10 @@ export function registerCommands(services: Services, targets: CommandTargets): D
   register('proxbox.alarm.manageSilences', async (argument) =>
     (await import('./alarms/removeSuppression.ts')).manageSuppressions(services, argument),
   );
-  register('proxbox.alarm.markOff', async (argument) =>
-    (await import('./alarms/markOff.ts')).markIntentionallyOff(services, argument),
+  register('proxbox.alarm.markIntentionallyOff', async (argument) =>
+    (await import('./alarms/markIntentionallyOff.ts')).markIntentionallyOff(services, argument),
   );
-  register('proxbox.alarm.unmarkOff', async (argument) =>
+  register('proxbox.alarm.unmarkIntentionallyOff', async (argument) =>
     (await import('./alarms/removeSuppression.ts')).unmarkIntentionallyOff(services, argument),
   );
   register('proxbox.intent.newDocument', async () =>

@@ -56,7 +56,7 @@ export const alarmViewMessages = defineMessages('alarmView', {
   appliesTo: 'Applies to',
   remove: 'Remove…',
   addSilence: 'Silence Alarms…',
-  markOff: 'Mark as Intentionally Off…',
+  markIntentionallyOff: 'Mark as Intentionally Off…',
   silencesExplanation: 'Acknowledgments and silences stop notifications. The alarms stay visible.',
   noSilenceMatch: 'No entries match the filters.',
 });

@@ -122,8 +122,8 @@ class AlarmsPage extends BasePage implements PageController {
     switch (name) {
       case 'addSilence':
         return run('proxbox.alarm.silence', this.#filter.scope);
-      case 'markOff':
-        return run('proxbox.alarm.markOff', this.#filter.scope);
+      case 'markIntentionallyOff':
+        return run('proxbox.alarm.markIntentionallyOff', this.#filter.scope);
       case 'remove':
         return run('proxbox.alarm.manageSilences', { suppression: value });
       case 'refresh':

@@ -28,7 +28,7 @@ export function silenceBlocks(all: readonly SuppressionRow[], filterText: string
           ],
           rows: rows.map(silenceRow),
         },
-    { id: 'add', ...buttons(pageButton('markOff', messages.markOff())) },
+    { id: 'add', ...buttons(pageButton('markIntentionallyOff', messages.markIntentionallyOff())) },
   ];
 }
 

@@ -1,5 +1,5 @@
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { offMarkOf } from '../../domain/model/intentionallyOff.ts';
+import { intentionallyOffMarkOf } from '../../domain/model/intentionallyOff.ts';
 import { isNodeOffline } from '../../domain/states/nodeStates.ts';
 import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
 import { hiddenClusterOperations } from '../operations/hiddenOperations.ts';
@@ -34,10 +34,12 @@ const clusterTests = {
   offlineNode: hasOfflineNode,
   offlineDemoNode: (model, entry) => entry.connection.kind === 'demo' && hasOfflineNode(model, entry),
   nodeInMaintenance: (model, entry) => nodesOf(model, entry).some((node) => isInMaintenance(node) === true),
-  offMark: (model, entry) =>
-    nodesOf(model, entry).some(({ name }) => offMarkOf(entry.record, 'node', name) !== undefined) ||
+  intentionallyOff: (model, entry) =>
+    nodesOf(model, entry).some(
+      ({ name }) => intentionallyOffMarkOf(entry.record, 'node', name) !== undefined,
+    ) ||
     [...model.index(entry.id).ids.storage].some(
-      (id) => offMarkOf(entry.record, 'storage', model.storage(id)?.name ?? '') !== undefined,
+      (id) => intentionallyOffMarkOf(entry.record, 'storage', model.storage(id)?.name ?? '') !== undefined,
     ),
   pausedGuest: (model, { id }) =>
     hasUnusualGuest(model, id, (guestId) => {

@@ -1,7 +1,7 @@
 import { compareNatural, plainText } from '../../base/text.ts';
 import type { ResourceOutcome, TargetNode } from '../../contract/model/whatIf.ts';
 import { type StateView, toneRank } from '../../contract/stateView.ts';
-import { offMarkOf } from '../../domain/model/intentionallyOff.ts';
+import { intentionallyOffMarkOf } from '../../domain/model/intentionallyOff.ts';
 import { notReportedState, stateView } from '../../domain/states/states.ts';
 import type { ClusterSnapshot } from '../../ha/prediction/clusterSnapshot.ts';
 import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
@@ -170,7 +170,9 @@ export function targetState(
   if (node?.online === false)
     return stateView(
       predictionPageMessages.nodeOffline,
-      isInMaintenance(node) === true || offMarkOf(cluster, 'node', name) !== undefined ? 'off' : 'fail',
+      isInMaintenance(node) === true || intentionallyOffMarkOf(cluster, 'node', name) !== undefined
+        ? 'off'
+        : 'fail',
       'debug-disconnect',
       predictionPageMessages.nodeOfflineExplanation(),
     );

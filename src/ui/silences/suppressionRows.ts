@@ -1,5 +1,9 @@
 import { plainText } from '../../base/text.ts';
-import type { OffMark, SharedAcknowledgement, Silence } from '../../contract/model/acknowledgement.ts';
+import type {
+  IntentionallyOffMark,
+  SharedAcknowledgement,
+  Silence,
+} from '../../contract/model/acknowledgement.ts';
 import { baseAlarmId } from '../../contract/model/suppressionScope.ts';
 import type { Alarm } from '../../domain/alarms/alarm.ts';
 import { staticHeadline } from '../../domain/alarms/alarmText.ts';
@@ -21,7 +25,7 @@ export type SuppressionTarget =
   | { readonly type: 'local'; readonly alarm: Alarm }
   | { readonly type: 'acknowledgement'; readonly entry: ClusterEntry; readonly item: SharedAcknowledgement }
   | { readonly type: 'silence'; readonly entry: ClusterEntry; readonly item: Silence }
-  | { readonly type: 'mark'; readonly entry: ClusterEntry; readonly item: OffMark };
+  | { readonly type: 'mark'; readonly entry: ClusterEntry; readonly item: IntentionallyOffMark };
 
 /** A row of the list, as plain text. */
 export interface SuppressionRow {
@@ -122,7 +126,7 @@ function clusterRows(model: FleetModel, entry: ClusterEntry, nowMs: number): Sup
 }
 
 function markText(
-  { by, atMs, comment, expiresAtMs }: OffMark,
+  { by, atMs, comment, expiresAtMs }: IntentionallyOffMark,
   toLocal: (serverMs: number) => number,
 ): string {
   if (by === null || atMs === null) return messages.markedInConfiguration();

@@ -1,7 +1,7 @@
 import type { StateView, Tone } from '../../contract/stateView.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { offMarkOf } from '../../domain/model/intentionallyOff.ts';
+import { intentionallyOffMarkOf } from '../../domain/model/intentionallyOff.ts';
 import { guestStateMessages } from '../../domain/states/guestStateMessages.ts';
 import { haManagedState } from '../../domain/states/guestStates.ts';
 import { haResourceStateMessages } from '../../domain/states/haResourceStateMessages.ts';
@@ -99,7 +99,7 @@ export function markTag(
   type: 'node' | 'storage',
   name: string,
 ): string {
-  return offMarkOf(record, type, name) === undefined ? '' : '+markedOff';
+  return intentionallyOffMarkOf(record, type, name) === undefined ? '' : '+intentionallyOff';
 }
 
 /** Renders an HA resource together with its guest. `rowId` is the id of either. */

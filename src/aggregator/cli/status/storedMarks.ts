@@ -1,6 +1,6 @@
 import { systemClock } from '../../../base/clock.ts';
 import { nullLogger } from '../../../base/logger.ts';
-import type { OffMark } from '../../../contract/model/acknowledgement.ts';
+import type { IntentionallyOffMark } from '../../../contract/model/acknowledgement.ts';
 import { hasExpired } from '../../../contract/model/suppressionScope.ts';
 import type { ResolvedCluster, ResolvedConfig } from '../../config.ts';
 import { silenceRepository } from '../../store/silenceRepository.ts';
@@ -27,7 +27,7 @@ export async function withStoredMarks({
   return clusters.map((cluster) => {
     const { nodes = [], storages = [] } = cluster.intentionallyOff ?? {};
     const current = marks?.get(cluster.name)?.filter((mark) => !hasExpired(mark, systemClock.now())) ?? [];
-    const namesOf = (type: OffMark['type']): string[] =>
+    const namesOf = (type: IntentionallyOffMark['type']): string[] =>
       current.filter((mark) => mark.type === type).map(({ name }) => name);
     return {
       ...cluster,

@@ -77,7 +77,7 @@ async function remove(services: Services, target: SuppressionTarget): Promise<vo
       case 'silence':
         return client.endSilence(cluster, target.item.id);
       case 'mark':
-        return client.endOffMark(cluster, target.item);
+        return client.unmarkIntentionallyOff(cluster, target.item);
     }
   });
 }

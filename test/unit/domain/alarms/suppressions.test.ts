@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { OffMark, Silence } from '../../../../src/contract/model/acknowledgement.ts';
+import type { IntentionallyOffMark, Silence } from '../../../../src/contract/model/acknowledgement.ts';
 import { isWithinAcknowledged } from '../../../../src/domain/alarms/acknowledgement.ts';
 import { isIntentionallyOffState } from '../../../../src/domain/states/intentionallyOffStates.ts';
 import { storageStateMessages } from '../../../../src/domain/states/storageStateMessages.ts';
@@ -112,7 +112,7 @@ describe('a mark as intentionally off', () => {
   });
   afterEach(() => fixture.close());
 
-  const marked = (type: OffMark['type'], name: string) => ({
+  const marked = (type: IntentionallyOffMark['type'], name: string) => ({
     intentionallyOff: [{ type, name, by: null, atMs: null, comment: null, expiresAtMs: null }],
   });
   const isOff = (id: string): boolean => isIntentionallyOffState(fixture.model.state(id));

@@ -39,7 +39,11 @@ export async function markIntentionallyOff(services: Services, argument: unknown
   });
   if (note === undefined) return;
   await callClusterServer(services, entry, (client) =>
-    client.markOff(entry.record.key, { type, name, ...noteFields(services, entry.connection.id, note) }),
+    client.markIntentionallyOff(entry.record.key, {
+      type,
+      name,
+      ...noteFields(services, entry.connection.id, note),
+    }),
   );
   void showInfo(messages.marked({ scope }));
 }
