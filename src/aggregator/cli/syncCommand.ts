@@ -168,7 +168,7 @@ async function acquireLock(
       return;
     }
     if (!shouldWait) throw new SyncError(cliMessages.syncBusy(), exitCodes.busy);
-    onProgress({ step: 'waiting', done: 0, of: null });
+    onProgress({ step: 'waiting', done: 0, total: null });
     await delay(clock, lockRetryMs);
   }
 }

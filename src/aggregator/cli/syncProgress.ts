@@ -19,9 +19,9 @@ export function createProgressPrinter(
 ): { readonly show: (progress: SyncProgress) => void; readonly end: () => void } {
   let last: SyncStep | null = null;
   return {
-    show({ step, done, of }) {
+    show({ step, done, total }) {
       const label = stepLabels[step]();
-      const text = of === null ? label : cliMessages.progressCount({ step: label, done, total: of });
+      const text = total === null ? label : cliMessages.progressCount({ step: label, done, total });
       if (isTerminal) print(`\r\u001b[K${text}…`);
       else if (step !== last) print(`${label}…\n`);
       last = step;

@@ -31,8 +31,8 @@ export type SyncStep = 'waiting' | 'clusters' | 'guests' | 'netbox' | 'writing';
 export interface SyncProgress {
   readonly step: SyncStep;
   readonly done: number;
-  /** The total, or `null` while it is unknown. */
-  readonly of: number | null;
+  /** `null` while it is unknown. */
+  readonly total: number | null;
 }
 
 /** A comparison's access to the Proxmox clusters. */
@@ -126,7 +126,7 @@ export async function compareWithNetBox(options: ComparisonOptions): Promise<Com
     changed === null && registered !== null && registered.length > 0,
   );
   const desiredPromise = sourcePromise.then((source) => {
-    onProgress({ step: 'netbox', done: 0, of: null });
+    onProgress({ step: 'netbox', done: 0, total: null });
     return buildDesiredObjects(source, settings);
   });
   const [desired] = await allSettledOrThrow([

@@ -22,7 +22,7 @@ export function createFleetAccess(
   return {
     apiClients,
     async refresh() {
-      onProgress({ step: 'clusters', done: 0, of: null });
+      onProgress({ step: 'clusters', done: 0, total: null });
       await collector.refresh();
       const isIncomplete = collector
         .snapshot()
@@ -36,7 +36,7 @@ export function createFleetAccess(
       let done = 0;
       const onRead = (): void => {
         done += 1;
-        onProgress({ step: 'guests', done, of: records.guests.length });
+        onProgress({ step: 'guests', done, total: records.guests.length });
       };
       return readFleetSource(records, apiClients, onRead, withExtras);
     },

@@ -89,7 +89,7 @@ export async function runNetBoxSync(options: RunOptions): Promise<NetBoxReport> 
         writePlan(plan, client, {
           clock,
           message: `Proxbox run ${run}, started by ${request.startedBy}`,
-          onWritten: (done, total) => onProgress({ step: 'writing', done, of: total }),
+          onWritten: (done, total) => onProgress({ step: 'writing', done, total }),
         }),
       );
   return toReport({

@@ -61,9 +61,10 @@ export class NetBoxSyncService implements Disposable {
   }
 
   get state(): NetBoxState {
+    const progress = this.#running;
     return {
       url: this.#options.config.url,
-      running: this.#running,
+      running: progress === null ? null : { step: progress.step, done: progress.done, of: progress.total },
       lastUpdate: this.#lastUpdate,
       lastError: this.#lastError,
       nextUpdateAtMs: this.#nextUpdateAtMs,
@@ -107,7 +108,7 @@ export class NetBoxSyncService implements Disposable {
     if (lock === null) throw new NetBoxBusyError(netboxSyncMessages.busy());
     const startedMs = clock.monotonicMs();
     let comparedMs: number | null = null;
-    this.#running = { step: 'clusters', done: 0, of: null };
+    this.#running = { step: 'clusters', done: 0, total: null };
     const onProgress = (progress: SyncProgress): void => {
       this.#running = progress;
       if (progress.step === 'writing') comparedMs ??= clock.monotonicMs();

@@ -72,11 +72,11 @@ async function streamStage(
   const abortController = new AbortController();
   reply.raw.once('close', () => abortController.abort());
   const startedBy = identityOf(request).actor;
-  const onProgress = ({ step, done, of }: SyncProgress): void =>
+  const onProgress = ({ step, done, total }: SyncProgress): void =>
     stream.step(
       'progress',
-      step === 'writing' && of !== null
-        ? syncStageMessages.writingProgress({ done, total: of })
+      step === 'writing' && total !== null
+        ? syncStageMessages.writingProgress({ done, total })
         : stepLabels[step],
     );
   stream.step(

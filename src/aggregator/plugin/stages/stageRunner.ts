@@ -128,7 +128,7 @@ export class StageRunner implements Disposable {
     signal: AbortSignal,
   ): Promise<StageResult> {
     const { stage, cluster, registered, netbox, branch, selection } = request;
-    const onWaiting = (): void => onProgress({ step: 'waiting', done: 0, of: null });
+    const onWaiting = (): void => onProgress({ step: 'waiting', done: 0, total: null });
     const session = await this.#jobLock.acquire(netbox, branch, onWaiting, signal);
     const stop = (): void => session.client.dispose();
     signal.addEventListener('abort', stop, { once: true });
@@ -322,7 +322,7 @@ export class StageRunner implements Disposable {
     const outcome = await writePlan(part, client, {
       clock,
       message: `Proxbox run ${run}, started in NetBox by ${request.startedBy}`,
-      onWritten: (done, of) => onProgress({ step: 'writing', done, of }),
+      onWritten: (done, total) => onProgress({ step: 'writing', done, total }),
     });
     if (outcome.written.length > 0) this.#lastWriteAtMs = clock.now();
     return outcome;

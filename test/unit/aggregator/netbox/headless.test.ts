@@ -76,9 +76,9 @@ describe('scheduled NetBox syncs', () => {
 describe('the progress output of the sync command', () => {
   const printed = (isTerminal: boolean): string => {
     const steps: SyncProgress[] = [
-      { step: 'clusters', done: 0, of: null },
-      { step: 'writing', done: 1, of: 2 },
-      { step: 'writing', done: 2, of: 2 },
+      { step: 'clusters', done: 0, total: null },
+      { step: 'writing', done: 1, total: 2 },
+      { step: 'writing', done: 2, total: 2 },
     ];
     let text = '';
     const progress = createProgressPrinter((more) => {
