@@ -158,7 +158,7 @@ export interface IntentClient {
   compareRequest(id: number): Promise<RequestComparison>;
   approveRequest(id: number, target: ConfirmedTarget): Promise<ApprovalRequest>;
   rejectRequest(id: number, reason: string): Promise<ApprovalRequest>;
-  /** Starts the deletion in the background. The result appears in the request. */
+  /** Starts the approved action in the background. The result appears in the request. */
   executeRequest(id: number, target: ConfirmedTarget): Promise<void>;
   /** Fetches the log of a Proxmox task. */
   taskLog(cluster: string, upid: string): Promise<TaskLog>;

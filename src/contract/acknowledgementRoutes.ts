@@ -10,14 +10,14 @@ import {
 import { noQuery, route, segment, vmid } from './routes.ts';
 
 /**
- * Routes for acknowledgments, silences and marks as intentionally off. They change nothing in Proxmox. An
+ * Routes for acknowledgments, silences and "intentionally off" marks. They change nothing in Proxmox. An
  * acknowledgment covers one known alarm, so `view` is enough. The others also cover future failures.
  */
 
 /** The maximum length of a comment. */
 export const maxCommentLength = 500;
 
-/** The permissions of which one is required for silences and marks. */
+/** Silences and marks require any one of these permissions. */
 export const silencePermissions = ['operate_guests', 'operate_nodes', 'manage_ha', 'admin'] as const;
 
 const alarm = z.string().min(1).max(600);

@@ -6,7 +6,7 @@ export const planScheme = 'proxbox-plan';
 export const draftScheme = 'proxbox-draft';
 /** The notes of a guest while they are edited. */
 export const notesScheme = 'proxbox-notes';
-/** Both sides of a deletion request's diff: the guest at the time of the request, and now. */
+/** Both sides of an approval request's diff: the guest at the time of the request, and now. */
 export const requestComparisonScheme = 'proxbox-deletion';
 export const journalScheme = 'proxbox-journal';
 /** The log of a Proxmox task. */

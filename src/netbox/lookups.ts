@@ -7,7 +7,7 @@ import { type NetBoxKind, pluginKinds } from './kinds.ts';
 import { isListNeeded } from './nestedObjects.ts';
 import type { SubjectMatching } from './subjectMatching.ts';
 
-/** Decides which further NetBox objects a comparison has to read. */
+/** Decides which additional NetBox objects a comparison has to read. */
 
 /**
  * Returns the IDs of the NetBox clusters that are synced, are linked by the plugin, or have the name of a desired
@@ -60,7 +60,7 @@ export function unidentified(
   });
 }
 
-/** Returns the IDs of unread devices or VMs whose addresses or interfaces match a desired object. */
+/** Returns the IDs of devices or VMs that are not loaded yet and whose addresses or interfaces match a desired object. */
 export function inferredOwnerIds(
   kind: 'device' | 'vm',
   desired: DesiredObjects,

@@ -54,7 +54,7 @@ export class CleanupScheduler implements Disposable {
       return logger.error('could not read the time from the store', { error });
     }
     await this.#processAll(
-      'expired deletion requests',
+      'expired approval requests',
       () => store.approvalRequests.expired(clock.now()),
       ({ id }) => `request ${id}`,
       (record) => requests.expiry.expire(record),
@@ -66,7 +66,7 @@ export class CleanupScheduler implements Disposable {
       (record) => requests.pendingTags.retry(record),
     );
     await this.#processAll(
-      'abandoned deletions',
+      'abandoned approval requests',
       () => store.approvalRequests.abandoned(clock.now()),
       ({ id }) => `request ${id}`,
       (record) => executor.recover(record),

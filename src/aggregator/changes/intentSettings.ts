@@ -13,7 +13,7 @@ export interface IntentSettings {
   /** `approvals.trustedNetBoxActors` of the configuration, if it is set. */
   readonly trustedNetBoxActors?: readonly string[] | undefined;
   readonly warnPlaintextPassword: boolean;
-  /** Days after which a pending deletion request is rejected. */
+  /** Days after which an open approval request expires. */
   readonly requestTtlDays: number;
   /** Returns whether write access is enabled for a cluster. */
   allowsWrites(cluster: IntentCluster): boolean;

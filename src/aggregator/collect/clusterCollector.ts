@@ -133,7 +133,7 @@ export class ClusterCollector {
       const node = nodePowerPath.exec(path)?.[1];
       if (node === undefined) return;
       this.#rounds.shutdowns.recordRequest(decodeURIComponent(node), clock.now());
-      // The node may be the only address, and stop responding before the next round.
+      // This node may be the only endpoint, and may go down before the next round.
       this.#records = this.#build();
       events.changed();
     });
@@ -167,7 +167,7 @@ export class ClusterCollector {
       this.#updateCluster(suppressions);
   }
 
-  /** Sets the rolling update that needs a user. It persists across rounds. Returns whether it has changed. */
+  /** Sets the rolling update that is waiting for user action. It persists across rounds. Returns whether it has changed. */
   setStoppedRollingUpdate(stoppedRollingUpdate: Cluster['stoppedRollingUpdate']): boolean {
     if (deepEqual(this.#records.clusters[0]?.stoppedRollingUpdate, stoppedRollingUpdate)) return false;
     this.#updateCluster({ stoppedRollingUpdate });
@@ -258,7 +258,7 @@ export class ClusterCollector {
       await Promise.all([
         this.metadata.readDue(),
         this.localResources.ensure(vmids, timeoutMs),
-        // A problem in Ceph adds the guests that it may affect.
+        // If Ceph puts guests at risk, they are tracked from now on and must be loaded too.
         this.ceph.poll().then(() => this.localResources.ensure(vmids, timeoutMs)),
         this.#missedStarts.ensure(guests, timeoutMs),
         this.reader.read('tasks').then((result) => {
@@ -332,7 +332,7 @@ export class ClusterCollector {
     this.#rebuild = null;
     try {
       this.#records = this.#build();
-      // A pool problem adds the guests of its node to the tracked ones.
+      // Start tracking the guests on any node with an unhealthy pool.
       this.localResources.update(this.#records);
     } catch (error) {
       this.#recordInternalError(error);

@@ -8,7 +8,7 @@ import { isPartOfOutage } from './outages.ts';
 /** This many messages with one status are sent without delay within {@link windowMs}. */
 const burstSize = 3;
 const windowMs = 10_000;
-/** The pause after a further single message. It is short enough for an outage to be reported within a second. */
+/** The pause after each additional single message. It is short enough for an outage to be reported within a second. */
 const pauseMs = 700;
 const maxEventsPerMessage = 200;
 

@@ -1,12 +1,12 @@
 import type { FleetAlarm } from '../../contract/model/fleetAlarm.ts';
 import { alarmKind, isAlarmKind, settleMsOf } from '../../domain/alarms/alarmKinds.ts';
 
-/** When an alarm is sent through a channel. */
+/** Decides when an alarm is sent through a channel. */
 
-/** The kind of the alarm for a waiting approval request. It is sent, but it is not an alarm of the fleet. */
+/** The alarm kind for a pending approval request. It is sent to channels, but not listed among the fleet's alarms. */
 export const approvalKind = 'approvalWaiting';
 
-/** The kind of the alarm in a test message. */
+/** The alarm kind of a test message. */
 export const testKind = 'test';
 
 /** How long this process must have seen an alarm. Some brief conditions report an old start time. */
@@ -23,7 +23,7 @@ export function hasSettled(kind: string, observedMs: number, ageMs: number): boo
   return observedMs >= settleMs || (observedMs >= minObservedMs && ageMs >= settleMs);
 }
 
-/** Whether another guest in an alarm is a new failure, rather than a change in who is exposed to the same one. */
+/** Whether an additional guest counts as a new failure, rather than as one more guest that the same failure affects. */
 export function worsensWithGuests({ kind }: FleetAlarm): boolean {
   if (kind === 'backupFailed' || kind === 'replicationFailed') return true;
   return isAlarmKind(kind) && alarmKind(kind).scope === 'guests';

@@ -211,7 +211,7 @@ export class RollingService {
     return plan;
   }
 
-  /** Finds the unfinished run of a cluster, also if the same cluster is configured under a second name. */
+  /** Finds the unfinished run of a cluster, even if the same cluster is configured under a second name. */
   async #findActive(cluster: RollingCluster): Promise<RollingRecord | null> {
     const { store, clusterOf } = this.#options;
     const originalOf = (key: string): string => clusterOf(key)?.records()?.cluster.duplicateOf ?? key;

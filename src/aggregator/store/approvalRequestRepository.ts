@@ -16,7 +16,7 @@ import { isLeaseExpired } from './leaseExpiry.ts';
 import { parseStoredJson } from './storedJson.ts';
 import { storeMessages } from './storeMessages.ts';
 
-/** Stores approval requests for deletions and rollbacks, and their history. */
+/** Stores approval requests and their history. */
 
 const openStates = ['pending', 'approved', 'executing'] as const;
 

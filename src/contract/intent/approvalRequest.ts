@@ -58,8 +58,7 @@ export const requestHistoryEntrySchema = z.object({
   actor: lenientText,
   /**
    * Not in proxbox-api: the actor who created the key of `actor` and could have used it; `null` when it was not created
-   * with
-   * another key.
+   * with another key.
    */
   key_made_by: lenientText,
   from_state: approvalRequestStateSchema.nullable().catch('unknown').default(null),

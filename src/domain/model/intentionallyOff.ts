@@ -6,7 +6,7 @@ import { isRecoverable } from '../states/haResourceStates.ts';
 import type { JoinedRecords } from './joinedRecords.ts';
 import type { NodeOutage } from './nodeOutages.ts';
 
-/** Decides whether a mark as intentionally off applies. It never does while guests suffer from the outage. */
+/** Decides whether an "intentionally off" mark applies. It never does while the outage affects guests. */
 
 /** Returns the mark of a node or a storage, whether or not the object is off. */
 export function intentionallyOffMarkOf(

@@ -8,7 +8,7 @@ import { requestComparisonScheme } from '../documentSchemes.ts';
 import { extensionMessages } from '../extensionMessages.ts';
 import { virtualDocumentMessages } from '../virtualDocumentMessages.ts';
 
-/** Shows in the diff editor how a guest has changed since its deletion was requested. */
+/** Shows in the diff editor how a guest has changed since an approval request was created. */
 export class RequestComparisons {
   readonly #poller: ChangesPoller;
   /** The contents of the compared documents, by URI path. */

@@ -6,7 +6,7 @@ import { commonMessages } from '../text/commonMessages.ts';
 import { matchesWords } from '../text/matchesWords.ts';
 import { alarmViewMessages as messages } from './alarmViewMessages.ts';
 
-/** Builds the Silences tab, which lists acknowledgments, silences and marks as intentionally off. */
+/** Builds the Silences tab, which lists acknowledgments, silences and "intentionally off" marks. */
 export function silenceBlocks(all: readonly SuppressionRow[], filterText: string): PageBlock[] {
   const rows = all.filter(({ label, description, detail }) =>
     matchesWords(filterText, () => [label, description, detail]),

@@ -22,7 +22,7 @@ const menuOperations = [
   ['add_to_ha', 'set_ha_state', 'remove_from_ha'],
 ] as const;
 
-/** Checks the guest's state first, because on a read-only cluster every operation is rejected with a remedy. */
+/** Checks the guest's state first. Otherwise, a read-only cluster would offer write access for inapplicable operations. */
 function checkOf(model: FleetModel, id: string): (operation: GuestRowOperation) => OperationRejection | null {
   const guest = model.guest(id);
   const check = availabilityOf(model, id);

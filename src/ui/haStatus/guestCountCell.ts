@@ -4,7 +4,7 @@ import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { haFieldMessages } from './haFieldMessages.ts';
 
-/** Counts the guests on a node without its templates, as the tree and the totals do. */
+/** Counts a node's guests, excluding templates, as the tree and the totals do. */
 export function guestCountOn(model: FleetModel, clusterId: string, node: string): number {
   return [...model.index(clusterId).guestsOn(node)].filter((id) => model.guest(id)?.template !== true).length;
 }

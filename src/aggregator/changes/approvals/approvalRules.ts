@@ -12,7 +12,7 @@ import { sharedKeyRejection } from './keyTrust.ts';
 const allowed: ActionPermission = { allowed: true, code: null, message: null };
 const deny = (code: string, message: string): ActionPermission => ({ allowed: false, code, message });
 
-/** The permission to approve and reject. It is separate from the permissions to request (safety model, invariant 4). */
+/** The permission to approve and reject. It is separate from the permissions to request. */
 export const decidePermission = 'authorize_deletion_request';
 
 /**

@@ -36,8 +36,8 @@ export interface ApprovalServiceOptions {
 export type JournalActor = Pick<AuditAction, 'actor' | 'keyId'>;
 
 /**
- * Manages approval requests up to the decision: one person requests and another decides (safety model, invariants 3
- * and 4). It never deletes or rolls back a guest; the executor does that.
+ * Manages approval requests up to the decision: one person requests and another decides. It never deletes, rolls back
+ * or overwrites a guest; the executor does that.
  */
 export class ApprovalService {
   readonly #options: ApprovalServiceOptions;

@@ -26,7 +26,7 @@ import { requireTarget } from './requestGuards.ts';
 import { RequestTakenOverError, RequestTask } from './requestTask.ts';
 import { resetToApproved } from './resetToApproved.ts';
 
-/** Executes approved deletions and rollbacks, and recovers them after a crash. */
+/** Executes approved deletions, rollbacks and restores, and recovers them after a crash. */
 
 export interface RequestExecutorOptions {
   readonly store: ApprovalRequestStore;

@@ -3,7 +3,7 @@ import type { PlacementNode } from '../../../ha/localResources/placementQuery.ts
 import type { ClusterFacts } from './clusterFacts.ts';
 
 /**
- * Converts the live state of a node to the input of the placement check. Callers add what takes further requests.
+ * Converts the live state of a node to the input of the placement check. Callers add the data that needs more requests.
  *
  * @param zfsCacheBytes the size of the node's ZFS cache, if it is known.
  */

@@ -134,7 +134,7 @@ async function confirmCertificate(certificate: Certificate, prompter: Prompter):
 }
 
 /**
- * Returns the addresses of the other nodes, but only if the first node was reached under its own address. Behind a
+ * Returns the addresses of the other nodes, but only if the first node was reached at its own address. Behind a
  * gateway or tunnel, the cluster's addresses would lead to unrelated hosts.
  */
 async function otherNodeUrls(url: string, { nodes }: ClusterAddresses): Promise<string[]> {

@@ -4,7 +4,9 @@ import { type NetBoxClient, NetBoxRejectionError } from '../../netbox/netboxClie
 import type { JobScope, StageRequest } from './stageRequest.ts';
 import { stageOrder } from './stageScope.ts';
 
-/** Returns the scope of a job for all clusters and stages. */
+/** Looks up which clusters and stages the NetBox plugin's running sync job covers. */
+
+/** Returns the scope of a _Full Update_: all registered clusters and all stages. */
 export function fullUpdateScope({ registered }: Pick<StageRequest, 'registered'>): JobScope {
   return {
     clusters: [...registered].flatMap(([key, id]) => (id === null ? [] : key)),
@@ -25,8 +27,8 @@ const parametersSchema = z.object({
 });
 
 /**
- * Looks up the clusters and stages of the job that sent a request in NetBox's job list. The request does not identify
- * its job, so with several candidates the result is their intersection.
+ * Searches NetBox's job list for the job that sent this request, and returns its clusters and stages. The request does
+ * not identify its job, so with several candidates the result is their intersection.
  *
  * @returns `null` if the scope cannot be determined, or the token cannot view jobs
  */

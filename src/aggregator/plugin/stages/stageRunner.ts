@@ -26,9 +26,11 @@ import { stageOf, stageOrder } from './stageScope.ts';
 import { syncStageMessages } from './syncStageMessages.ts';
 import { WrittenJob } from './writtenJob.ts';
 
+/** Runs the stages of the NetBox plugin's sync jobs. */
+
 export interface StageRunnerOptions {
   readonly openClient: (netbox: ResolvedNetBox) => NetBoxClient;
-  /** Creates access to these clusters only. */
+  /** Returns fleet access that is limited to the given clusters. */
   readonly openFleet: (
     clusters: readonly string[],
     onProgress: (progress: SyncProgress) => void,
@@ -192,8 +194,8 @@ export class StageRunner implements Disposable {
   }
 
   /**
-   * Writes the whole job. One that starts like the last _Full Update_ is assumed to be another one, and its scope is
-   * looked up only if there is something to write.
+   * Writes the whole job. A job that starts with the same cluster and stage as the last _Full Update_ is assumed to be
+   * a full update too. Its scope is then looked up only if there is something to write.
    */
   async #writeJob(context: StageContext): Promise<void> {
     const { client, state, request, onProgress } = context;

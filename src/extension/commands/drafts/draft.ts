@@ -19,7 +19,7 @@ export class Draft {
 
   /**
    * @param title the name of the flow, such as "Edit Tags"
-   * @param actions further buttons for the plan page
+   * @param actions additional buttons for the plan page
    */
   constructor(
     workbench: IntentWorkbench,
