@@ -3,7 +3,7 @@ import { defineMessages } from '../base/messageCatalog.ts';
 /** Titles and placeholder contents of the extension's read-only documents. */
 export const virtualDocumentMessages = defineMessages('virtualDocument', {
   connectionDisabled: 'This connection is disabled. Enable it and open this document again.',
-  requestComparisonTitle: 'Deletion request {id}: at request time ↔ now',
+  requestComparisonTitle: 'Approval request {id}: at request time ↔ now',
   comparisonExpired: 'This comparison is no longer available. Run the comparison again.',
   planExpired: 'This plan is no longer available. Plan again, then compare.',
   invalidTask: 'This document does not refer to a valid task.',

@@ -23,7 +23,7 @@ export const localResourceMessages = defineMessages('haLocalResource', {
   copyMayFillStorage:
     'Its disks need up to {size} of space, but storage {storage} on {node} has only {free} free. The copy can fill it.',
   fileMayBeAbsent: 'It uses a file on storage {storage} that might not exist on {node}.',
-  localImage: 'It has a local ISO image from storage {storage}. Eject it first.',
+  localImage: 'It has a local ISO image from storage {storage}. Eject the image first.',
 
   replicationUnknown: 'It is unknown whether {node} has a replica of its disk on {storage}.',
   diskOnlyOnSource: 'Its disk on {storage} exists only on {node}.',

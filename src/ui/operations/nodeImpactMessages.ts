@@ -41,7 +41,7 @@ export const nodeImpactMessages = defineMessages('nodeImpact', {
   haWaitsForReboot:
     'By default, {count} HA {count:guest|guests} will be stopped and will stay down until the node is back.',
   haRestartsElsewhere:
-    'By default, {count} HA {count:guest|guests} will be stopped and restarted on other nodes after a minute or two, where HA rules allow it.',
+    'By default, {count} HA {count:guest|guests} will be stopped. HA will restart {count:it on another node|them on other nodes} a minute or two later, if its rules allow.',
   shutdownPolicy: "The datacenter's HA shutdown policy can change this.",
   noQuorumNow: 'The cluster currently has no quorum.',
   quorumUnknown: 'It is unknown whether the cluster will keep quorum without this node.',

@@ -108,7 +108,7 @@ export const planPageMessages = defineMessages('planPage', {
 
   resultApplied: 'Applied {succeeded} of {total} {total:change|changes}.',
   resultNothingToDo: 'There was nothing to do.',
-  resultNoneAsPlanned: 'Applied 0 of {total} {total:change|changes} as planned.',
+  resultNoneAsPlanned: 'Success was confirmed for 0 of {total} {total:change|changes}.',
   resultPartial: 'Applied only {succeeded} of {total} changes.',
   resultFailed: 'The run failed after applying {succeeded} of {total} {total:change|changes}.',
   itemResult: '{guest}: {state}.',

@@ -24,9 +24,9 @@ export const updateMessages = defineMessages('updates', {
   loadFailed: 'The update status of {connection} could not be loaded.',
 
   loading: 'Loading…',
-  loadingExplanation: 'The node is being read.',
+  loadingExplanation: 'The update status is being read.',
   unknown: 'Unknown',
-  readFailed: 'The node could not be read: {reason}.',
+  readFailed: 'The update status could not be read: {reason}.',
   privilegeMissing: 'The API token needs Sys.Audit on this node.',
   available: '{count} {count:update|updates}',
   availableExplanation: "Pending updates are based on the node's last refresh of its package lists.",

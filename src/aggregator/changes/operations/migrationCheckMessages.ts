@@ -12,7 +12,7 @@ export const migrationCheckMessages = defineMessages('migrationCheck', {
   leftStopped: 'It was running before. Fix the cause, then start it.',
 
   partnerBlocked: 'HA would also migrate guest {vmid}, which cannot move there. {reason}',
-  localDrive: 'It has a local ISO image or host drive in {drives}. Eject it first.',
+  localDrive: 'A local ISO image or host drive is attached to {drives}. Eject it first.',
   mappedDevices: 'It cannot be live-migrated because of the mapped device in {devices}. Shut it down first.',
   targetLacksMappedDevice: '{node} has no mapped device for {devices}.',
   targetViolatesNodeAffinity: "{node} is not allowed by the guest's HA node affinity rule.",

@@ -129,7 +129,7 @@ export const planFindingMessages = defineMessages('planFinding', {
   guestMissing:
     'Guest {vmid} was not found. It may have been deleted, or it might not be visible to the API token.',
   wrongNode: 'Guest {vmid} is on {actual}, not {node}. Correct or remove the node.',
-  guestUnreadable: 'Cannot read guest {vmid}: {error}.',
+  guestUnreadable: 'Cannot read the state of guest {vmid}: {error}.',
   configUnreadable: 'Cannot read the configuration of guest {vmid}: {error}.',
   diskAmbiguous:
     'Cannot determine which disk of guest {vmid} disk_gb applies to, because none is in the boot order. Specify it under disks.',

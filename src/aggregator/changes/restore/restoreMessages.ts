@@ -52,7 +52,7 @@ export const restoreMessages = defineMessages('restore', {
   duplicateMac:
     'Guest {vmid} may still use the same MAC addresses. Do not run both guests on the same network.',
   addressInsideGuest:
-    'A static IP address inside the VM will be the same as in VM {vmid}. Disconnect the network to run both.',
+    'The restored VM will keep any static IP addresses of VM {vmid}. Disconnect its network to avoid a conflict.',
   onbootOff: 'Start at boot will be turned off.',
   restoredAsTemplate: 'The backup is of a template and will be restored as a template.',
 
