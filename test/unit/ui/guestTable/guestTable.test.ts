@@ -126,7 +126,7 @@ describe('the guest table', () => {
     connection.change({ clusters: buildFleet('prod', { freshness }).clusters });
     const [count, , link] = (await shown.settle()).grid.notices[0] ?? [];
     assert.equal(count, messages.statesUnknown({ count: 4 }));
-    assert.ok(typeof link === 'object' && 'action' in link && link.action.kind === 'input');
+    assert.ok(typeof link === 'object' && 'action' in link && link.action?.kind === 'input');
     await shown.table.handle(link.action);
     assert.deepEqual(shown.vmids, [101, 102, 103, 104]);
   });
