@@ -29,6 +29,7 @@ import { groupState, type PlacedMember, ruleState, ruleViolations } from '../sta
 import { rollUpCategory } from '../states/rollUpCategory.ts';
 import { rollUpMessages } from '../states/rollUpMessages.ts';
 import { isProblemTone, stateView, worstState } from '../states/states.ts';
+import { storageStateMessages } from '../states/storageStateMessages.ts';
 import {
   type StorageContext,
   type StorageProblems,
@@ -178,10 +179,13 @@ export function evaluateStorage(storage: ClusterStorage, context: StorageContext
   };
 }
 
-function storageCategory(isFull: boolean, { tone }: StateView): string | null {
+function storageCategory(isFull: boolean, { tone, code }: StateView): string | null {
   if (tone === 'unknown') return rollUpMessages.notReported();
   if (!isProblemTone(tone)) return null;
-  return isFull ? rollUpMessages.full() : rollUpMessages.unavailable();
+  if (isFull) return rollUpMessages.full();
+  const isUnavailable =
+    code === storageStateMessages.unavailable.code || code === storageStateMessages.unavailableOn.code;
+  return isUnavailable ? rollUpMessages.unavailable() : rollUpMessages.unhealthy();
 }
 
 /** Incrementally maintained counts of the records of one kind in one cluster, by tone and by category. */

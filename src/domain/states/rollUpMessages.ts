@@ -22,4 +22,5 @@ export const rollUpMessages = defineMessages('rollUp', {
   stopping: 'stopping',
   full: 'full',
   unavailable: 'unavailable',
+  unhealthy: 'unhealthy',
 });

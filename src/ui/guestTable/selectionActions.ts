@@ -23,7 +23,10 @@ const menuOperations = [
 ] as const;
 
 /** Checks the guest's state first. Otherwise, a read-only cluster would offer write access for inapplicable operations. */
-function checkOf(model: FleetModel, id: string): (operation: GuestRowOperation) => OperationRejection | null {
+function createOperationCheck(
+  model: FleetModel,
+  id: string,
+): (operation: GuestRowOperation) => OperationRejection | null {
   const guest = model.guest(id);
   const check = availabilityOf(model, id);
   return (operation) => {
@@ -38,7 +41,9 @@ export function selectionActions(
   selected: ReadonlySet<{ readonly id: string }>,
 ): { readonly buttons: readonly ActionButton[]; readonly menu: ActionMenu } {
   const isTooMany = selected.size > maxSelectedGuests;
-  const guests = isTooMany ? [] : [...selected].map(({ id }) => ({ id, check: checkOf(model, id) }));
+  const guests = isTooMany
+    ? []
+    : [...selected].map(({ id }) => ({ id, check: createOperationCheck(model, id) }));
   const noSelection = isTooMany
     ? messages.tooManySelected({ max: maxSelectedGuests.toLocaleString('en') })
     : messages.selectGuests();

@@ -175,6 +175,8 @@ class ModelTree implements FleetTree {
       .forCluster(clusterId)
       .flatMap(({ kind, recordId, guests }) => [
         recordId,
+        // A node's row also shows the alarms of its local storages.
+        this.#model.nodeId(clusterId, this.#model.storage(recordId)?.node ?? ''),
         ...(alarmKind(kind).hasGuestsDown === true ? guests.map(({ id }) => id) : []),
       ])
       .flatMap((id) => [id, ...pairedIds(id)]);

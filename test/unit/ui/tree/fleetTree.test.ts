@@ -177,6 +177,15 @@ describe('clusters tree', () => {
     );
   });
 
+  it('does not count a storage on a degraded pool as unavailable', async () => {
+    const storages = [buildStorage('tank', { poolHealth: 'DEGRADED' })];
+    const { tree } = await openTree({ demo: { ...buildFleet('prod'), storages } });
+    assert.equal(
+      tree.row('cat:demo.prod/storages')?.description,
+      facts('1', `1 ${rollUpMessages.unhealthy()}`),
+    );
+  });
+
   it('lists guests under their nodes, with an icon on every row and green for running', async () => {
     const { tree } = await openTree({ demo: buildFleet('prod') });
     const rows = expandAll(tree);
@@ -774,6 +783,15 @@ describe('tree updates', () => {
     await fixture.clock.advance(300);
     assert.deepEqual(fixture.changedIds(), ['node:demo.prod/pve1']);
     assert.equal(fixture.tree.row('guest:demo.prod/104'), undefined);
+  });
+
+  it('include the node of a local storage that has filled up', async () => {
+    const fixture = await openTree({ demo: { ...buildFleet('prod'), storages: [buildStorage('tank')] } });
+    const { tree } = fixture;
+    expandAll(tree);
+    onlyConnection(fixture).change({ storages: [buildStorage('tank', { usedRatio: 0.99 })] });
+    await fixture.clock.advance(300);
+    assert.equal(tree.row('node:demo.prod/pve1')?.tone, 'fail');
   });
 
   it('skip rows that were never expanded', async () => {
