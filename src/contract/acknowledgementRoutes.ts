@@ -1,23 +1,23 @@
 import * as z from 'zod';
 import { lenientRows } from './lenient.ts';
 import {
+  intentionallyOffMarkSchema,
+  intentionallyOffTypes,
   objectNameSchema,
-  offMarkSchema,
-  offMarkTypes,
   sharedAcknowledgementSchema,
   silenceSchema,
 } from './model/acknowledgement.ts';
 import { noQuery, route, segment, vmid } from './routes.ts';
 
 /**
- * Routes for acknowledgments, silences and marks as intentionally off. They change nothing in Proxmox. An
+ * Routes for acknowledgments, silences and "intentionally off" marks. They change nothing in Proxmox. An
  * acknowledgment covers one known alarm, so `view` is enough. The others also cover future failures.
  */
 
 /** The maximum length of a comment. */
 export const maxCommentLength = 500;
 
-/** The permissions of which one is required for silences and marks. */
+/** Silences and marks require any one of these permissions. */
 export const silencePermissions = ['operate_guests', 'operate_nodes', 'manage_ha', 'admin'] as const;
 
 const alarm = z.string().min(1).max(600);
@@ -32,9 +32,9 @@ const note = {
   /** Epoch milliseconds. It must be in the future. */
   expiresAtMs: time.nullish(),
 };
-const markedObject = { type: z.enum(offMarkTypes), name: objectNameSchema };
+const markedObject = { type: z.enum(intentionallyOffTypes), name: objectNameSchema };
 const ended = z.object({ ended: z.boolean() });
-const ofCluster = {
+const clusterRouteDefaults = {
   keyless: false,
   scope: 'cluster',
   params: z.strictObject({ cluster: segment }),
@@ -61,19 +61,19 @@ const silenceRequestSchema = z.strictObject({
 });
 export type SilenceRequest = z.infer<typeof silenceRequestSchema>;
 
-const offMarkRequestSchema = z.strictObject({ ...markedObject, ...note });
-export type OffMarkRequest = z.infer<typeof offMarkRequestSchema>;
+const intentionallyOffRequestSchema = z.strictObject({ ...markedObject, ...note });
+export type IntentionallyOffRequest = z.infer<typeof intentionallyOffRequestSchema>;
 
 export const acknowledgementRoutes = {
   listAcknowledgements: route({
-    ...ofCluster,
+    ...clusterRouteDefaults,
     method: 'GET',
     path: '/fleet/clusters/{cluster}/acknowledgements',
     summary: 'Lists the acknowledgments of a cluster',
     reply: z.object({ acknowledgements: lenientRows(sharedAcknowledgementSchema) }),
   }),
   acknowledge: route({
-    ...ofCluster,
+    ...clusterRouteDefaults,
     method: 'POST',
     path: '/fleet/clusters/{cluster}/acknowledgements',
     summary: 'Stops the notifications of an alarm until it ends or gets worse',
@@ -81,7 +81,7 @@ export const acknowledgementRoutes = {
     reply: sharedAcknowledgementSchema,
   }),
   endAcknowledgement: route({
-    ...ofCluster,
+    ...clusterRouteDefaults,
     method: 'POST',
     path: '/fleet/clusters/{cluster}/acknowledgements/end',
     summary: 'Removes the acknowledgment of an alarm; with atMs, only if it was made at that time',
@@ -89,14 +89,14 @@ export const acknowledgementRoutes = {
     reply: ended,
   }),
   listSilences: route({
-    ...ofCluster,
+    ...clusterRouteDefaults,
     method: 'GET',
     path: '/fleet/clusters/{cluster}/silences',
     summary: 'Lists the active and scheduled silences of a cluster',
     reply: z.object({ silences: lenientRows(silenceSchema) }),
   }),
   silence: route({
-    ...ofCluster,
+    ...clusterRouteDefaults,
     method: 'POST',
     path: '/fleet/clusters/{cluster}/silences',
     oneOf: silencePermissions,
@@ -105,7 +105,7 @@ export const acknowledgementRoutes = {
     reply: silenceSchema,
   }),
   endSilence: route({
-    ...ofCluster,
+    ...clusterRouteDefaults,
     method: 'POST',
     path: '/fleet/clusters/{cluster}/silences/end',
     oneOf: silencePermissions,
@@ -113,24 +113,24 @@ export const acknowledgementRoutes = {
     body: z.strictObject({ id: z.uuid() }),
     reply: ended,
   }),
-  listOffMarks: route({
-    ...ofCluster,
+  listIntentionallyOff: route({
+    ...clusterRouteDefaults,
     method: 'GET',
     path: '/fleet/clusters/{cluster}/intentionally-off',
     summary: 'Lists the nodes and storages that are marked as intentionally off',
-    reply: z.object({ intentionallyOff: lenientRows(offMarkSchema) }),
+    reply: z.object({ intentionallyOff: lenientRows(intentionallyOffMarkSchema) }),
   }),
-  markOff: route({
-    ...ofCluster,
+  markIntentionallyOff: route({
+    ...clusterRouteDefaults,
     method: 'POST',
     path: '/fleet/clusters/{cluster}/intentionally-off',
     oneOf: silencePermissions,
     summary: 'Marks a node or a storage as intentionally off',
-    body: offMarkRequestSchema,
-    reply: offMarkSchema,
+    body: intentionallyOffRequestSchema,
+    reply: intentionallyOffMarkSchema,
   }),
-  endOffMark: route({
-    ...ofCluster,
+  unmarkIntentionallyOff: route({
+    ...clusterRouteDefaults,
     method: 'POST',
     path: '/fleet/clusters/{cluster}/intentionally-off/end',
     oneOf: silencePermissions,

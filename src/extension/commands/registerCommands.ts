@@ -207,10 +207,10 @@ export function registerCommands(services: Services, targets: CommandTargets): D
   register('proxbox.alarm.manageSilences', async (argument) =>
     (await import('./alarms/removeSuppression.ts')).manageSuppressions(services, argument),
   );
-  register('proxbox.alarm.markOff', async (argument) =>
-    (await import('./alarms/markOff.ts')).markIntentionallyOff(services, argument),
+  register('proxbox.alarm.markIntentionallyOff', async (argument) =>
+    (await import('./alarms/markIntentionallyOff.ts')).markIntentionallyOff(services, argument),
   );
-  register('proxbox.alarm.unmarkOff', async (argument) =>
+  register('proxbox.alarm.unmarkIntentionallyOff', async (argument) =>
     (await import('./alarms/removeSuppression.ts')).unmarkIntentionallyOff(services, argument),
   );
   register('proxbox.intent.newDocument', async () =>
@@ -257,16 +257,16 @@ export function registerCommands(services: Services, targets: CommandTargets): D
     (await import('./approvals/reviewRequest.ts')).openRequest(await changes.load(), pages, argument),
   );
   register('proxbox.deletion.compare', async (argument) =>
-    (await import('./approvals/reviewRequest.ts')).compareDeletion(await changes.load(), argument),
+    (await import('./approvals/reviewRequest.ts')).compareRequest(await changes.load(), argument),
   );
   register('proxbox.deletion.approve', async (argument, selection) =>
-    (await import('./approvals/reviewRequest.ts')).approveDeletion(await changes.load(), argument, selection),
+    (await import('./approvals/reviewRequest.ts')).approveRequest(await changes.load(), argument, selection),
   );
   register('proxbox.deletion.reject', async (argument, selection) =>
-    (await import('./approvals/rejectRequest.ts')).rejectDeletion(await changes.load(), argument, selection),
+    (await import('./approvals/rejectRequest.ts')).rejectRequest(await changes.load(), argument, selection),
   );
   register('proxbox.deletion.execute', async (argument, selection) =>
-    (await import('./approvals/reviewRequest.ts')).executeDeletion(await changes.load(), argument, selection),
+    (await import('./approvals/reviewRequest.ts')).executeRequest(await changes.load(), argument, selection),
   );
   register('proxbox.guest.rollBack', async (argument) => {
     const id =

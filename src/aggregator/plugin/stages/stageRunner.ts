@@ -26,9 +26,11 @@ import { stageOf, stageOrder } from './stageScope.ts';
 import { syncStageMessages } from './syncStageMessages.ts';
 import { WrittenJob } from './writtenJob.ts';
 
+/** Runs the stages of the NetBox plugin's sync jobs. */
+
 export interface StageRunnerOptions {
   readonly openClient: (netbox: ResolvedNetBox) => NetBoxClient;
-  /** Creates access to these clusters only. */
+  /** Returns fleet access that is limited to the given clusters. */
   readonly openFleet: (
     clusters: readonly string[],
     onProgress: (progress: SyncProgress) => void,
@@ -89,7 +91,7 @@ export class StageRunner implements Disposable {
    */
   #fullUpdateFirstCluster: string | null = null;
   #lastWriteAtMs: number | null = null;
-  #publishedAtMs: number | null = null;
+  #reportedLastWriteAtMs: number | null = null;
 
   constructor(options: StageRunnerOptions) {
     this.#options = options;
@@ -107,8 +109,8 @@ export class StageRunner implements Disposable {
 
   /** The time of the last write by a finished job, in epoch milliseconds, or `null` if there was none. */
   get lastWriteAtMs(): number | null {
-    if (!this.#jobLock.isHeld) this.#publishedAtMs = this.#lastWriteAtMs;
-    return this.#publishedAtMs;
+    if (!this.#jobLock.isHeld) this.#reportedLastWriteAtMs = this.#lastWriteAtMs;
+    return this.#reportedLastWriteAtMs;
   }
 
   /** Discards all cached data, so that the following stages read again. */
@@ -128,7 +130,7 @@ export class StageRunner implements Disposable {
     signal: AbortSignal,
   ): Promise<StageResult> {
     const { stage, cluster, registered, netbox, branch, selection } = request;
-    const onWaiting = (): void => onProgress({ step: 'waiting', done: 0, of: null });
+    const onWaiting = (): void => onProgress({ step: 'waiting', done: 0, total: null });
     const session = await this.#jobLock.acquire(netbox, branch, onWaiting, signal);
     const stop = (): void => session.client.dispose();
     signal.addEventListener('abort', stop, { once: true });
@@ -192,8 +194,8 @@ export class StageRunner implements Disposable {
   }
 
   /**
-   * Writes the whole job. One that starts like the last _Full Update_ is assumed to be another one, and its scope is
-   * looked up only if there is something to write.
+   * Writes the whole job. A job that starts with the same cluster and stage as the last _Full Update_ is assumed to be
+   * a full update too. Its scope is then looked up only if there is something to write.
    */
   async #writeJob(context: StageContext): Promise<void> {
     const { client, state, request, onProgress } = context;
@@ -284,7 +286,7 @@ export class StageRunner implements Disposable {
     const { cluster, netbox, disabledModes, selection } = request;
     state.ended.delete(cluster);
     const fleet = this.#options.openFleet([cluster], onProgress);
-    const { plan, unread, templates, endpoints } = await compareWithNetBox({
+    const { plan, unavailableClusters, templates, endpoints } = await compareWithNetBox({
       client,
       config: netbox,
       fleet,
@@ -292,10 +294,10 @@ export class StageRunner implements Disposable {
       adopts: () => false,
       onProgress,
     });
-    const [missing] = unread;
+    const [missing] = unavailableClusters;
     if (missing !== undefined)
       throw new ClusterUnavailableError(
-        syncStageMessages.clusterUnavailable({ cluster: missing.cluster, reason: missing.why }),
+        syncStageMessages.clusterUnavailable({ cluster: missing.cluster, reason: missing.reason }),
       );
     for (const [key, endpoint] of endpoints) state.endpoints.set(key, endpoint);
     if (selection === null)
@@ -322,7 +324,7 @@ export class StageRunner implements Disposable {
     const outcome = await writePlan(part, client, {
       clock,
       message: `Proxbox run ${run}, started in NetBox by ${request.startedBy}`,
-      onWritten: (done, of) => onProgress({ step: 'writing', done, of }),
+      onWritten: (done, total) => onProgress({ step: 'writing', done, total }),
     });
     if (outcome.written.length > 0) this.#lastWriteAtMs = clock.now();
     return outcome;

@@ -1,0 +1,250 @@
+import type { Clock } from '../../../base/clock.ts';
+import type { Logger } from '../../../base/logger.ts';
+import { allClusters, type ClusterLimit, canAccessCluster } from '../../../contract/clusterLimit.ts';
+import type { ConfirmedTarget, RequestComparison } from '../../../contract/intent/approvalRequest.ts';
+import type { AuditAction, AuditJournal } from '../../audit/auditJournal.ts';
+import type { ApprovalRequestRecord, ApprovalRequestStore } from '../../store/approvalRequestRepository.ts';
+import { ChangeRejectedError } from '../changeRejectedError.ts';
+import { changeServiceMessages } from '../changeServiceMessages.ts';
+import type { IntentActor } from '../intentActor.ts';
+import type { IntentCluster } from '../intentCluster.ts';
+import { type IntentSettings, type ReadIntentSettings, requireWrites } from '../intentSettings.ts';
+import type { ApprovalBlocker } from './actions/guardedAction.ts';
+import { approvalRequestMessages } from './approvalRequestMessages.ts';
+import { canApprove, canReject } from './approvalRules.ts';
+import { createRequest, type NewApprovalRequest } from './createRequest.ts';
+import { approvalFingerprint } from './guestSnapshot.ts';
+import { actorEntry } from './historyEntries.ts';
+import { LiveGuests } from './liveGuests.ts';
+import { PendingTagManager } from './pendingTagManager.ts';
+import { expiryTimeMs, RequestExpiry } from './requestExpiry.ts';
+import { requireTarget, targetFields } from './requestGuards.ts';
+import { type GuardedStep, snapshotInUseBlocker } from './snapshotGuard.ts';
+
+/** Creates, approves and rejects approval requests. */
+
+export interface ApprovalServiceOptions {
+  readonly store: ApprovalRequestStore;
+  readonly journal: AuditJournal;
+  readonly settings: ReadIntentSettings;
+  readonly clusterOf: (key: string) => IntentCluster | null;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+/** The actor of an audit log entry. */
+export type JournalActor = Pick<AuditAction, 'actor' | 'keyId'>;
+
+/**
+ * Manages approval requests up to the decision: one person requests and another decides. It never deletes, rolls back
+ * or overwrites a guest; the executor does that.
+ */
+export class ApprovalService {
+  readonly #options: ApprovalServiceOptions;
+
+  readonly guests: LiveGuests;
+  readonly pendingTags: PendingTagManager;
+  readonly expiry: RequestExpiry;
+
+  constructor(options: ApprovalServiceOptions) {
+    this.#options = options;
+    this.guests = new LiveGuests(options.store, options.clock);
+    this.pendingTags = new PendingTagManager({ ...options, guests: this.guests });
+    this.expiry = new RequestExpiry({ ...options, pendingTags: this.pendingTags });
+  }
+
+  /** Creates a request; see {@link createRequest}. */
+  request(
+    cluster: IntentCluster,
+    actor: IntentActor,
+    request: NewApprovalRequest,
+  ): Promise<ApprovalRequestRecord> {
+    const { guests, pendingTags } = this;
+    return createRequest({ ...this.#options, guests, pendingTags }, cluster, actor, request);
+  }
+
+  /** Approves a request without executing it, and tags the guest if the tag is missing. */
+  async approve(id: number, actor: IntentActor, target: ConfirmedTarget): Promise<ApprovalRequestRecord> {
+    const { store, clock, journal } = this.#options;
+    const record = await this.find(id);
+    const cluster = this.clusterOf(record);
+    const settings = await this.#options.settings();
+    await this.requireWrites(record, cluster, settings, actor, 'deletion_request_approve');
+    const begin = () => journal.begin(this.journalAction(record, actor, 'deletion_request_approve'));
+    const permission = canApprove({ ...record, state: 'pending' }, actor, settings);
+    if (!permission.allowed) {
+      await journal.complete(await begin(), { result: 'blocked', outcome: { reason: permission.code } });
+      throw new ChangeRejectedError(
+        403,
+        permission.code ?? 'forbidden',
+        permission.message ?? approvalRequestMessages.notAllowed(),
+      );
+    }
+    requireTarget(record, target);
+    const state = canApprove(record, actor, settings);
+    if (!state.allowed)
+      throw new ChangeRejectedError(
+        409,
+        state.code ?? 'wrong_state',
+        state.message ?? approvalRequestMessages.invalidState(),
+      );
+    // Approving again has no effect.
+    if (record.state === 'approved') return record;
+    await this.expiry.requireNotExpired(record, approvalRequestMessages.expiredUndecided({ id }));
+    const live = await this.guests.requireSameGuest(record, cluster);
+    // An approval applies only to the guest as it was requested.
+    const changed = this.guests.significantChanges(record, live);
+    if (changed.length > 0) {
+      await journal.complete(await begin(), {
+        result: 'blocked',
+        outcome: { reason: 'guest_changed', changed },
+      });
+      throw new ChangeRejectedError(
+        409,
+        'guest_changed',
+        approvalRequestMessages.changedSinceRequest({
+          vmid: record.vmid,
+          cluster: record.cluster,
+          keys: changed.join(', '),
+        }),
+        { changed },
+      );
+    }
+    const entry = await begin();
+    const nowMs = clock.now();
+    const approved = await store.change(
+      record,
+      {
+        state: 'approved',
+        authorizer: actor.actor,
+        approved_at_ms: nowMs,
+        updated_at_ms: nowMs,
+        // The approver has just reviewed the guest, so the expiry period starts again.
+        expires_at_ms: expiryTimeMs(nowMs, settings),
+        approved_material: approvalFingerprint(live.snapshot),
+      },
+      actorEntry(actor, entry),
+    );
+    await journal.complete(entry, { result: approved === null ? 'blocked' : 'succeeded' });
+    if (approved === null) return this.throwConflict(id);
+    // Tagging may have failed earlier. The tag distinguishes a container from a later one with the same VMID.
+    return this.pendingTags.add(approved, cluster, actor);
+  }
+
+  /** Rejects or withdraws a request. This works without write access, because it preserves the guest. */
+  async reject(id: number, actor: IntentActor, reason: string): Promise<ApprovalRequestRecord> {
+    const { store, clock, journal } = this.#options;
+    const record = await this.find(id);
+    const permission = canReject({ ...record, state: 'pending' }, actor);
+    if (!permission.allowed)
+      throw new ChangeRejectedError(
+        403,
+        permission.code ?? 'forbidden',
+        permission.message ?? approvalRequestMessages.notAllowed(),
+      );
+    const state = canReject(record, actor);
+    if (!state.allowed)
+      throw new ChangeRejectedError(
+        409,
+        state.code ?? 'wrong_state',
+        state.message ?? approvalRequestMessages.invalidState(),
+      );
+    if (record.state === 'rejected') return record;
+    const entry = await journal.begin(
+      this.journalAction(record, actor, 'deletion_request_reject', { reason }),
+    );
+    const nowMs = clock.now();
+    const rejected = await store.change(
+      record,
+      { state: 'rejected', reject_reason: reason, updated_at_ms: nowMs },
+      actorEntry(actor, entry, reason),
+    );
+    await journal.complete(entry, { result: rejected === null ? 'blocked' : 'succeeded' });
+    return rejected === null ? this.throwConflict(id) : this.pendingTags.remove(rejected);
+  }
+
+  /** Returns why an open request rules out an operation, or `null` if none does. */
+  approvalBlocker(cluster: string, step: GuardedStep): Promise<ApprovalBlocker | null> {
+    return snapshotInUseBlocker(this.#options.store, cluster, step);
+  }
+
+  /** Compares the guest with its state at the time of the request. */
+  async compare(id: number): Promise<RequestComparison> {
+    const record = await this.find(id);
+    return this.guests.compare(record, this.clusterOf(record));
+  }
+
+  async find(id: number, limit: ClusterLimit = allClusters): Promise<ApprovalRequestRecord> {
+    const record = await this.#options.store.find(id);
+    if (record === null || !canAccessCluster(limit, record.cluster))
+      throw new ChangeRejectedError(
+        404,
+        'deletion_request_unknown',
+        approvalRequestMessages.requestUnknown({ id }),
+      );
+    return record;
+  }
+
+  clusterOf(record: ApprovalRequestRecord): IntentCluster {
+    const cluster = this.#options.clusterOf(record.cluster);
+    if (cluster === null)
+      throw new ChangeRejectedError(
+        403,
+        'endpoint_not_found',
+        changeServiceMessages.clusterRemoved({ cluster: record.cluster }),
+      );
+    return cluster;
+  }
+
+  /** Throws the 409 for a request that was changed concurrently. */
+  async throwConflict(id: number): Promise<never> {
+    const current = await this.find(id);
+    throw new ChangeRejectedError(
+      409,
+      'wrong_state',
+      approvalRequestMessages.concurrentChange({ id, state: current.state }),
+    );
+  }
+
+  /** Requires write access for a step of a request, and records a blocked attempt in the audit log. */
+  async requireWrites(
+    record: ApprovalRequestRecord,
+    cluster: IntentCluster,
+    settings: IntentSettings,
+    actor: IntentActor,
+    action: string,
+  ): Promise<void> {
+    try {
+      requireWrites(settings, cluster);
+    } catch (error) {
+      if (!(error instanceof ChangeRejectedError)) throw error;
+      const { journal } = this.#options;
+      const entry = await journal.begin(this.journalAction(record, actor, action));
+      await journal.complete(entry, { result: 'blocked', outcome: { reason: error.reason } });
+      throw error;
+    }
+  }
+
+  journalAction(
+    record: ApprovalRequestRecord,
+    actor: JournalActor,
+    action: string,
+    details: Readonly<Record<string, unknown>> = {},
+  ): AuditAction {
+    return {
+      actor: actor.actor,
+      keyId: actor.keyId,
+      action,
+      cluster: record.cluster,
+      target: `${record.kind}/${record.vmid}`,
+      details: {
+        deletion_request_id: record.id,
+        action: record.action,
+        ...targetFields(record.target),
+        node: record.node,
+        requested_by: record.requested_by,
+        ...details,
+      },
+    };
+  }
+}
