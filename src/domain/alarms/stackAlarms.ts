@@ -6,7 +6,7 @@ import type { ClusterEntry } from '../model/connectedRecords.ts';
 import { isStarting } from '../model/nodeReturn.ts';
 import { haStackStateMessages } from '../states/haStackStateMessages.ts';
 import { nodeStateMessages } from '../states/nodeStateMessages.ts';
-import { isNodeOffline } from '../states/nodeStates.ts';
+import { isNodeOffline, isRejoiningHa } from '../states/nodeStates.ts';
 import { stateMessages } from '../states/stateMessages.ts';
 import { isProblemTone, type StateLabel } from '../states/states.ts';
 import { nameText } from '../text/labels.ts';
@@ -20,6 +20,8 @@ import { nodeAlarmMessages } from './nodeAlarmMessages.ts';
 
 /** How long HA may be on standby before a master takes over, as after it was armed or the master shut down. */
 const takeoverMs = 30_000;
+/** HA can report a failed node before the membership does, which looks like a rejoining node with a current LRM status. */
+const membershipLagMs = 15_000;
 /** How long a node may stay online after its LRM has stopped for a shutdown. */
 const slowShutdownMs = 2 * 60_000;
 
@@ -109,6 +111,7 @@ export function unhealthyNodeAlarms({ source, entry }: AlarmContext): Alarm[] {
         ...(kind === 'nodeFailing' && source.nodeShutdown(id) !== undefined
           ? { delayMs: slowShutdownMs }
           : {}),
+        ...(isRejoiningHa(node) && node.lrm?.state !== 'silent' ? { delayMs: membershipLagMs } : {}),
         actions: [
           { label: alarmMessages.revealNode(), action: { kind: 'reveal', id } },
           // A drain migrates or shuts down the guests that HA cannot move.

@@ -1,5 +1,11 @@
 import assert from 'node:assert/strict';
-import { buildFencing, buildGuest, buildMaster, buildOfflineNode } from '../../../support/fleetBuilders.ts';
+import {
+  buildFencing,
+  buildGuest,
+  buildMaster,
+  buildNode,
+  buildOfflineNode,
+} from '../../../support/fleetBuilders.ts';
 import { openAlarmFixture } from './support.ts';
 
 describe('a state that an operation causes briefly', () => {
@@ -27,6 +33,16 @@ describe('a state that an operation causes briefly', () => {
     await fixture.clock.advance(300_000);
     await fixture.change({});
     assert.ok(fixture.kinds().includes('guestOff'));
+    fixture.close();
+  });
+
+  it('raises no alarm about rejoining if HA reports a failed node before the membership does', async () => {
+    const fixture = await openAlarmFixture();
+    await fixture.change({}, { nodes: [buildNode('pve3', { haState: 'unknown' })] });
+    assert.ok(!fixture.kinds().includes('nodeTrouble'));
+    await fixture.clock.advance(15_000);
+    await fixture.change({});
+    assert.ok(fixture.kinds().includes('nodeTrouble'));
     fixture.close();
   });
 
