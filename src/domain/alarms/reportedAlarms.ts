@@ -48,6 +48,14 @@ export function reportedServerAlarms(source: AlarmSource, connection: ModelConne
   return update?.alarms.map((alarm) => toAlarm(source, connection, alarm, update)) ?? [];
 }
 
+/** Returns the id that a server's alarm has in the fleet model. */
+export function reportedAlarmId(
+  connectionId: string,
+  { id, cluster }: Pick<StreamedAlarm, 'id' | 'cluster'>,
+): string {
+  return cluster === null ? `aggregator connection:${connectionId} ${id}` : toFleetId(connectionId, id);
+}
+
 function toAlarm(
   source: AlarmSource,
   { id: connectionId }: ModelConnection,
@@ -61,7 +69,7 @@ function toAlarm(
   const toLocalTime = (serverMs: number): number => source.toLocalTime(connectionId, serverMs);
   const ownerId = clusterId ?? `connection:${connectionId}`;
   return {
-    id: clusterId === null ? `aggregator ${ownerId} ${alarm.id}` : toLocalId(alarm.id),
+    id: reportedAlarmId(connectionId, { id: alarm.id, cluster: update.cluster }),
     kind: isAlarmKind(alarm.kind) ? alarm.kind : 'aggregator',
     reportedSeverity: alarm.severity,
     tone: display.tone,

@@ -44,7 +44,11 @@ export const alarmViewMessages = defineMessages('alarmView', {
   ended: 'Ended',
   duration: 'Duration',
   ongoing: 'Ongoing',
-  ongoingHint: 'The end of the alarm has not been confirmed.',
+  ongoingHint: 'The alarm is active.',
+  unresolved: 'Unresolved',
+  unresolvedHint:
+    'The alarm is no longer active, but its end has not been confirmed. Another alarm covers it, or its data is unavailable.',
+  worstSummary: 'At its worst',
   loadingHistory: 'Loading the history…',
   noHistory: 'No alarms were recorded in this time range.',
   noServer: 'The history cannot be loaded because no server is connected for this selection.',

@@ -1,7 +1,10 @@
 import { formatDuration } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { LineFact, ListRow, PageBlock } from '../../contract/page.ts';
+import { type Alarm, severityOf } from '../../domain/alarms/alarm.ts';
+import { staticHeadline } from '../../domain/alarms/alarmText.ts';
 import { namesOf } from '../../domain/alarms/guestNames.ts';
+import { reportedAlarmId } from '../../domain/alarms/reportedAlarms.ts';
 import { clusterNameByKey } from '../../domain/fleet/clusterNames.ts';
 import { type FleetModel, type ModelConnection, toFleetId } from '../../domain/fleet/fleetModel.ts';
 import { explainFleetError } from '../../domain/text/errorText.ts';
@@ -20,6 +23,8 @@ interface HistoryEntry extends PastAlarm {
   readonly connection: ModelConnection;
   /** The name of its cluster or server. */
   readonly source: string;
+  /** The current version of an alarm that is still active. The history has each alarm at its worst. */
+  readonly active: Alarm | undefined;
 }
 
 /**
@@ -35,7 +40,8 @@ export function historyBlocks(
 ): PageBlock[] {
   if (histories === null) return [{ id: 'empty', ...text(messages.loadingHistory()) }];
   if (histories.length === 0) return [{ id: 'empty', ...text(messages.noServer()) }];
-  const loaded = histories.flatMap((history) => entriesOf(model, history));
+  const active = new Map(model.alarms.all().map((alarm) => [alarm.id, alarm]));
+  const loaded = histories.flatMap((history) => entriesOf(model, history, active));
   const entries = loaded
     .filter((entry) => matches(model, entry, filter))
     .sort((a, b) => b.sinceMs - a.sinceMs);
@@ -65,7 +71,11 @@ export function historyBlocks(
   return blocks;
 }
 
-function entriesOf(model: FleetModel, { connection, reply }: ServerHistory): HistoryEntry[] {
+function entriesOf(
+  model: FleetModel,
+  { connection, reply }: ServerHistory,
+  active: ReadonlyMap<string, Alarm>,
+): HistoryEntry[] {
   if (!('alarms' in reply)) return [];
   const toLocal = (ms: number): number => model.toLocalTime(connection.id, ms);
   return reply.alarms.map((alarm) => ({
@@ -75,6 +85,7 @@ function entriesOf(model: FleetModel, { connection, reply }: ServerHistory): His
       alarm.cluster === null
         ? nameText(connection.name)
         : clusterNameByKey(model, connection.id, alarm.cluster),
+    active: alarm.endedMs === null ? active.get(reportedAlarmId(connection.id, alarm)) : undefined,
     // The server's start time identifies the occurrence even if the clock offset changes.
     id: `${connection.id} ${alarm.id} ${alarm.sinceMs}`,
     sinceMs: toLocal(alarm.sinceMs),
@@ -84,7 +95,7 @@ function entriesOf(model: FleetModel, { connection, reply }: ServerHistory): His
 
 /** Applies the filters that the server does not. */
 function matches(model: FleetModel, entry: HistoryEntry, { scope, text: words }: AlarmFilter): boolean {
-  const { source, subject, summary, explanation, kind, guests } = entry;
+  const { source, subject, summary, explanation, kind, guests, active } = entry;
   const name = (model.node(scope) ?? model.storage(scope))?.name;
   const vmid = model.guest(scope)?.vmid;
   return (
@@ -94,6 +105,7 @@ function matches(model: FleetModel, entry: HistoryEntry, { scope, text: words }:
       source,
       subject,
       summary,
+      active === undefined ? '' : staticHeadline(active),
       explanation,
       kind,
       ...guests.map((guest) => `${guest.vmid} ${guest.name}`),
@@ -102,25 +114,30 @@ function matches(model: FleetModel, entry: HistoryEntry, { scope, text: words }:
 }
 
 function historyRow(model: FleetModel, entry: HistoryEntry, expanded: ExpandedRows): ListRow {
-  const { id, connection, cluster, source, severity, subject, sinceMs, endedMs } = entry;
+  const { id, connection, cluster, source, severity, subject, sinceMs, endedMs, active } = entry;
   const clusterId = cluster === null ? null : toFleetId(connection.id, `cluster:${cluster}`);
-  const summary = plainText(entry.summary);
+  const summary = plainText(active === undefined ? entry.summary : staticHeadline(active));
   return {
     id,
     expander: expanded.expander(id, summary, () => [
       { kind: 'facts', facts: historyFacts(model, entry, clusterId) },
     ]),
     cells: [
-      [severitySpan(severity)],
+      [severitySpan(active === undefined ? severity : severityOf(active))],
       [recordLink(model, clusterId, source)],
       [recordLink(model, clusterId === null ? null : model.nodeId(clusterId, subject), nameText(subject))],
       summary,
       [{ atMs: sinceMs }],
-      endedMs === null
-        ? [{ toned: messages.ongoing(), tone: 'neutral', hint: messages.ongoingHint() }]
-        : formatDuration(endedMs - sinceMs),
+      endedMs === null ? [{ ...openState(entry), tone: 'neutral' }] : formatDuration(endedMs - sinceMs),
     ],
   };
+}
+
+/** Describes an alarm that has not ended. */
+function openState({ active }: HistoryEntry): { readonly toned: string; readonly hint: string } {
+  return active === undefined
+    ? { toned: messages.unresolved(), hint: messages.unresolvedHint() }
+    : { toned: messages.ongoing(), hint: messages.ongoingHint() };
 }
 
 function historyFacts(model: FleetModel, entry: HistoryEntry, clusterId: string | null): LineFact[] {
@@ -132,11 +149,13 @@ function historyFacts(model: FleetModel, entry: HistoryEntry, clusterId: string 
       ? { id, label: namesOf(guest).label }
       : { id: '', label: nameText(`${vmid} ${name}`) };
   });
-  const { summary, explanation, nextStep, endedMs } = entry;
+  const { summary, explanation, endedMs, active } = entry;
+  const current = active === undefined ? summary : staticHeadline(active);
   return [
-    { label: messages.summary(), line: plainText(summary) },
-    ...alarmFacts(model, { explanation, nextStep: endedMs === null ? nextStep : '', guests }),
-    { label: messages.ended(), line: endedMs === null ? messages.ongoingHint() : [{ atMs: endedMs }] },
+    { label: messages.summary(), line: plainText(current) },
+    ...(current === summary ? [] : [{ label: messages.worstSummary(), line: plainText(summary) }]),
+    ...alarmFacts(model, active ?? { explanation, nextStep: '', guests }),
+    { label: messages.ended(), line: endedMs === null ? openState(entry).hint : [{ atMs: endedMs }] },
   ];
 }
 

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { ClientError } from '../../../../src/client/clientError.ts';
+import { staticHeadline } from '../../../../src/domain/alarms/alarmText.ts';
 import { stateMessages } from '../../../../src/domain/states/stateMessages.ts';
 import { openAlarmsPage } from '../../../../src/ui/alarms/alarmsPage.ts';
 import { alarmViewMessages as messages } from '../../../../src/ui/alarms/alarmViewMessages.ts';
@@ -142,12 +143,36 @@ describe('the history on the Alarms page', () => {
     assert.ok(view.text().includes(messages.historyTruncated()));
     await view.input('more');
     await settle();
-    assert.deepEqual(view.column(messages.summary()), ['newer', 'older']);
+    assert.deepEqual(view.column(messages.summary()).slice(1), ['older']);
     assert.deepEqual(view.column(messages.duration()), [messages.ongoing(), '7m']);
     await view.input('tab', 'active');
     queries.length = 0;
     await view.clock.advance(60_000);
     assert.deepEqual(queries, []);
+  });
+
+  async function openHistory(...alarms: readonly object[]) {
+    const view = openAlarms('cluster:c0.prod');
+    onlyConnection(view).responder = () => ({ kept: 'store', alarms, next: null });
+    await view.input('tab', 'history');
+    await settle();
+    return view;
+  }
+
+  it('shows an active alarm as it is now, and its worst state in the details', async () => {
+    const view = await openHistory(pastAlarm('worst', 0));
+    const active = view.model.alarms.all().find(({ kind }) => kind === 'nodeLost');
+    assert.ok(active);
+    assert.deepEqual(view.column(messages.summary()), [staticHeadline(active)]);
+    await view.click(view.lists()[0]?.rows[0]?.expander?.action);
+    const [details] = view.lists()[0]?.rows[0]?.expander?.details ?? [];
+    assert.ok(details?.kind === 'facts');
+    assert.deepEqual(details.facts[1], { label: messages.worstSummary(), line: 'worst' });
+  });
+
+  it('shows an inactive alarm without a confirmed end as neither ongoing nor ended', async () => {
+    const view = await openHistory({ ...pastAlarm('degraded', 0), id: 'cephDegraded cluster:prod' });
+    assert.deepEqual(view.column(messages.duration()), [messages.unresolved()]);
   });
 
   it('names the servers that lack it or fail, and does not claim that there were no alarms', async () => {
