@@ -11,9 +11,12 @@ export const quorumAlarmMessages = defineMessages('quorumAlarm', {
     'The connected node has no quorum, so no changes can be made and no guests can be started.',
   unreachableNodes: '{nodes} {count:is|are} unreachable.',
   unreachableGuests: '{count} {count:guest|guests} there may already be down.',
-  selfFencing: 'Nodes with HA guests will self-fence after about 60s without quorum.',
+  selfFencing: 'Nodes with HA guests self-fence after about 60s without quorum.',
   watchdogReset:
     'After about 60s, the watchdog will reset {nodes}, which will stop {count} {count:guest|guests}.',
+  watchdogOverdue: 'The watchdog has probably reset {nodes} by now.',
+  booted: '{nodes} {count:has|have} restarted without quorum.',
+  bootedGuests: '{count} {count:guest|guests} there will stay down until quorum returns.',
   certificateRejected:
     '{nodes} could not be queried because of a certificate error and may still have quorum.',
   certificateRejectedNextStep:

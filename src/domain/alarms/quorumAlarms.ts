@@ -3,6 +3,7 @@ import { compareNatural } from '../../base/text.ts';
 import type { Quorum } from '../../contract/model/cluster.ts';
 import type { ActionButton } from '../../contract/panels.ts';
 import { timedText } from '../../contract/timedText.ts';
+import { fenceS } from '../../ha/prediction/timeline.ts';
 import { isRecoverable } from '../states/haResourceStates.ts';
 import { marginMessage, votesText } from '../states/quorumStates.ts';
 import { isProblemTone } from '../states/states.ts';
@@ -141,7 +142,7 @@ function nodesText(names: readonly string[]): string {
   );
 }
 
-/** Returns the nodes that will self-fence without quorum: those with an active HA manager or LRM. */
+/** Returns the nodes that self-fence without quorum: those with an active HA manager or LRM. */
 function selfFencingNodes({ source, entry }: AlarmContext, nodes: readonly string[]): string[] {
   if (entry.record.fencing.state === 'disarmed') return [];
   const { master } = entry.record;
@@ -156,14 +157,38 @@ function selfFencingNodes({ source, entry }: AlarmContext, nodes: readonly strin
   });
 }
 
+/**
+ * Returns how far the self-fencing of a node has progressed. An LRM reports only with quorum, so a node that has booted
+ * since its last report has not armed its watchdog again.
+ */
+function fencingPhase(
+  { source, entry, nowMs }: AlarmContext,
+  name: string,
+): 'pending' | 'overdue' | 'booted' {
+  const node = source.node(source.nodeId(entry.id, name));
+  if (node?.lrm?.timestampS == null) return 'pending';
+  const reportMs = node.lrm.timestampS * 1000;
+  if (node.uptimeS && (entry.record.sections.resources.readAtMs ?? 0) - node.uptimeS * 1000 > reportMs)
+    return 'booted';
+  const isOverdue = nowMs - source.toLocalTime(entry.connection.id, reportMs) > fenceS * 1000;
+  return isOverdue && node.lrm.state === 'silent' ? 'overdue' : 'pending';
+}
+
 /** Describes the self-fencing of these nodes, which also stops their non-HA guests. */
 function describeSelfFencing(input: AlarmContext, nodes: readonly string[]): string[] {
   if (input.entry.record.fencing.state === 'disarmed') return [];
-  const selfFencing = selfFencingNodes(input, nodes);
-  const count = expectedGuests(input, selfFencing).length;
-  return [
-    count === 0 ? messages.selfFencing() : messages.watchdogReset({ nodes: nodesText(selfFencing), count }),
-  ];
+  const inPhase = (phase: ReturnType<typeof fencingPhase>): string[] =>
+    selfFencingNodes(input, nodes).filter((node) => fencingPhase(input, node) === phase);
+  const [booted, overdue, pending] = [inPhase('booted'), inPhase('overdue'), inPhase('pending')];
+  const count = expectedGuests(input, pending).length;
+  const down = expectedGuests(input, booted).filter(({ id }) => input.source.guest(id)?.status !== 'running');
+  const sentences = [
+    booted.length > 0 && messages.booted({ nodes: nodesText(booted), count: booted.length }),
+    down.length > 0 && messages.bootedGuests({ count: down.length }),
+    overdue.length > 0 && messages.watchdogOverdue({ nodes: nodesText(overdue) }),
+    count > 0 && messages.watchdogReset({ nodes: nodesText(pending), count }),
+  ].filter((sentence) => sentence !== false);
+  return sentences.length > 0 ? sentences : [messages.selfFencing()];
 }
 
 const certificateErrorCodes: ReadonlySet<string> = new Set(['tlsUntrusted', 'tlsFingerprintMismatch']);

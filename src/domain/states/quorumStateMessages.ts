@@ -25,9 +25,9 @@ export const quorumStateMessages = defineMessages('quorumState', {
   noMarginNextStep: 'Restore a missing node or the quorum device before making other changes.',
   noQuorum: 'No quorum',
   noQuorumExplanation:
-    'The connected node ({node}) has no quorum. The cluster is read-only, and nodes with active HA will self-fence after about 60s. The last known state is shown.',
+    'The connected node ({node}) has no quorum. The cluster is read-only, and nodes with active HA self-fence about 60s after losing quorum. The last known state is shown.',
   noQuorumUnnamedExplanation:
-    'The connected node has no quorum. The cluster is read-only, and nodes with active HA will self-fence after about 60s. The last known state is shown.',
+    'The connected node has no quorum. The cluster is read-only, and nodes with active HA self-fence about 60s after losing quorum. The last known state is shown.',
   noQuorumNextStep: 'Restore network or power to a majority of the nodes.',
   split: 'Partitioned',
   splitExplanation:
