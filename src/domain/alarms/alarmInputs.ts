@@ -1,6 +1,7 @@
 import type { Cluster, SectionName } from '../../contract/model/cluster.ts';
 import type { DiskHealth } from '../../contract/model/diskHealth.ts';
 import { mayBeTransient } from '../model/guestTransitions.ts';
+import { degradedState } from '../states/cephStates.ts';
 import { isProblemTone } from '../states/states.ts';
 import { type AlarmKind, alarmKind, isAlarmKind } from './alarmKinds.ts';
 import type { AlarmSource } from './alarmSource.ts';
@@ -59,9 +60,20 @@ function diskInputs(isRead: (health: DiskHealth) => boolean): AlarmInputs {
 }
 
 /** Ceph's alarms end only once it reports current placement groups again, or no storage uses it any more. */
-const cephInputs: AlarmInputs = {
-  sections: ['status', 'resources'],
-  isKnown: ({ cluster: { ceph } }) => ceph === null || (ceph.state === 'read' && ceph.status?.pgs != null),
+const isCephKnown = ({ cluster: { ceph } }: InputContext): boolean =>
+  ceph === null || (ceph.state === 'read' && ceph.status?.pgs != null);
+const cephInputs: AlarmInputs = { sections: ['status', 'resources'], isKnown: isCephKnown };
+/** A node's outage replaces the alarm while Ceph is still degraded. A node that is intentionally off may never return. */
+const cephDegradedInputs: AlarmInputs = {
+  ...cephInputs,
+  isKnown: (context) => {
+    const { source, clusterId, cluster } = context;
+    const hosts = cluster.ceph === null ? undefined : degradedState(cluster.ceph, [])?.hosts;
+    const failed = failedNodes(source, clusterId);
+    const isOffOnPurpose = (host: string | null): boolean =>
+      host !== null && source.isOffline(clusterId, host) && !failed.includes(host);
+    return isCephKnown(context) && (hosts === undefined || (hosts.length > 0 && hosts.every(isOffOnPurpose)));
+  },
 };
 const cephStatusInputs: AlarmInputs = {
   sections: ['status', 'resources'],
@@ -124,7 +136,7 @@ const inputsByKind: Partial<Record<AlarmKind, AlarmInputs>> = {
   },
   cephBlocked: cephInputs,
   cephError: cephInputs,
-  cephDegraded: cephInputs,
+  cephDegraded: cephDegradedInputs,
   cephWarning: cephInputs,
   cephUnknown: cephStatusInputs,
   cephNotice: cephStatusInputs,

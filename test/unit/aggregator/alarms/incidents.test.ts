@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { defaultThresholds } from '../../../../src/contract/model/usageLevel.ts';
 import { nodeAlarmMessages } from '../../../../src/domain/alarms/nodeAlarmMessages.ts';
+import { quorumAlarmMessages } from '../../../../src/domain/alarms/quorumAlarmMessages.ts';
 import { recoveryMessages } from '../../../../src/domain/alarms/recoveryMessages.ts';
 import { stopGuest } from '../../../../src/simulator/world/guestJobs.ts';
 import {
@@ -58,6 +59,46 @@ describe('alarms in a simulated incident', () => {
     }
   }
   const isOffline = (name: string): boolean => cluster.truth.nodes.get(name)?.member === false;
+
+  const explanationOf = (kind: string): string => cluster.alarms(kind)[0]?.explanation ?? '';
+
+  it('stop predicting the reset of a node that has restarted without quorum', async () => {
+    await open();
+    const prediction = messagePattern(quorumAlarmMessages.watchdogReset);
+    for (const name of ['sim-n02', node]) setPower(name, false);
+    await cluster.run(30_000);
+    assert.match(explanationOf('quorumLost'), prediction);
+    await cluster.run(3 * minute);
+    const count = cluster.guestsOn('sim-n01').filter(({ status }) => status !== 'running').length;
+    const explanation = explanationOf('quorumLost');
+    assert.doesNotMatch(explanation, prediction);
+    assert.ok(explanation.includes(quorumAlarmMessages.booted({ nodes: 'sim-n01', count: 1 })));
+    assert.ok(explanation.includes(quorumAlarmMessages.bootedGuests({ count })));
+  });
+
+  it('stop predicting the reset of an isolated node once its watchdog has expired', async () => {
+    await open();
+    const prediction = messagePattern(quorumAlarmMessages.watchdogReset);
+    setIsolated(node, true);
+    await cluster.run(30_000);
+    assert.match(explanationOf('splitView'), prediction);
+    await cluster.run(35_000);
+    await cluster.run(3 * minute, () => assert.doesNotMatch(explanationOf('splitView'), prediction));
+    assert.notEqual(explanationOf('splitView'), '');
+  });
+
+  it('do not end for degraded Ceph while the outage of a node covers it', async () => {
+    await open({ nodes: 5 });
+    // No end is confirmed while a round is being evaluated.
+    await cluster.clock.advance(1_500);
+    const hasEnded = (): boolean => cluster.engine.canConfirmEnd({ cluster: 'sim', kind: 'cephDegraded' });
+    setPower(node, false);
+    await cluster.run(2 * minute);
+    assert.deepEqual([shown('cephDegraded'), hasEnded()], [[], false]);
+    setPower(node, true);
+    await cluster.run(5 * minute);
+    assert.deepEqual([shown('cephDegraded'), hasEnded()], [[], true]);
+  });
 
   for (const ha of [3, 0])
     it(`list the guests of a rebooting node, and turn critical if it stays off (${ha} HA guests)`, async () => {
