@@ -21,10 +21,10 @@ export const cephStateMessages = defineMessages('cephState', {
   monitorsDown: '{count} of {total} monitors ({monitors}) {count:is|are} down.',
   pgsDegraded: '{count} of {total} placement groups {count:has|have} missing or outdated copies.',
   indispensable: 'Guests on Ceph may freeze if {nodes} stops now.',
-  degradedNextStep:
-    'Start the Ceph daemons that are down, and wait for recovery before you stop another node.',
-  nodesOfflineNextStep: 'Bring {nodes} back online. Do not stop another node until Ceph has recovered.',
-  recoveringNextStep: 'Wait for recovery to finish before you stop another node.',
+  degradedNextStep: 'Start the Ceph daemons that are down.',
+  nodesOfflineNextStep: 'Bring {nodes} back online.',
+  recoveringNextStep: 'Wait for recovery to finish.',
+  keepNodesRunning: 'Do not stop another node until Ceph has recovered.',
 
   check: '{code}: {message}',
   checkExplanation: 'Ceph reports {code}: {message}.',

@@ -69,9 +69,10 @@ export const blockedStorageState = stateView(
  * `null` if it is unknown.
  */
 export function degradedState(
-  { status, monitors, osds }: Ceph,
+  ceph: Ceph,
   offline: readonly string[],
 ): { readonly state: StateView; readonly hosts: readonly (string | null)[] } | null {
+  const { status, monitors, osds } = ceph;
   if (status === null) return null;
   const downMonitors = monitors?.filter(({ isInQuorum }) => isInQuorum === false) ?? [];
   const downGroups = osds?.filter(({ down }) => down > 0) ?? [];
@@ -115,10 +116,29 @@ export function degradedState(
       'warn',
       'database',
       joinSentences(...(facts.length > 0 ? facts : checks.map((check) => messages.checkExplanation(check)))),
-      isRecovering ? messages.recoveringNextStep() : repairStep,
+      joinSentences(
+        isRecovering ? messages.recoveringNextStep() : repairStep,
+        canLoseNode(ceph, offline) ? null : messages.keepNodesRunning(),
+      ),
     ),
     hosts,
   };
+}
+
+/** Whether Ceph is known to keep serving I/O if any one more node stops. */
+function canLoseNode(ceph: Ceph, offline: readonly string[]): boolean {
+  const { monitors, osds, metadataServers } = ceph;
+  const storages = ownStorages(ceph);
+  return (
+    osds !== null &&
+    storages.length > 0 &&
+    [...osds, ...(monitors ?? []), ...(metadataServers ?? [])].every(({ node }) =>
+      storages.every(
+        (storage) =>
+          cephIoOf(ceph).afterFailure(storage, new Set([node ?? '', ...offline])).io === 'continues',
+      ),
+    )
+  );
 }
 
 /** Returns the state for one health check. A harmless or muted one is neutral. */

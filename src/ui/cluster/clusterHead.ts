@@ -22,7 +22,7 @@ import type { ClusterTab } from './clusterPageKey.ts';
 import { clusterPageMessages as messages } from './clusterPageMessages.ts';
 import type { ClusterView } from './clusterTabView.ts';
 import { clusterTiles } from './clusterTiles.ts';
-import { tabTones } from './tabTones.ts';
+import { clusterTabTones } from './tabTones.ts';
 
 /** The part of the cluster page that all tabs share. */
 
@@ -87,7 +87,7 @@ export function clusterHead(
     menus: menusOf(entry, permissions),
     banners: pageBanners(model, [entry], nowMs),
     tiles: clusterTiles(model, view),
-    tabs: tabs(tab, tabLabels, tabTones(alarms)),
+    tabs: tabs(tab, tabLabels, clusterTabTones(model, view)),
     record: id,
     menuTags: menuTags(model, id),
     summary: alarmAnnouncement(model, [entry]),

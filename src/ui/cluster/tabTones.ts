@@ -1,9 +1,12 @@
 import { type Tone, toneRank } from '../../contract/stateView.ts';
 import type { Alarm } from '../../domain/alarms/alarm.ts';
-import type { AlarmKind } from '../../domain/alarms/alarmKinds.ts';
+import { type AlarmKind, alarmKind } from '../../domain/alarms/alarmKinds.ts';
 import { toneOfAlarm } from '../../domain/alarms/alarmProminence.ts';
+import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { isProblemTone } from '../../domain/states/states.ts';
+import { cephCards } from '../haStatus/cephCard.ts';
 import type { ClusterTab } from './clusterPageKey.ts';
+import type { ClusterView } from './clusterTabView.ts';
 
 /** The alarms whose cause each tab shows. */
 const clusterTabKinds: Readonly<Record<ClusterTab, readonly AlarmKind[]>> = {
@@ -40,10 +43,24 @@ const clusterTabKinds: Readonly<Record<ClusterTab, readonly AlarmKind[]>> = {
   tasks: [],
 };
 
+/** Returns the marks of a cluster's tabs. A node's alarm also covers its guests and its Ceph daemons, which other tabs show. */
+export function clusterTabTones(model: FleetModel, { entry }: ClusterView): Partial<Record<string, Tone>> {
+  const alarms = model.alarms.forCluster(entry.id);
+  const tones = tabTones(alarms, clusterTabKinds);
+  const mark = (tab: ClusterTab, tone: Tone): void => {
+    if (isProblemTone(tone) && toneRank[tone] > toneRank[tones[tab] ?? 'neutral']) tones[tab] = tone;
+  };
+  for (const { state } of cephCards(model, entry.id)) mark('storage', state.tone);
+  for (const alarm of alarms)
+    if (alarmKind(alarm.kind).hasGuestsDown === true && alarm.guests.length > 0)
+      mark('guests', toneOfAlarm(alarm));
+  return tones;
+}
+
 /** Returns the tone of the most severe problem on each tab that has one. */
 export function tabTones(
   alarms: readonly Alarm[],
-  kindsByTab: Readonly<Record<string, readonly AlarmKind[]>> = clusterTabKinds,
+  kindsByTab: Readonly<Record<string, readonly AlarmKind[]>>,
 ): Partial<Record<string, Tone>> {
   return Object.fromEntries(
     Object.entries(kindsByTab).flatMap(([tab, kinds]) =>

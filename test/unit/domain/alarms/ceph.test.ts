@@ -122,10 +122,27 @@ describe('Ceph alarms', () => {
     const ceph = await readCeph({ ...twoPools, down: [2] });
     const nextStep = () => fixture.alarms().find(({ kind }) => kind === 'cephDegraded')?.nextStep;
     await alarmsFor(ceph);
-    assert.equal(nextStep(), cephStateMessages.degradedNextStep());
+    assert.ok(nextStep()?.startsWith(cephStateMessages.degradedNextStep()));
     await alarmsFor(ceph, ['pve3']);
-    assert.equal(nextStep(), cephStateMessages.nodesOfflineNextStep({ nodes: 'pve3' }));
+    assert.ok(nextStep()?.startsWith(cephStateMessages.nodesOfflineNextStep({ nodes: 'pve3' })));
   });
+
+  for (const [title, size, responses, isWarned] of [
+    ['warn against stopping a node that Ceph needs', 3, {}, true],
+    ['warn against stopping a node if the effect is unknown', 4, { '/osd': timeout }, true],
+    ['do not warn against stopping a node that Ceph can lose', 4, {}, false],
+  ] as const)
+    it(title, async () => {
+      const nodes = ['pve1', 'pve2', 'pve3', 'pve4', 'pve5'];
+      const osds = nodes.map((node) => `rack ${node} ssd`);
+      const pools = [{ name: 'vms', size }];
+      await alarmsFor(await readCeph({ nodes, monitors: nodes, osds, pools, down: [2], responses }), [
+        'pve3',
+      ]);
+      const state = cephCards(fixture.model, fixture.clusterId)[0]?.state;
+      assert.equal(state?.code, cephStateMessages.degraded.code);
+      assert.equal(state.nextStep?.includes(cephStateMessages.keepNodesRunning()), isWarned);
+    });
 
   it('explain a timeout by the monitors on offline nodes', async () => {
     const ceph = await readCeph({ ...twoPools, monitors: ['pve3'], responses: { '/status': timeout } });

@@ -11,6 +11,7 @@ import { haFieldMessages } from '../../../../src/ui/haStatus/haFieldMessages.ts'
 import type { PageContent, PageServices } from '../../../../src/ui/pages/pageController.ts';
 import { pageText } from '../../../../src/ui/pages/pageText.ts';
 import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
+import { readCeph } from '../../../support/fakeCeph.ts';
 import { settle } from '../../../support/fakeClock.ts';
 import {
   buildFleet,
@@ -80,6 +81,26 @@ describe('the cluster page', () => {
         .tabs?.options.flatMap(({ value, tone }) => (tone === undefined ? [] : value));
     assert.deepEqual(marked(buildTroubledFleet()), ['storage', 'backups']);
     assert.deepEqual(marked(buildFleet()), []);
+  });
+
+  it("marks the tabs of the guests and Ceph daemons that a node's alarm covers", async () => {
+    const nodes = ['pve1', 'pve2', 'pve3', 'pve4', 'pve5'];
+    const osds = nodes.map((node) => `rack ${node} ssd`);
+    const ceph = await readCeph({
+      nodes,
+      monitors: nodes,
+      osds,
+      pools: [{ name: 'vms', size: 4 }],
+      down: [1],
+    });
+    const { fixture, build } = open(
+      buildSite('prod', { nodeCount: 5, hasOfflineNode: true, cluster: { ceph } }),
+    );
+    assert.ok(!fixture.model.alarms.forCluster(prod).some(({ kind }) => kind.startsWith('ceph')));
+    assert.deepEqual(
+      build().tabs?.options.flatMap(({ value, tone }) => (tone === undefined ? [] : `${value} ${tone}`)),
+      ['nodes fail', 'guests fail', 'storage warn'],
+    );
   });
 
   it('counts the guests that are down in the row of an offline node', () => {
