@@ -28,7 +28,7 @@ describe('GET /fleet/backups', () => {
     assert.deepEqual([...new Set(guests.map(({ state }) => state))], ['ok']);
     assert.deepEqual(
       clusters.map(({ jobs }) => jobs?.map(({ storage }) => storage)),
-      [['local'], ['pbs']],
+      [[null], ['pbs']],
     );
     const database = guests.find(({ cluster, vmid }) => cluster === 'lab' && vmid === 103);
     assert.deepEqual(

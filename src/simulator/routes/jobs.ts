@@ -1,3 +1,4 @@
+import { dumpDirectory } from '../world/backupJobs.ts';
 import type { SimReplicationJob } from '../world/model.ts';
 import { nextSync } from '../world/replication.ts';
 import { get, pathNode, type Route, type RouteContext, reply } from './route.ts';
@@ -37,7 +38,7 @@ export const jobRoutes: readonly Route[] = [
         enabled: 1,
         schedule: new Date(job.nextRunMs).toISOString().slice(11, 16),
         all: 1,
-        storage: job.storage,
+        ...(job.storage === null ? { dumpdir: dumpDirectory } : { storage: job.storage }),
         mode: 'snapshot',
         compress: 'zstd',
         'prune-backups': { 'keep-last': '7' },

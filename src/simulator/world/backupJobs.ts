@@ -7,6 +7,9 @@ const dayMs = 24 * 3_600_000;
 /** How long a run of the job takes. */
 const runMs = 1_640_000;
 
+/** The target of a job in a cluster without a backup server, whose simulated storages are too small for its backups. */
+export const dumpDirectory = '/mnt/backup';
+
 /** What goes wrong in a run. */
 export interface RunFaults {
   /** The error by VMID. */
@@ -17,9 +20,9 @@ export interface RunFaults {
 /** Creates a job that last ran at `lastRunMs`, to a backup server if there is one. `null` without a backup storage. */
 export function createBackupJob(storages: SimCluster['storages'], lastRunMs: number): SimBackupJob | null {
   const candidates = storages.filter(({ content }) => content.split(',').includes('backup'));
-  const storage = candidates.find(({ type }) => type === 'pbs') ?? candidates[0];
-  if (storage === undefined) return null;
-  return { id: 'backup-3f1c2a90-7d41', storage: storage.storage, nextRunMs: lastRunMs + dayMs };
+  if (candidates.length === 0) return null;
+  const storage = candidates.find(({ type }) => type === 'pbs')?.storage ?? null;
+  return { id: 'backup-3f1c2a90-7d41', storage, nextRunMs: lastRunMs + dayMs };
 }
 
 /** Runs the job on the running nodes if it is due. */
@@ -48,9 +51,8 @@ export function runBackupJob(
   if (cluster.backupJob === null) return null;
   const { storage } = cluster.backupJob;
   const task = cluster.tasks.start(node, 'vzdump', '', startMs);
-  task.log.push(
-    `INFO: starting new backup job: vzdump --all 1 --storage ${storage} --mode snapshot --quiet 1`,
-  );
+  const target = storage === null ? `--dumpdir ${dumpDirectory}` : `--storage ${storage}`;
+  task.log.push(`INFO: starting new backup job: vzdump --all 1 ${target} --mode snapshot --quiet 1`);
   if (warning !== undefined) warn(task, warning);
   const guests = [...(cluster.guestsByNode.get(node) ?? [])];
   for (const guest of guests) {
@@ -61,14 +63,13 @@ export function runBackupJob(
         ? `INFO: Finished Backup of VM ${guest.vmid} (00:02:44)`
         : `ERROR: Backup of VM ${guest.vmid} failed - ${error}`,
     );
-    if (error === undefined) keepOnBackupServer(cluster, guest, node, storage, startMs);
+    if (error === undefined && storage !== null) keepOnBackupServer(cluster, guest, node, storage, startMs);
   }
   const hasFailed = guests.some(({ vmid }) => errors?.has(vmid) === true);
   cluster.tasks.finish(task, endMs, hasFailed ? 'job errors' : warning === undefined ? 'OK' : 'WARNINGS: 1');
   return task;
 }
 
-/** Only a backup server keeps the job's backups, because the simulated local storages are too small for them. */
 function keepOnBackupServer(
   cluster: SimCluster,
   guest: SimGuest,
@@ -76,7 +77,6 @@ function keepOnBackupServer(
   storage: string,
   startedMs: number,
 ): void {
-  if (cluster.volumes.storage(storage)?.type !== 'pbs') return;
   const sizeBytes = Math.floor(guest.memoryBytes / 4);
   storeBackup(cluster, { guest, node, storage, startedMs, sizeBytes, notes: guest.name, isProtected: false });
 }

@@ -272,7 +272,8 @@ export interface SimReplicationJob {
 /** A cluster's daily backup job, which includes all guests. */
 export interface SimBackupJob {
   readonly id: string;
-  readonly storage: string;
+  /** The backup server. Without one, the job writes to a directory that is not a storage. */
+  readonly storage: string | null;
   /** When it is due next, in epoch milliseconds. The time of day is its schedule. */
   nextRunMs: number;
 }
