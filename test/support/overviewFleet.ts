@@ -35,7 +35,17 @@ export function buildBackups(overrides: Partial<BackupStatus> = {}): BackupStatu
     guestCount: 1,
   };
   return {
-    jobs: [{ ...job, state: 'ok', lastRunMs: builtAtMs - 3_600_000, missedVmids: [], missedAtMs: null }],
+    jobs: [
+      {
+        ...job,
+        state: 'ok',
+        lastRunMs: builtAtMs - 3_600_000,
+        missedVmids: [],
+        missedAtMs: null,
+        missingVmids: [],
+        isStorageChecked: true,
+      },
+    ],
     hanging: [],
     tooOldVmids: [],
     oldestSuccessMs: builtAtMs - 3_600_000,

@@ -60,6 +60,8 @@ export function buildTroubledFleet(overrides: ClusterOverrides = {}, guestName =
           state: 'failed',
           guestCount: 2,
           missedVmids: [102],
+          missingVmids: [],
+          isStorageChecked: true,
         },
       ],
       uncoveredCount: 1,

@@ -285,7 +285,7 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
   /** Whether the cluster's current data would raise the alarm if it still applied. */
   #hasEvidence({ id: clusterId, record: cluster }: ClusterEntry, alarm: AlarmReference): boolean {
     if (this.model.alarms.isDelayed(clusterId, toFleetId(ownConnectionId, alarm.id ?? ''))) return false;
-    const recordId = alarm.id?.split(' ')[1];
+    const [, recordId, topic] = alarm.id?.split(' ') ?? [];
     return hasRuleInputs(
       {
         source: this.model,
@@ -298,6 +298,7 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
         kind: alarm.kind,
         sinceMs: alarm.sinceMs ?? 0,
         recordId: recordId === undefined ? null : toFleetId(ownConnectionId, recordId),
+        topic,
         vmids: alarm.guests?.map(({ vmid }) => vmid) ?? [],
       },
     );

@@ -9,9 +9,9 @@ import type { BackupCoverage } from '../collect/backups/backupCoverage.ts';
 import { latest } from '../collect/backups/backupIndex.ts';
 import { backupMessages } from '../collect/backups/backupMessages.ts';
 import type { BackupTracker } from '../collect/backups/backupTracker.ts';
+import type { GuestJobState } from '../collect/backups/guestJobState.ts';
 import type { FleetCollector } from '../collector.ts';
 import { GuestReadThrottle } from '../guestConfigs/guestReadThrottle.ts';
-import { BackupContent } from './backupContent.ts';
 import { GuestBackupDetails } from './guestBackupDetails.ts';
 
 /** How long a request waits for Proxmox. What arrives later is in the next response. */
@@ -20,12 +20,11 @@ const timeoutMs = 4_000;
 /** A user is waiting, so up to 100 guests per second are read across all clusters. */
 const guestIntervalMs = 10;
 
-/** How long a cluster's lists are kept after the last request. */
+/** How long the details of a cluster's guests are kept after the last request. */
 const retentionMs = 60 * 60_000;
 
 interface ClusterReaders {
   readonly tracker: BackupTracker;
-  readonly content: BackupContent;
   readonly details: GuestBackupDetails;
   expiry: Disposable | null;
 }
@@ -36,7 +35,7 @@ export interface CoverageQuery {
   readonly listsContent?: boolean;
 }
 
-type Collector = Pick<FleetCollector, 'records' | 'guestConfigCache' | 'apiClient'>;
+type Collector = Pick<FleetCollector, 'records' | 'guestConfigCache'>;
 
 /** Combines the state of the backup jobs with what is read on demand: storage content, excluded disks and snapshots. */
 export class FleetBackupReader implements Disposable {
@@ -88,7 +87,7 @@ export class FleetBackupReader implements Disposable {
     if (vmid !== undefined && !records.guests.some((guest) => guest.vmid === vmid)) return;
     await Promise.all([
       readers.tracker.readAll(),
-      listsContent ? readers.content.read(records) : null,
+      listsContent ? readers.tracker.content.read(records) : null,
       readers.details.read(records, vmid, timeoutMs),
     ]);
   }
@@ -96,13 +95,11 @@ export class FleetBackupReader implements Disposable {
   #open(key: string): ClusterReaders | null {
     const tracker = this.#trackerOf(key);
     const cache = this.#collector.guestConfigCache(key);
-    const client = this.#collector.apiClient(key);
     // A cluster that was removed and added again may be a different cluster.
     if (this.#readers.get(key)?.tracker !== tracker) this.#close(key);
-    if (tracker === null || cache === null || client === null) return null;
+    if (tracker === null || cache === null) return null;
     const readers = this.#readers.get(key) ?? {
       tracker,
-      content: new BackupContent(client.get, this.#clock),
       details: new GuestBackupDetails(cache, this.#throttle),
       expiry: null,
     };
@@ -139,7 +136,7 @@ export class FleetBackupReader implements Disposable {
       node,
       ...withoutAllClear(overall, problem),
       lastSuccessMs: latest([overall.lastSuccessMs, ...storages.map(({ lastSuccessMs }) => lastSuccessMs)]),
-      jobs: jobs.map(({ missedAtMs: _, ...job }) => withoutAllClear(job, problem)),
+      jobs: jobs.map(({ missedAtMs: _, presence: _presence, ...job }) => withoutAllClear(job, problem)),
       storages,
       excludedDisks: details === undefined ? null : [...details.excludedDisks],
       snapshots:
@@ -163,14 +160,18 @@ export class FleetBackupReader implements Disposable {
 /** Returns the storages that a job or task wrote a guest to, and those that have or may have a backup of it. */
 function storagesOf(
   vmid: number,
-  jobs: readonly { readonly storage: string | null }[],
+  jobs: readonly GuestJobState[],
   { index }: BackupCoverage,
-  { content, tracker }: ClusterReaders,
+  { tracker: { content, permissions } }: ClusterReaders,
 ): GuestBackupStorage[] {
   const saved = index.savedBackups(vmid);
   const used = new Set([...jobs, ...saved].flatMap(({ storage }) => storage ?? []));
   return [...new Set([...used, ...content.storages])].sort().flatMap((storage) => {
-    const listed = content.guestBackups(storage, vmid, tracker.permissions);
+    const found = content.guestBackups(storage, vmid, permissions);
+    const isOutdated = jobs.some((job) => job.storage === storage && job.presence === 'outdated');
+    const listed: GuestBackupStorage = isOutdated
+      ? { ...found, content: 'unknown', reason: backupMessages.contentNotRead({ storage }), count: null }
+      : found;
     const times = saved.map((backup) => (backup.storage === storage ? backup.run.startMs : null));
     return listed.count === 0 && !used.has(storage)
       ? []

@@ -94,7 +94,7 @@ export const backupMetrics: readonly Metric<ScrapedCluster>[] = [
   },
   {
     name: 'proxbox_backup_job_ok',
-    help: 'Whether the enabled backup job runs as scheduled without failures. 0 if it failed, hangs or was missed.',
+    help: 'Whether the enabled backup job runs as scheduled without failures. 0 if it failed, hangs or was missed, or if a backup is missing.',
     samples: whileCurrent(({ cluster }) =>
       (cluster.backups?.jobs ?? []).map(({ id, storage, state }) => [
         { backup_job: id, storage: storage ?? '' },

@@ -41,7 +41,7 @@ export const guestCoverageSchema = z.object({
   name: lenientText,
   node: lenientText,
   /** The worst state of the guest's enabled jobs, `tooOld` if only `backupAgeHours` is exceeded, or `noJob`. */
-  state: openEnum(['failed', 'hanging', 'missed', 'tooOld', 'notRun', 'running', 'ok', 'noJob']),
+  state: openEnum(['failed', 'hanging', 'missed', 'missing', 'tooOld', 'notRun', 'running', 'ok', 'noJob']),
   /** The error if the state is `failed`, or why it is `unknown`. */
   reason: lenientText,
   /** The time of the last successful backup on any storage. `null` if none is known. */

@@ -4,13 +4,14 @@ import { lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts
 /** The backup jobs of a cluster, and whether they run as scheduled. Times are epoch milliseconds. */
 
 /**
- * The states of a job, from worst to best. `missed`: a scheduled run did not start. `notRun`: no run is on record, and
- * none was due since the aggregator first saw the job.
+ * The states of a job, from worst to best. `missed`: a scheduled run did not start. `missing`: the job's storage has no
+ * backup of a guest that was backed up to it. `notRun`: no run is on record, and none was due since the aggregator first saw the job.
  */
 export const backupJobStates = [
   'failed',
   'hanging',
   'missed',
+  'missing',
   'unknown',
   'notRun',
   'running',
@@ -22,6 +23,7 @@ export const backupJobStateSchema = openEnum([
   'failed',
   'hanging',
   'missed',
+  'missing',
   'notRun',
   'running',
   'ok',
@@ -46,6 +48,10 @@ export const backupJobSchema = z.object({
   missedVmids: vmids,
   /** When the first of the missed runs was due. */
   missedAtMs: lenientNumber,
+  /** The guests that were backed up to the job's storage, which now lists no backup of them. */
+  missingVmids: vmids,
+  /** Whether the storage's content is known, so that no backup is missing besides those of `missingVmids`. */
+  isStorageChecked: z.boolean().catch(false).default(false),
 });
 export type BackupJob = z.infer<typeof backupJobSchema>;
 

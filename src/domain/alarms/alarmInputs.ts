@@ -25,7 +25,7 @@ interface AlarmInputs {
   /** Whether the rule also reports on offline nodes, and on the guests and storages of such nodes. */
   readonly coversOfflineNodes?: boolean;
   /** Returns whether the rule's other inputs are known. */
-  readonly isKnown?: (context: InputContext, recordId: string | null) => boolean;
+  readonly isKnown?: (context: InputContext, recordId: string | null, topic?: string) => boolean;
 }
 
 const haSections = ['status', 'haStatus', 'haResources'] as const;
@@ -39,10 +39,9 @@ const isResponding = ({ cluster: { freshness, quorum } }: InputContext): boolean
   freshness.error === null || quorum.state === 'notQuorate';
 const areBackupsKnown = ({ cluster }: InputContext): boolean => cluster.failedBackups !== null;
 
-const backupJobInputs: AlarmInputs = {
-  sections: ['status', 'resources'],
-  isKnown: (context) => context.cluster.backups?.isComplete === true && areAllNodesOnline(context),
-};
+const areBackupJobsKnown = (context: InputContext): boolean =>
+  context.cluster.backups?.isComplete === true && areAllNodesOnline(context);
+const backupJobInputs: AlarmInputs = { sections: ['status', 'resources'], isKnown: areBackupJobsKnown };
 const lateReplicationInputs: AlarmInputs = {
   sections: ['status'],
   isKnown: (context) => context.cluster.lateReplications !== null && areAllNodesOnline(context),
@@ -104,6 +103,15 @@ const inputsByKind: Partial<Record<AlarmKind, AlarmInputs>> = {
   backupFailed: { sections: [], isKnown: areBackupsKnown },
   backupHanging: { sections: [], isKnown: areBackupsKnown },
   backupMissed: backupJobInputs,
+  backupMissing: {
+    ...backupJobInputs,
+    isKnown: (context, _recordId, jobId) =>
+      areBackupJobsKnown(context) &&
+      context.cluster.backups?.jobs?.every(
+        ({ id, state, isStorageChecked }) =>
+          id !== (jobId ?? id) || (isStorageChecked && state !== 'unknown'),
+      ) === true,
+  },
   backupTooOld: backupJobInputs,
   noBackupJob: { sections: ['resources'], isKnown: ({ cluster }) => cluster.backups?.uncoveredCount != null },
   replicationHanging: lateReplicationInputs,
@@ -164,6 +172,8 @@ export interface EarlierAlarm {
   readonly kind: string;
   /** The fleet id of the record that the alarm is about, if known. */
   readonly recordId: string | null;
+  /** The part of the id that distinguishes the alarms of one record, such as the id of a backup job. */
+  readonly topic?: string | undefined;
   readonly vmids: readonly number[];
   readonly sinceMs: number;
 }
@@ -171,7 +181,7 @@ export interface EarlierAlarm {
 /** Whether the rule of an earlier alarm has all the data that it needs, so that the alarm has ended unless it is raised. */
 export function hasRuleInputs(
   context: InputContext,
-  { kind, recordId, vmids, sinceMs }: EarlierAlarm,
+  { kind, recordId, topic, vmids, sinceMs }: EarlierAlarm,
 ): boolean {
   const { source, clusterId, cluster } = context;
   const inputs = isAlarmKind(kind) ? inputsByKind[kind] : undefined;
@@ -190,7 +200,7 @@ export function hasRuleInputs(
   if (recordId !== null && !isReported(context, recordId)) return false;
   const isAboutGuests = isAlarmKind(kind) && alarmKind(kind).scope === 'guests';
   if (isAboutGuests && !vmids.every((vmid) => isGuestReported(context, vmid))) return false;
-  return isKnown?.(context, recordId) ?? true;
+  return isKnown?.(context, recordId, topic) ?? true;
 }
 
 /** Returns the name of a node, or of the node that a record is on. */

@@ -148,6 +148,8 @@ const definitions = {
   backupHanging: copyProblem,
   // A scheduled run of a backup job did not start.
   backupMissed: copyProblem,
+  // A job's storage has no backup of a guest that the job has backed up.
+  backupMissing: copyProblem,
   // The last backup of a guest exceeds the `backupAgeHours` threshold.
   backupTooOld: copyProblem,
   replicationHanging: copyProblem,

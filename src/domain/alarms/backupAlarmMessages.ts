@@ -9,6 +9,11 @@ export const backupAlarmMessages = defineMessages('backupAlarm', {
   noRun: 'No run of this job is on record.',
   missedNextStep: 'Run "systemctl status pvescheduler" on the nodes of these guests, and run the job now.',
 
+  missing: 'has missing backups',
+  missingExplanation:
+    'The backups succeeded, but {storage} no longer has any backup of {count:this guest|these guests}.',
+  missingNextStep: 'Back up these guests now, and find out what removed their backups.',
+
   hanging: 'hanging',
   hangingExplanation:
     'The backup started at {time} and is still running. No other backup can run on this node until it ends.',

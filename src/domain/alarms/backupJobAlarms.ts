@@ -11,13 +11,13 @@ import { backupAlarmMessages as messages } from './backupAlarmMessages.ts';
 import { guestsWithVmids } from './guestNames.ts';
 import { upkeepAlarmMessages } from './upkeepAlarmMessages.ts';
 
-/** Returns alarms for backups that hang, miss their schedule or are too old, and lists the guests in no job. */
+/** Returns alarms for backups that hang, miss their schedule, are missing or are too old, and lists the guests in no job. */
 export function backupJobAlarms(input: AlarmContext): Alarm[] {
   const { backups } = input.entry.record;
   if (backups === null) return [];
   return [
     ...backups.hanging.map((task) => hangingAlarm(input, task)),
-    ...(backups.jobs ?? []).flatMap((job) => missedAlarms(input, job)),
+    ...(backups.jobs ?? []).flatMap((job) => [...missedAlarms(input, job), ...missingAlarms(input, job)]),
     ...tooOldAlarms(input, backups),
     ...uncoveredAlarms(input, backups),
   ];
@@ -62,6 +62,27 @@ function missedAlarms(
         lastRunMs === null ? messages.noRun() : messages.lastRun({ time: timeText(input, lastRunMs) }),
       ].join(' '),
       nextStep: messages.missedNextStep(),
+      guests,
+      actions: [backupButton(guests)],
+    }),
+  ];
+}
+
+function missingAlarms(input: AlarmContext, { id, storage, missingVmids }: BackupJob): Alarm[] {
+  const guests = guestsWithVmids(input, missingVmids);
+  const count = guests.length;
+  if (count === 0) return [];
+  return [
+    clusterAlarm(input.entry, {
+      kind: 'backupMissing',
+      id: `backupMissing ${input.entry.id} ${id}`,
+      tone: 'warn',
+      icon: 'archive',
+      subject: messages.job({ job: nameText(id) }),
+      condition: messages.missing,
+      impact: alarmMessages.guestsAffected.message({ count }),
+      explanation: messages.missingExplanation({ storage: nameText(storage ?? ''), count }),
+      nextStep: messages.missingNextStep(),
       guests,
       actions: [backupButton(guests)],
     }),

@@ -17,6 +17,8 @@ export const backupStateMessages = defineMessages('backupState', {
   hangingExplanation: 'A backup has been running for too long, and blocks all other backups on its node.',
   missed: 'Missed',
   missedExplanation: 'A scheduled run did not start.',
+  missing: 'Backup missing',
+  missingExplanation: 'The job succeeded, but its backup is no longer on the storage.',
   unknown: 'Unknown',
   unknownExplanation: 'The state of the job was not reported.',
 });

@@ -25,6 +25,8 @@ export function backupJobState({ state, reason }: Pick<BackupJob, 'state' | 'rea
       return stateView(messages.hanging, 'warn', 'warning', messages.hangingExplanation());
     case 'missed':
       return stateView(messages.missed, 'warn', 'warning', messages.missedExplanation());
+    case 'missing':
+      return stateView(messages.missing, 'warn', 'warning', messages.missingExplanation());
     case 'unknown':
       return stateView(messages.unknown, 'unknown', 'question', detail ?? messages.unknownExplanation());
   }

@@ -31,7 +31,7 @@ export function areBackupsKnown(model: FleetModel, entry: ClusterEntry | undefin
   );
 }
 
-/** Builds the table of failed, hanging, missed and outdated backups. A row with a task opens its log. */
+/** Builds the table of failed, hanging, missed, missing and outdated backups. A row with a task opens its log. */
 export function backupProblemTable(model: FleetModel, entry: ClusterEntry | undefined): TableModel {
   return {
     id: 'backupProblems',
@@ -74,6 +74,14 @@ export function problemsOf({ failedBackups, backups }: Cluster): BackupProblem[]
         label: messages.backupMissed(),
         vmid,
         atMs: missedAtMs,
+        details: messages.job({ job: nameText(comment || id) }),
+      })),
+    ),
+    ...(backups?.jobs ?? []).flatMap(({ id, comment, missingVmids }) =>
+      missingVmids.map((vmid) => ({
+        key: `missing ${id}`,
+        label: messages.backupMissing(),
+        vmid,
         details: messages.job({ job: nameText(comment || id) }),
       })),
     ),

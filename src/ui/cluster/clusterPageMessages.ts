@@ -89,6 +89,7 @@ export const clusterPageMessages = defineMessages('clusterPage', {
   backupWarnings: 'Completed with warnings',
   backupHanging: 'Running too long',
   backupMissed: 'Scheduled run did not start',
+  backupMissing: 'No backup on the storage',
   backupTooOld: 'Last backup is too old',
   jobOnNode: 'Backup on {node}',
   job: 'Job {job}',

@@ -39,7 +39,7 @@ const clusterTabKinds: Readonly<Record<ClusterTab, readonly AlarmKind[]>> = {
     'replicationIncomplete',
     'replicationDisabled',
   ],
-  backups: ['backupFailed', 'backupHanging', 'backupMissed', 'backupTooOld'],
+  backups: ['backupFailed', 'backupHanging', 'backupMissed', 'backupMissing', 'backupTooOld'],
   tasks: [],
 };
 

@@ -2,7 +2,7 @@ import { plainText } from '../../base/text.ts';
 import type { GuestBackupJob, GuestCoverage } from '../../contract/model/backupCoverage.ts';
 import type { Fact } from '../../contract/panels.ts';
 import { backupJobState } from '../../domain/states/backupStates.ts';
-import { stateView, withLabel } from '../../domain/states/states.ts';
+import { withLabel } from '../../domain/states/states.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { listText } from '../table/tableCells.ts';
 import { commonMessages } from '../text/commonMessages.ts';
@@ -35,10 +35,7 @@ export function backupJobFacts(
 }
 
 function jobFact(job: GuestBackupJob, formatAgo: (seconds: number) => string, hasNoBackup: boolean): Fact {
-  const state =
-    hasNoBackup && job.state === 'ok'
-      ? stateView(messages.backupMissing, 'warn', 'warning', messages.backupMissingExplanation())
-      : backupJobState(job);
+  const state = backupJobState(hasNoBackup && job.state === 'ok' ? { ...job, state: 'missing' } : job);
   const value =
     job.lastSuccessMs === null
       ? state.label

@@ -127,8 +127,6 @@ export const guestPageMessages = defineMessages('guestPage', {
   backupJob: 'Backup job',
   backupJobTo: 'Backup job to {storage}',
   backupJobResult: '{state} (last success {age})',
-  backupMissing: 'Job succeeded, but its backup is missing',
-  backupMissingExplanation: 'The job succeeded, but its backup is no longer on the storage.',
   backupJobSchedule: 'The job {job} has the schedule "{schedule}".',
   excludedDisks: 'Excluded from backups',
   replicationStale: 'Stale (last sync: {lastSync})',

@@ -84,7 +84,7 @@ function backupOf(
 function warningOf({ state, reason, storages }: GuestCoverage): string | null {
   const corrupt = storages.find(({ verification }) => verification === 'failed');
   const warning = joinSentences(
-    state === 'failed' || state === 'hanging' || state === 'missed'
+    state === 'failed' || state === 'hanging' || state === 'missed' || state === 'missing'
       ? backupJobState({ state, reason: reason === null ? null : plainText(reason) }).explanation
       : null,
     state === 'tooOld' ? messages.backupTooOld() : null,

@@ -98,6 +98,7 @@ const backupProblems: Partial<Record<AlarmKind, string>> = {
   backupFailed: backupStateMessages.failed(),
   backupHanging: backupStateMessages.hanging(),
   backupMissed: backupStateMessages.missed(),
+  backupMissing: backupStateMessages.missing(),
   backupTooOld: messages.backupTooOld(),
 };
 
@@ -115,7 +116,7 @@ export function backupVerdict(model: FleetModel, figures: ClusterFigures, nowMs:
     return unknown(backups?.unknown[0] ?? messages.backupsUnknown());
   const { jobs, uncoveredCount: count, oldestSuccessMs } = backups;
   const hasJob = (wanted: string): boolean => jobs.some(({ state }) => state === wanted);
-  for (const state of ['failed', 'hanging', 'missed'] as const)
+  for (const state of ['failed', 'hanging', 'missed', 'missing'] as const)
     if (hasJob(state))
       return {
         label: backupStateMessages[state](),

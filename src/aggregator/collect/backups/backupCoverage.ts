@@ -46,6 +46,7 @@ export class BackupCoverage {
   readonly #evaluators: ReadonlyMap<ScheduledJob, JobEvaluator>;
   /** Why a guest that no job is known to select may be in one. */
   readonly #selectionProblem: string | null;
+  #guests: readonly { readonly guest: BackupCandidate; readonly coverage: JobCoverage }[] | null = null;
 
   constructor(inputs: CoverageInputs) {
     this.#inputs = inputs;
@@ -81,17 +82,28 @@ export class BackupCoverage {
         reason: this.#selectionProblem,
       };
     const reason = jobs.find((job) => job.state === state)?.reason ?? null;
-    if (state === 'failed' || state === 'hanging' || state === 'missed') return { ...known, state, reason };
+    if (state === 'failed' || state === 'hanging' || state === 'missed' || state === 'missing')
+      return { ...known, state, reason };
     if (this.#isTooOld(guest, lastSuccessMs)) return { ...known, state: 'tooOld', reason: null };
     return jobsProblem === null
       ? { ...known, state, reason }
       : { ...known, state: 'unknown', reason: jobsProblem };
   }
 
+  /** Returns the storages whose content decides whether a backup is missing, and whether their lists are outdated. */
+  storagesToList(): Map<string, boolean> {
+    const storages = new Map<string, boolean>();
+    for (const { coverage } of this.#allGuests())
+      for (const { storage, presence } of coverage.jobs)
+        if (storage !== null && presence !== null && presence !== 'hidden')
+          storages.set(storage, presence === 'outdated' || storages.get(storage) === true);
+    return storages;
+  }
+
   /** Summarizes the cluster for its record. */
   status(): BackupStatus {
     const { index, nodes, nodeState, jobsProblem } = this.#inputs;
-    const guests = index.sources.guests.map((guest) => ({ guest, coverage: this.guest(guest) }));
+    const guests = this.#allGuests();
     const jobs = [...this.#evaluators].map(([job, { lastRunMs }]) =>
       summarizeJob(
         job,
@@ -131,6 +143,11 @@ export class BackupCoverage {
     };
   }
 
+  #allGuests(): readonly { readonly guest: BackupCandidate; readonly coverage: JobCoverage }[] {
+    this.#guests ??= this.index.sources.guests.map((guest) => ({ guest, coverage: this.guest(guest) }));
+    return this.#guests;
+  }
+
   /** A task whose log has not been read may be a newer backup. */
   #isTooOld({ node }: BackupCandidate, lastSuccessMs: number | null): boolean {
     const { maxAgeHours, nodeState } = this.#inputs;
@@ -163,6 +180,7 @@ function summarizeJob(
   const missed = guests.filter(({ missedAtMs }) => missedAtMs !== null);
   // A guest that was added after the last run does not change the state of the job.
   const judged = guests.filter(({ state }) => state !== 'notRun');
+  const presences = new Set(guests.map(({ presence }) => presence));
   const idleState =
     selectionProblem !== null ? 'unknown' : guests.length > 0 && lastRunMs !== null ? 'ok' : 'notRun';
   return {
@@ -176,6 +194,13 @@ function summarizeJob(
     lastRunMs,
     missedVmids: missed.map(({ vmid }) => vmid).sort((a, b) => a - b),
     missedAtMs: earliest(missed.map(({ missedAtMs }) => missedAtMs)),
+    missingVmids: guests
+      .flatMap(({ vmid, presence }) => (presence === 'missing' ? vmid : []))
+      .sort((a, b) => a - b),
+    isStorageChecked:
+      !presences.has('unknown') &&
+      !presences.has('outdated') &&
+      (!presences.has('hidden') || presences.has('present') || presences.has('missing')),
   };
 }
 

@@ -5,6 +5,9 @@ import type { ClusterTask } from '../../history/historyStore.ts';
 /** How many finished tasks of a node are kept. */
 export const maxRunsPerNode = 500;
 
+/** After these tasks, earlier backups of the VMID belong to another guest. */
+const replacingTasks: ReadonlySet<string> = new Set(['qmcreate', 'vzcreate', 'qmdestroy', 'vzdestroy']);
+
 /** A `vzdump` task. */
 export interface BackupRun {
   readonly upid: string;
@@ -38,6 +41,8 @@ export class BackupHistory {
   readonly #byNode = new Map<string, Map<string, BackupRun>>();
   readonly #sorted = new Map<string, readonly BackupRun[]>();
   readonly #series = new Map<string, BackupSeries>();
+  /** When the last guest with each VMID was created or destroyed. */
+  readonly #replacedAtMs = new Map<number, number>();
 
   get nodes(): string[] {
     return [...this.#byNode.keys()];
@@ -58,9 +63,16 @@ export class BackupHistory {
     return sorted;
   }
 
+  /** Returns whether a VMID is known to belong to another guest than when a task started. */
+  isReplacedSince(vmid: number, { startMs }: BackupRun): boolean {
+    return (this.#replacedAtMs.get(vmid) ?? 0) > startMs;
+  }
+
   /** Adds the backup tasks of a task list. */
   add(tasks: readonly ClusterTask[]): void {
     for (const { type, upid, node, vmid, startMs, endMs, status } of tasks) {
+      if (replacingTasks.has(type) && status === 'OK' && vmid !== null)
+        this.#replacedAtMs.set(vmid, Math.max(startMs, this.#replacedAtMs.get(vmid) ?? 0));
       if (type !== 'vzdump' || node === null) continue;
       const known = this.#byNode.get(node)?.get(upid);
       if (known !== undefined && (known.endMs !== null || endMs === null)) continue;

@@ -1,18 +1,20 @@
 import type { Clock } from '../../../base/clock.ts';
 import { deepEqual } from '../../../base/deepEqual.ts';
 import type { Disposable } from '../../../base/lifecycle.ts';
+import { waitWithTimeout } from '../../../base/waitWithTimeout.ts';
 import type { BackupStatus } from '../../../contract/model/backupStatus.ts';
 import type { FailedBackup } from '../../../contract/model/failedBackup.ts';
 import type { FleetRecords } from '../../../contract/model/fleet.ts';
 import { isTimeZone } from '../../../pve/calendarEvent.ts';
 import { readBackupJobs, readNodeTime } from '../../../pve/clusterRecords.ts';
-import { hasPrivilege, type PvePermissions } from '../../../pve/permissions.ts';
+import { canSeeBackups, hasPrivilege, type PvePermissions } from '../../../pve/permissions.ts';
 import type { ClusterTask } from '../../history/historyStore.ts';
 import { toClusterTasks } from '../../history/taskEvents.ts';
 import { KeyedPoller } from '../keyedPoller.ts';
+import { BackupContent, type BackupPresence } from './backupContent.ts';
 import { BackupCoverage } from './backupCoverage.ts';
 import { unresolvedFailures } from './backupFailures.ts';
-import { BackupHistory, maxRunsPerNode } from './backupHistory.ts';
+import { BackupHistory, type BackupRun, maxRunsPerNode } from './backupHistory.ts';
 import { BackupIndex } from './backupIndex.ts';
 import { BackupLogReader } from './backupLogReader.ts';
 import { backupMessages } from './backupMessages.ts';
@@ -28,9 +30,15 @@ const clusterKey = 'cluster';
 /** How often logs that could not be read are considered again. */
 const logRetryCheckMs = 30_000;
 
+/** How long the first result waits for the content of the storages. A backup server can take minutes. */
+const firstContentTimeoutMs = 2_000;
+
+/** The times of tasks and of a node's clock are in whole seconds. */
+const clockMarginMs = 2_000;
+
 export interface BackupTrackerOptions {
   /** Sends a GET request and returns `data`. A failure does not trigger endpoint failover. */
-  readonly get: (path: string) => Promise<unknown>;
+  readonly get: (path: string, deadlineMs?: number) => Promise<unknown>;
   readonly clock: Clock;
   /** Returns the cluster's latest records. */
   readonly records: () => FleetRecords;
@@ -51,6 +59,8 @@ export interface KnownBackups {
  * tasks per node, so the nodes' own histories are read as well. They also restore all results after a restart.
  */
 export class BackupTracker implements Disposable {
+  /** The backups on the storages. Those of the jobs are listed in the background. */
+  readonly content: BackupContent;
   readonly #options: BackupTrackerOptions;
   readonly #history = new BackupHistory();
   readonly #logs: BackupLogReader;
@@ -60,6 +70,7 @@ export class BackupTracker implements Disposable {
   readonly #nodeClocks: KeyedPoller<{ readonly timeZone: string; readonly aheadMs: number }>;
   #observations: readonly JobObservation[] | null = null;
   #known: KnownBackups = { failed: null, status: null };
+  #storagesToList: ReadonlyMap<string, boolean> = new Map();
   #jobsJson = '';
   #hasClusterTasks = false;
   /** Whether the jobs and the nodes' histories are being read. */
@@ -79,6 +90,7 @@ export class BackupTracker implements Disposable {
         this.#isOutdated = true;
       },
     };
+    this.content = new BackupContent(get, clock, common.changed);
     this.#logs = new BackupLogReader(get, clock);
     this.#jobs = new KeyedPoller({
       clock,
@@ -155,10 +167,11 @@ export class BackupTracker implements Disposable {
     return this.#update();
   }
 
-  /** Makes the jobs and the nodes' histories due. */
+  /** Makes the jobs, the nodes' histories and the content of the storages due. */
   invalidate(): void {
     this.#jobs.invalidate();
     this.#taskLists.invalidate();
+    this.content.invalidate();
   }
 
   dispose(): void {
@@ -188,18 +201,24 @@ export class BackupTracker implements Disposable {
       isReadingAll ? this.#taskLists.readDue(nodes.filter((node) => this.#canSeeTasks(node))) : null,
       isReadingAll || this.#history.version > 0 ? this.#readSchedules(nodes) : null,
     ]);
+    if (!this.#isDisposed) void this.content.poll(this.#storagesToList);
     if (isReadingAll !== this.#isReadingAll || !this.#needsEvaluation()) return;
     this.#isOutdated = false;
     await this.#logs.readNeeded(() => (this.#isDisposed ? null : this.#index()), nodes);
+    if (isReadingAll && this.#known.status === null && !this.#isDisposed)
+      await waitWithTimeout(
+        this.content.poll(this.coverage().storagesToList()),
+        clock,
+        firstContentTimeoutMs,
+      );
     if (this.#isDisposed) return;
     this.#evaluated = { records: records(), version: this.#history.version, atMs: clock.monotonicMs() };
     const index = this.#index();
     const failures = unresolvedFailures(index);
     const hasTasks = this.#hasClusterTasks || nodes.some((node) => this.#taskLists.value(node) !== null);
-    const known = {
-      failed: hasTasks ? failures : null,
-      status: isReadingAll ? this.#coverage(index, failures).status() : null,
-    };
+    const coverage = isReadingAll ? this.#coverage(index, failures) : null;
+    this.#storagesToList = coverage?.storagesToList() ?? new Map();
+    const known = { failed: hasTasks ? failures : null, status: coverage?.status() ?? null };
     if (deepEqual(known, this.#known)) return;
     this.#known = known;
     changed();
@@ -276,6 +295,7 @@ export class BackupTracker implements Disposable {
     const nodes = this.#onlineNodes;
     const jobs = this.#jobs.reading(clusterKey);
     const states = new Map<string, NodeTaskState>();
+    this.content.locate(this.#options.records());
     return new BackupCoverage({
       index,
       failures,
@@ -287,12 +307,22 @@ export class BackupTracker implements Disposable {
           ? backupMessages.notRead()
           : jobs.error && backupMessages.jobsUnreadable({ reason: jobs.error }),
       isPoolVisible: (pool) => this.#mayHave(`/pool/${pool}`, 'Pool.Audit'),
+      presenceOf: (storage, vmid, runs) => this.#presence(storage, vmid, runs),
       nodeState: (node) => {
         const state = states.get(node) ?? this.#nodeState(node, nodes.includes(node));
         states.set(node, state);
         return state;
       },
     });
+  }
+
+  #presence(storage: string, vmid: number, runs: readonly BackupRun[]): BackupPresence {
+    const { permissions } = this;
+    if (permissions !== null && !canSeeBackups(permissions, storage, vmid)) return 'hidden';
+    const endsMs = runs.flatMap(({ node, endMs }) =>
+      endMs === null ? [] : endMs - (this.#nodeClocks.value(node)?.aheadMs ?? 0) + clockMarginMs,
+    );
+    return this.content.presence(storage, vmid, endsMs.length === runs.length ? Math.max(...endsMs) : null);
   }
 
   #nodeState(node: string, isOnline: boolean): NodeTaskState {

@@ -1,5 +1,6 @@
 import type { GuestBackupJob } from '../../../contract/model/backupCoverage.ts';
 import type { FailedBackup } from '../../../contract/model/failedBackup.ts';
+import type { BackupPresence } from './backupContent.ts';
 import type { BackupRun } from './backupHistory.ts';
 import { type BackupIndex, latest } from './backupIndex.ts';
 import { backupMessages } from './backupMessages.ts';
@@ -29,11 +30,15 @@ export interface JobStateInputs {
   readonly hangingNodes: ReadonlySet<string>;
   readonly observations: readonly JobObservation[];
   readonly nodeState: (node: string) => NodeTaskState;
+  /** Returns whether a storage has a backup of a guest that these tasks backed up. */
+  readonly presenceOf: (storage: string, vmid: number, runs: readonly BackupRun[]) => BackupPresence;
 }
 
 /** A job's state for one guest, and when its missed run was due. */
 export interface GuestJobState extends GuestBackupJob {
   readonly missedAtMs: number | null;
+  /** `null` if no backup is expected on the job's storage, as for a guest that is newer than the last run. */
+  readonly presence: BackupPresence | null;
 }
 
 type Verdict = Pick<GuestJobState, 'state'> & Partial<Pick<GuestJobState, 'reason' | 'missedAtMs'>>;
@@ -78,7 +83,32 @@ export class JobEvaluator {
     const lastSuccessMs = latest(saved.map(({ run }) => run.startMs));
     const lastRunMs = latest([this.#lastRuns.get(node)?.startMs, lastSuccessMs]);
     const verdict = this.#verdict(guest.vmid, node, lastRunMs);
-    return { id, schedule, storage, lastRunMs, lastSuccessMs, reason: null, missedAtMs: null, ...verdict };
+    const presence = this.#presence(guest.vmid);
+    const isMissing = presence === 'missing' && ['ok', 'running', 'unknown'].includes(verdict.state);
+    return {
+      ...{ id, schedule, storage, lastRunMs, lastSuccessMs, presence, reason: null, missedAtMs: null },
+      ...(isMissing ? { state: 'missing' } : verdict),
+    };
+  }
+
+  #presence(vmid: number): BackupPresence | null {
+    const { index, presenceOf } = this.#inputs;
+    const { isEnabled, storage } = this.#job;
+    if (!isEnabled || storage === null) return null;
+    const saved = index
+      .savedBackups(vmid)
+      .filter(
+        (backup) =>
+          mayBeSameStorage(backup.storage, storage) &&
+          !index.sources.history.isReplacedSince(vmid, backup.run),
+      );
+    return saved.some((backup) => backup.storage === storage)
+      ? presenceOf(
+          storage,
+          vmid,
+          saved.map(({ run }) => run),
+        )
+      : null;
   }
 
   #verdict(vmid: number, node: string, lastRunMs: number | null): Verdict {

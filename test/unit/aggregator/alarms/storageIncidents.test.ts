@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { mock } from 'node:test';
 import { BackupCoverage } from '../../../../src/aggregator/collect/backups/backupCoverage.ts';
 import { runBackupJob } from '../../../../src/simulator/world/backupJobs.ts';
+import { backupServer } from '../../../../src/simulator/world/defaultWorld/commonSpecs.ts';
 import type { DiskFaults, SimReplicationJob } from '../../../../src/simulator/world/model.ts';
 import { measureStorageRequests, withLocalPools } from '../../../support/alarmSimulation/storageRequests.ts';
 import { WatchedCluster } from '../../../support/alarmSimulation/watchedCluster.ts';
@@ -163,6 +164,29 @@ describe('storage incidents', () => {
   it('report a backup that hangs', async () => {
     cluster.truth.tasks.start(node, 'vzdump', '', cluster.clock.now() - 2 * dayS * 1000);
     assert.deepEqual(await alarmsAfter(5_000), ['backupHanging warning']);
+  });
+
+  it('report a guest whose backups were removed, until it has one again', async () => {
+    await cluster.dispose();
+    cluster = new WatchedCluster({
+      customize: (spec) => ({ ...spec, storages: [...spec.storages, backupServer] }),
+    });
+    const [vmid = 0] = runningVmids();
+    const { volumes } = cluster.truth;
+    for (const volume of volumes.ofGuest(vmid)) if (volume.content === 'backup') volumes.free(volume);
+    assert.deepEqual(await alarmsAfter(10_000), ['backupMissing warning']);
+    const [alarm] = cluster.alarms('backupMissing');
+    assert.ok(alarm);
+    assert.deepEqual(
+      alarm.guests.map((guest) => guest.vmid),
+      [vmid],
+    );
+    // No end is confirmed while a round is being evaluated.
+    await cluster.clock.advance(1_500);
+    const nowMs = cluster.clock.now();
+    runBackupJob(cluster.truth, node, { startMs: nowMs, endMs: nowMs });
+    assert.deepEqual([await alarmsAfter(20_000), cluster.engine.canConfirmEnd(alarm)], [[], false]);
+    assert.deepEqual([await alarmsAfter(minuteMs), cluster.engine.canConfirmEnd(alarm)], [[], true]);
   });
 
   it('evaluate the backups again only when their inputs have changed', async () => {

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import type { OperationName } from '../../../../src/contract/operate/operationNames.ts';
+import { backupStateMessages } from '../../../../src/domain/states/backupStateMessages.ts';
 import { guestStateMessages } from '../../../../src/domain/states/guestStateMessages.ts';
 import { stateMessages } from '../../../../src/domain/states/stateMessages.ts';
 import { operationButton } from '../../../../src/domain/text/operationButtons.ts';
@@ -141,7 +142,7 @@ describe('the summary of the guest page', () => {
   it('does not show a backup job as OK if its backups are gone', async () => {
     const jobs = [{ id: 'nightly', state: 'ok', storage: 'pbs' }];
     const coverage = { cluster: 'prod', vmid: 101, state: 'ok', jobs };
-    const missing = messagePattern(messages.backupMissing);
+    const missing = messagePattern(backupStateMessages.missing);
     assert.match(pageText(await open({ backups: { coverage, backups: [] } })), missing);
     assert.doesNotMatch(pageText(await open({ backups: { coverage } })), missing);
   });

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { BackupContent } from '../../../src/aggregator/details/backupContent.ts';
-import { emptyRecords } from '../../../src/contract/model/fleet.ts';
-import { parseExcludedDisks } from '../../../src/pve/backupVolumes.ts';
-import { parsePermissions } from '../../../src/pve/permissions.ts';
-import { FakeClock } from '../../support/fakeClock.ts';
-import { buildNode, buildStorage } from '../../support/fleetBuilders.ts';
+import { BackupContent } from '../../../../../src/aggregator/collect/backups/backupContent.ts';
+import { emptyRecords } from '../../../../../src/contract/model/fleet.ts';
+import { parseExcludedDisks } from '../../../../../src/pve/backupVolumes.ts';
+import { parsePermissions } from '../../../../../src/pve/permissions.ts';
+import { FakeClock } from '../../../../support/fakeClock.ts';
+import { buildNode, buildStorage } from '../../../../support/fleetBuilders.ts';
 
 const auditor = { '/': { 'Datastore.Audit': 1 } };
 const operator = {

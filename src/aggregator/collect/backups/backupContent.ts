@@ -1,0 +1,199 @@
+import type { Clock } from '../../../base/clock.ts';
+import type { GuestBackupStorage } from '../../../contract/model/backupCoverage.ts';
+import type { FleetRecords } from '../../../contract/model/fleet.ts';
+import { readBackups } from '../../../pve/clusterRecords.ts';
+import { canSeeBackups, type PvePermissions, parsePermissions } from '../../../pve/permissions.ts';
+import type { ClusterApiClient } from '../../clusterApiClient.ts';
+import { KeyedPoller } from '../keyedPoller.ts';
+import { backupMessages } from './backupMessages.ts';
+
+/** Proxmox waits this long for a backup server. */
+const deadlineMs = 120_000;
+
+/** A list is cached for this long or for ten times its read duration, whichever is longer. */
+const minCacheMs = 15_000;
+const cacheFactor = 10;
+
+const minuteMs = 60_000;
+
+/** How often a list is read in the background: normally, after a failure, and while a backup is newer than the list. */
+const backgroundIntervalsMs = { current: 30 * minuteMs, failed: 5 * minuteMs, outdated: minuteMs };
+
+/** An older list is not reported as a storage's content. */
+const maxAgeMs = 60 * minuteMs;
+
+/**
+ * Whether a storage has any backup of a guest that was backed up to it. `outdated`: its list has none, but is older than
+ * the backup. `hidden`: the credential may not list the guest's backups.
+ */
+export type BackupPresence = 'present' | 'missing' | 'outdated' | 'hidden' | 'unknown';
+
+/** The backups of one guest in one list. */
+interface GuestContent {
+  readonly count: number;
+  readonly newestMs: number | null;
+  readonly verification: GuestBackupStorage['verification'];
+}
+
+interface ContentList {
+  readonly guests: ReadonlyMap<number, GuestContent>;
+  readonly durationMs: number;
+  /** When the list was requested, in epoch milliseconds. */
+  readonly requestedAtMs: number;
+  /** Whether the list would contain a guest's backups. Proxmox silently omits those that the credential may not see. */
+  readonly covers: (vmid: number) => boolean;
+}
+
+/** Lists the backups on a cluster's storages. A shared storage is listed once, and a local one per node. */
+export class BackupContent {
+  /** Keyed by `node/storage`. */
+  readonly #lists: KeyedPoller<ContentList>;
+  /** The keys of each storage. A key is `null` for a node that cannot list it. */
+  #keys: ReadonlyMap<string, readonly (string | null)[]> = new Map();
+  /** When each key was last requested in the background, on the monotonic clock. */
+  readonly #polledAtMs = new Map<string, number>();
+  readonly #clock: Clock;
+
+  constructor(get: ClusterApiClient['get'], clock: Clock, changed: () => void = () => undefined) {
+    this.#clock = clock;
+    this.#lists = new KeyedPoller({
+      clock,
+      changed,
+      intervalMs: ({ durationMs }) => Math.max(minCacheMs, cacheFactor * durationMs),
+      maxRetryMs: 60_000,
+      read: async (key) => {
+        const [node = '', storage = ''] = key.split('/');
+        const [startedMs, requestedAtMs] = [clock.monotonicMs(), clock.now()];
+        const rows = await get(
+          `/nodes/${encodeURIComponent(node)}/storage/${encodeURIComponent(storage)}/content?content=backup`,
+          deadlineMs,
+        );
+        const durationMs = clock.monotonicMs() - startedMs;
+        const backups = readBackups(rows);
+        if (backups === null) return null;
+        const hasAllRows = Array.isArray(rows) && rows.length === backups.length;
+        // The cached privileges can be minutes old.
+        const permissions = await get('/access/permissions').then(parsePermissions, () => null);
+        return {
+          guests: toGuestContent(backups),
+          durationMs,
+          requestedAtMs,
+          covers: (vmid) => hasAllRows && permissions !== null && canSeeBackups(permissions, storage, vmid),
+        };
+      },
+    });
+  }
+
+  /** The names of the storages that can hold backups. */
+  get storages(): string[] {
+    return [...this.#keys.keys()];
+  }
+
+  /** Reads the lists that are not current. Never rejects. */
+  read(records: FleetRecords): Promise<void> {
+    this.locate(records);
+    return this.#lists.readDue([...this.#keys.values()].flat().flatMap((key) => key ?? []));
+  }
+
+  /**
+   * Reads the lists that are due in the background. Never rejects.
+   *
+   * @param storages whether the list of each storage is known to be outdated.
+   */
+  poll(storages: ReadonlyMap<string, boolean>): Promise<void> {
+    const nowMs = this.#clock.monotonicMs();
+    const due = [...storages].flatMap(([storage, isOutdated]) =>
+      (this.#keys.get(storage) ?? []).flatMap((key) => {
+        if (key === null) return [];
+        const state = this.#lists.reading(key)?.error ? 'failed' : isOutdated ? 'outdated' : 'current';
+        const ageMs = nowMs - (this.#polledAtMs.get(key) ?? Number.NEGATIVE_INFINITY);
+        return ageMs >= backgroundIntervalsMs[state] ? key : [];
+      }),
+    );
+    for (const key of due) this.#polledAtMs.set(key, nowMs);
+    return this.#lists.readDue(due);
+  }
+
+  /** Makes all lists due. */
+  invalidate(): void {
+    this.#polledAtMs.clear();
+    this.#lists.invalidate();
+  }
+
+  /** Selects the nodes that list each storage. */
+  locate({ nodes, storages }: FleetRecords): void {
+    const online = new Set(nodes.flatMap(({ name, online: isOnline }) => (isOnline === true ? [name] : [])));
+    const keys = new Map<string, (string | null)[]>();
+    for (const { name, content, nodes: candidates, silentNodes } of storages) {
+      if (!content.includes('backup')) continue;
+      const node = candidates.find((candidate) => online.has(candidate) && !silentNodes.includes(candidate));
+      keys.set(name, [...(keys.get(name) ?? []), node === undefined ? null : `${node}/${name}`]);
+    }
+    this.#keys = keys;
+  }
+
+  /**
+   * Returns whether a storage has a backup of a guest, according to the last lists that could be read.
+   *
+   * @param savedAtMs when the guest's last backup to the storage had ended, or `null` if its task is still running.
+   */
+  presence(storage: string, vmid: number, savedAtMs: number | null): BackupPresence {
+    const lists = (this.#keys.get(storage) ?? [null]).map((key) =>
+      key === null ? null : this.#lists.value(key),
+    );
+    if (lists.some((list) => list?.guests.has(vmid))) return 'present';
+    if (savedAtMs === null || !lists.every((list) => list?.covers(vmid))) return 'unknown';
+    return lists.every((list) => list !== null && list.requestedAtMs > savedAtMs) ? 'missing' : 'outdated';
+  }
+
+  /** Returns what a storage lists for a guest. `lastSuccessMs` is the time of the newest listed backup. */
+  guestBackups(storage: string, vmid: number, permissions: PvePermissions | null): GuestBackupStorage {
+    const keys = this.#keys.get(storage) ?? [null];
+    const found = keys.flatMap((key) =>
+      key === null ? [] : (this.#lists.value(key)?.guests.get(vmid) ?? []),
+    );
+    const [newest] = found.sort((a, b) => (b.newestMs ?? 0) - (a.newestMs ?? 0));
+    const listed = {
+      storage,
+      lastSuccessMs: newest?.newestMs ?? null,
+      verification: newest?.verification ?? null,
+    };
+    if (found.length === 0 && permissions !== null && !canSeeBackups(permissions, storage, vmid))
+      return {
+        ...listed,
+        content: 'notVisible',
+        reason: backupMessages.contentHidden({ storage }),
+        count: null,
+      };
+    const reason =
+      keys.map((key) => this.#problemOf(key, storage)).find((problem) => problem !== null) ??
+      (found.length === 0 && permissions === null ? backupMessages.privilegesUnknown({ storage }) : null);
+    if (reason !== null) return { ...listed, content: 'unknown', reason, count: null };
+    return { ...listed, content: 'listed', reason, count: found.reduce((sum, { count }) => sum + count, 0) };
+  }
+
+  #problemOf(key: string | null, storage: string): string | null {
+    if (key === null) return backupMessages.storageUnavailable({ storage });
+    const reading = this.#lists.reading(key);
+    if (reading === undefined) return backupMessages.contentNotRead({ storage });
+    if (reading.error !== null) return backupMessages.contentUnreadable({ storage, reason: reading.error });
+    const ageMs = this.#clock.now() - (reading.value?.requestedAtMs ?? 0);
+    return ageMs > maxAgeMs ? backupMessages.contentNotRead({ storage }) : null;
+  }
+}
+
+function toGuestContent(backups: NonNullable<ReturnType<typeof readBackups>>): Map<number, GuestContent> {
+  const guests = new Map<number, GuestContent>();
+  for (const { vmid, ctime, format, verification } of backups.toSorted(
+    (a, b) => (a.ctime ?? 0) - (b.ctime ?? 0),
+  )) {
+    const state = verification?.state ?? null;
+    const unverified = format?.startsWith('pbs-') === true ? 'notVerified' : null;
+    guests.set(vmid, {
+      count: (guests.get(vmid)?.count ?? 0) + 1,
+      newestMs: ctime === null ? null : ctime * 1000,
+      verification: state === null ? unverified : state === 'ok' || state === 'failed' ? state : 'unknown',
+    });
+  }
+  return guests;
+}

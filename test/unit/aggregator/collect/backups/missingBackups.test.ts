@@ -1,0 +1,111 @@
+import assert from 'node:assert/strict';
+import { buildGuest, buildStorage } from '../../../../support/fleetBuilders.ts';
+import { BackupCluster, begun, hourMs, nightly, saved } from './backupCluster.ts';
+
+const contentPath = '/nodes/pve1/storage/pbs/content';
+const auditor = { '/': { 'Sys.Audit': 1, 'Datastore.Audit': 1 } };
+const operator = { '/': { 'Sys.Audit': 1, 'Datastore.Allocate': 1 } };
+
+describe('a backup that was removed from its storage', () => {
+  let cluster: BackupCluster;
+
+  const list = (...vmids: number[]): void =>
+    void cluster.responses.set(
+      contentPath,
+      vmids.map((vmid) => ({ volid: `pbs:${vmid}`, vmid, ctime: 1 })),
+    );
+  const grant = (permissions: object): void => {
+    cluster.permissions = permissions;
+    cluster.responses.set('/access/permissions', permissions);
+  };
+  /** Runs some polling rounds, and returns the job's missing guests and whether its storage was checked. */
+  async function checkAfter(durationMs: number) {
+    await cluster.clock.advance(durationMs);
+    for (let round = 0; round < 3; round += 1) {
+      await cluster.tracker.readAll();
+      await cluster.clock.advance(5_000);
+    }
+    const job = cluster.tracker.known.status?.jobs?.[0];
+    return [job?.missingVmids, job?.isStorageChecked];
+  }
+  const listCount = (): number => cluster.calls.filter((path) => path === contentPath).length;
+
+  beforeEach(() => {
+    cluster = new BackupCluster();
+    const storages = [buildStorage('pbs', { node: null, nodes: ['pve1'], content: ['backup'] })];
+    cluster.records = { ...cluster.records, storages };
+    cluster.jobs = [nightly];
+    cluster.addRun(10);
+    grant(operator);
+    list(101, 103, 201);
+  });
+
+  it('is missing in the first result', async () => {
+    assert.deepEqual(await cluster.states(), ['ok', 'missing', 'ok', 'ok']);
+    assert.equal(cluster.tracker.known.status?.jobs?.[0]?.state, 'missing');
+  });
+
+  it('is noticed with one request per half hour', async () => {
+    list(101, 102, 103, 201);
+    assert.deepEqual(await checkAfter(0), [[], true]);
+    list(101, 103, 201);
+    assert.deepEqual([await checkAfter(hourMs / 4), listCount()], [[[], true], 1]);
+    assert.deepEqual([await checkAfter(hourMs / 4), listCount()], [[[102], true], 2]);
+  });
+
+  it('stays missing while the storage cannot be listed', async () => {
+    await checkAfter(0);
+    cluster.responses.set(contentPath, new Error('timeout'));
+    assert.deepEqual(await checkAfter(hourMs), [[102], true]);
+    cluster.restart();
+    assert.deepEqual(await checkAfter(0), [[], false]);
+  });
+
+  it('is not reported for a guest that is newer than the last run', async () => {
+    const guests = [...cluster.records.guests, buildGuest(104, { node: 'pve1' })];
+    cluster.records = { ...cluster.records, guests };
+    assert.deepEqual(await checkAfter(0), [[102], true]);
+  });
+
+  it('is not reported for a new guest that reuses the VMID', async () => {
+    const startMs = cluster.clock.now() - hourMs;
+    const task = { upid: 'destroy', type: 'qmdestroy', node: 'pve1', vmid: 102, user: null, status: 'OK' };
+    await cluster.tracker.recordTasks([{ ...task, startMs, endMs: startMs }]);
+    assert.deepEqual(await checkAfter(0), [[], true]);
+  });
+
+  it('is neither reported nor listed without the privileges', async () => {
+    grant(auditor);
+    list();
+    assert.deepEqual([await checkAfter(0), listCount()], [[[], false], 0]);
+  });
+
+  it('is not reported if the privileges were revoked since they were last read', async () => {
+    cluster.responses.set('/access/permissions', auditor);
+    list();
+    assert.deepEqual(await checkAfter(0), [[], false]);
+  });
+
+  it('is not reported if a row of the list is invalid', async () => {
+    cluster.responses.set(contentPath, [{ vmid: 102 }]);
+    assert.deepEqual(await checkAfter(0), [[], false]);
+  });
+
+  it('is not reported from a list that is older than the last backup', async () => {
+    await checkAfter(0);
+    cluster.addTask(0, [begun('102 --storage pbs'), saved(102)], { vmid: 102, durationMs: 0 });
+    await cluster.clock.advance(5 * 60_000);
+    cluster.responses.set(contentPath, new Error('timeout'));
+    assert.deepEqual(await checkAfter(0), [[], false]);
+    list(101, 102, 103, 201);
+    assert.deepEqual(await checkAfter(5 * 60_000), [[], true]);
+  });
+
+  it('does not delay the other results if the storage responds slowly', async () => {
+    cluster.responses.set(contentPath, new Promise(() => undefined));
+    const reading = cluster.tracker.readAll();
+    await cluster.clock.advance(5_000);
+    await reading;
+    assert.equal(cluster.tracker.known.status?.jobs?.[0]?.isStorageChecked, false);
+  });
+});
