@@ -95,6 +95,7 @@ export const clusterPageMessages = defineMessages('clusterPage', {
   backupWarnings: 'Completed with warnings',
   backupHanging: 'Running too long',
   backupMissed: 'Scheduled run did not start',
+  backupMissing: 'No backup on the storage',
   backupTooOld: 'Last backup is too old',
   log: 'Log',
   backUpGuests: 'Back Up {count} {count:Guest|Guests} Now…',

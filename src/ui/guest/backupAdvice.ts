@@ -65,6 +65,8 @@ function jobAdvice(state: GuestCoverage['state'] | undefined): Explanation | nul
   switch (state) {
     case 'missed':
       return { cause: backupStateMessages.missedExplanation(), nextStep: steps.missed() };
+    case 'missing':
+      return { cause: backupStateMessages.missingExplanation(), nextStep: steps.missing() };
     case 'tooOld':
       return { cause: messages.tooOldCause(), nextStep: steps.tooOld() };
     default:
@@ -72,10 +74,10 @@ function jobAdvice(state: GuestCoverage['state'] | undefined): Explanation | nul
   }
 }
 
-function missingBackupAdvice(state: GuestCoverage['state'] | undefined): Explanation {
+function missingBackupAdvice(state: GuestCoverage['state'] | undefined): Explanation | null {
   switch (state) {
     case 'ok':
-      return { cause: messages.backupMissingExplanation(), nextStep: steps.missing() };
+      return jobAdvice('missing');
     case 'noJob':
       return { cause: messages.noJobCause(), nextStep: steps.noJob() };
     case 'notRun':

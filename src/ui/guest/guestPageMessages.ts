@@ -129,8 +129,6 @@ export const guestPageMessages = defineMessages('guestPage', {
   backupJob: 'Backup job',
   backupJobTo: 'Backup job to {storage}',
   backupJobResult: '{state} (last success {age})',
-  backupMissing: 'Job succeeded, but its backup is missing',
-  backupMissingExplanation: 'The job succeeded, but its backup is no longer on the storage.',
   noJobCause: 'No enabled backup job includes this guest.',
   tooOldCause: 'The last successful backup is too old.',
   notRunCause: 'Its backup job has not run yet.',

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { failedBackupSchema } from '../../../../src/contract/model/failedBackup.ts';
 import type { OperationName } from '../../../../src/contract/operate/operationNames.ts';
+import { backupStateMessages } from '../../../../src/domain/states/backupStateMessages.ts';
 import { guestStateMessages } from '../../../../src/domain/states/guestStateMessages.ts';
 import { stateMessages } from '../../../../src/domain/states/stateMessages.ts';
 import { operationButton } from '../../../../src/domain/text/operationButtons.ts';
@@ -142,7 +143,7 @@ describe('the summary of the guest page', () => {
   it('does not show a backup job as OK if its backups are gone', async () => {
     const jobs = [{ id: 'nightly', state: 'ok', storage: 'pbs' }];
     const coverage = { cluster: 'prod', vmid: 101, state: 'ok', jobs };
-    const missing = messagePattern(messages.backupMissing);
+    const missing = messagePattern(backupStateMessages.missing);
     assert.match(pageText(await open({ backups: { coverage, backups: [] } })), missing);
     assert.doesNotMatch(pageText(await open({ backups: { coverage } })), missing);
   });
@@ -218,7 +219,8 @@ describe('a backup problem on the guest page', () => {
 
   it('explains a missing backup by the state of the job', async () => {
     for (const [state, cause] of [
-      ['ok', messages.backupMissingExplanation()],
+      ['ok', backupStateMessages.missingExplanation()],
+      ['missing', backupStateMessages.missingExplanation()],
       ['noJob', messages.noJobCause()],
       ['notRun', messages.notRunCause()],
       ['tooOld', messages.tooOldCause()],
