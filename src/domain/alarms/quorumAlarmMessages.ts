@@ -10,6 +10,7 @@ export const quorumAlarmMessages = defineMessages('quorumAlarm', {
   noQuorumUnnamedExplanation:
     'The connected node has no quorum, so no changes can be made and no guests can be started.',
   unreachableNodes: '{nodes} {count:is|are} unreachable.',
+  restoreNodes: 'Restore network or power to {nodes}.',
   unreachableGuests: '{count} {count:guest|guests} there may already be down.',
   selfFencing: 'Nodes with HA guests self-fence after about 60s without quorum.',
   watchdogReset:

@@ -3,7 +3,7 @@ import { compareNatural } from '../../base/text.ts';
 import type { Quorum } from '../../contract/model/cluster.ts';
 import type { ActionButton } from '../../contract/panels.ts';
 import { timedText } from '../../contract/timedText.ts';
-import { fenceS } from '../../ha/prediction/timeline.ts';
+import { fenceS } from '../../ha/prediction/haTimings.ts';
 import { isRecoverable } from '../states/haResourceStates.ts';
 import { marginMessage, votesText } from '../states/quorumStates.ts';
 import { isProblemTone } from '../states/states.ts';
@@ -105,6 +105,7 @@ function noQuorumAlarm(input: AlarmContext): Alarm {
   const rejected = describeRejectedNodes(quorum);
   return clusterAlarm(entry, {
     ...fieldsFromState(context.quorum),
+    ...(offline.length === 0 ? {} : { nextStep: messages.restoreNodes({ nodes: nodesText(offline) }) }),
     ...(rejected === null ? {} : { nextStep: rejected.nextStep }),
     kind: 'quorumLost',
     ...noQuorumCondition(quorum),

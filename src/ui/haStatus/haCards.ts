@@ -38,7 +38,13 @@ export function quorumCards(model: FleetModel, entry: ClusterEntry, context: Clu
   const tolerance = failureToleranceCard(context, shownTolerance(model, entry.id));
   if (!hasLostQuorum(model, entry.id)) return [quorum, tolerance];
   const state = stateView(quorumLossMessages.noFailover, 'fail', 'error', quorumLossMessages.explanation());
-  return [quorum, { ...tolerance, state, facts: [] }];
+  // The alarm's next step names the nodes.
+  const { nextStep } =
+    model.alarms.forCluster(entry.id).find(({ kind }) => kind === 'quorumLost') ?? quorum.state;
+  return [
+    { ...quorum, state: { ...quorum.state, nextStep } },
+    { ...tolerance, state, facts: [] },
+  ];
 }
 
 function shownTolerance(model: FleetModel, clusterId: string): FailureTolerance | undefined {

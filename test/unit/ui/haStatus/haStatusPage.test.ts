@@ -260,6 +260,7 @@ describe('the HA tab', () => {
       ],
     });
     assert.deepEqual(tables.resources.rows.map(({ tone }) => tone).sort(), ['fail', 'unknown', 'warn']);
+    assert.match(header.cards[0]?.state.nextStep ?? '', /pve2.*pve3/);
     const counts = header.cards.find(({ id }) => id === 'stack')?.facts[0]?.value;
     assertIncludes(counts, quorumLossMessages.downCount({ count: 1 }));
     assertIncludes(counts, quorumLossMessages.mayBeDownCount({ count: 1 }));
