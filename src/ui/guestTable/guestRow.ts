@@ -8,6 +8,7 @@ import type { Facets } from '../search/searchTerms.ts';
 import { naturalKey } from '../table/sortedRows.ts';
 import { downState } from '../text/downGuests.ts';
 import { downResourceState } from '../text/downResourceState.ts';
+import { stateWithoutQuorum } from '../text/quorumLoss.ts';
 import type { BackupSummary } from './backupSummary.ts';
 import type { AddressList } from './guestAddresses.ts';
 
@@ -77,17 +78,22 @@ export class GuestRowFactory {
       downTone === undefined
         ? reportedHaState
         : downResourceState(model, entry.id, sidOf(guest), reportedHaState, downTone);
+    const withoutQuorum =
+      resourceId === undefined || reported.tone !== 'unknown'
+        ? null
+        : stateWithoutQuorum(model, entry.id, model.resource(resourceId));
     const state =
       downTone === undefined
-        ? reported
+        ? (withoutQuorum ?? reported)
         : downState(reported, downTone, model.isOffline(entry.id, guest.node));
+    const isDown = downTone !== undefined || withoutQuorum?.tone === 'fail';
     const backupSummary = owner.backupSummaries?.get(guest.vmid);
     const addresses = owner.addresses?.get(guest.vmid);
     // Proxmox reports templates as stopped, but they should not match `is:stopped`.
     const status = guest.template ? '' : (guest.status ?? '');
-    const isProblem = isProblemTone(base.tone) || isProblemTone(haState.tone) || downTone !== undefined;
+    const isProblem = isProblemTone(base.tone) || isProblemTone(haState.tone) || isProblemTone(state.tone);
     const isCurrent = reported.tone !== 'unknown';
-    const downFlag = downTone !== undefined ? ' down' : isCurrent || guest.template ? '' : ' state-unknown';
+    const downFlag = isDown ? ' down' : isCurrent || guest.template ? '' : ' state-unknown';
     const flags = `${guestFlags(guest)}${downFlag}${isProblem ? ' problem' : ''}${backupFlags(guest, backupSummary, nowMs)}${addresses === undefined ? ' address-unknown' : ''}`;
     const states = `${state.label}\n${base.label}\n${status}\n${resourceId === undefined ? '' : `${haState.label}\n${model.resource(resourceId)?.state ?? ''}`}`;
     const tags = guest.tags.join('\n');

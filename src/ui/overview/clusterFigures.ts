@@ -17,6 +17,7 @@ import { missingPrivilegeFor } from '../../ha/checks/missingPrivileges.ts';
 import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
 import { clusterState } from '../quorum/clusterState.ts';
 import { shownState } from '../text/shownState.ts';
+import { guestsDownWithoutQuorum } from '../text/quorumLoss.ts';
 import { overviewMessages as messages } from './overviewMessages.ts';
 
 /** The figures of one cluster. A figure is `null` if it is not reported, hidden by a privilege, or stale. */
@@ -71,7 +72,10 @@ export function clusterFigures(
   const isCurrent = context.lastKnown === null;
   const hasResources = isCurrent && record.sections.resources.state === 'read';
   const alarms = model.alarms.forCluster(id);
-  const down = guestsDownByCluster(alarms).get(id) ?? new Set<string>();
+  const down = new Set([
+    ...(guestsDownByCluster(alarms).get(id) ?? []),
+    ...guestsDownWithoutQuorum(model, id),
+  ]);
   const guests =
     hasResources && missingPrivilegeFor(record, 'guests') === null ? guestCounts(model, id, down) : null;
   const isNoneDown =

@@ -175,7 +175,9 @@ function nodesCell(model: FleetModel, { entry, nodes, context }: ClusterFigures)
 function downCell(figures: ClusterFigures, count: number): SortableCell {
   if (count === 0) return { line: [{ quiet: '0' }], key: 0 };
   const action: PageAction = { kind: 'input', name: guestInputs.down, value: figures.entry.id };
-  return countCell(count, figures.state.tone === 'held' ? 'held' : 'fail', { action });
+  const figure = formatCount(count);
+  const toned = figures.uncounted.guests === 0 ? figure : messages.minimumCount({ count: figure });
+  return { line: [{ toned, tone: figures.state.tone === 'held' ? 'held' : 'fail', action }], key: count };
 }
 
 function usageCell(

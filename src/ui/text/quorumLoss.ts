@@ -40,3 +40,13 @@ export function stateWithoutQuorum(
   );
   return stateView(downGuestMessages.down, 'fail', 'error', explanation);
 }
+
+/** Returns the ids of the guests that {@link stateWithoutQuorum} reports as down. No alarm lists them as such. */
+export function guestsDownWithoutQuorum(model: FleetModel, clusterId: string): string[] {
+  if (!hasLostQuorum(model, clusterId)) return [];
+  return [...model.index(clusterId).ids.ha].flatMap((id) => {
+    const resource = model.resource(id);
+    const isDown = stateWithoutQuorum(model, clusterId, resource)?.tone === 'fail';
+    return isDown && resource?.vmid != null ? model.guestId(clusterId, resource.vmid) : [];
+  });
+}

@@ -4,12 +4,14 @@ import type { Guest } from '../../../../src/contract/model/guest.ts';
 import { GuestExport } from '../../../../src/ui/guestTable/guestExport.ts';
 import { openGuestsPage } from '../../../../src/ui/guestTable/guestsPage.ts';
 import { guestTableMessages as messages } from '../../../../src/ui/guestTable/guestTableMessages.ts';
+import { ClusterRowCache } from '../../../../src/ui/overview/clusterRowCache.ts';
 import { searchFleet } from '../../../../src/ui/search/search.ts';
 import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
 import {
   buildError,
   buildFleet,
   buildGuest,
+  buildNode,
   buildOfflineNode,
   builtAtMs,
   joinFleets,
@@ -129,6 +131,22 @@ describe('the guest table', () => {
     assert.ok(typeof link === 'object' && 'action' in link && link.action?.kind === 'input');
     await shown.table.handle(link.action);
     assert.deepEqual(shown.vmids, [101, 102, 103, 104]);
+  });
+
+  it('lists a stopped HA guest of a cluster without quorum as down, as the Overview counts it', async () => {
+    const fixture = openModel({
+      c: {
+        ...buildFleet('prod', { quorum: { state: 'notQuorate', votes: 1, margin: -1 } }),
+        nodes: [buildNode('pve1'), buildOfflineNode('pve2', builtAtMs), buildOfflineNode('pve3', builtAtMs)],
+        guests: [buildGuest(101, { status: 'stopped' }), buildGuest(102, { node: 'pve2' }), guest(103)],
+      },
+    });
+    const shown = await new TableFixture(fixture).settle();
+    await shown.send('preset', 'down');
+    assert.deepEqual(shown.vmids, [101]);
+    assert.equal(shown.grid.notices[0]?.[0], messages.statesUnknown({ count: 2 }));
+    const [row] = new ClusterRowCache(fixture.model, fixture.clock).rows();
+    assert.deepEqual([row?.downCount, row?.uncounted.guests], [1, 2]);
   });
 
   it('holds the order under the pointer, but appends new matches', async () => {
