@@ -40,11 +40,13 @@ export function renderBanner(banner: Banner): TemplateResult {
     isOneLine === true
       ? buttons.map(({ label, action }) => actionLink(label, () => sendAction(action)))
       : renderButtons(buttons);
+  const reason = why === null ? nothing : html`<span>${why}</span>`;
+  const nextStep = next === null ? nothing : html`<span class="next">${next}</span>`;
+  // A compact banner cuts off its end, so its next step comes first.
   return html`<div class="banner edge-${tone} ${isOneLine === true ? 'one-line' : ''}">
     ${toneIcon(icon, tone)}
     <p title=${isOneLine === true ? [what, why, next].filter((part) => part !== null).join('\n') : nothing}><strong>${statement}</strong>
-      ${why === null ? nothing : html`<span>${why}</span>`}
-      ${next === null ? nothing : html`<span class="next">${next}</span>`}</p>
+      ${isOneLine === true ? html`${nextStep} ${reason}` : html`${reason} ${nextStep}`}</p>
     <div class="actions">${actions}</div>
   </div>`;
 }

@@ -126,7 +126,7 @@ function historyRow(model: FleetModel, entry: HistoryEntry, expanded: ExpandedRo
       [severitySpan(active === undefined ? severity : severityOf(active))],
       [recordLink(model, clusterId, source)],
       [recordLink(model, clusterId === null ? null : model.nodeId(clusterId, subject), nameText(subject))],
-      summary,
+      endedMs === null && active === undefined ? [summary, { note: messages.unresolvedHint() }] : summary,
       [{ atMs: sinceMs }],
       endedMs === null ? [{ ...openState(entry), tone: 'neutral' }] : formatDuration(endedMs - sinceMs),
     ],

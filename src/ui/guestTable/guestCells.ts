@@ -12,6 +12,7 @@ import { linkTo } from '../pages/blocks.ts';
 import { listText } from '../table/tableCells.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { withHealthyTone } from '../text/healthyState.ts';
+import { quorumLossMessages } from '../text/quorumLossMessages.ts';
 import type { BackupSummary } from './backupSummary.ts';
 import { type GuestRow, hasOldSnapshot } from './guestRow.ts';
 import { guestTableMessages as messages } from './guestTableMessages.ts';
@@ -47,6 +48,7 @@ const shortLabels = new Map([
   [stateMessages.lastSeen.code, commonMessages.unknown()],
   [guestStateMessages.unknown.code, commonMessages.unknown()],
   [guestStateMessages.haUnknown.code, commonMessages.unknown()],
+  [quorumLossMessages.downOnNode.code, messages.notRunningState()],
   [guestStateMessages.locked.code, messages.lockedState()],
   [haResourceStateMessages.awaitingFencing.code, messages.fencingState()],
   [haResourceStateMessages.noEligibleNode.code, messages.noNodeState()],

@@ -84,7 +84,7 @@ export class GuestRowFactory {
         : stateWithoutQuorum(model, entry.id, model.resource(resourceId));
     const state =
       downTone === undefined
-        ? (withoutQuorum ?? reported)
+        ? (withoutQuorum ?? (guest.template ? base : reported))
         : downState(reported, downTone, model.isOffline(entry.id, guest.node));
     const isDown = downTone !== undefined || withoutQuorum?.tone === 'fail';
     const backupSummary = owner.backupSummaries?.get(guest.vmid);

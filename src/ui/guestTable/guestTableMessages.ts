@@ -69,6 +69,7 @@ export const guestTableMessages = defineMessages('guestTable', {
   addressesFailed: 'Addresses could not be updated. {error}',
 
   staleState: 'Stale',
+  notRunningState: 'Not running',
   lockedState: 'Locked',
   fencingState: 'Fencing',
   noNodeState: 'No node',

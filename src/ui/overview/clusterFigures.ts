@@ -8,6 +8,7 @@ import { clusterCapacity, type Usage } from '../../domain/fleet/clusterCapacity.
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { ClusterContext } from '../../domain/model/clusterContext.ts';
+import type { ClusterIndex } from '../../domain/model/clusterIndex.ts';
 import { guestStateMessages } from '../../domain/states/guestStateMessages.ts';
 import { isIntentionallyOffState } from '../../domain/states/intentionallyOffStates.ts';
 import { isNodeOffline } from '../../domain/states/nodeStates.ts';
@@ -16,8 +17,8 @@ import { nameText } from '../../domain/text/labels.ts';
 import { missingPrivilegeFor } from '../../ha/checks/missingPrivileges.ts';
 import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
 import { clusterState } from '../quorum/clusterState.ts';
-import { shownState } from '../text/shownState.ts';
 import { guestsDownWithoutQuorum } from '../text/quorumLoss.ts';
+import { shownState } from '../text/shownState.ts';
 import { overviewMessages as messages } from './overviewMessages.ts';
 
 /** The figures of one cluster. A figure is `null` if it is not reported, hidden by a privilege, or stale. */
@@ -96,7 +97,9 @@ export function clusterFigures(
     downCount: down.size > 0 || isNoneDown ? down.size : null,
     uncounted: {
       nodes: nodes === null ? index.ids.node.size : 0,
-      guests: hasResources ? 0 : Math.max(0, index.ids.guest.size - index.guestCounts.templates - down.size),
+      guests: hasResources
+        ? countUnknownGuests(index, down)
+        : Math.max(0, index.ids.guest.size - index.guestCounts.templates - down.size),
     },
     cpu,
     memory,
@@ -150,6 +153,13 @@ function guestCounts(model: FleetModel, clusterId: string, down: ReadonlySet<str
     running: countWithout(guestStateMessages.running()),
     stopped: countWithout(guestStateMessages.stopped()),
   };
+}
+
+function countUnknownGuests(index: ClusterIndex, down: ReadonlySet<string>): number {
+  return [...index.unusualGuests].filter(
+    (id) =>
+      index.health(id)?.state.tone === 'unknown' && !down.has(id) && index.fields(id)?.template === false,
+  ).length;
 }
 
 function fullestStorage(model: FleetModel, clusterId: string): FullestStorage | null {

@@ -176,7 +176,7 @@ function downCell(figures: ClusterFigures, count: number): SortableCell {
   if (count === 0) return { line: [{ quiet: '0' }], key: 0 };
   const action: PageAction = { kind: 'input', name: guestInputs.down, value: figures.entry.id };
   const figure = formatCount(count);
-  const toned = figures.uncounted.guests === 0 ? figure : messages.minimumCount({ count: figure });
+  const toned = figures.guests !== null ? figure : messages.minimumCount({ count: figure });
   return { line: [{ toned, tone: figures.state.tone === 'held' ? 'held' : 'fail', action }], key: count };
 }
 

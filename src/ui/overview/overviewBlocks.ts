@@ -46,7 +46,7 @@ export function alarmSection(model: FleetModel, alarms: readonly Alarm[], list: 
     ' ',
     { link: messages.showAll({ count: alarms.length }), action: { kind: 'alarms', id: allClusters } },
   ];
-  const more = urgent.length - maxAlarmRows;
+  const more = urgent.length > maxAlarmRows ? alarms.length - maxAlarmRows : 0;
   return {
     ...section(
       'alarms',

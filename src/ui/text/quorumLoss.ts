@@ -1,4 +1,3 @@
-import { joinSentences } from '../../base/text.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
@@ -34,11 +33,9 @@ export function stateWithoutQuorum(
   const { votes, expectedVotes, neededVotes } = cluster.quorum;
   const mayOthersBeQuorate =
     votes === null || expectedVotes === null || neededVotes === null || expectedVotes - votes >= neededVotes;
-  const explanation = joinSentences(
-    messages.downExplanation({ node }),
-    mayOthersBeQuorate ? messages.restartUnseen() : null,
-  );
-  return stateView(downGuestMessages.down, 'fail', 'error', explanation);
+  return mayOthersBeQuorate
+    ? stateView(messages.downOnNode.message({ node }), 'fail', 'error', messages.restartUnseen({ node }))
+    : stateView(downGuestMessages.down, 'fail', 'error', messages.downExplanation({ node }));
 }
 
 /** Returns the ids of the guests that {@link stateWithoutQuorum} reports as down. No alarm lists them as such. */

@@ -7,7 +7,9 @@ export const quorumLossMessages = defineMessages('quorumLoss', {
   mayBeDown: 'May be down',
   mayBeDownExplanation:
     'This guest may be down, because {node} is unreachable. HA cannot restart it until quorum is restored.',
-  restartUnseen: 'If the unreachable nodes have quorum among themselves, they may have restarted it.',
+  downOnNode: 'Not running on {node}',
+  restartUnseen:
+    'The unreachable nodes may have quorum among themselves and may have restarted this guest. Check them before you force quorum on {node}, which could start a second copy.',
   downCount: '{count} down',
   mayBeDownCount: '{count} may be down',
   haInactive: 'Cannot act without quorum',
