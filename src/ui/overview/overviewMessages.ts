@@ -54,7 +54,7 @@ export const overviewMessages = defineMessages('overview', {
   down: 'Down',
   toleranceHint: 'Whether the cluster tolerates the failure of any one node',
   downHint: 'Guests that should be running but are not',
-  storage: 'Fullest storage',
+  storage: 'Max storage',
   storageHint: 'The usage of the fullest storage',
   filteredClusters: 'Clusters ({count} of {total})',
   ceph: 'Ceph',
