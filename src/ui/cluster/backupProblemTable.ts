@@ -1,6 +1,7 @@
 import { formatDayAndTime } from '../../base/formatTime.ts';
 import { plainText } from '../../base/text.ts';
 import type { Cluster } from '../../contract/model/cluster.ts';
+import { maxSteps } from '../../contract/operate/operateRoutes.ts';
 import type { ActionButton, PageAction, TableModel, TableRow } from '../../contract/panels.ts';
 import { alarmMessages } from '../../domain/alarms/alarmMessages.ts';
 import { backupAlarmMessages } from '../../domain/alarms/backupAlarmMessages.ts';
@@ -31,8 +32,6 @@ interface BackupProblem {
   /** Whether a new backup of the guest solves the problem. */
   readonly needsBackup: boolean;
 }
-
-const maxGuestsPerRun = 1_000;
 
 /** Whether the result of every backup job is known and current. */
 export function areBackupsKnown(model: FleetModel, entry: ClusterEntry | undefined): boolean {
@@ -125,9 +124,7 @@ export function retryButton(model: FleetModel, { id, record }: ClusterEntry): Ac
   const guests = problemsOf(record).flatMap(({ vmid, needsBackup }) =>
     vmid === null || !needsBackup ? [] : model.guestId(id, vmid),
   );
-  const ids = [...new Set(guests)]
-    .filter((guest) => model.guest(guest) !== undefined)
-    .slice(0, maxGuestsPerRun);
+  const ids = [...new Set(guests)].filter((guest) => model.guest(guest) !== undefined).slice(0, maxSteps);
   if (ids.length === 0) return null;
   return {
     ...operationButton('backup', ids, checkAvailability(model, 'backup', ids)?.text ?? null),
