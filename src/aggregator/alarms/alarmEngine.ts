@@ -30,8 +30,8 @@ export interface AlarmEngineOptions {
   readonly waitMs: number;
 }
 
-/** How long changes are collected before alarms are evaluated. */
-const batchMs = 20;
+/** How long changes are collected before alarms are evaluated. An evaluation visits every cluster. */
+const batchMs = { min: 20, perCluster: 2, max: 250 };
 /** How long polling continues after a request. */
 const pollAfterRequestMs = 60_000;
 /** How long a request waits for predictions and configuration checks. */
@@ -238,8 +238,11 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
   }
 
   #scheduleEvaluation(): void {
-    if (this.#session !== null)
-      this.#batchTimer ??= this.#options.clock.setTimeout(() => this.#evaluate(), batchMs);
+    if (this.#session === null || this.#batchTimer !== null) return;
+    const { clock, collector } = this.#options;
+    const { min, perCluster, max } = batchMs;
+    const delayMs = Math.min(max, Math.max(min, perCluster * collector.readers.length));
+    this.#batchTimer = clock.setTimeout(() => this.#evaluate(), delayMs);
   }
 
   /** Whether a cluster's data is missing or old only because its first round has not ended yet. */

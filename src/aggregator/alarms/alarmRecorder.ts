@@ -151,9 +151,10 @@ export class AlarmRecorder {
   }
 
   #writesForActive(alarm: FleetAlarm): Write[] {
-    const observedAtMs = this.#observedAtMs(alarm);
-    if (observedAtMs === null) return [];
     const open = this.#open.get(alarm.id);
+    const isStored = open !== undefined && this.#raised.has(open.row) && !this.#absentSince.has(open.row);
+    const observedAtMs = isStored && !isWorse(alarm, open.alarm) ? null : this.#observedAtMs(alarm);
+    if (observedAtMs === null) return [];
     const start = (): Promise<void> => this.store.open({ ...alarm, acknowledgement: null }, observedAtMs);
     if (open === undefined) return [start];
     const absentSinceMs = this.#absentSince.get(open.row);

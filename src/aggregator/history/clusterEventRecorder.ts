@@ -5,6 +5,7 @@ import { type FleetListName, fleetListNames } from '../../contract/model/fleetLi
 import { compareCluster, type LastReported } from './compareSnapshots.ts';
 import { completenessOf } from './completeness.ts';
 import { type HistoryStore, isSameState, type LastState, type StateChange } from './historyStore.ts';
+import { KnownStates } from './knownStates.ts';
 import { pollingEvents } from './pollingEvents.ts';
 import { TaskRecorder, type TaskRecorderOptions } from './taskRecorder.ts';
 
@@ -39,7 +40,7 @@ export class ClusterEventRecorder implements Disposable {
     guests: new Map(),
   };
   #cluster: Cluster | null = null;
-  #lastStates: Map<string, LastState> | null = null;
+  #lastStates: KnownStates | null = null;
   #loading: Promise<void> | null = null;
   /** Whether the next comparison must cover every record. */
   #isDirty = true;
@@ -111,9 +112,8 @@ export class ClusterEventRecorder implements Disposable {
 
   async #load(): Promise<void> {
     try {
-      const lastStates = await this.#options.store.lastStates(this.#options.key);
-      this.#lastStates = new Map(lastStates.map((last) => [last.subject, last]));
-      this.#lastSuccessMs = this.#lastStates.get('reading')?.seenAtMs ?? this.#lastSuccessMs;
+      this.#lastStates = new KnownStates(await this.#options.store.lastStates(this.#options.key));
+      this.#lastSuccessMs = this.#lastStates.polling?.seenAtMs ?? this.#lastSuccessMs;
     } catch (error) {
       this.#handleFailure(error);
     }
@@ -123,7 +123,7 @@ export class ClusterEventRecorder implements Disposable {
 
   #compare(
     cluster: Cluster,
-    lastStates: Map<string, LastState>,
+    lastStates: KnownStates,
     changed: FleetRecords,
     removed: readonly string[],
     removedNames: ReadonlyMap<number, string> = new Map(),
@@ -138,7 +138,7 @@ export class ClusterEventRecorder implements Disposable {
     this.#isDirty = false;
     this.#completenessKey = completenessKey;
     const changes = [
-      ...pollingEvents(lastStates.get('reading'), cluster, this.#lastSuccessMs),
+      ...pollingEvents(lastStates.polling, cluster, this.#lastSuccessMs),
       ...compareCluster(lastStates, {
         cluster,
         offlineNodes,
@@ -151,8 +151,7 @@ export class ClusterEventRecorder implements Disposable {
         afterMs: this.#lastSuccessMs,
       }),
     ];
-    for (const change of changes)
-      lastStates.set(change.subject, toLastState(change, lastStates.get(change.subject)));
+    for (const change of changes) lastStates.set(toLastState(change, lastStates));
     for (const change of changes) this.#pending.push(change);
     const isPollSuccessful = freshness.error === null && freshness.lastSuccessMs !== null;
     if (isPollSuccessful) this.#lastSuccessMs = freshness.lastSuccessMs;
@@ -219,7 +218,7 @@ export class ClusterEventRecorder implements Disposable {
       const local = this.#lastStates?.get(stored.subject);
       if (waiting.has(stored.subject)) continue;
       if (local === undefined || !isSameState(local, stored)) this.#isDirty = true;
-      this.#lastStates?.set(stored.subject, stored);
+      this.#lastStates?.set(stored);
     }
   }
 
@@ -247,12 +246,12 @@ export class ClusterEventRecorder implements Disposable {
   }
 }
 
-function toLastState(change: StateChange, known: LastState | undefined): LastState {
+function toLastState(change: StateChange, known: KnownStates): LastState {
   return {
     subject: change.subject,
     state: change.state,
-    node: change.node ?? known?.node ?? null,
+    node: change.node ?? known.get(change.subject)?.node ?? null,
     atMs: change.atMs,
-    seenAtMs: known?.seenAtMs ?? null,
+    seenAtMs: change.subject === known.polling?.subject ? known.polling.seenAtMs : null,
   };
 }

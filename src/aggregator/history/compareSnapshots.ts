@@ -3,7 +3,8 @@ import type { FleetRecords } from '../../contract/model/fleet.ts';
 import type { FleetEventKind } from '../../contract/model/fleetEvent.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import { type Completeness, completenessOf, type WatchedList } from './completeness.ts';
-import { isSameState, type LastState, type StateChange } from './historyStore.ts';
+import { isSameState, type StateChange } from './historyStore.ts';
+import type { KnownStates } from './knownStates.ts';
 import {
   type Observation,
   observeCluster,
@@ -17,9 +18,6 @@ import {
 } from './observe.ts';
 
 /** Derives timeline changes by comparing a cluster's records with the last known states. */
-
-/** The last known states of a cluster, by subject. */
-export type KnownStates = ReadonlyMap<string, LastState>;
 
 /**
  * When each currently unreported subject or list was last reported. It is kept between comparisons, so that a change
@@ -50,14 +48,14 @@ interface ObservedList {
   readonly observations: readonly Observation[];
 }
 
-const prefixes = { nodes: 'node:', guests: 'guest:', rules: 'rule:', groups: 'group:' } as const;
-const recordLists = {
-  nodes: 'nodes',
-  guests: 'guests',
-  services: 'resources',
-  rules: 'rules',
-  groups: 'groups',
-} as const;
+const listsByPrefix: ReadonlyMap<string, WatchedList> = new Map([
+  ['node:', 'nodes'],
+  ['guest:', 'guests'],
+  ['rule:', 'rules'],
+  ['group:', 'groups'],
+  ['vm:', 'services'],
+  ['ct:', 'services'],
+]);
 const kinds: Readonly<Record<WatchedList, FleetEventKind>> = {
   nodes: 'node',
   guests: 'guest',
@@ -95,8 +93,11 @@ export function compareCluster(known: KnownStates, comparison: ComparisonInput):
   for (const observed of observeCluster(cluster, completeness)) record(observed, true, afterMs);
   // The same applies here, because a new node or resource has its own event.
   for (const node of comparison.records.nodes) record(observeLrm(node, completeness), true, afterMs);
-  for (const resource of comparison.records.resources)
-    record(observeRequestedState(resource, completeness), true, afterMs);
+  for (const resource of comparison.records.resources) {
+    const observed = observeRequestedState(resource, completeness);
+    // The requested states usually arrive after the resources. Storing them as unreported would cost an update each.
+    if (observed.state !== '' || known.has(observed.subject)) record(observed, true, afterMs);
+  }
   for (const { list, observations } of observeLists(known, comparison, completeness)) {
     const baselineSubject = `all:${list}`;
     if (completeness[list] === 'none') {
@@ -108,7 +109,7 @@ export function compareCluster(known: KnownStates, comparison: ComparisonInput):
     if (isFirst && (!comparison.isFull || completeness[list] !== 'whole')) continue;
     const listReportedMs = lastReported.get(baselineSubject) ?? afterMs;
     for (const observed of observations) record(observed, isFirst, listReportedMs);
-    for (const change of findRemovals(known, comparison, completeness, list))
+    for (const change of findRemovals(known, comparison, completeness, { list, observations }))
       changes.push({ ...change, afterMs: listReportedMs });
     lastReported.delete(baselineSubject);
     if (isFirst) changes.push(baselineMarker(baselineSubject, atMs));
@@ -143,17 +144,15 @@ function findRemovals(
   known: KnownStates,
   comparison: ComparisonInput,
   completeness: Completeness,
-  list: WatchedList,
+  { list, observations }: ObservedList,
 ): StateChange[] {
-  const { records, isFull, removed, removedNames, atMs, afterMs } = comparison;
+  const { isFull, removed, removedNames, atMs, afterMs } = comparison;
   if (completeness.isQuorate !== true || completeness[list] !== 'whole') return [];
-  const existing = isFull
-    ? new Set(records[recordLists[list]].flatMap(({ id }) => subjectOfRecord(id) ?? []))
-    : null;
+  const existing = isFull ? new Set(observations.map(({ subject }) => subject)) : null;
   const missing =
     existing === null
       ? removed.flatMap((id) => subjectOfRecord(id) ?? [])
-      : [...known.keys()].filter((subject) => !existing.has(subject));
+      : [...known.subjects()].filter((subject) => listOf(subject) === list && !existing.has(subject));
   return missing.flatMap((subject): StateChange[] => {
     const before = known.get(subject);
     if (listOf(subject) !== list || before === undefined || before.state === 'removed') return [];
@@ -177,9 +176,7 @@ function findRemovals(
 
 /** Returns the list that a subject belongs to, or `null` for cluster-wide subjects. */
 function listOf(subject: string): WatchedList | null {
-  for (const list of ['nodes', 'guests', 'rules', 'groups'] as const)
-    if (subject.startsWith(prefixes[list])) return list;
-  return /^(vm|ct):/.test(subject) ? 'services' : null;
+  return listsByPrefix.get(subject.slice(0, subject.indexOf(':') + 1)) ?? null;
 }
 
 /** Record IDs have the format `kind:cluster/name`. */

@@ -3,8 +3,17 @@ import { pveTaskRow } from '../../pve/tasks.ts';
 import { parsePveRows } from '../../pve/values.ts';
 import { type ClusterTask, eventId } from './historyStore.ts';
 
+/** Several consumers read each response. */
+const parsedTasks = new WeakMap<readonly unknown[], readonly ClusterTask[]>();
+
 /** Parses rows of `/cluster/tasks`. Tasks without a start time are omitted. */
-export function toClusterTasks(rows: readonly unknown[]): ClusterTask[] {
+export function toClusterTasks(rows: readonly unknown[]): readonly ClusterTask[] {
+  const tasks = parsedTasks.get(rows) ?? parseTasks(rows);
+  parsedTasks.set(rows, tasks);
+  return tasks;
+}
+
+function parseTasks(rows: readonly unknown[]): ClusterTask[] {
   return parsePveRows(pveTaskRow, rows).rows.flatMap((row): ClusterTask[] => {
     if (row.starttime === null) return [];
     const targetId = targetIdOf(row.upid);

@@ -1,7 +1,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { ExpressionBuilder, Kysely, Transaction } from 'kysely';
 import type { Clock } from '../../base/clock.ts';
-import { internText } from '../../base/interner.ts';
 import type { FleetEvent, FleetEventKind } from '../../contract/model/fleetEvent.ts';
 import type {
   StoreSchema,
@@ -213,12 +212,17 @@ async function insertNewStates(
     if (change.isSilent && !known.has(change.subject) && !first.has(change.subject))
       first.set(change.subject, change);
   for (const chunk of chunks([...first.values()], rowsPerStatement)) {
-    await db
+    const rows = chunk.map((change) => stateRow(cluster, change, null));
+    const { numInsertedOrUpdatedRows } = await db
       .insertInto('timeline_lanes')
-      .values(chunk.map((change) => stateRow(cluster, change, null)))
+      .values(rows)
       .onConflict((conflict) => conflict.columns(['cluster', 'lane']).doNothing())
-      .execute();
-    for (const [subject, row] of await readStates(db, cluster, chunk)) known.set(subject, row);
+      .executeTakeFirst();
+    const stored =
+      numInsertedOrUpdatedRows === BigInt(rows.length)
+        ? rows
+        : (await readStates(db, cluster, chunk)).values();
+    for (const row of stored) known.set(row.lane, row);
   }
 }
 
@@ -371,8 +375,8 @@ function taskRow(cluster: string, task: ClusterTask): NewEvent {
 function toLastState(row: TimelineLaneRow): LastState {
   return {
     subject: row.lane,
-    state: internText(row.state),
-    node: row.node === null ? null : internText(row.node),
+    state: row.state,
+    node: row.node,
     atMs: row.at_ms,
     seenAtMs: row.seen_at_ms,
   };

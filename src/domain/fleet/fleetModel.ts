@@ -11,7 +11,7 @@ import { ChangeEvents } from '../model/changeEvents.ts';
 import type { ClusterEntry, ModelConnection, OpenConnection } from '../model/connectedRecords.ts';
 import { EvaluatedRecords } from '../model/evaluatedRecords.ts';
 import { toFleetId } from '../model/fleetIds.ts';
-import { differsOnlyInLoad } from '../model/indexedFields.ts';
+import { isSameForIndex } from '../model/indexedFields.ts';
 import { type ModelChange, type MutableChange, newChange } from '../model/modelChange.ts';
 import type { NetBoxStatus } from '../model/netboxStatus.ts';
 import type { RecoveryPrediction } from '../model/recoveryPrediction.ts';
@@ -261,15 +261,18 @@ export class FleetModel extends EvaluatedRecords implements Disposable {
     const removed = [...update.removed].map((recordId) => toFleetId(connectionId, recordId));
     for (const id of removed) this.byId.delete(id);
     const changed: string[] = [];
+    const renamed: string[] = [];
     for (const recordId of update.changed) {
       const id = toFleetId(connectionId, recordId);
       const record = openConnection.entry.connection.store.get(recordId);
       if (record === undefined) continue;
-      if (differsOnlyInLoad(this.byId.get(id), record)) change.changed.add(id);
+      const before = this.byId.get(id);
+      if (isSameForIndex(before, record)) change.changed.add(id);
       else changed.push(id);
+      if (before !== undefined && 'haManaged' in before && before.name !== record.name) renamed.push(id);
       this.byId.set(id, record);
     }
-    this.indexer.update({ removed, changed }, change);
+    this.indexer.update({ removed, changed, renamed }, change);
   }
 
   #scheduleTick(): void {

@@ -4,7 +4,7 @@ import { isProblemTone } from '../states/states.ts';
 import type { GuestGroupKind } from './guestGroupKinds.ts';
 import { type Health, type MemberKind, Tally } from './health.ts';
 
-/** The indexed fields of one record. */
+/** The indexed fields of one record. Records with equal fields share one object. */
 export interface IndexedFields {
   readonly kind: MemberKind;
   /** The node of a resource, guest or local storage. */
@@ -19,11 +19,12 @@ export interface IndexedFields {
   readonly haManaged: 'managed' | 'notManaged' | 'unknown' | null;
   readonly template: boolean;
   /** Guests only. */
-  readonly name: string | null;
   readonly status: string | null;
   /** Guests only: its status if it is not executing, which may contradict its HA resource. */
   readonly inactiveStatus: InactiveStatus | null;
 }
+
+const maxRecentFields = 24;
 
 const noIds: ReadonlySet<string> = new Set();
 
@@ -52,7 +53,7 @@ export class ClusterIndex {
   /** Records whose health can change with time alone. */
   readonly timeDependent = new Set<string>();
   readonly guestCounts = { managed: 0, notManaged: 0, unknown: 0, templates: 0 };
-  /** Increases whenever a record is added or removed, or its indexed fields change. */
+  /** Increases whenever a record is added, removed or renamed, or its indexed fields change. */
   revision = 0;
   /** The values of each `RevisionCache`. In a `WeakMap`, they would be traced while garbage collection blocks the thread. */
   readonly caches = new Map<object, { readonly revision: number; readonly values: Map<string, unknown> }>();
@@ -63,6 +64,8 @@ export class ClusterIndex {
   readonly #guestGroups = new Map<GuestGroupKind, Map<string, Set<string>>>();
   /** One health object for all records in the same unremarkable state, by its explanation. */
   readonly #sharedHealth = new Map<string, Health>();
+  /** By node. */
+  readonly #recentFields = new Map<string | null, readonly IndexedFields[]>();
   readonly #rulesBySid = new Map<string, Set<string>>();
 
   fields(id: string): IndexedFields | undefined {
@@ -121,11 +124,11 @@ export class ClusterIndex {
   }
 
   put(id: string, fields: IndexedFields): void {
-    // In most updates, only the load has changed.
-    if (deepEqual(this.#fields.get(id), fields)) return;
-    this.#removeFromIndexes(id);
+    const before = this.#fields.get(id);
+    if (before !== undefined && haveSameFields(before, fields)) return;
+    if (before !== undefined) this.#removeFromIndexes(id);
     this.revision += 1;
-    this.#fields.set(id, fields);
+    this.#fields.set(id, this.#sharedFields(fields));
     this.ids[fields.kind].add(id);
     this.#count(fields, 1);
     if (fields.kind === 'ha') addTo(this.#resourcesByNode, fields.node ?? '', id);
@@ -175,6 +178,15 @@ export class ClusterIndex {
     return groups;
   }
 
+  /** Searches a short list of recent values, which is faster than building a key. */
+  #sharedFields(fields: IndexedFields): IndexedFields {
+    const recent = this.#recentFields.get(fields.node) ?? [];
+    const known = recent.find((other) => haveSameFields(other, fields));
+    if (known === undefined)
+      this.#recentFields.set(fields.node, [fields, ...recent.slice(0, maxRecentFields)]);
+    return known ?? fields;
+  }
+
   #shared(health: Health): Health {
     const { icon, explanation, sinceMs } = health.state;
     if (sinceMs !== null || !isOrdinary(health)) return health;
@@ -202,6 +214,20 @@ export class ClusterIndex {
     if (fields.template) this.guestCounts.templates += by;
     else if (fields.haManaged !== null) this.guestCounts[fields.haManaged] += by;
   }
+}
+
+function haveSameFields(a: IndexedFields, b: IndexedFields): boolean {
+  return (
+    a.kind === b.kind &&
+    a.haManaged === b.haManaged &&
+    a.status === b.status &&
+    a.pool === b.pool &&
+    a.node === b.node &&
+    a.isBusy === b.isBusy &&
+    a.template === b.template &&
+    a.inactiveStatus === b.inactiveStatus &&
+    deepEqual(a.sids, b.sids)
+  );
 }
 
 function isOrdinary({ state: { tone } }: Health): boolean {

@@ -72,7 +72,7 @@ export class FleetIndexer {
 
   /** Indexes one update of a store, and adds every affected record to `change`. */
   update(
-    ids: { readonly removed: readonly string[]; readonly changed: readonly string[] },
+    ids: Readonly<Record<'removed' | 'changed' | 'renamed', readonly string[]>>,
     change: MutableChange,
   ): void {
     const affected = new AffectedRecords();
@@ -80,6 +80,7 @@ export class FleetIndexer {
       change.removed.add(id);
       this.#removeRecord(id, affected);
     }
+    for (const id of ids.renamed) this.index(this.#clusterOf.get(id) ?? '').revision += 1;
     for (const id of ids.changed) {
       change.changed.add(id);
       this.#indexRecord(id, affected);

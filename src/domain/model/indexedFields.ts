@@ -37,7 +37,6 @@ export function indexedFieldsOf(kind: MemberKind, record: FleetRecord): IndexedF
     isBusy: kind === 'ha' ? isActive(record as HaResource) : false,
     haManaged: guest?.haManaged ?? null,
     template: guest?.template ?? false,
-    name: guest?.name ?? null,
     status: guest?.status ?? null,
     inactiveStatus: inactiveStatusOf(guest),
   };
@@ -48,6 +47,11 @@ export function indexedFieldsOf(kind: MemberKind, record: FleetRecord): IndexedF
  * many times faster than a generic comparison.
  */
 export function differsOnlyInLoad(before: FleetRecord | undefined, after: FleetRecord): boolean {
+  return isSameForIndex(before, after) && deepEqual((before as Guest).ties, (after as Guest).ties);
+}
+
+/** Whether two versions of a record are a guest that differs at most in its load and local resources, which no index uses. */
+export function isSameForIndex(before: FleetRecord | undefined, after: FleetRecord): boolean {
   if (before === undefined || before === after || !('haManaged' in after)) return false;
   const earlier = before as Guest;
   return (
@@ -66,7 +70,6 @@ export function differsOnlyInLoad(before: FleetRecord | undefined, after: FleetR
     earlier.maxCpu === after.maxCpu &&
     earlier.maxMemoryBytes === after.maxMemoryBytes &&
     earlier.maxDiskBytes === after.maxDiskBytes &&
-    deepEqual(earlier.tags, after.tags) &&
-    deepEqual(earlier.ties, after.ties)
+    deepEqual(earlier.tags, after.tags)
   );
 }

@@ -166,6 +166,10 @@ describe('capacity alarms', () => {
       fixture.alarms()[0]?.guests.map(({ label }) => label),
       ['104 web-2'],
     );
+    const named = fixture.model.guest(fixture.alarms()[0]?.guests[0]?.id ?? '');
+    assert.ok(named);
+    await fixture.change({}, { guests: [{ ...named, name: 'shop' }] });
+    assert.equal(fixture.alarms()[0]?.guests[0]?.name, 'shop');
     fixture.clock.set(-3_600_000);
     await pass(full, 3);
     assertOutOfMemoryForTwoMinutes();
