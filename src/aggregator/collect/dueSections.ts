@@ -39,7 +39,10 @@ export function dueSections(context: RoundContext): SectionName[] {
   // the same configuration as the node votes.
   if (isDue('qdevice', votesChanged || parts.qdevice?.present === true)) due.push('qdevice');
   if (needsManagerStatus(context)) due.push('managerStatus');
-  return due;
+  // The first guest list takes long to process, and the short lists would have to wait for that.
+  return sections.resources.state === 'never'
+    ? [...due.filter((name) => name !== 'resources'), 'resources']
+    : due;
 }
 
 /**

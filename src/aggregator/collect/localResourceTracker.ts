@@ -22,6 +22,8 @@ const refreshAfterMs = 30 * 60_000;
 
 /** How often values are stored while reading continues. Each write visits all guests and waits for the disk. */
 const saveIntervalMs = 60_000;
+/** How long the results of nodes are collected before they are stored together. */
+const saveDelayMs = 1_000;
 
 /**
  * A prediction that a user requests reads older data again, because Proxmox starts no task for most changes. It does
@@ -57,6 +59,7 @@ export class LocalResourceTracker implements Disposable {
   #archiveLoaded: Promise<void> = Promise.resolve();
   #isRestored = false;
   #hasUnsavedValues = false;
+  #saveTimer: Disposable | null = null;
   #savedAtMs = Number.NEGATIVE_INFINITY;
   #trackAllUntilMs = Number.NEGATIVE_INFINITY;
 
@@ -65,7 +68,7 @@ export class LocalResourceTracker implements Disposable {
     this.#events = events;
     this.capabilities = new CapabilityTracker(cache.get, cache.clock, () => {
       this.#hasUnsavedValues = true;
-      this.#save();
+      this.#saveTimer ??= cache.clock.setTimeout(() => this.#save(), saveDelayMs);
       events.recordsChanged();
     });
     this.#configs = cache.backgroundView({
@@ -119,6 +122,11 @@ export class LocalResourceTracker implements Disposable {
     this.#isEnabled = isEnabled;
     this.replication.setEnabled(isEnabled);
     this.#readCapabilities();
+  }
+
+  /** Whether stored values are waiting for the first list of guests. */
+  get hasValuesToRestore(): boolean {
+    return this.#archive !== null && !this.#isRestored;
   }
 
   /** Selects the guests to track from the cluster's latest records. */
@@ -179,6 +187,7 @@ export class LocalResourceTracker implements Disposable {
   }
 
   dispose(): void {
+    this.#saveTimer?.dispose();
     this.replication.dispose();
     this.capabilities.dispose();
     this.#archive = null;
@@ -208,6 +217,7 @@ export class LocalResourceTracker implements Disposable {
   #restore(): void {
     if (this.#isRestored || this.#archive === null || this.#haGuests.length === 0) return;
     this.#isRestored = true;
+    const hadUnsavedValues = this.#hasUnsavedValues;
     const { guests, nodes } = this.#archive.take(
       this.#haGuests,
       this.#records.nodes.map(({ name }) => name),
@@ -215,10 +225,13 @@ export class LocalResourceTracker implements Disposable {
     this.#configs.restore(guests);
     for (const { value } of guests.values()) this.#requireMappings(value);
     for (const [node, capabilities] of nodes) this.capabilities.restore(node, capabilities);
+    this.#hasUnsavedValues = hadUnsavedValues;
     if (guests.size > 0) this.#events.recordsChanged();
   }
 
   #save(): void {
+    this.#saveTimer?.dispose();
+    this.#saveTimer = null;
     if (!this.#isRestored || !this.#hasUnsavedValues) return;
     this.#hasUnsavedValues = false;
     this.#savedAtMs = this.#clock.monotonicMs();

@@ -38,7 +38,7 @@ const resourcesSchema: z.ZodType<ConfiguredLocalResources> = z.object({
   unusedStorages: names,
   unmigratableKeys: names,
 });
-const guestRowSchema = z.object({ identity: z.array(z.unknown()), resources: resourcesSchema });
+const guestRowSchema = z.object({ identity: z.array(z.unknown()), resources: z.looseObject({}) });
 
 type GuestValue = CachedGuestValue<ConfiguredLocalResources>;
 
@@ -83,6 +83,8 @@ export class PlacementArchive {
     nodes: readonly string[],
   ): { guests: Map<number, GuestValue>; nodes: Map<string, NodeCapabilities> } {
     const taken = { guests: new Map<number, GuestValue>(), nodes: new Map<string, NodeCapabilities>() };
+    // Most guests have one of a few values, so each is validated once.
+    const parsed = new Map<string, ConfiguredLocalResources | undefined>();
     for (const guest of guests) {
       const row = this.#loaded.get(guestSubject(guest));
       const stored = row && guestRowSchema.safeParse(row.value).data;
@@ -92,7 +94,13 @@ export class PlacementArchive {
         identityOf(guest).some((field, index) => field !== null && field !== stored.identity[index])
       )
         continue;
-      const value = internJson(stored.resources);
+      const json = JSON.stringify(stored.resources);
+      if (!parsed.has(json)) {
+        const { data } = resourcesSchema.safeParse(stored.resources);
+        parsed.set(json, data && internJson(data));
+      }
+      const value = parsed.get(json);
+      if (value === undefined) continue;
       taken.guests.set(guest.vmid, { value, readAtMs: row.readAtMs });
       this.#saved.set(row.subject, { value, atMs: row.readAtMs });
     }

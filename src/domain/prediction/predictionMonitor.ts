@@ -1,6 +1,7 @@
 import type { Clock } from '../../base/clock.ts';
 import { Emitter, type Event } from '../../base/event.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
+import type { Ceph } from '../../contract/model/ceph.ts';
 import type { WhatIf } from '../../contract/model/whatIf.ts';
 import type { ClusterSnapshot } from '../../ha/prediction/clusterSnapshot.ts';
 import { unreportedInputs } from '../../ha/prediction/missingInputs.ts';
@@ -28,14 +29,27 @@ const backoffFactor = 5;
 const smallFleetSize = 10;
 const startupSimulations = 4;
 
+/** How long one of those simulations may run before it lets other work continue. */
+const startupSliceMs = 120;
+
 /** A cluster with more HA resources than this is not simulated while it is loaded for the first time. */
 const largeClusterSize = 300;
+/** How soon such a cluster is checked for complete inputs after a change. */
+const loadingDebounceMs = 200;
 
 /** Returns whether a simulation would be expensive, and would soon have to be repeated with more data. */
 function isLoadingLargeCluster({ cluster, resources }: ClusterSnapshot): boolean {
-  const { resources: guests, haResources, haRules } = cluster.sections;
-  const isLoading = [guests, haResources, haRules].some(({ state }) => state === 'never');
+  const { resources: guests, haResources, haRules, configNodes } = cluster.sections;
+  const isLoading =
+    [guests, haResources, haRules, configNodes].some(({ state }) => state === 'never') ||
+    (cluster.ceph !== null && isLoadingCeph(cluster.ceph));
   return resources.length > largeClusterSize && (isLoading || cluster.configProgress !== undefined);
+}
+
+/** The OSDs are read last. A part that could not be read is listed as a gap. */
+function isLoadingCeph({ state, status, osds, gaps }: Ceph): boolean {
+  if (status === null) return state === 'never' || state === 'pending';
+  return state === 'read' && osds === null && gaps.length === 0;
 }
 
 /** Predicts the outcomes of the HA resources on nodes that are already offline; `null` if there are none. */
@@ -136,13 +150,18 @@ export class PredictionMonitor implements Disposable {
     else {
       this.#delayed.add(clusterId);
       const isStarting = this.#isStarting(clusterId);
-      const delayMs = isStarting ? debounceMs : (this.#delays.get(clusterId) ?? debounceMs);
+      const startupDelayMs = this.#isStartingLargeCluster(clusterId) ? loadingDebounceMs : debounceMs;
+      const delayMs = isStarting ? startupDelayMs : (this.#delays.get(clusterId) ?? debounceMs);
       this.#enqueue(clusterId, delayMs, () => this.#evaluate(clusterId), isStarting);
     }
   }
 
   #isStarting(clusterId: string): boolean {
     return this.#startupLeft.get(clusterId) !== 0 && this.#model.clusterIds().length <= smallFleetSize;
+  }
+
+  #isStartingLargeCluster(clusterId: string): boolean {
+    return this.#isStarting(clusterId) && this.#model.index(clusterId).ids.ha.size > largeClusterSize;
   }
 
   #enqueue(clusterId: string, delayMs: number, step: () => void, isUrgent = false): void {
@@ -186,17 +205,17 @@ export class PredictionMonitor implements Disposable {
   }
 
   /**
-   * Simulates one node per task, all on the same snapshot, so that no node is skipped if the membership changes
+   * Simulates the nodes in separate tasks, all on the same snapshot, so that no node is skipped if the membership changes
    * meanwhile.
    */
   #simulateFailures(clusterId: string, snapshot: ClusterSnapshot): void {
     const nodes = nodesToSimulate(snapshot);
     const predictions: WhatIf[] = [];
     const startedMs = this.#clock.monotonicMs();
+    const sliceMs = this.#isStartingLargeCluster(clusterId) ? startupSliceMs : 0;
     let predict: ReturnType<typeof createFailurePredictor> | null = null;
     const step = (): void => {
-      const node = nodes[predictions.length];
-      if (node === undefined) {
+      if (predictions.length === nodes.length) {
         const state = evaluateFailureTolerance(
           predictions,
           unreportedInputs(snapshot),
@@ -211,7 +230,13 @@ export class PredictionMonitor implements Disposable {
       }
       // Preparing a large snapshot takes a task of its own.
       if (predict === null) predict = createFailurePredictor(snapshot);
-      else predictions.push(predict([node]));
+      else {
+        const endMs = this.#clock.monotonicMs() + sliceMs;
+        for (const name of nodes.slice(predictions.length)) {
+          predictions.push(predict([name]));
+          if (this.#clock.monotonicMs() >= endMs) break;
+        }
+      }
       this.#enqueue(clusterId, 0, step, true);
     };
     // The steps come before other clusters, so that only one cluster's simulation is in memory at a time.

@@ -60,7 +60,9 @@ export function violatedRules(
   ignoredRules: ReadonlySet<string>,
 ): string[] {
   if (snapshot.rules.length === 0) return [];
-  const nodeBySid = new Map(snapshot.resources.map(({ sid, node }) => [sid, node]));
+  const members = new Set(snapshot.rules.flatMap(({ resources }) => resources));
+  const nodeBySid = new Map<string, string | null>();
+  for (const { sid, node } of snapshot.resources) if (members.has(sid)) nodeBySid.set(sid, node);
   for (const { sid, from, to, fate: outcome } of outcomes)
     nodeBySid.set(sid, outcome === 'stuck' || outcome === 'unknown' ? null : (to ?? from));
   return snapshot.rules.flatMap((rule) => {

@@ -279,8 +279,12 @@ describe('predictions for a cluster that is slow to evaluate', () => {
     const badge = () => model.failureTolerance(model.clusters()[0]?.id ?? '')?.badge;
     await clock.advance(2_000);
     assert.equal(badge(), failureToleranceMessages.loadingBadge({ percent: 25 }));
+    const configNodes = { ...cluster.sections.configNodes, state: 'never' as const };
+    connection.change({ clusters: [{ ...cluster, sections: { ...cluster.sections, configNodes } }] });
+    await clock.advance(1_000);
+    assert.equal(badge(), failureToleranceMessages.loadingBadge({ percent: 0 }));
     connection.change({ clusters: [cluster] });
-    await clock.advance(3_000);
+    await clock.advance(1_000);
     assert.equal(badge(), failureToleranceMessages.toleratedBadge());
     watch.dispose();
     model.dispose();

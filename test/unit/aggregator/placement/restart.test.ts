@@ -46,7 +46,7 @@ describe('predictions after a restart', () => {
     );
     collector.setBackgroundReadsEnabled(true);
     await cluster.round();
-    await clock.advance(1_000);
+    await clock.advance(1_500);
     return cluster;
   }
 
@@ -75,8 +75,11 @@ describe('predictions after a restart', () => {
   });
 
   it('ignore a damaged row', async () => {
-    rows.set('guest/100', { subject: 'guest/100', readAtMs: 0, value: { resources: {} } });
-    assert.equal(fateOf(await start(guest, { [configPath]: never })), 'unknown');
+    const stored = rows.get('guest/100')?.value as object;
+    for (const value of [{ resources: {} }, { ...stored, resources: { storages: 'nas' } }]) {
+      rows.set('guest/100', { subject: 'guest/100', readAtMs: 0, value });
+      assert.equal(fateOf(await start(guest, { [configPath]: never })), 'unknown');
+    }
   });
 
   it('store nothing from a configuration but its requirements', () => {
