@@ -175,7 +175,7 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
       return readers.map((reader) => ({
         key: reader.key,
         readTasks: async () => {
-          const result = await reader.read('tasks');
+          const result = await reader.queue.run(() => reader.read('tasks'));
           collector.recordTasks(reader.key, result);
           return result;
         },

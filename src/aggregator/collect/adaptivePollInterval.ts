@@ -6,10 +6,21 @@ export interface AdaptivePollIntervalOptions {
   readonly intervalMs: number;
   /** Returns the total CPU time of this process. If `null`, the interval never changes. */
   readonly cpuTimeMs: (() => number) | null;
+  readonly isLargeFleet?: () => boolean;
 }
 
 /** The share of time that polling may use. The rest is reserved for requests. */
 const maxPollingShare = 0.6;
+
+/**
+ * Proxmox updates the status of guests and HA resources only every ten seconds. A large fleet that needs more than this
+ * share is therefore polled at up to twice the configured interval, until it reaches that period.
+ */
+const largeFleetShare = 0.2;
+const proxmoxUpdateMs = 10_000;
+
+/** The longest period over which the load is measured, so that a long interval ends soon after an overload. */
+const maxSampleMs = 15_000;
 
 /** Each cluster is polled at least this often, regardless of load. */
 const maxIntervalMs = 60_000;
@@ -41,18 +52,22 @@ export class AdaptivePollInterval {
     return this.#load;
   }
 
-  /** Call this after each round. It samples the load once per interval, in which every cluster was polled. */
+  /** Call this regularly. It samples the load once per interval, in which every cluster was polled. */
   update(): void {
-    const { clock, intervalMs, cpuTimeMs } = this.#options;
+    const { clock, intervalMs, cpuTimeMs, isLargeFleet } = this.#options;
     if (cpuTimeMs === null) return;
     const elapsedMs = clock.monotonicMs() - this.#sampledAtMs;
-    if (elapsedMs < this.#intervalMs) return;
+    if (elapsedMs < Math.min(this.#intervalMs, maxSampleMs)) return;
     const currentCpuTimeMs = cpuTimeMs();
     this.#load = (currentCpuTimeMs - this.#cpuTimeMs) / elapsedMs;
     const workMs = this.#load * this.#intervalMs;
     this.#sampledAtMs += elapsedMs;
     this.#cpuTimeMs = currentCpuTimeMs;
-    const neededMs = Math.ceil(workMs / maxPollingShare / 1_000) * 1_000;
+    const intervalFor = (share: number): number => Math.ceil(workMs / share / 1_000) * 1_000;
+    const neededMs = Math.max(
+      intervalFor(maxPollingShare),
+      isLargeFleet?.() === true ? Math.min(intervalFor(largeFleetShare), 2 * intervalMs, proxmoxUpdateMs) : 0,
+    );
     // Grow by at most half, so that a brief spike does not slow everything down.
     const nextMs = neededMs > this.#intervalMs ? Math.min(neededMs, 1.5 * this.#intervalMs) : neededMs;
     this.#intervalMs = Math.min(Math.max(intervalMs, nextMs), Math.max(intervalMs, maxIntervalMs));

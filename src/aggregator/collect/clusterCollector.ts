@@ -73,10 +73,15 @@ export class ClusterCollector {
   #areBackgroundReadsEnabled = false;
   /** The pending rebuild after background reads. */
   #rebuild: Disposable | null = null;
+  /** While a user waits for a prediction, its inputs are read concurrently. */
+  #waitingPredictions = 0;
   #isDisposed = false;
   #duplicateOf: string | null = null;
 
-  /** @param throttle limits guest configuration reads across all clusters. */
+  /**
+   * @param throttle limits guest configuration reads across all clusters.
+   * @param isLargeFleet whether background reads must share the connection of the rounds.
+   */
   constructor(
     reader: PveClusterReader,
     clock: Clock,
@@ -84,6 +89,7 @@ export class ClusterCollector {
     events: CollectorEvents = noEvents,
     random: () => number = Math.random,
     throttle = new GuestReadThrottle(),
+    isLargeFleet: () => boolean = () => false,
   ) {
     this.reader = reader;
     this.#clock = clock;
@@ -97,14 +103,21 @@ export class ClusterCollector {
         this.metadata.stops.shift(-backMs);
       },
       listsChanged: () => this.#applyLists(),
-      lateListApplied: () => this.localResources.update(this.#records),
+      lateListApplied: () => {
+        this.localResources.update(this.#records);
+        void this.ceph.poll();
+      },
       publish: () => events.changed(),
       internalError: (error) => this.#recordInternalError(error),
     });
     this.freshness = this.#rounds.freshness;
-    const get = (path: string, deadlineMs?: number): Promise<unknown> =>
+    const getNow = (path: string, deadlineMs?: number): Promise<unknown> =>
       reader.endpoints.getWithoutFailover(path, deadlineMs);
-    this.guestConfigs = new GuestConfigCache({ get, clock, random, throttle, isBusy: () => reader.isBusy });
+    const get: typeof getNow = (path, deadlineMs) =>
+      isLargeFleet() && this.#waitingPredictions === 0
+        ? reader.endpoints.backgroundReads.track(reader.queue.runInBackground(() => getNow(path, deadlineMs)))
+        : getNow(path, deadlineMs);
+    this.guestConfigs = new GuestConfigCache({ get, getNow, clock, random, throttle });
     this.localResources = new LocalResourceTracker(this.guestConfigs, {
       guestsChanged: () => {
         this.#applyLocalResources();
@@ -197,6 +210,11 @@ export class ClusterCollector {
     }
   }
 
+  /** See {@link ClusterRounds.hasStatusChanged}. Never rejects: after a bug, the next round reports it. */
+  hasStatusChanged(): Promise<boolean> {
+    return this.#rounds.hasStatusChanged().catch(() => true);
+  }
+
   /** Resolves when all requests of the rounds so far have completed, including late ones, or after a timeout. */
   settled(): Promise<void> {
     return this.#rounds.settled();
@@ -234,13 +252,16 @@ export class ClusterCollector {
       const unread = this.#records.guests.filter(({ ties }) => ties === null).map(({ vmid }) => vmid);
       await this.localResources.ensure(unread, timeoutMs);
     };
+    this.#waitingPredictions += 1;
     await Promise.all([
       this.localResources.ensure(needed, timeoutMs),
       waitWithTimeout(readCeph(), this.#clock, timeoutMs),
       this.#isReadable
         ? waitWithTimeout(this.disks.readZfsCache(this.#records), this.#clock, timeoutMs)
         : null,
-    ]);
+    ]).finally(() => {
+      this.#waitingPredictions -= 1;
+    });
     if (this.#rebuild === null) this.#applyLocalResources();
     else this.#rebuildNow();
   }
@@ -373,6 +394,11 @@ export class ClusterCollector {
 
   #applyLists(): void {
     this.#records = this.#build();
+    // Otherwise all guests would be published twice.
+    if (this.localResources.hasValuesToRestore && this.#records.resources.length > 0) {
+      this.localResources.update(this.#records);
+      this.#records = this.#build();
+    }
     this.ceph.observe(this.#records, this.reader.endpoints.source);
     if (this.#records.clusters[0]?.ceph !== this.ceph.record) this.#updateCluster({ ceph: this.ceph.record });
   }

@@ -11,6 +11,12 @@ export interface ClusterLoopOptions {
   readonly round: () => Promise<RoundOutcome>;
   /** Returns the current interval between rounds. */
   readonly intervalMs: () => number;
+  /** While the interval is longer than configured, the status is checked between rounds, so that outages are not noticed later. */
+  readonly statusCheck?: {
+    readonly configuredIntervalMs: number;
+    /** Resolves to whether the status differs from that of the last round. Never rejects. */
+    readonly hasChanged: () => Promise<boolean>;
+  };
   /** The delay before the first round, which staggers the start of many loops. */
   readonly delayMs: number;
   readonly clock: Clock;
@@ -19,6 +25,9 @@ export interface ClusterLoopOptions {
 
 /** Intervals vary by this fraction, so that loops that started together drift apart. */
 const jitter = 0.1;
+
+/** The longest pause between status checks. It keeps the connection open, which costs less than opening a new one. */
+const maxCheckIntervalMs = 3_500;
 
 /** The maximum backoff while a cluster is failing. Its alarm can outlast the outage by this long. */
 const maxFailureBackoffMs = 10_000;
@@ -41,12 +50,16 @@ export class ClusterLoop implements Disposable {
   #failures = 0;
   #isUnauthorized = false;
   #notBeforeMs = 0;
+  #checkTimer: Disposable | null = null;
 
   constructor(options: ClusterLoopOptions) {
     this.#options = options;
     this.#poller = new Poller(options.clock, async () => {
+      this.#stopChecks();
       this.#startedMs = options.clock.monotonicMs();
-      return this.#recordOutcome(await options.round());
+      const delayMs = this.#recordOutcome(await options.round());
+      if (this.#failures === 0) this.#startChecks(delayMs);
+      return delayMs;
     });
   }
 
@@ -54,6 +67,7 @@ export class ClusterLoop implements Disposable {
   setEnabled(isEnabled: boolean): void {
     if (this.isEnabled === isEnabled) return;
     const { clock, delayMs } = this.#options;
+    this.#stopChecks();
     if (!isEnabled) this.#poller.stop();
     else
       this.#poller.start(
@@ -76,6 +90,7 @@ export class ClusterLoop implements Disposable {
   }
 
   dispose(): void {
+    this.#stopChecks();
     this.#poller.dispose();
   }
 
@@ -98,6 +113,38 @@ export class ClusterLoop implements Disposable {
         : Math.max(intervalMs, backoffDelayMs(this.#failures, { baseMs: intervalMs, maxMs, random }));
     this.#notBeforeMs = clock.monotonicMs() + nextDelayMs;
     return nextDelayMs;
+  }
+
+  /** Checks the status until the next round. That round starts early after a change, or if the interval has become shorter. */
+  #startChecks(delayMs: number): void {
+    const { clock, intervalMs, statusCheck } = this.#options;
+    const initialIntervalMs = intervalMs();
+    if (statusCheck === undefined || initialIntervalMs <= statusCheck.configuredIntervalMs) return;
+    const stepMs =
+      delayMs / Math.ceil(delayMs / Math.min(statusCheck.configuredIntervalMs, maxCheckIntervalMs));
+    const startedMs = clock.monotonicMs();
+    const schedule = (): void => {
+      const elapsedMs = clock.monotonicMs() - startedMs;
+      const nextMs = (Math.round(elapsedMs / stepMs) + 1) * stepMs;
+      if (!this.isEnabled || nextMs > delayMs - stepMs / 2) return;
+      const timer = clock.setTimeout(
+        async () => {
+          const isDue =
+            nextMs / delayMs >= intervalMs() / initialIntervalMs || (await statusCheck.hasChanged());
+          if (this.#checkTimer !== timer) return;
+          if (isDue) void this.runNow();
+          else schedule();
+        },
+        Math.ceil(nextMs - elapsedMs),
+      );
+      this.#checkTimer = timer;
+    };
+    schedule();
+  }
+
+  #stopChecks(): void {
+    this.#checkTimer?.dispose();
+    this.#checkTimer = null;
   }
 
   #isBackingOff(): boolean {

@@ -16,6 +16,7 @@ import type { ClusterReader, EndpointAddress, ListResult, ListTiming } from '../
 import { collectMessages } from './collectMessages.ts';
 import type { EndpointSet } from './endpointSet.ts';
 import { ListTimings } from './listTimings.ts';
+import { SerialQueue } from './serialQueue.ts';
 import { StandaloneNodeGuard } from './standaloneNodeGuard.ts';
 import { toFleetError } from './toFleetError.ts';
 
@@ -35,6 +36,9 @@ const paths: Readonly<Record<PveListName, string>> = {
   version: '/version',
   tasks: '/cluster/tasks',
 };
+
+/** The minimum time that a queued request waits for the previous one. */
+const queueWaitMs = 200;
 
 export interface PveClusterReaderOptions {
   readonly key: string;
@@ -63,6 +67,8 @@ export class PveClusterReader implements ClusterReader {
   readonly addresses: readonly EndpointAddress[];
   readonly users: readonly string[];
   readonly endpoints: EndpointSet;
+  /** Periodic requests take turns in this queue, because opening another connection costs more than a request. */
+  readonly queue: SerialQueue;
   readonly #clock: Clock;
   readonly #flights: SingleFlight<ListResult>;
   readonly #standaloneGuard = new StandaloneNodeGuard();
@@ -84,6 +90,7 @@ export class PveClusterReader implements ClusterReader {
     this.addresses = options.addresses;
     this.users = options.users ?? [];
     this.endpoints = options.endpoints;
+    this.queue = new SerialQueue(queueWaitMs, options.clock);
     this.#clock = options.clock;
     this.#flights = new SingleFlight();
     this.#timings = new ListTimings(options.clock, options.callDeadlineMs);

@@ -20,9 +20,8 @@ import { dueSections } from './dueSections.ts';
 import { FreshnessTracker } from './freshnessTracker.ts';
 import { LoadBalancerDetector } from './loadBalancerDetector.ts';
 import { PartitionFilter } from './partitionFilter.ts';
-import { reportedQuorum } from './reportedQuorum.ts';
+import { membershipOf, reportedQuorum } from './reportedQuorum.ts';
 import { quorumSections, RoundReads } from './roundReads.ts';
-import { SerialQueue } from './serialQueue.ts';
 import { ShutdownDetector } from './shutdownDetector.ts';
 
 /** Lists that rarely change are read once in this many rounds. */
@@ -39,12 +38,6 @@ const overdueMs = 15_000;
 
 /** How long a refresh waits for requests from earlier rounds. */
 const settleTimeoutMs = 5_000;
-
-/**
- * The minimum time that a request waits for the previous one. Requests are sent one at a time because Proxmox closes idle
- * connections between rounds, and opening a connection costs more than a request.
- */
-const queueWaitMs = 200;
 
 /** How long to wait for the other endpoints to report their view of quorum. */
 const probeTimeoutMs = 1_000;
@@ -80,7 +73,6 @@ export class ClusterRounds {
   readonly #host: RoundHost;
   readonly #loadBalancer: LoadBalancerDetector;
   readonly #partitions: PartitionFilter;
-  readonly #queue: SerialQueue;
   readonly #clockJumps: ClockJumpDetector;
   /** Lists from earlier rounds that are still in flight. */
   readonly #lateSections = new Set<SectionName>();
@@ -100,7 +92,6 @@ export class ClusterRounds {
     this.freshness = new FreshnessTracker(clock);
     this.#loadBalancer = new LoadBalancerDetector(clock);
     this.#partitions = new PartitionFilter(clock, intervalMs);
-    this.#queue = new SerialQueue(queueWaitMs, clock);
     this.#clockJumps = new ClockJumpDetector(clock);
   }
 
@@ -126,6 +117,14 @@ export class ClusterRounds {
     };
     if (isFirst) this.#firstLists = outcome.then(() => this.#settled).then(done, done);
     return outcome;
+  }
+
+  /** Reads only the status, and resolves to whether it has failed or reports other members or another quorum. */
+  async hasStatusChanged(): Promise<boolean> {
+    const result = await this.#reader.queue.run(() => this.#reader.read('status'));
+    return (
+      result.state !== 'read' || membershipOf(result.parsed.rows) !== membershipOf(this.#parts.status ?? [])
+    );
   }
 
   /** Resolves when all requests of the rounds so far have completed, including late ones, or after a timeout. */
@@ -161,7 +160,7 @@ export class ClusterRounds {
     const quorumRead = this.#readQuorum(due.filter((name) => !this.#lateSections.has(name)));
     // After the first round the version changes only with an upgrade, so it can wait in the queue.
     const version =
-      isFullRound && (isFirst ? this.#readVersion() : this.#queue.run(() => this.#readVersion()));
+      isFullRound && (isFirst ? this.#readVersion() : this.#reader.queue.run(() => this.#readVersion()));
     const reads = await quorumRead;
     const tasks = this.#hasNodeLeftUnannounced(reads.results)
       ? waitWithTimeout(this.#reader.read('tasks'), this.#clock, taskListTimeoutMs)
@@ -200,7 +199,7 @@ export class ClusterRounds {
   async #readQuorum(names: readonly SectionName[]): Promise<RoundReads> {
     const { endpoints } = this.#reader;
     const read = <Name extends SectionName>(name: Name): Promise<SectionResult<Name> | undefined> =>
-      this.#queue.run(() => this.#readList(name), this.#reader.timing(name).typicalMs);
+      this.#reader.queue.run(() => this.#readList(name), this.#reader.timing(name).typicalMs);
     for (let isLastAttempt = false; ; isLastAttempt = true) {
       const { source } = endpoints;
       const reads = new RoundReads(names, read);

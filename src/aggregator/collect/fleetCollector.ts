@@ -66,6 +66,12 @@ const metadataTimeoutMs = 1_000;
 /** In a larger fleet, guest configurations are left to the throttled background reads. */
 const maxGuestsReadAtOnce = 500;
 
+/**
+ * From this many clusters, the requests to each are sent one at a time. Concurrent ones would each open a connection,
+ * which costs as much as ten requests.
+ */
+const largeFleetSize = 11;
+
 interface Member {
   readonly collector: ClusterCollector;
   /** Serves requests for individual lists. */
@@ -112,10 +118,12 @@ export function createFleetCollector(options: FleetCollectorOptions): MutableFle
   let seq = 0;
   let disposed = false;
 
+  const isLargeFleet = (): boolean => members.length >= largeFleetSize;
   const pollInterval = new AdaptivePollInterval({
     clock,
     intervalMs: options.pollIntervalMs,
     cpuTimeMs: options.cpuTimeMs ?? null,
+    isLargeFleet,
   });
 
   const guestThrottle = new GuestReadThrottle(() => pollInterval.load);
@@ -171,6 +179,7 @@ export function createFleetCollector(options: FleetCollectorOptions): MutableFle
       { changed: () => publish(member), internalError: logInternalError },
       options.random,
       guestThrottle,
+      isLargeFleet,
     );
     if (thresholds !== undefined) collector.setThresholds(thresholdsOf(thresholds, reader.key));
     const { placementRepository: repository } = options;
@@ -180,6 +189,13 @@ export function createFleetCollector(options: FleetCollectorOptions): MutableFle
       );
     const loop = new ClusterLoop({
       intervalMs: () => pollInterval.intervalMs,
+      statusCheck: {
+        configuredIntervalMs: options.pollIntervalMs,
+        hasChanged: () => {
+          pollInterval.update();
+          return collector.hasStatusChanged();
+        },
+      },
       delayMs,
       clock,
       random: options.random,

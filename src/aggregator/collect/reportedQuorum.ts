@@ -1,3 +1,4 @@
+import type { PveClusterStatusRow } from '../../pve/clusterStatus.ts';
 import type { RoundResults } from '../model/clusterParts.ts';
 
 /** The quorum state as the responding node reports it. */
@@ -16,4 +17,12 @@ export function reportedQuorum({ haStatus, status }: RoundResults): QuorumReport
     quorate: flags.includes(false) ? false : flags.includes(true) ? true : null,
     node: row?.node ?? statusRows.find(({ local }) => local === true)?.name ?? null,
   };
+}
+
+/** Returns a text that changes with the quorum and the members in a cluster status, whichever node has responded. */
+export function membershipOf(rows: readonly PveClusterStatusRow[]): string {
+  return rows
+    .map(({ type, name, online, quorate, version }) => JSON.stringify([type, name, online, quorate, version]))
+    .sort()
+    .join();
 }

@@ -96,7 +96,7 @@ export class GuestAddressIndex implements Disposable {
     const hardware = parseGuestHardware(kind, config);
     if (hardware === null) return null;
     const isRunning = this.#statuses.get(vmid) === 'running';
-    const runtime = await readGuestRuntimeInfo(kind, path, hardware, isRunning, this.#cache.get);
+    const runtime = await readGuestRuntimeInfo(kind, path, hardware, isRunning, this.#cache.getNow);
     return {
       disks: sizesByStorage(kind, config),
       addresses: allInterfaces(runtime).flatMap(({ mac, addresses }) => [

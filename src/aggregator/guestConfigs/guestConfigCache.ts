@@ -9,12 +9,12 @@ import { GuestReadThrottle } from './guestReadThrottle.ts';
 export interface GuestConfigCacheOptions {
   /** Sends a GET request and returns `data`. A failure does not trigger endpoint failover. */
   readonly get: (path: string) => Promise<unknown>;
+  /** Like `get`, but the request never waits for others. It is used while a user is waiting. */
+  readonly getNow?: (path: string) => Promise<unknown>;
   readonly clock: Clock;
   readonly random: () => number;
   /** Limits background reads across all clusters. */
   readonly throttle?: GuestReadThrottle;
-  /** Whether a polling request is using the cluster's connection. */
-  readonly isBusy?: () => boolean;
 }
 
 /** Describes the value that a view caches for each guest. */
@@ -39,30 +39,37 @@ export interface ViewDefinition<T> {
  */
 export class GuestConfigCache implements Disposable {
   readonly get: GuestConfigCacheOptions['get'];
+  readonly getNow: GuestConfigCacheOptions['get'];
   readonly clock: Clock;
   readonly #random: () => number;
   readonly #throttle: GuestReadThrottle;
-  readonly #schedule: SharedReadSchedule;
+  readonly #schedule = createSharedReadSchedule();
   readonly #backgroundViews: Pick<GuestConfigView<unknown>, 'setEnabled' | 'dispose'>[] = [];
 
-  constructor({ get, clock, random, throttle = new GuestReadThrottle(), isBusy }: GuestConfigCacheOptions) {
+  constructor({
+    get,
+    getNow = get,
+    clock,
+    random,
+    throttle = new GuestReadThrottle(),
+  }: GuestConfigCacheOptions) {
     this.get = get;
+    this.getNow = getNow;
     this.clock = clock;
     this.#random = random;
     this.#throttle = throttle;
-    this.#schedule = createSharedReadSchedule(isBusy);
   }
 
   /** Adds a view that is refreshed while the cache is enabled, and disposed of with the cache. */
   backgroundView<T>(definition: ViewDefinition<T>): GuestConfigView<T> {
-    const view = this.#createView(definition, this.#throttle, this.#schedule);
+    const view = this.#createView(definition, this.get, this.#throttle, this.#schedule);
     this.#backgroundViews.push(view);
     return view;
   }
 
   /** Creates a view for a waiting user, with its own throttle. The caller enables it and disposes of it. */
   onDemandView<T>(definition: ViewDefinition<T>, throttle: GuestReadThrottle): GuestConfigView<T> {
-    return this.#createView(definition, throttle, createSharedReadSchedule());
+    return this.#createView(definition, this.getNow, throttle, createSharedReadSchedule());
   }
 
   /** Starts or stops refreshing the background views. */
@@ -76,6 +83,7 @@ export class GuestConfigCache implements Disposable {
 
   #createView<T>(
     definition: ViewDefinition<T>,
+    get: GuestConfigCacheOptions['get'],
     throttle: GuestReadThrottle,
     schedule: SharedReadSchedule,
   ): GuestConfigView<T> {
@@ -87,7 +95,7 @@ export class GuestConfigCache implements Disposable {
       refreshAfterMs,
       changed,
       read: async (path, guest) => {
-        const config = await this.get(`${path}/config${currentOnly ? '?current=1' : ''}`);
+        const config = await get(`${path}/config${currentOnly ? '?current=1' : ''}`);
         const value = await derive(config, guest, path);
         if (value === null) throw new HttpFailure('unexpectedShape', '', guestConfigMessages.malformed());
         return value;

@@ -33,13 +33,11 @@ export interface GuestConfigViewOptions<T> {
  */
 export interface SharedReadSchedule {
   lastStartMs: number;
-  /** Whether a polling request is using the connection. */
-  readonly isBusy: () => boolean;
 }
 
 /** Creates the schedule that the views of one cluster share. */
-export function createSharedReadSchedule(isBusy: () => boolean = () => false): SharedReadSchedule {
-  return { lastStartMs: Number.NEGATIVE_INFINITY, isBusy };
+export function createSharedReadSchedule(): SharedReadSchedule {
+  return { lastStartMs: Number.NEGATIVE_INFINITY };
 }
 
 /** Where guests can currently be read. */
@@ -194,7 +192,7 @@ export class GuestConfigView<T> implements Disposable {
       const next = this.#queue.take(
         this.#isEnabled ? 'all' : 'requested',
         nowMs,
-        nowMs >= this.#nextStartMs(intervalMs, nowMs),
+        nowMs >= this.#nextStartMs(intervalMs),
       );
       if (next === null) break;
       if (!next.wasRequested) {
@@ -209,7 +207,7 @@ export class GuestConfigView<T> implements Disposable {
     const dueMs = this.#isEnabled ? this.#queue.nextDueMs(nowMs) : null;
     this.throttle.setActive(this, dueMs !== null && dueMs <= nowMs + intervalMs);
     if (dueMs === null || this.#inFlight >= inFlightLimit) return;
-    const atMs = Math.max(dueMs, this.#nextStartMs(intervalMs, nowMs));
+    const atMs = Math.max(dueMs, this.#nextStartMs(intervalMs));
     this.#timer = this.#options.clock.setTimeout(() => this.#pump(), Math.max(1, atMs - nowMs));
   }
 
@@ -224,15 +222,9 @@ export class GuestConfigView<T> implements Disposable {
   }
 
   /** Returns when the next background read may start, on the monotonic clock. */
-  #nextStartMs(intervalMs: number, nowMs: number): number {
+  #nextStartMs(intervalMs: number): number {
     const atMs = Math.max(this.#lastStartMs + intervalMs, this.#schedule.lastStartMs + intervalMs / 2);
-    if (intervalMs < 2 * tickMs) return atMs;
-    const alignedMs = Math.round(atMs / tickMs) * tickMs;
-    // A concurrent request would open a second connection, which costs as much as ten requests. Wait, but for at most
-    // one interval.
-    const shouldWait =
-      nowMs >= alignedMs && nowMs < alignedMs + intervalMs && (this.#inFlight > 0 || this.#schedule.isBusy());
-    return shouldWait ? (Math.floor(nowMs / tickMs) + 1) * tickMs : alignedMs;
+    return intervalMs < 2 * tickMs ? atMs : Math.round(atMs / tickMs) * tickMs;
   }
 
   async #read(task: QueuedGuest): Promise<void> {

@@ -9,6 +9,9 @@ const fleetIntervalMs = 10;
 /** Above this share of a CPU core, reads slow down proportionally so that polling rounds take priority. */
 const slowdownLoad = 0.15;
 
+/** A longer pause would let the connection expire, and opening one costs more than the slowdown saves. */
+const maxSlowIntervalMs = 3_000;
+
 /** With more clusters than this waiting for their first reads, those reads are throttled too. */
 const maxBurstingClusters = 10;
 
@@ -31,7 +34,8 @@ export class GuestReadThrottle {
   /** The current minimum interval between two reads for each active cluster. */
   get intervalMs(): number {
     const slowdown = Math.max(1, this.#load() / slowdownLoad);
-    return Math.max(this.#clusterIntervalMs, fleetIntervalMs * this.#activeReaders.size * slowdown);
+    const sharedMs = fleetIntervalMs * this.#activeReaders.size;
+    return Math.max(this.#clusterIntervalMs, sharedMs, Math.min(sharedMs * slowdown, maxSlowIntervalMs));
   }
 
   /** Whether urgent reads may follow each other without an interval. */

@@ -41,33 +41,10 @@ describe('two guest configuration views of one cluster', () => {
   });
 });
 
-describe('a guest configuration view in a large fleet', () => {
-  /** Returns the start times of guest reads while a polling request is in flight during the given period. */
-  const startsDuring = async (busyFromMs: number, busyUntilMs: number): Promise<number[]> => {
-    const clock = new FakeClock(0);
-    const starts: number[] = [];
-    const reader = new GuestConfigView({
-      schedule: createSharedReadSchedule(() => clock.now() >= busyFromMs && clock.now() < busyUntilMs),
-      clock,
-      random: () => 0.5,
-      changed: () => undefined,
-      refreshAfterMs: 3_600_000,
-      read: async () => starts.push(clock.now()),
-    });
-    reader.throttle = new GuestReadThrottle(() => 0, 1_000);
-    const guests = [101, 102, 103].map((vmid) => ({ vmid, kind: 'qemu' as const, node: 'pve1' }));
-    reader.setGuests(guests, { online: new Set(['pve1']), isReadable: true });
-    reader.setEnabled(true);
-    await clock.advance(10_000);
-    reader.dispose();
-    return starts;
-  };
-
-  it('waits while a round is using the connection', async () => {
-    assert.deepEqual(await startsDuring(900, 1_100), [0, 1_250, 2_250]);
-  });
-
-  it('continues at half its rate while a list hangs', async () => {
-    assert.deepEqual(await startsDuring(900, 60_000), [0, 2_000, 4_000]);
+describe('the throttle of guest configuration reads', () => {
+  it('never pauses for so long that a connection expires', () => {
+    const throttle = new GuestReadThrottle(() => 1);
+    for (let cluster = 0; cluster < 100; cluster += 1) throttle.setActive({}, true);
+    assert.equal(throttle.intervalMs, 3_000);
   });
 });

@@ -41,6 +41,29 @@ describe('SerialQueue', () => {
     assert.equal(clock.pendingTimers, 0);
   });
 
+  it('sends background requests last, and lets none of them block the others', async () => {
+    const clock = new FakeClock();
+    const queue = new SerialQueue(100, clock);
+    const startMs = clock.monotonicMs();
+    const sent: [string, number][] = [];
+    const call = (name: string, durationMs: number) => () => {
+      sent.push([name, clock.monotonicMs() - startMs]);
+      return delay(clock, durationMs);
+    };
+    void queue.runInBackground(call('hanging', 9_000));
+    void queue.runInBackground(call('also hanging', 9_000));
+    void queue.runInBackground(call('last', 10));
+    void queue.run(call('foreground', 10));
+    await clock.advance(10_000);
+    assert.deepEqual(sent, [
+      ['hanging', 0],
+      ['foreground', 100],
+      ['also hanging', 110],
+      ['last', 1_110],
+    ]);
+    assert.equal(clock.pendingTimers, 0);
+  });
+
   it('waits longer for a request that is typically slow', async () => {
     const clock = new FakeClock();
     const queue = new SerialQueue(100, clock);
