@@ -97,6 +97,32 @@ describe('aggregators that share a store', () => {
     assert.deepEqual(channel.lines, incident);
   });
 
+  it('keep the departures of a flapping node in one incident across takeovers and a restart', async () => {
+    const flapping = nodeAlarm('pve3', { kind: 'nodeFlapping', severity: 'warning' });
+    const lost = (): FleetAlarm => nodeAlarm('pve3', { sinceMs: clock.now() });
+    const [first, second] = [await start(), await start()];
+    await show(10, flapping);
+    const beforeTakeover = lost();
+    await show(50, flapping, beforeTakeover);
+    first.kill();
+    await show(7, flapping, beforeTakeover);
+    await show(30, flapping);
+    // The new sender lacks the warning, as it does if it has missed a departure.
+    fleet.isReadable = false;
+    await show(30, lost());
+    fleet.isReadable = true;
+    await show(30, flapping);
+    assert.deepEqual(channel.lines, ['started nodeFlapping pve3']);
+
+    await show(40, flapping, lost());
+    await second.service.dispose();
+    await start();
+    await clock.advance(21_000);
+    await show(10, flapping);
+    await show(10);
+    assert.deepEqual(channel.lines.slice(1), [...incident, 'resolved nodeFlapping pve3']);
+  });
+
   for (const [when, stalledS] of [
     ['before', 2],
     ['after', 20],

@@ -5,6 +5,7 @@ import type { FleetAlarm } from '../../contract/model/fleetAlarm.ts';
 import { ChannelLease } from './channelLease.ts';
 import type { ChannelLedger } from './channelLedger.ts';
 import type { Channel } from './channels/channel.ts';
+import { isFlap, isFlappingWarning } from './flaps.ts';
 import { type ChannelFailure, incidentKey } from './incident.ts';
 import { type AlarmView, endSettleMs, IncidentTracker } from './incidentTracker.ts';
 import { isOutage } from './outages.ts';
@@ -133,10 +134,12 @@ export class ChannelWorker {
     const { view, clock } = this.#options;
     this.#takenOverMs = clock.monotonicMs();
     this.#outdatedBeforeMs = Math.min(savedAtMs ?? 0, clock.now()) - endSettleMs(view);
+    const warnings = view.all().filter(isFlappingWarning);
     const missed = [...this.#seenOnStandby.values()]
       .filter(
         ({ lastSeenMs, readAtMs }) => lastSeenMs > (savedAtMs ?? 0) && readAtMs > this.#outdatedBeforeMs,
       )
+      .filter(({ alarm, lastSeenMs }) => !isFlap(alarm, lastSeenMs - alarm.sinceMs, warnings))
       .map(({ alarm }) => alarm)
       .filter(({ id }) => !view.all().some((alarm) => alarm.id === id));
     this.#seenOnStandby.clear();

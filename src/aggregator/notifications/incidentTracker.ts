@@ -3,6 +3,7 @@ import type { Clock } from '../../base/clock.ts';
 import { isAtLeast } from '../../contract/model/alarmSeverity.ts';
 import type { FleetAlarm } from '../../contract/model/fleetAlarm.ts';
 import type { ChannelLedger } from './channelLedger.ts';
+import { isFlappingWarning } from './flaps.ts';
 import { type Incident, type IncidentEvent, incidentKey } from './incident.ts';
 import { hasSettled, worsensWithGuests } from './notificationRules.ts';
 import { isGuestStillDown, isOutage, isPartOfOutage, Outages } from './outages.ts';
@@ -71,6 +72,7 @@ export class IncidentTracker {
       alarms,
       open.map(({ alarm }) => alarm),
       nowMs,
+      this.#clock.now(),
     );
 
     const before = this.#pending;
@@ -82,7 +84,11 @@ export class IncidentTracker {
       return sinceMs;
     };
     const events: IncidentEvent[] = [];
-    for (const [key, alarm] of raised) {
+    for (const [key, current] of raised) {
+      // The alarm stands in for the node failure, which was not sent.
+      const alarm: FleetAlarm = this.#outages.revealsCrash(current)
+        ? { ...current, severity: 'critical' }
+        : current;
       const incident = this.#ledger.incidents.get(key);
       const state = this.#compare(alarm, incident, filter);
       if (state === null) continue;
@@ -130,7 +136,8 @@ export class IncidentTracker {
 
   #isDue(alarm: FleetAlarm, state: Pending, sinceMs: number, nowMs: number): boolean {
     if (state === 'reminder') return nowMs - sinceMs >= reminderSettleMs;
-    if (this.#outages.explains(alarm, sinceMs, nowMs)) return false;
+    if (this.#outages.revealsCrash(alarm)) return true;
+    if (this.#outages.isFlap(alarm) || this.#outages.explains(alarm, sinceMs, nowMs)) return false;
     if (this.#outages.isUnconfirmed(alarm))
       return nowMs - sinceMs >= partitionSettleMs + 2 * this.#view.pollIntervalMs();
     return hasSettled(
@@ -165,7 +172,7 @@ export class IncidentTracker {
     this.#ledger.setIncident(incident.key, null);
     const remaining = (isPartOfOutage(incident.alarm) ? alarms : [])
       .filter((alarm) => alarm.cluster === incident.alarm.cluster)
-      .filter((alarm) => alarm.severity === 'critical' || isOutage(alarm))
+      .filter((alarm) => alarm.severity === 'critical' || isOutage(alarm) || isFlappingWarning(alarm))
       .map((alarm) => ({
         summary: alarm.summary,
         isAnnounced: this.#pending.get(incidentKey(alarm))?.state !== 'started',

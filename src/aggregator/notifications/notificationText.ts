@@ -1,6 +1,7 @@
 import { formatDuration, formatNameList } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { FleetAlarm } from '../../contract/model/fleetAlarm.ts';
+import { isFlappingWarning, maxFlapMs } from './flaps.ts';
 import type { IncidentEvent, Notification } from './incident.ts';
 import { isDigest } from './messageBatcher.ts';
 import { approvalKind } from './notificationRules.ts';
@@ -97,6 +98,7 @@ function detailLines({ change, atMs, incident: { alarm, startedAtMs } }: Inciden
   return [
     change === 'reminder' ? messages.reminderNote() : '',
     alarm.explanation,
+    isFlappingWarning(alarm) ? messages.flapsOmitted({ seconds: maxFlapMs / 1_000 }) : '',
     alarm.guests.length === 0 ? '' : messages.guests({ guests: guestList(alarm) }),
     alarm.nextStep === '' ? '' : messages.nextStep({ nextStep: alarm.nextStep }),
     messages.since({ time: formatTimestamp(startedAtMs) }),

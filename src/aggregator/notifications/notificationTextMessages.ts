@@ -20,6 +20,7 @@ export const notificationTextMessages = defineMessages('notificationText', {
   nextStep: 'Next step: {nextStep}',
   since: 'Since: {time}',
   reminderNote: 'The acknowledgement or silence has ended, but the alarm is still active.',
+  flapsOmitted: 'Until then, a departure is reported only if it lasts {seconds}s or stops guests.',
   ended: 'The alarm ended after {duration}.',
   stillActive: 'Still active: {alarms}.',
   stillRecovering: 'Not yet back to normal: {alarms}. Another message will follow if this continues.',

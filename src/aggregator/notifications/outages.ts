@@ -1,5 +1,6 @@
 import type { FleetAlarm } from '../../contract/model/fleetAlarm.ts';
 import { type AlarmKind, alarmKind, isAlarmKind } from '../../domain/alarms/alarmKinds.ts';
+import { isFlap, isFlappingWarning } from './flaps.ts';
 import { incidentKey } from './incident.ts';
 
 /** Decides which alarms belong to an outage, so that the outage causes one message instead of many. */
@@ -77,6 +78,8 @@ interface Outage {
   readonly firstSeenMs: number;
   /** Whether an earlier evaluation has sent a message about it. */
   readonly wasAnnounced: boolean;
+  /** Whether it is only a brief departure of a flapping node, which gets no message. */
+  readonly isFlap: boolean;
   /** When the alarm disappeared, or `null` while it is raised. */
   readonly absentSinceMs: number | null;
   /** The last time at which the alarm was raised or its incident was open. */
@@ -91,8 +94,15 @@ export class Outages {
   /**
    * @param raised the current alarms.
    * @param announced the alarms of the open incidents, which may not be raised while a cluster is unreachable.
+   * @param epochMs the current time on the clock of the alarms' start times.
    */
-  update(raised: readonly FleetAlarm[], announced: readonly FleetAlarm[], nowMs: number): void {
+  update(
+    raised: readonly FleetAlarm[],
+    announced: readonly FleetAlarm[],
+    nowMs: number,
+    epochMs: number,
+  ): void {
+    const warnings = [...announced, ...raised].filter(isFlappingWarning);
     const open = new Map(
       [...announced, ...raised].filter(isOutage).map((alarm) => [incidentKey(alarm), alarm]),
     );
@@ -101,11 +111,15 @@ export class Outages {
     for (const [key, alarm] of open) {
       const previous = this.#byKey.get(key);
       const known = announcedKeys.has(key) || previous?.absentSinceMs === null ? previous : undefined;
+      const firstSeenMs = known?.firstSeenMs ?? nowMs;
+      // The outage may have begun before this process started to send.
+      const durationMs = Math.max(nowMs - firstSeenMs, epochMs - alarm.sinceMs);
       this.#byKey.set(key, {
         alarm,
         vmids: new Set([...(known?.vmids ?? []), ...alarm.guests.map(({ vmid }) => vmid)]),
-        firstSeenMs: known?.firstSeenMs ?? nowMs,
+        firstSeenMs,
         wasAnnounced: announcedKeys.has(key),
+        isFlap: !announcedKeys.has(key) && isFlap(alarm, durationMs, warnings),
         absentSinceMs: raisedKeys.has(key) ? null : (known?.absentSinceMs ?? nowMs),
         lastOpenMs: nowMs,
       });
@@ -123,6 +137,19 @@ export class Outages {
   /** Whether an outage explains a new alarm, so that the alarm needs no message of its own for now. */
   explains(alarm: FleetAlarm, firstSeenMs: number, nowMs: number): boolean {
     return this.#of(alarm).some((outage) => isConsequence(alarm, outage, firstSeenMs, nowMs));
+  }
+
+  /** Whether an alarm reports a departure of a flapping node that is still too brief for a message. */
+  isFlap(alarm: FleetAlarm): boolean {
+    return this.#byKey.get(incidentKey(alarm))?.isFlap === true;
+  }
+
+  /** Whether an alarm shows that a departure without a message has stopped the node's guests. */
+  revealsCrash(alarm: FleetAlarm): boolean {
+    return (
+      alarm.kind === 'guestsStarting' &&
+      this.#of(alarm).some((outage) => outage.isFlap && isAboutNode(alarm, outage.alarm))
+    );
   }
 
   /** Whether an alarm reports a partition although no node is offline. It may be the start of a loss of quorum. */
@@ -157,6 +184,8 @@ function isConsequence(alarm: FleetAlarm, outage: Outage, firstSeenMs: number, n
   // Nodes without quorum self-fence, and then the cluster is unreachable.
   if (alarm.kind === 'unreachable') return cause.kind === 'quorumLost' && firstSeenMs <= outage.lastOpenMs;
   const isFailingOver = nowMs - firstSeenMs < failoverMs;
+  // No message has named the guests of a flap, and repeated flaps must not hide a lasting problem.
+  if (outage.isFlap && (hasGuestsDown(alarm) || !isFailingOver)) return false;
   if (isOutage(alarm)) return isSameOutage(alarm, outage, firstSeenMs, isFailingOver);
   if (hasGuestsDown(alarm)) {
     // A resource in the error state contradicts the announced recovery.

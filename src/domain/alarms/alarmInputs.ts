@@ -89,7 +89,12 @@ const inputsByKind: Partial<Record<AlarmKind, AlarmInputs>> = {
   plannedOutage: { sections: ['status', 'haStatus'], coversOfflineNodes: true },
   evaluationFailed: { sections: [] },
   rollingUpdatePaused: { sections: [], worksWithoutQuorum: true },
-  nodeFlapping: { sections: ['status'], coversOfflineNodes: true },
+  // Another aggregator may have counted departures that this one has missed.
+  nodeFlapping: {
+    sections: ['status'],
+    coversOfflineNodes: true,
+    isKnown: ({ source }, recordId) => source.departuresOf(recordId ?? '') === undefined,
+  },
   partUnread: { sections: [...haSections, 'haRules', 'haGroups'] },
   statusUnavailable: { sections: ['resources'] },
   tasksUnavailable: { sections: [], isKnown: ({ cluster }) => cluster.taskListError === null },

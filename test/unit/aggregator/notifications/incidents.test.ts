@@ -128,6 +128,60 @@ describe('the messages about an incident', () => {
     ]);
   });
 
+  describe('of a flapping node', () => {
+    const flapping = nodeAlarm('pve3', { kind: 'nodeFlapping', severity: 'warning' });
+    const lost = (node = 'pve3'): FleetAlarm => nodeAlarm(node, { sinceMs: clock.now() });
+
+    for (const [title, other, seconds] of [
+      ['another node', nodeAlarm('pve1'), 0],
+      ['a node of the same name in another cluster', nodeAlarm('pve3', { cluster: 'lab' }), 0],
+      ['a lost quorum', clusterWideAlarm('quorumLost'), 0],
+      ['blocked I/O on Ceph', clusterWideAlarm('cephBlocked'), 6],
+    ] as const)
+      it(`include ${title} without further delay`, async () => {
+        await start();
+        await show(5, flapping, lost());
+        await show(seconds, flapping, lost(), other);
+        assert.deepEqual(channel.lines.slice(1), [`started ${other.kind} ${other.subject}`]);
+      });
+
+    it('include a partition that isolates the guests of another node', async () => {
+      await start();
+      await show(5, flapping);
+      await show(17, flapping, clusterWideAlarm('splitView', { guests: guests(300), sinceMs: clock.now() }));
+      assert.deepEqual(channel.lines.slice(1), ['started splitView prod']);
+    });
+
+    it('include guests that a brief departure has stopped, even if the channel sends only critical alarms', async () => {
+      await start({ minSeverity: 'critical' });
+      await show(30, flapping, lost());
+      assert.deepEqual(channel.lines, []);
+      const starting = nodeAlarm('pve3', { kind: 'guestsStarting', severity: 'info', sinceMs: clock.now() });
+      await show(0, flapping, starting);
+      assert.deepEqual(channel.lines, ['started guestsStarting pve3']);
+      await show(120, flapping, starting);
+      await show(10, flapping);
+      assert.deepEqual(channel.lines.slice(1), ['resolved guestsStarting pve3']);
+    });
+
+    it('include a problem of the node that lasts through repeated departures', async () => {
+      await start();
+      const failing = nodeAlarm('pve3', { kind: 'nodeFailing' });
+      for (let flap = 0; flap < 5; flap += 1) {
+        await show(20, flapping, failing, lost());
+        await show(20, flapping, failing);
+      }
+      assert.deepEqual(channel.lines, ['started nodeFlapping pve3', 'started nodeFailing pve3']);
+    });
+
+    it('name the warning when a longer outage ends', async () => {
+      await start();
+      await show(70, flapping, lost());
+      await show(10, flapping);
+      assert.equal(channel.messages.at(-1)?.events[0].remaining.length, 1);
+    });
+  });
+
   it('report a node that a partition cuts off later', async () => {
     await start();
     await show(60, clusterWideAlarm('splitView'));

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { notificationText } from '../../../../src/aggregator/notifications/notificationText.ts';
-import { WatchedCluster } from '../../../support/alarmSimulation/watchedCluster.ts';
+import { type Addressing, WatchedCluster } from '../../../support/alarmSimulation/watchedCluster.ts';
 import { notifyCluster } from '../../../support/notifications/notifyCluster.ts';
+import type { RecordingChannel } from '../../../support/notifications/recordingChannel.ts';
 
 describe('the notifications about a simulated power failure', () => {
   for (const [title, positions, kind, addressing] of [
@@ -41,4 +42,73 @@ describe('the notifications about a simulated power failure', () => {
         assert.ok(body.includes(part), part);
       assert.deepEqual(cluster.errors, []);
     });
+});
+
+describe('the notifications about a simulated node that is flapping', () => {
+  let cluster: WatchedCluster;
+  let channel: RecordingChannel;
+  const isolate = async (node: string, isIsolated: boolean, durationMs: number): Promise<void> => {
+    cluster.command((behavior, nowMs) => behavior.setNodeIsolated(node, isIsolated, nowMs));
+    await cluster.run(durationMs);
+  };
+  const flap = async (node: string, count: number): Promise<void> => {
+    for (let index = 0; index < count; index += 1) {
+      await isolate(node, true, 25_000);
+      await isolate(node, false, 40_000);
+    }
+  };
+  /** Returns the messages since the last call. */
+  const takeLines = (): string[] => {
+    const { lines } = channel;
+    channel.attempts.length = 0;
+    return lines;
+  };
+  const open = async (addressing: Addressing): Promise<void> => {
+    cluster = new WatchedCluster({ guests: 6, ha: 3, addressing });
+    channel = await notifyCluster(cluster);
+    await cluster.run(30_000);
+  };
+  afterEach(() => cluster.dispose());
+
+  for (const [node, addressing] of [
+    ['sim-n03', 'firstNode'],
+    ['sim-n01', 'everyNode'],
+    ['sim-n03', 'loadBalancer'],
+  ] as const)
+    it(`are one incident from the third departure on (${node}, ${addressing})`, async () => {
+      await open(addressing);
+      await flap(node, 2);
+      assert.deepEqual(
+        takeLines().map((line) => line.split(' ')[0]),
+        ['started', 'resolved', 'started', 'resolved'],
+      );
+      await flap(node, 4);
+      assert.deepEqual(takeLines(), [`started nodeFlapping ${node}`]);
+      await cluster.run(31 * 60_000);
+      assert.deepEqual(takeLines(), [`resolved nodeFlapping ${node}`]);
+    });
+
+  it('include an outage that lasts until the node is fenced, and its end', async () => {
+    await open('everyNode');
+    await flap('sim-n03', 3);
+    takeLines();
+    cluster.command((behavior, nowMs) => behavior.setNodePower('sim-n03', false, nowMs));
+    await cluster.run(75_000);
+    assert.deepEqual(takeLines(), ['started nodeLost sim-n03']);
+    await cluster.run(180_000);
+    cluster.command((behavior, nowMs) => behavior.setNodePower('sim-n03', true, nowMs));
+    await cluster.run(240_000);
+    assert.deepEqual(takeLines(), ['resolved nodeLost sim-n03']);
+  });
+
+  it('include a crash from which the node returns within a minute', async () => {
+    await open('everyNode');
+    await flap('sim-n03', 3);
+    takeLines();
+    cluster.command((behavior, nowMs) => behavior.setNodePower('sim-n03', false, nowMs));
+    await cluster.run(10_000);
+    cluster.command((behavior, nowMs) => behavior.setNodePower('sim-n03', true, nowMs));
+    await cluster.run(75_000);
+    assert.deepEqual(takeLines(), ['started guestsStarting sim-n03', 'resolved guestsStarting sim-n03']);
+  });
 });

@@ -1,0 +1,29 @@
+import type { FleetAlarm } from '../../contract/model/fleetAlarm.ts';
+import { fenceS } from '../../ha/prediction/haTimings.ts';
+
+/** Recognizes the brief departures of a flapping node. They belong to the incident of its flapping warning. */
+
+/** A node that stays away for this long is fenced, so its guests are down. */
+export const maxFlapMs = fenceS * 1_000;
+
+/** Whether an alarm is the warning about a flapping node. */
+export function isFlappingWarning({ kind }: FleetAlarm): boolean {
+  return kind === 'nodeFlapping';
+}
+
+/**
+ * Whether an alarm reports only that a flapping node has left its cluster again. A loss of quorum never counts, because
+ * it can have any other cause.
+ *
+ * @param durationMs how long the alarm has lasted.
+ * @param warnings the flapping warnings of all clusters.
+ */
+export function isFlap(alarm: FleetAlarm, durationMs: number, warnings: readonly FleetAlarm[]): boolean {
+  const own = warnings.filter(({ cluster }) => cluster === alarm.cluster);
+  if (own.length === 0 || durationMs >= maxFlapMs) return false;
+  if (alarm.kind === 'nodeLost') return own.some(({ subject }) => subject === alarm.subject);
+  if (alarm.kind !== 'splitView') return false;
+  // The alarm does not list the isolated nodes. Another node without guests is reported when it appears offline.
+  const vmids = new Set(own.flatMap(({ guests }) => guests.map(({ vmid }) => vmid)));
+  return alarm.guests.every(({ vmid }) => vmids.has(vmid));
+}
