@@ -12,6 +12,7 @@ export interface FakePool {
   readonly rule?: string;
   readonly size?: number;
   readonly minSize?: number;
+  readonly pgCount?: number;
   readonly application?: string;
 }
 
@@ -108,13 +109,16 @@ function responsesOf(layout: FakeLayout): Record<string, unknown> {
     },
     '/ceph/mon': monitors.map((name) => ({ name, host: name })),
     '/ceph/pool': pools.map(
-      ({ name, rule = 'replicated_rule', size = 3, minSize = 2, application = 'rbd' }, index) => ({
+      (
+        { name, rule = 'replicated_rule', size = 3, minSize = 2, pgCount = pgsPerPool, application = 'rbd' },
+        index,
+      ) => ({
         pool: index + 1,
         pool_name: name,
         type: rule.startsWith('ec') ? 'erasure' : 'replicated',
         size,
         min_size: minSize,
-        pg_num: pgsPerPool,
+        pg_num: pgCount,
         crush_rule_name: rule,
         application_metadata: { [application]: {} },
       }),

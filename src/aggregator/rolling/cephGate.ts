@@ -125,11 +125,14 @@ export function cephOutageHold(ceph: Ceph | null, node: string, offNodes: readon
       .map(({ name }) => name),
   };
   const lost = new Set([node, ...offNodes]);
-  const { io, why } = worstVerdict(
+  const { io, why, blockChance } = worstVerdict(
     [allPools, ...ceph.storages].map((storage) => cephIoOf(ceph).afterFailure(storage, lost)),
   );
   if (io === 'continues') return null;
   const params = { node, reason: why ?? '' };
   if (io === 'unknown') return { ...concern(cephMessages.effectUnknown.message(params)), isUnknown: true };
-  return (io === 'unsafe' ? waitFor : concern)(cephMessages.waitForCeph.message(params));
+  // Waiting ends a recovery, but does not change the layout.
+  return (io === 'unsafe' && blockChance === undefined ? waitFor : concern)(
+    cephMessages.waitForCeph.message(params),
+  );
 }

@@ -148,8 +148,8 @@ export type Ceph = z.infer<typeof cephSchema>;
 /** The predicted I/O on the Ceph storages that running guests use. */
 export const cephPredictionSchema = z.object({
   /**
-   * The worst result among the storages. `unsafe`: recovery has not finished, so the copies that remain may be
-   * outdated.
+   * The worst result among the storages. `unsafe`: I/O may block, because recovery has not finished or because that
+   * depends on where the placement groups are stored.
    */
   io: openEnum(['continues', 'blocks', 'unsafe']),
   storages: z.array(
@@ -158,6 +158,8 @@ export const cephPredictionSchema = z.object({
       io: openEnum(['continues', 'blocks', 'unsafe']),
       /** The reason for a result other than `continues`, or a caveat, as sentences. */
       why: lenientText,
+      /** For `unsafe` results that depend on the placement: the estimated chance that I/O blocks, from 0 to 1. */
+      blockChance: z.number().optional().catch(undefined),
     }),
   ),
 });

@@ -2,9 +2,9 @@ import { plainText } from '../../base/text.ts';
 import type { Cluster } from '../../contract/model/cluster.ts';
 import type { ResourceOutcome, WhatIf } from '../../contract/model/whatIf.ts';
 import type { StateView } from '../../contract/stateView.ts';
+import { expectedBlocks, reasonsFor } from '../../ha/ceph/ioVerdict.ts';
 import type { ClusterSnapshot } from '../../ha/prediction/clusterSnapshot.ts';
 import { isShortOfMemory } from '../../ha/prediction/memoryShortage.ts';
-import { reasonsFor } from '../../ha/prediction/storageOutage.ts';
 import { failureToleranceMessages as messages } from './failureToleranceMessages.ts';
 import { stateMessages } from './stateMessages.ts';
 import { notReportedState, stateView } from './states.ts';
@@ -61,8 +61,9 @@ interface FailureImpact {
   readonly downCount: number | null;
   /** How many of those would fail to start or would not be recovered, as opposed to having no eligible node. */
   readonly failing: number;
-  /** Whether I/O on Ceph would block. `downCount` then includes the guests that would freeze. */
+  /** Whether I/O on Ceph would block, or would probably block. `downCount` then includes the guests that would freeze. */
   readonly blocksCeph?: boolean;
+  readonly isUncertain?: boolean;
   readonly details: readonly string[];
 }
 
@@ -88,15 +89,20 @@ export function evaluateFailureTolerance(
       ({ fate: outcome }) => outcome === 'fails' || outcome === 'down' || outcome === 'stuck',
     );
     const { ceph, frozen } = prediction;
-    if (ceph?.io === 'blocks') {
+    const reasons = expectedBlocks(ceph);
+    if (reasons.length > 0) {
       const downCount = down.length + frozen.length;
-      return [{ node, downCount, failing, blocksCeph: true, details: reasonsFor(ceph, 'blocks') }];
+      return [
+        { node, downCount, failing, blocksCeph: true, isUncertain: ceph?.io !== 'blocks', details: reasons },
+      ];
     }
     const details = down.slice(0, maxDetails).map(describeResource);
     return down.length === 0 ? [] : [{ node, downCount: down.length, failing, details }];
   });
   const [worst] = [...impacts].sort(
-    (a, b) => (b.downCount ?? Number.POSITIVE_INFINITY) - (a.downCount ?? Number.POSITIVE_INFINITY),
+    (a, b) =>
+      Number(a.isUncertain === true) - Number(b.isUncertain === true) ||
+      (b.downCount ?? Number.POSITIVE_INFINITY) - (a.downCount ?? Number.POSITIVE_INFINITY),
   );
   // While the cluster has quorum, a resource waits only if HA is disarmed.
   const isDisarmed = predictions.some(
@@ -185,8 +191,9 @@ function describeResource({ sid, name, why: reason }: ResourceOutcome): string {
   return plainText(`${sid}${name === null ? '' : ` ${name}`}${reason === null ? '' : `: ${reason}`}`, 200);
 }
 
-function describeImpact({ node, downCount, failing, blocksCeph }: FailureImpact): string {
-  if (blocksCeph === true) return messages.blocksCeph({ node });
+function describeImpact({ node, downCount, failing, blocksCeph, isUncertain }: FailureImpact): string {
+  if (blocksCeph === true)
+    return (isUncertain === true ? messages.probablyBlocksCeph : messages.blocksCeph)({ node });
   if (downCount === null) return messages.losesQuorum({ node });
   const count = downCount - failing;
   if (count === 0) return messages.cannotStart({ node, count: failing });
@@ -197,9 +204,10 @@ function describeImpact({ node, downCount, failing, blocksCeph }: FailureImpact)
 
 /** Names the node whose failure has the worst impact, and counts the other nodes whose failure has any. */
 function impactBadge(
-  { node, downCount: count, blocksCeph }: FailureImpact,
+  { node, downCount: count, blocksCeph, isUncertain }: FailureImpact,
   impacts: readonly FailureImpact[],
 ): string {
+  if (isUncertain === true) return messages.cephProbablyBadge({ node });
   const others = impacts.length - 1;
   if (others > 0 && impacts.every((impact) => impact.blocksCeph === true))
     return messages.cephOfAnyBadge({ count: impacts.length });

@@ -20,6 +20,8 @@ export const failureToleranceMessages = defineMessages('failureTolerance', {
   runWhatIf: 'Run What If… on the node.',
   losesQuorum: '{node}: quorum will be lost',
   blocksCeph: '{node}: Ceph I/O will block',
+  probablyBlocksCeph: '{node}: Ceph I/O will probably block',
+  cephProbablyBadge: 'Ceph probably blocks if {node} fails',
   cephBadge: 'Ceph blocks if {node} fails',
   cephOfAnyBadge: 'Ceph blocks if any one of {count} nodes fails',
   cephOfSeveralBadge: 'Ceph blocks if {node} fails ({others} more single {others:point|points} of failure)',

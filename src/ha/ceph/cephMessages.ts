@@ -1,6 +1,6 @@
 import { defineMessages } from '../../base/messageCatalog.ts';
 
-/** Reasons why I/O on a Ceph storage blocks or cannot be predicted, and the effects on guests. */
+/** Reasons why I/O on a Ceph storage blocks or cannot be predicted. */
 export const cephMessages = defineMessages('haCeph', {
   monitorsLoseQuorum:
     'The Ceph monitors will lose quorum ({left} of {total} left, {needed} needed), so all Ceph I/O will block.',
@@ -10,6 +10,8 @@ export const cephMessages = defineMessages('haCeph', {
     'Ceph pool {pool} will have {left} of {size} copies of some data and needs {needed}, so its I/O will block.',
   tooFewShards:
     'Ceph pool {pool} will have {left} of {size} shards of some data and needs {needed}, so its I/O will block.',
+  probablyBlocks: 'I/O on Ceph pool {pool} will probably block, depending on which OSDs store its data.',
+  mayBlock: 'I/O on Ceph pool {pool} may block, depending on which OSDs store its data.',
   tooFewCopiesNow: 'Ceph pool {pool} has too few running OSDs for its min_size of {needed}.',
   backfillUnfinished:
     'Ceph has not yet replaced the missing copies of pool {pool}, so its I/O will block for some data.',
@@ -43,12 +45,6 @@ export const cephMessages = defineMessages('haCeph', {
   stretched: 'Ceph runs in stretch mode, in which it may lower the min_size of pool {pool} by itself.',
   requestFailed: 'The request failed: {error}',
 
-  storageBlocks: 'It cannot start, because I/O on storage {storage} will block. {reason}',
-  storageUncertain: 'It is unknown whether storage {storage} will accept I/O. {reason}',
-  guestsFreeze: '{count} running {count:guest|guests} will freeze: {guests}.',
-  guestsMayFreeze:
-    'The disks of {count} running {count:guest|guests} have not been loaded, so {count:it|they} may freeze too.',
   waitForCeph: 'Ceph cannot spare {node}. {reason}',
   effectUnknown: 'It is unknown whether Ceph can spare {node}. {reason}',
-  hasErrors: 'Ceph reports errors, which should be fixed before its daemons on {node} are stopped.',
 });

@@ -5,12 +5,51 @@ import { cephMessages } from './cephMessages.ts';
 export interface IoVerdict {
   readonly io: CephPrediction['io'];
   readonly why: string | null;
+  /** For `unsafe`: the chance that I/O blocks, if that depends on where the placement groups are stored. */
+  readonly blockChance?: number | undefined;
 }
 
 export const continues: IoVerdict = { io: 'continues', why: null };
 
 export function blocks(why: string): IoVerdict {
   return { io: 'blocks', why };
+}
+
+/** A block counts as certain if the chance that no placement group is affected is below this. */
+const negligibleChance = 0.001;
+
+/**
+ * Returns the verdict for a pool that blocks if any of its placement groups is affected.
+ *
+ * @param chance the chance that one group is affected.
+ * @param certain the reason if the block is certain.
+ */
+export function blocksByChance(chance: number, pgCount: number, pool: string, certain: string): IoVerdict {
+  const chanceOfNone = (1 - chance) ** pgCount;
+  if (chanceOfNone < negligibleChance) return blocks(certain);
+  const blockChance = Math.round((1 - chanceOfNone) * 1_000) / 1_000;
+  const format = isLikely(blockChance) ? cephMessages.probablyBlocks : cephMessages.mayBlock;
+  return { io: 'unsafe', why: format({ pool }), blockChance };
+}
+
+function isLikely(chance: number | undefined): boolean {
+  return (chance ?? 0) >= 0.5;
+}
+
+/** Returns the distinct reasons of the storages with one of these results. */
+export function reasonsFor(ceph: CephPrediction | null, ...results: IoVerdict['io'][]): string[] {
+  return [...new Set(ceph?.storages.flatMap(({ io, why }) => (results.includes(io) ? (why ?? []) : [])))];
+}
+
+/** Whether I/O will block or will probably block. */
+export function isBlockExpected({ io, blockChance }: IoVerdict): boolean {
+  return io === 'blocks' || isLikely(blockChance);
+}
+
+/** Returns the distinct reasons of the storages whose I/O will block or will probably block, the certain ones first. */
+export function expectedBlocks(ceph: CephPrediction | null): string[] {
+  const expected = ceph && { ...ceph, storages: ceph.storages.filter(isBlockExpected) };
+  return [...reasonsFor(expected, 'blocks'), ...reasonsFor(expected, 'unsafe')];
 }
 
 export function unknown(why: string): IoVerdict {
@@ -27,7 +66,8 @@ const ranks: Readonly<Record<IoVerdict['io'], number>> = { continues: 0, unknown
 
 /** Returns the first of the most severe verdicts. */
 export function worstVerdict(verdicts: readonly IoVerdict[]): IoVerdict {
-  return verdicts.reduce((worst, next) => (ranks[next.io] > ranks[worst.io] ? next : worst), continues);
+  const rankOf = ({ io, blockChance = 0 }: IoVerdict): number => ranks[io] + blockChance;
+  return verdicts.reduce((worst, next) => (rankOf(next) > rankOf(worst) ? next : worst), continues);
 }
 
 /** Returns why the Ceph status is not current, or `null` if it is. */

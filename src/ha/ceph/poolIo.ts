@@ -1,9 +1,19 @@
-import type { Ceph, CephCheck, CephPool, CephStatus } from '../../contract/model/ceph.ts';
+import type { Ceph, CephCheck, CephOsdGroup, CephPool, CephStatus } from '../../contract/model/ceph.ts';
 import { sanitizeName } from '../checks/formatNames.ts';
+import { chanceOfTooFewCopies } from './blockChance.ts';
 import { cephMessages } from './cephMessages.ts';
-import { blocks, continues, type IoVerdict, missing, unknown, worstVerdict } from './ioVerdict.ts';
+import {
+  blocks,
+  blocksByChance,
+  continues,
+  type IoVerdict,
+  isBlockExpected,
+  missing,
+  unknown,
+  worstVerdict,
+} from './ioVerdict.ts';
 import { countPgs, type PgCounts } from './pgStates.ts';
-import { isUsedByAnyRule, isUsedByRule, survivingCopies } from './survivingCopies.ts';
+import { isUsedByAnyRule, isUsedByRule, type OsdTally, survivingCopies } from './survivingCopies.ts';
 
 /** Decides whether a daemon on a host has stopped. The host is `null` if it is unknown. */
 export type IsLost = (node: string | null) => boolean;
@@ -59,21 +69,46 @@ export class PoolIo {
     if (size === null || minSize === null) return unknown(cephMessages.sizeMissing({ pool: name }));
     const left = this.#copies(pool, isLost);
     const formatTooFew = pool.type === 'erasure' ? cephMessages.tooFewShards : cephMessages.tooFewCopies;
+    const blocksIf = (chance: number, why: string): IoVerdict =>
+      blocksByChance(chance, pool.pgCount ?? 1, name, why);
     if (rule === null && size <= minSize && !this.#status.isStretched && isUsedByAnyRule(stopping, ceph.osds))
-      return blocks(formatTooFew({ pool: name, left: size - 1, size, needed: minSize }));
+      return blocksIf(
+        chanceOfUse(size, ceph.osds, isLost),
+        formatTooFew({ pool: name, left: size - 1, size, needed: minSize }),
+      );
     if (rule === null || left === null)
       return ceph.gaps.some(({ part }) => part === 'crush')
         ? missing(ceph, 'crush', cephMessages.crushMissing())
         : unknown(cephMessages.ruleNotUnderstood({ pool: name, rule: sanitizeName(pool.ruleName ?? '') }));
     if (!stopping.some((group) => isUsedByRule(rule, group))) return continues;
-    if (this.#status.flags.includes('nodown')) return blocks(cephMessages.noDownFlag({ pool: name }));
-    if (left >= minSize) return left === minSize ? this.#withoutSpareCopy(pool) : continues;
+    if (this.#status.flags.includes('nodown'))
+      return blocksIf(
+        chanceOfUse(
+          size,
+          ceph.osds.filter((group) => isUsedByRule(rule, group)),
+          isLost,
+        ),
+        cephMessages.noDownFlag({ pool: name }),
+      );
+    const chanceOfTooFew = (copies: number): number => {
+      const [now = 0, after = 1] = [noneLost, isLost].map((lost) =>
+        chanceOfTooFewCopies(rule, copies, minSize, this.#tallies(lost)),
+      );
+      // A group that already had too few copies would be inactive, which the current verdict covers.
+      return now < 1 ? Math.max(0, (after - now) / (1 - now)) : 1;
+    };
+    if (left >= minSize)
+      return left === minSize ? this.#withoutSpareCopy(pool, () => chanceOfTooFew(size - 1)) : continues;
     if (this.#status.isStretched && left > 0) return unknown(cephMessages.stretched({ pool: name }));
-    return blocks(formatTooFew({ pool: name, left, size, needed: minSize }));
+    return blocksIf(chanceOfTooFew(size), formatTooFew({ pool: name, left, size, needed: minSize }));
   }
 
-  /** Judges a pool that needs every remaining copy. Unfinished recovery means that one of them is incomplete. */
-  #withoutSpareCopy(pool: CephPool): IoVerdict {
+  /**
+   * Judges a pool that needs every remaining copy. Unfinished recovery means that one of them is incomplete.
+   *
+   * @param chanceIfUndersized returns the chance that a group that lacks a copy will have too few.
+   */
+  #withoutSpareCopy(pool: CephPool, chanceIfUndersized: () => number): IoVerdict {
     const pgs = this.#pgs;
     if (pgs === null || pgs.degraded === 0) return continues;
     const check = this.#check('PG_DEGRADED');
@@ -83,9 +118,17 @@ export class PoolIo {
     if (pgs.recovering === 0 && explained >= pgs.degraded) return continues;
     const params = { pool: sanitizeName(pool.name) };
     // An outdated copy still counts toward min_size. A copy that is being backfilled does not.
-    return pgs.undersizedRecovering > 0
-      ? blocks(cephMessages.backfillUnfinished(params))
-      : { io: 'unsafe', why: cephMessages.recoveryUnfinished(params) };
+    const recovering: IoVerdict = { io: 'unsafe', why: cephMessages.recoveryUnfinished(params) };
+    if (pgs.undersizedRecovering === 0) return recovering;
+    // Ceph counts these groups for the whole cluster, so the pool is assumed to have its share of them.
+    const count = (pgs.undersizedRecovering * (pool.pgCount ?? 1)) / pgs.total;
+    const verdict = blocksByChance(
+      chanceIfUndersized(),
+      count,
+      params.pool,
+      cephMessages.backfillUnfinished(params),
+    );
+    return isBlockExpected(verdict) ? verdict : recovering;
   }
 
   /** Ceph counts inactive groups for the whole cluster. They are attributed to every pool that cannot be ruled out. */
@@ -108,20 +151,29 @@ export class PoolIo {
   }
 
   #copies({ rule, size }: CephPool, isLost: IsLost): number | null {
-    const { osds } = this.#ceph;
-    if (osds === null || rule === null || size === null) return null;
+    if (this.#ceph.osds === null || rule === null || size === null) return null;
+    return survivingCopies(rule, size, this.#tallies(isLost));
+  }
+
+  #tallies(isLost: IsLost): OsdTally[] {
     const isRemapping = (this.#pgs?.remapped ?? 0) > 0;
-    const tallies = osds.map((group) => {
+    return (this.#ceph.osds ?? []).map((group) => {
       const running = group.up + (isRemapping ? group.leaving : 0);
       const alive = isLost(group.node) ? 0 : running;
       return { group, alive, dead: group.down + running - alive };
     });
-    return survivingCopies(rule, size, tallies);
   }
 
   #check(code: string): CephCheck | undefined {
     return this.#status.checks.find((check) => check.code === code);
   }
+}
+
+/** Returns a lower estimate of the chance that a placement group has one of its copies on a lost node. */
+function chanceOfUse(size: number, osds: readonly CephOsdGroup[], isLost: IsLost): number {
+  const count = (groups: readonly CephOsdGroup[]): number =>
+    groups.reduce((sum, { up, leaving }) => sum + up + leaving, 0);
+  return 1 - (count(osds.filter(({ node }) => !isLost(node))) / count(osds)) ** size;
 }
 
 /** Returns whether a check concerns a pool. A check that names no pool concerns all of them. */

@@ -2,7 +2,7 @@ import type { CephOsdGroup, CrushSelection } from '../../contract/model/ceph.ts'
 
 /**
  * Counts the copies that the unluckiest placement group of a pool keeps. Proxmox does not report where each group is
- * stored, so every placement that the CRUSH rule allows is assumed to occur. A guest's disk is spread over all groups.
+ * stored, so every placement that the CRUSH rule allows is considered. A guest's disk is spread over all groups.
  */
 
 /** The OSDs of one group that hold data, split into those that serve I/O and those that do not. */
@@ -32,6 +32,11 @@ function isSelected({ root, deviceClass }: CrushSelection, group: OsdTally['grou
   );
 }
 
+/** Returns the groups of OSDs on which a selection can place data. */
+export function selectedOsds(selection: CrushSelection, osds: readonly OsdTally[]): OsdTally[] {
+  return osds.filter(({ group, alive, dead }) => alive + dead > 0 && isSelected(selection, group));
+}
+
 /** Returns the fewest copies that a placement group keeps, or `null` if the rule does not fit the OSD tree. */
 export function survivingCopies(
   rule: readonly CrushSelection[],
@@ -45,9 +50,11 @@ export function survivingCopies(
       ({ type }) => type === 'osd' || selected.some(({ group }) => bucketOf(group, type) !== undefined),
     );
     if (selected.length === 0 || !fits) return null;
-    const usable = selected.filter(({ alive, dead }) => alive + dead > 0);
     // CRUSH drops the results that exceed the pool's size.
-    const copies = worstPlacement(selection.steps, size, usable).slice(0, size - placed);
+    const copies = worstPlacement(selection.steps, size, selectedOsds(selection, osds)).slice(
+      0,
+      size - placed,
+    );
     placed += copies.length;
     surviving += copies.filter((isAlive) => isAlive).length;
   }
@@ -67,17 +74,22 @@ function worstPlacement(
     const total = osds.reduce((sum, tally) => sum + tally.alive, dead);
     return Array.from({ length: Math.min(count, total, size) }, (_, index) => index >= dead);
   }
-  const byBucket = new Map<string, OsdTally[]>();
-  for (const tally of osds) {
-    const name = bucketOf(tally.group, step.type);
-    if (name !== undefined) byBucket.set(name, [...(byBucket.get(name) ?? []), tally]);
-  }
   const aliveCount = (copies: readonly boolean[]): number => copies.filter((isAlive) => isAlive).length;
-  return [...byBucket.values()]
+  return groupByBucket(osds, step.type)
     .map((members) => worstPlacement(deeper, size, members))
     .sort((a, b) => aliveCount(a) - aliveCount(b) || b.length - a.length)
     .slice(0, count)
     .flat();
+}
+
+/** Returns the OSDs of each bucket of a type. */
+export function groupByBucket(osds: readonly OsdTally[], type: string): OsdTally[][] {
+  const byBucket = new Map<string, OsdTally[]>();
+  for (const tally of osds) {
+    const name = bucketOf(tally.group, type);
+    if (name !== undefined) byBucket.set(name, [...(byBucket.get(name) ?? []), tally]);
+  }
+  return [...byBucket.values()];
 }
 
 function bucketOf({ buckets }: OsdTally['group'], type: string): string | undefined {

@@ -3,10 +3,11 @@ import type { Guest } from '../../contract/model/guest.ts';
 import type { ResourceOutcome } from '../../contract/model/whatIf.ts';
 import { cephIoOf } from '../ceph/cephIo.ts';
 import { cephMessages } from '../ceph/cephMessages.ts';
-import { type IoVerdict, worstVerdict } from '../ceph/ioVerdict.ts';
+import { isBlockExpected, reasonsFor, worstVerdict } from '../ceph/ioVerdict.ts';
 import { formatNames, sanitizeName } from '../checks/formatNames.ts';
 import type { ClusterSnapshot } from './clusterSnapshot.ts';
 import { sidOf } from './guestIds.ts';
+import { storageOutageMessages } from './storageOutageMessages.ts';
 
 /** Predicts what stopping nodes does to Ceph, and through it to guests. HA itself does not look at storage. */
 
@@ -50,15 +51,21 @@ export function createOutagePredictor({
     const remains = (guest: Guest): boolean =>
       isRunning(guest) && (!lost.has(guest.node ?? '') || migrated?.has(sidOf(guest)) === true);
     const uncertain = blocked.some(({ holdsDisks }) => holdsDisks) ? unloaded.filter(remains).length : 0;
+    const likely = verdicts
+      .filter((verdict) => verdict.io !== 'blocks' && isBlockExpected(verdict))
+      .map(({ storage }) => storage);
+    const frozenBy = (storages: readonly CephStorage[]): FrozenGuest[] =>
+      storages.length === 0 ? [] : frozenGuests(relevant.filter(remains), storages);
     return {
       ceph: {
         io: worstVerdict(verdicts).io,
-        storages: verdicts.map(({ storage, io, why }) => ({ name: storage.name, io, why })),
+        storages: verdicts.map(({ storage, ...verdict }) => ({ name: storage.name, ...verdict })),
       },
-      frozen: blocked.length === 0 ? [] : frozenGuests(relevant.filter(remains), blocked),
+      frozen: frozenBy(blocked),
       unknowns: [
         ...new Set(verdicts.flatMap(({ io, why }) => (io === 'blocks' ? [] : (why ?? [])))),
-        ...(uncertain === 0 ? [] : [cephMessages.guestsMayFreeze({ count: uncertain })]),
+        ...describeFrozen(frozenBy(likely), storageOutageMessages.guestsProbablyFreeze),
+        ...(uncertain === 0 ? [] : [storageOutageMessages.guestsMayFreeze({ count: uncertain })]),
       ],
     };
   };
@@ -92,26 +99,25 @@ export function applyOutage(
   const isStarted = outcome.fate === 'recovers' || (outcome.fate === 'unknown' && outcome.to !== null);
   if (ceph === null || ceph.io === 'continues' || !isStarted) return outcome;
   const own = ceph.storages.filter(({ name }) => guest?.ties?.storages.some((used) => used.name === name));
-  const { io } = worstVerdict(own);
-  const cause = own.find((storage) => storage.io === io);
+  const worst = worstVerdict(own);
+  const { io } = worst;
+  const cause = own.find((storage) => storage === worst);
   if (cause === undefined || io === 'continues') return outcome;
   const params = { storage: sanitizeName(cause.name), reason: cause.why ?? '' };
-  if (io === 'blocks') return { ...outcome, fate: 'fails', why: cephMessages.storageBlocks(params) };
+  if (io === 'blocks') return { ...outcome, fate: 'fails', why: storageOutageMessages.storageBlocks(params) };
   return outcome.fate === 'unknown'
     ? outcome
-    : { ...outcome, fate: 'unknown', why: cephMessages.storageUncertain(params) };
-}
-
-/** Returns the distinct reasons of the storages with one of these results. */
-export function reasonsFor(ceph: CephPrediction | null, ...results: IoVerdict['io'][]): string[] {
-  return [...new Set(ceph?.storages.flatMap(({ io, why }) => (results.includes(io) ? (why ?? []) : [])))];
+    : { ...outcome, fate: 'unknown', why: storageOutageMessages.storageUncertain(params) };
 }
 
 /** Names the guests that will freeze. Returns no sentence if there are none. */
-export function describeFrozen(frozen: readonly FrozenGuest[]): string[] {
+export function describeFrozen(
+  frozen: readonly FrozenGuest[],
+  format: (params: { count: number; guests: string }) => string = storageOutageMessages.guestsFreeze,
+): string[] {
   if (frozen.length === 0) return [];
   const guests = formatNames(frozen.map(({ sid, name }) => (name === null ? sid : `${sid} (${name})`)));
-  return [cephMessages.guestsFreeze({ count: frozen.length, guests })];
+  return [format({ count: frozen.length, guests })];
 }
 
 /** What speaks against powering off a node, as sentences. */
@@ -138,7 +144,9 @@ export function powerOffConcerns(
     ],
     uncertainties: reasonsFor(ceph, 'unknown').map((reason) => cephMessages.effectUnknown({ node, reason })),
     warnings:
-      hasDaemons && cluster.ceph?.status?.health === 'error' ? [cephMessages.hasErrors({ node })] : [],
+      hasDaemons && cluster.ceph?.status?.health === 'error'
+        ? [storageOutageMessages.hasErrors({ node })]
+        : [],
   };
 }
 

@@ -1,6 +1,7 @@
 import type { Guest } from '../../contract/model/guest.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
 import type { ResourceOutcome, WhatIf } from '../../contract/model/whatIf.ts';
+import { reasonsFor } from '../ceph/ioVerdict.ts';
 import { missingDataMessages } from '../checks/missingDataMessages.ts';
 import { LocalResourceChecker } from '../localResources/localResourceChecker.ts';
 import { type ClusterSnapshot, isIgnored, offlineNodeNames } from './clusterSnapshot.ts';
@@ -15,7 +16,7 @@ import { isQuoratePartition, quorumAfter } from './quorumAfter.ts';
 import { type ReportedServices, reportedServices } from './reportedServices.ts';
 import { violatedRules } from './ruleViolations.ts';
 import { simulateRecovery } from './simulateRecovery.ts';
-import { applyOutage, createOutagePredictor, describeFrozen, reasonsFor } from './storageOutage.ts';
+import { applyOutage, createOutagePredictor, describeFrozen } from './storageOutage.ts';
 import { predictTargetLoads } from './targetLoads.ts';
 import { timelineOf } from './timeline.ts';
 import { unrecoverable } from './unrecoverable.ts';

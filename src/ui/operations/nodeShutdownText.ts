@@ -3,6 +3,7 @@ import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { clusterSnapshotOf } from '../../domain/prediction/modelSnapshot.ts';
 import { requestedStateOf } from '../../domain/states/haResourceStates.ts';
 import { nameText } from '../../domain/text/labels.ts';
+import { expectedBlocks } from '../../ha/ceph/ioVerdict.ts';
 import { quorumAfter } from '../../ha/prediction/quorumAfter.ts';
 import { createOutagePredictor, powerOffWarnings } from '../../ha/prediction/storageOutage.ts';
 import { quorumLoss } from '../../ha/prediction/withoutQuorum.ts';
@@ -35,7 +36,7 @@ export function nodeShutdownLines(
   const ceph = snapshot === null ? null : createOutagePredictor(snapshot)([node]).ceph;
   const cephWarnings = snapshot === null ? [] : powerOffWarnings(snapshot, node);
   const canFailOver =
-    ceph?.io !== 'blocks' &&
+    expectedBlocks(ceph).length === 0 &&
     quorum?.holds !== false &&
     quorum !== null &&
     fencing !== 'disarmed' &&

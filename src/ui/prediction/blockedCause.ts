@@ -3,9 +3,9 @@ import type { Quorum } from '../../contract/model/cluster.ts';
 import type { ResourceOutcome, WhatIf } from '../../contract/model/whatIf.ts';
 import { degradedState } from '../../domain/states/cephStates.ts';
 import { stateMessages } from '../../domain/states/stateMessages.ts';
+import { expectedBlocks, reasonsFor } from '../../ha/ceph/ioVerdict.ts';
 import { type ClusterSnapshot, offlineNodeNames } from '../../ha/prediction/clusterSnapshot.ts';
 import { isFailingFate } from '../../ha/prediction/failingFates.ts';
-import { reasonsFor } from '../../ha/prediction/storageOutage.ts';
 import { nodeListParams } from './offlineNodeNotes.ts';
 import { blockedCauseMessages as messages } from './predictionPageMessages.ts';
 
@@ -24,10 +24,13 @@ export function blockedCause(
   { quorum, ceph, resources }: Pick<WhatIf, 'quorum' | 'ceph' | 'resources'>,
 ): BlockedCause | null {
   if (quorum.holds === false) return quorumCause(snapshot, quorum.votesAfter);
-  const [reason] = reasonsFor(ceph, 'blocks');
-  if (reason !== undefined) return cephCause(snapshot, plainText(reason, 300));
+  const [reason] = expectedBlocks(ceph);
+  if (reason !== undefined) return cephCause(snapshot, plainText(reason, 300), ceph?.io === 'blocks');
   const [risk] = reasonsFor(ceph, 'unsafe');
-  if (risk !== undefined) return { why: plainText(risk, 300), next: messages.waitForCeph() };
+  if (risk !== undefined)
+    return ceph?.storages.some(({ blockChance }) => blockChance !== undefined)
+      ? cephCause(snapshot, plainText(risk, 300), false)
+      : { why: plainText(risk, 300), next: messages.waitForCeph() };
   const { state } = snapshot.cluster.fencing;
   if (state === 'disarmed' || state === 'disarming')
     return { why: messages.disarmed(), next: stateMessages.armHa() };
@@ -58,14 +61,17 @@ function voteAdvice(
     : messages.keepVotes({ needed, total, expected });
 }
 
-function cephCause(snapshot: ClusterSnapshot, reason: string): BlockedCause {
+function cephCause(snapshot: ClusterSnapshot, reason: string, isCertain: boolean): BlockedCause {
   const { ceph } = snapshot.cluster;
   const daemons = [...(ceph?.monitors ?? []), ...(ceph?.osds ?? [])];
   const offline = nodeListParams(
     offlineNodeNames(snapshot).filter((name) => daemons.some(({ node }) => node === name)),
   );
   if (offline.count > 0)
-    return { why: messages.offlineBlocksCeph(offline), next: messages.bringBack(offline) };
+    return {
+      why: isCertain ? messages.offlineBlocksCeph(offline) : reason,
+      next: messages.bringBack(offline),
+    };
   const repair = ceph === null ? null : degradedState(ceph, [])?.state.nextStep;
   return { why: reason, next: repair ?? messages.reviewCeph() };
 }

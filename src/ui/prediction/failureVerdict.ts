@@ -1,6 +1,7 @@
 import { joinSentences } from '../../base/text.ts';
 import type { WhatIf } from '../../contract/model/whatIf.ts';
 import type { Tone } from '../../contract/stateView.ts';
+import { expectedBlocks } from '../../ha/ceph/ioVerdict.ts';
 import { type FailingFate, failingFates } from '../../ha/prediction/failingFates.ts';
 import { isShortOfMemory } from '../../ha/prediction/memoryShortage.ts';
 import type { BlockedCause } from './blockedCause.ts';
@@ -59,7 +60,7 @@ export function failureVerdict(
   const shouldRestore =
     offline.length > 0 &&
     !isQuorumLost &&
-    prediction.ceph?.io !== 'blocks' &&
+    expectedBlocks(prediction.ceph).length === 0 &&
     (tone !== 'ok' || hasNoSpareVote(quorum));
   const next = joinSentences(
     shouldRestore ? blockedCauseMessages.bringBack(nodeListParams(offline)) : null,
@@ -107,6 +108,7 @@ function worstConsequence(prediction: WhatIf, downCount: number, isComplete: boo
     [downCount, messages.guestsStayDown],
     [frozen.length, messages.guestsWillFreeze],
   ]);
+  if (ceph?.io === 'unsafe' && expectedBlocks(ceph).length > 0) losses.push(messages.cephProbablyBlocks());
   if (losses.length > 0) return ['fail', losses.join(' ')];
   if (quorum.holds === null) return ['unknown', messages.quorumUnknown()];
   if (!isComplete || ceph?.io === 'unknown') return ['unknown', messages.outcomeUnknown()];

@@ -45,6 +45,7 @@ export const predictionPageMessages = defineMessages('predictionPage', {
   atLeast: 'At least {count}',
   guestsStayDown: '{count} {count:guest|guests} will stay down.',
   guestsWillFreeze: '{count} {count:guest|guests} will freeze.',
+  cephProbablyBlocks: 'Ceph I/O will probably block.',
   nodesSelfFence: '{count} more {count:node|nodes} will self-fence.',
   guestsUnmanaged: '{count} {count:guest is|guests are} not managed by HA.',
   onlyUnmanagedDown: 'Quorum will hold, and no HA guest will stay down.',

@@ -6,6 +6,7 @@ import { cephMessages } from '../../../../src/ha/ceph/cephMessages.ts';
 import type { ClusterSnapshot } from '../../../../src/ha/prediction/clusterSnapshot.ts';
 import { maintenanceReadiness } from '../../../../src/ha/prediction/maintenance.ts';
 import { powerOffWarnings } from '../../../../src/ha/prediction/storageOutage.ts';
+import { storageOutageMessages } from '../../../../src/ha/prediction/storageOutageMessages.ts';
 import { whatIf } from '../../../../src/ha/prediction/whatIf.ts';
 import { failureReport } from '../../../../src/ui/prediction/failureReport.ts';
 import { maintenanceReport } from '../../../../src/ui/prediction/maintenanceReport.ts';
@@ -21,6 +22,8 @@ import { guest, snapshotWith } from '../snapshotBuilders.ts';
 const fourNodes = ['pve1', 'pve2', 'pve3', 'pve4'];
 const threeOsds = ['r pve1 ssd', 'r pve2 ssd', 'r pve3 ssd'];
 const twoCopies: FakeLayout = { pools: [{ name: 'vms', size: 2 }] };
+/** Each placement group has a copy on a given node with a chance of 2/3. */
+const twoCopiesIn = (pgCount: number): FakeLayout => ({ pools: [{ name: 'vms', size: 2, pgCount }] });
 const cephFs = {
   storages: [{ storage: 'isos', type: 'cephfs' }],
   pools: ['fs_meta', 'fs_data'].map((name) => ({ name, application: 'cephfs' })),
@@ -32,6 +35,20 @@ const renamedHost = { osds: ['r pve1-fast ssd', ...threeOsds.slice(1)], pools: [
 describe('I/O on Ceph without some nodes', () => {
   const cases: [title: string, layout: FakeLayout, lost: string, io: string][] = [
     ['a healthy pool', {}, 'pve1', 'continues'],
+    ['no spare copy, and 7 placement groups', twoCopiesIn(7), 'pve1', 'blocks'],
+    ['no spare copy, and 6 placement groups', twoCopiesIn(6), 'pve1', 'unsafe'],
+    [
+      'many groups are backfilled',
+      { pgs: { 'active+undersized+degraded+backfilling': 32 } },
+      'pve1',
+      'blocks',
+    ],
+    [
+      'one group is backfilled',
+      { pgs: { 'active+clean': 31, 'active+undersized+degraded+backfilling': 1 } },
+      'pve1',
+      'unsafe',
+    ],
     ['a monitor is already down', { quorum: ['pve1', 'pve2'] }, 'pve1', 'blocks'],
     ['the node of that monitor', { quorum: ['pve1', 'pve2'] }, 'pve3', 'continues'],
     ['a tiebreaker outside the cluster', { monitors: ['pve1', 'pve2', 'witness'] }, 'pve1', 'continues'],
@@ -254,6 +271,47 @@ describe('Ceph in predictions', () => {
     const { verdict } = maintenanceReport(await snapshotOf(twoCopies), 'prod', 'pve1');
     assert.match(verdict.details[0] ?? '', messagePattern(cephMessages.tooFewCopies));
     assert.equal(verdict.next, blockedCauseMessages.reviewCeph());
+  });
+
+  it('treats a probable block as not tolerated, and promises no recovery', async () => {
+    const snapshot = await snapshotOf(twoCopiesIn(2));
+    const { ceph, unknowns, isExact } = whatIf(snapshot, ['pve1']);
+    const why = cephMessages.probablyBlocks({ pool: 'vms' });
+    assert.deepEqual(ceph?.storages, [{ name: 'ceph', io: 'unsafe', why, blockChance: 0.889 }]);
+    assert.deepEqual([fateOf(snapshot, 'pve1'), isExact], ['unknown', false]);
+    assert.ok(
+      unknowns.some((text) =>
+        messagePattern(storageOutageMessages.guestsProbablyFreeze, { count: 2 }).test(text),
+      ),
+    );
+    const { tone, cause } = toleranceOf(snapshot);
+    assert.deepEqual(
+      [tone, cause, maintenanceReadiness(snapshot, 'pve1').answer],
+      ['warn', 'ceph', 'blocked'],
+    );
+    const { verdict } = failureReport(snapshot, 'prod', ['pve2']);
+    assert.deepEqual(
+      [verdict.tone, verdict.details[0], verdict.next],
+      ['fail', why, blockedCauseMessages.reviewCeph()],
+    );
+  });
+
+  it('promises neither recovery nor tolerance if a block is unlikely but possible', async () => {
+    const osds = ['pve1', 'pve2', 'pve3', 'pve4', 'pve5'].map((host) => `r ${host} ssd`);
+    const snapshot = await snapshotOf({ ...twoCopiesIn(1), nodes: [...fourNodes, 'pve5'], osds });
+    assert.equal(whatIf(snapshot, ['pve1']).ceph?.storages[0]?.why, cephMessages.mayBlock({ pool: 'vms' }));
+    assert.deepEqual(
+      [fateOf(snapshot, 'pve1'), toleranceOf(snapshot).tone, maintenanceReadiness(snapshot, 'pve1').answer],
+      ['unknown', 'unknown', 'blocked'],
+    );
+  });
+
+  it('still blocks in the present without a manager, however few placement groups there are', async () => {
+    const ceph = await readCeph({ ...twoCopiesIn(1), hasManager: false, down: [0] });
+    assert.deepEqual(
+      ceph.storages.map((storage) => cephIoOf(ceph).current(storage, new Set()).io),
+      ['blocks'],
+    );
   });
 
   it('blocks maintenance until recovery has finished', async () => {

@@ -31,7 +31,7 @@ const pools = Object.entries(recording.pools).map(([name, [rule, size, minSize]]
   minSize,
 }));
 
-async function replay(): Promise<{ label: string; predicted: string; actual: string }[]> {
+async function replay(): Promise<{ label: string; predicted: string; chance: number; actual: string }[]> {
   const results = [];
   for (const { name, down, out, pgs, listedPgs, written } of recording.states) {
     const details = (counts: Record<string, number>): string[] =>
@@ -55,9 +55,11 @@ async function replay(): Promise<{ label: string; predicted: string; actual: str
       for (const storage of ceph.storages) {
         const count = counts[pools.findIndex((pool) => pool.name === storage.name)] ?? null;
         if (count === null) continue;
+        const { io, blockChance } = cephIoOf(ceph).afterFailure(storage, new Set(hosts.split(' ')));
         results.push({
           label: `${name}: ${storage.name} without ${hosts}`,
-          predicted: cephIoOf(ceph).afterFailure(storage, new Set(hosts.split(' '))).io,
+          predicted: blockChance === undefined ? io : 'byChance',
+          chance: blockChance ?? 0,
           actual: count === pgsPerPool ? 'continues' : 'blocks',
         });
       }
@@ -76,18 +78,24 @@ describe('predictions against a real Ceph cluster', () => {
   it('never promises I/O where writes hung', () => {
     assert.deepEqual(labels('continues', 'blocks'), []);
     assert.equal(labels('continues', 'continues').length, 57);
-    assert.equal(labels('blocks', 'blocks').length, 57);
   });
 
-  it('predicts a block in vain only where no placement group happened to use the stopped hosts', () => {
-    assert.deepEqual(labels('blocks', 'continues'), [
-      'healthy: host-2-1 without pve4 pve5',
-      'the SSD of pve1 is down: host-2-1 without pve5',
-    ]);
+  it('is certain of a block only where writes hung', () => {
+    assert.deepEqual(labels('blocks', 'continues'), []);
+    assert.equal(labels('blocks', 'blocks').length, 35);
   });
 
-  it('is undecided only during recovery, where some pools blocked and others did not', () => {
-    const undecided = results.filter(({ predicted }) => predicted !== 'continues' && predicted !== 'blocks');
+  it('estimates how often the placement lets writes complete', () => {
+    const byChance = results.filter(({ predicted }) => predicted === 'byChance');
+    assert.ok(byChance.every(({ chance }) => chance > 0.5));
+    assert.deepEqual([labels('byChance', 'continues').length, labels('byChance', 'blocks').length], [2, 22]);
+    assert.equal(Math.round(byChance.reduce((sum, { chance }) => sum + 1 - chance, 0)), 2);
+  });
+
+  it('is otherwise undecided only during recovery, where some pools blocked and others did not', () => {
+    const undecided = results.filter(
+      ({ predicted }) => !['continues', 'blocks', 'byChance'].includes(predicted),
+    );
     assert.ok(undecided.every(({ label }) => label.startsWith('pve6 is back')));
     assert.deepEqual([labels('unsafe', 'continues').length, labels('unsafe', 'blocks').length], [6, 2]);
   });

@@ -1,0 +1,87 @@
+import type { CrushSelection } from '../../contract/model/ceph.ts';
+import { groupByBucket, type OsdTally, selectedOsds } from './survivingCopies.ts';
+
+/**
+ * Estimates how likely a placement group is to lose its copies. CRUSH places each group pseudo-randomly and independently
+ * of the others. A set of buckets is taken to be chosen in proportion to the product of their OSD counts, which is exact
+ * for buckets of one size.
+ */
+
+/** The weight of each number of surviving copies, which is the index. */
+type Distribution = readonly number[];
+
+/** Returns the chance that one placement group keeps fewer than `needed` of its `size` copies. */
+export function chanceOfTooFewCopies(
+  rule: readonly CrushSelection[],
+  size: number,
+  needed: number,
+  osds: readonly OsdTally[],
+): number {
+  let surviving: Distribution = [1];
+  for (const selection of rule) {
+    const wanted = size - (surviving.length - 1);
+    const steps = selection.steps.map(({ type, count }) => ({
+      type,
+      count: count > 0 ? count : size + count,
+    }));
+    surviving = combine(surviving, survivorsOf(steps, wanted, selectedOsds(selection, osds)));
+  }
+  return sum(surviving.slice(0, needed)) / sum(surviving);
+}
+
+/** Returns the chances for up to `wanted` copies that these steps place. All counts of the steps are absolute. */
+function survivorsOf(
+  [step, ...deeper]: CrushSelection['steps'],
+  wanted: number,
+  osds: readonly OsdTally[],
+): Distribution {
+  if (wanted <= 0) return [1];
+  if (step === undefined)
+    return normalize([sum(osds.map(({ dead }) => dead)), sum(osds.map(({ alive }) => alive))]);
+  const buckets = step.type === 'osd' ? osds.flatMap(singleOsds) : groupByBucket(osds, step.type);
+  const perBucket = deeper.reduce((product, { count }) => product * Math.max(1, count), 1);
+  const copies = Math.min(wanted, perBucket * Math.max(0, Math.min(step.count, buckets.length)));
+  const rest = copies % perBucket;
+  // By the number of buckets chosen so far. The second list also has the bucket that gets the remaining copies.
+  let [whole, withRest]: [Distribution[], Distribution[]] = [[[1]], []];
+  const wholeCount = (copies - rest) / perBucket;
+  for (const members of buckets) {
+    const weight = sum(members.map(({ alive, dead }) => alive + dead));
+    const weighted = (count: number): Distribution =>
+      survivorsOf(deeper, count, members).map((chance) => chance * weight);
+    const [asWhole, asRest] = [weighted(perBucket), weighted(rest)];
+    const extend = (chosen: readonly Distribution[]): Distribution[] =>
+      Array.from({ length: wholeCount + 1 }, (_, count) =>
+        add(chosen[count] ?? [], combine(chosen[count - 1] ?? [], asWhole)),
+      );
+    withRest = extend(withRest).map((known, count) => add(known, combine(whole[count] ?? [], asRest)));
+    whole = extend(whole);
+  }
+  return normalize((rest === 0 ? whole : withRest)[wholeCount] ?? [1]);
+}
+
+function singleOsds({ group, alive, dead }: OsdTally): OsdTally[][] {
+  return Array.from({ length: alive + dead }, (_, index) => [
+    index < alive ? { group, alive: 1, dead: 0 } : { group, alive: 0, dead: 1 },
+  ]);
+}
+
+/** Returns the distribution of the sum of two independent counts. */
+function combine(a: Distribution, b: Distribution): Distribution {
+  return Array.from({ length: a.length === 0 ? 0 : a.length + b.length - 1 }, (_, total) =>
+    sum(a.map((weight, count) => weight * (b[total - count] ?? 0))),
+  );
+}
+
+function add(a: Distribution, b: Distribution): Distribution {
+  return (a.length < b.length ? b : a).map((_, count) => (a[count] ?? 0) + (b[count] ?? 0));
+}
+
+function normalize(weights: Distribution): Distribution {
+  const total = sum(weights);
+  return weights.map((weight) => weight / total);
+}
+
+function sum(values: readonly number[]): number {
+  return values.reduce((total, value) => total + value, 0);
+}
