@@ -3,12 +3,34 @@ import { parsePveRows, pveNumber, pveText } from './values.ts';
 
 /*
  * Parsers for a node's ZFS pools, physical disks and ZFS cache. Each takes the `data` of one API path and returns
- * `null` if that is not a list.
+ * `null` if it expects a list and gets none.
  */
 
 const zfsPoolSchema = z.object({ name: z.string().min(1), health: pveText });
 /** A ZFS pool (`/nodes/{node}/disks/zfs`). */
 export type ZfsPoolRow = z.infer<typeof zfsPoolSchema>;
+
+/** A device of a ZFS pool that is not working properly. */
+export interface FailedZfsMember {
+  readonly name: string;
+  readonly state: string;
+}
+
+const vdevSchema = z.object({
+  name: z.string().min(1),
+  state: pveText,
+  msg: pveText,
+  children: z.array(z.unknown()).catch([]),
+});
+
+/** A device is `DEGRADED` after too many errors. Unused and active spares are `AVAIL` and `INUSE`. */
+const failedMemberStates: ReadonlySet<string> = new Set([
+  'DEGRADED',
+  'FAULTED',
+  'OFFLINE',
+  'REMOVED',
+  'UNAVAIL',
+]);
 
 /** The fields of a disk that its health check needs. */
 export const diskSchema = z.object({
@@ -25,6 +47,22 @@ export type DiskRow = z.infer<typeof diskSchema>;
 
 export function readZfsPools(data: unknown): readonly ZfsPoolRow[] | null {
   return Array.isArray(data) ? parsePveRows(zfsPoolSchema, data).rows : null;
+}
+
+/** Returns the failed devices in the tree of a pool (`/nodes/{node}/disks/zfs/{name}`). Invalid entries are skipped. */
+export function readFailedZfsMembers(data: unknown): FailedZfsMember[] {
+  const childrenOf = (rows: readonly unknown[]) => parsePveRows(vdevSchema, rows).rows;
+  const failedIn = ({ children }: z.infer<typeof vdevSchema>): FailedZfsMember[] =>
+    childrenOf(children).flatMap((vdev) => {
+      const { name, state, msg } = vdev;
+      if (vdev.children.length > 0) return failedIn(vdev);
+      // ZFS lists a missing device by its GUID, followed by "was /dev/…".
+      return state !== null && failedMemberStates.has(state)
+        ? { name: /\bwas (\/\S+)/.exec(msg ?? '')?.[1] ?? name, state }
+        : [];
+    });
+  // The top level has the pool itself and sections such as `logs`, but no devices.
+  return childrenOf(childrenOf([data])[0]?.children ?? []).flatMap(failedIn);
 }
 
 export function readDisks(data: unknown): readonly DiskRow[] | null {

@@ -1,12 +1,14 @@
 import type { Clock } from '../../base/clock.ts';
 import { deepEqual } from '../../base/deepEqual.ts';
-import { type DiskHealth, wornOutPercent } from '../../contract/model/diskHealth.ts';
+import { type DiskHealth, wornOutPercent, type ZfsPool } from '../../contract/model/diskHealth.ts';
 import type { FleetRecords } from '../../contract/model/fleet.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
+import { zfsPoolCondition } from '../../contract/model/zfsPoolCondition.ts';
 import { readStorages, readThinPoolLocations, readThinPools } from '../../pve/clusterRecords.ts';
 import {
   type DiskRow,
   readDisks,
+  readFailedZfsMembers,
   readZfsCache,
   readZfsPools,
   smartVerdict,
@@ -22,6 +24,8 @@ const minuteMs = 60_000;
 /** Proxmox runs `smartctl` for each disk, which is slow and can wake a disk from standby. */
 const disksIntervalMs = 60 * minuteMs;
 const disksDeadlineMs = 30_000;
+/** The alarm about a pool waits for its devices, and `zpool status` can hang on a suspended pool. */
+const poolDevicesDeadlineMs = 5_000;
 
 /** From this memory usage, the size of the ZFS cache decides alarms and predictions, so it is read more often. */
 const busyMemoryRatio = 0.8;
@@ -35,6 +39,8 @@ interface StorageLocations {
   readonly thin: readonly { readonly storage: string; readonly pool: string }[];
 }
 
+type PoolHealth = Omit<ZfsPool, 'storages'>;
+
 export interface DiskHealthTrackerOptions {
   readonly get: ClusterApiClient['get'];
   readonly clock: Clock;
@@ -44,7 +50,7 @@ export interface DiskHealthTrackerOptions {
 /** Tracks the ZFS pools, ZFS cache, thin pools and physical disks of a cluster's nodes. */
 export class DiskHealthTracker {
   readonly #locations: KeyedPoller<StorageLocations>;
-  readonly #zfsPools: KeyedPoller<readonly ZfsPoolRow[]>;
+  readonly #zfsPools: KeyedPoller<readonly PoolHealth[]>;
   readonly #zfsCache: KeyedPoller<{ readonly bytes: number | null }>;
   /** The metadata usage by `vg/lv`. */
   readonly #thinPools: KeyedPoller<ReadonlyMap<string, number>>;
@@ -62,19 +68,27 @@ export class DiskHealthTracker {
     };
     const disksPath = (node: string, list: string): string =>
       `/nodes/${encodeURIComponent(node)}/disks/${list}`;
+    // Earlier names are not kept after a failed read, because they could point to a disk that was replaced since.
+    const withFailedMembers = async (node: string, pool: ZfsPoolRow): Promise<PoolHealth> => {
+      if (!['degraded', 'failed'].includes(zfsPoolCondition(pool.health))) return pool;
+      const path = disksPath(node, `zfs/${encodeURIComponent(pool.name)}`);
+      const failedMembers = await get(path, poolDevicesDeadlineMs).then(readFailedZfsMembers, () => []);
+      return failedMembers.length === 0 ? pool : { ...pool, failedMembers };
+    };
     this.#locations = new KeyedPoller({
       ...common,
       read: () => get('/storage').then(toStorageLocations),
       intervalMs: () => 15 * minuteMs,
     });
-    this.#zfsPools = new KeyedPoller({
+    this.#zfsPools = new KeyedPoller<readonly PoolHealth[]>({
       ...common,
       read: async (node) => {
         const pools = await get(disksPath(node, 'zfs')).then(readZfsPools, noPoolsWithoutZfs);
-        const before = this.#zfsPools.value(node);
+        if (pools === null) return null;
+        const before = this.#zfsPools.value(node)?.map(({ name, health }) => ({ name, health }));
         // A pool usually changes its state because a disk has failed or was replaced.
-        if (pools !== null && before !== null && !deepEqual(pools, before)) this.#disks.invalidate(node);
-        return pools;
+        if (before !== undefined && !deepEqual(pools, before)) this.#disks.invalidate(node);
+        return Promise.all(pools.map((pool) => withFailedMembers(node, pool)));
       },
       intervalMs: (pools) => (pools.length === 0 ? 30 : 2) * minuteMs,
     });

@@ -9,6 +9,11 @@ export const zfsPoolSchema = z.object({
   health: lenientText,
   /** The names of the storages in this pool. */
   storages: z.array(z.string()).catch([]),
+  /** The devices that are not working, with their state in ZFS. Omitted if none is known. */
+  failedMembers: z
+    .array(z.object({ name: z.string(), state: z.string() }))
+    .optional()
+    .catch(undefined),
 });
 export type ZfsPool = z.infer<typeof zfsPoolSchema>;
 

@@ -5,6 +5,8 @@ export const diskAlarmMessages = defineMessages('diskAlarm', {
   pool: 'ZFS pool {pool} on {node}',
   poolDegraded: 'degraded',
   poolFailed: 'not working ({health})',
+  member: '{name} ({state})',
+  failedMembers: 'The affected {count:device is|devices are} {members}.',
   guestsBlocked: '{count} {count:guest|guests} cannot use {count:its|their} disks',
   metadataFull: 'metadata {percent} full',
 

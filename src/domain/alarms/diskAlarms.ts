@@ -1,5 +1,5 @@
-import { formatPercent } from '../../base/format.ts';
-import { compareNatural, plainText } from '../../base/text.ts';
+import { formatNameList, formatPercent } from '../../base/format.ts';
+import { compareNatural, joinSentences, plainText } from '../../base/text.ts';
 import type { FlaggedDisk, ZfsPool } from '../../contract/model/diskHealth.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import { zfsPoolCondition } from '../../contract/model/zfsPoolCondition.ts';
@@ -31,12 +31,21 @@ function poolAlarms(
   input: AlarmContext,
   nodeId: string,
   node: ClusterNode,
-  { name, health, storages }: ZfsPool,
+  { name, health, storages, failedMembers = [] }: ZfsPool,
 ): Alarm[] {
   const state = zfsPoolState(health);
   if (state === null) return [];
   const hasFailed = zfsPoolCondition(health) === 'failed';
-  const affected = affectedGuests(input, node.name, storages, state.explanation);
+  const members = failedMembers.map((member) =>
+    messages.member({ name: plainText(member.name, 120), state: nameText(member.state) }),
+  );
+  const explanation = joinSentences(
+    members.length === 0
+      ? null
+      : messages.failedMembers({ count: members.length, members: formatNameList(members, 4) }),
+    state.explanation,
+  );
+  const affected = affectedGuests(input, node.name, storages, explanation);
   const count = affected.guests?.length ?? 0;
   return [
     clusterAlarm(input.entry, {

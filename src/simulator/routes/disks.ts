@@ -1,3 +1,4 @@
+import { PveError } from '../pveError.ts';
 import type { SimCluster } from '../world/model.ts';
 import { isOnNode, type SimStorage } from '../world/storage.ts';
 import { usedBytes } from './clusterResources.ts';
@@ -9,14 +10,8 @@ const metadataBytes = 1024 ** 3;
 export const diskRoutes: readonly Route[] = [
   get('/nodes/{node}/disks/zfs', ['/', 'Sys.Audit'], (context) => {
     const { name: node, diskFaults } = pathNode(context);
-    const byPool = new Map(
-      storagesOf(context.view.cluster, node, 'zfspool').map((storage) => [
-        String(storage.configuration.pool ?? storage.storage).split('/')[0],
-        storage,
-      ]),
-    );
     return reply(
-      [...byPool].map(([name, storage]) => {
+      [...zfsPoolsOf(context.view.cluster, node)].map(([name, storage]) => {
         const size = storage.totalBytes;
         const alloc = usedBytes(storage, node);
         return {
@@ -30,6 +25,22 @@ export const diskRoutes: readonly Route[] = [
         };
       }),
     );
+  }),
+  get('/nodes/{node}/disks/zfs/{name}', ['/', 'Sys.Audit'], (context) => {
+    const { name: node, nodeId, diskFaults } = pathNode(context);
+    const name = context.parameters.name ?? '';
+    if (!zfsPoolsOf(context.view.cluster, node).has(name))
+      throw new PveError(500, `command '/sbin/zpool status -P ${name}' failed: exit code 1\n`);
+    const state = diskFaults.poolHealth ?? 'ONLINE';
+    // A mirror is degraded without its second disk, and stops working without both.
+    const disks = [0, 1].map((index) =>
+      vdev(
+        `/dev/disk/by-id/nvme-Simulated_NVMe_SSD_SIM${nodeId}0${index}-part3`,
+        state === 'ONLINE' || (state === 'DEGRADED' && index === 0) ? 'ONLINE' : 'FAULTED',
+      ),
+    );
+    const children = [vdev(name, state, [vdev('mirror-0', state, disks)])];
+    return reply({ name, state, errors: 'No known data errors', leaf: 0, children });
   }),
   get('/nodes/{node}/disks/lvmthin', ['/', 'Sys.Audit'], (context) => {
     const { name: node, diskFaults } = pathNode(context);
@@ -61,6 +72,23 @@ export const diskRoutes: readonly Route[] = [
     );
   }),
 ];
+
+/** Returns a storage of each ZFS pool of a node, by the name of the pool. */
+function zfsPoolsOf(cluster: SimCluster, node: string): Map<string | undefined, SimStorage> {
+  return new Map(
+    storagesOf(cluster, node, 'zfspool').map((storage) => [
+      String(storage.configuration.pool ?? storage.storage).split('/')[0],
+      storage,
+    ]),
+  );
+}
+
+/** Returns a line of `zpool status` as Proxmox parses it. */
+function vdev(name: string, state: string, children?: readonly object[]): object {
+  const hasErrors = children === undefined && state === 'FAULTED';
+  const counters = { read: 0, write: hasErrors ? 37 : 0, cksum: 0, msg: hasErrors ? 'too many errors' : '' };
+  return { name, state, ...counters, ...(children === undefined ? { leaf: 1 } : { leaf: 0, children }) };
+}
 
 function storagesOf({ storages }: SimCluster, node: string, type: string): SimStorage[] {
   return storages.filter((storage) => storage.type === type && isOnNode(storage, node));

@@ -63,6 +63,23 @@ describe('storage incidents', () => {
     assert.deepEqual(await alarmsAfter(3 * minuteMs), []);
   });
 
+  it('name the failed member of a pool, which is read only while the pool is unhealthy', async () => {
+    const detailPath = `/nodes/${node}/disks/zfs/tank`;
+    const namedDisks = (): string[] =>
+      cluster.alarms('zfsPoolUnhealthy')[0]?.explanation.match(/SIM\d+/g) ?? [];
+    await cluster.run(5_000);
+    setFaults({ poolHealth: 'DEGRADED' });
+    await cluster.run(2 * minuteMs + 10_000);
+    assert.deepEqual(namedDisks(), [`SIM${cluster.truth.nodes.get(node)?.nodeId}01`]);
+    assert.deepEqual(
+      cluster.requests.filter((path) => path.includes('/disks/zfs/')),
+      [detailPath],
+    );
+    cluster.faults.set({ kind: 'hang', path: detailPath });
+    assert.deepEqual(await alarmsAfter(3 * minuteMs), ['zfsPoolUnhealthy warning']);
+    assert.deepEqual(namedDisks(), []);
+  });
+
   for (const [faults, expected] of [
     [{ metadataRatio: 0.91 }, ['thinMetadataFull warning']],
     [{ metadataRatio: 1 }, ['thinMetadataFull critical']],

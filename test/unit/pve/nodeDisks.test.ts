@@ -1,0 +1,41 @@
+import assert from 'node:assert/strict';
+import { readFailedZfsMembers } from '../../../src/pve/nodeDisks.ts';
+
+describe('the failed members of a ZFS pool', () => {
+  it('are its failed devices at any depth, without groups and spares', () => {
+    const spare = [
+      { name: '9184467440737095516', state: 'UNAVAIL', msg: 'was /dev/sdb1' },
+      { name: '/dev/sde1', state: 'ONLINE', msg: '(resilvering)' },
+    ];
+    const mirror = [
+      { name: '/dev/sda1', state: 'ONLINE' },
+      { name: 'spare-1', state: 'DEGRADED', children: spare },
+    ];
+    const children = [
+      {
+        name: 'tank',
+        state: 'DEGRADED',
+        children: [{ name: 'mirror-0', state: 'DEGRADED', children: mirror }],
+      },
+      { name: 'logs', msg: '', children: [{ name: '/dev/sdc1', state: 'FAULTED', msg: 'too many errors' }] },
+      { name: 'spares', children: [{ name: '/dev/sde1', state: 'INUSE' }] },
+    ];
+    assert.deepEqual(readFailedZfsMembers({ name: 'tank', state: 'DEGRADED', children }), [
+      { name: '/dev/sdb1', state: 'UNAVAIL' },
+      { name: '/dev/sdc1', state: 'FAULTED' },
+    ]);
+  });
+
+  it('are found next to invalid entries', () => {
+    const devices = [null, { state: 'FAULTED' }, { name: '/dev/sda1', state: 'REMOVED', children: 7 }];
+    assert.deepEqual(
+      readFailedZfsMembers({ name: 'tank', children: [3, { name: 'tank', children: devices }] }),
+      [{ name: '/dev/sda1', state: 'REMOVED' }],
+    );
+  });
+
+  it('are empty for a response without devices', () => {
+    for (const data of [null, 'text', [], { name: 'tank', children: [{ name: 'tank', state: 'FAULTED' }] }])
+      assert.deepEqual(readFailedZfsMembers(data), []);
+  });
+});
