@@ -2,6 +2,7 @@ import { backoffDelayMs } from '../../base/backoff.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import { Poller } from '../../base/poller.ts';
+import { StatusChecker, type StatusCheckerOptions } from './statusChecker.ts';
 
 /** The outcome of a polling round. `refused` means that the credential was rejected. */
 export type RoundOutcome = 'good' | 'partial' | 'failed' | 'refused';
@@ -11,12 +12,7 @@ export interface ClusterLoopOptions {
   readonly round: () => Promise<RoundOutcome>;
   /** Returns the current interval between rounds. */
   readonly intervalMs: () => number;
-  /** While the interval is longer than configured, the status is checked between rounds, so that outages are not noticed later. */
-  readonly statusCheck?: {
-    readonly configuredIntervalMs: number;
-    /** Resolves to whether the status differs from that of the last round. Never rejects. */
-    readonly hasChanged: () => Promise<boolean>;
-  };
+  readonly statusCheck?: Pick<StatusCheckerOptions, 'configuredIntervalMs' | 'hasStatusChanged'>;
   /** The delay before the first round, which staggers the start of many loops. */
   readonly delayMs: number;
   readonly clock: Clock;
@@ -25,9 +21,6 @@ export interface ClusterLoopOptions {
 
 /** Intervals vary by this fraction, so that loops that started together drift apart. */
 const jitter = 0.1;
-
-/** The longest pause between status checks. It keeps the connection open, which costs less than opening a new one. */
-const maxCheckIntervalMs = 3_500;
 
 /** The maximum backoff while a cluster is failing. Its alarm can outlast the outage by this long. */
 const maxFailureBackoffMs = 10_000;
@@ -46,28 +39,32 @@ const failuresForMaxBackoff = 10;
 export class ClusterLoop implements Disposable {
   readonly #options: ClusterLoopOptions;
   readonly #poller: Poller;
+  readonly #checker: StatusChecker | undefined;
   #startedMs = 0;
   #failures = 0;
   #isUnauthorized = false;
   #notBeforeMs = 0;
-  #checkTimer: Disposable | null = null;
 
   constructor(options: ClusterLoopOptions) {
     this.#options = options;
-    this.#poller = new Poller(options.clock, async () => {
-      this.#stopChecks();
-      this.#startedMs = options.clock.monotonicMs();
+    const { clock, intervalMs, statusCheck } = options;
+    this.#poller = new Poller(clock, async () => {
+      this.#checker?.stop();
+      this.#startedMs = clock.monotonicMs();
       const delayMs = this.#recordOutcome(await options.round());
-      if (this.#failures === 0) this.#startChecks(delayMs);
+      if (this.isEnabled && this.#failures === 0) this.#checker?.start(delayMs);
       return delayMs;
     });
+    this.#checker =
+      statusCheck &&
+      new StatusChecker({ ...statusCheck, clock, intervalMs, startRound: () => void this.runNow() });
   }
 
   /** Enabling starts a round after the initial delay, unless the backoff for a rejected credential is still active. */
   setEnabled(isEnabled: boolean): void {
     if (this.isEnabled === isEnabled) return;
     const { clock, delayMs } = this.#options;
-    this.#stopChecks();
+    this.#checker?.stop();
     if (!isEnabled) this.#poller.stop();
     else
       this.#poller.start(
@@ -90,7 +87,7 @@ export class ClusterLoop implements Disposable {
   }
 
   dispose(): void {
-    this.#stopChecks();
+    this.#checker?.stop();
     this.#poller.dispose();
   }
 
@@ -113,38 +110,6 @@ export class ClusterLoop implements Disposable {
         : Math.max(intervalMs, backoffDelayMs(this.#failures, { baseMs: intervalMs, maxMs, random }));
     this.#notBeforeMs = clock.monotonicMs() + nextDelayMs;
     return nextDelayMs;
-  }
-
-  /** Checks the status until the next round. That round starts early after a change, or if the interval has become shorter. */
-  #startChecks(delayMs: number): void {
-    const { clock, intervalMs, statusCheck } = this.#options;
-    const initialIntervalMs = intervalMs();
-    if (statusCheck === undefined || initialIntervalMs <= statusCheck.configuredIntervalMs) return;
-    const stepMs =
-      delayMs / Math.ceil(delayMs / Math.min(statusCheck.configuredIntervalMs, maxCheckIntervalMs));
-    const startedMs = clock.monotonicMs();
-    const schedule = (): void => {
-      const elapsedMs = clock.monotonicMs() - startedMs;
-      const nextMs = (Math.round(elapsedMs / stepMs) + 1) * stepMs;
-      if (!this.isEnabled || nextMs > delayMs - stepMs / 2) return;
-      const timer = clock.setTimeout(
-        async () => {
-          const isDue =
-            nextMs / delayMs >= intervalMs() / initialIntervalMs || (await statusCheck.hasChanged());
-          if (this.#checkTimer !== timer) return;
-          if (isDue) void this.runNow();
-          else schedule();
-        },
-        Math.ceil(nextMs - elapsedMs),
-      );
-      this.#checkTimer = timer;
-    };
-    schedule();
-  }
-
-  #stopChecks(): void {
-    this.#checkTimer?.dispose();
-    this.#checkTimer = null;
   }
 
   #isBackingOff(): boolean {

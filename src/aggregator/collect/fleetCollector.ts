@@ -191,7 +191,7 @@ export function createFleetCollector(options: FleetCollectorOptions): MutableFle
       intervalMs: () => pollInterval.intervalMs,
       statusCheck: {
         configuredIntervalMs: options.pollIntervalMs,
-        hasChanged: () => {
+        hasStatusChanged: () => {
           pollInterval.update();
           return collector.hasStatusChanged();
         },
