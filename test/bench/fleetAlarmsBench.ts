@@ -1,13 +1,13 @@
-import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
-import http from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { loadavg, tmpdir } from 'node:os';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { alarmRoutes } from '../../src/contract/alarmRoutes.ts';
 import { apiKeyHeader } from '../../src/contract/routes.ts';
+import type { Simulator } from '../../src/simulator/simulator.ts';
+import { startWebhookReceiver } from '../support/notifications/webhookReceiver.ts';
 import type { Figure } from './figure.ts';
+import { timeNodeSwitch } from './nodeSwitch.ts';
 import { benchKey, startFleet, startServer } from './size/fleet.ts';
 
 /** `BENCH_CLUSTERS` selects a smaller fleet, for profiling. */
@@ -18,20 +18,19 @@ const size = { clusters, nodes: 5, guests: 1_000, ha: 500, latencyMs: 20 };
 const warmUpMs = 150_000;
 const windowMs = 60_000;
 const roundS = 5;
+const outageCount = 3;
 
 /** Measures an aggregator that monitors a large fleet on its own, with a store and a webhook channel. */
 export async function measureFleetAlarms(): Promise<Figure[]> {
   const folder = mkdtempSync(path.join(tmpdir(), 'proxbox-bench-'));
-  const receiver = http.createServer((request, response) => request.resume().on('end', () => response.end()));
+  const receiver = await startWebhookReceiver();
   const running: { stop(): Promise<void> }[] = [];
   try {
-    await once(receiver.listen(0, '127.0.0.1'), 'listening');
-    const url = `http://127.0.0.1:${(receiver.address() as AddressInfo).port}/`;
     const fleet = await startFleet(size);
     running.unshift(fleet);
     const server = await startServer(fleet.clusters, {
       store: { sqlite: path.join(folder, 'store.db') },
-      notifications: { channels: [{ name: 'bench', type: 'webhook', url }] },
+      notifications: { channels: [{ name: 'bench', type: 'webhook', url: receiver.origin }] },
     });
     running.unshift(server);
     await pause(warmUpMs);
@@ -49,6 +48,19 @@ export async function measureFleetAlarms(): Promise<Figure[]> {
     const { alarms } = alarmRoutes.alarms.reply.parse(JSON.parse(text));
     const metrics = await fetch(`${server.url}/metrics`, { headers: { [apiKeyHeader]: benchKey } });
     const ages = [...(await metrics.text()).matchAll(/^proxbox_cluster_data_age_seconds\{.*\} (.+)$/gm)];
+    const { admin } = fleet.ready as Pick<Simulator, 'admin'>;
+    const outagesMs: number[] = [];
+    for (const cluster of fleet.clusters.slice(0, outageCount)) {
+      const switchOff = (node: string) =>
+        fetch(`${admin.url}/clusters/${cluster.name}/nodes/${node}/power`, {
+          method: 'POST',
+          headers: { authorization: `Bearer ${admin.token}`, 'content-type': 'application/json' },
+          body: JSON.stringify({ on: false }),
+        });
+      // The samples are too far apart to be a storm.
+      await pause(6_700);
+      outagesMs.push(await timeNodeSwitch(cluster, false, switchOff, receiver));
+    }
     return [
       {
         name: `${clusters} clusters × 1,000 guests with alarms and a channel: CPU per ${roundS}s`,
@@ -62,12 +74,18 @@ export async function measureFleetAlarms(): Promise<Figure[]> {
         unit: 'MiB',
         goal: 700,
       },
-      // A longer age means that there were fewer rounds than the CPU figure assumes.
+      // A large fleet's lists are read every 10s. A longer age means that polling cannot keep up.
       {
         name: '  mean age of the data',
         value: ages.reduce((sum, [, age]) => sum + Number(age), 0) / ages.length,
         unit: 's',
-        goal: 4,
+        goal: 6,
+      },
+      {
+        name: '  node reported offline to webhook received',
+        value: Math.max(...outagesMs),
+        unit: 'ms',
+        goal: 6_000,
       },
       { name: '  GET /fleet/alarms', value: replyMs, unit: 'ms' },
       { name: '  current alarms', value: alarms.length, unit: '' },
@@ -81,7 +99,7 @@ export async function measureFleetAlarms(): Promise<Figure[]> {
     ];
   } finally {
     for (const program of running) await program.stop();
-    receiver.close();
+    await receiver.close();
     rmSync(folder, { recursive: true });
   }
 }

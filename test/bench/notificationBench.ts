@@ -1,9 +1,9 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { SimulatedCluster } from '../../src/simulator/simulator.ts';
 import { configFor, startService } from '../service/harness.ts';
-import { startWebhookReceiver, type WebhookBody } from '../support/notifications/webhookReceiver.ts';
-import { waitUntil } from '../support/processes.ts';
+import { startWebhookReceiver } from '../support/notifications/webhookReceiver.ts';
 import type { Figure } from './figure.ts';
+import { timeNodeSwitch } from './nodeSwitch.ts';
 
 const pollIntervalMs = 5_000;
 const sampleCount = 8;
@@ -24,23 +24,12 @@ export async function measureNotifications(): Promise<Figure[]> {
       configFor(clusters, { pollIntervalMs, callDeadlineMs: 5_000, notifications: { channels } }),
   });
 
-  /** Returns the time from Proxmox reporting the node's new state until the message about it. */
-  const switchNode = async (cluster: SimulatedCluster, isOn: boolean): Promise<number> => {
-    const node = cluster.nodes[2] ?? '';
-    service.simulator.world.command(cluster.name, (behavior, nowMs) =>
-      behavior.setNodePower(node, isOn, nowMs),
-    );
-    await waitUntil(`the state of ${node}`, async () => (await isOnline(cluster, node)) === isOn, 60_000, 20);
-    const reportedMs = performance.now();
-    const isMatch = ({ status, alarms }: WebhookBody): boolean =>
-      (status === 'resolved') === isOn &&
-      alarms.some(({ kind, subject }) => kind === 'nodeLost' && subject === node);
-    const { atMs } = await waitUntil(
-      `the message about ${node}`,
-      () => receiver.requests[receiver.bodies().findIndex(isMatch)],
-      60_000,
-    );
-    return atMs - reportedMs;
+  const switchNode = (cluster: SimulatedCluster, isOn: boolean): Promise<number> => {
+    const setPower = (node: string) =>
+      service.simulator.world.command(cluster.name, (behavior, nowMs) =>
+        behavior.setNodePower(node, isOn, nowMs),
+      );
+    return timeNodeSwitch(cluster, isOn, setPower, receiver);
   };
   try {
     const samples = await Promise.all(
@@ -77,12 +66,4 @@ export async function measureNotifications(): Promise<Figure[]> {
     await service.stop();
     await Promise.all([receiver.close(), flaky.close()]);
   }
-}
-
-async function isOnline({ url, token }: SimulatedCluster, node: string): Promise<boolean> {
-  const response = await fetch(`${url}/api2/json/cluster/status`, {
-    headers: { authorization: `PVEAPIToken=${token}` },
-  });
-  const { data } = (await response.json()) as { data: { name: string; online?: number }[] };
-  return data.some(({ name, online }) => name === node && online === 1);
 }
