@@ -6,6 +6,8 @@ import { renderLine } from './line.ts';
 import { rowContext } from './rowContext.ts';
 import { webviewMessages } from './webviewMessages.ts';
 
+/** Renders a short, static table. */
+
 /** A table with this many columns gives up its bars and its padding sooner. */
 const manyColumns = 10;
 

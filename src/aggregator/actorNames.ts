@@ -1,3 +1,5 @@
+/** Normalizes and compares the user names of API keys. */
+
 /**
  * Whether two actor names belong to the same person. Case, whitespace, accents and invisible characters are ignored,
  * because names stored by earlier releases may contain them.

@@ -64,6 +64,8 @@ import { isStoreUnreachable } from './store/storeUnreachableError.ts';
 import { createMemoryKernelObservations } from './updates/pinnedKernel.ts';
 import { UpdateStatusReader } from './updates/updateStatusReader.ts';
 
+/** Builds the aggregator's HTTP server and registers its routes. */
+
 declare module 'fastify' {
   interface FastifyContextConfig {
     /** True for routes that require no API key. */

@@ -56,6 +56,8 @@ import type { SettingsRepository } from './store/settingsRepository.ts';
 import type { Store } from './store/store.ts';
 import { demoteStoreOutageLogs, isStoreUnreachable } from './store/storeUnreachableError.ts';
 
+/** Assembles an aggregator and its services from the configuration. */
+
 export interface OpenAggregatorOptions
   extends Pick<
     AggregatorOptions,

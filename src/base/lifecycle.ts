@@ -1,3 +1,5 @@
+/** Types and helpers for releasing resources. */
+
 /** An object that holds a resource until it is disposed. Structurally compatible with `vscode.Disposable`. */
 export interface Disposable {
   dispose(): void;

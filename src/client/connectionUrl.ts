@@ -1,3 +1,5 @@
+/** Builds the base URL of a connection from its settings. */
+
 /** The settings that determine a connection's URL. */
 export interface ConnectionAddress {
   readonly host: string;

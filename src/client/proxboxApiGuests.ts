@@ -4,6 +4,8 @@ import type { ClusterResource } from '../contract/wire/cluster.ts';
 import type { FleetStore } from '../domain/store/fleetStore.ts';
 import { type ProxboxApiSections, rowsOrEmpty } from './proxboxApiSections.ts';
 
+/** Converts proxbox-api responses to guest and HA resource records. */
+
 /**
  * Builds a cluster's HA resources by joining the status rows with the configuration. If the configuration failed to
  * load, the previous values are kept.

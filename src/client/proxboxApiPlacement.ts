@@ -1,6 +1,8 @@
 import type { HaGroup, HaRule, PrioritizedNode } from '../contract/model/placement.ts';
 import type { HaWireGroup, HaWireRule } from '../contract/wire/ha.ts';
 
+/** Converts proxbox-api responses to HA group and rule records. */
+
 /** Converts proxbox-api rows to a cluster's HA groups. */
 export function toGroups(name: string, groups: readonly HaWireGroup[]): HaGroup[] {
   return groups.flatMap((group): HaGroup[] => {

@@ -1,6 +1,8 @@
 import { formatDuration } from '../base/format.ts';
 import { countdownMessages } from './countdownMessages.ts';
 
+/** Countdowns to expected events, such as the fencing of a node. */
+
 /** An expected future event that the UI counts down to. */
 export interface CountdownMark {
   /** The name of the event: "Fencing", "Earliest guest restart". */

@@ -2,6 +2,8 @@ import * as z from 'zod';
 import { fingerprintSchema } from './fingerprint.ts';
 import { netboxContractMessages } from './netboxContractMessages.ts';
 
+/** The `netbox` section of the aggregator's configuration file. */
+
 /**
  * Whether the sync overwrites fields that users may have changed. The names are those of the NetBox plugin's
  * settings.

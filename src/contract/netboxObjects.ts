@@ -1,6 +1,8 @@
 import * as z from 'zod';
 import { lenientRows, lenientText } from './lenient.ts';
 
+/** Schemas of the NetBox objects that the extension shows for clusters, nodes and guests. */
+
 /** A cluster, node or guest in NetBox. The values are NetBox's display names, or `null` if not set. */
 export const netboxObjectSchema = z.object({
   /** Its key: `cluster:prod`, `device:prod/pve1` or `vm:prod/105`. */

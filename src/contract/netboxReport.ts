@@ -2,6 +2,8 @@ import * as z from 'zod';
 import { lenientNumber, lenientRows, lenientText, openEnum } from './lenient.ts';
 import { netboxContractMessages } from './netboxContractMessages.ts';
 
+/** Schemas of the report on a NetBox comparison or sync. */
+
 /** The creation, update or removal of one NetBox object. */
 export const netboxChangeSchema = z.object({
   action: openEnum(['create', 'update', 'remove']),

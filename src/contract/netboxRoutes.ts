@@ -4,6 +4,8 @@ import { netboxObjectsSchema } from './netboxObjects.ts';
 import { netboxReportSchema } from './netboxReport.ts';
 import { noParams, noQuery, route } from './routes.ts';
 
+/** Route definitions for the NetBox sync. */
+
 /** Body of `GET /netbox`. */
 export const netboxStateSchema = z.object({
   /** NetBox's URL, for links. */

@@ -1,6 +1,8 @@
 import type { MessageParams } from '../base/messageCatalog.ts';
 import type { TimedText } from './timedText.ts';
 
+/** Types for displaying a state with a label, an icon and a color. */
+
 /**
  * The severities of a state, each with its own color. `held`: deliberately paused or restricted, such as maintenance.
  * `neutral`: information only. `off`: stopped or disabled.

@@ -1,6 +1,8 @@
 import * as z from 'zod';
 import { configSchemaMessages } from './configSchemaMessages.ts';
 
+/** The alarm thresholds in the aggregator's configuration file. */
+
 const invalidPercent = { error: configSchemaMessages.invalidPercent() };
 // The minimum rejects a ratio such as 0.9, which would raise an alarm for everything.
 const percentSchema = z.number(invalidPercent).min(1, invalidPercent).max(100, invalidPercent);

@@ -2,6 +2,8 @@ import type { SourceInfo } from './desired.ts';
 import type { NetBoxKind } from './kinds.ts';
 import { sourceInfoField, syncTagSlug } from './sharedObjects.ts';
 
+/** The actual state of NetBox: the objects that were read, and accessors for their fields. */
+
 /** An object as NetBox's REST API returns it. */
 export interface ActualObject {
   readonly kind: NetBoxKind;

@@ -9,6 +9,8 @@ import { netboxFindingMessages } from './netboxFindingMessages.ts';
 import { recordedOwnership } from './ownership.ts';
 import { type VrfId, VrfSelector, vrfOf } from './vrfSelector.ts';
 
+/** Matches the IP addresses of nodes and guests with those in NetBox. */
+
 /** Roles of addresses that several hosts use. */
 const sharedRoles: readonly unknown[] = ['anycast', 'vip', 'vrrp', 'hsrp', 'glbp', 'carp'];
 

@@ -3,6 +3,8 @@ import { authoritative, type DesiredObjects, overwritable, type Ref, whileOwned 
 import type { NetBoxSettings } from './settings.ts';
 import { syncTag } from './sharedObjects.ts';
 
+/** Builds the desired NetBox IP addresses of nodes and guests. */
+
 /** An IP address that a node or guest reports on one of its interfaces. */
 export interface DesiredAddress {
   /** Includes the prefix length. */

@@ -17,6 +17,8 @@ import { slugOf } from './slug.ts';
 import type { FleetSource, NodeInterface } from './source.ts';
 import { addVlan, type VlanScope } from './vlanObjects.ts';
 
+/** Builds the desired NetBox objects of a cluster and its nodes. */
+
 /** References to the desired objects of a cluster and its nodes. */
 export interface DesiredCluster extends VlanScope {
   readonly cluster: Cluster;

@@ -13,6 +13,8 @@ import type { MatchResults } from './matchResults.ts';
 import { netboxFindingMessages } from './netboxFindingMessages.ts';
 import type { SubjectMatching } from './subjectMatching.ts';
 
+/** Determines the NetBox site and tenant of clusters, devices and VMs. */
+
 /** The ID of an existing site, or a reference to a desired one. */
 type Site = number | Ref;
 

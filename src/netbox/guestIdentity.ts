@@ -3,6 +3,8 @@ import type { DesiredObject } from './desired.ts';
 import { isSameName } from './hostNames.ts';
 import { recordedOwnership } from './ownership.ts';
 
+/** Determines whether a Proxmox guest and a NetBox VM are the same machine. */
+
 /** Whether a guest and a VM that the sync maintains are the same machine. */
 export type Verdict = 'same' | 'likely' | 'different';
 

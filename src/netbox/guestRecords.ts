@@ -12,6 +12,8 @@ import {
 import type { NetBoxKind } from './kinds.ts';
 import type { GuestParts } from './source.ts';
 
+/** Builds the NetBox plugin's records for a guest's cloud-init settings, disks and interfaces. */
+
 /** Maximum length of the plugin's SSH key field, in characters. */
 const maxKeysLength = 10_240;
 

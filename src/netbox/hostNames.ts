@@ -1,3 +1,5 @@
+/** Normalizes and compares host names. */
+
 /**
  * Returns a name in lower case without its domain: `web-1` for `Web-1.example.net`. Names such as `app-1.2` have no
  * domain.

@@ -12,6 +12,8 @@ import type { DesiredObject, DesiredObjects } from './desired.ts';
 import { MultiMap } from './multiMap.ts';
 import { vmidField } from './sharedObjects.ts';
 
+/** Maps NetBox objects to the Proxmox objects that they represent. */
+
 /** The kinds whose NetBox objects store which Proxmox object they represent. */
 export const trackedKinds = ['cluster', 'device', 'vm'] as const;
 export type TrackedKind = (typeof trackedKinds)[number];

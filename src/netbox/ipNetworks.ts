@@ -1,3 +1,5 @@
+/** Parses and compares IPv4 and IPv6 addresses and networks. */
+
 /** An IPv4 or IPv6 address with a prefix length. */
 export interface IpNetwork {
   /** 32 or 128. */

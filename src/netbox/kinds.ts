@@ -1,3 +1,5 @@
+/** Defines the kinds of NetBox object that the sync reads and writes. */
+
 /** Describes one kind of NetBox object. */
 export interface KindDefinition {
   /** Route below `/api`. */

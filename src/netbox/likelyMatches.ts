@@ -12,6 +12,8 @@ import type { Identities } from './identities.ts';
 import type { MatchIndex } from './matchIndex.ts';
 import { netboxChangeMessages } from './netboxChangeMessages.ts';
 
+/** The rules that find existing NetBox objects which probably represent a Proxmox object. */
+
 /** A rule that finds NetBox objects which probably represent a desired object. */
 export interface MatchRule {
   /** Describes the origin of a match that has a different name in NetBox. */

@@ -3,6 +3,8 @@ import type { DesiredObjects } from './desired.ts';
 import type { Matching } from './matching.ts';
 import type { Change, PrimaryIpRelease } from './plan.ts';
 
+/** Handles IP addresses that move from one NetBox device or VM to another. */
+
 /** Whether an address now belongs to an owner other than the one with this key. */
 export function isReassigned(
   addressId: number,

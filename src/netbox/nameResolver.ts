@@ -5,6 +5,8 @@ import { isSameName } from './hostNames.ts';
 import type { Matching } from './matching.ts';
 import { netboxFindingMessages } from './netboxFindingMessages.ts';
 
+/** Chooses unique NetBox names within NetBox's length limits. */
+
 /** Maximum name lengths in NetBox, in characters. */
 const maxLength = { cluster: 100, device: 64, vm: 64 } as const;
 type NamedKind = keyof typeof maxLength;

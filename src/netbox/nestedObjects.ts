@@ -11,6 +11,8 @@ import type { DesiredObject, DesiredObjects } from './desired.ts';
 import { type NetBoxKind, objectTypes } from './kinds.ts';
 import { customFieldNames, defaultTagColor, discoveryTags, orphanTag } from './sharedObjects.ts';
 
+/** Reuses the tags, types and roles that are nested in NetBox responses, to save requests. */
+
 /** The fields whose nested objects contain everything that the sync compares, by the nested object's kind. */
 const nestingFields = {
   tag: 'tags',

@@ -1,5 +1,7 @@
 import { plainText } from '../base/text.ts';
 
+/** Converts a guest's notes to a NetBox description and comments. */
+
 /** Maximum length of a NetBox description, in characters. */
 const maxDescriptionLength = 200;
 

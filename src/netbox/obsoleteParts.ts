@@ -6,6 +6,8 @@ import { netboxChangeMessages } from './netboxChangeMessages.ts';
 import { netboxFindingMessages } from './netboxFindingMessages.ts';
 import type { Change } from './plan.ts';
 
+/** Finds the disks, interfaces and addresses in NetBox that their guests no longer have. */
+
 /** The parts that can become obsolete, children first, with their owner field. */
 const partDefinitions = {
   ipAddress: { owner: 'assigned_object_id', reason: netboxChangeMessages.notReported() },

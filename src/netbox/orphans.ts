@@ -8,6 +8,8 @@ import { addressRecordsByVm, removalOf } from './obsoleteAgentRecords.ts';
 import type { Change, NetBoxPlan, OrphanedVm } from './plan.ts';
 import { orphanSlug, orphanTag, orphanTagFields } from './sharedObjects.ts';
 
+/** Finds, marks and deletes the NetBox VMs whose guests no longer exist in Proxmox. */
+
 const orphanStatus = 'decommissioning';
 
 /**

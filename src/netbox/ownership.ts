@@ -6,6 +6,8 @@ import type { Origin, Ownership } from './ownershipRecord.ts';
 import { ownershipField } from './sharedObjects.ts';
 import { fingerprintOf, naturalKeys } from './valueFingerprint.ts';
 
+/** Determines which fields of a NetBox object the sync owns and may overwrite. */
+
 const origins: readonly unknown[] = ['created', 'adopted', 'linked'] satisfies Origin[];
 
 /** Returns the ownership record stored on an object, or `null` if it is missing or invalid. */

@@ -1,5 +1,7 @@
 import type { Scalar } from './desired.ts';
 
+/** Types of the record in which the sync stores the values that it wrote to a NetBox object. */
+
 /**
  * How the sync came to manage an object.
  *

@@ -2,6 +2,8 @@ import type { Message } from '../base/messageCatalog.ts';
 import type { FieldValue, Ref, Remark } from './desired.ts';
 import type { NetBoxKind } from './kinds.ts';
 
+/** Types of a NetBox plan: the changes that make NetBox match Proxmox. */
+
 /** A value to write to NetBox. References in it are replaced by IDs at write time. */
 export type WrittenValue = FieldValue | readonly (Ref | number)[] | Readonly<Record<string, unknown>>;
 

@@ -1,3 +1,5 @@
+/** Maps Proxmox OS types to NetBox platforms. */
+
 /** Platform names by Proxmox `ostype`. Other values do not identify an operating system. */
 const platforms: Readonly<Record<string, string>> = {
   l24: 'Linux 2.4',

@@ -3,6 +3,8 @@ import { syncModes } from '../contract/plugin/stageRoutes.ts';
 import { isRecord } from './actual.ts';
 import { pluginSettingMessages } from './pluginSettingMessages.ts';
 
+/** Derives the optional sync features of an endpoint from the NetBox plugin's settings. */
+
 type Row = Readonly<Record<string, unknown>>;
 
 /** Assigns a tenant to the VMs whose names match. `pattern` is a Python regular expression. */

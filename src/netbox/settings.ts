@@ -1,6 +1,8 @@
 import type { NetBoxConfig, OverwriteFlags } from '../contract/netboxConfig.ts';
 import type { PluginFeatures } from './pluginFeatures.ts';
 
+/** Types of the settings that control a NetBox sync. */
+
 /** The plugin's overwrite flags and sync modes for a cluster. */
 export interface PluginSyncOptions {
   readonly overwrite: Partial<OverwriteFlags>;

@@ -2,6 +2,8 @@ import { type DesiredObjects, onCreate, type Ref } from './desired.ts';
 import { objectTypes } from './kinds.ts';
 import { slugOf } from './slug.ts';
 
+/** Builds the NetBox types, roles and tags that all clusters share. */
+
 /** The tag on every object that the sync creates. List requests filter by it. */
 export const syncTag = 'tag:proxbox';
 export const syncTagSlug = 'proxbox';

@@ -5,6 +5,8 @@ import type { Matching } from './matching.ts';
 import { netboxChangeMessages } from './netboxChangeMessages.ts';
 import type { Change } from './plan.ts';
 
+/** Finds the NetBox plugin's records whose Proxmox objects no longer exist. */
+
 /** The plugin records that can become stale, with their name field and owner field. */
 const expirableRecords = {
   snapshot: { name: 'name', ownerField: 'virtual_machine' },

@@ -34,6 +34,8 @@ import { netboxChangeMessages } from './netboxChangeMessages.ts';
 import { netboxFindingMessages } from './netboxFindingMessages.ts';
 import { recordedOwnership } from './ownership.ts';
 
+/** Matches Proxmox clusters, nodes and guests with their NetBox objects. */
+
 /** A NetBox object whose source info refers to a desired object that another NetBox object matches. */
 export interface Displaced {
   readonly object: ActualObject;

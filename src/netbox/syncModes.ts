@@ -4,6 +4,8 @@ import type { NetBoxKind } from './kinds.ts';
 import type { Change, NetBoxPlan } from './plan.ts';
 import { withDependencies } from './selection.ts';
 
+/** Removes the changes that the NetBox plugin's sync modes disable from a plan. */
+
 /** The sync modes that disable each kind of guest part, including the modes of its parent. */
 const modesByPartKind: Partial<Record<NetBoxKind, readonly string[]>> = {
   vmInterface: ['sync_mode_vm_interface'],

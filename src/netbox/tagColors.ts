@@ -3,6 +3,8 @@ import { authoritative, type DesiredObject, type DesiredObjects } from './desire
 import type { Matching } from './matching.ts';
 import { defaultTagColor, tagDescription, tagKey } from './sharedObjects.ts';
 
+/** Decides when the sync may change the color of a NetBox tag. */
+
 /*
  * NetBox does not record whether the sync or a user chose a tag's color. Each cluster therefore records the colors
  * that its tags had in Proxmox.

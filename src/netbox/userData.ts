@@ -13,6 +13,8 @@ import { isBlank, ownsField } from './ownership.ts';
 import type { Ownership } from './ownershipRecord.ts';
 import { customFieldNames, isSyncTag } from './sharedObjects.ts';
 
+/** Finds user-entered data in NetBox that deleting a disk, interface or address would destroy. */
+
 /** The fields of each kind of part that can contain user data. */
 const userFields: Partial<Record<NetBoxKind, readonly string[]>> = {
   disk: ['description', 'owner'],

@@ -1,5 +1,7 @@
 import type { Scalar } from './desired.ts';
 
+/** Computes the short form in which an ownership record stores a field's value. */
+
 /** Relations that are recorded by a field of their target, because a new target has no ID when the plan is made. */
 export const naturalKeys: Readonly<Record<string, string>> = {
   untagged_vlan: 'vid',

@@ -4,6 +4,8 @@ import { isRef } from './desired.ts';
 import type { NetBoxKind } from './kinds.ts';
 import { netboxChangeMessages } from './netboxChangeMessages.ts';
 
+/** Formats the values of NetBox fields for display. */
+
 /** The kind of object that each relation field refers to. */
 const kindsByField: Readonly<Record<string, NetBoxKind>> = {
   tags: 'tag',

@@ -5,6 +5,8 @@ import type { Match } from './match.ts';
 import type { Matching } from './matching.ts';
 import { netboxFindingMessages } from './netboxFindingMessages.ts';
 
+/** Finds the NetBox VLAN for a Proxmox VLAN tag. */
+
 /** How closely a VLAN's scope matches a cluster, best first. */
 const scopeRanks = { own: 0, wider: 1, unclear: 2, global: 3 } as const;
 type ScopeMatch = keyof typeof scopeRanks;

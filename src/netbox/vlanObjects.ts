@@ -1,6 +1,8 @@
 import { authoritative, type DesiredField, type DesiredObjects, onCreate, type Ref } from './desired.ts';
 import { syncTag } from './sharedObjects.ts';
 
+/** Builds the desired NetBox VLANs of interfaces. */
+
 /** The properties of a cluster that its VLANs depend on. */
 export interface VlanScope {
   readonly key: string;

@@ -6,6 +6,8 @@ import { contains, type IpNetwork, parseNetwork } from './ipNetworks.ts';
 import type { Match } from './match.ts';
 import { netboxFindingMessages } from './netboxFindingMessages.ts';
 
+/** Chooses the NetBox VRF of an IP address. */
+
 /** ID of a VRF, or `null` for the global table. */
 export type VrfId = number | null;
 

@@ -21,6 +21,8 @@ import { writeFaultRoutes } from './admin/writeFaultRoutes.ts';
 import { faultSchema } from './faults/fault.ts';
 import { requestStates, sidOf } from './world/model.ts';
 
+/** The simulator's admin API, which changes the simulated clusters and injects faults. */
+
 const maxBodyBytes = 64 * 1024;
 
 const permissionSchema = z.strictObject({

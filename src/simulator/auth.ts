@@ -1,6 +1,8 @@
 import { createHmac, randomBytes, randomUUID, timingSafeEqual } from 'node:crypto';
 import { PveError } from './pveError.ts';
 
+/** Simulates Proxmox's authentication and privileges. */
+
 const ticketLifetimeMs = 2 * 3_600_000;
 
 /** The authenticated caller and its privileges. */

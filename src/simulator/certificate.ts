@@ -10,6 +10,8 @@ import {
 } from '@peculiar/x509';
 import { systemClock } from '../base/clock.ts';
 
+/** Generates the CA and the node certificates of a simulated cluster. */
+
 /** A certificate with its key; the fingerprint is SHA-256 in colon form, as Proxmox shows it. */
 export interface Certificate {
   readonly key: string;

@@ -2,6 +2,8 @@ import { parseCliOptions } from './cliOptions.ts';
 import { startSimulator } from './simulator.ts';
 import { simulatorCliMessages } from './simulatorCliMessages.ts';
 
+/** Entry point of the Proxmox simulator. */
+
 async function main(): Promise<void> {
   const options = parseCliOptions(process.argv.slice(2));
   if (options === null) return;

@@ -2,6 +2,8 @@ import type { Socket } from 'node:net';
 import type { Clock } from '../base/clock.ts';
 import type { Disposable } from '../base/lifecycle.ts';
 
+/** Tracks the open connections of a simulated node, and closes idle ones. */
+
 /** pveproxy closes a connection without notice after it has been idle for this long. */
 export const pveproxyIdleTimeoutMs = 5000;
 

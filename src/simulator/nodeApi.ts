@@ -16,6 +16,8 @@ import type { LiveCluster } from './world/world.ts';
 import { runWrite } from './writes/runWrite.ts';
 import { matchWrite } from './writes/writeTable.ts';
 
+/** Handles the API calls to one simulated node, as pvedaemon does. */
+
 const maxBodyBytes = 512 * 1024;
 const maxCacheEntries = 400;
 

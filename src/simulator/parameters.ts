@@ -1,5 +1,7 @@
 import { parameterError } from './pveError.ts';
 
+/** Validates API parameters as Proxmox's schema check does. */
+
 /** The validation rule for one API parameter. */
 export interface Rule {
   readonly type: 'string' | 'integer' | 'number' | 'boolean';

@@ -1,3 +1,5 @@
+/** Error responses in the format of the Proxmox API. */
+
 /**
  * The form of an error body. `none`: only the reason phrase; `text`: the same phrase as plain text; `json`:
  * pvedaemon's response.

@@ -1,3 +1,5 @@
+/** Counts and logs the requests to a simulated cluster. */
+
 /** One logged request. Its path contains no secrets. */
 export interface RequestEntry {
   readonly atMs: number;

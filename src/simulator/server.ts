@@ -18,6 +18,8 @@ import { matchRoute } from './routes/routeTable.ts';
 import type { SimNode } from './world/model.ts';
 import { matchWrite } from './writes/writeTable.ts';
 
+/** The HTTP listener of a simulated node, the equivalent of pveproxy. */
+
 const apiPrefix = '/api2/json';
 const gzipThresholdBytes = 1024;
 const defaultSlowMs = 5000;

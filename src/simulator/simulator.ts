@@ -18,6 +18,8 @@ import type { SimCluster, SimNode } from './world/model.ts';
 import type { ReleaseName } from './world/release.ts';
 import { World } from './world/world.ts';
 
+/** Starts simulated Proxmox clusters with their HTTP listeners. */
+
 /** Name of the API token every cluster starts with. */
 const tokenId = 'root@pam!console';
 const userName = 'root@pam';

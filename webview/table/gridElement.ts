@@ -4,6 +4,8 @@ import type { GridBlock, GridRow } from '../../src/contract/page.ts';
 import { sendAction } from '../host.ts';
 import { gridTemplate } from './gridTemplate.ts';
 
+/** The `<windowed-grid>` element, a long table whose rows are loaded as the user scrolls. */
+
 /** Extra rows above and below the viewport, so that scrolling shows no gaps while the next rows are requested. */
 const overscanRows = 12;
 const headerRows = 1;

@@ -10,6 +10,8 @@ import { webviewMessages } from '../webviewMessages.ts';
 import { onHeaderKeyDown } from './tableFrame.ts';
 import { spacer } from './tableRow.ts';
 
+/** Renders the header and the loaded rows of a `<windowed-grid>`. */
+
 /** The width of the column of checkboxes. See `grid.css`. */
 const checkboxEm = 2;
 

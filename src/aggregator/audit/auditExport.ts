@@ -1,6 +1,8 @@
 import { csvCell } from '../../base/csv.ts';
 import type { AuditRow } from '../database/schema.ts';
 
+/** Exports the audit log as JSON or CSV. */
+
 type Pages = AsyncIterable<readonly AuditRow[]>;
 
 const columns = [

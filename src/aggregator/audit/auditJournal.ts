@@ -13,6 +13,8 @@ import { ChangeRejectedError } from './changeRejectedError.ts';
 import { genesisHash, hashRow } from './hashChain.ts';
 import { scrub, scrubText } from './scrub.ts';
 
+/** The append-only, hash-chained audit log. */
+
 export type AuditResult = Exclude<(typeof auditResults)[number], 'open'>;
 
 /** An action that is about to be performed, and its actor. */

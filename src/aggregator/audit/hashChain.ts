@@ -1,6 +1,8 @@
 import { hash } from 'node:crypto';
 import type { AuditRow } from '../database/schema.ts';
 
+/** Computes the hash chain that makes changes to the audit log detectable. */
+
 /** The previous hash of the first row in the audit journal's hash chain. */
 export const genesisHash = '0'.repeat(64);
 

@@ -4,6 +4,8 @@ import { parseConfig, type ResolvedConfig, resolveConfig } from '../config.ts';
 import { cliMessages } from './cliMessages.ts';
 import { CommandError } from './commandLine.ts';
 
+/** Reads the configuration that the extension passes to its built-in aggregator. */
+
 const maxInputLength = 4 * 1024 * 1024;
 
 /** The input of an embedded aggregator: the configuration, and the parent's key with its actor and permissions. */

@@ -10,6 +10,8 @@ import type { Store } from '../store/store.ts';
 import { cliMessages } from './cliMessages.ts';
 import { CommandError } from './commandLine.ts';
 
+/** Helpers for the CLI commands that open the store directly. */
+
 /** Creates a logger for standard error that redacts the secrets. The array may grow. */
 export function createCliLogger(secrets: readonly string[], minimum: LogLevel): Logger {
   return createJsonLogger({

@@ -4,6 +4,8 @@ import { ChangeRejectedError } from '../changes/changeRejectedError.ts';
 import { consoleProxyMessages } from './consoleProxyMessages.ts';
 import type { ConsoleTarget } from './consoleTarget.ts';
 
+/** Converts Proxmox errors into explanations of why a console did not open. */
+
 /** The first versions whose terminals accept an API token, by target type. */
 const minVersionMessages: Readonly<Record<string, () => string>> = {
   node: consoleProxyMessages.nodeShellVersion,

@@ -3,6 +3,8 @@ import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import type { PveConsole } from '../../pve/pveConsole.ts';
 
+/** Relays bytes between a Proxmox console and its client. */
+
 /** One side is paused while the other has more than this many bytes buffered. */
 const maxBufferedBytes = 1_048_576;
 

@@ -20,6 +20,8 @@ import { consoleRejection } from './consoleRejection.ts';
 import { relay } from './consoleRelay.ts';
 import { type ConsoleTarget, findTarget } from './consoleTarget.ts';
 
+/** Opens guest and node consoles, and manages their sessions. */
+
 export interface ConsoleServiceOptions {
   readonly intent: Pick<IntentService, 'resolveCluster' | 'settings'>;
   /** Returns the console API of a cluster, or `undefined` if the cluster was removed. */

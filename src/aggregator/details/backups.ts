@@ -4,6 +4,8 @@ import type { ClusterExtras, GuestBackup } from '../../netbox/source.ts';
 import { readBackups, type StorageRecord } from '../../pve/clusterRecords.ts';
 import { type PvePermissions, parsePermissions } from '../../pve/permissions.ts';
 
+/** Lists the backups on a cluster's backup storages. */
+
 /** How many storages are queried concurrently. */
 const inFlightLimit = 4;
 

@@ -7,6 +7,8 @@ import type { GuestConfigCache } from '../guestConfigs/guestConfigCache.ts';
 import { GuestReadThrottle } from '../guestConfigs/guestReadThrottle.ts';
 import { GuestAddressIndex, normalizeAddress } from './guestAddressIndex.ts';
 
+/** Searches guests by IP or MAC address across all clusters. */
+
 /** A user is waiting, so up to 100 guests per second are read across all clusters. */
 const clusterIntervalMs = 10;
 

@@ -14,6 +14,8 @@ import type { FleetCollector } from '../collector.ts';
 import { GuestReadThrottle } from '../guestConfigs/guestReadThrottle.ts';
 import { GuestBackupDetails } from './guestBackupDetails.ts';
 
+/** Builds the report on the backup coverage of all guests. */
+
 /** How long a request waits for Proxmox. What arrives later is in the next response. */
 const timeoutMs = 4_000;
 

@@ -9,6 +9,8 @@ import type { GuestLocation } from '../guestConfigs/guestQueue.ts';
 import type { GuestReadThrottle } from '../guestConfigs/guestReadThrottle.ts';
 import { allInterfaces, readGuestRuntimeInfo } from './guestRuntimeInfo.ts';
 
+/** Indexes the network addresses and disks of one cluster's guests. */
+
 /** The indexed data of one guest. */
 interface IndexEntry {
   /** IP addresses without prefix length and MAC addresses, normalized and in lowercase. */

@@ -10,6 +10,8 @@ import type { GuestConfigView } from '../guestConfigs/guestConfigView.ts';
 import type { GuestLocation } from '../guestConfigs/guestQueue.ts';
 import type { GuestReadThrottle } from '../guestConfigs/guestReadThrottle.ts';
 
+/** Reads which disks of a cluster's guests are excluded from backups, and which snapshots exist. */
+
 /** How long reading continues after a request. */
 const maxReadingMs = 20 * 60_000;
 

@@ -5,6 +5,8 @@ import { readStorages } from '../../pve/clusterRecords.ts';
 import type { ClusterApiClient } from '../clusterApiClient.ts';
 import { readStorageBackups } from './backups.ts';
 
+/** Reads the newest backups of one guest. */
+
 /** How many of a guest's newest backups are returned. */
 const backupLimit = 100;
 

@@ -9,6 +9,8 @@ import { toFleetError } from '../collect/toFleetError.ts';
 import { detailReadMessages } from './detailReadMessages.ts';
 import { type NodePart, type NodePartOptions, nodeParts } from './nodeParts.ts';
 
+/** Reads the details of a node from Proxmox on demand. */
+
 /** Proxmox runs `smartctl` for each disk and loads APT's cache. The extension waits 15 seconds for the whole reply. */
 const deadlineMs = 12_000;
 

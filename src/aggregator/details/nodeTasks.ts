@@ -12,6 +12,8 @@ import { toFleetError } from '../collect/toFleetError.ts';
 import { toClusterTasks } from '../history/taskEvents.ts';
 import { detailReadMessages } from './detailReadMessages.ts';
 
+/** Reads the newest Proxmox tasks from the nodes of a cluster. */
+
 /** How many of a node's newest tasks are returned, and how many nodes are queried concurrently. */
 const tasksPerNode = 100;
 const inFlightLimit = 4;

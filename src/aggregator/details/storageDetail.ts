@@ -11,6 +11,8 @@ import { toFleetError } from '../collect/toFleetError.ts';
 import { detailReadMessages } from './detailReadMessages.ts';
 import type { GuestAddressIndex } from './guestAddressIndex.ts';
 
+/** Reads the usage, history and guests of one storage on demand. */
+
 /** How long to wait for guest configurations. Late ones appear in the next response. */
 const guestsTimeoutMs = 2_000;
 

@@ -8,6 +8,8 @@ import { keyIdOf, matchesDigest } from './keyFormat.ts';
 import { issuerOf, issuersOf } from './keyIssuers.ts';
 import { isUsable, type KeyRepository, type StoredKey } from './keyRepository.ts';
 
+/** An in-memory cache of the stored API keys, which authenticates requests. */
+
 export interface KeyRingOptions {
   readonly keys: Pick<KeyRepository, 'list' | 'find' | 'recordUse'>;
   readonly clock: Clock;

@@ -3,6 +3,8 @@ import { zfsPoolCondition } from '../../contract/model/zfsPoolCondition.ts';
 import { type ScrapedCluster, whileCurrent } from './clusterMetrics.ts';
 import { countBy, type Metric, type Sample, single, toSeconds } from './metric.ts';
 
+/** The Prometheus metrics of a cluster's disks, replication and backups. */
+
 /** Returns a metric's samples for each online node. */
 function perOnlineNode(samples: (node: ClusterNode) => readonly Sample[]): Metric<ScrapedCluster>['samples'] {
   return whileCurrent(({ list }) =>

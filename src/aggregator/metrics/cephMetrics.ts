@@ -4,6 +4,8 @@ import { countPgs } from '../../ha/ceph/pgStates.ts';
 import { type ScrapedCluster, whileCurrent } from './clusterMetrics.ts';
 import { type Metric, type Sample, single } from './metric.ts';
 
+/** The Prometheus metrics of Ceph. */
+
 const healthLevels: Readonly<Record<CephStatus['health'], number | null>> = {
   ok: 0,
   warning: 1,

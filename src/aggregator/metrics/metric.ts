@@ -1,5 +1,7 @@
 import { Counter, Gauge, Registry } from 'prom-client';
 
+/** Types and helpers for defining metrics and writing them in the Prometheus text format. */
+
 export type Labels = Readonly<Record<string, string>>;
 
 /** One series of a metric. An unknown value is `null` or `undefined`, and its series is omitted. */

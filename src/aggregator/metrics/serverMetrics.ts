@@ -5,6 +5,8 @@ import type { ChannelStatus } from '../notifications/channelWorker.ts';
 import { severitySamples } from './clusterMetrics.ts';
 import { type Metric, single, toSeconds } from './metric.ts';
 
+/** The Prometheus metrics of the aggregator's own health. */
+
 /** The aggregator itself at the time of a scrape. */
 export interface ScrapedServer {
   readonly store: StoreState;

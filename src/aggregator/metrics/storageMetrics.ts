@@ -3,7 +3,7 @@ import { cephMetrics } from './cephMetrics.ts';
 import { type ScrapedCluster, whileCurrent } from './clusterMetrics.ts';
 import type { Metric } from './metric.ts';
 
-/** The metrics of a cluster's storages, Ceph, replication and backups. */
+/** The Prometheus metrics of a cluster's storages, Ceph, replication and backups. */
 export const storageMetrics: readonly Metric<ScrapedCluster>[] = [
   {
     name: 'proxbox_storage_used_ratio',

@@ -4,6 +4,8 @@ import { formatRejection } from './formatRejection.ts';
 import { type NetBoxClient, NetBoxRejectionError } from './netboxClient.ts';
 import { netboxSyncMessages } from './netboxSyncMessages.ts';
 
+/** Writes objects to NetBox in batches. */
+
 /** The reason why an object in a batch was not written. */
 export interface WriteFailure {
   readonly message: string;

@@ -8,6 +8,8 @@ import type { RunRequest } from './netboxRun.ts';
 import type { ResolvedNetBox } from './resolveNetBox.ts';
 import { SyncThrottle } from './syncThrottle.ts';
 
+/** Triggers NetBox syncs when guests or nodes change in Proxmox. */
+
 /** The options in which a triggered sync differs from a full sync. */
 export type TriggeredRequest = Pick<RunRequest, 'startedBy'> &
   Partial<Pick<RunRequest, 'subjects' | 'changed'>>;

@@ -25,6 +25,8 @@ import { readTenants } from './readTenants.ts';
 import type { ResolvedNetBox } from './resolveNetBox.ts';
 import { selectRecords, subjectOfGuest } from './subjects.ts';
 
+/** Reads Proxmox and NetBox, and computes their differences. */
+
 /** The steps of a sync, in order. */
 export type SyncStep = 'waiting' | 'clusters' | 'guests' | 'netbox' | 'writing';
 

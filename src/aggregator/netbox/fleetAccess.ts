@@ -4,6 +4,8 @@ import type { SyncProgress } from './compareWithNetBox.ts';
 import type { SyncFleetAccess } from './netboxRun.ts';
 import { readFleetSource } from './readFleetSource.ts';
 
+/** Gives a NetBox sync access to the Proxmox clusters. */
+
 /** A cluster's key, and a way to read its API outside the regular polls. */
 interface OnDemandReader {
   readonly key: string;

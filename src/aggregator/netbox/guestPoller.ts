@@ -6,6 +6,8 @@ import { unavailableReason } from '../../netbox/desiredObjects.ts';
 import type { FleetCollector } from '../collector.ts';
 import { type LiveGuests, readLiveGuests, withLiveValues } from './liveGuests.ts';
 
+/** Polls each node's guest list, so that the NetBox sync detects changes early. */
+
 /** Minimum time between two polls of the same node. */
 const pollIntervalMs = 4_000;
 

@@ -3,6 +3,8 @@ import { HttpFailure } from '../../http/httpFailure.ts';
 import { type NetBoxClient, NetBoxRejectionError } from './netboxClient.ts';
 import { queryChunks } from './queryChunks.ts';
 
+/** Helpers for reading and validating lists from NetBox's REST API. */
+
 type Query = Parameters<NetBoxClient['list']>[1];
 
 /** A relation as its ID. NetBox sends it as a number or as a nested object, depending on the serializer. */

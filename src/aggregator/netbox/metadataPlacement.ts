@@ -13,6 +13,8 @@ import { ifAvailable, listRowsByIds, relationId } from './listRows.ts';
 import type { NetBoxClient } from './netboxClient.ts';
 import { pluginRuleMessages } from './pluginRuleMessages.ts';
 
+/** Applies the cluster, device and site from the metadata in a guest's notes to its NetBox VM. */
+
 /** The metadata keys that set a VM's placement. NetBox checks their values against each other. */
 export const placementFields: readonly string[] = ['cluster', 'device', 'site'];
 

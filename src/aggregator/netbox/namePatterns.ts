@@ -1,6 +1,8 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { createContext, Script } from 'node:vm';
 
+/** Matches guest names against the NetBox plugin's Python regular expressions, with a timeout. */
+
 /**
  * The timeout of one matching attempt. A name is skipped as too slow once it has used half of that in CPU time. After
  * a few slow names, the shorter timeout applies, so that a bad pattern cannot stall the aggregator.

@@ -9,6 +9,8 @@ import type { TlsTrust } from '../../http/tlsConnect.ts';
 import { formatRejection } from './formatRejection.ts';
 import { netboxSyncMessages } from './netboxSyncMessages.ts';
 
+/** The client for NetBox's REST API. */
+
 export interface NetBoxClientOptions {
   /** NetBox's URL, including its base path, if any. */
   readonly url: string;

@@ -22,6 +22,8 @@ import type { ResolvedNetBox } from './resolveNetBox.ts';
 import { useBranch } from './useBranch.ts';
 import { writePlan } from './writePlan.ts';
 
+/** Runs one NetBox sync: compares Proxmox with NetBox, then writes the differences. */
+
 /** The options of one sync run. */
 export interface RunRequest {
   /** If true, nothing is written. */

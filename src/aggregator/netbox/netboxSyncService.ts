@@ -21,6 +21,8 @@ import { readObjects } from './readObjects.ts';
 import type { ResolvedNetBox } from './resolveNetBox.ts';
 import { tryAcquireSyncLock } from './syncLock.ts';
 
+/** Syncs NetBox while the aggregator runs: on a schedule, after changes, and on request. */
+
 export interface NetBoxSyncServiceOptions {
   readonly config: ResolvedNetBox;
   readonly collector: FleetCollector;

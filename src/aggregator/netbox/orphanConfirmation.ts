@@ -3,6 +3,8 @@ import type { OrphanedVm } from '../../netbox/plan.ts';
 import { isVmidFree } from '../changes/probe/vmidAvailability.ts';
 import type { ClusterApiClient } from '../clusterApiClient.ts';
 
+/** Verifies that the guests of orphaned NetBox VMs no longer exist, before the VMs are marked or deleted. */
+
 /**
  * Returns the orphans whose VMID is free in their cluster. Proxmox's lists omit guests that the token cannot see, so
  * a missing guest proves nothing. An orphan that cannot be checked is dropped.

@@ -2,6 +2,8 @@ import { isRecord } from '../../netbox/actual.ts';
 import type { DefaultRoles } from '../../netbox/settings.ts';
 import { type NetBoxClient, NetBoxRejectionError } from './netboxClient.ts';
 
+/** Reads the NetBox plugin's global settings and its defaults for device names and roles. */
+
 type Row = Readonly<Record<string, unknown>>;
 
 /** The plugin's defaults for device names and roles. An empty value on an endpoint inherits the global setting. */

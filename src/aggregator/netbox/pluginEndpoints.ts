@@ -15,6 +15,8 @@ import {
 import { syncOptionFields, syncOptionsOf } from './pluginSyncOptions.ts';
 import { readRecords } from './readNetBox.ts';
 
+/** Reads the Proxmox endpoints of the NetBox plugin, and matches them to clusters. */
+
 /** A Proxmox endpoint in the netbox-proxbox plugin, with its addresses (`host:port`). */
 export interface RegisteredEndpoint extends PluginEndpoint {
   readonly addresses: readonly string[];

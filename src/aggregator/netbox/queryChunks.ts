@@ -1,3 +1,5 @@
+/** Splits long NetBox filters into several queries that each fit into a URL. */
+
 /** Maximum query length in characters. Servers accept a request line of at least 4,094 bytes. */
 const maxQueryLength = 3_000;
 

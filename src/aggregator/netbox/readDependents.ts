@@ -4,6 +4,8 @@ import { objectTypes } from '../../netbox/kinds.ts';
 import { type NetBoxClient, NetBoxRejectionError } from './netboxClient.ts';
 import { queryChunks } from './queryChunks.ts';
 
+/** Reads the NetBox objects that a deletion would cascade to. */
+
 type OwnerKind = 'vm' | 'vmInterface' | 'ipAddress';
 
 /** IDs of objects that may be deleted, by kind. */

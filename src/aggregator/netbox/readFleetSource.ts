@@ -19,6 +19,8 @@ import { type LiveGuests, readLiveGuests, withLiveValues } from './liveGuests.ts
 import { netboxSyncMessages } from './netboxSyncMessages.ts';
 import { readExtras, readGuestSnapshots } from './readExtras.ts';
 
+/** Reads the guest configurations, agent data and other Proxmox data that a NetBox sync needs. */
+
 /** Maximum number of concurrent reads per cluster. */
 const inFlightLimit = 4;
 

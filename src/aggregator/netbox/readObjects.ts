@@ -5,6 +5,8 @@ import type { NetBoxClient } from './netboxClient.ts';
 import { queryChunks } from './queryChunks.ts';
 import { objectUrl } from './report.ts';
 
+/** Reads the synced clusters, nodes and guests from NetBox, for display in the extension. */
+
 /** The fields that the extension shows. NetBox omits those that a kind does not have. */
 const fields = 'id,name,status,site,scope,tenant,role,custom_fields';
 

@@ -10,6 +10,8 @@ import { sweepCodeOf } from './orphanConfirmation.ts';
 import { syncReportMessages } from './syncReportMessages.ts';
 import type { WriteOutcome } from './writePlan.ts';
 
+/** Converts the result of a NetBox sync to the report that the API returns. */
+
 export interface RunResult
   extends Pick<NetBoxReport, 'run' | 'netbox' | 'branch' | 'requests' | 'endedAtMs' | 'durationMs'> {
   /** NetBox's URL, for links. */

@@ -1,5 +1,7 @@
 import type { NetBoxConfig } from '../../contract/netboxConfig.ts';
 
+/** Resolves the API token of the NetBox configuration. */
+
 /** The NetBox configuration with its token resolved. */
 export interface ResolvedNetBox extends Omit<NetBoxConfig, 'token' | 'tokenEnv'> {
   readonly token: string;

@@ -2,6 +2,8 @@ import type { FleetRecords } from '../../contract/model/fleet.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 
+/** Converts guests and nodes to the keys of a NetBox plan, and selects fleet records by those keys. */
+
 /** Returns the plan key of a guest's VM, such as `vm:prod/105`. */
 export function subjectOfGuest({ cluster, vmid }: Pick<Guest, 'cluster' | 'vmid'>): string {
   return `vm:${cluster}/${vmid}`;

@@ -5,6 +5,8 @@ import path from 'node:path';
 import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 
+/** A lock file that keeps two processes on one machine from syncing the same NetBox. */
+
 /** How often the holder touches the lock file, and the age at which the file counts as stale. */
 const heartbeatMs = 10_000;
 const staleAfterMs = 60_000;

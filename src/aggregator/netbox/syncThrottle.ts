@@ -1,5 +1,7 @@
 import type { Clock } from '../../base/clock.ts';
 
+/** Limits how often changes in Proxmox trigger a NetBox sync. */
+
 /** How long changes are collected before a sync starts. */
 const debounceMs = 500;
 

@@ -17,6 +17,8 @@ import type { NetBoxClient } from './netboxClient.ts';
 import { pluginRuleMessages } from './pluginRuleMessages.ts';
 import { queryChunks } from './queryChunks.ts';
 
+/** Assigns NetBox tenants to VMs according to the plugin's rules. */
+
 /** A guest with its desired VM. */
 export interface DesiredGuest {
   readonly guest: Guest;

@@ -4,6 +4,8 @@ import { isRecord } from '../../netbox/actual.ts';
 import type { NetBoxClient } from './netboxClient.ts';
 import { netboxSyncMessages } from './netboxSyncMessages.ts';
 
+/** Directs a sync to a netbox-branching branch, where its changes can be reviewed before they are merged. */
+
 const path = '/plugins/branching/branches/';
 
 /** NetBox copies its tables for a new branch. */

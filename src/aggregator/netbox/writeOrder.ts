@@ -3,6 +3,8 @@ import { type NetBoxKind, netBoxKinds, writeRankOf } from '../../netbox/kinds.ts
 import type { Change } from '../../netbox/plan.ts';
 import { allSettledOrThrow } from './allSettledOrThrow.ts';
 
+/** Defines the order in which the kinds of NetBox objects are written. */
+
 /**
  * Groups of kinds that are written in sequence, because NetBox validates each against the earlier ones even without a
  * reference. All other kinds follow the last group.

@@ -16,6 +16,8 @@ import type { NetBoxClient } from './netboxClient.ts';
 import { netboxSyncMessages } from './netboxSyncMessages.ts';
 import { forEachInWriteOrder, isWrittenExclusively } from './writeOrder.ts';
 
+/** Writes the changes of a plan to NetBox. */
+
 export interface WriteOptions {
   readonly clock: Clock;
   /** The change log message for every write. It identifies the run and who started it. */

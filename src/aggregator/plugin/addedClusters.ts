@@ -6,6 +6,8 @@ import type { CredentialVault } from './credentialVault.ts';
 import { hostOf, originOf } from './endpointAddress.ts';
 import { credentialOf, type EndpointSecrets } from './pveCredential.ts';
 
+/** Manages the clusters that are polled only because the NetBox plugin registered them. */
+
 export interface AddedClustersOptions {
   readonly clusters: ClusterSet;
   readonly vault: CredentialVault | null;

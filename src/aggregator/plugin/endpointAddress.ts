@@ -1,5 +1,7 @@
 import { isIP } from 'node:net';
 
+/** Normalizes the endpoint addresses that the NetBox plugin sends. */
+
 /** An endpoint's address as the plugin sends it. */
 export interface EndpointAddress {
   readonly domain?: string | null | undefined;

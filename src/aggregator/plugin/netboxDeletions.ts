@@ -9,6 +9,8 @@ import type { IntentCluster } from '../changes/intentCluster.ts';
 import type { IntentService } from '../changes/intentService.ts';
 import { pluginBackendMessages } from './pluginBackendMessages.ts';
 
+/** Handles guest deletions that were approved in NetBox. */
+
 export interface NetBoxDeletionsOptions {
   readonly intent: IntentService;
   /** Finds the cluster of a NetBox deletion request. A `null` ID selects the guest's newest request. */

@@ -23,6 +23,8 @@ import { RegistrationError } from './registrationError.ts';
 import { createStageFleet } from './stages/stageFleet.ts';
 import { StageRunner } from './stages/stageRunner.ts';
 
+/** Wires together the services with which the aggregator acts as the NetBox plugin's backend. */
+
 export interface PluginOptions {
   readonly store: Pick<Store, 'plugin' | 'settings'>;
   readonly intent: IntentService;

@@ -13,6 +13,8 @@ import { pluginBackendMessages } from './pluginBackendMessages.ts';
 import { credentialOf, type EndpointSecrets } from './pveCredential.ts';
 import { RegistrationError } from './registrationError.ts';
 
+/** Manages the Proxmox endpoints that the NetBox plugin has registered. */
+
 export interface PluginEndpointsOptions {
   readonly store: PluginRepository;
   /** If `null`, credentials are not stored, so only configured clusters can be registered. */

@@ -8,6 +8,8 @@ import { hostOf, originOf } from './endpointAddress.ts';
 import { pluginBackendMessages } from './pluginBackendMessages.ts';
 import { RegistrationError } from './registrationError.ts';
 
+/** Stores the address and token of the NetBox instance whose plugin uses this aggregator. */
+
 export interface PluginNetBoxOptions {
   readonly store: PluginRepository;
   /** If `null`, tokens are not stored, so only the configured NetBox can register. */

@@ -2,6 +2,8 @@ import type { PluginProxmox } from '../../contract/plugin/pluginEndpoints.ts';
 import { parsePveToken, pveTokenText } from '../../contract/pveToken.ts';
 import type { EndpointCredential } from '../config.ts';
 
+/** Builds a Proxmox credential from the secrets that the NetBox plugin sends. */
+
 /** The credentials that the plugin sends, except for the user name. */
 export type EndpointSecrets = Pick<PluginProxmox, 'password' | 'token_name' | 'token_value'>;
 

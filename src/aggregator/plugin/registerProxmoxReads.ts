@@ -7,6 +7,8 @@ import type { RouteRegistrar } from '../serve/routeRegistrar.ts';
 import type { Plugin } from './plugin.ts';
 import { pluginBackendMessages } from './pluginBackendMessages.ts';
 
+/** Registers the routes that pass Proxmox responses through to the NetBox plugin. */
+
 /** Selects a cluster by the name or ID of its registered endpoint. */
 interface EndpointSelector {
   readonly name?: string | undefined;

@@ -3,6 +3,8 @@ import type { Disposable } from '../../base/lifecycle.ts';
 import type { NetBoxSyncService } from '../netbox/netboxSyncService.ts';
 import type { RegisteredNetBox } from './pluginNetBox.ts';
 
+/** Provides the sync service for the NetBox instance that the plugin registered. */
+
 export interface RegisteredSyncServiceOptions {
   /** Returns the currently registered NetBox, or `null` if there is none. */
   readonly registered: () => Promise<RegisteredNetBox | null>;

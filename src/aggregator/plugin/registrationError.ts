@@ -1,4 +1,4 @@
-/** A registration was rejected. The message is for the user who entered it in NetBox. */
+/** An endpoint registration from the NetBox plugin was rejected. The message is for the user who entered it. */
 export class RegistrationError extends Error {
   readonly code: 'unknown' | 'refused';
 

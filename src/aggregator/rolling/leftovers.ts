@@ -20,6 +20,8 @@ import {
 } from './rollingState.ts';
 import { maintenanceCommand, nooutCommand } from './shellCommands.ts';
 
+/** Finds what a rolling update left behind, such as a node in maintenance mode or a Ceph flag. */
+
 /**
  * Lists what a run has changed and is not back to normal. It compares the run's record with the live cluster. What
  * cannot be read is listed as a possible leftover.

@@ -7,6 +7,8 @@ import { previewMessages as messages, rollingMessages } from './rollingMessages.
 import { currentStep, isSkippable, type RollingRunState } from './rollingState.ts';
 import { rollingPermissions } from './stepContext.ts';
 
+/** Applies a user's pause, resume, cancel, confirm or skip request to a rolling update. */
+
 /** What a user can do with a rolling update that has started. */
 export type RollingControl =
   | { readonly action: 'pause' | 'resume' | 'cancel' }

@@ -1,5 +1,7 @@
 import { defineMessages } from '../../base/messageCatalog.ts';
 
+/** Texts of rolling updates: wait reasons, preview blockers and step results. */
+
 /** Why a rolling update may not take a node out of service. */
 export const gateMessages = defineMessages('rollingGate', {
   clusterUnreadable: 'The state of the cluster is unknown. {error}',

@@ -9,6 +9,8 @@ import { parseRunState } from './rollingState.ts';
 import { toStoppedRollingUpdate } from './rollingView.ts';
 import { RollingWorker, type RollingWorkerOptions } from './rollingWorker.ts';
 
+/** Runs one worker per rolling update across all aggregator processes, using leases. */
+
 export interface RollingSchedulerOptions extends Omit<RollingWorkerOptions, 'onDidSave'> {
   readonly collector: Pick<FleetCollector, 'readers' | 'watch' | 'setStoppedRollingUpdate'>;
   /** Identifies this process among those that share the store. */

@@ -15,6 +15,8 @@ import { rollingMessages } from './rollingMessages.ts';
 import { currentStep, parseRunState, type RollingRunState } from './rollingState.ts';
 import type { RunContext } from './stepContext.ts';
 
+/** Executes the steps of one rolling update while this process holds its lease. */
+
 export interface RollingWorkerOptions {
   readonly store: RollingStore;
   readonly intent: RunContext['intent'];

@@ -9,7 +9,7 @@ import { type RollingCluster, readLiveState } from './liveState.ts';
 import { rollingMessages } from './rollingMessages.ts';
 import type { ManualCommand, NodeState, RollingRunState, StepState } from './rollingState.ts';
 
-/** What the steps of a rolling update get and return. */
+/** The input and result types of the steps of a rolling update. */
 
 /** The permissions that a rolling update requires. */
 export const rollingPermissions = ['operate_nodes', 'operate_guests'] as const;

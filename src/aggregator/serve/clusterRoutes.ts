@@ -15,6 +15,8 @@ import { failureOf, malformedCount, malformedEntriesText, rowsOf } from './query
 import type { RouteRegistrar } from './routeRegistrar.ts';
 import { rejectIfAllFailed } from './unreachableClusters.ts';
 
+/** The HTTP handlers for cluster status, resources and nodes in the format of proxbox-api. */
+
 /** The error for a missing cluster status. It is never returned in practice, because all Proxmox versions have one. */
 const noStatus = fleetError('notOffered', apiErrorMessages.noClusterStatus());
 

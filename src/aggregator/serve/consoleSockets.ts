@@ -5,6 +5,8 @@ import { type WebSocket, WebSocketServer } from 'ws';
 import { consoleProtocol, consoleRoutes, keyProtocolPrefix } from '../../contract/consoles.ts';
 import { apiKeyHeader } from '../../contract/routes.ts';
 
+/** Upgrades console requests to WebSocket connections. */
+
 /** The maximum size of a client message, which is what a user types or pastes at once. */
 const maxMessageBytes = 1_048_576;
 

@@ -21,6 +21,8 @@ import { ReplyError, unknownCluster } from './replyError.ts';
 import type { RouteRegistrar } from './routeRegistrar.ts';
 import type { AddTaskActors } from './taskActors.ts';
 
+/** Registers the routes for guest, node, storage and task details, which are read on demand. */
+
 export interface DetailRoutesOptions {
   readonly collector: FleetCollector;
   readonly addressIndex: FleetAddressIndex;
@@ -33,7 +35,6 @@ export interface DetailRoutesOptions {
   readonly waitMs: number;
 }
 
-/** Registers the routes for guest, node, storage and task details, which are read on demand. */
 export function registerDetailRoutes(registrar: RouteRegistrar, options: DetailRoutesOptions): void {
   const { collector, addressIndex, backups, updates, addTaskActors, clock, maxAgeMs, waitMs } = options;
 

@@ -1,5 +1,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
+/** A `flatMap` for long lists that does not block the event loop. */
+
 /** How long to work before yielding. */
 const timeSliceMs = 5;
 

@@ -18,6 +18,8 @@ import { serializeSnapshot } from './serializeSnapshot.ts';
 import type { FleetViews } from './stream/fleetViews.ts';
 import type { AddTaskActors } from './taskActors.ts';
 
+/** Registers the `/fleet` routes for the snapshot, its stream and predictions. */
+
 export interface FleetRoutesOptions {
   readonly collector: FleetCollector;
   readonly views: FleetViews;

@@ -1,6 +1,8 @@
 import { createHash, randomUUID } from 'node:crypto';
 import type { Clock } from '../../base/clock.ts';
 
+/** Derives a run's ID from the `Idempotency-Key` header, so that a repeated request starts no second run. */
+
 /** How long a repeated `Idempotency-Key` refers to the same run. */
 const idempotencyWindowMs = 60_000;
 

@@ -14,6 +14,8 @@ import { apiErrorMessages } from './apiErrorMessages.ts';
 import { permissionMissing, ReplyError } from './replyError.ts';
 import type { RouteRegistrar } from './routeRegistrar.ts';
 
+/** Registers `GET /me` and the routes that manage API keys. */
+
 export interface IdentityRoutesOptions {
   /** `null` on a read-only aggregator. */
   readonly store: Store | null;

@@ -32,6 +32,8 @@ import { ReplyError } from './replyError.ts';
 import type { RouteRegistrar } from './routeRegistrar.ts';
 import type { RunEventStreams } from './stream/runEventStreams.ts';
 
+/** The HTTP handlers of the write API: plans, runs, operations and approval requests. */
+
 /** Handles requests from the NetBox plugin, which identify guests by their NetBox IDs. */
 interface PluginChanges {
   plan(diffs: readonly IntentDiff[], branchId: number | null, actor: IntentActor): Promise<PlanReply>;

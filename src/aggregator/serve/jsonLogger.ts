@@ -4,6 +4,8 @@ import { MultiStringReplacer } from '../../base/multiStringReplacer.ts';
 import { redactData, redactText } from '../../base/redact.ts';
 import { minSecretLength } from '../../base/secretNames.ts';
 
+/** The aggregator's logger, which writes JSON lines and redacts secrets. */
+
 export const logLevels = ['trace', 'debug', 'info', 'warn', 'error'] as const;
 export type LogLevel = (typeof logLevels)[number];
 

@@ -8,6 +8,8 @@ import { identityOf } from './identityRoutes.ts';
 import { ReplyError } from './replyError.ts';
 import type { RouteRegistrar } from './routeRegistrar.ts';
 
+/** Registers the routes that compare and sync Proxmox with NetBox. */
+
 /** Returns the current NetBox sync service, or `null` if no NetBox is configured or registered. */
 export type FindSyncService = () => Promise<NetBoxSyncService | null>;
 

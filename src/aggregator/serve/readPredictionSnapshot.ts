@@ -3,6 +3,8 @@ import type { ClusterSnapshot } from '../../ha/prediction/clusterSnapshot.ts';
 import type { FleetCollector } from '../collector.ts';
 import { toClusterSnapshot } from '../model/toClusterSnapshot.ts';
 
+/** Collects the cluster data that a prediction needs. */
+
 /** How long a prediction waits for guest configurations and Ceph. Late data counts as unknown. */
 const inputsTimeoutMs = 1_500;
 

@@ -10,6 +10,8 @@ import { identityOf } from './identityRoutes.ts';
 import { toActor, translateErrors } from './intentRoutes.ts';
 import type { RouteRegistrar } from './routeRegistrar.ts';
 
+/** The HTTP handlers that preview, start and control rolling updates. */
+
 export interface RollingRoutesOptions {
   readonly rolling: RollingService;
   readonly store: Pick<RollingStore, 'list'>;

@@ -15,6 +15,8 @@ import { knownKeysOf, lastOfRepeated, readInput } from './requestInput.ts';
 import { selectReaders } from './selectors.ts';
 import { sendJson } from './sendJson.ts';
 
+/** Binds the entries of the route table to their handlers, and validates their input. */
+
 /** A route without a body schema accepts and ignores a body of up to this size. */
 const ignoredBodyLimitBytes = 16 * 1024;
 

@@ -1,6 +1,8 @@
 import type { FleetSnapshot } from '../../contract/model/fleet.ts';
 import { fleetListNames } from '../../contract/model/fleetLists.ts';
 
+/** Serializes a fleet snapshot to JSON in chunks. */
+
 /** The number of records per chunk, about 100 kB. Other requests can run between chunks. */
 const recordsPerChunk = 200;
 

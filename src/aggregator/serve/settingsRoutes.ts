@@ -7,6 +7,8 @@ import { auditActorOf, identityOf } from './identityRoutes.ts';
 import { ReplyError } from './replyError.ts';
 import type { RouteRegistrar } from './routeRegistrar.ts';
 
+/** Registers the routes for the settings that control write access and approvals. */
+
 /** A configured cluster, as the settings refer to it. */
 export interface ClusterRef {
   readonly key: string;

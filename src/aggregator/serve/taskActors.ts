@@ -4,6 +4,8 @@ import type { GuestTask } from '../../contract/model/guestDetail.ts';
 import { parseUpid } from '../changes/tasks/upid.ts';
 import type { TaskActorRepository } from '../store/taskActorRepository.ts';
 
+/** Annotates Proxmox tasks with the user who started them through an aggregator. */
+
 /** Adds to each task of a cluster the person who started it through an aggregator. Never rejects. */
 export type AddTaskActors = <Task extends GuestTask>(
   cluster: string,

@@ -10,6 +10,8 @@ import type { AlarmFeed } from '../alarms/alarmFeed.ts';
 import type { Store } from '../store/store.ts';
 import { keyOf, type SuppressionPublisher } from './suppressionPublisher.ts';
 
+/** Deletes acknowledgments that have expired, or whose alarm has ended or become worse. */
+
 export interface AcknowledgementCleanerOptions {
   readonly alarms: Pick<AlarmFeed, 'all' | 'canConfirmEnd' | 'onDidChange'>;
   readonly publisher: SuppressionPublisher;

@@ -1,5 +1,7 @@
 import type { SharedAcknowledgement } from '../../contract/model/acknowledgement.ts';
 
+/** Limits the number and size of a cluster's alarm acknowledgments. */
+
 /** Acknowledgements are part of every client's snapshot of a cluster, so their size per cluster is limited. */
 export const acknowledgementLimits = { alarms: 200, guests: 20_000 } as const;
 

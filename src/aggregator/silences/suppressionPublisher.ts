@@ -13,6 +13,8 @@ import type { FleetCollector } from '../collector.ts';
 import type { Store } from '../store/store.ts';
 import { retentionMs, withinLimits } from './acknowledgementLimits.ts';
 
+/** Publishes acknowledgments, silences and "intentionally off" marks in the cluster records. */
+
 /** The part of a cluster's configuration that marks nodes and storages. */
 interface ConfiguredCluster {
   readonly name: string;

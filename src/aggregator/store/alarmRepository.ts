@@ -6,6 +6,8 @@ import type { AlarmOccurrence, AlarmStore } from '../alarms/alarmStore.ts';
 import type { AlarmOccurrencesTable, StoreSchema } from '../database/schema.ts';
 import { parseStoredJson } from './storedJson.ts';
 
+/** Stores the alarm history and the state of the alarm rules. */
+
 /** The rows per update or delete. SQLite is synchronous, so a large statement would block everything else. */
 const rowsPerStatement = 500;
 /** This many of the newest occurrences are never deleted because of their age, in case the clock is wrong. */

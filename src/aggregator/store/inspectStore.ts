@@ -5,6 +5,8 @@ import { type SchemaState, schemaStateOf } from './migrations.ts';
 import { connect, hasTables, locationOf } from './openDatabase.ts';
 import type { ResolvedStore, StoreOptions } from './store.ts';
 
+/** Opens a store for inspection, without creating or migrating it. */
+
 /** A store as it is now. */
 export type InspectedStore = { readonly location: string } & (
   | { readonly schema: 'missing' }

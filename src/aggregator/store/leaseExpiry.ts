@@ -1,5 +1,7 @@
 import { type RawBuilder, type SqlBool, sql } from 'kysely';
 
+/** The SQL condition that detects expired leases. */
+
 /** Longer than any valid lease. */
 const maxLeaseMs = 5 * 60_000;
 

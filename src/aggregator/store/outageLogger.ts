@@ -2,6 +2,8 @@ import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { storeMessages } from './storeMessages.ts';
 
+/** Logs the start and the end of a database outage. */
+
 /**
  * A restarting server can respond on one connection while it closes others, so recovery is logged only after this
  * delay.

@@ -2,6 +2,8 @@ import type { Kysely } from 'kysely';
 import type { StoreSchema } from '../database/schema.ts';
 import type { PlacementRepository } from '../placement/placementRepository.ts';
 
+/** Stores the last known guest requirements and node capabilities for placement checks. */
+
 /** Keeps statements short, because SQLite blocks the process while one runs. */
 const batchSize = 100;
 

@@ -1,6 +1,8 @@
 import type { Kysely } from 'kysely';
 import type { IntentPlanRow, StoreSchema } from '../database/schema.ts';
 
+/** Stores the plans that an apply request can refer to. */
+
 /** Expired plans are kept for this long, so that a late apply gets "expired" instead of "unknown". */
 const retentionMs = 24 * 3600_000;
 

@@ -3,6 +3,8 @@ import type { ClusterLimit } from '../../contract/clusterLimit.ts';
 import type { RollingUpdatesTable, StoreSchema } from '../database/schema.ts';
 import { isLeaseExpired } from './leaseExpiry.ts';
 
+/** Stores rolling updates and their leases. */
+
 /** A stored rolling update. */
 export type RollingRecord = Readonly<RollingUpdatesTable>;
 

@@ -2,6 +2,8 @@ import type { Kysely } from 'kysely';
 import type { IntentionallyOffMark, Silence } from '../../contract/model/acknowledgement.ts';
 import type { StoreSchema } from '../database/schema.ts';
 
+/** Stores alarm silences and "intentionally off" marks. */
+
 /** A mark that a user has set. */
 export type StoredIntentionallyOffMark = IntentionallyOffMark & {
   readonly by: string;

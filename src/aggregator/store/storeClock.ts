@@ -1,6 +1,8 @@
 import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 
+/** A clock that follows the database server's time. */
+
 /** A slower response is too imprecise to synchronize with. */
 const maxRoundTripMs = 2_000;
 

@@ -1,5 +1,7 @@
 import { isStoreUnreachable } from './storeUnreachableError.ts';
 
+/** Distinguishes database failures from bugs in the aggregator. */
+
 /**
  * PostgreSQL error classes: insufficient resources, operator intervention, system error, read-only, authorization and
  * unknown database.

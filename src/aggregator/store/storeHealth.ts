@@ -5,6 +5,8 @@ import type { StoreState } from '../../contract/routes.ts';
 import type { Store } from './store.ts';
 import { isStoreUnreachable } from './storeUnreachableError.ts';
 
+/** Checks whether the database accepts writes. */
+
 /** `/health` requires no key, so callers must not be able to cause more than one write in this time. */
 const maxAgeMs = 5_000;
 /** NetBox's plugin waits five seconds for `/health`. */

@@ -1,6 +1,8 @@
 import { type Kysely, sql } from 'kysely';
 import type { StoreSchema } from '../database/schema.ts';
 
+/** Looks up which user started a Proxmox task through the aggregator. */
+
 /** A Proxmox task whose initiator is looked up. */
 export interface TaskReference {
   readonly upid: string;

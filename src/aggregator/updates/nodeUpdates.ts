@@ -12,6 +12,8 @@ import { toFleetError } from '../collect/toFleetError.ts';
 import { detailReadMessages } from '../details/detailReadMessages.ts';
 import { parsePackages } from '../details/nodeParts.ts';
 
+/** Reads a node's package versions, pending updates and reboot state. */
+
 /** Proxmox loads APT's cache for each package list, which takes seconds on a busy node. */
 const deadlineMs = 20_000;
 

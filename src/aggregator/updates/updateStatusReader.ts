@@ -14,6 +14,8 @@ import { detailReadMessages } from '../details/detailReadMessages.ts';
 import { readNodeUpdates, unreadNode } from './nodeUpdates.ts';
 import { type KernelObservations, withPinnedKernel } from './pinnedKernel.ts';
 
+/** Reads and caches the update status of a cluster's nodes. */
+
 /** How long a request waits for Proxmox. What arrives later is in the next response. */
 const timeoutMs = 4_000;
 /** A node whose read failed is read again after this long. */

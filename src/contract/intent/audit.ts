@@ -3,6 +3,8 @@ import { lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts
 import { noParams, noQuery, route } from '../routes.ts';
 import { outcomeSchema } from './outcome.ts';
 
+/** Schemas and routes of the audit log. */
+
 /** Results of an audited action. `open`: started but never completed, as after a crash, so its effect is unknown. */
 export const auditResults = ['succeeded', 'failed', 'blocked', 'skipped', 'outcome_unknown', 'open'] as const;
 export const auditResultSchema = openEnum(auditResults);

@@ -5,6 +5,8 @@ import { noParams, noQuery, route } from '../routes.ts';
 import { intentValidationMessages } from './intentValidationMessages.ts';
 import { actorSchema, permissionListSchema, permissionSchema } from './permissions.ts';
 
+/** Schemas and routes for the caller's identity and for managing API keys. */
+
 /** Not in proxbox-api: the clusters that a key is limited to, or `null` for all clusters. */
 const keyClusters = z.array(z.string()).nullable().optional().catch(undefined);
 

@@ -3,6 +3,8 @@ import { plainLine } from '../plainLine.ts';
 import type { IntentDiff } from './diff.ts';
 import { guestKindSchema, guestPayloadSchema, nodeSchema } from './guestPayload.ts';
 
+/** The schema of intent documents, the YAML or JSON files that describe changes to guests. */
+
 /** One guest entry in an intent document. */
 export const documentGuestSchema = z.discriminatedUnion('op', [
   z.strictObject({

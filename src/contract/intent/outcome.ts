@@ -1,5 +1,7 @@
 import { openEnum } from '../lenient.ts';
 
+/** The verified outcomes of a change in Proxmox. */
+
 /**
  * Outcomes of a change in Proxmox, verified against the guest. `waits_for_restart`: saved, and takes effect at the
  * guest's next start. `refused`: nothing was changed. `partly_done`: the message lists what was done and what

@@ -2,7 +2,9 @@ import * as z from 'zod';
 import { lenientNumber, lenientRows, lenientText } from '../lenient.ts';
 import { alarmSeverities } from './alarmSeverity.ts';
 
-/** What operators have declared about a cluster's alarms. The server shares it with all clients. */
+/**
+ * Schemas of alarm acknowledgments, silences and "intentionally off" marks, which the server shares with all clients.
+ */
 
 /** An acknowledgment of one alarm. It stops notifications until the alarm ends or gets worse. */
 export const sharedAcknowledgementSchema = z.object({

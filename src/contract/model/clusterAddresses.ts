@@ -2,6 +2,8 @@ import * as z from 'zod';
 import { lenientFlag, lenientRows, lenientText } from '../lenient.ts';
 import { certificateSchema, fleetErrorSchema } from './fleetError.ts';
 
+/** Schemas of the addresses and certificates of a cluster's nodes. */
+
 /** The address and certificate of a node, which are needed to add it as an endpoint. */
 export const nodeAddressSchema = z.object({
   name: z.string(),

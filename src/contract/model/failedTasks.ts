@@ -3,6 +3,8 @@ import { lenientNumber, lenientRows, lenientText } from '../lenient.ts';
 import { fleetErrorSchema } from './fleetError.ts';
 import { guestTaskSchema } from './guestDetail.ts';
 
+/** The queries and the response of the routes that list Proxmox tasks. */
+
 /** Query of `GET /fleet/failed-tasks`. */
 export const failedTasksQuerySchema = z.strictObject({
   /** Optional filters: a cluster's key and a node's name. */

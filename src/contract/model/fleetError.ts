@@ -1,6 +1,8 @@
 import * as z from 'zod';
 import { lenientNumber, lenientText, openEnum } from '../lenient.ts';
 
+/** The schema of connection errors, with their codes and certificate details. */
+
 /**
  * The kind of failure between the aggregator and Proxmox, or between the extension and the aggregator. The code
  * selects the text and advice in the UI. `message` is the original cause, redacted.

@@ -2,6 +2,8 @@ import * as z from 'zod';
 import { configSchemaMessages } from '../configSchemaMessages.ts';
 import { lenientRows } from '../lenient.ts';
 
+/** The query and the response of the search for guests by IP or MAC address. */
+
 /** Query of `GET /fleet/guests`: a prefix of an IP or MAC address, at least three characters long. */
 export const guestSearchQuerySchema = z.strictObject({
   address: z

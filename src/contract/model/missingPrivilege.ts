@@ -3,6 +3,8 @@ import { openEnum } from '../lenient.ts';
 import type { Guest } from './guest.ts';
 import type { HaResource } from './placement.ts';
 
+/** Describes the data that is hidden because the Proxmox token lacks a privilege. */
+
 /** The kinds of data that Proxmox silently omits if the caller lacks a privilege. */
 export const hiddenDataKinds = ['guests', 'load', 'storages', 'pools', 'ha', 'tasks'] as const;
 

@@ -1,6 +1,8 @@
 import * as z from 'zod';
 import { lenientNumber, openEnum } from '../lenient.ts';
 
+/** Schemas of storage replication jobs and their state. */
+
 /** A guest's replication job and the copy that it maintains. */
 export const replicaSchema = z.object({
   /** `105-0`. */

@@ -1,5 +1,7 @@
 import * as z from 'zod';
 
+/** The schema of the alarm thresholds that apply to a cluster. */
+
 /** The usage in percent at which a warning and a critical alarm start. `critical: null` means never. */
 const usageLevelsSchema = z.object({ warning: z.number(), critical: z.number().nullable() });
 export type UsageLevels = z.infer<typeof usageLevelsSchema>;

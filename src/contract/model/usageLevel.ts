@@ -1,5 +1,7 @@
 import type { Thresholds, UsageLevels } from './thresholds.ts';
 
+/** Classifies a usage as warning or critical by the alarm thresholds. */
+
 /** The thresholds of a cluster for which none are configured, or whose server does not report any. */
 export const defaultThresholds: Thresholds = {
   storage: { warning: 90, critical: 95 },

@@ -1,3 +1,5 @@
+/** Classifies the health of a ZFS pool. */
+
 /** The states in which a pool cannot be read or written. */
 const failedPoolStates: ReadonlySet<string> = new Set([
   'FAULTED',

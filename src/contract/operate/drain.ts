@@ -1,6 +1,8 @@
 import * as z from 'zod';
 import { lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
 
+/** Schemas of the plan that moves or stops all guests of a node. */
+
 /** One step of a drain plan: the action for one running guest on the node. */
 export const drainStepSchema = z.object({
   vmid: z.number(),

@@ -1,4 +1,4 @@
-// The names are separate from the option schemas so that tree rows can use them without loading zod.
+// The names of the HA operations. They are separate from the option schemas so that tree rows need not load zod.
 
 /** Names of the operations on an HA resource. */
 export const haResourceOperationNames = [

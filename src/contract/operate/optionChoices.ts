@@ -1,6 +1,8 @@
 import * as z from 'zod';
 import { lenientFlag, lenientRows, lenientText } from '../lenient.ts';
 
+/** Schemas of the values that a user can choose for an operation's option. */
+
 /** One possible value of an operation's option for a guest. */
 export const optionChoiceSchema = z.object({
   value: z.string(),

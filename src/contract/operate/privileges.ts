@@ -1,6 +1,8 @@
 import { declarationOf, isGuestOperation } from './guest/guestOperations.ts';
 import type { OperationName } from './operationNames.ts';
 
+/** The Proxmox privileges that each operation requires. */
+
 /** The token needs one of these Proxmox privileges on this path. */
 export interface RequiredPrivilege {
   readonly privileges: readonly string[];

@@ -2,6 +2,8 @@ import * as z from 'zod';
 import { noParams, route } from '../routes.ts';
 import { stageQuerySchema } from './stageRoutes.ts';
 
+/** Route definitions for the NetBox plugin's _Sync Now_ buttons. */
+
 const objectKinds = [
   'cluster',
   'node',

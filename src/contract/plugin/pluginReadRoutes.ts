@@ -1,6 +1,8 @@
 import * as z from 'zod';
 import { route, segment, vmid } from '../routes.ts';
 
+/** Route definitions for the Proxmox data that is passed through to the NetBox plugin. */
+
 /** Selects a registered endpoint. Other parameters from the plugin are ignored. */
 const endpointSelector = z.object({
   name: z.string().max(255).optional(),

@@ -10,6 +10,8 @@ import {
   pluginProxmoxSchema,
 } from './pluginEndpoints.ts';
 
+/** Route definitions for the backend API that the NetBox plugin calls. */
+
 /** Ignores the extra query parameters that the plugin sends. */
 const anyQuery = z.object({});
 const row = z.strictObject({ id: z.coerce.number().int().min(0) });

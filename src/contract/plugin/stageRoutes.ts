@@ -1,6 +1,8 @@
 import * as z from 'zod';
 import { noParams, route } from '../routes.ts';
 
+/** Route definitions for the stages of the NetBox plugin's sync jobs. */
+
 /** An overwrite flag of the NetBox plugin, sent as text. */
 const flag = z.enum(['true', 'false']).optional();
 export const overwriteParameters = z.object({

@@ -3,6 +3,8 @@ import { systemClock } from '../../base/clock.ts';
 import { type Disposable, toDisposable } from '../../base/lifecycle.ts';
 import type { Services } from '../services.ts';
 
+/** Maintains the context keys that show and hide commands in the Command Palette. */
+
 /** The minimum time between two evaluations, which bounds their cost on a large fleet. */
 const intervalMs = 500;
 

@@ -7,6 +7,8 @@ import { inputFrames, keepAliveFrame, resizeFrame } from '../../client/terminalF
 import type { ConsoleOpener } from './consoleOpener.ts';
 import { consoleTabMessages } from './consoleTabMessages.ts';
 
+/** Shows the text console of a guest or node in a VS Code terminal. */
+
 const keepAliveIntervalMs = 30_000;
 
 export interface TerminalOptions {

@@ -1,6 +1,8 @@
 import { type ProtectionLevel, protectionLevels } from '../../ui/changes/applyConfirmation.ts';
 import { getUserSetting, setUserSetting } from './userSettings.ts';
 
+/** Reads and saves the protection level of a cluster. */
+
 /**
  * Returns a cluster's protection level from the user settings, so that a workspace cannot lower it. An unlisted
  * cluster is `guarded`, and an invalid value counts as the strictest level.

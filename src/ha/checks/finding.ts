@@ -1,6 +1,8 @@
 import type { Message, MessageParams } from '../../base/messageCatalog.ts';
 import type { ClusterSnapshot } from '../prediction/clusterSnapshot.ts';
 
+/** Types and helpers for the findings of the HA configuration checks. */
+
 /**
  * The kinds of problem that the HA configuration checks report. `apart-together` is a violated negative affinity
  * rule, `together-split` a violated positive one, and `disarmed-long` means that HA has been disarmed for too long.

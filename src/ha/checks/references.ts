@@ -5,6 +5,8 @@ import { checkMessages } from './checkMessages.ts';
 import { type Finding, subjectsOf, titleFields } from './finding.ts';
 import { formatNames, sanitizeName } from './formatNames.ts';
 
+/** Finds HA rules, groups and resources that refer to nodes, guests or groups that do not exist. */
+
 /** Finds rules and groups that list nodes that are not in the cluster. */
 export function unknownNodes({ rules, groups, nodes }: ClusterSnapshot): Finding[] {
   const members = new Set(nodes.map(({ name }) => name));

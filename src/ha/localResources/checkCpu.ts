@@ -2,6 +2,8 @@ import { cpuTypeFeatures, type NodeCpu } from '../../contract/model/nodeCapabili
 import { localResourceMessages as messages } from './localResourceMessages.ts';
 import { finding, type PlacementFinding, type PlacementQuery } from './placementQuery.ts';
 
+/** Checks that a target node can provide the vCPU count and CPU type of a VM. */
+
 /** CPU types that pass the features of the node's CPU on to the VM. */
 const hostTypes: ReadonlySet<string> = new Set(['host', 'max']);
 

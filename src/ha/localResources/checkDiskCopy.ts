@@ -4,6 +4,8 @@ import { storageOf } from './checkStorages.ts';
 import { localResourceMessages as messages } from './localResourceMessages.ts';
 import { finding, type PlacementFinding, type PlacementQuery } from './placementQuery.ts';
 
+/** Checks whether a migration can copy a guest's local disks. */
+
 /** Storage types whose disks Proxmox can migrate, and the subset that can also migrate snapshots of raw volumes. */
 const migratableTypes: ReadonlySet<string> = new Set(['dir', 'btrfs', 'zfspool', 'lvm', 'lvmthin']);
 const snapshotMigratableTypes: ReadonlySet<string> = new Set(['btrfs', 'zfspool']);

@@ -2,6 +2,8 @@ import { formatBytes } from '../../base/format.ts';
 import { localResourceMessages as messages } from './localResourceMessages.ts';
 import { finding, type PlacementFinding, type PlacementQuery } from './placementQuery.ts';
 
+/** Checks that a guest fits into the memory of a target node. */
+
 /** Returns the target's free memory once it runs the guest. It is negative if the guest does not fit. */
 export function freeMemoryAfter({ guest, target, reserved }: PlacementQuery): number | null {
   if (target.freeMemoryBytes == null || guest.memoryBytes === null) return null;

@@ -3,6 +3,8 @@ import type { GuestStorage } from '../../contract/model/guestLocalResources.ts';
 import { localResourceMessages as messages } from './localResourceMessages.ts';
 import { finding, type PlacementFinding, type PlacementQuery } from './placementQuery.ts';
 
+/** Checks that a target node has replicas of a guest's local disks, and estimates the data loss. */
+
 /** The storage types that Proxmox can replicate. */
 const replicableTypes: ReadonlySet<string> = new Set(['zfspool', 'btrfs']);
 

@@ -1,6 +1,8 @@
 import type { ServiceRecord, ServiceState } from '../haRecords.ts';
 import type { Round } from './managerState.ts';
 
+/** Disarms the HA stack step by step, in the simulated HA manager. */
+
 /** The remaining work of a round while HA is disarmed. */
 export type DisarmStep =
   /** Only these services are processed, because they must settle first. */

@@ -8,6 +8,8 @@ import { type ClusterSnapshot, isRejected } from './clusterSnapshot.ts';
 import { explanationMessages } from './explanationMessages.ts';
 import type { SimulatedRound } from './simulatedRound.ts';
 
+/** Explains the effect of each rule and group on the placement of an HA resource. */
+
 /** A rule or group that affects a resource, with its entry in the explanation. */
 export interface ConsideredSource {
   readonly entry: ConsideredRule;

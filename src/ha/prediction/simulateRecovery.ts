@@ -9,6 +9,8 @@ import { explainNoEligibleNode } from './ruleViolations.ts';
 import { simulateRounds } from './settle.ts';
 import { availableNodes, SimulatedRound } from './simulatedRound.ts';
 
+/** Simulates how the HA manager recovers resources after nodes fail. */
+
 /** The placement after recovery, with the final simulated round. */
 export interface RecoveryPlacement {
   /** Ordered by ID. Resources that are not listed stay on their nodes. */

@@ -5,6 +5,8 @@ import { missingDataMessages } from '../checks/missingDataMessages.ts';
 import { type AffinityRule, ruleIdOfGroup } from '../rules/affinityRules.ts';
 import type { ClusterSnapshot } from './clusterSnapshot.ts';
 
+/** Finds the HA rules and groups whose effect cannot be predicted. */
+
 /** A rule or group whose effect cannot be determined. */
 export interface UninterpretableRule {
   /** The rule ID. A group uses the ID of the rule that represents it. */

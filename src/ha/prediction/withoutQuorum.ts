@@ -5,6 +5,8 @@ import type { ClusterSnapshot } from './clusterSnapshot.ts';
 import { isActive, isSupposedToRun } from './maintenanceState.ts';
 import { predictionMessages } from './predictionMessages.ts';
 
+/** Predicts what happens to the remaining nodes and their resources when quorum is lost. */
+
 /** The effect of quorum loss on the remaining nodes. */
 export interface QuorumLoss {
   /** Names of the nodes that self-fence, because their LRM has an active watchdog. */

@@ -13,6 +13,8 @@ import {
 import { findInfeasibleRules } from './checkRules.ts';
 import type { Section } from './sections.ts';
 
+/** Merges HA rules and indexes them by service for placement. */
+
 /** Rules indexed by service for placement. */
 export interface CompiledRules {
   /** Nodes of a service with their priorities; a service without entry may run anywhere. */

@@ -1,3 +1,5 @@
+/** Parses the values in the sections of HA configuration files. */
+
 /** A section of a configuration file: its type, its id and its properties as text. */
 export interface Section {
   readonly type: string;

@@ -7,6 +7,8 @@ import type { NodeListener } from '../server.ts';
 import { type WorldBehavior, WorldCommandError } from '../world/behavior.ts';
 import type { World } from '../world/world.ts';
 
+/** Types and helpers for defining the routes of the simulator's admin API. */
+
 /** The parts of one cluster that admin routes can access. */
 export interface AdminCluster {
   readonly access: AccessControl;

@@ -3,6 +3,8 @@ import { WorldCommandError } from '../world/behavior.ts';
 import { installUpdates, offerUpdates } from '../world/packages.ts';
 import { type AdminRoute, post, runCommand } from './adminRoute.ts';
 
+/** The admin route that offers or installs updates on a simulated node, or pins its kernel. */
+
 const packageChangeSchema = z.strictObject({
   /** `pin` pins the running kernel. */
   action: z.enum(['offer', 'offerKernel', 'install', 'pin', 'unpin']),

@@ -14,6 +14,8 @@ import { SimulatedTerminal } from './terminal.ts';
 import { TermproxyReader } from './termproxy.ts';
 import { TextScreen } from './textScreen.ts';
 
+/** Serves the console WebSockets of a simulated node. */
+
 export interface ConsoleSocketsOptions {
   /** The node that receives the connection. */
   readonly node: SimNode;

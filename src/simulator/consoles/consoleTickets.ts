@@ -1,6 +1,8 @@
 import { randomBytes } from 'node:crypto';
 import type { Task, TaskStore } from '../world/tasks.ts';
 
+/** Issues and redeems the tickets of simulated consoles. */
+
 /** How long a console process waits for its single client. */
 const connectTimeoutMs = 10_000;
 /** How long a ticket is valid. */

@@ -2,6 +2,8 @@ import { createCipheriv, randomBytes } from 'node:crypto';
 import type { TerminalInput } from './termproxy.ts';
 import type { Area, TextScreen } from './textScreen.ts';
 
+/** A minimal VNC server for the screens of simulated VMs. */
+
 export interface RfbServerOptions {
   readonly name: string;
   readonly password: string;

@@ -1,3 +1,5 @@
+/** A simulated terminal with a minimal shell. */
+
 /** Runs a command with its arguments and returns its output. */
 export type ShellCommand = (args: readonly string[]) => string;
 

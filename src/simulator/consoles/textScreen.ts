@@ -1,5 +1,7 @@
 import { glyphOf, glyphWidth } from './screenFont.ts';
 
+/** Renders the text-mode screen of a simulated VM to pixels. */
+
 const cellHeight = 16;
 const columns = 80;
 const rows = 25;

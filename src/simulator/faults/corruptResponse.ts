@@ -1,3 +1,5 @@
+/** Corrupts API responses to test how clients handle invalid data. */
+
 /** Truncates a JSON body so that it is invalid although the HTTP response is complete. */
 export function brokenJson(body: string): string {
   return `${body.slice(0, Math.max(1, Math.floor(body.length * 0.6)))},,}`;

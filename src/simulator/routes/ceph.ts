@@ -5,6 +5,8 @@ import type { SimCluster } from '../world/model.ts';
 import { cephStatus, monitorAddress } from './cephStatus.ts';
 import { get, type Route, reply } from './route.ts';
 
+/** Routes for Ceph's status and layout. */
+
 const permanentFlags = ['sortbitwise', 'recovery_deletes', 'purged_snapdirs', 'pglog_hardlimit'];
 
 /** What a call needs in order to return before Proxmox's timeout of 5 seconds. */
@@ -28,7 +30,6 @@ function cephRoute(
   });
 }
 
-/** Routes for Ceph's status and layout. */
 export const cephRoutes: readonly Route[] = [
   cephRoute('/cluster/ceph/status', 'monitors', cephStatus),
   cephRoute('/nodes/{node}/ceph/status', 'monitors', cephStatus),

@@ -2,6 +2,8 @@ import type { ClusterView } from '../world/clusterView.ts';
 import type { SimNode } from '../world/model.ts';
 import { get, integerParameter, pathNode, type Route, reply } from './route.ts';
 
+/** The route for a node's system journal. */
+
 interface Entry {
   readonly timeS: number;
   /** The identifier and the message. */

@@ -1,5 +1,7 @@
 import { get, type Route, reply } from './route.ts';
 
+/** Routes for the cluster's PCI, USB and directory mappings. */
+
 /** How a mapping of each kind names its device on a node. */
 const deviceOptions = {
   pci: 'id=10de:2235,path=0000:41:00.0',

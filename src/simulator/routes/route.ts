@@ -4,6 +4,8 @@ import type { GuestType } from '../world/guestType.ts';
 import type { SimGuest, SimNode } from '../world/model.ts';
 import type { Random } from '../world/random.ts';
 
+/** Types and helpers for defining the simulator's read routes. */
+
 /** The context that a route handler receives. */
 export interface RouteContext {
   readonly view: ClusterView;

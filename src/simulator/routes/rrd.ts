@@ -3,6 +3,8 @@ import { guestLoadAt } from '../world/load.ts';
 import type { SimGuest, SimNode } from '../world/model.ts';
 import { smoothNoise } from '../world/random.ts';
 
+/** Generates the historical metrics (RRD data) of guests, nodes and storages. */
+
 export const timeframes = ['hour', 'day', 'week', 'month', 'year'] as const;
 export type Timeframe = (typeof timeframes)[number];
 

@@ -1,5 +1,7 @@
 import { get, type Route, reply } from './route.ts';
 
+/** The route that lists a node's system services. */
+
 /** The systemd description of each service. */
 const services = {
   chrony: 'chrony, an NTP client/server',

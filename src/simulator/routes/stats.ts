@@ -1,6 +1,8 @@
 import type { ClusterView } from '../world/clusterView.ts';
 import type { SimGuest, SimNode } from '../world/model.ts';
 
+/** Computes the uptime and usage statistics that the API reports for nodes and guests. */
+
 type Row = Record<string, unknown>;
 
 /** Seconds since a node booted. */

@@ -10,6 +10,8 @@ import {
   reply,
 } from './route.ts';
 
+/** Routes for task lists, task status and task logs. */
+
 const tasksPerNode = 25;
 /** Syslog priorities. */
 const [errorPriority, infoPriority] = [3, 6];

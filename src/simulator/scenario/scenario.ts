@@ -1,6 +1,8 @@
 import type { WorldBehavior } from '../world/behavior.ts';
 import type { SimCluster } from '../world/model.ts';
 
+/** Types and helpers for writing demo scenarios. */
+
 /** A condition that a scenario waits for. Times are in simulated seconds. */
 export type Wait =
   | { readonly kind: 'time'; readonly seconds: number }

@@ -5,6 +5,8 @@ import type { ScenarioId, Wait } from './scenario.ts';
 import { scenarioMessages } from './scenarioMessages.ts';
 import { scenarios } from './scenarios.ts';
 
+/** Runs one demo scenario at a time, in step with the simulation. */
+
 /** The state of the current or most recent scenario. */
 export interface ScenarioState {
   readonly id: ScenarioId;

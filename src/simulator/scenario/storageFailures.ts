@@ -5,6 +5,8 @@ import { isOnNode } from '../world/storage.ts';
 import { type Scenario, seconds } from './scenario.ts';
 import { scenarioMessages } from './scenarioMessages.ts';
 
+/** Scenarios in which backups, replication or a disk fail. */
+
 /** The aggregator reads replication jobs every five minutes, so a fault lasts well beyond that. */
 const faultSeconds = 720;
 

@@ -2,6 +2,8 @@ import { storeBackup } from './backups.ts';
 import type { SimBackupJob, SimCluster, SimGuest } from './model.ts';
 import { type Task, warn } from './tasks.ts';
 
+/** Simulates scheduled backup jobs. */
+
 const dayMs = 24 * 3_600_000;
 
 /** How long a run of the job takes. */

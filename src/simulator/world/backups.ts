@@ -4,6 +4,8 @@ import type { SimCluster, SimGuest } from './model.ts';
 import { logStamp } from './tasks.ts';
 import { StorageError, storageOf, type Volume } from './volumes.ts';
 
+/** Stores simulated backups with their guest configurations. */
+
 /** A backup to store. */
 export interface NewBackup {
   readonly guest: SimGuest;

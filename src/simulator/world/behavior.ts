@@ -2,6 +2,8 @@ import type { ServiceState } from '../../ha/haRecords.ts';
 import type { ShutdownKind } from '../../ha/lrm.ts';
 import type { DisarmMode, QdeviceState, RequestState } from './model.ts';
 
+/** The interface through which the simulator advances and controls a cluster. */
+
 /** A command that the simulation rejects. The message gives the reason. */
 export class WorldCommandError extends Error {
   override readonly name = 'WorldCommandError';

@@ -21,6 +21,8 @@ import { addFiles, buildStorage, initializeUsage, type StorageSpec } from './sto
 import { TaskStore } from './tasks.ts';
 import { VolumeStore } from './volumes.ts';
 
+/** Builds a simulated cluster from its description. */
+
 const gib = 1024 ** 3;
 const hourMs = 3_600_000;
 

@@ -4,6 +4,8 @@ import type { GuestSpec } from './guestSpec.ts';
 import type { HaGroup, HaRule } from './model.ts';
 import type { ReleaseName } from './release.ts';
 
+/** Generates clusters of a given size, for benchmarks and for trying large fleets. */
+
 /** The size of a generated fleet. All counts are per cluster. */
 export interface WorldSize {
   readonly clusterNames: readonly string[];
@@ -17,7 +19,6 @@ export interface WorldSize {
 
 const roles = ['web', 'db', 'app', 'cache', 'mail', 'dns', 'ci-runner', 'queue', 'search', 'backup'];
 
-/** Generates clusters of a given size, for benchmarks and for trying large fleets. */
 export function generateClusterSpecs(size: WorldSize): ClusterSpec[] {
   return size.clusterNames.map((name, index) =>
     generateClusterSpec(name, index, size, size.releases[index % size.releases.length] ?? '9.2'),

@@ -2,6 +2,8 @@ import { createHash } from 'node:crypto';
 import { bootDisk, isDiskKey, markUnused, volumeOf } from './guestDisks.ts';
 import type { SimGuest } from './model.ts';
 
+/** Maintains a simulated guest's configuration, and formats it as the API does. */
+
 /** Keys that Proxmox returns as numbers. All others are strings, including a VM's memory. */
 const numericKeys = {
   qemu: new Set(

@@ -1,6 +1,8 @@
 import type { GuestType } from './guestType.ts';
 import { type Options, parseOptions, parseSize } from './propertyString.ts';
 
+/** Parses the disks in a simulated guest's configuration. */
+
 /** A disk or mount point in a configuration. */
 export interface GuestDisk {
   readonly key: string;

@@ -6,6 +6,8 @@ import { moveGuest, type SimCluster, type SimGuest } from './model.ts';
 import type { Random } from './random.ts';
 import { logStamp, runTime, type Task } from './tasks.ts';
 
+/** Simulates the starts, stops and migrations of guests. */
+
 type JobKind = 'start' | 'stop' | 'migrate' | 'relocate';
 
 /** Called with a job's result when it ends. */

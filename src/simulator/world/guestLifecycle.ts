@@ -5,6 +5,8 @@ import type { SimCluster, SimGuest } from './model.ts';
 import { moveGuest } from './model.ts';
 import { hashText, type Random } from './random.ts';
 
+/** Adds, configures and removes simulated guests. */
+
 /** A guest that is being created through the API. */
 export interface NewGuest {
   readonly vmid: number;

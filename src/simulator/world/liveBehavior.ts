@@ -24,6 +24,8 @@ import type { Random } from './random.ts';
 import { stepReplication } from './replication.ts';
 import { SpontaneousMoves } from './spontaneousMoves.ts';
 
+/** Simulates a running cluster: varying load, occasional migrations, node failures and the HA stack. */
+
 export interface LiveBehaviorOptions {
   readonly cluster: SimCluster;
   readonly random: Random;

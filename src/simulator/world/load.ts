@@ -1,6 +1,8 @@
 import type { SimGuest, SimNode } from './model.ts';
 import { smoothNoise } from './random.ts';
 
+/** Simulates the resource usage of guests and nodes. */
+
 const minuteMs = 60_000;
 const hourMs = 60 * minuteMs;
 

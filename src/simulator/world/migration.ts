@@ -4,6 +4,8 @@ import { parseOptions } from './propertyString.ts';
 import { isOnNode } from './storage.ts';
 import { storageOf } from './volumes.ts';
 
+/** Finds the local resources that keep a simulated guest from migrating. */
+
 /** A guest's volume on a storage that only its own node can access. */
 export interface LocalVolume {
   /** The configuration key that refers to the volume. */

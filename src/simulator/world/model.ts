@@ -7,6 +7,8 @@ import type { SimStorage } from './storage.ts';
 import type { TaskStore } from './tasks.ts';
 import type { VolumeStore } from './volumes.ts';
 
+/** The data model of a simulated cluster. */
+
 /** The requested states of an HA resource. */
 export const requestStates = ['started', 'stopped', 'disabled', 'ignored', 'enabled'] as const;
 export type RequestState = (typeof requestStates)[number];

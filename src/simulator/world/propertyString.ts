@@ -1,3 +1,5 @@
+/** Parses and formats Proxmox property strings and sizes. */
+
 /**
  * A parsed Proxmox property string, `first,key=value,…`, in its original order. The optional unnamed first part is
  * stored under the format's default key.

@@ -1,5 +1,7 @@
 import type { SimCluster } from './model.ts';
 
+/** Calculates the votes and quorum of a simulated cluster. */
+
 /** Votes of the quorum device: one for an even number of nodes, one less than the nodes for an odd number. */
 export function qdeviceVotes(nodeCount: number): number {
   return nodeCount % 2 === 0 ? 1 : nodeCount - 1;

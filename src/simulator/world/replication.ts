@@ -1,5 +1,7 @@
 import type { SimCluster, SimReplicationJob } from './model.ts';
 
+/** Simulates storage replication jobs. */
+
 /** Every job has Proxmox's default schedule, which is every 15 minutes. */
 const intervalS = 900;
 

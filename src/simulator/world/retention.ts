@@ -2,6 +2,8 @@ import type { SimCluster, SimGuest } from './model.ts';
 import { parseOptions } from './propertyString.ts';
 import type { Volume } from './volumes.ts';
 
+/** Applies Proxmox's backup retention rules. */
+
 const dayS = 86_400;
 const datePrefix = (length: number) => (ctime: number) =>
   new Date(ctime * 1000).toISOString().slice(0, length);

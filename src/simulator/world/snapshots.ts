@@ -4,6 +4,8 @@ import { disksOf } from './guestDisks.ts';
 import type { SimCluster, SimGuest, SimSnapshot } from './model.ts';
 import { storageOf } from './volumes.ts';
 
+/** Creates and lists the snapshots of simulated guests. */
+
 /** Storage types that support snapshots. File-based types such as `dir` need the qcow2 format. */
 const snapshotTypes: ReadonlySet<string> = new Set(['lvmthin', 'zfspool', 'rbd', 'btrfs']);
 

@@ -2,6 +2,8 @@ import type { SimCluster } from './model.ts';
 import type { Random } from './random.ts';
 import type { SimStorage } from './storage.ts';
 
+/** Builds simulated storages and their initial files from a description. */
+
 const gib = 1024 ** 3;
 const dayS = 86_400;
 

@@ -1,5 +1,7 @@
 import type { Random } from './random.ts';
 
+/** Stores the tasks of a simulated cluster and their logs. */
+
 /** One worker task; times in seconds since the epoch. */
 export interface Task {
   readonly upid: string;

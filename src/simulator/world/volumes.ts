@@ -1,6 +1,8 @@
 import type { GuestType } from './guestType.ts';
 import type { SimStorage } from './storage.ts';
 
+/** Allocates and frees the volumes on simulated storages. */
+
 /** Volume content types, as named in the storage configuration. */
 export type VolumeContent = 'images' | 'rootdir' | 'iso' | 'vztmpl' | 'import' | 'backup';
 

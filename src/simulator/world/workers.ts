@@ -10,6 +10,8 @@ import type { GuestType } from './guestType.ts';
 import type { SimCluster } from './model.ts';
 import { type Task, warn } from './tasks.ts';
 
+/** Runs the Proxmox tasks that API writes start in the simulator. */
+
 /** A step of a task, which runs once a fraction of the task's duration has passed. An exception fails the task. */
 export interface Stage {
   /** The fraction of the task's duration at which the step runs, from 0 (start) to 1 (end). */

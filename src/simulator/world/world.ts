@@ -12,6 +12,8 @@ import type { SimCluster } from './model.ts';
 import { createRandom, type Random } from './random.ts';
 import { Workers } from './workers.ts';
 
+/** Holds all simulated clusters, and advances them with a clock. */
+
 /** A write call as it arrived, before any check. */
 export interface ReceivedWrite {
   readonly method: string;

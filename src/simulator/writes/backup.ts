@@ -13,6 +13,8 @@ import type { Stage } from '../world/workers.ts';
 import { storageId } from './formats.ts';
 import { guestTypeLabel, requirePrivileges, type WriteContext, type WriteRoute } from './writeContext.ts';
 
+/** `POST /nodes/{node}/vzdump`: backs up guests. */
+
 const gib = 1024 ** 3;
 const progressLines = 9;
 /** The compressed size of a backup, relative to the used disk space. */

@@ -3,6 +3,8 @@ import type { GuestType } from '../world/guestType.ts';
 import { parseOptions } from '../world/propertyString.ts';
 import { requirePrivileges, type WriteContext } from './writeContext.ts';
 
+/** Checks the bridge privileges and the MTU of a guest's network interfaces. */
+
 /**
  * Throws 403 unless the caller may use each NIC's bridge. Since Proxmox VE 8, this needs SDN.Use on the bridge, or on
  * the VLAN for a tagged NIC.

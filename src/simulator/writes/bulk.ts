@@ -9,6 +9,8 @@ import { suspendOrResume } from './pauseGuest.ts';
 import { runPowerAction } from './power.ts';
 import { guestTypeLabel, requirePrivileges, type WriteContext, type WriteRoute } from './writeContext.ts';
 
+/** Routes that start, stop or migrate many guests at once. */
+
 type BulkAction = 'start' | 'shutdown' | 'suspend' | 'migrate';
 
 /** The default shutdown timeout, in seconds. */

@@ -8,6 +8,8 @@ import { createDisks } from './diskWrites.ts';
 import { uniqueTags, withHwaddr, withMac } from './storedValues.ts';
 import type { WriteContext } from './writeContext.ts';
 
+/** Applies a configuration change to a simulated guest, immediately or as a pending change. */
+
 /** Keys that apply immediately to a running guest. Other changes stay pending until its next start. */
 const hotpluggableKeys: Readonly<Record<GuestType, RegExp>> = {
   qemu: /^(?:description|hookscript|lock|migrate_downtime|migrate_speed|name|onboot|protection|shares|startup|tags|vmstatestorage|ci\w+|nameserver|searchdomain|sshkeys|ipconfig\d+|balloon|cpulimit|cpuunits|net\d+|usb\d+|(?:scsi|virtio)\d+|unused\d+)$/,

@@ -3,6 +3,8 @@ import { isCdrom, isDiskKey, parseDisk } from '../world/guestDisks.ts';
 import type { GuestType } from '../world/guestType.ts';
 import type { WriteContext } from './writeContext.ts';
 
+/** The privileges that changing each guest setting requires. */
+
 /** Every configuration change needs at least one of these privileges. */
 export const configPrivileges = [
   'VM.Config.Disk',

@@ -15,6 +15,8 @@ import {
   type WriteRoute,
 } from './writeContext.ts';
 
+/** `POST /nodes/{node}/lxc`: creates a container, or restores one. */
+
 /** Creation parameters that are not stored in the configuration. The password and keys go only into the container. */
 const lxcCreationRules: Rules = {
   ...creationRules,

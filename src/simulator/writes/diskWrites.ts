@@ -6,6 +6,8 @@ import type { SimStorage } from '../world/storage.ts';
 import { StorageError, storageOf, type Volume } from '../world/volumes.ts';
 import { requirePrivileges, type WriteContext } from './writeContext.ts';
 
+/** Validates, creates and frees the disks that a write refers to. */
+
 const gib = 1024 ** 3;
 const cloudInitBytes = 4 * 1024 ** 2;
 

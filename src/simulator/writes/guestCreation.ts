@@ -18,6 +18,8 @@ import {
   type WriteContext,
 } from './writeContext.ts';
 
+/** The checks and the task that creating a VM and creating a container share. */
+
 /** Creation parameters for both guest types that are not stored in the configuration. */
 export const creationRules: Rules = {
   vmid: required(vmidRule),

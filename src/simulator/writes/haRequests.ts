@@ -3,6 +3,8 @@ import { type SimGuest, sidOf } from '../world/model.ts';
 import type { Task } from '../world/tasks.ts';
 import { guestTypeLabel, type WriteContext } from './writeContext.ts';
 
+/** Starts, stops and moves guests through HA. */
+
 /** Starts a guest through HA. The task only sets the requested state, which the HA manager applies later. */
 export function requestHaStart(context: WriteContext, guest: SimGuest): string {
   return startHaTask(context, guest, 'hastart', (task, nowMs) => {

@@ -2,6 +2,8 @@ import { PveError } from '../pveError.ts';
 import { type RequestState, type SimCluster, type SimGuest, sidOf } from '../world/model.ts';
 import type { WriteContext } from './writeContext.ts';
 
+/** Adds guests to the simulated HA configuration and removes them. */
+
 /** Throws 500 if the HA configuration cannot be locked. */
 export function requireHaLock({ view }: WriteContext, prefix: string): void {
   if (!view.quorate) throw new PveError(500, `${prefix}cfs-lock 'domain-ha' error: no quorum!\n`);

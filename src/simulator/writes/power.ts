@@ -17,6 +17,8 @@ import {
   type WriteContext,
 } from './writeContext.ts';
 
+/** Routes that start, stop, shut down, reboot and reset guests. */
+
 type Action = 'start' | 'stop' | 'shutdown' | 'reboot' | 'reset';
 
 const rules: Readonly<Record<Action, Rules>> = {

@@ -7,6 +7,8 @@ import { StorageError } from '../world/volumes.ts';
 import type { LiveCluster } from '../world/world.ts';
 import { requirePrivileges, type WriteContext, type WriteRoute } from './writeContext.ts';
 
+/** Authorizes, validates and performs a write call to the simulated API. */
+
 /** A write call as it was received. */
 export interface WriteCall {
   readonly match: RouteMatch<WriteRoute>;

@@ -3,6 +3,8 @@ import type { GuestType } from '../world/guestType.ts';
 import { parseOptions, printOptions } from '../world/propertyString.ts';
 import type { Random } from '../world/random.ts';
 
+/** Normalizes guest settings as Proxmox does when it stores them. */
+
 /** Adds a MAC address to a VM's NIC if it has none: `virtio,bridge=…` becomes `virtio=BC:24:11:…,bridge=…`. */
 export function withMac(value: string, random: Random): string {
   const parts = value.split(',');

@@ -6,6 +6,8 @@ import type { SimGuest } from '../world/model.ts';
 import { configPath, lockTimeout } from '../world/workers.ts';
 import type { LiveCluster } from '../world/world.ts';
 
+/** Types and checks that the simulator's write routes share. */
+
 /** The context that a write handler receives. */
 export interface WriteContext extends RouteContext {
   readonly live: LiveCluster;

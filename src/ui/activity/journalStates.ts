@@ -9,6 +9,8 @@ import { outcomeState } from '../changes/runStates.ts';
 import { taskOfRequest } from '../changes/taskLogText.ts';
 import { activityMessages } from './activityMessages.ts';
 
+/** Formats the actions and results of audit log entries. */
+
 const requestDetailsSchema = z.object({
   action: z.enum(requestActions),
   snapshot: z.string().nullable().default(null),

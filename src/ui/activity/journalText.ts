@@ -4,6 +4,8 @@ import { actorName } from '../../domain/text/actorName.ts';
 import { activityMessages } from './activityMessages.ts';
 import { journalActionLabel, journalState } from './journalStates.ts';
 
+/** Renders the audit log as a text document. */
+
 /** The input for rendering the audit journal as a text document. */
 export interface JournalInput {
   readonly connectionName: string;

@@ -15,6 +15,8 @@ import { alarmColumns, alarmFacts, recordLink, severitySpan } from './alarmCells
 import { alarmViewMessages as messages } from './alarmViewMessages.ts';
 import { ExpandedRows } from './expandedRows.ts';
 
+/** Builds the table of active alarms with their details and actions. */
+
 const silenceInput = 'silence';
 
 export interface AlarmListOptions {

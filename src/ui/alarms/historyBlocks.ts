@@ -18,6 +18,8 @@ import { alarmViewMessages as messages } from './alarmViewMessages.ts';
 import type { ExpandedRows } from './expandedRows.ts';
 import type { PastAlarm, ServerHistory } from './readAlarmHistory.ts';
 
+/** Builds the History tab of the Alarms page. */
+
 /** An alarm of the history, with its times on the local clock. */
 interface HistoryEntry extends PastAlarm {
   readonly connection: ModelConnection;

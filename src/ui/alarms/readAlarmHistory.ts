@@ -7,6 +7,8 @@ import type { FleetModel, ModelConnection } from '../../domain/fleet/fleetModel.
 import { fleetConnectionOf } from '../fleetConnectionOf.ts';
 import type { AlarmFilter } from './alarmFilter.ts';
 
+/** Loads the alarm history from the servers. */
+
 type HistoryReply = z.output<typeof alarmRoutes.alarmHistory.reply>;
 export type PastAlarm = HistoryReply['alarms'][number];
 

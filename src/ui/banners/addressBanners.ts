@@ -8,6 +8,8 @@ import { explainFleetError } from '../../domain/text/errorText.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { bannerMessages } from './bannerMessages.ts';
 
+/** Builds the warnings about failing fallback addresses of a cluster. */
+
 /** How long an address may be unreachable without a warning, for example while its node is being updated. */
 const gracePeriodMs = 30_000;
 

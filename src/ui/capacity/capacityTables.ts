@@ -30,6 +30,8 @@ import type { AllocationCache } from './allocationCache.ts';
 import { capacityMessages } from './capacityMessages.ts';
 import { allocationCell, headroomCell } from './memoryCells.ts';
 
+/** Builds the cluster and storage tables of the Capacity page. */
+
 /** Builds the table of cluster capacity, sorted so that the cluster with the least free memory comes first. */
 export function clusterTable(
   model: FleetModel,

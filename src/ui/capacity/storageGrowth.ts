@@ -3,6 +3,8 @@ import type { StoragePoint } from '../../contract/model/storageDetail.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { capacityMessages } from './capacityMessages.ts';
 
+/** Estimates a storage's growth and when it will be full. */
+
 const secondsPerDay = 86_400;
 
 /** Returns a storage's growth in bytes per day by linear regression, or `null` with fewer than two data points. */

@@ -26,6 +26,8 @@ import { shownState } from '../text/shownState.ts';
 import { capacityMessages } from './capacityMessages.ts';
 import { growthText } from './storageGrowth.ts';
 
+/** The page of one storage, with its usage, growth and guests. */
+
 /** The polling interval while the page is visible. The shorter one applies while guests are still being scanned. */
 const pollIntervalMs = 60_000;
 const scanningIntervalMs = 2_000;

@@ -2,6 +2,8 @@ import { formatBytes } from '../../base/format.ts';
 import type { GuestSnapshot } from '../../contract/intent/approvalRequest.ts';
 import { changeTextMessages } from './changeTextMessages.ts';
 
+/** Summarizes the number and total size of a guest's disks. */
+
 /** Returns the disks and mount points of a guest. CD-ROM drives are excluded, because they hold no guest data. */
 export function disksOf({ config }: GuestSnapshot): [key: string, value: string][] {
   return Object.entries(config).filter(

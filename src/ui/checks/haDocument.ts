@@ -8,6 +8,8 @@ import { sidOf } from '../../ha/prediction/guestIds.ts';
 import { reportedFailback } from '../../ha/prediction/reportedFailback.ts';
 import { haDocumentMessages } from './haDocumentMessages.ts';
 
+/** Renders a cluster's HA configuration as a read-only text document. */
+
 /** Identifies a line of the document that a problem can point to. */
 export type Anchor = 'cluster' | 'votes' | 'stack' | 'unmanaged' | `${'group' | 'rule' | 'sid'}:${string}`;
 

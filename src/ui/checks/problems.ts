@@ -5,6 +5,8 @@ import type { Finding, FindingCode, FindingSeverity } from '../../ha/checks/find
 import { commonMessages } from '../text/commonMessages.ts';
 import type { Anchor, HaDocument } from './haDocument.ts';
 
+/** Converts alarms and HA findings to entries of the Problems panel. */
+
 /** A range within one line. All positions are zero-based. */
 export interface ProblemRange {
   readonly line: number;

@@ -9,7 +9,7 @@ import type {
 import type { DocumentGuest } from '../../contract/intent/intentDocument.ts';
 import type { Address } from './settingInputs.ts';
 
-/** The answers of Create VM and Create Container, their defaults, and the change that they describe. */
+/** The settings that Create VM and Create Container collect, their defaults, and their conversion to a change. */
 
 /** A guest to create. An unset value is suggested by the server, inherited from the template, or off. */
 export interface NewGuest {

@@ -23,6 +23,8 @@ import { isToleranceUncertain } from '../text/uncertainTolerance.ts';
 import { haFieldMessages } from './haFieldMessages.ts';
 import { haStatusMessages } from './haStatusMessages.ts';
 
+/** Builds the summary cards for quorum, failure tolerance, the HA stack and the cluster. */
+
 /** A state with the facts that belong to it. */
 export interface ClusterCard {
   readonly id: string;

@@ -9,6 +9,8 @@ import type { HaRecordTableId } from './haTableIds.ts';
 import { emptyTableText, tableNotice } from './haTableNotices.ts';
 import { tableColumns, tableGroupings, tableKinds, tableRow, tableTitles } from './haTables.ts';
 
+/** The live table of nodes, resources, rules or groups on the HA tab. */
+
 /** The number of rows in the first message: more than fit on a screen, so that the rest can follow later. */
 const initialRowCount = 200;
 /** The number of records processed per patch, small enough to keep the extension and the webview responsive. */

@@ -27,6 +27,8 @@ import type { HaRecordTableId } from './haTableIds.ts';
 import { haTableMessages } from './haTableMessages.ts';
 import { resourceConfigCells } from './resourceConfigCells.ts';
 
+/** Builds the cells of the tables on the HA tab. */
+
 /** The cells of a row in a table of the HA tab, by column id. */
 export type Cells = Record<string, Cell>;
 

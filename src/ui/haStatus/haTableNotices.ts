@@ -9,6 +9,8 @@ import type { HaRecordTableId } from './haTableIds.ts';
 import { haTableMessages } from './haTableMessages.ts';
 import { tableTitles } from './haTables.ts';
 
+/** Explains why a table on the HA tab is empty, stale or incomplete. */
+
 /** The sections of a cluster's data from which each HA status table is built. */
 const tableSections: Readonly<Record<HaRecordTableId, readonly SectionName[]>> = {
   nodes: ['status'],

@@ -1,6 +1,8 @@
 import type { Block, ListBlock } from '../../contract/page.ts';
 import type { ContentBlock } from './pageController.ts';
 
+/** Trims a page to its first screen, so that it can be painted before the rest is sent. */
+
 /** The number of one-line rows that fill a laptop's window. */
 export const firstScreenRows = 20;
 

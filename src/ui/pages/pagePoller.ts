@@ -3,6 +3,8 @@ import type { Disposable } from '../../base/lifecycle.ts';
 import { toFleetError } from '../../client/clientError.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 
+/** Polls the data of one page while it is visible. */
+
 export interface PagePollerOptions<T> {
   readonly read: () => Promise<T>;
   /** Returns the delay until the next read while the page is visible. Called after each read. */

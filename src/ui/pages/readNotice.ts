@@ -6,6 +6,8 @@ import { explainFleetError } from '../../domain/text/errorText.ts';
 import { text } from './blocks.ts';
 import { readNoticeMessages as messages } from './readNoticeMessages.ts';
 
+/** Builds the notices about page data that is missing or stale. */
+
 /** Creates a line that warns about missing or stale data. */
 export function warningNotice(...sentences: readonly (string | null)[]): TextBlock {
   return text([

@@ -8,6 +8,8 @@ import type { Tone } from '../../contract/stateView.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { isNodeOffline } from '../../domain/states/nodeStates.ts';
 
+/** Builds usage bars and figures, colored by the alarm thresholds. */
+
 /** Returns the tone of a usage that has reached an alarm threshold, and otherwise `null`. */
 export function usageTone(ratio: number, levels: UsageLevels | null): Tone | null {
   const level = levels === null ? null : usageLevel(ratio, levels);

@@ -4,6 +4,8 @@ import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import { changeText } from '../changes/planText.ts';
 import { planPageMessages as messages } from './planPageMessages.ts';
 
+/** Summarizes the settings that one change of a plan sets. */
+
 const maxListedChanges = 6;
 
 /** The label of a new guest already shows these settings. */

@@ -4,6 +4,8 @@ import { type Disposable, toDisposable } from '../../base/lifecycle.ts';
 import { Poller } from '../../base/poller.ts';
 import { pollingMessages } from './pollingMessages.ts';
 
+/** Base class for polling the same data from every server. */
+
 /** A connection to a server that can be polled. */
 export interface PolledServer {
   readonly id: string;

@@ -9,6 +9,8 @@ import { reasonsFor } from '../../ha/prediction/storageOutage.ts';
 import { nodeListParams } from './offlineNodeNotes.ts';
 import { blockedCauseMessages as messages } from './predictionPageMessages.ts';
 
+/** Finds the main cause of a negative prediction, and the next step for the user. */
+
 /** Why a prediction has a bad result, and what to do about it. */
 export interface BlockedCause {
   readonly why: string;

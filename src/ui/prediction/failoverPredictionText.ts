@@ -6,6 +6,8 @@ import { downVmids, predictFailure } from '../../domain/prediction/predictFailur
 import { isFailingFate } from '../../ha/prediction/failingFates.ts';
 import { placementViewMessages } from './placementViewMessages.ts';
 
+/** Describes what HA will do with a resource if its node fails. */
+
 const onlineNodeFormats = {
   restart: placementViewMessages.ifNodeFailsRestart,
   probableRestart: placementViewMessages.ifNodeFailsProbablyRestart,

@@ -3,6 +3,8 @@ import { nameText } from '../../domain/text/labels.ts';
 import { type ClusterSnapshot, offlineNodeNames } from '../../ha/prediction/clusterSnapshot.ts';
 import { predictionPageMessages as messages } from './predictionPageMessages.ts';
 
+/** Builds the note about offline nodes that affect a prediction although the user did not select them. */
+
 /** Returns the parameters of a message that names some nodes. */
 export function nodeListParams(names: readonly string[]): { nodes: string; count: number } {
   return { nodes: formatNameList(names.map(nameText), 3), count: names.length };

@@ -20,6 +20,8 @@ import { predictionContent, unknownClusterContent } from './predictionContent.ts
 import { predictionPageMessages } from './predictionPageMessages.ts';
 import type { PredictionMode } from './predictionReport.ts';
 
+/** The What If and Maintenance pages. */
+
 /** How long changes are collected before the prediction is recalculated. */
 const refreshDelayMs = 1_000;
 

@@ -10,6 +10,8 @@ import { usageBar } from '../pages/usageSpans.ts';
 import { type RankedRecord, type RankingName, rankers } from './rankedRecords.ts';
 import { rankingMessages as messages } from './rankingMessages.ts';
 
+/** Builds the lists of the guests, nodes and storages with the highest usage. */
+
 /** Ranking after every poll would move the rows under the pointer. */
 export const rankingIntervalMs = 15_000;
 

@@ -2,6 +2,8 @@ import type { RollingUpdate } from '../../contract/rolling/rollingUpdate.ts';
 import type { ChangesSnapshot } from '../changes/changesPoller.ts';
 import { stepKey } from './rollingStates.ts';
 
+/** Detects when the user's rolling update ends or needs a manual step. */
+
 /** A moment at which a rolling update needs the attention of the user who started it. */
 export interface RollingEvent {
   readonly kind: 'manualStep' | 'ended';

@@ -2,6 +2,8 @@ import type { RollingPreview } from '../../contract/rolling/rollingPreview.ts';
 import type { RollingUpdate } from '../../contract/rolling/rollingUpdate.ts';
 import type { ChangesPoller } from '../changes/changesPoller.ts';
 
+/** The editor services that the pages of a rolling update need. */
+
 /** A shell command for a node. */
 export interface ShellRequest {
   readonly clusterId: string;

@@ -2,6 +2,8 @@ import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import type { SearchResult, SearchSteps } from './search.ts';
 
+/** Runs a fleet search in small steps, so that it does not block the editor. */
+
 /** The number of records that are examined before the event loop gets a turn. */
 const recordsPerTurn = 5_000;
 

@@ -17,6 +17,8 @@ import { acknowledgementText, formatDayAndTime } from '../text/alarmStatus.ts';
 import { alarmStatusMessages } from '../text/alarmStatusMessages.ts';
 import { silenceUiMessages as messages } from './silenceUiMessages.ts';
 
+/** Lists and describes acknowledgments, silences and "intentionally off" marks. */
+
 /** What a silence applies to within its cluster. */
 export type SilenceCriteria = Partial<Pick<Silence, 'node' | 'vmid' | 'storage' | 'kind'>>;
 

@@ -1,3 +1,5 @@
+/** Sorts long lists of rows, and caches the order. */
+
 /** A value to sort by. `null` is unknown or not applicable, and comes last in both directions. */
 export type SortKey = string | number | null;
 

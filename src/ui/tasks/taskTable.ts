@@ -18,6 +18,8 @@ import { formatTimestamp } from '../timeline/timeText.ts';
 import { failedTaskMessages } from './failedTaskMessages.ts';
 import { taskUserText } from './taskList.ts';
 
+/** Builds the table of the Failed Tasks page. */
+
 /** The failed tasks that one server returned, or its error. */
 export interface ServerTasks {
   readonly connection: ModelConnection;

@@ -10,6 +10,8 @@ import { PagePoller } from '../pages/pagePoller.ts';
 import { requestErrorText, warningNotice } from '../pages/readNotice.ts';
 import { updateMessages as messages } from './updateMessages.ts';
 
+/** Polls the update status of clusters while a page shows it. */
+
 const intervalMs = 30_000;
 const loadingIntervalMs = 1_000;
 

@@ -1,5 +1,7 @@
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 
+/** Parses and edits the Proxmox tags of a guest. */
+
 /** The Proxmox tag of a guest with an open deletion request. Only the aggregator sets it. */
 export const pendingTag = 'proxbox-pending-deletion';
 

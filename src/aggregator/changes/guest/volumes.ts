@@ -1,6 +1,8 @@
 import { parsePropertyString } from '../../../base/propertyString.ts';
 import { isDiskKey } from './deviceRules.ts';
 
+/** Extracts the disk volumes from a guest's configuration. */
+
 /** A guest's disk and its volume, such as `local-lvm:vm-105-disk-0`. */
 export interface GuestVolume {
   readonly key: string;

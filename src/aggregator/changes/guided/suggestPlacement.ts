@@ -23,6 +23,8 @@ import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { liveNode } from '../probe/liveNodes.ts';
 import { guidedChangeMessages } from './guidedChangeMessages.ts';
 
+/** Ranks the nodes on which a new guest could be created. */
+
 /** A node with the results of its checks. */
 interface Candidate extends CheckedTarget {
   readonly size: GuestSize | undefined;

@@ -13,6 +13,8 @@ import { migrationCheckMessages as messages } from './migrationCheckMessages.ts'
 import { blockersOf, findingsOf, type MigrationTarget } from './migrationTargets.ts';
 import { type CheckedTarget, isDoubt, isRisk, rankTargets } from './targetRanking.ts';
 
+/** Decides what happens to each guest when its node is drained. */
+
 /** What a drain does with one guest. */
 export type DrainDecision = Pick<DrainStep, 'verb' | 'target' | 'reason' | 'possible_target'>;
 

@@ -7,7 +7,7 @@ import type {
 } from '../../../ha/localResources/placementQuery.ts';
 import type { Reservations } from '../../../ha/localResources/reservations.ts';
 
-/** Asks the placement check about the requirements that one field of a plan adds to a guest. */
+/** Checks whether a node meets the requirements that a planned change adds to a guest. */
 
 /** Returns the query for a guest that a plan creates or changes on a node. */
 export function planQuery(

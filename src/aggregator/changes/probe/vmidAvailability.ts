@@ -2,6 +2,8 @@ import { HttpFailure } from '../../../http/httpFailure.ts';
 import type { ClusterApi } from '../intentCluster.ts';
 import { clusterProbeMessages } from './clusterProbeMessages.ts';
 
+/** Checks whether a VMID is free, and finds the next free one. */
+
 /**
  * Returns whether no guest in the cluster has this VMID. Absence from the resource list proves nothing, because
  * invalid rows are dropped and Proxmox omits guests that the token cannot see. `/cluster/nextid` considers all

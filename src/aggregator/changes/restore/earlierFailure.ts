@@ -8,6 +8,8 @@ import { warning } from '../preflight/findings.ts';
 import { readLogLines } from '../tasks/taskLog.ts';
 import { restoreMessages } from './restoreMessages.ts';
 
+/** Warns if an earlier restore of the same backup failed. */
+
 const maxTasks = 10;
 /** A restore names its backup at the start of its log, after at most one line per disk. */
 const logLines = 40;

@@ -13,6 +13,8 @@ import {
 } from './restoreFindings.ts';
 import { restoreMessages } from './restoreMessages.ts';
 
+/** Checks a restore that overwrites an existing guest. */
+
 /** The guest that a restore overwrites. */
 export interface OverwrittenGuest {
   readonly kind: 'qemu' | 'lxc';

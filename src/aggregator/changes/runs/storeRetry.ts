@@ -1,5 +1,7 @@
 import { type Clock, delay } from '../../../base/clock.ts';
 
+/** Retries the database calls of a run during a database outage. */
+
 /** Runs idempotent work, and retries it until the store is available. */
 export type RetryOnStoreOutage = <T>(work: () => Promise<T>) => Promise<T>;
 

@@ -13,6 +13,8 @@ import { storeMessages } from '../../store/storeMessages.ts';
 import { checkMessages } from './checkMessages.ts';
 import type { CheckResult } from './checkResult.ts';
 
+/** Checks that the configured database is usable, for the `check` command. */
+
 /** The state of the store, and what the other checks need from it. */
 export interface StoreCheck {
   readonly result: CheckResult;

@@ -4,6 +4,8 @@ import { ServerUnreachableError } from '../serverConnection.ts';
 import { rollingCliMessages as messages } from './rollingCliMessages.ts';
 import { stepLine } from './rollingLines.ts';
 
+/** Follows a rolling update from the command line until it ends. */
+
 const intervalMs = 2_000;
 /** Long enough for the aggregator's own host to reboot. */
 const maxOutageMs = 10 * 60_000;

@@ -7,6 +7,8 @@ import { type ServerConnection, ServerUnreachableError } from '../serverConnecti
 import { serverConnectionMessages } from '../serverConnectionMessages.ts';
 import { rollingCliMessages as messages } from './rollingCliMessages.ts';
 
+/** The HTTP client of the `rolling-update` command. */
+
 /** A preview reads every guest's configuration. */
 const deadlineMs = 60_000;
 

@@ -6,6 +6,8 @@ import { type OpenedAggregator, openAggregator } from '../../openAggregator.ts';
 import type { FleetReading } from './fleetStatus.ts';
 import { withStoredMarks } from './storedMarks.ts';
 
+/** Reads the clusters and evaluates their alarms for the `status` command, without a running aggregator. */
+
 /** The pause between rounds, in which backups, replication and Ceph are read in the background. */
 const pauseMs = 500;
 /** Reading ends after this many rounds in which no further alarm rule got its data. */

@@ -3,6 +3,8 @@ import { deepEqual } from '../../../base/deepEqual.ts';
 import { ifAvailable, listRows, optionalNumber, optionalText } from '../../netbox/listRows.ts';
 import type { NetBoxClient } from '../../netbox/netboxClient.ts';
 
+/** Reads the changes and apply jobs of a netbox-branching branch. */
+
 const choice = z.union([z.string(), z.object({ value: z.string() }).transform(({ value }) => value)]);
 const snapshot = z.record(z.string(), z.unknown()).nullable().catch(null);
 

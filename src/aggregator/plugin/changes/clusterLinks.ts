@@ -5,6 +5,8 @@ import type { NetBoxClient } from '../../netbox/netboxClient.ts';
 import { branchChangeMessages } from './branchChangeMessages.ts';
 import type { NetBoxVm } from './netboxVms.ts';
 
+/** Maps NetBox VMs to the aggregator's clusters through the plugin's endpoints. */
+
 /** A Proxmox endpoint that the plugin registered with the aggregator. */
 export interface EndpointRegistration {
   /** The aggregator's ID for the endpoint. */

@@ -8,6 +8,8 @@ import { mostSevere, warning } from '../../changes/preflight/findings.ts';
 import { branchChangeMessages } from './branchChangeMessages.ts';
 import { nameIn, vmidIn } from './matchVm.ts';
 
+/** Combines the plans and runs of several clusters into one reply to the NetBox plugin. */
+
 /** Returns the verdict for a change that was rejected before planning. */
 export function verdictOf(diff: IntentDiff, index: number, finding: PlanFinding): PlanVerdict {
   return {

@@ -11,6 +11,8 @@ import { reserveVmid } from './newVmids.ts';
 import { payloadFor, withoutUnset } from './pluginPayload.ts';
 import { readVmParts, type VmParts } from './vmParts.ts';
 
+/** Adds the data that the NetBox plugin omits from its change requests. */
+
 /** A change in the form that the planner expects. */
 export interface CompletedChange {
   readonly diff: IntentDiff;

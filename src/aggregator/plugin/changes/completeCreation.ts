@@ -7,6 +7,8 @@ import type { NetBoxVm } from './netboxVms.ts';
 import type { Payload } from './pluginPayload.ts';
 import type { NetBoxDisk, NetBoxInterface, VmParts } from './vmParts.ts';
 
+/** Completes the NetBox plugin's request to create a guest with its node, disks and interfaces. */
+
 /** A payload completed from NetBox, with warnings about values that will not be applied. */
 export interface CompletedPayload {
   readonly payload: Payload;

@@ -12,6 +12,8 @@ import type { NetBoxVm } from './netboxVms.ts';
 import type { Payload } from './pluginPayload.ts';
 import type { NetBoxDisk, VmParts } from './vmParts.ts';
 
+/** Limits the NetBox plugin's update of a guest to what the branch changed, and adds its disks. */
+
 export interface UpdateContext {
   readonly vm: NetBoxVm;
   readonly kind: GuestKind;

@@ -17,6 +17,8 @@ import { ClusterLinks, type EndpointRegistration } from './clusterLinks.ts';
 import { matchVm, nameIn, vmidIn } from './matchVm.ts';
 import { type NetBoxVm, readDeletedVm, readVms, readVmsNamed, readVmsWithVmid, vmidOf } from './netboxVms.ts';
 
+/** Finds the Proxmox guest that a request from the NetBox plugin refers to. */
+
 export interface GuestResolverOptions {
   readonly registrations: readonly EndpointRegistration[];
   readonly clusterOf: (key: string) => IntentCluster | null;

@@ -4,6 +4,8 @@ import { ChangeRejectedError } from '../../changes/changeRejectedError.ts';
 import { branchChangeMessages } from './branchChangeMessages.ts';
 import { type NetBoxVm, vmidOf } from './netboxVms.ts';
 
+/** Finds the NetBox VM from which the plugin built a change. */
+
 /** Returns the name that a change carries. */
 export function nameIn({ name, payload }: IntentDiff): string | null {
   const provided = payload?.name ?? payload?.hostname ?? name;

@@ -4,6 +4,8 @@ import type { Disposable } from '../../../base/lifecycle.ts';
 import type { Logger } from '../../../base/logger.ts';
 import type { ApplyJob } from './branchChanges.ts';
 
+/** Creates approval requests for the VMs that a merged NetBox branch deleted. */
+
 /** A deletion that was planned for a branch. */
 export interface PlannedDeletion {
   /** Name of the VM, under which the plugin's apply job lists its result. */

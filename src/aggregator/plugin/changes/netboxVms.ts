@@ -12,6 +12,8 @@ import {
 } from '../../netbox/listRows.ts';
 import type { NetBoxClient } from '../../netbox/netboxClient.ts';
 
+/** Reads virtual machines and their links to Proxmox guests from NetBox. */
+
 const vmsPath = '/virtualization/virtual-machines/';
 export const syncStatesPath = '/plugins/proxbox/sync-state/virtual-machines/';
 

@@ -9,6 +9,8 @@ import { branchChangeMessages } from './branchChangeMessages.ts';
 import type { ClusterLinks } from './clusterLinks.ts';
 import { type NetBoxVm, readVms, readVmsWithVmid, syncStatesPath } from './netboxVms.ts';
 
+/** Allocates VMIDs for guests that are created from NetBox, and links those guests to their VMs. */
+
 /** VMIDs that are tried after the lowest free one. */
 const maxCandidates = 1_000;
 

@@ -22,6 +22,8 @@ import { type ChangeOrigin, type GuestResolver, orRejection, type ResolvedChange
 import { MergeWatcher, type PlannedDeletion } from './mergeWatcher.ts';
 import { linkCreatedGuest } from './newVmids.ts';
 
+/** Plans and applies the guest changes that the NetBox plugin sends. */
+
 export interface PluginChangesOptions {
   readonly intent: IntentService;
   readonly openResolver: () => Promise<GuestResolver>;

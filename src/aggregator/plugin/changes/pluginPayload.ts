@@ -3,6 +3,8 @@ import { isRecord } from '../../../netbox/actual.ts';
 import type { NetBoxVm } from './netboxVms.ts';
 import type { VmIntent } from './vmParts.ts';
 
+/** Reconstructs the payload that the NetBox plugin's apply job will send for a VM. */
+
 /** The payload of a change before it is validated. */
 export type Payload = Record<string, unknown>;
 

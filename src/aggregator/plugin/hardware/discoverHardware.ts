@@ -7,6 +7,8 @@ import { readHardware } from './readHardware.ts';
 import { SshError, withSshSession } from './sshSession.ts';
 import { HardwareWriter } from './writeHardware.ts';
 
+/** Discovers the hardware of Proxmox nodes over SSH, and writes it to NetBox. */
+
 export interface DiscoveryOptions {
   readonly client: NetBoxClient;
   /** NetBox's ID of the Proxmox endpoint whose nodes are discovered. */

@@ -10,6 +10,8 @@ import {
 } from '../../netbox/listRows.ts';
 import type { NetBoxClient } from '../../netbox/netboxClient.ts';
 
+/** Reads the NetBox devices and SSH credentials that hardware discovery needs. */
+
 /** The NetBox API paths that hardware discovery writes to. */
 export const hardwarePaths = {
   device: '/dcim/devices/',

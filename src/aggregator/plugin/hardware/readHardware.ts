@@ -3,6 +3,8 @@ import { plainText } from '../../../base/text.ts';
 import { hardwareDiscoveryMessages } from './hardwareDiscoveryMessages.ts';
 import type { RunCommand } from './sshSession.ts';
 
+/** Reads a node's serial number, model and network interfaces with read-only shell commands. */
+
 /** A physical network interface. Values are `null` if not reported. */
 export interface NicInfo {
   readonly name: string;

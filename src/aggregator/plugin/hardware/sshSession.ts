@@ -2,6 +2,8 @@ import { createHash } from 'node:crypto';
 import type { Client, ServerHostKeyAlgorithm } from 'ssh2';
 import { hardwareDiscoveryMessages } from './hardwareDiscoveryMessages.ts';
 
+/** Runs commands on a node over SSH, with a verified host key. */
+
 /** An SSH server and the credentials for it. */
 export interface SshTarget {
   readonly host: string;

@@ -4,6 +4,8 @@ import { hardwareDiscoveryMessages } from './hardwareDiscoveryMessages.ts';
 import { hardwarePaths, type NodeRecord } from './nodeRecords.ts';
 import type { HardwareInfo } from './readHardware.ts';
 
+/** Writes a node's discovered hardware to NetBox. */
+
 type Fields = Readonly<Record<string, unknown>>;
 
 /** Maximum length of a NetBox device's serial number. */

@@ -5,6 +5,8 @@ import { netboxSyncMessages } from '../../netbox/netboxSyncMessages.ts';
 import type { ResolvedNetBox } from '../../netbox/resolveNetBox.ts';
 import { tryAcquireSyncLock } from '../../netbox/syncLock.ts';
 
+/** Holds the NetBox sync lock across the stages of one plugin job. */
+
 /** Maximum wait for a job's next stage. The plugin pauses for up to 16 seconds before retrying one. */
 export const nextStageTimeoutMs = 20_000;
 

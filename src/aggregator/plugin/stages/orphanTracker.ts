@@ -3,6 +3,8 @@ import { sweepCodeOf } from '../../netbox/orphanConfirmation.ts';
 import type { StageRequest } from './stageRequest.ts';
 import { syncStageMessages } from './syncStageMessages.ts';
 
+/** Tracks the orphaned NetBox VMs that the plugin's sync jobs have reported. */
+
 /** The job log truncates lines at 600 characters. */
 const maxNamesLength = 250;
 

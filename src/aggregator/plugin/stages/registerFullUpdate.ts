@@ -14,6 +14,8 @@ import { stageOrder } from './stageScope.ts';
 import { stageTargets } from './stageTargets.ts';
 import { syncStageMessages } from './syncStageMessages.ts';
 
+/** Registers the NetBox plugin's _Full Update_ routes, which sync all clusters in one request. */
+
 /** The result of a full update, with one error for each cluster or object that could not be written. */
 interface FullUpdateResult extends StageResult {
   readonly errors: readonly string[];

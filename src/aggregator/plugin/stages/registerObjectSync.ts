@@ -9,7 +9,10 @@ import { stageOf } from './stageScope.ts';
 import { stageTargets } from './stageTargets.ts';
 import { syncStageMessages } from './syncStageMessages.ts';
 
-/** Registers the _Sync Now_ routes for single objects. They return an error unless the object ends up in sync. */
+/**
+ * Registers the routes behind the NetBox plugin's _Sync Now_ buttons. They return an error unless the object ends up in
+ * sync.
+ */
 export function registerObjectSync(registrar: RouteRegistrar, plugin: Plugin): void {
   for (const kind of Object.keys(objectSyncRoutes) as ObjectKind[])
     registrar.route(objectSyncRoutes[kind], async ({ query }, request) => {

@@ -8,6 +8,8 @@ import type { SyncFleetAccess } from '../../netbox/netboxRun.ts';
 import { ClusterUnavailableError } from './stageRequest.ts';
 import { syncStageMessages } from './syncStageMessages.ts';
 
+/** Gives a stage of the NetBox plugin's sync job access to the clusters that it covers. */
+
 export interface StageFleetOptions {
   readonly collector: FleetCollector;
   readonly readers: readonly PveClusterReader[];

@@ -2,6 +2,8 @@ import { type StageName, stagePaths } from '../../../contract/plugin/stageRoutes
 import type { NetBoxKind } from '../../../netbox/kinds.ts';
 import type { Change } from '../../../netbox/plan.ts';
 
+/** Assigns the changes of a NetBox plan to the stages of the plugin's sync job. */
+
 /** The stages in the order in which a job requests them. */
 export const stageOrder = Object.keys(stagePaths) as readonly StageName[];
 

@@ -2,6 +2,8 @@ import { isRef } from '../../../netbox/desired.ts';
 import type { Change, FieldChange, NetBoxPlan } from '../../../netbox/plan.ts';
 import { withDependencies } from '../../../netbox/selection.ts';
 
+/** Writes a NetBox plan stage by stage, as the plugin's sync job requests it. */
+
 /**
  * A plan that is written in parts. Each part uses the IDs that earlier parts created. A field that refers to an
  * object in a later part is written with that part, as a VM's primary address is with its addresses.

@@ -1,5 +1,7 @@
 import type { Clock } from '../../../base/clock.ts';
 
+/** Limits the number of requests per client and minute. */
+
 const windowMs = 60_000;
 
 /** The maximum number of tracked clients. The least recently seen one is evicted. */

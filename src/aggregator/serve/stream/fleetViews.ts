@@ -4,6 +4,8 @@ import type { AlarmUpdates } from '../../alarms/alarmFeed.ts';
 import { LimitedCollector, type StreamSource } from './limitedCollector.ts';
 import { defaultStreamLimits, StreamHub, type StreamHubOptions } from './streamHub.ts';
 
+/** Provides a filtered fleet stream for each set of clusters that API keys are limited to. */
+
 /** The fleet as the keys with one cluster limit see it. */
 export interface FleetView {
   readonly collector: StreamSource;

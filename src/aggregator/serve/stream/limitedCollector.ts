@@ -6,6 +6,8 @@ import type { FleetDelta, FleetRecords, FleetSnapshot } from '../../../contract/
 import type { ClusterReader, FleetCollector } from '../../collector.ts';
 import { limitChanges, limitRecords } from '../access/limitedFleet.ts';
 
+/** Wraps the collector so that it exposes only some clusters. */
+
 /** The part of a collector that snapshots and streams are built from. */
 export type StreamSource = Pick<FleetCollector, 'readers' | 'snapshot' | 'records' | 'onDidChange' | 'watch'>;
 

@@ -2,6 +2,8 @@ import type { ServerResponse } from 'node:http';
 import type { IntentService } from '../../changes/intentService.ts';
 import { watchRun } from './watchRun.ts';
 
+/** Streams the progress of a migration to the NetBox plugin. */
+
 /** A migration and the run that started it. */
 export interface StreamedMigration {
   readonly uuid: string;

@@ -6,6 +6,8 @@ import type { IntentService } from '../../changes/intentService.ts';
 import { retryFrame } from './frames.ts';
 import { type StreamedMigration, streamMigration } from './migrationStream.ts';
 
+/** Streams the events of a run to clients as server-sent events. */
+
 export interface RunEventStreamsOptions {
   readonly intent: IntentService;
   readonly clock: Clock;

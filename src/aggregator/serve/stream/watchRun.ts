@@ -2,6 +2,8 @@ import { type Clock, systemClock } from '../../../base/clock.ts';
 import type { Disposable } from '../../../base/lifecycle.ts';
 import type { IntentService } from '../../changes/intentService.ts';
 
+/** Watches a run for changes, including those made by other processes. */
+
 /** How often a run is polled while another process is executing it. */
 const pollIntervalMs = 1_000;
 

@@ -2,6 +2,8 @@ import type { TextOption } from '../optionDeclarations.ts';
 import { declareGuestOperation } from './guestOperationDeclaration.ts';
 import { guestOperationMessages } from './guestOperationMessages.ts';
 
+/** The declaration of the operation that migrates a guest to another node. */
+
 /** The option that names the target node of a migration. */
 export const targetNode = {
   type: 'text',

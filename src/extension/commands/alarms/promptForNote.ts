@@ -4,6 +4,8 @@ import { escapeIcons } from '../../../ui/text/markdown.ts';
 import { promptForText } from '../../dialogs.ts';
 import { showQuickPick } from '../../quickPick.ts';
 
+/** Prompts for the duration and comment of an acknowledgment, a silence or an "intentionally off" mark. */
+
 const hourMs = 3_600_000;
 
 /** The user's answers for an acknowledgment, a silence or a mark. */

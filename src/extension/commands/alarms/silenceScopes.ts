@@ -3,6 +3,8 @@ import type { ClusterEntry, FleetModel } from '../../../domain/fleet/fleetModel.
 import { criteriaText, type SilenceCriteria } from '../../../ui/silences/suppressionRows.ts';
 import { escapeIcons } from '../../../ui/text/markdown.ts';
 
+/** Determines the nodes, storages and guests that a silence can apply to. */
+
 /** Returns the criteria that select the node, storage or guest of a record; `null` for any other record. */
 export function criteriaOfRecord(model: FleetModel, id: string): SilenceCriteria | null {
   const [node, storage] = [model.node(id), model.storage(id)];

@@ -13,7 +13,7 @@ import { Draft, withDrafts } from './draft.ts';
 import { readForPrompt } from './prompts.ts';
 import { type ReviewOptions, type ReviewResult, reviewDrafts } from './reviewDrafts.ts';
 
-/** The beginning and the end of an edit of one guest. */
+/** The steps that all guest edit commands share: checking access, reading the settings and submitting the change. */
 
 type Update = Extract<DocumentGuest, { op: 'update' }>;
 

@@ -14,6 +14,8 @@ import { UserFacingError } from '../commandRegistry.ts';
 import { beginEdit, type EditedGuest, finishEdit, readSettings } from './editedGuest.ts';
 import { NotesFiles } from './notesFiles.ts';
 
+/** The Edit Notes command, which opens a guest's notes as a Markdown document. */
+
 /** Notes that are open in an editor. */
 interface OpenNotes {
   readonly uri: vscode.Uri;

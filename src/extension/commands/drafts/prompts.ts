@@ -9,7 +9,7 @@ import { promptForText, withProgressNotification } from '../../dialogs.ts';
 import { UserFacingError } from '../commandRegistry.ts';
 import type { ClusterAccess } from '../operations/clusterAccess.ts';
 
-/** The prompts and reads that the guided flows share. */
+/** Input prompts and server reads that the commands for creating and editing guests share. */
 
 /** Prompts until the text is valid. Resolves to `null` if the user cancels. */
 export async function promptForValue<T>(

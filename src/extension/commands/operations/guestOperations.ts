@@ -27,6 +27,8 @@ import { createOptionsPrompt, type UntypedOptionsPrompt } from './optionPrompts.
 import { preflightSteps } from './preflight.ts';
 import { type RunRequest, startAndTrackRun } from './trackRun.ts';
 
+/** Commands that run an operation, such as start or migrate, on one or more guests. */
+
 /** From this many guests, an operation that normally runs at once asks for confirmation. */
 const largeBatchGuests = 10;
 

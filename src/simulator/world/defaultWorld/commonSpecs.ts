@@ -1,5 +1,7 @@
 import type { FileSpec, StorageSpec } from '../storageSpec.ts';
 
+/** The CPUs, storages and files that the demo clusters share. */
+
 export const epyc = 'AMD EPYC 7313P 16-Core Processor';
 export const xeon = 'Intel(R) Xeon(R) Silver 4314 CPU @ 2.40GHz';
 

@@ -1,6 +1,8 @@
 import { parseBoolean, parseNodePriorities, type Section, splitList } from '../../../ha/rules/sections.ts';
 import type { HaGroup, HaRule } from '../model.ts';
 
+/** Converts simulated HA groups and rules to and from the configuration sections of the HA engine. */
+
 /** Converts a Proxmox VE 8 HA group to a configuration section for the HA engine. */
 export function sectionOfGroup({ group, nodes, restricted, nofailback, comment }: HaGroup): Section {
   return {

@@ -10,6 +10,8 @@ import type { Random } from '../random.ts';
 import { type HaHost, NodeEnvironment } from './nodeEnvironment.ts';
 import { newUid } from './uid.ts';
 
+/** Runs the HA daemons of a simulated cluster: a CRM and an LRM per node. */
+
 /** Daemon loop intervals in seconds. In Proxmox, both managers run every 10s, and an idle LRM every 5s. */
 const crmRoundS = 10;
 const lrmRoundS = 10;

@@ -32,6 +32,8 @@ import {
 } from '../model.ts';
 import { ruleOfSection, sectionOfGroup, sectionOfRule } from './configSections.ts';
 
+/** Connects one HA daemon to the simulated cluster. */
+
 /** The state that the HA daemons of all nodes share. */
 export interface HaHost {
   readonly cluster: SimCluster;
