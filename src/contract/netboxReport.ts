@@ -27,7 +27,7 @@ export const netboxChangeSchema = z.object({
 export type NetBoxChange = z.infer<typeof netboxChangeSchema>;
 
 /** A NetBox object that probably represents a Proxmox object. The user decides whether to adopt it. */
-export const netboxQuestionSchema = z.object({
+export const netboxPossibleMatchSchema = z.object({
   /** The name to pass when adopting it, such as `prod/105`. */
   name: z.string(),
   /** Its key, for syncing only this object, such as `vm:prod/105`. */
@@ -37,15 +37,15 @@ export const netboxQuestionSchema = z.object({
   url: lenientText,
   /** Display text about the object's origin. */
   origin: z.string().catch(netboxContractMessages.defaultOrigin()),
-  /** The number of objects that depend on the answer. */
+  /** The number of objects that wait for its adoption. */
   waiting: z.number().catch(0),
-  /** `name` of a question that has to be answered first, or together with this one. */
+  /** `name` of a possible match that has to be adopted first, or together with this one. */
   after: lenientText.optional(),
   /** The changes that adopting would cause. */
   changes: lenientRows(netboxChangeSchema).optional(),
 });
 
-export type NetBoxQuestion = z.infer<typeof netboxQuestionSchema>;
+export type NetBoxPossibleMatch = z.infer<typeof netboxPossibleMatchSchema>;
 
 /** A NetBox VM whose guest no longer exists in Proxmox. */
 export const netboxOrphanSchema = z.object({
@@ -82,7 +82,7 @@ export const netboxReportSchema = z.object({
   unchanged: z.number(),
   /** Objects that could not be read or written, each with the reason. `cluster` is `null` for shared objects. */
   failed: lenientRows(z.object({ object: z.string(), cluster: lenientText, why: z.string() })),
-  questions: lenientRows(netboxQuestionSchema),
+  questions: lenientRows(netboxPossibleMatchSchema),
   /** Orphaned VMs: NetBox VMs whose guests no longer exist. */
   gone: lenientRows(netboxOrphanSchema),
   /** Identifies exactly these orphaned VMs for a sweep. `null` if there are none. */

@@ -36,7 +36,7 @@ const nameList = z.array(z.string().min(1).max(200)).max(10_000);
 export const netboxUpdateSchema = z.strictObject({
   /** The clusters, nodes and guests to write, by the `subject` of their changes. Default: all. */
   subjects: nameList.optional(),
-  /** The objects to adopt, by the `name` of their questions. */
+  /** The objects to adopt, by the `name` of their possible matches. */
   adopt: nameList.optional(),
   /** Marks or deletes the orphaned VMs instead of writing the difference. */
   sweep: z.strictObject({ code: z.string().max(64), delete: z.boolean().default(false) }).optional(),

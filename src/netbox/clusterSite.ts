@@ -71,7 +71,7 @@ export function withPlacement(
   };
 }
 
-/** Defers new clusters and devices whose site depends on a device with an open adoption question. */
+/** Defers new clusters and devices whose site depends on a device that awaits adoption. */
 export function deferUndecidedSites(desired: DesiredObjects, subjects: SubjectMatching): Map<string, Match> {
   const matches = new Map<string, Match>();
   for (const { key } of desired.ofKind('cluster')) {

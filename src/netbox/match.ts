@@ -46,7 +46,7 @@ export function willBeCreated(match: Match): boolean {
 /**
  * Returns whether the user adopts the NetBox object that matches this key.
  *
- * @param isPrompted false if the object has no adoption question, in which case it must be adopted by name
+ * @param isPrompted false if the object is not offered as a possible match, in which case it must be adopted by name
  */
 export type AdoptionPredicate = (key: string, isPrompted: boolean) => boolean;
 

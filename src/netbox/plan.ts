@@ -41,7 +41,7 @@ export interface Change {
 }
 
 /** A NetBox object that probably represents a Proxmox object. The user decides whether to adopt it. */
-export interface AdoptionQuestion {
+export interface PossibleMatch {
   readonly kind: NetBoxKind;
   readonly key: string;
   readonly id: number;
@@ -51,7 +51,7 @@ export interface AdoptionQuestion {
   readonly origin: string;
   /** The number of other objects that depend on the answer. */
   readonly waiting: number;
-  /** Key of a question that has to be answered first. */
+  /** Key of a possible match that has to be adopted first. */
   readonly after: string | null;
   /** The changes that adopting would cause. */
   readonly changes: readonly Change[];
@@ -101,7 +101,7 @@ export interface NetBoxPlan {
   readonly changes: readonly Change[];
   /** Applied before all changes. */
   readonly releases: readonly PrimaryIpRelease[];
-  readonly questions: readonly AdoptionQuestion[];
+  readonly possibleMatches: readonly PossibleMatch[];
   readonly orphans: readonly OrphanedVm[];
   /** Objects that cannot be compared or written, and why. */
   readonly problems: readonly Remark[];

@@ -16,7 +16,7 @@ import { findObsoleteAgentRecords } from './obsoleteAgentRecords.ts';
 import { findObsoleteParts } from './obsoleteParts.ts';
 import { findOrphanedVms, reportOrphanedDevices } from './orphans.ts';
 import { ownsField } from './ownership.ts';
-import type { AdoptionQuestion, Change, FieldChange, NetBoxPlan } from './plan.ts';
+import type { Change, FieldChange, NetBoxPlan, PossibleMatch } from './plan.ts';
 import { matchRenumbered } from './renumbering.ts';
 import { detachReplacedObjects, duplicateProblems } from './replacedObjects.ts';
 import { withDependencies } from './selection.ts';
@@ -24,29 +24,29 @@ import { findStaleRecords } from './staleRecords.ts';
 import { withRecordedColors, withSyncedColor } from './tagColors.ts';
 import { VlanMatching } from './vlanMatching.ts';
 
-/** Compares the desired objects with NetBox. Each adoption question includes the changes that adopting would cause. */
+/** Compares the desired objects with NetBox. Each possible match includes the changes that adopting would cause. */
 export function reconcile(desired: DesiredObjects, actual: ActualObjects, options: MatchOptions): NetBoxPlan {
   const plan = new Reconciler(desired, actual, options).plan();
-  if (plan.questions.length === 0) return plan;
+  if (plan.possibleMatches.length === 0) return plan;
   const adopting = new Reconciler(desired, actual, {
     ...options,
     adopts: (key, isPrompted) => isPrompted || options.adopts(key, false),
   });
   const { changes } = adopting.plan();
-  const unanswered = adopting.answeredQuestions.filter(({ key }) => !options.adopts(key, true));
-  return withAdoptionPreview(plan, unanswered, changes, desired);
+  const unconfirmed = adopting.adoptedMatches.filter(({ key }) => !options.adopts(key, true));
+  return withAdoptionPreview(plan, unconfirmed, changes, desired);
 }
 
 class Reconciler {
-  /** The questions that the options answer. */
-  readonly answeredQuestions: AdoptionQuestion[] = [];
+  /** The possible matches that the options adopt. */
+  readonly adoptedMatches: PossibleMatch[] = [];
   readonly #desired: DesiredObjects;
   readonly #actual: ActualObjects;
   readonly #matching: Matching;
   readonly #nameResolver: NameResolver;
   readonly #vlans: VlanMatching;
   readonly #changes: Change[] = [];
-  readonly #questions = new Map<string, AdoptionQuestion>();
+  readonly #possibleMatches = new Map<string, PossibleMatch>();
   readonly #problems: Remark[];
   readonly #remarks: Remark[];
   #unchanged = 0;
@@ -100,7 +100,7 @@ class Reconciler {
         ...obsoleteParts,
       ],
       releases: findReleases(this.#desired, this.#actual, this.#matching, changes),
-      questions: [...this.#questions.values()],
+      possibleMatches: [...this.#possibleMatches.values()],
       orphans: findOrphanedVms(this.#actual, this.#matching),
       problems: [...this.#problems, ...duplicateProblems(this.#matching)],
       remarks: [
@@ -130,7 +130,7 @@ class Reconciler {
     else if (match.state === 'skipped')
       this.#remarks.push({ cluster: desired.cluster, label: desired.label, ...match.reason });
     else if (match.state === 'held') this.#countDeferred(desired);
-    else this.#questions.set(desired.key, toQuestion(desired, match.object, match.reason));
+    else this.#possibleMatches.set(desired.key, toPossibleMatch(desired, match.object, match.reason));
   }
 
   /** Returns the object with the values that depend on NetBox's contents: name, site, tenant, VLAN, VRF and color. */
@@ -185,11 +185,12 @@ class Reconciler {
     );
   }
 
-  /** Counts a deferred object on each adoption question that it depends on. */
+  /** Counts a deferred object on each possible match that it depends on. */
   #countDeferred(object: DesiredObject): void {
     for (let key = object.parent; key !== null; key = this.#desired.get(key)?.parent ?? null) {
-      const question = this.#questions.get(key);
-      if (question !== undefined) this.#questions.set(key, { ...question, waiting: question.waiting + 1 });
+      const possibleMatch = this.#possibleMatches.get(key);
+      if (possibleMatch !== undefined)
+        this.#possibleMatches.set(key, { ...possibleMatch, waiting: possibleMatch.waiting + 1 });
     }
   }
 
@@ -217,7 +218,7 @@ class Reconciler {
 
   #update(object: DesiredObject, match: Extract<Match, { state: 'found' }>, diff: ObjectDiff): void {
     if (match.adoptionOrigin !== undefined)
-      this.answeredQuestions.push(toQuestion(object, match.object, match.adoptionOrigin));
+      this.adoptedMatches.push(toPossibleMatch(object, match.object, match.adoptionOrigin));
     const fields = diff.forUpdate(object, match.object, match.isAdopted);
     if (fields.length === 0) this.#unchanged += 1;
     else
@@ -237,11 +238,11 @@ class Reconciler {
   }
 }
 
-function toQuestion(
+function toPossibleMatch(
   { kind, key, cluster, label }: DesiredObject,
   { id }: ActualObject,
   origin: string,
-): AdoptionQuestion {
+): PossibleMatch {
   return { kind, key, id, cluster, label, origin, waiting: 0, after: null, changes: [] };
 }
 

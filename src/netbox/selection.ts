@@ -8,7 +8,7 @@ import { discoveryTags, syncTag } from './sharedObjects.ts';
  * on.
  */
 export function selectChanges(plan: NetBoxPlan, subjects: ReadonlySet<string>): NetBoxPlan {
-  // Selecting an address, as its adoption question does, selects its guest.
+  // Selecting an address, as its possible match does, selects its guest.
   const selected = new Set([
     ...subjects,
     ...plan.changes.flatMap(({ key, subject }) => (subjects.has(key) ? (subject ?? []) : [])),

@@ -386,7 +386,10 @@ export async function readDeletionCascade(
     reader.parts({ vm: vms, device: [] }),
     reader.byValues('ipAddress', 'virtual_machine_id', vms),
   ]);
-  const changes = [...plan.changes, ...plan.questions.flatMap((question) => question.changes)];
+  const changes = [
+    ...plan.changes,
+    ...plan.possibleMatches.flatMap((possibleMatch) => possibleMatch.changes),
+  ];
   const removedIds = (kind: NetBoxKind): number[] =>
     changes
       .filter(

@@ -39,7 +39,7 @@ export function toReport({ comparison, outcome, url, ...run }: RunResult): NetBo
         why: reason,
       })),
     ],
-    questions: plan.questions.map(({ kind, key, label, id, origin, waiting, after, changes }) => ({
+    questions: plan.possibleMatches.map(({ kind, key, label, id, origin, waiting, after, changes }) => ({
       name: nameOfKey(key),
       subject: key,
       object: label,

@@ -2,7 +2,7 @@ import { joinSentences, plainText } from '../../base/text.ts';
 import type {
   NetBoxChange,
   NetBoxOrphan,
-  NetBoxQuestion,
+  NetBoxPossibleMatch,
   NetBoxReport,
 } from '../../contract/netboxReport.ts';
 import { syncReportMessages } from './syncReportMessages.ts';
@@ -25,7 +25,7 @@ export function reportLines(report: NetBoxReport): string[] {
       return [changeLine(change), ...(deleted?.deletes ?? []).map((part) => `    - ${part}`)];
     }),
     ...report.failed.map(({ object, why: reason }) => `! ${object}: ${reason}`),
-    ...report.questions.flatMap((question) => questionLines(question, dryRun)),
+    ...report.questions.flatMap((possibleMatch) => possibleMatchLines(possibleMatch, dryRun)),
     ...report.gone
       .filter(({ netboxId }) => !swept.has(netboxId))
       .flatMap((orphan) => orphanLines(orphan, dryRun)),
@@ -69,8 +69,8 @@ function summaryLine({
 /** Names and descriptions from NetBox can have any length, and may contain control characters. */
 const maxLineLength = 2_000;
 
-function questionLines(question: NetBoxQuestion, withChanges: boolean): string[] {
-  const { name, object, netboxId, origin, waiting, after, changes = [] } = question;
+function possibleMatchLines(possibleMatch: NetBoxPossibleMatch, withChanges: boolean): string[] {
+  const { name, object, netboxId, origin, waiting, after, changes = [] } = possibleMatch;
   return [
     joinSentences(
       `? ${syncReportMessages.question({ object, id: netboxId, origin, name })}`,

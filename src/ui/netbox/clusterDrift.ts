@@ -1,4 +1,4 @@
-import type { NetBoxOrphan, NetBoxQuestion, NetBoxReport } from '../../contract/netboxReport.ts';
+import type { NetBoxOrphan, NetBoxPossibleMatch, NetBoxReport } from '../../contract/netboxReport.ts';
 import { changesBySubject, describeDrift, topLevelKinds } from './driftText.ts';
 import { netboxViewMessages } from './netboxViewMessages.ts';
 
@@ -21,7 +21,7 @@ export interface ClusterDrift {
   /** The cluster key. */
   readonly cluster: string;
   readonly entries: readonly DriftEntry[];
-  readonly questions: readonly NetBoxQuestion[];
+  readonly possibleMatches: readonly NetBoxPossibleMatch[];
   readonly orphans: readonly NetBoxOrphan[];
   /** The number of objects that could not be compared or written, including those that all clusters share. */
   readonly failed: number;
@@ -55,7 +55,7 @@ export function driftByCluster(report: NetBoxReport, clusters: readonly string[]
   return [...keys].sort().map((cluster) => ({
     cluster,
     entries: entries.filter((entry) => entry.cluster === cluster),
-    questions: report.questions.filter(({ name }) => clusterOf(name) === cluster),
+    possibleMatches: report.questions.filter(({ name }) => clusterOf(name) === cluster),
     orphans: report.gone.filter((guest) => guest.cluster === cluster),
     failed: report.failed.filter((object) => object.cluster === cluster || object.cluster === null).length,
     skipReason: report.unreadClusters.find((skipped) => skipped.cluster === cluster)?.why ?? null,
@@ -68,6 +68,6 @@ function clusterOf(name: string): string {
 }
 
 /** Counts a cluster's differences, possible matches and orphans. */
-export function driftCount({ entries, questions, orphans }: ClusterDrift): number {
-  return entries.length + questions.length + orphans.length;
+export function driftCount({ entries, possibleMatches, orphans }: ClusterDrift): number {
+  return entries.length + possibleMatches.length + orphans.length;
 }

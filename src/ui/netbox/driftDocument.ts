@@ -28,7 +28,7 @@ export function driftDocument(
     if (problems.length < maxProblems) problems.push({ line: lines.length, message });
     lines.push(text);
   };
-  for (const { cluster, entries, questions, orphans, skipReason } of driftByCluster(report, [])) {
+  for (const { cluster, entries, possibleMatches, orphans, skipReason } of driftByCluster(report, [])) {
     const name = plainText(labelOf(`cluster:${cluster}`), 60);
     lines.push(
       '',
@@ -47,7 +47,7 @@ export function driftDocument(
         }),
       );
     }
-    for (const { object, origin: rawOrigin } of questions) {
+    for (const { object, origin: rawOrigin } of possibleMatches) {
       const label = plainText(object, 80);
       const origin = plainText(rawOrigin, 120);
       add(

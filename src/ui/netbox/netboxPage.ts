@@ -138,12 +138,18 @@ class NetBoxPage extends BasePage implements PageController {
   }
 
   #isReportedUrl(url: string): boolean {
-    const { changes = [], questions = [], gone = [] } = this.#poller.snapshot(this.about)?.difference ?? {};
-    return /^https?:/i.test(url) && [...changes, ...questions, ...gone].some((object) => object.url === url);
+    const {
+      changes = [],
+      questions: possibleMatches = [],
+      gone = [],
+    } = this.#poller.snapshot(this.about)?.difference ?? {};
+    return (
+      /^https?:/i.test(url) && [...changes, ...possibleMatches, ...gone].some((object) => object.url === url)
+    );
   }
 
   #clusterBlock(drift: ClusterDrift): PageBlock {
-    const { cluster, entries, questions, orphans, skipReason } = drift;
+    const { cluster, entries, possibleMatches, orphans, skipReason } = drift;
     const name = this.#label(`cluster:${cluster}`);
     const title = `${name}: ${clusterDriftState(drift).label}`;
     const omitted = entries.length - maxRows;
@@ -166,7 +172,7 @@ class NetBoxPage extends BasePage implements PageController {
             rows: entries.slice(0, maxRows).map((entry) => this.#entryRow(entry)),
           },
       omitted > 0 ? text(netboxViewMessages.omittedRows({ count: omitted })) : null,
-      questions.length === 0
+      possibleMatches.length === 0
         ? null
         : {
             kind: 'list',
@@ -176,8 +182,8 @@ class NetBoxPage extends BasePage implements PageController {
               { title: netboxViewMessages.possibleMatchColumn() },
               { title: '' },
             ],
-            rows: questions.map((question) => {
-              const { object, name: key, subject, url, origin, waiting } = question;
+            rows: possibleMatches.map((possibleMatch) => {
+              const { object, name: key, subject, url, origin, waiting } = possibleMatch;
               const label = plainText(object, 80);
               return {
                 cells: [
@@ -188,7 +194,7 @@ class NetBoxPage extends BasePage implements PageController {
                       name: plainText(key, 80),
                     }),
                     waiting === 0 ? null : netboxViewMessages.partsWaiting({ count: waiting }),
-                    adoptionText(question),
+                    adoptionText(possibleMatch),
                   ).trim(),
                   withSeparators([
                     ...netboxLink(url, label),

@@ -170,7 +170,7 @@ export function clusterDriftState(drift: ClusterDrift): StateView {
 }
 
 function clusterRow({ connectionId }: NetBoxSnapshot, drift: ClusterDrift, labels: NetBoxLabels): ListRow {
-  const { cluster, entries, questions, orphans } = drift;
+  const { cluster, entries, possibleMatches, orphans } = drift;
   const count = driftCount(drift);
   const name = plainText(labels.labelOf(connectionId, `cluster:${cluster}`), 60);
   const state = clusterDriftState(drift);
@@ -184,7 +184,7 @@ function clusterRow({ connectionId }: NetBoxSnapshot, drift: ClusterDrift, label
         'netbox+subject',
       ),
     ),
-    ...questions.map(({ subject, object, origin }) =>
+    ...possibleMatches.map(({ subject, object, origin }) =>
       leafRow(
         connectionId,
         `question/${subject}`,

@@ -1,5 +1,5 @@
 import { plainText } from '../../base/text.ts';
-import type { NetBoxChange, NetBoxOrphan, NetBoxQuestion } from '../../contract/netboxReport.ts';
+import type { NetBoxChange, NetBoxOrphan, NetBoxPossibleMatch } from '../../contract/netboxReport.ts';
 import { netboxViewMessages } from './netboxViewMessages.ts';
 
 /** Describes the effects of adopting or deleting a NetBox object. */
@@ -12,7 +12,7 @@ const changeFormats = {
 } as const;
 
 /** Lists what adopting an object would write; empty when the aggregator sends no preview. */
-export function adoptionText({ changes = [] }: NetBoxQuestion): string {
+export function adoptionText({ changes = [] }: NetBoxPossibleMatch): string {
   return changes.length === 0
     ? ''
     : netboxViewMessages.adoptionPreview({ changes: changes.map(changeText).join('; ') });

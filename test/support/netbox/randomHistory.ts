@@ -309,7 +309,7 @@ export class RandomHistory {
       [[], 0],
     );
     this.counts.syncs += 1;
-    this.counts.questions += plan.questions.length;
+    this.counts.questions += plan.possibleMatches.length;
     if (second.plan.orphans.length > 0 && this.#random() < 0.5) {
       this.log.push('sweep');
       await run({ sweep: 'mark' });
@@ -326,10 +326,10 @@ export class RandomHistory {
     await this.#assertNothingLost();
   }
 
-  async #assertOneVmPerGuest({ ids, questions }: NetBoxPlan): Promise<void> {
+  async #assertOneVmPerGuest({ ids, possibleMatches }: NetBoxPlan): Promise<void> {
     for (const guest of this.#guests) {
       const key = `vm:${guest.cluster}/${guest.vmid}`;
-      const id = ids.get(key) ?? questions.find((question) => question.key === key)?.id;
+      const id = ids.get(key) ?? possibleMatches.find((match) => match.key === key)?.id;
       assert.ok(id !== undefined, `${guest.name} has no VM`);
       if (guest.vm === null) assert.ok(!this.#knownVms.has(id), `${guest.name} inherited VM ${id}`);
       else assert.equal(id, guest.vm, `${guest.name} got a second VM`);

@@ -1,5 +1,5 @@
 import { kindDefinitions } from '../../../netbox/kinds.ts';
-import type { AdoptionQuestion, Change, NetBoxPlan } from '../../../netbox/plan.ts';
+import type { Change, NetBoxPlan, PossibleMatch } from '../../../netbox/plan.ts';
 import { nameOfKey } from '../../netbox/nameOfKey.ts';
 import type { WriteOutcome } from '../../netbox/writePlan.ts';
 import type { StageResult } from '../../serve/stream/stageStream.ts';
@@ -32,17 +32,21 @@ function hasFailed({ written, failed, ids }: WriteOutcome): boolean {
 }
 
 /** Returns the reason why NetBox has no object for this key. */
-export function missingReason(key: string, { questions }: NetBoxPlan): string {
+export function missingReason(key: string, { possibleMatches }: NetBoxPlan): string {
   const name = nameOfKey(key);
-  const openQuestion = questions.find((question) => `${name}/`.startsWith(`${nameOfKey(question.key)}/`));
-  return openQuestion === undefined ? syncStageMessages.objectMissing({ name }) : questionText(openQuestion);
+  const pendingMatch = possibleMatches.find((possibleMatch) =>
+    `${name}/`.startsWith(`${nameOfKey(possibleMatch.key)}/`),
+  );
+  return pendingMatch === undefined
+    ? syncStageMessages.objectMissing({ name })
+    : possibleMatchText(pendingMatch);
 }
 
-function questionText({ key, label, origin }: AdoptionQuestion): string {
+function possibleMatchText({ key, label, origin }: PossibleMatch): string {
   return syncStageMessages.question({ label, name: nameOfKey(key), origin });
 }
 
-/** Formats a plan's problems, questions and remarks for the selected clusters. Shared objects have the cluster `null`. */
+/** Formats a plan's problems, possible matches and remarks for the selected clusters. `null` selects shared objects. */
 export function warningsOf(
   plan: NetBoxPlan,
   includesCluster: (cluster: string | null) => boolean = () => true,
@@ -51,7 +55,7 @@ export function warningsOf(
     list.filter(({ cluster }) => includesCluster(cluster));
   return [
     ...filterByCluster(plan.problems).map(({ label, text }) => `${label}: ${text}`),
-    ...filterByCluster(plan.questions).map(questionText),
+    ...filterByCluster(plan.possibleMatches).map(possibleMatchText),
     ...filterByCluster(plan.remarks).map(({ label, text }) => `${label}: ${text}`),
   ];
 }

@@ -73,21 +73,21 @@ export async function adoptInNetBox(
   // An object can only be adopted together with the ones that it depends on.
   const needed = new Set<string | null | undefined>(selected.map(({ name }) => name));
   for (const name of needed)
-    needed.add(difference.questions.find((question) => question.name === name)?.after);
-  const questions = difference.questions.filter(({ name }) => needed.has(name));
-  const [first, ...others] = questions;
+    needed.add(difference.questions.find((possibleMatch) => possibleMatch.name === name)?.after);
+  const possibleMatches = difference.questions.filter(({ name }) => needed.has(name));
+  const [first, ...others] = possibleMatches;
   if (first === undefined)
     throw new UserFacingError(netboxCommandMessages.nothingToAdopt({ host: hostOf(snapshot) }));
-  const adopt = netboxCommandMessages.adoptButton({ count: questions.length });
+  const adopt = netboxCommandMessages.adoptButton({ count: possibleMatches.length });
   const answer = await showModal(
     others.length === 0
       ? netboxCommandMessages.adoptOneQuestion({ object: plainText(first.object, 60) })
-      : netboxCommandMessages.adoptManyQuestion({ count: questions.length }),
+      : netboxCommandMessages.adoptManyQuestion({ count: possibleMatches.length }),
     [
       formatList(
-        questions.map(
-          (question) =>
-            `${plainText(question.object, 80)} (${plainText(question.name, 80)}), ${plainText(question.origin, 200)}. ${plainText(adoptionText(question), 600)}`,
+        possibleMatches.map(
+          (possibleMatch) =>
+            `${plainText(possibleMatch.object, 80)} (${plainText(possibleMatch.name, 80)}), ${plainText(possibleMatch.origin, 200)}. ${plainText(adoptionText(possibleMatch), 600)}`,
         ),
       ),
       '',
@@ -97,8 +97,8 @@ export async function adoptInNetBox(
   );
   if (answer !== adopt) return;
   await sendUpdate(views, snapshot, {
-    adopt: questions.map(({ name }) => name),
-    subjects: questions.map(({ subject }) => subject),
+    adopt: possibleMatches.map(({ name }) => name),
+    subjects: possibleMatches.map(({ subject }) => subject),
   });
 }
 

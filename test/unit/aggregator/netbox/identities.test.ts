@@ -30,7 +30,7 @@ for (const [target, start] of places())
       const prompted = await update(netbox, renamed);
       assert.deepEqual(prompted.plan.changes, []);
       assert.deepEqual(
-        prompted.plan.questions.map(({ key, origin }) => [key, origin]),
+        prompted.plan.possibleMatches.map(({ key, origin }) => [key, origin]),
         [['cluster:production', netboxChangeMessages.originOtherConfig({ cluster: 'prod' })]],
       );
       const { outcome, plan } = await update(netbox, renamed, { adopt: ['cluster:production'] });
@@ -53,7 +53,7 @@ for (const [target, start] of places())
         guests: { 101: { name: 'till', parts: { nics: [] } } },
       });
       const { outcome, plan } = await update(netbox, other);
-      assert.deepEqual([plan.questions, outcome?.failed], [[], []]);
+      assert.deepEqual([plan.possibleMatches, outcome?.failed], [[], []]);
       assert.deepEqual(await namesOf(netbox, vms), ['db', 'till', 'web']);
     });
   });
@@ -128,7 +128,7 @@ for (const [target, start] of placesWithPlugin())
       }
 
       const { plan, outcome } = await update(netbox, fleet);
-      assert.deepEqual([outcome?.failed, plan.questions, plan.problems], [[], [], []]);
+      assert.deepEqual([outcome?.failed, plan.possibleMatches, plan.problems], [[], [], []]);
       assert.deepEqual(
         plan.orphans.map(({ vmid, label }) => [vmid, label]),
         [[109, 'old']],

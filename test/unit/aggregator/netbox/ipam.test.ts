@@ -32,7 +32,7 @@ describeOnNetBox('IP addresses', (use, isReal) => {
     const before = await rowOf(netbox, addresses, id);
     const { plan } = await settle(netbox, reporting('10.50.0.105/24'));
     assert.deepEqual(
-      plan.questions.map(({ key }) => nameOfKey(key)),
+      plan.possibleMatches.map(({ key }) => nameOfKey(key)),
       ['prod/101/net0/10.50.0.105'],
     );
     assert.deepEqual(
@@ -73,7 +73,7 @@ describeOnNetBox('IP addresses', (use, isReal) => {
       Promise.all(hosts.map(async (host) => (await rowsOf(host)).map(({ vrf }) => plain(vrf))));
     const { plan } = await settle(netbox, fleet);
     assert.deepEqual(
-      [plan.questions.map(({ id }) => id), remarkLabels(plan)],
+      [plan.possibleMatches.map(({ id }) => id), remarkLabels(plan)],
       [[existing], ['172.16.1.1/24 on guest-101']],
     );
     assert.deepEqual(await vrfsOf('172.16.0.1', '172.16.0.2', '172.16.1.1', '192.0.2.1'), [
@@ -107,7 +107,7 @@ describeOnNetBox('IP addresses', (use, isReal) => {
     const fleet = reporting('10.50.0.9/24', '10.50.0.8/24', '10.50.0.150/24', '10.50.0.7/24');
     assert.equal((await settle(netbox, fleet)).outcome?.declined?.length, 1);
     const { plan } = await update(netbox, fleet);
-    assert.deepEqual([remarkLabels(plan).length, plan.questions], [3, []]);
+    assert.deepEqual([remarkLabels(plan).length, plan.possibleMatches], [3, []]);
     assert.equal(await primary(), (await rowsOf('10.50.0.7'))[0]?.id);
   });
 

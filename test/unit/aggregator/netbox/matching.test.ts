@@ -20,7 +20,7 @@ import { describeOnNetBox } from '../../../support/netbox/netboxUnderTest.ts';
 const { vms, cards: interfaces, devices, clusters, addresses } = paths;
 
 const questionsOf = ({ plan }: Awaited<ReturnType<typeof update>>) =>
-  plan.questions.map(({ key, id }) => [key, id]);
+  plan.possibleMatches.map(({ key, id }) => [key, id]);
 const edge = (guests = {}) =>
   fleetOf({ key: 'edge', cluster: { name: 'edge' }, nodes: [{ ip: '10.9.0.1' }], guests });
 const twoNodes = [{}, { name: 'pve2', ip: '10.0.0.12' }];
@@ -85,7 +85,7 @@ describeOnNetBox('matching', (use, isReal) => {
     const { plan, sent } = await update(netbox, fleet);
     assert.equal(sent.writes, 0);
     assert.deepEqual(
-      plan.questions.map(({ key, after }) => [key, after]),
+      plan.possibleMatches.map(({ key, after }) => [key, after]),
       [
         ['cluster:prod', null],
         ['device:prod/pve1', 'cluster:prod'],
@@ -93,7 +93,10 @@ describeOnNetBox('matching', (use, isReal) => {
       ],
     );
     const { outcome } = await settle(netbox, fleet, { adopt: ['all'] });
-    assert.deepEqual(new Set(plan.questions.flatMap(({ changes }) => changes)), new Set(outcome?.written));
+    assert.deepEqual(
+      new Set(plan.possibleMatches.flatMap(({ changes }) => changes)),
+      new Set(outcome?.written),
+    );
     assert.deepEqual(
       (await netbox.all(clusters)).map(({ name }) => name),
       ['Edge Proxmox'],

@@ -203,7 +203,7 @@ for (const [target, start] of places())
 
       const prompted = await update(netbox, fleet);
       assert.deepEqual(
-        prompted.plan.questions.map(({ key, id }) => [key, id]),
+        prompted.plan.possibleMatches.map(({ key, id }) => [key, id]),
         [['vm:prod/101', manual]],
       );
       assert.deepEqual((await netbox.all(vms)).map(({ name }) => name).sort(), ['Web', 'db']);

@@ -40,7 +40,7 @@ const changes = [
 const plan: NetBoxPlan = {
   changes,
   releases: [],
-  questions: [],
+  possibleMatches: [],
   orphans: [],
   problems: [],
   remarks: [],
