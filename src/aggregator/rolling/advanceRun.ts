@@ -3,13 +3,13 @@ import { redactText } from '../../base/redact.ts';
 import type { RollingStepKind } from '../../contract/rolling/rollingPreview.ts';
 import { HttpFailure } from '../../http/httpFailure.ts';
 import { ChangeRejectedError } from '../changes/changeRejectedError.ts';
-import { concern } from './hold.ts';
 import { gateMessages, rollingMessages } from './rollingMessages.ts';
 import { currentStep, type RollingRunState } from './rollingState.ts';
 import type { RunContext, Step, StepContext, StepResult } from './stepContext.ts';
 import { clearNoout, setNoout } from './steps/flagSteps.ts';
 import { check, drain, returnGuests, stopGuests } from './steps/guestSteps.ts';
 import { enterMaintenance, leaveMaintenance, reboot, recover, update } from './steps/nodeSteps.ts';
+import { concern } from './waitReason.ts';
 
 /** Evaluates the current step of a rolling update, and applies its result to the state. */
 

@@ -7,9 +7,9 @@ import type { ClusterFacts } from '../changes/probe/clusterFacts.ts';
 import { CephPoller } from '../collect/ceph/cephPoller.ts';
 import { CephRequests } from '../collect/ceph/cephRequests.ts';
 import type { CephResult } from '../model/cephRecord.ts';
-import { concern, type Hold, waitFor } from './hold.ts';
 import type { RollingCluster } from './liveState.ts';
 import { gateMessages as messages } from './rollingMessages.ts';
+import { concern, type WaitReason, waitFor } from './waitReason.ts';
 
 /** Decides whether Ceph has recovered and can spare a node. The word `HEALTH_WARN` alone decides nothing. */
 
@@ -57,7 +57,10 @@ function isClean(state: string): boolean {
 }
 
 /** Returns what speaks against calling Ceph recovered. */
-export function cephHealthHolds(result: CephResult<PveCephStatus>, accepted: readonly string[]): Hold[] {
+export function cephHealthWaitReasons(
+  result: CephResult<PveCephStatus>,
+  accepted: readonly string[],
+): WaitReason[] {
   if (!('value' in result)) return [concern(messages.cephUnknown.message({ error: result.error }))];
   const { checks, pgs, monitors, quorumNames } = result.value;
   if (pgs === null) return [concern(messages.cephUnknown.message({ error: cephMessages.noManager() }))];
@@ -107,8 +110,12 @@ export async function readCephLayout(cluster: RollingCluster): Promise<Ceph | nu
 }
 
 /** Returns why Ceph cannot spare a node, or `null` if it can. Pools that no Proxmox storage uses count too. */
-export function cephOutageHold(ceph: Ceph | null, node: string, offNodes: readonly string[]): Hold | null {
-  const unknown = (error: string): Hold => ({
+export function cephOutageWaitReason(
+  ceph: Ceph | null,
+  node: string,
+  offNodes: readonly string[],
+): WaitReason | null {
+  const unknown = (error: string): WaitReason => ({
     ...concern(messages.cephUnknown.message({ error })),
     isUnknown: true,
   });

@@ -1,7 +1,6 @@
 import type { FleetAlarm } from '../../contract/model/fleetAlarm.ts';
 import { lrmState, masterState, parseHaStatusText } from '../../pve/haStatus.ts';
-import { cephHealthHolds, cephOutageHold, readCephLayout, readCephStatus } from './cephGate.ts';
-import { concern, type Hold, waitFor } from './hold.ts';
+import { cephHealthWaitReasons, cephOutageWaitReason, readCephLayout, readCephStatus } from './cephGate.ts';
 import {
   isInMaintenance,
   type LiveState,
@@ -11,6 +10,7 @@ import {
 } from './liveState.ts';
 import { gateMessages as messages } from './rollingMessages.ts';
 import type { NodeState, RollingPlan } from './rollingState.ts';
+import { concern, type WaitReason, waitFor } from './waitReason.ts';
 
 /** The conditions that must hold before a rolling update disrupts anything. */
 
@@ -28,44 +28,44 @@ const settledHaStates: ReadonlySet<string> = new Set(['started', 'stopped', 'dis
 const consoleTasks = /^(?:vnc|spice|term)(?:proxy|shell)$/;
 
 /** Returns everything that speaks against calling the cluster healthy and settled. Concerns come first. */
-export async function healthHolds(input: GateInput): Promise<Hold[]> {
+export async function healthWaitReasons(input: GateInput): Promise<WaitReason[]> {
   const { cluster, live, plan } = input;
   const [alarms, ceph] = await Promise.all([
     cluster.readAlarms(),
     plan.usesCeph ? readCephStatus(cluster, live.facts) : null,
   ]);
-  const holds = [
-    ...memberHolds(input),
-    ...haHolds(input),
-    ...(ceph === null ? [] : cephHealthHolds(ceph, plan.accepted)),
-    ...alarmHolds(alarms, input),
+  const waitReasons = [
+    ...memberWaitReasons(input),
+    ...haWaitReasons(input),
+    ...(ceph === null ? [] : cephHealthWaitReasons(ceph, plan.accepted)),
+    ...alarmWaitReasons(alarms, input),
   ];
-  return holds.sort((a, b) => Number(b.kind === 'concern') - Number(a.kind === 'concern'));
+  return waitReasons.sort((a, b) => Number(b.kind === 'concern') - Number(a.kind === 'concern'));
 }
 
 /** Returns why the cluster is not healthy or cannot spare the node, or `null`. Rejects with `HttpFailure`. */
-export async function outageHold(input: GateInput): Promise<Hold | null> {
+export async function outageWaitReason(input: GateInput): Promise<WaitReason | null> {
   const { cluster, live, plan, node } = input;
-  const [unhealthy] = await healthHolds(input);
+  const [unhealthy] = await healthWaitReasons(input);
   if (unhealthy !== undefined) return unhealthy;
   const votesWithout = await readVotes(cluster.api, live.facts);
   return (
-    quorumHold(votesWithout(node.name), node.name) ??
-    (plan.usesCeph ? cephOutageHold(await readCephLayout(cluster), node.name, plan.offNodes) : null)
+    quorumWaitReason(votesWithout(node.name), node.name) ??
+    (plan.usesCeph ? cephOutageWaitReason(await readCephLayout(cluster), node.name, plan.offNodes) : null)
   );
 }
 
 /** Returns why the remaining votes are not enough, or `null` if they are. */
-export function quorumHold(
+export function quorumWaitReason(
   { votes, neededVotes: needed }: { readonly votes: number | null; readonly neededVotes: number | null },
   node: string,
-): Hold | null {
+): WaitReason | null {
   if (votes === null || needed === null) return concern(messages.votesUnknown.message({ node }));
   return votes >= needed ? null : concern(messages.quorumWouldBeLost.message({ node, votes, needed }));
 }
 
 /** Returns the work on a node that a reboot would interrupt, or `null`. Rejects with `HttpFailure`. */
-export async function busyNodeHold(cluster: RollingCluster, node: string): Promise<Hold | null> {
+export async function busyNodeWaitReason(cluster: RollingCluster, node: string): Promise<WaitReason | null> {
   const type = (await readRunningTaskTypes(cluster.api, node)).find((task) => !consoleTasks.test(task));
   if (type !== undefined) return waitFor(messages.taskRunning.message({ node, type }));
   const { incompletePackages } = await cluster.readUpdates(node);
@@ -87,14 +87,17 @@ export function criticalAlarms(alarms: readonly FleetAlarm[]): (FleetAlarm & { r
 }
 
 /** Returns whether the alarms show a new critical problem or unknown health. */
-export function suggestsTrouble(alarms: readonly FleetAlarm[], accepted: readonly string[]): boolean {
+export function hasCriticalOrUnknownHealth(
+  alarms: readonly FleetAlarm[],
+  accepted: readonly string[],
+): boolean {
   return (
     alarms.some(({ kind }) => kind === 'unreachable' || kind === 'cephUnknown') ||
     criticalAlarms(alarms).some(({ key }) => !accepted.includes(key))
   );
 }
 
-function memberHolds({ cluster, live, plan, node: current }: GateInput): Hold[] {
+function memberWaitReasons({ cluster, live, plan, node: current }: GateInput): WaitReason[] {
   const { quorate, nodes } = live.facts;
   if (quorate === null) return [concern(messages.quorumUnknown.message())];
   if (!quorate) return [concern(messages.noQuorum.message())];
@@ -112,7 +115,7 @@ function memberHolds({ cluster, live, plan, node: current }: GateInput): Hold[] 
   });
 }
 
-function haHolds({ live: { haRows, facts } }: GateInput): Hold[] {
+function haWaitReasons({ live: { haRows, facts } }: GateInput): WaitReason[] {
   const services = haRows.filter(({ type }) => type === 'service');
   // Without resources, the daemons may be idle or report an old status.
   if (services.length === 0) return [];
@@ -135,7 +138,7 @@ function haHolds({ live: { haRows, facts } }: GateInput): Hold[] {
   return [...(isMasterReady ? [] : [messages.haMasterNotReady.message()]), ...lrms, ...busy].map(waitFor);
 }
 
-function alarmHolds(alarms: readonly FleetAlarm[], { plan, node }: GateInput): Hold[] {
+function alarmWaitReasons(alarms: readonly FleetAlarm[], { plan, node }: GateInput): WaitReason[] {
   if (alarms.some(({ kind }) => kind === 'notRead')) return [concern(messages.alarmsUnknown.message())];
   const isStoppedByRun = (vmid: number): boolean =>
     node.guests.some(

@@ -8,8 +8,14 @@ import { hasPrivilege } from '../../pve/permissions.ts';
 import { ChangeRejectedError } from '../changes/changeRejectedError.ts';
 import { operationStepMessages } from '../changes/operations/operationStepMessages.ts';
 import { preflightMessages } from '../changes/preflight/preflightMessages.ts';
-import { cephOutageHold, cephWarnings, isNooutSet, readCephLayout, readCephStatus } from './cephGate.ts';
-import { criticalAlarms, healthHolds, quorumHold } from './gates.ts';
+import {
+  cephOutageWaitReason,
+  cephWarnings,
+  isNooutSet,
+  readCephLayout,
+  readCephStatus,
+} from './cephGate.ts';
+import { criticalAlarms, healthWaitReasons, quorumWaitReason } from './gates.ts';
 import {
   type LiveState,
   type RollingCluster,
@@ -45,7 +51,7 @@ export async function planRollingUpdate(
     cluster.readAlarms().then(criticalAlarms),
   ]);
   const { mode, accept_risks: acceptsRisks = false } = request;
-  const offNodes = findOffNodes(cluster, live);
+  const offNodes = findIntentionallyOffNodes(cluster, live);
   const names = orderNodes(cluster.key, live, request.nodes, offNodes);
   const status = await readCephStatus(cluster, live.facts);
   const usesCeph = 'value' in status || (status.kind !== 'absent' && status.kind !== 'notOffered');
@@ -86,8 +92,8 @@ export async function planRollingUpdate(
     ]);
     const state = planSteps(name, guests, { mode, shutdownPolicy, ceph, canSetFlags });
     const votes = votesWithout(name);
-    const quorum = quorumHold(votes, name);
-    const outage = usesCeph ? cephOutageHold(ceph, name, offNodes) : null;
+    const quorum = quorumWaitReason(votes, name);
+    const outage = usesCeph ? cephOutageWaitReason(ceph, name, offNodes) : null;
     const holds = votes.votes === null || votes.neededVotes === null ? null : quorum === null;
     if (holds === false && live.facts.nodes.length === 2)
       blockers.push(messages.twoNodes.message({ cluster: cluster.key }));
@@ -134,7 +140,7 @@ export async function findStartBlockers(
   plan: RollingPlan,
 ): Promise<Message[]> {
   const node = { name: '', guests: [], isMaintenanceRequested: false };
-  const holds = await healthHolds({ cluster, live, plan, node });
+  const holds = await healthWaitReasons({ cluster, live, plan, node });
   const granted = await live.probe.privileges();
   const required = [
     // A guest that the token cannot see would go down with its node.
@@ -163,7 +169,7 @@ export async function findStartBlockers(
   ];
 }
 
-function findOffNodes(cluster: RollingCluster, { facts }: LiveState): string[] {
+function findIntentionallyOffNodes(cluster: RollingCluster, { facts }: LiveState): string[] {
   const marks = cluster.records()?.cluster.intentionallyOff ?? [];
   return facts.nodes
     .filter(

@@ -195,8 +195,8 @@ export class RollingService {
     if (row?.diffs_hash !== previewKind || row.cluster !== cluster.key || row.expires_at_ms <= clock.now())
       throw new ChangeRejectedError(409, 'preview_expired', messages.previewExpired());
     const { plan, blockers: previewed } = JSON.parse(row.seen_json) as StoredPreview;
-    const checkAgain = async () => findStartBlockers(cluster, await readLiveState(cluster.api), plan);
-    const blockers = previewed.length > 0 ? previewed : await readOrReject(cluster, checkAgain());
+    const recheckBlockers = async () => findStartBlockers(cluster, await readLiveState(cluster.api), plan);
+    const blockers = previewed.length > 0 ? previewed : await readOrReject(cluster, recheckBlockers());
     if (blockers.length > 0) {
       const reasons = blockers.map(({ text }) => text).join(' ');
       throw new ChangeRejectedError(409, 'rolling_update_blocked', messages.blocked({ reasons }), {

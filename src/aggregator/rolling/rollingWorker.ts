@@ -56,7 +56,7 @@ export class RollingWorker {
   async run(): Promise<void> {
     const { store, clock, logger, pollMs } = this.#options;
     while (!this.#isStopped) {
-      const woken = new Promise<void>((resolve) => {
+      const wakeSignal = new Promise<void>((resolve) => {
         this.#wakeUp = resolve;
       });
       try {
@@ -68,7 +68,7 @@ export class RollingWorker {
         if (error instanceof StaleStateError) continue;
         logger.warn('could not advance a rolling update', { run: this.uuid, error });
       }
-      await waitWithTimeout(woken, clock, pollMs);
+      await waitWithTimeout(wakeSignal, clock, pollMs);
     }
   }
 
@@ -102,7 +102,7 @@ export class RollingWorker {
     if (failure !== null) pauseRun(state, failure, clock.now());
     let canAdvance = false;
     if (state.isCancelRequested || (currentStep(state) === null && state.pause === null)) {
-      if (await isQuiet(state, cluster)) await this.#end(record, state, cluster, save);
+      if (await hasNoPendingWork(state, cluster)) await this.#end(record, state, cluster, save);
     } else if (cluster === null) this.stop();
     else if (state.pause === null) {
       const saveBeforeCall = (): Promise<void> =>
@@ -162,7 +162,7 @@ export class RollingWorker {
  * Returns whether a run may release its cluster. A node that is about to go down still looks healthy, so another run
  * must not start before the outage is visible.
  */
-async function isQuiet(state: RollingRunState, cluster: RollingCluster | null): Promise<boolean> {
+async function hasNoPendingWork(state: RollingRunState, cluster: RollingCluster | null): Promise<boolean> {
   const { operation } = state;
   if (operation === null) return true;
   const node = state.nodes.find(({ name }) => name === operation.node);

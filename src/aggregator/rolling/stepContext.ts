@@ -4,10 +4,10 @@ import type { ActorLookup, IntentActor } from '../changes/intentActor.ts';
 import type { IntentService } from '../changes/intentService.ts';
 import { writeBlocker } from '../changes/intentSettings.ts';
 import type { GateInput } from './gates.ts';
-import type { Hold } from './hold.ts';
 import { type RollingCluster, readLiveState } from './liveState.ts';
 import { rollingMessages } from './rollingMessages.ts';
 import type { ManualCommand, NodeState, RollingRunState, StepState } from './rollingState.ts';
+import type { WaitReason } from './waitReason.ts';
 
 /** The input and result types of the steps of a rolling update. */
 
@@ -36,7 +36,7 @@ export interface StepContext extends RunContext {
 }
 
 export type StepResult =
-  | Hold
+  | WaitReason
   | { readonly kind: 'done' | 'skipped'; readonly message?: Message }
   /** An operation or a reboot is in progress. */
   | { readonly kind: 'working'; readonly message: Message }

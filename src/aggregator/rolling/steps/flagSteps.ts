@@ -5,11 +5,11 @@ import { formatProxmoxError } from '../../changes/operations/proxmoxErrorText.ts
 import { sendOperationCall } from '../../changes/operations/sendOperationCall.ts';
 import { isCephAbsent } from '../../collect/ceph/cephRequests.ts';
 import { isNooutSet, readCephStatus } from '../cephGate.ts';
-import { concern, type Hold } from '../hold.ts';
 import { readLiveState } from '../liveState.ts';
 import { gateMessages, rollingMessages as messages } from '../rollingMessages.ts';
 import { nooutCommand } from '../shellCommands.ts';
 import { authorize, type Step, type StepContext, type StepResult } from '../stepContext.ts';
+import { concern, type WaitReason } from '../waitReason.ts';
 
 /** The steps that set and clear Ceph's `noout` flag. The run clears the flag only if it found it unset. */
 
@@ -35,7 +35,7 @@ export const clearNoout: Step = async (context) => {
   return { kind: 'done' };
 };
 
-async function readFlag({ cluster }: StepContext): Promise<boolean | Hold> {
+async function readFlag({ cluster }: StepContext): Promise<boolean | WaitReason> {
   const status = await readCephStatus(cluster, (await readLiveState(cluster.api)).facts);
   return 'value' in status
     ? isNooutSet(status) === true
@@ -68,15 +68,15 @@ async function changeFlag(context: StepContext, value: boolean): Promise<StepRes
   } catch (error) {
     if (!(error instanceof HttpFailure)) throw error;
     // Proxmox does not forward this call, so it fails if the node that receives it has no Ceph.
-    const needsUser = error.code === 'forbidden' || isCephAbsent(error.message);
-    const isUnknown = !needsUser && (mayHaveTakenEffect(error) || mayHaveStartedTask(error));
+    const requiresManualStep = error.code === 'forbidden' || isCephAbsent(error.message);
+    const isUnknown = !requiresManualStep && (mayHaveTakenEffect(error) || mayHaveStartedTask(error));
     await journal.complete(entry, {
       result: isUnknown ? 'outcome_unknown' : 'failed',
       message: error.message,
     });
     if (!isUnknown) state.noout = before;
-    step.isManual = needsUser;
-    if (needsUser) return { kind: 'replanned' };
+    step.isManual = requiresManualStep;
+    if (requiresManualStep) return { kind: 'replanned' };
     return {
       kind: 'pause',
       message: messages.flagFailed.message({ error: redactText(formatProxmoxError(error.message)) }),

@@ -3,20 +3,20 @@ import type { PlacementFinding } from '../../../ha/localResources/placementQuery
 import { assessMigration, blockersOf, findingsOf } from '../../changes/operations/migrationTargets.ts';
 import { isRisk } from '../../changes/operations/targetRanking.ts';
 import { startOperation } from '../childOperation.ts';
-import { busyNodeHold, type GateInput, healthHolds, outageHold } from '../gates.ts';
-import { concern, type Hold, waitFor } from '../hold.ts';
+import { busyNodeWaitReason, type GateInput, healthWaitReasons, outageWaitReason } from '../gates.ts';
 import { type LiveState, type RollingCluster, readActiveVmids, readShutdownPolicy } from '../liveState.ts';
 import { planGuests, restartKey } from '../planGuests.ts';
 import { rollingMessages as messages, previewMessages } from '../rollingMessages.ts';
 import { type GuestState, guestParams, type NodeState, scheduleSteps } from '../rollingState.ts';
 import { readGateInput, type Step, type StepContext, type StepResult } from '../stepContext.ts';
+import { concern, type WaitReason, waitFor } from '../waitReason.ts';
 
 /** The steps that move, stop and bring back the guests of a node. They act on where each guest is now. */
 
 /** Checks the gates, and drops the previewed guests that are no longer running on the node. */
 export const check: Step = async (context) => {
-  const hold = await outageHold(await readGateInput(context));
-  if (hold !== null) return hold;
+  const waitReason = await outageWaitReason(await readGateInput(context));
+  if (waitReason !== null) return waitReason;
   const active = await readActiveVmids(context.cluster.api, context.node.name);
   context.node.guests = context.node.guests.filter(({ vmid }) => active.has(vmid));
   return { kind: 'done' };
@@ -26,8 +26,8 @@ export const check: Step = async (context) => {
 export const drain: Step = async (context) => {
   const { cluster, state, node } = context;
   const input = await readGateInput(context);
-  const [hold] = await healthHolds(input);
-  if (hold !== undefined) return hold;
+  const [waitReason] = await healthWaitReasons(input);
+  if (waitReason !== undefined) return waitReason;
   const active = await readActiveVmids(cluster.api, node.name);
   recordDepartures(node, input.live, active);
   const unplanned = [...active].filter((vmid) => !node.guests.some((guest) => guest.vmid === vmid));
@@ -63,8 +63,8 @@ export const stopGuests: Step = async (context) => {
     ({ vmid, action }) => action === 'shutdown' && active.has(vmid) && state.allowedShutdowns.includes(vmid),
   );
   if (guest === undefined) return { kind: 'done' };
-  const hold = (await busyNodeHold(cluster, node.name)) ?? (await outageHold(input));
-  if (hold !== null) return hold;
+  const waitReason = (await busyNodeWaitReason(cluster, node.name)) ?? (await outageWaitReason(input));
+  if (waitReason !== null) return waitReason;
   const message = messages.shuttingDown.message(guestParams(guest));
   return startOperation(context, { verb: 'shutdown', vmid: guest.vmid }, message, track(guest, 'leaving'));
 };
@@ -73,8 +73,8 @@ export const stopGuests: Step = async (context) => {
 export const returnGuests: Step = async (context) => {
   const { cluster, node } = context;
   const input = await readGateInput(context);
-  const [hold] = await healthHolds(input);
-  if (hold !== undefined) return hold;
+  const [waitReason] = await healthWaitReasons(input);
+  if (waitReason !== undefined) return waitReason;
   const active = await readActiveVmids(cluster.api, node.name);
   const locationOf = ({ vmid }: GuestState): string | null => input.live.facts.guests.get(vmid)?.node ?? null;
   const isAbsent = ({ state }: GuestState): boolean => state !== 'returned' && state !== 'left';
@@ -177,13 +177,13 @@ export async function leavesGuestsToPolicy({ api }: RollingCluster, node: NodeSt
   return !node.isMaintenanceRequested && (await readShutdownPolicy(api)) === 'migrate';
 }
 
-/** Runs the placement check for one target. Returns a hold if the guest is locked. */
+/** Runs the placement check for one target. Returns a wait reason if the guest is locked. */
 async function checkTarget(
   { cluster, live }: GateInput,
   guest: GuestState,
   node: string,
   target: string,
-): Promise<PlacementFinding[] | Hold> {
+): Promise<PlacementFinding[] | WaitReason> {
   const { vmid, kind } = guest;
   const { lock, targets } = await assessMigration(
     cluster.api,

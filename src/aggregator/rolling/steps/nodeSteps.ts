@@ -2,8 +2,12 @@ import type { Message } from '../../../base/messageCatalog.ts';
 import type { NodeUpdates } from '../../../contract/model/updateStatus.ts';
 import { isNooutSet, readCephStatus } from '../cephGate.ts';
 import { releaseOperation, startOperation } from '../childOperation.ts';
-import { busyNodeHold, healthHolds, outageHold, suggestsTrouble } from '../gates.ts';
-import { waitFor } from '../hold.ts';
+import {
+  busyNodeWaitReason,
+  hasCriticalOrUnknownHealth,
+  healthWaitReasons,
+  outageWaitReason,
+} from '../gates.ts';
 import {
   hasRebooted,
   isInMaintenance,
@@ -16,6 +20,7 @@ import { gateMessages, rollingMessages as messages } from '../rollingMessages.ts
 import { guestParams, scheduleSteps } from '../rollingState.ts';
 import { maintenanceCommand, rebootCommand, upgradeCommand } from '../shellCommands.ts';
 import { readGateInput, type Step, type StepContext, type StepResult } from '../stepContext.ts';
+import { waitFor } from '../waitReason.ts';
 import { leavesGuestsToPolicy, recordDepartures } from './guestSteps.ts';
 
 /** The steps that update and reboot a node, and switch its maintenance mode. */
@@ -34,10 +39,10 @@ export const enterMaintenance: Step = async (context) => {
     const guest = node.guests.find(({ vmid, action }) => action === 'ha' && active.has(vmid));
     if (guest !== undefined)
       return waitFor(messages.haMoving.message({ ...guestParams(guest), node: node.name }));
-    return (await healthHolds(input))[0] ?? { kind: 'done' };
+    return (await healthWaitReasons(input))[0] ?? { kind: 'done' };
   }
-  const [hold] = await healthHolds(input);
-  if (hold !== undefined) return hold;
+  const [waitReason] = await healthWaitReasons(input);
+  if (waitReason !== undefined) return waitReason;
   node.isMaintenanceRequested = true;
   const instruction = messages.enableMaintenance.message({ node: node.name });
   return { kind: 'manual', manual: { command: maintenanceCommand('enable', node.name), instruction } };
@@ -66,10 +71,10 @@ export const update: Step = async (context) => {
   if (state.request === null) {
     const isOffered = state.wait?.manual != null;
     // This can take hours, so Proxmox is read again only if the alarms give a reason.
-    const needsCheck = !isOffered || suggestsTrouble(await cluster.readAlarms(), state.accepted);
-    const hold = needsCheck ? await outageHold(await readGateInput(context)) : null;
+    const needsCheck = !isOffered || hasCriticalOrUnknownHealth(await cluster.readAlarms(), state.accepted);
+    const waitReason = needsCheck ? await outageWaitReason(await readGateInput(context)) : null;
     // An update restarts the daemons of HA and Ceph, which closes their gates briefly.
-    if (hold !== null && (hold.kind === 'concern' || !isOffered)) return hold;
+    if (waitReason !== null && (waitReason.kind === 'concern' || !isOffered)) return waitReason;
     return { kind: 'manual', manual, message: isOffered ? (state.wait?.reason ?? null) : null };
   }
   const updates = await cluster.readUpdates(node.name);
@@ -111,7 +116,7 @@ export const reboot: Step = async (context) => {
   }
   if (isRebooted === null) return waitFor(gateMessages.nodeOffline.message(params));
   const uptimeS = await readUptime(cluster.api, node.name);
-  const obstacle = await findRebootObstacle(context);
+  const obstacle = await findRebootBlocker(context);
   if (obstacle !== null) return obstacle;
   if (node.reboot?.status === 'overdue')
     return {
@@ -131,8 +136,8 @@ export const reboot: Step = async (context) => {
 /** Waits until the node has joined and started its guests, and HA and Ceph have recovered. */
 export const recover: Step = async (context) => {
   const { cluster, node } = context;
-  const [hold] = await healthHolds(await readGateInput(context));
-  if (hold !== undefined) return hold;
+  const [waitReason] = await healthWaitReasons(await readGateInput(context));
+  if (waitReason !== undefined) return waitReason;
   if (node.reboot === null) return { kind: 'done' };
   if ((await readRunningTaskTypes(cluster.api, node.name)).includes('startall'))
     return waitFor(gateMessages.taskRunning.message({ node: node.name, type: 'startall' }));
@@ -142,11 +147,11 @@ export const recover: Step = async (context) => {
 };
 
 /** Checks everything that earlier steps have established, because an update can take hours. */
-async function findRebootObstacle(context: StepContext): Promise<StepResult | null> {
+async function findRebootBlocker(context: StepContext): Promise<StepResult | null> {
   const { cluster, state, node } = context;
   const input = await readGateInput(context);
-  const hold = (await outageHold(input)) ?? (await busyNodeHold(cluster, node.name));
-  if (hold !== null) return hold;
+  const waitReason = (await outageWaitReason(input)) ?? (await busyNodeWaitReason(cluster, node.name));
+  if (waitReason !== null) return waitReason;
   const needsNoout = node.steps.some(({ kind }) => kind === 'set_noout');
   if (needsNoout && isNooutSet(await readCephStatus(cluster, input.live.facts)) === false) {
     state.noout = null;
@@ -154,9 +159,9 @@ async function findRebootObstacle(context: StepContext): Promise<StepResult | nu
     return { kind: 'pause', message: messages.nooutCleared.message() };
   }
   const isLeftToHa = await leavesGuestsToPolicy(cluster, node);
-  const mayStay = (vmid: number): boolean =>
+  const canRemainOnNode = (vmid: number): boolean =>
     isLeftToHa && node.guests.some((guest) => guest.vmid === vmid && guest.action === 'ha');
-  if (![...(await readActiveVmids(cluster.api, node.name))].every(mayStay)) {
+  if (![...(await readActiveVmids(cluster.api, node.name))].every(canRemainOnNode)) {
     scheduleSteps(node, 'drain');
     return { kind: 'replanned' };
   }
@@ -167,7 +172,7 @@ async function findRebootObstacle(context: StepContext): Promise<StepResult | nu
       .map(({ name }) => readUptime(cluster.api, name)),
   );
   // The reads above can take many seconds, so the health is checked once more.
-  return (await healthHolds(await readGateInput(context)))[0] ?? null;
+  return (await healthWaitReasons(await readGateInput(context)))[0] ?? null;
 }
 
 function explainUnfinishedUpdate({

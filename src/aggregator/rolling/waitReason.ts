@@ -1,7 +1,7 @@
 import type { Message } from '../../base/messageCatalog.ts';
 
-/** A closed gate. */
-export interface Hold {
+/** The reason why a rolling update cannot proceed with its current step. */
+export interface WaitReason {
   /**
    * `wait`: a known condition, for which the run waits without a time limit. `concern`: unknown health or a new
    * problem, which pauses the run unless it passes quickly.
@@ -14,10 +14,10 @@ export interface Hold {
   readonly isUnknown?: boolean;
 }
 
-export function waitFor(message: Message): Hold {
+export function waitFor(message: Message): WaitReason {
   return { kind: 'wait', message };
 }
 
-export function concern(message: Message, ...accepts: readonly string[]): Hold {
+export function concern(message: Message, ...accepts: readonly string[]): WaitReason {
   return { kind: 'concern', message, accepts };
 }
