@@ -40,7 +40,7 @@ export class SizeLimits {
   }
 
   /** Returns the limits of a field or an item. */
-  of(key: string | number): SizeLimits {
+  child(key: string | number): SizeLimits {
     return (
       (typeof key === 'string' ? this.#fields.get(key) : undefined) ?? this.#childLimits ?? defaultLimits
     );
@@ -88,7 +88,8 @@ function findOversizedList(
       message: tooManyText('items', maximum),
     };
   for (const [key, inner] of Array.isArray(value) ? value.entries() : Object.entries(value)) {
-    const issue = typeof inner === 'object' ? findOversizedList(inner, limits.of(key), [...path, key]) : null;
+    const issue =
+      typeof inner === 'object' ? findOversizedList(inner, limits.child(key), [...path, key]) : null;
     if (issue !== null) return issue;
   }
   return null;

@@ -74,14 +74,14 @@ export function withPlacement(
 /** Defers new clusters and devices whose site depends on a device that awaits adoption. */
 export function deferUndecidedSites(desired: DesiredObjects, subjects: SubjectMatching): Map<string, Match> {
   const matches = new Map<string, Match>();
-  for (const { key } of desired.ofKind('cluster')) {
+  for (const { key } of desired.listByKind('cluster')) {
     const nodes = nodesOf(key, desired);
-    const match = subjects.of(key);
+    const match = subjects.get(key);
     const isScoped = match.state === 'found' && fieldOf(match.object, 'scope_type') === 'dcim.site';
     if (
       isScoped ||
       hasConfiguredSite(key, desired) ||
-      !nodes.some((node) => subjects.of(node.key).state === 'question')
+      !nodes.some((node) => subjects.get(node.key).state === 'question')
     )
       continue;
     if (match.state === 'missing')
@@ -90,7 +90,7 @@ export function deferUndecidedSites(desired: DesiredObjects, subjects: SubjectMa
         reason: netboxFindingMessages.siteUndecided.message(),
       });
     for (const node of nodes) {
-      const nodeMatch = subjects.of(node.key);
+      const nodeMatch = subjects.get(node.key);
       if (nodeMatch.state === 'missing') matches.set(node.key, deferred);
       else if (nodeMatch.state === 'question') matches.set(node.key, nodeMatch);
     }
@@ -115,7 +115,7 @@ function fieldsForMovedVm(
     return isMoved ? { site: authoritative(vm.fields.site.value) } : {};
   }
   const node =
-    isRef(ref) && ['found', 'missing'].includes(matching.of(ref.ref).state)
+    isRef(ref) && ['found', 'missing'].includes(matching.get(ref.ref).state)
       ? desired.get(ref.ref)
       : undefined;
   const changesCluster = fieldOf(found, 'cluster') !== matching.idOf(vm.parent ?? '');
@@ -150,7 +150,7 @@ function deviceSites(key: string, desired: DesiredObjects, matching: MatchResult
 }
 
 function nodesOf(key: string, desired: DesiredObjects): DesiredObject[] {
-  return desired.ofKind('device').filter(({ parent }) => parent === key);
+  return desired.listByKind('device').filter(({ parent }) => parent === key);
 }
 
 function desiredSite(key: string, desired: DesiredObjects): Ref | null {

@@ -24,7 +24,7 @@ export class DeletionPreviews {
         this.#parts.add(`${kind}:${fieldOf(part, 'virtual_machine')}`, part);
   }
 
-  of(vm: ActualObject): DeletionPreview {
+  forVm(vm: ActualObject): DeletionPreview {
     const nics = this.#parts.get(`vmInterface:${vm.id}`);
     const disks = this.#parts.get(`disk:${vm.id}`);
     const addresses = nics.flatMap(({ id }) => this.#addresses.get(id));

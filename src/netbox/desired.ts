@@ -164,7 +164,7 @@ export class DesiredObjects {
     return [...this.#objects.values()];
   }
 
-  ofKind(kind: NetBoxKind): readonly DesiredObject[] {
+  listByKind(kind: NetBoxKind): readonly DesiredObject[] {
     return this.#keysByKind.get(kind).flatMap((key) => this.#objects.get(key) ?? []);
   }
 

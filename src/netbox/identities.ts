@@ -99,7 +99,7 @@ export class Identities {
       .filter((vm) => fieldOf(vm, 'cluster') === object.id)
       .map((vm) => ({ vmid: Number(this.nameOf(vm)), name: sourceInfoOf(vm)?.name ?? textOf(vm, 'name') }));
     const desiredGuests = this.#desired
-      .ofKind('vm')
+      .listByKind('vm')
       .filter((vm) => vm.cluster === cluster.cluster)
       .map(({ sourceInfo, customFields }) => ({
         vmid: Number(customFields[vmidField]),

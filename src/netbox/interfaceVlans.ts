@@ -41,18 +41,18 @@ export function vidsToQuery(
   actual: ActualObjects,
   subjects: SubjectMatching,
 ): number[] {
-  const vids = new Set(desired.ofKind('vlan').map(({ fields }) => Number(fields.vid?.value)));
+  const vids = new Set(desired.listByKind('vlan').map(({ fields }) => Number(fields.vid?.value)));
   const isRequired = interfaceKinds.some(([kind, field, ownerKind]) => {
     const current = new Set(
       actual.all(kind).map((nic) => {
         const owner = actual.get(ownerKind, Number(fieldOf(nic, field)));
         const id = owner === undefined ? '' : sourceInfoOf(owner)?.id;
-        const match = subjects.of(`${ownerKind}:${id}`);
+        const match = subjects.get(`${ownerKind}:${id}`);
         const name = recordedOwnership(nic)?.part ?? textOf(nic, 'name');
         return match.state === 'found' && match.object === owner ? `${kind}:${id}/${name} ${vidOf(nic)}` : '';
       }),
     );
-    return desired.ofKind(kind).some((nic) => {
+    return desired.listByKind(kind).some((nic) => {
       const vlan = desiredVlan(nic, desired);
       return vlan !== null && !current.has(`${nic.key} ${vlan.vid}`);
     });

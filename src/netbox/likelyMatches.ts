@@ -126,7 +126,7 @@ function ownersOfAddresses(
 function clustersWithMembers(cluster: DesiredObject, sources: Sources): ActualObject[] {
   const { desired, actual, matchIndex } = sources;
   return (['device', 'vm'] as const).flatMap((kind) => {
-    const members = desired.ofKind(kind).filter(({ parent }) => parent === cluster.key);
+    const members = desired.listByKind(kind).filter(({ parent }) => parent === cluster.key);
     const votes = new Map<unknown, number>();
     for (const member of members) {
       const candidates = [

@@ -14,7 +14,7 @@ import type { SubjectMatching } from './subjectMatching.ts';
  * cluster.
  */
 export function clusterIds(desired: DesiredObjects, actual: ActualObjects): number[] {
-  const clusters = desired.ofKind('cluster');
+  const clusters = desired.listByKind('cluster');
   const linked = new Set(linkedIds('cluster', desired, actual));
   return actual
     .all('cluster')
@@ -40,8 +40,8 @@ export function linkedIds(
 
 /** Returns the IDs of the objects that are matched or await an adoption decision. */
 export function matchedIds(kind: TrackedKind, desired: DesiredObjects, subjects: SubjectMatching): number[] {
-  return desired.ofKind(kind).flatMap(({ key }) => {
-    const match = subjects.of(key);
+  return desired.listByKind(kind).flatMap(({ key }) => {
+    const match = subjects.get(key);
     return 'object' in match ? [match.object.id] : [];
   });
 }
@@ -52,8 +52,8 @@ export function unidentified(
   desired: DesiredObjects,
   subjects: SubjectMatching,
 ): DesiredObject[] {
-  return desired.ofKind(kind).filter(({ key }) => {
-    const match = subjects.of(key);
+  return desired.listByKind(kind).filter(({ key }) => {
+    const match = subjects.get(key);
     return (
       match.state !== 'found' || match.adoptionOrigin !== undefined || sourceInfoOf(match.object) === null
     );
@@ -87,7 +87,7 @@ export function untracked(
   actual: ActualObjects,
 ): DesiredObject[] {
   const tracked = new Set(actual.all(kind).map((object) => sourceInfoOf(object)?.id));
-  return desired.ofKind(kind).filter(({ sourceInfo }) => !tracked.has(sourceInfo?.id));
+  return desired.listByKind(kind).filter(({ sourceInfo }) => !tracked.has(sourceInfo?.id));
 }
 
 /**
@@ -102,7 +102,7 @@ export function needsReferenceLists(
   return (
     (['cluster', 'device', 'vm'] as const).some((kind) => unidentified(kind, desired, subjects).length > 0) ||
     isListNeeded('deviceType', desired, actual) ||
-    desired.ofKind('vm').some(({ fields }) => fields.platform?.updatePolicy === 'always')
+    desired.listByKind('vm').some(({ fields }) => fields.platform?.updatePolicy === 'always')
   );
 }
 
@@ -118,8 +118,8 @@ export function addressesToQuery(
       return `${hostOf(textOf(address, 'address'))} ${owner?.kind} ${owner?.id}`;
     }),
   );
-  return desired.ofKind('ipAddress').filter(({ key, fields }) => {
-    const match = subjects.of(desired.subjectOf(key));
+  return desired.listByKind('ipAddress').filter(({ key, fields }) => {
+    const match = subjects.get(desired.subjectOf(key));
     return (
       !('object' in match) ||
       !assigned.has(`${hostOf(String(fields.address?.value))} ${match.object.kind} ${match.object.id}`)
@@ -149,14 +149,14 @@ const recordOwners: Partial<Record<NetBoxKind, TrackedKind>> = {
 
 /** Returns the kinds of plugin records that have not been requested yet. Kinds whose owners do not exist are skipped. */
 export function recordKindsToQuery(desired: DesiredObjects, actual: ActualObjects): NetBoxKind[] {
-  if (desired.ofKind('pluginCluster').length === 0) return [];
+  if (desired.listByKind('pluginCluster').length === 0) return [];
   const hasClusters = clusterIds(desired, actual).length > 0 || actual.wasRequested('vmInterface');
   const mayExist = (owner: TrackedKind | undefined): boolean =>
     owner === undefined || hasClusters || (owner !== 'cluster' && actual.all(owner).length > 0);
   // The backup list is the longest, and is not needed if the Proxmox token cannot list backups.
   const canListBackups =
-    desired.ofKind('backup').length > 0 ||
-    desired.ofKind('pluginCluster').some(({ completeKinds }) => completeKinds.includes('backup'));
+    desired.listByKind('backup').length > 0 ||
+    desired.listByKind('pluginCluster').some(({ completeKinds }) => completeKinds.includes('backup'));
   return pluginKinds.filter(
     (kind) =>
       !actual.wasRequested(kind) && mayExist(recordOwners[kind]) && (kind !== 'backup' || canListBackups),

@@ -9,7 +9,7 @@ import type { SubjectMatching } from './subjectMatching.ts';
 export interface MatchResults {
   readonly options: MatchOptions;
   readonly subjects: SubjectMatching;
-  of(key: string): Match;
+  get(key: string): Match;
   idOf(key: string): number | null;
   keyOf(kind: NetBoxKind, id: number): string | null;
   objectOf(key: string | null): ActualObject | null;

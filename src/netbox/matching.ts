@@ -35,7 +35,7 @@ export class Matching implements MatchResults {
   constructor(desired: DesiredObjects, actual: ActualObjects, options: MatchOptions) {
     this.options = options;
     this.#actual = actual;
-    this.#dnsNames = new Set(desired.ofKind('ipAddress').map(({ fields }) => fields.dns_name?.value));
+    this.#dnsNames = new Set(desired.listByKind('ipAddress').map(({ fields }) => fields.dns_name?.value));
     this.subjects = new SubjectMatching(desired, actual, options);
     this.#matches = deferUndecidedSites(desired, this.subjects);
     this.#parts = new PartMatching(desired, actual, this);
@@ -50,7 +50,7 @@ export class Matching implements MatchResults {
   find(object: DesiredObject, search = (desired: DesiredObject): Match => this.#search(desired)): Match {
     const known = this.#matches.get(object.key);
     if (known !== undefined) return known;
-    const isDeferred = this.#actual.readErrors.has(object.kind) || !isWritable(this.of(object.parent ?? ''));
+    const isDeferred = this.#actual.readErrors.has(object.kind) || !isWritable(this.get(object.parent ?? ''));
     const match = isDeferred ? deferred : (this.#blockedBySourceField(object) ?? search(object));
     this.#matches.set(object.key, match);
     if (match.state === 'found') this.#claimedKeys.set(`${object.kind}:${match.object.id}`, object.key);
@@ -65,13 +65,13 @@ export class Matching implements MatchResults {
   }
 
   /** Returns the earlier result for a key. */
-  of(key: string): Match {
+  get(key: string): Match {
     return this.#matches.get(key) ?? missing;
   }
 
   /** Returns the NetBox ID for a key, or `null` if the object does not exist. */
   idOf(key: string): number | null {
-    const match = this.of(key);
+    const match = this.get(key);
     return match.state === 'found' ? match.object.id : null;
   }
 
@@ -82,7 +82,7 @@ export class Matching implements MatchResults {
 
   /** Returns the NetBox object that matches a key. */
   objectOf(key: string | null): ActualObject | null {
-    const match = this.of(key ?? '');
+    const match = this.get(key ?? '');
     return match.state === 'found' ? match.object : null;
   }
 
@@ -113,7 +113,7 @@ export class Matching implements MatchResults {
       case 'cluster':
       case 'device':
       case 'vm':
-        return this.subjects.of(object.key);
+        return this.subjects.get(object.key);
       case 'disk':
       case 'vmInterface':
       case 'deviceInterface':
@@ -135,7 +135,7 @@ export class Matching implements MatchResults {
 
   /** Blocks an object whose source info cannot be stored, because the next run would create it again. */
   #blockedBySourceField(object: DesiredObject): Match | null {
-    const field = object.sourceInfo === null ? null : this.of(`customField:${sourceInfoField}`);
+    const field = object.sourceInfo === null ? null : this.get(`customField:${sourceInfoField}`);
     return field?.state === 'blocked' ? field : null;
   }
 
@@ -177,7 +177,7 @@ export class Matching implements MatchResults {
   /** Matches a plugin record by its key fields. */
   #matchRecord(desired: DesiredObject, keyFields: readonly string[]): Match {
     const keyValues = keyFields.map((field) => desired.fields[field]?.value);
-    if (keyValues.some((value) => isRef(value) && this.of(value.ref).state === 'held'))
+    if (keyValues.some((value) => isRef(value) && this.get(value.ref).state === 'held'))
       return { state: 'held' };
     const values = keyValues.map((value) => (isRef(value) ? this.idOf(value.ref) : value));
     // A record cannot exist before its owner does.
@@ -240,7 +240,7 @@ export class Matching implements MatchResults {
 
   /** Matches the interface's existing MAC address, or else the primary one that the sync set, which is then updated. */
   #matchMacAddress(desired: DesiredObject): Match {
-    const owner = this.of(desired.parent ?? '');
+    const owner = this.get(desired.parent ?? '');
     if (owner.state !== 'found') return missing;
     const { mac_addresses: listed, primary_mac_address: primary } = owner.object.row;
     const addresses = (Array.isArray(listed) ? listed : []).filter(isRecord);

@@ -48,16 +48,17 @@ export function isListNeeded(
   if (actual.wasRequested(kind)) return false;
   if (kind === 'customField')
     return (
-      hasForeignFields(actual) || !desired.ofKind(kind).every((field) => isCustomFieldInUse(field, actual))
+      hasForeignFields(actual) ||
+      !desired.listByKind(kind).every((field) => isCustomFieldInUse(field, actual))
     );
   if (kind === 'tag' && needsTagDetails(desired, actual)) return true;
   // The plugin refers to roles by ID, but the report shows their names.
   const isUnnamed = ({ fields: { role } }: DesiredObject): boolean =>
     typeof role?.value === 'number' && actual.get('role', role.value) === undefined;
-  if (kind === 'role' && desired.ofKind('vm').some(isUnnamed)) return true;
+  if (kind === 'role' && desired.listByKind('vm').some(isUnnamed)) return true;
   const slugs = new Set<unknown>(actual.all(kind).map((object) => textOf(object, 'slug')));
   return desired
-    .ofKind(kind)
+    .listByKind(kind)
     .some(
       ({ key, fields }) =>
         !slugs.has(fields.slug?.value) &&
@@ -88,7 +89,7 @@ function needsTagDetails(desired: DesiredObjects, actual: ActualObjects): boolea
       .flatMap(({ row }) => (Array.isArray(row.tags) ? row.tags.filter(isRecord) : []))
       .map(({ slug, color }) => [slug, color]),
   );
-  return [...new Set(desired.ofKind('vm').flatMap(({ tags }) => tags))].some((key) => {
+  return [...new Set(desired.listByKind('vm').flatMap(({ tags }) => tags))].some((key) => {
     const { slug, color } = desired.get(key)?.fields ?? {};
     const actualColor = colors.get(slug?.value);
     return (
@@ -121,7 +122,7 @@ function mayHaveOrphans(desired: DesiredObjects, actual: ActualObjects): boolean
   const keys = new Map<unknown, string | undefined>(clusterKeys);
   // A cluster that is not tracked yet could match any NetBox cluster.
   const areAllTracked = desired
-    .ofKind('cluster')
+    .listByKind('cluster')
     .every(({ sourceInfo }) => clusterKeys.some(([, key]) => key === sourceInfo?.id));
   const isInOtherCluster = (vm: ActualObject): boolean => {
     const key = keys.get(fieldOf(vm, 'cluster'));

@@ -130,10 +130,10 @@ export class ObjectDiff {
     return Object.entries(fields).flatMap(([name, field]): Fields => {
       if (!isRef(field.value)) return [[name, field]];
       const usable = [field.value, ...(field.fallbacks ?? [])].filter(({ ref }) =>
-        isWritable(this.#matching.of(ref)),
+        isWritable(this.#matching.get(ref)),
       );
       const certain = usable.find(
-        ({ ref }) => this.#matching.idOf(ref) !== null || willBeCreated(this.#matching.of(ref)),
+        ({ ref }) => this.#matching.idOf(ref) !== null || willBeCreated(this.#matching.get(ref)),
       );
       const value = certain ?? usable[0];
       return value === undefined ? [] : [[name, { ...field, value }]];
@@ -236,7 +236,7 @@ export class ObjectDiff {
     const actual = this.#matching.objectOf(key);
     const before = actual === null ? [] : (this.#matching.ownership(actual).attempted ?? []);
     const current = (identity?.hosts ?? []).filter((host) => {
-      const match = this.#matching.of(`ipAddress:${host}@${key}`);
+      const match = this.#matching.get(`ipAddress:${host}@${key}`);
       return match.state === 'missing' && match.rejectionRemark !== undefined;
     });
     return [...new Set([...before, ...current])].slice(-maxAttempts);
@@ -310,7 +310,7 @@ export class ObjectDiff {
   }
 
   #isAvailable(customField: string): boolean {
-    return this.#matching.of(`customField:${customField}`).state !== 'blocked';
+    return this.#matching.get(`customField:${customField}`).state !== 'blocked';
   }
 
   /** NetBox applies the defaults of custom fields only to a new object that is sent without any custom field. */

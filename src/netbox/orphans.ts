@@ -43,7 +43,7 @@ export function findOrphanedVms(actual: ActualObjects, matching: Matching): Orph
         isMarked,
         blockingRecords,
         isReplaced,
-        deletion: previews.of(vm),
+        deletion: previews.forVm(vm),
       },
     ];
   });

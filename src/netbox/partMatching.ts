@@ -27,7 +27,7 @@ export class PartMatching {
     this.#addresses = addressesByInterface(actual);
     for (const kind of ['vmInterface', 'disk', 'deviceInterface'] as const) {
       for (const part of actual.all(kind)) this.#parts.add(`${kind}:${assigneeOf(part)?.id}`, part);
-      for (const part of desired.ofKind(kind)) this.#desiredParts.add(`${kind}:${part.parent}`, part);
+      for (const part of desired.listByKind(kind)) this.#desiredParts.add(`${kind}:${part.parent}`, part);
     }
   }
 

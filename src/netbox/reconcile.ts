@@ -69,10 +69,10 @@ class Reconciler {
   }
 
   plan(): NetBoxPlan {
-    const orderedObjects = netBoxKinds.flatMap((kind) => this.#desired.ofKind(kind));
+    const orderedObjects = netBoxKinds.flatMap((kind) => this.#desired.listByKind(kind));
     // All objects are matched before any is compared, because a field may refer to an object of a later kind.
     for (const kind of netBoxKinds) {
-      for (const object of this.#desired.ofKind(kind))
+      for (const object of this.#desired.listByKind(kind))
         this.#matching.find(object, kind === 'vlan' ? (vlan) => this.#vlans.search(vlan) : undefined);
       if (kind === 'ipAddress') matchRenumbered(this.#desired, this.#actual, this.#matching);
     }
@@ -120,7 +120,7 @@ class Reconciler {
   }
 
   #compare(desired: DesiredObject, diff: ObjectDiff): void {
-    const match = this.#matching.of(desired.key);
+    const match = this.#matching.get(desired.key);
     // VLAN problems are reported on the affected interfaces.
     if (desired.kind === 'vlan' && match.state !== 'missing') return;
     if (match.state === 'found') this.#update(this.#resolved(desired, match.object), match, diff);
@@ -168,7 +168,7 @@ class Reconciler {
     if (vlan === null)
       return actual === null ? nic : withVlanCleared(nic, actual, this.#matching.ownership(actual));
     if (vidOf(actual) === vlan.vid && !this.#needsNewVlan(nic, actual)) return withoutVlan(nic);
-    const match = this.#matching.of(vlan.ref.ref);
+    const match = this.#matching.get(vlan.ref.ref);
     if (isWritable(match)) return withVlan(nic, this.#vlans.canonicalRef(vlan.ref));
     if (match.state === 'blocked') this.#addProblem(nic, match.reason);
     return withoutVlan(nic);
@@ -201,7 +201,7 @@ class Reconciler {
   #create(object: DesiredObject, rejectionRemark: string | undefined, diff: ObjectDiff): void {
     const missingField = (kindDefinitions[object.kind] as KindDefinition).requiredFields?.find((field) => {
       const value = object.fields[field]?.value;
-      return isRef(value) && !isWritable(this.#matching.of(value.ref));
+      return isRef(value) && !isWritable(this.#matching.get(value.ref));
     });
     if (missingField !== undefined)
       this.#addProblem(object, netboxFindingMessages.requiredFieldMissing.message({ field: missingField }));

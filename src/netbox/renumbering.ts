@@ -15,8 +15,8 @@ import { vrfOf } from './vrfSelector.ts';
  */
 export function matchRenumbered(desired: DesiredObjects, actual: ActualObjects, matching: Matching): void {
   const newAddresses = desired
-    .ofKind('ipAddress')
-    .filter(({ key, parent }) => willBeCreated(matching.of(key)) && matching.idOf(parent ?? '') !== null);
+    .listByKind('ipAddress')
+    .filter(({ key, parent }) => willBeCreated(matching.get(key)) && matching.idOf(parent ?? '') !== null);
   if (newAddresses.length === 0) return;
   const released = new Map<unknown, ActualObject[]>();
   for (const { kind, id } of findObsoleteParts(desired, actual, matching).removals) {

@@ -15,7 +15,7 @@ import { sourceInfoField, vmidField } from './sharedObjects.ts';
  */
 export function detachReplacedObjects(actual: ActualObjects, matching: Matching): Change[] {
   return matching.subjects.displaced().flatMap(({ object, desired, isReplaced }): Change[] => {
-    if (!isReplaced || !isWritable(matching.of(desired.key))) return [];
+    if (!isReplaced || !isWritable(matching.get(desired.key))) return [];
     const label = textOf(object, 'name');
     const common = {
       action: 'update',

@@ -24,7 +24,7 @@ export function findStaleRecords(
   actual: ActualObjects,
   matching: Matching,
 ): Change[] {
-  const clusters = desired.ofKind('pluginCluster');
+  const clusters = desired.listByKind('pluginCluster');
   const ownerOf = (kind: keyof typeof expirableRecords, object: ActualObject): DesiredObject | undefined => {
     const id = fieldOf(object, expirableRecords[kind].ownerField);
     if (expirableRecords[kind].ownerField === 'endpoint')

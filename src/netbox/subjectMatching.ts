@@ -68,11 +68,11 @@ export class SubjectMatching {
     this.matchIndex = new MatchIndex(actual);
     for (const kind of trackedKinds) {
       const step = (search: (object: DesiredObject) => Match | null): void => {
-        for (const object of desired.ofKind(kind))
+        for (const object of desired.listByKind(kind))
           if (!this.#matches.has(object.key)) this.#setMatch(object, search(object));
       };
       step((object) =>
-        actual.readErrors.has(kind) || !isWritable(this.of(object.parent)) ? deferred : null,
+        actual.readErrors.has(kind) || !isWritable(this.get(object.parent)) ? deferred : null,
       );
       step((object) => this.#matchByMapping(kind, object));
       step((object) => this.#matchByIdentity(kind, object));
@@ -91,7 +91,7 @@ export class SubjectMatching {
     }
   }
 
-  of(key: string | null): Match {
+  get(key: string | null): Match {
     return this.#matches.get(key ?? '') ?? missing;
   }
 
@@ -120,7 +120,7 @@ export class SubjectMatching {
   #clustersOf(object: ActualObject): string[] {
     const id = fieldOf(object, 'cluster');
     const containing = this.#desired
-      .ofKind('cluster')
+      .listByKind('cluster')
       .find(({ key }) => id !== null && this.#idOf(key) === id);
     return [sourceInfoOf(object)?.id.replace(/\/[^/]*$/, ''), containing?.cluster].filter(
       (key) => key != null,
@@ -138,7 +138,7 @@ export class SubjectMatching {
   }
 
   #idOf(key: string | null): number | null {
-    const match = this.of(key);
+    const match = this.get(key);
     return match.state === 'found' ? match.object.id : null;
   }
 

@@ -24,8 +24,8 @@ export function withSyncedColor(
     textOf(actual, 'color') === defaultTagColor && textOf(actual, 'description') === tagDescription;
   const isOwned =
     isUncolored ||
-    desired.ofKind('cluster').some(({ key, sourceInfo }) => {
-      const match = matching.of(key);
+    desired.listByKind('cluster').some(({ key, sourceInfo }) => {
+      const match = matching.get(key);
       const last = match.state === 'found' ? sourceInfoOf(match.object)?.colors?.[name] : undefined;
       return last === textOf(actual, 'color') && sourceInfo?.colors?.[name] === color.value;
     });

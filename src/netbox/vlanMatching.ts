@@ -87,7 +87,7 @@ export class VlanMatching {
   }
 
   #locationOf(vlan: DesiredObject): ClusterLocation {
-    const match = this.#matching.of(vlan.parent ?? '');
+    const match = this.#matching.get(vlan.parent ?? '');
     const cluster = match.state === 'found' ? match.object : null;
     const selected = memberSite(vlan.parent ?? '', this.#desired, this.#matching);
     const site = isRef(selected) ? this.#matching.idOf(selected.ref) : selected;

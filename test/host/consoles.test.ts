@@ -45,7 +45,7 @@ describe('consoles in a real extension host', () => {
     const { tasks, nodes } = simulated.simulator.world.cluster('lab').world;
     return [...nodes.keys()].flatMap((node) =>
       tasks
-        .ofNode(node)
+        .listByNode(node)
         .filter(({ type, status }) => /^vnc/.test(type) && status === undefined)
         .map(({ type, id }) => `${type} ${id}`),
     );

@@ -127,7 +127,7 @@ describe('pages and searching in a real extension host', () => {
   });
 
   it('a page action opens a task log', async () => {
-    const [task] = simulated.simulator.world.cluster('lab').world.tasks.ofNode('pve1');
+    const [task] = simulated.simulator.world.cluster('lab').world.tasks.listByNode('pve1');
     assert.ok(task);
     task.log.unshift('a line of this task');
     await runPageAction(parts.services, { kind: 'taskLog', id: 'cluster:pages.lab', upid: task.upid });

@@ -239,7 +239,7 @@ describe('guest and node operations on a simulated cluster', () => {
     );
     assert.deepEqual(
       cluster()
-        .volumes.ofGuest(vmid)
+        .volumes.listByGuest(vmid)
         .map(({ volid }) => volid.split(':')[0]),
       ['nas'],
     );

@@ -135,7 +135,7 @@ export function guestCallCases(service: ServiceClient): Readonly<Record<string, 
         () => ({ storage: 'nas' }),
         (_guest, vmid) =>
           cluster.volumes
-            .ofGuest(vmid)
+            .listByGuest(vmid)
             .some(({ content, sizeBytes }) => content === 'backup' && sizeBytes > 0),
       ),
       [`moving a disk of a ${label}`]: operation(

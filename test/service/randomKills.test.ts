@@ -227,7 +227,7 @@ describe('an aggregator that is killed at random moments and restarted', () => {
         if (operation === 'clone')
           return [...world.guests.values()].some((copy) => copy.name === name && copy.lock === null);
         return world.volumes
-          .ofGuest(guest.vmid)
+          .listByGuest(guest.vmid)
           .some(
             ({ content, storage, sizeBytes }) => content === 'backup' && storage === name && sizeBytes > 0,
           );

@@ -200,7 +200,7 @@ describe('lifecycle of simulated guests', () => {
       'OK',
     );
     assert.equal(await left(), 0);
-    assert.equal(volumes.ofGuest(150).length, 0);
+    assert.equal(volumes.listByGuest(150).length, 0);
   });
 
   it('a clone gets its own cloud-init drive, and a new VM gets one on request', async () => {

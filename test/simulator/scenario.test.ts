@@ -87,7 +87,7 @@ describe('scripted scenarios', () => {
       messages.join('\n'),
     );
     const restarts = [...cluster().nodes.keys()]
-      .flatMap((node) => cluster().tasks.ofNode(node))
+      .flatMap((node) => cluster().tasks.listByNode(node))
       .filter(({ type, starttime }) => starttime >= sinceS && /^qm(?:start|shutdown|stop)$/.test(type));
     assert.ok(restarts.length > 0, 'machines that HA leaves alone go down with their node');
     for (const [sid] of running)

@@ -28,7 +28,7 @@ describe('simulated worlds', () => {
     const moves = ({ world }: typeof live): number => {
       const { tasks, nodes } = world.cluster('prod').world;
       return [...nodes.keys()]
-        .flatMap((node) => tasks.ofNode(node))
+        .flatMap((node) => tasks.listByNode(node))
         .filter(({ type }) => type.endsWith('migrate')).length;
     };
     assert.ok(moves(live) >= 3);

@@ -14,7 +14,9 @@ const healthLevels: Readonly<Record<CephStatus['health'], number | null>> = {
 };
 
 /** Restricts a metric to clusters whose Ceph status is current. */
-function ofStatus(samples: (status: CephStatus, ceph: Ceph) => Sample[]): Metric<ScrapedCluster>['samples'] {
+function fromCephStatus(
+  samples: (status: CephStatus, ceph: Ceph) => Sample[],
+): Metric<ScrapedCluster>['samples'] {
   return whileCurrent(({ cluster: { ceph } }) =>
     ceph?.state === 'read' && ceph.status !== null ? samples(ceph.status, ceph) : [],
   );
@@ -40,7 +42,7 @@ export const cephMetrics: readonly Metric<ScrapedCluster>[] = [
   {
     name: 'proxbox_ceph_health',
     help: "Ceph's overall health: 0 for HEALTH_OK, 1 for HEALTH_WARN and 2 for HEALTH_ERR. I/O can hang at 1.",
-    samples: ofStatus(({ health }) => single(healthLevels[health])),
+    samples: fromCephStatus(({ health }) => single(healthLevels[health])),
   },
   {
     name: 'proxbox_ceph_io_blocked',
@@ -57,19 +59,21 @@ export const cephMetrics: readonly Metric<ScrapedCluster>[] = [
   {
     name: 'proxbox_ceph_osds',
     help: 'Number of OSDs: all, up and in.',
-    samples: ofStatus(({ osdCount, osdsUp, osdsIn }) => byState({ all: osdCount, up: osdsUp, in: osdsIn })),
+    samples: fromCephStatus(({ osdCount, osdsUp, osdsIn }) =>
+      byState({ all: osdCount, up: osdsUp, in: osdsIn }),
+    ),
   },
   {
     name: 'proxbox_ceph_monitors',
     help: 'Number of Ceph monitors: all and in_quorum.',
-    samples: ofStatus((_, { monitors }) =>
+    samples: fromCephStatus((_, { monitors }) =>
       byState({ all: monitors?.length, in_quorum: monitors?.filter(({ isInQuorum }) => isInQuorum).length }),
     ),
   },
   {
     name: 'proxbox_ceph_placement_groups',
     help: 'Number of placement groups: all, inactive and degraded. There are no series without a manager.',
-    samples: ofStatus((status) => {
+    samples: fromCephStatus((status) => {
       const pgs = countPgs(status);
       return byState({ all: pgs?.total, inactive: pgs?.inactive, degraded: pgs?.degraded });
     }),

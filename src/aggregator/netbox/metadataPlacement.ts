@@ -73,7 +73,7 @@ export function applyPlacement(
   });
   if (otherCluster !== null)
     // The VLANs belong to the site of the Proxmox cluster, and NetBox rejects them in another site.
-    for (const { key, parent } of desired.ofKind('vmInterface'))
+    for (const { key, parent } of desired.listByKind('vmInterface'))
       if (parent === vm.key) desired.removeField(key, 'untagged_vlan');
   if (otherCluster === null && device !== null && nodeKey !== null)
     desired.addRemark(
@@ -118,7 +118,7 @@ function requestedDevice(
   const isNode =
     otherCluster === null &&
     context.desired
-      .ofKind('device')
+      .listByKind('device')
       .some(({ key, parent }) => parent === vm.parent && matchedObject(key, context) === device);
   if (isNode || (cluster !== null && fieldOf(device, 'cluster') === cluster.id)) return device;
   errors.push(pluginRuleMessages.deviceOutsideCluster({ device: textOf(device, 'name') }));
@@ -147,10 +147,10 @@ function siteOfCluster(cluster: ActualObject | null, { locationSites }: Placemen
 }
 
 function matchedObject(key: string | null, { subjects }: PlacementContext): ActualObject | null {
-  const match = subjects.of(key);
+  const match = subjects.get(key);
   return match.state === 'found' ? match.object : null;
 }
 
 function isMatched(cluster: ActualObject, context: PlacementContext): boolean {
-  return context.desired.ofKind('cluster').some(({ key }) => matchedObject(key, context) === cluster);
+  return context.desired.listByKind('cluster').some(({ key }) => matchedObject(key, context) === cluster);
 }

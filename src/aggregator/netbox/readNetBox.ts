@@ -92,7 +92,7 @@ class ObjectReader {
 
   /** Reads the VRFs, prefixes and ranges that determine where new addresses go. */
   async ipam(desired: DesiredObjects, hosts: readonly string[]): Promise<void> {
-    const isVrfConfigured = desired.ofKind('ipAddress').some(({ vrfName }) => vrfName != null);
+    const isVrfConfigured = desired.listByKind('ipAddress').some(({ vrfName }) => vrfName != null);
     await Promise.all([
       hosts.length > 0 || isVrfConfigured ? this.all('vrf') : null,
       hosts.length > 0 ? this.all('ipRange', [['mark_populated', 'true']]) : null,
@@ -108,7 +108,7 @@ class ObjectReader {
   async records(desired: DesiredObjects): Promise<void> {
     await Promise.all(
       recordKindsToQuery(desired, this.#actual).map((kind) =>
-        kind === 'task' ? this.#tasks(desired.ofKind('task')) : this.all(kind),
+        kind === 'task' ? this.#tasks(desired.listByKind('task')) : this.all(kind),
       ),
     );
   }
@@ -196,7 +196,7 @@ export async function readClusterMembers(
 ): Promise<void> {
   const reader = new ObjectReader(client, actual);
   // The plugin may have linked a cluster of any name.
-  if (desired.ofKind('pluginCluster').length > 0 && untracked('cluster', desired, actual).length > 0)
+  if (desired.listByKind('pluginCluster').length > 0 && untracked('cluster', desired, actual).length > 0)
     await readRecords(client, actual, 'pluginCluster');
   const clusters = clusterIds(desired, actual);
   const syncTags = isSyncTagKnown(actual) ? [syncTagSlug] : [];
@@ -254,7 +254,7 @@ export async function readGuests(
   const matched = (kind: TrackedKind): number[] =>
     matchedIds(kind, desired, tentativeMatches(desired, actual, options));
   const clusters = matched('cluster');
-  const guests = desired.ofKind('vm');
+  const guests = desired.listByKind('vm');
   const vmids = guests.map(({ customFields }) => Number(customFields[vmidField]));
   await Promise.all([
     reader.byValues('device', 'cluster_id', clusters),
@@ -413,7 +413,7 @@ export async function readDeletionCascade(
 }
 
 function slugsOf(kind: NetBoxKind, desired: DesiredObjects): string[] {
-  return desired.ofKind(kind).map((object) => String(object.fields.slug?.value));
+  return desired.listByKind(kind).map((object) => String(object.fields.slug?.value));
 }
 
 /** Without these kinds, no synced object could be recognized. */

@@ -83,12 +83,12 @@ class PlanWriter {
         matching.map(({ id, field }) => this.#body({ id, [field]: null })),
       );
     }
-    const ofKind = (kind: NetBoxKind): Change[] => changes.filter((change) => change.kind === kind);
+    const changesOfKind = (kind: NetBoxKind): Change[] => changes.filter((change) => change.kind === kind);
     const remove = (kind: NetBoxKind): Promise<void> =>
-      this.#remove(ofKind(kind).filter(({ action }) => action === 'remove'));
+      this.#remove(changesOfKind(kind).filter(({ action }) => action === 'remove'));
     for (const kind of firstRemovedKinds) await remove(kind);
     await forEachInWriteOrder(changes, async (kind) => {
-      const matching = ofKind(kind);
+      const matching = changesOfKind(kind);
       const created = matching.filter(({ action }) => action === 'create');
       await this.#write(
         created.filter(({ rejectionRemark }) => rejectionRemark === undefined).map(immediatePart),
@@ -106,7 +106,7 @@ class PlanWriter {
       this.#reportProgress();
     });
     await allSettledOrThrow(
-      netBoxKinds.map((kind) => this.#write(ofKind(kind).map(deferredPart).filter(hasFields), true)),
+      netBoxKinds.map((kind) => this.#write(changesOfKind(kind).map(deferredPart).filter(hasFields), true)),
     );
     for (const kind of [...netBoxKinds].reverse()) if (!firstRemovedKinds.includes(kind)) await remove(kind);
     return {

@@ -101,7 +101,7 @@ function check(text: string, limits: SizeLimits): void {
       case '{':
       case '[': {
         const isList = text[at] === '[';
-        const inner = level?.limits.of(level.at) ?? limits;
+        const inner = level?.limits.child(level.at) ?? limits;
         levels.push({
           keys: isList ? null : new Set(),
           at: isList ? 0 : '',

@@ -31,7 +31,7 @@ export async function readSuppressions(
 ): Promise<Suppressions> {
   if (!collector.readers.some(({ key }) => key === cluster)) throw unknownCluster();
   await publisher.reload();
-  return publisher.of(cluster);
+  return publisher.forCluster(cluster);
 }
 
 /** Returns the comment and the expiry time of a request, and rejects a time in the past. */

@@ -59,7 +59,7 @@ export class SuppressionPublisher implements Disposable {
   }
 
   /** Returns what applies to a cluster now, as of the last reload. */
-  of(cluster: string): Suppressions {
+  forCluster(cluster: string): Suppressions {
     const nowMs = this.#options.clock.now();
     const current = <Item extends Pick<Silence, 'expiresAtMs'>>(items: readonly Item[] = []): Item[] =>
       items.filter((item) => !hasExpired(item, nowMs));
@@ -102,7 +102,7 @@ export class SuppressionPublisher implements Disposable {
   /** Stops publishing an acknowledgement at once, so that it covers no new alarm while it is being deleted. */
   withdraw(cluster: string, acknowledgement: SharedAcknowledgement): void {
     this.#withdrawn.add(keyOf(cluster, acknowledgement));
-    this.#options.collector.setSuppressions(cluster, this.of(cluster));
+    this.#options.collector.setSuppressions(cluster, this.forCluster(cluster));
   }
 
   /** Returns the stored acknowledgements of all clusters, including withdrawn and expired ones. */
@@ -130,7 +130,7 @@ export class SuppressionPublisher implements Disposable {
   #publish(): void {
     if (this.#isDisposed) return;
     const { collector } = this.#options;
-    for (const { key } of collector.readers) collector.setSuppressions(key, this.of(key));
+    for (const { key } of collector.readers) collector.setSuppressions(key, this.forCluster(key));
   }
 
   #reloadIfDue(): void {

@@ -27,7 +27,7 @@ export function taskActorRepository(db: Database) {
     /** Returns the actor by UPID, for the tasks that a run, an approval request or a console started. */
     async find(cluster: string, tasks: readonly TaskReference[]): Promise<Map<string, string>> {
       const actors = new Map<string, string>();
-      for (const search of [ofSteps, ofRequests, ofConsoles, ofEarlierTasks]) {
+      for (const search of [findStepActors, findRequestActors, findConsoleActors, findEarlierTaskActors]) {
         const open = tasks.filter(({ upid }) => !actors.has(upid));
         if (open.length === 0) break;
         for (const { upid, actor } of await search(db, cluster, open))
@@ -45,12 +45,12 @@ function steps(db: Database, cluster: string) {
     .where('run.cluster', '=', cluster);
 }
 
-function ofSteps(db: Database, cluster: string, tasks: readonly TaskReference[]): Promise<Match[]> {
+function findStepActors(db: Database, cluster: string, tasks: readonly TaskReference[]): Promise<Match[]> {
   const upids = tasks.map(({ upid }) => upid);
   return steps(db, cluster).select(['item.upid', 'run.actor']).where('item.upid', 'in', upids).execute();
 }
 
-function ofRequests(db: Database, cluster: string, tasks: readonly TaskReference[]): Promise<Match[]> {
+function findRequestActors(db: Database, cluster: string, tasks: readonly TaskReference[]): Promise<Match[]> {
   const upids = tasks.map(({ upid }) => upid);
   return db
     .selectFrom('deletion_requests')
@@ -61,7 +61,11 @@ function ofRequests(db: Database, cluster: string, tasks: readonly TaskReference
 }
 
 /** Consoles are recorded only in the audit journal. */
-async function ofConsoles(db: Database, cluster: string, tasks: readonly TaskReference[]): Promise<Match[]> {
+async function findConsoleActors(
+  db: Database,
+  cluster: string,
+  tasks: readonly TaskReference[],
+): Promise<Match[]> {
   const consoles = tasks.filter(({ isConsole }) => isConsole);
   if (consoles.length === 0) return [];
   const rows = await db
@@ -79,7 +83,7 @@ async function ofConsoles(db: Database, cluster: string, tasks: readonly TaskRef
 }
 
 /** A step that starts several tasks stores only the last one. The earlier ones are in the events of its run. */
-async function ofEarlierTasks(
+async function findEarlierTaskActors(
   db: Database,
   cluster: string,
   tasks: readonly TaskReference[],

@@ -51,7 +51,7 @@ function entriesOf({ cluster, nowMs, nodes }: ClusterView, node: SimNode): Entry
           },
     ),
     ...cluster.tasks
-      .ofNode(node.name)
+      .listByNode(node.name)
       .flatMap(({ upid, pid, user, starttime, endtime, status }) => [
         { timeS: starttime, text: `pvedaemon[${pid}]: <${user}> starting task ${upid}` },
         ...(endtime === undefined

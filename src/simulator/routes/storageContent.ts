@@ -55,7 +55,7 @@ export const storageRoutes: readonly Route[] = [
     ]);
     const vmid = query.get('vmid');
     const volumes = view.cluster.volumes
-      .ofStorage(pathNode(context).name, storage.storage)
+      .listByStorage(pathNode(context).name, storage.storage)
       .filter((volume) => content === null || volume.content === content)
       .filter((volume) => canViewVolume(context, volume))
       .filter((volume) => vmid === null || String(volume.vmid) === vmid);

@@ -24,7 +24,7 @@ export const taskRoutes: readonly Route[] = [
       .filter((node) => view.hasStatsOf(node))
       .flatMap((node) =>
         view.cluster.tasks
-          .ofNode(node.name)
+          .listByNode(node.name)
           // Proxmox compares without the token's name here, so a token does not see even its own tasks.
           .filter(
             (task) => task.user.split('!')[0] === context.user || context.hasPrivilege('/', 'Sys.Audit'),
@@ -61,7 +61,7 @@ export const taskRoutes: readonly Route[] = [
     if (vmid !== null) integerParameter(query, 'vmid', 0, 100);
     const type = query.get('typefilter');
     const onlyErrors = query.get('errors') === '1';
-    const matching = view.cluster.tasks.ofNode(pathNode(context).name).filter((task) => {
+    const matching = view.cluster.tasks.listByNode(pathNode(context).name).filter((task) => {
       if (!canView(context, task, `/nodes/${task.node}`)) return false;
       if (source !== 'all' && (task.endtime === undefined) !== (source === 'active')) return false;
       if (vmid !== null && task.id !== vmid) return false;

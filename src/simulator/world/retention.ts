@@ -41,7 +41,7 @@ export function backupLimit(retention: Retention): number {
 /** Returns the backups of a guest on one storage, newest first. */
 export function backupsOf({ volumes }: SimCluster, guest: SimGuest, node: string, storage: string): Volume[] {
   return volumes
-    .ofStorage(node, storage)
+    .listByStorage(node, storage)
     .filter(({ vmid, backup }) => vmid === guest.vmid && backup?.type === guest.type)
     .sort((a, b) => b.ctime - a.ctime);
 }

@@ -65,7 +65,7 @@ export class TaskStore {
   }
 
   /** Returns the tasks that a node lists, newest first. */
-  ofNode(node: string): readonly Task[] {
+  listByNode(node: string): readonly Task[] {
     const tasks = this.#byNode.get(node) ?? [];
     return this.#unlisted.size === 0 ? tasks : tasks.filter((task) => !this.#unlisted.has(task));
   }

@@ -80,7 +80,7 @@ export class VolumeStore {
   }
 
   /** Volumes of one storage as one node sees them. */
-  ofStorage(node: string, name: string): Volume[] {
+  listByStorage(node: string, name: string): Volume[] {
     const storage = this.#storages.get(name);
     if (storage === undefined) return [];
     const nodeKey = storage.shared ? '' : node;
@@ -91,7 +91,7 @@ export class VolumeStore {
     return this.#byKey.values();
   }
 
-  ofGuest(vmid: number): Volume[] {
+  listByGuest(vmid: number): Volume[] {
     return [...this.#byKey.values()].filter((volume) => volume.vmid === vmid);
   }
 
@@ -174,7 +174,7 @@ export class VolumeStore {
 
   /** Moves a guest's local volumes to its new node. */
   moveGuest(vmid: number, from: string, to: string): void {
-    for (const volume of this.ofGuest(vmid)) {
+    for (const volume of this.listByGuest(vmid)) {
       if (volume.node !== from) continue;
       this.#byKey.delete(keyOf(volume.node, volume.volid));
       this.put({ ...volume, node: to });

@@ -165,7 +165,7 @@ class GuestBackup {
     this.#storage = storage;
     const { volumes, timings } = context.view.cluster;
     this.#writtenBytes = volumes
-      .ofGuest(vmid)
+      .listByGuest(vmid)
       .filter(({ content }) => content !== 'backup')
       .reduce((sum, { allocatedBytes }) => sum + allocatedBytes, 0);
     this.durationMs = timings.secondMs + (this.#writtenBytes / gib) * timings.copyMsPerGib;

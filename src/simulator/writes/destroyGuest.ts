@@ -104,7 +104,7 @@ function freeDisks({ params, live }: WriteContext, guest: SimGuest, node: string
     ...unusedVolumes(guest.config).map(([, volid]) => volid),
   ]);
   const volumesToFree = volumes
-    .ofGuest(guest.vmid)
+    .listByGuest(guest.vmid)
     .filter(({ volid }) => referenced.has(volid) || params['destroy-unreferenced-disks'] === '1');
   const base = volumesToFree.find((volume) => volumes.isBaseInUse(volume));
   if (base !== undefined)

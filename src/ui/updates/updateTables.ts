@@ -75,8 +75,8 @@ export function countNodes(clusters: readonly ClusterView[]) {
 export function updateTiles(clusters: readonly ClusterView[]): Tile[] {
   const { total, updates, reboots, unknown } = countNodes(clusters);
   const isRead = clusters.some(({ nodes }) => nodes.some(({ status }) => status.readAtMs !== null));
-  const figure = (count: number, of: number): Line =>
-    isRead ? messages.countOfTotal({ count, total: of }) : [{ quiet: commonMessages.unknown() }];
+  const figure = (count: number, total: number): Line =>
+    isRead ? messages.countOfTotal({ count, total }) : [{ quiet: commonMessages.unknown() }];
   const mixed = clusters.filter(({ reading }) => (reading?.status.differences.length ?? 0) > 0).length;
   return [
     { label: messages.nodesWithUpdates(), value: figure(updates, total) },

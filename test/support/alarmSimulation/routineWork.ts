@@ -30,7 +30,7 @@ const activities: Readonly<Record<string, Activity>> = {
     const mode = hasManagedGuests ? 'snapshot' : 'stop';
     await cluster.post('operator', `/nodes/${node}/vzdump`, { all: 1, storage: 'backups', mode });
     do await wait(minuteMs);
-    while (cluster.truth.tasks.ofNode(node).some(({ endtime }) => endtime === undefined));
+    while (cluster.truth.tasks.listByNode(node).some(({ endtime }) => endtime === undefined));
   },
   async migration(cluster, node, wait) {
     migrateAway(cluster, node, cluster.guestsOn(node).slice(0, 2));

@@ -105,7 +105,7 @@ export async function listBackups(api: ClusterApi, query: BackupQuery): Promise<
 export function newestOfEachGuest(backups: readonly ListedBackup[], limit: number): ListedBackup[] {
   const byAge = (a: ListedBackup, b: ListedBackup): number => (b.taken_at ?? 0) - (a.taken_at ?? 0);
   return [...groupBy(backups.toSorted(byAge), ({ vmid }) => vmid).values()]
-    .flatMap((ofGuest) => ofGuest.map((backup, rank) => ({ backup, rank })))
+    .flatMap((guestBackups) => guestBackups.map((backup, rank) => ({ backup, rank })))
     .sort((a, b) => a.rank - b.rank)
     .slice(0, limit)
     .map(({ backup }) => backup)

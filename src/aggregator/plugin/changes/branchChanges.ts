@@ -74,7 +74,7 @@ export class BranchChanges {
   }
 
   /** Returns the changed objects of one kind that belong to a VM. */
-  ofVm(kind: ObjectKind, vmId: number): { readonly id: number; readonly action: string }[] {
+  listByVm(kind: ObjectKind, vmId: number): { readonly id: number; readonly action: string }[] {
     return this.#rows
       .filter((row) => row.object_type === objectTypes[kind] && ownerOf(row) === vmId)
       .map((row) => ({ id: row.object_id, action: row.action }));

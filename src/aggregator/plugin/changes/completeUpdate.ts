@@ -52,7 +52,7 @@ export function completeUpdate(
   if (changes !== null) {
     for (const [field, name] of Object.entries(payloadFields))
       if (!changes.isChanged('vm', vm.id, field)) delete payload[name];
-    if (changes.ofVm('intent', vm.id).length === 0) delete payload.cloud_init;
+    if (changes.listByVm('intent', vm.id).length === 0) delete payload.cloud_init;
     if (parts.disks.length === 0 && changes.isChanged('vm', vm.id, 'disk')) payload.disk_gb = vm.disk;
   }
   const disks = parts.disks.flatMap((disk) => changedDisk(disk, context) ?? []);
@@ -112,14 +112,14 @@ function notesWith(notes: string | null, title: string, metadata: string | null)
 
 function unappliedChanges({ vm }: UpdateContext, changes: BranchChanges): string[] {
   const moved = changes
-    .ofVm('intent', vm.id)
+    .listByVm('intent', vm.id)
     .some(({ id }) => changes.isChanged('intent', id, 'target_node'));
   const findings: readonly [boolean, string][] = [
     [
-      changes.ofVm('disk', vm.id).some(({ action }) => action === 'delete'),
+      changes.listByVm('disk', vm.id).some(({ action }) => action === 'delete'),
       branchChangeMessages.disksNotDeleted(),
     ],
-    [changes.ofVm('interface', vm.id).length > 0, branchChangeMessages.interfacesNotApplied()],
+    [changes.listByVm('interface', vm.id).length > 0, branchChangeMessages.interfacesNotApplied()],
     [changes.isChanged('vm', vm.id, 'status'), branchChangeMessages.statusNotApplied()],
     [moved || changes.isChanged('vm', vm.id, 'device'), branchChangeMessages.notMigrated()],
   ];

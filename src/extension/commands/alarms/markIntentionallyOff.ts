@@ -20,10 +20,10 @@ export async function markIntentionallyOff(services: Services, argument: unknown
     (await pickClusterId(model, argument, messages.selectClusterToMark())) ?? '',
   );
   if (entry === undefined) return;
-  const ofRow = criteriaOfRecord(model, knownRecordId(model, argument) ?? '');
+  const rowCriteria = criteriaOfRecord(model, knownRecordId(model, argument) ?? '');
   const criteria =
-    ofRow !== null && ofRow.vmid === undefined
-      ? ofRow
+    rowCriteria !== null && rowCriteria.vmid === undefined
+      ? rowCriteria
       : (
           await showQuickPick(nodeAndStorageItems(model, entry), {
             placeHolder: messages.selectObjectToMark(),

@@ -173,7 +173,7 @@ describe('storage incidents', () => {
     });
     const [vmid = 0] = runningVmids();
     const { volumes } = cluster.truth;
-    for (const volume of volumes.ofGuest(vmid)) if (volume.content === 'backup') volumes.free(volume);
+    for (const volume of volumes.listByGuest(vmid)) if (volume.content === 'backup') volumes.free(volume);
     assert.deepEqual(await alarmsAfter(10_000), ['backupMissing warning']);
     const [alarm] = cluster.alarms('backupMissing');
     assert.ok(alarm);
