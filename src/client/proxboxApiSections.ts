@@ -21,7 +21,7 @@ export interface ProxboxApiSections {
 }
 
 /** Returns the names of all clusters that appear in any response. */
-export function clusterNamesIn({ summary, status, resources }: ProxboxApiResponses): Set<string> {
+export function collectClusterNames({ summary, status, resources }: ProxboxApiResponses): Set<string> {
   const names = new Set<string>();
   const add = (name: string | null): void => {
     if (name !== null) names.add(name);

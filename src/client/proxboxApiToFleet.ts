@@ -10,7 +10,7 @@ import { toGuests, toResources } from './proxboxApiGuests.ts';
 import { lastKnownNodes, toNodes } from './proxboxApiNodes.ts';
 import { toGroups, toRules } from './proxboxApiPlacement.ts';
 import type { ProxboxApiResponses } from './proxboxApiResponses.ts';
-import { clusterNamesIn, failedSections, rowsOrEmpty, sectionsOfCluster } from './proxboxApiSections.ts';
+import { collectClusterNames, failedSections, rowsOrEmpty, sectionsOfCluster } from './proxboxApiSections.ts';
 
 /**
  * Converts proxbox-api responses to fleet records. Votes and the quorum device are `null`, because proxbox-api does
@@ -78,7 +78,7 @@ export function proxboxApiToFleet(
 
 /** A cluster that appears in no response is removed only if all requests succeeded. */
 function clusterNames(responses: ProxboxApiResponses, store: FleetStore): Set<string> {
-  const names = clusterNamesIn(responses);
+  const names = collectClusterNames(responses);
   const isComplete = Object.values(responses).every(({ state }) => state !== 'failed');
   if (!isComplete) for (const { key } of store.list('clusters').values()) names.add(key);
   return names;

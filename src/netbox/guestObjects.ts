@@ -76,8 +76,8 @@ export function addGuest(
       ...(device === undefined ? {} : { device: authoritative(device) }),
       status: statusOf(guest),
       ...typeAndRole(kind, role, shared, settings),
-      ...ifPositive('vcpus', guest.maxCpu),
-      ...ifPositive('memory', guest.maxMemoryBytes === null ? null : megabytes(guest.maxMemoryBytes)),
+      ...positiveField('vcpus', guest.maxCpu),
+      ...positiveField('memory', guest.maxMemoryBytes === null ? null : megabytes(guest.maxMemoryBytes)),
       ...(platform === null
         ? {}
         : { platform: overwritable(overwrite.vm_platform, shared.platform(platform)) }),
@@ -121,7 +121,7 @@ function statusOf({ status }: Guest): DesiredField {
   return status === null || status === 'unknown' ? onCreate('offline') : authoritative('offline');
 }
 
-function ifPositive(name: string, value: number | null): Record<string, DesiredField> {
+function positiveField(name: string, value: number | null): Record<string, DesiredField> {
   return value === null || value <= 0 ? {} : { [name]: authoritative(value) };
 }
 

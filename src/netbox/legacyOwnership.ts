@@ -33,7 +33,7 @@ export function inferredOwnership(object: ActualObject, dnsNames: ReadonlySet<un
 }
 
 function writtenValues(object: ActualObject, dnsNames: ReadonlySet<unknown>): Record<string, unknown> {
-  const ifOwned = (name: string, isOwned: (text: string) => boolean): Record<string, string> => {
+  const ownedField = (name: string, isOwned: (text: string) => boolean): Record<string, string> => {
     const text = textOf(object, name);
     return text !== '' && isOwned(text) ? { [name]: text } : {};
   };
@@ -42,12 +42,12 @@ function writtenValues(object: ActualObject, dnsNames: ReadonlySet<unknown>): Re
       const { comments, role } = legacySourceInfo(object);
       const description = textOf(object, 'description');
       return {
-        ...ifOwned('comments', (text) => comments === true && notesOf(text).title === description),
+        ...ownedField('comments', (text) => comments === true && notesOf(text).title === description),
         ...(typeof role === 'number' ? { role } : {}),
       };
     }
     case 'disk':
-      return ifOwned('description', (text) =>
+      return ownedField('description', (text) =>
         /^(?:Storage: \S+(?: \| Format: \S+)?|Format: \S+)$/.test(text),
       );
     case 'vmInterface': {
@@ -56,9 +56,9 @@ function writtenValues(object: ActualObject, dnsNames: ReadonlySet<unknown>): Re
     }
     case 'ipAddress':
       return {
-        ...ifOwned('address', () => true),
-        ...ifOwned('status', (status) => status === 'active'),
-        ...ifOwned(
+        ...ownedField('address', () => true),
+        ...ownedField('status', (status) => status === 'active'),
+        ...ownedField(
           'dns_name',
           (name) => dnsNames.has(name) || name === assigneeOf(object)?.name.toLowerCase(),
         ),

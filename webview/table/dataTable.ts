@@ -321,14 +321,14 @@ export class DataTable {
 
   #onKey(event: KeyboardEvent): void {
     const filter = this.#root.querySelector<HTMLInputElement>('input.filter');
-    const inFilter = event.target === filter;
+    const isInFilter = event.target === filter;
     if (event.key === 'Escape' && this.#layout.filter !== '') {
       this.#setLayout({ filter: '' });
       this.#focusRow(this.#active ?? itemId(this.#items[0]) ?? '');
       return;
     }
     if (
-      !inFilter &&
+      !isInFilter &&
       filter !== null &&
       (event.key === '/' || (event.key === 'f' && (event.ctrlKey || event.metaKey)))
     ) {

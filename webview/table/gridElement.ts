@@ -140,12 +140,12 @@ export class GridElement extends HTMLElement {
     if (scroller === null || this.#grid === null || scroller.clientHeight === 0) return;
     const { firstRow, rows, rowCount } = this.#grid;
     const top = Math.floor(scroller.scrollTop / this.#rowPx);
-    const inView = Math.ceil(Math.min(scroller.clientHeight, window.innerHeight) / this.#rowPx);
+    const visibleRowCount = Math.ceil(Math.min(scroller.clientHeight, window.innerHeight) / this.#rowPx);
     const margin = overscanRows / 3;
     const hasRows =
       firstRow <= Math.max(0, top - margin) &&
-      firstRow + rows.length >= Math.min(rowCount, top + inView + margin);
-    const request = `${Math.max(0, top - overscanRows)},${Math.min(gridRowLimits.max, inView + 2 * overscanRows)}`;
+      firstRow + rows.length >= Math.min(rowCount, top + visibleRowCount + margin);
+    const request = `${Math.max(0, top - overscanRows)},${Math.min(gridRowLimits.max, visibleRowCount + 2 * overscanRows)}`;
     if (hasRows) this.#requested = '';
     else if (request !== this.#requested) {
       this.#requested = request;

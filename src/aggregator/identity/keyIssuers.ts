@@ -31,7 +31,7 @@ export function issuersOf(key: StoredKey, all: Iterable<StoredKey>): string[] {
     if (seen.has(`${untilMs} ${person}`)) continue;
     seen.add(`${untilMs} ${person}`);
     for (const used of adminKeys.get(person) ?? [])
-      for (const { to, atMs } of holdersAt(used, untilMs)) pending.push({ name: to, untilMs: atMs });
+      for (const { to, atMs } of findKeyHolders(used, untilMs)) pending.push({ name: to, untilMs: atMs });
   }
   return [...issuers.values()];
 }
@@ -40,7 +40,7 @@ export function issuersOf(key: StoredKey, all: Iterable<StoredKey>): string[] {
  * Returns who had seen a key's secret at a given time. At the time of a rotation both count, because the key may have
  * rotated itself.
  */
-function holdersAt(key: StoredKey, timeMs: number): KeyDisclosure[] {
+function findKeyHolders(key: StoredKey, timeMs: number): KeyDisclosure[] {
   const disclosures = [{ to: key.createdBy, atMs: key.createdAtMs }, ...rotationsOf(key)];
   return disclosures.filter(
     ({ atMs }, index) => atMs <= timeMs && (disclosures[index + 1]?.atMs ?? timeMs) >= timeMs,

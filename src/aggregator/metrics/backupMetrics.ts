@@ -1,13 +1,13 @@
 import type { ClusterNode } from '../../contract/model/node.ts';
 import { zfsPoolCondition } from '../../contract/model/zfsPoolCondition.ts';
-import { type ScrapedCluster, whileCurrent } from './clusterMetrics.ts';
+import { onlyIfCurrent, type ScrapedCluster } from './clusterMetrics.ts';
 import { countBy, type Metric, type Sample, single, toSeconds } from './metric.ts';
 
 /** The Prometheus metrics of a cluster's disks, replication and backups. */
 
 /** Returns a metric's samples for each online node. */
 function perOnlineNode(samples: (node: ClusterNode) => readonly Sample[]): Metric<ScrapedCluster>['samples'] {
-  return whileCurrent(({ list }) =>
+  return onlyIfCurrent(({ list }) =>
     list('nodes')
       .filter(({ online }) => online === true)
       .flatMap((node) =>
@@ -41,7 +41,7 @@ export const backupMetrics: readonly Metric<ScrapedCluster>[] = [
   {
     name: 'proxbox_thin_pool_metadata_used_ratio',
     help: "Usage of the metadata of the storage's LVM thin pool, from 0 to 1.",
-    samples: whileCurrent(({ list }) =>
+    samples: onlyIfCurrent(({ list }) =>
       list('storages').map(({ name, node, metadataRatio }) => [
         { storage: name, node: node ?? '' },
         metadataRatio,
@@ -74,7 +74,7 @@ export const backupMetrics: readonly Metric<ScrapedCluster>[] = [
   {
     name: 'proxbox_replication_problems',
     help: 'Number of replication jobs by problem: failed, stale, hanging or neverCompleted.',
-    samples: whileCurrent(
+    samples: onlyIfCurrent(
       ({ cluster: { failedReplications: failed, lateReplications: late, replicationError } }) =>
         failed === null && late === null
           ? []
@@ -90,14 +90,14 @@ export const backupMetrics: readonly Metric<ScrapedCluster>[] = [
   {
     name: 'proxbox_replication_oldest_sync_timestamp_seconds',
     help: 'Oldest last sync of the enabled replication jobs to the target node. 0 if a job has never completed.',
-    samples: whileCurrent(({ cluster }) =>
+    samples: onlyIfCurrent(({ cluster }) =>
       cluster.replicationTargets.map(({ target, oldestSyncMs }) => [{ target }, toSeconds(oldestSyncMs)]),
     ),
   },
   {
     name: 'proxbox_backup_job_ok',
     help: 'Whether the enabled backup job runs as scheduled without failures. 0 if it failed, hangs or was missed, or if a backup is missing.',
-    samples: whileCurrent(({ cluster }) =>
+    samples: onlyIfCurrent(({ cluster }) =>
       (cluster.backups?.jobs ?? []).map(({ id, storage, state }) => [
         { backup_job: id, storage: storage ?? '' },
         ['unknown', 'notRun', 'disabled'].includes(state) ? null : state === 'ok' || state === 'running',
@@ -107,7 +107,7 @@ export const backupMetrics: readonly Metric<ScrapedCluster>[] = [
   {
     name: 'proxbox_backup_job_last_run_timestamp_seconds',
     help: 'When the backup job last started on any node.',
-    samples: whileCurrent(({ cluster }) =>
+    samples: onlyIfCurrent(({ cluster }) =>
       (cluster.backups?.jobs ?? []).map(({ id, storage, lastRunMs }) => [
         { backup_job: id, storage: storage ?? '' },
         toSeconds(lastRunMs),
@@ -117,11 +117,11 @@ export const backupMetrics: readonly Metric<ScrapedCluster>[] = [
   {
     name: 'proxbox_backup_oldest_success_timestamp_seconds',
     help: 'Oldest last successful backup of the guests that are in an enabled job and have one.',
-    samples: whileCurrent(({ cluster }) => single(toSeconds(cluster.backups?.oldestSuccessMs))),
+    samples: onlyIfCurrent(({ cluster }) => single(toSeconds(cluster.backups?.oldestSuccessMs))),
   },
   {
     name: 'proxbox_guests_without_backup_job',
     help: 'Number of guests that are in no enabled backup job, without templates.',
-    samples: whileCurrent(({ cluster }) => single(cluster.backups?.uncoveredCount)),
+    samples: onlyIfCurrent(({ cluster }) => single(cluster.backups?.uncoveredCount)),
   },
 ];

@@ -1,7 +1,7 @@
 import type { Ceph, CephStatus } from '../../contract/model/ceph.ts';
 import { cephIoOf } from '../../ha/ceph/cephIo.ts';
 import { countPgs } from '../../ha/ceph/pgStates.ts';
-import { type ScrapedCluster, whileCurrent } from './clusterMetrics.ts';
+import { onlyIfCurrent, type ScrapedCluster } from './clusterMetrics.ts';
 import { type Metric, type Sample, single } from './metric.ts';
 
 /** The Prometheus metrics of Ceph. */
@@ -17,7 +17,7 @@ const healthLevels: Readonly<Record<CephStatus['health'], number | null>> = {
 function fromCephStatus(
   samples: (status: CephStatus, ceph: Ceph) => Sample[],
 ): Metric<ScrapedCluster>['samples'] {
-  return whileCurrent(({ cluster: { ceph } }) =>
+  return onlyIfCurrent(({ cluster: { ceph } }) =>
     ceph?.state === 'read' && ceph.status !== null ? samples(ceph.status, ceph) : [],
   );
 }
@@ -31,7 +31,7 @@ export const cephMetrics: readonly Metric<ScrapedCluster>[] = [
   {
     name: 'proxbox_ceph_up',
     help: "1 if Ceph's status could be read. A cluster without its own Ceph has no series.",
-    samples: whileCurrent(({ cluster: { ceph } }) =>
+    samples: onlyIfCurrent(({ cluster: { ceph } }) =>
       ceph === null ||
       ceph.state === 'never' ||
       (ceph.status === null && ceph.storages.every(({ isExternal }) => isExternal))
@@ -47,7 +47,7 @@ export const cephMetrics: readonly Metric<ScrapedCluster>[] = [
   {
     name: 'proxbox_ceph_io_blocked',
     help: '1 if I/O on the Ceph storage hangs.',
-    samples: whileCurrent(({ id, model, cluster: { ceph } }) =>
+    samples: onlyIfCurrent(({ id, model, cluster: { ceph } }) =>
       ceph === null
         ? []
         : ceph.storages.map((storage) => {

@@ -26,12 +26,12 @@ export interface ScrapedCluster {
 type Samples = Metric<ScrapedCluster>['samples'];
 
 /** Restricts a metric to clusters whose data is fresh and comes from a node with quorum. */
-export function whileCurrent(samples: Samples): Samples {
+export function onlyIfCurrent(samples: Samples): Samples {
   return (input) => (input.context.lastKnown === null ? samples(input) : []);
 }
 
 /** Restricts a metric to clusters in which a node has recently reported its quorum state. */
-function whileResponding(samples: Samples): Samples {
+function onlyIfResponding(samples: Samples): Samples {
   return (input) => (isResponding(input) ? samples(input) : []);
 }
 
@@ -40,7 +40,7 @@ function isResponding({ context: { lastKnown } }: ScrapedCluster): boolean {
 }
 
 const perNode = (value: (node: FleetRecords['nodes'][number]) => Sample[1]): Samples =>
-  whileCurrent(({ list }) => list('nodes').map((node) => [{ node: node.name }, value(node)]));
+  onlyIfCurrent(({ list }) => list('nodes').map((node) => [{ node: node.name }, value(node)]));
 
 const haStates = ['started', 'stopped', 'disabled', 'ignored', 'migrate', 'fence', 'recovery', 'error'];
 
@@ -80,32 +80,32 @@ export const clusterMetrics: readonly Metric<ScrapedCluster>[] = [
   {
     name: 'proxbox_cluster_quorate',
     help: 'Whether the cluster has quorum. A standalone node always has.',
-    samples: whileResponding(({ context }) => single(context.lastKnown === null)),
+    samples: onlyIfResponding(({ context }) => single(context.lastKnown === null)),
   },
   {
     name: 'proxbox_cluster_split',
     help: 'Whether the nodes of the cluster contradict each other about quorum.',
-    samples: whileResponding(({ cluster }) => single(cluster.quorum.state === 'split')),
+    samples: onlyIfResponding(({ cluster }) => single(cluster.quorum.state === 'split')),
   },
   {
     name: 'proxbox_cluster_votes',
     help: 'Corosync votes that are present.',
-    samples: whileResponding(({ cluster }) => single(cluster.quorum.votes)),
+    samples: onlyIfResponding(({ cluster }) => single(cluster.quorum.votes)),
   },
   {
     name: 'proxbox_cluster_expected_votes',
     help: 'Corosync votes that are configured.',
-    samples: whileResponding(({ cluster }) => single(cluster.quorum.expectedVotes)),
+    samples: onlyIfResponding(({ cluster }) => single(cluster.quorum.expectedVotes)),
   },
   {
     name: 'proxbox_cluster_vote_margin',
     help: 'Further failures that quorum would survive. Without quorum, the negative number of missing votes.',
-    samples: whileResponding(({ cluster }) => single(cluster.quorum.margin)),
+    samples: onlyIfResponding(({ cluster }) => single(cluster.quorum.margin)),
   },
   {
     name: 'proxbox_cluster_tolerates_node_failure',
     help: 'Whether quorum, storage and all HA guests are predicted to survive the failure of any one node.',
-    samples: whileCurrent(({ model, id }) => single(toleratesNodeFailure(model.failureTolerance(id)))),
+    samples: onlyIfCurrent(({ model, id }) => single(toleratesNodeFailure(model.failureTolerance(id)))),
   },
   {
     name: 'proxbox_alarms',
@@ -121,12 +121,12 @@ export const clusterMetrics: readonly Metric<ScrapedCluster>[] = [
   {
     name: 'proxbox_nodes',
     help: 'Nodes of the cluster.',
-    samples: whileResponding(({ list }) => single(list('nodes').length)),
+    samples: onlyIfResponding(({ list }) => single(list('nodes').length)),
   },
   {
     name: 'proxbox_nodes_down',
     help: 'Nodes that are offline, as seen from the responding node.',
-    samples: whileResponding(({ model, id }) => single(model.offlineNodes(id).length)),
+    samples: onlyIfResponding(({ model, id }) => single(model.offlineNodes(id).length)),
   },
   {
     name: 'proxbox_node_online',
@@ -151,7 +151,7 @@ export const clusterMetrics: readonly Metric<ScrapedCluster>[] = [
   {
     name: 'proxbox_guests',
     help: 'Guests by the status that Proxmox reports, without templates.',
-    samples: whileCurrent((input) => {
+    samples: onlyIfCurrent((input) => {
       const statuses = input
         .list('guests')
         .flatMap(({ template, status }) => (template ? [] : (status ?? 'unknown')));
@@ -161,12 +161,12 @@ export const clusterMetrics: readonly Metric<ScrapedCluster>[] = [
   {
     name: 'proxbox_guests_down',
     help: 'Guests that should be running and are not.',
-    samples: whileCurrent((input) => single(hasGuestList(input) ? countGuestsDown(input) : null)),
+    samples: onlyIfCurrent((input) => single(hasGuestList(input) ? countGuestsDown(input) : null)),
   },
   {
     name: 'proxbox_ha_resources',
     help: 'HA resources by state.',
-    samples: whileCurrent(({ list }) => {
+    samples: onlyIfCurrent(({ list }) => {
       const states = list('resources').map(({ state, crmState }) => state ?? crmState ?? 'unknown');
       return countBy('state', states, haStates);
     }),
@@ -174,12 +174,12 @@ export const clusterMetrics: readonly Metric<ScrapedCluster>[] = [
   {
     name: 'proxbox_ha_master_state',
     help: 'Always 1, with the state of the HA master as a label.',
-    samples: whileCurrent(({ cluster }) => [[{ state: cluster.master.state }, 1]]),
+    samples: onlyIfCurrent(({ cluster }) => [[{ state: cluster.master.state }, 1]]),
   },
   {
     name: 'proxbox_ha_disarmed',
     help: 'Whether HA is disarmed or being disarmed.',
-    samples: whileCurrent(({ cluster: { fencing } }) =>
+    samples: onlyIfCurrent(({ cluster: { fencing } }) =>
       single(
         fencing.state === 'unknown' ? null : fencing.state === 'disarmed' || fencing.state === 'disarming',
       ),

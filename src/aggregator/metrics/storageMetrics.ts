@@ -1,6 +1,6 @@
 import { backupMetrics } from './backupMetrics.ts';
 import { cephMetrics } from './cephMetrics.ts';
-import { type ScrapedCluster, whileCurrent } from './clusterMetrics.ts';
+import { onlyIfCurrent, type ScrapedCluster } from './clusterMetrics.ts';
 import type { Metric } from './metric.ts';
 
 /** The Prometheus metrics of a cluster's storages, Ceph, replication and backups. */
@@ -8,7 +8,7 @@ export const storageMetrics: readonly Metric<ScrapedCluster>[] = [
   {
     name: 'proxbox_storage_used_ratio',
     help: 'Usage of the storage, from 0 to 1. The node is empty for a shared storage.',
-    samples: whileCurrent(({ list }) =>
+    samples: onlyIfCurrent(({ list }) =>
       list('storages').map(({ name, node, usedRatio }) => [{ storage: name, node: node ?? '' }, usedRatio]),
     ),
   },

@@ -63,7 +63,7 @@ export function statusOf(error: unknown): number | null {
 }
 
 /** Resolves with `null` if the route does not exist (404) or the token cannot view it (403). */
-export async function ifAvailable<T>(request: Promise<T>): Promise<T | null> {
+export async function nullIfUnavailable<T>(request: Promise<T>): Promise<T | null> {
   try {
     return await request;
   } catch (error) {

@@ -9,7 +9,7 @@ import {
 } from '../../netbox/desired.ts';
 import { nameOfKey } from '../../netbox/match.ts';
 import type { SubjectMatching } from '../../netbox/subjectMatching.ts';
-import { ifAvailable, listRowsByIds, relationId } from './listRows.ts';
+import { listRowsByIds, nullIfUnavailable, relationId } from './listRows.ts';
 import type { NetBoxClient } from './netboxClient.ts';
 import { pluginRuleMessages } from './pluginRuleMessages.ts';
 
@@ -38,7 +38,7 @@ export async function readLocationSites(
     .filter((cluster) => fieldOf(cluster, 'scope_type') === 'dcim.location')
     .map((cluster) => Number(fieldOf(cluster, 'scope_id')));
   const schema = z.object({ id: z.number(), site: relationId });
-  const rows = await ifAvailable(listRowsByIds(client, '/dcim/locations/', schema, 'id', ids));
+  const rows = await nullIfUnavailable(listRowsByIds(client, '/dcim/locations/', schema, 'id', ids));
   return new Map(rows?.map(({ id, site }) => [id, site]));
 }
 

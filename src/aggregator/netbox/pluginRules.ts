@@ -8,7 +8,7 @@ import type { MatchOptions } from '../../netbox/match.ts';
 import { pluginSettingMessages } from '../../netbox/pluginSettingMessages.ts';
 import type { NetBoxSettings } from '../../netbox/settings.ts';
 import type { FleetSource } from '../../netbox/source.ts';
-import { ifAvailable, listRowsByIds } from './listRows.ts';
+import { listRowsByIds, nullIfUnavailable } from './listRows.ts';
 import {
   applyPlacement,
   type PlacementContext,
@@ -100,7 +100,9 @@ async function applyMetadata(
   const existing = new Set<string>();
   for (const [field, { path }] of metadataFields) {
     const ids = [...new Set(blocks.flatMap((block) => block.ids.get(field) ?? []))];
-    const rows = await ifAvailable(listRowsByIds(client, path, z.object({ id: z.number() }), 'id', ids));
+    const rows = await nullIfUnavailable(
+      listRowsByIds(client, path, z.object({ id: z.number() }), 'id', ids),
+    );
     for (const { id } of rows ?? []) existing.add(`${field}:${id}`);
   }
   const placement = await readPlacementContext(
@@ -142,7 +144,7 @@ async function readPlacementContext(
   const idsOf = (field: string): number[] => [...new Set(blocks.flatMap((ids) => ids.get(field) ?? []))];
   if (placementFields.every((field) => idsOf(field).length === 0)) return null;
   await readDevices(client, actual, idsOf('device'));
-  const sites = await ifAvailable(
+  const sites = await nullIfUnavailable(
     listRowsByIds(client, '/dcim/sites/', z.object({ id: z.number() }), 'id', idsOf('site')),
   );
   const byId = (kind: 'cluster' | 'device') => new Map(actual.all(kind).map((object) => [object.id, object]));

@@ -11,7 +11,7 @@ import {
 } from '../../netbox/desired.ts';
 import type { PluginFeatures } from '../../netbox/pluginFeatures.ts';
 import { slugOf } from '../../netbox/slug.ts';
-import { ifAvailable, listRows } from './listRows.ts';
+import { listRows, nullIfUnavailable } from './listRows.ts';
 import { compilePythonPattern, testNames } from './namePatterns.ts';
 import type { NetBoxClient } from './netboxClient.ts';
 import { pluginRuleMessages } from './pluginRuleMessages.ts';
@@ -85,7 +85,7 @@ export async function assignTenants(
     } else if (features.assignsTenantOfCluster && clusterTenant !== null)
       desired.setFields(vm.key, { tenant: ifEmpty(clusterTenant) });
   }
-  const lists = await ifAvailable(
+  const lists = await nullIfUnavailable(
     Promise.all(
       queryChunks('slug', [...new Set(slugs.values())]).map((query) =>
         listRows(client, '/tenancy/tenants/', tenantSchema, query),
@@ -112,7 +112,7 @@ async function findCustomerGroup(
   desired: DesiredObjects,
 ): Promise<number | Ref | undefined> {
   const { name, slug } = customerGroup;
-  const groups = await ifAvailable(
+  const groups = await nullIfUnavailable(
     listRows(client, '/tenancy/tenant-groups/', tenantSchema, [['slug', slug]]),
   );
   if (groups === null) return undefined;

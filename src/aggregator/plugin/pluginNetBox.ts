@@ -58,7 +58,7 @@ export class PluginNetBoxRegistration {
       if (!deepEqual(next, existing)) await store.save(next, registrant);
       return next;
     };
-    if (this.#configuredAt(url) !== null) return save(null);
+    if (this.#findConfigured(url) !== null) return save(null);
     if (vault === null) throw new RegistrationError(pluginBackendMessages.netboxNotConfigured({ url }));
     if (provided === null) throw new RegistrationError(pluginBackendMessages.tokenRequired({ url }));
     return save(isSameAddress && provided === before ? existing.sealed : vault.seal(provided, url));
@@ -76,7 +76,7 @@ export class PluginNetBoxRegistration {
     if (record === null || record.fields.enabled === false) return null;
     const fields = pluginNetBoxSchema.parse(record.fields);
     const url = urlOf(fields);
-    const configured = this.#configuredAt(url);
+    const configured = this.#findConfigured(url);
     if (configured !== null) return { config: configured, error: null };
     const token = this.#tokenOf(record);
     if (token !== null) this.#options.onSecret(token);
@@ -108,7 +108,7 @@ export class PluginNetBoxRegistration {
     return sealed === null ? null : (vault?.open(sealed, urlOf(pluginNetBoxSchema.parse(fields))) ?? null);
   }
 
-  #configuredAt(url: string): ResolvedNetBox | null {
+  #findConfigured(url: string): ResolvedNetBox | null {
     const { configured } = this.#options;
     return configured !== null && authorityOf(configured.url) === authorityOf(url) ? configured : null;
   }

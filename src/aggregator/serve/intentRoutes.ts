@@ -126,7 +126,7 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
         if (started.run.state === 'running') reply.code(202);
         return toWireRun(started);
       }
-      await intent.runs.settledWithin(runUuid, maxApplyWaitMs);
+      await intent.runs.waitUntilSettled(runUuid, maxApplyWaitMs);
       const current = (await intent.store.runs.find(runUuid)) ?? started;
       // A longer run continues in the background, and the client can poll or stream it.
       if (current.run.state === 'running') reply.code(202);

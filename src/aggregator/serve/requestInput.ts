@@ -75,7 +75,7 @@ export function knownKeysOf(
 }
 
 /** Keeps the last value of each repeated query parameter, as proxbox-api does. */
-export function lastOfRepeated(input: Readonly<Record<string, unknown>>): Record<string, unknown> {
+export function keepLastValues(input: Readonly<Record<string, unknown>>): Record<string, unknown> {
   return Object.fromEntries(
     Object.entries(input).map(([key, value]) => [key, Array.isArray(value) ? value.at(-1) : value]),
   );

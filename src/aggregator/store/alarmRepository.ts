@@ -19,7 +19,7 @@ const maxLagMs = 5 * 60_000;
 export function alarmRepository(db: Kysely<StoreSchema>): AlarmStore {
   const updateOpen = () => db.updateTable('alarm_occurrences').where('ended_ms', 'is', null);
   /** Returns the id of the newest row after `count` others; 0 if there are no more than that. */
-  const rowBeyond = async (count: number): Promise<number> => {
+  const findRowAtOffset = async (count: number): Promise<number> => {
     const select = db.selectFrom('alarm_occurrences').select('id').orderBy('id', 'desc');
     return (await select.limit(1).offset(count).executeTakeFirst())?.id ?? 0;
   };
@@ -96,7 +96,10 @@ export function alarmRepository(db: Kysely<StoreSchema>): AlarmStore {
     },
 
     async prune(beforeMs, maxRows) {
-      const [lastExpirable, lastOverflowing] = [await rowBeyond(minRetained), await rowBeyond(maxRows)];
+      const [lastExpirable, lastOverflowing] = [
+        await findRowAtOffset(minRetained),
+        await findRowAtOffset(maxRows),
+      ];
       const obsolete = db
         .selectFrom('alarm_occurrences')
         .select('id')

@@ -26,11 +26,11 @@ export async function chooseGuests(
   operation: OperationCommand,
 ): Promise<string[]> {
   const { model } = services;
-  const invokedOn = (Array.isArray(selection) ? selection : [argument]).flatMap((item) => {
+  const commandTargets = (Array.isArray(selection) ? selection : [argument]).flatMap((item) => {
     const row = knownRecordId(model, item) ?? '';
     return guestIdFor(services, item) ?? (model.resource(row) === undefined ? [] : row);
   });
-  if (invokedOn.length > 0) return invokedOn;
+  if (commandTargets.length > 0) return commandTargets;
   const node = model.node(knownRecordId(model, argument) ?? '');
   const query = node === undefined ? queryPrefix : `${queryPrefix} node:"${node.name}"`;
   const picked = await pickGuest(services, query, placeholder, operation);

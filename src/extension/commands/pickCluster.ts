@@ -11,8 +11,8 @@ export async function pickClusterId(
   placeholder: string,
 ): Promise<string | undefined> {
   const id = knownRecordId(model, argument);
-  const invokedOn = id === null ? undefined : model.clusterIdOf(id);
-  if (invokedOn !== undefined) return invokedOn;
+  const commandTarget = id === null ? undefined : model.clusterIdOf(id);
+  if (commandTarget !== undefined) return commandTarget;
   const entries = model.clusters();
   if (entries.length <= 1) return entries[0]?.id;
   const chosen = await showQuickPick(

@@ -50,7 +50,7 @@ function checkCpuType(type: string, { mode, source, target }: PlacementQuery): P
       ? []
       : [finding('unknown', 'cpu', messages.cpuTypeOfOtherVendor(vendors))];
   if (from.vendor !== to.vendor) return [finding('warning', 'cpu', messages.otherCpuVendor(vendors))];
-  const lost = lackedBy(to, from.features?.split(' ') ?? []);
+  const lost = missingFeatures(to, from.features?.split(' ') ?? []);
   return lost.length === 0
     ? []
     : [finding('warning', 'cpu', messages.olderCpu({ ...params, features: lost.join(', ') }))];
@@ -68,14 +68,14 @@ function checkRequiredFeatures(
       ? []
       : [finding('unknown', 'cpu', messages.cpuMissing(params))];
   // The guest runs on its own node, so a feature that this node does not report either cannot be required.
-  const unreported = from === null ? [] : lackedBy(from, required);
-  const lacking = lackedBy(to, required).filter((feature) => !unreported.includes(feature));
+  const unreported = from === null ? [] : missingFeatures(from, required);
+  const lacking = missingFeatures(to, required).filter((feature) => !unreported.includes(feature));
   if (lacking.length === 0) return [];
   const text = messages.cpuLacksFeatures({ ...params, features: lacking.join(', ') });
   return [finding(from?.features == null ? 'unknown' : 'blocker', 'cpu', text)];
 }
 
-function lackedBy({ features }: NodeCpu, required: readonly string[]): string[] {
+function missingFeatures({ features }: NodeCpu, required: readonly string[]): string[] {
   if (features === null) return [];
   const present = ` ${features} `;
   return required.filter((feature) => feature !== '' && !present.includes(` ${feature} `));

@@ -57,18 +57,19 @@ export function replicaOnTarget({ guest, target }: PlacementQuery) {
 /** Returns why the target may lack a copy of the guest's disks on a storage, or `null` if it has one. */
 function checkCopy({ name, skipsReplication }: GuestStorage, query: PlacementQuery): PlacementFinding | null {
   const { guest, source, target } = query;
-  const onTarget = { storage: name, node: target.name };
-  const onSource = { storage: name, node: source?.name ?? messages.unknownSourceNode() };
+  const targetParams = { storage: name, node: target.name };
+  const sourceParams = { storage: name, node: source?.name ?? messages.unknownSourceNode() };
   const type = target.storages?.find((storage) => storage.name === name)?.type ?? null;
   if (type !== null && !replicableTypes.has(type))
-    return finding('blocker', 'replica', messages.diskOnlyOnSource(onSource));
+    return finding('blocker', 'replica', messages.diskOnlyOnSource(sourceParams));
   const replica = replicaOnTarget(query);
   if (guest.needs?.replicas != null && replica === undefined)
-    return finding('blocker', 'replica', messages.diskOnlyOnSource(onSource));
-  if (skipsReplication === true) return finding('blocker', 'replica', messages.diskNotReplicated(onSource));
+    return finding('blocker', 'replica', messages.diskOnlyOnSource(sourceParams));
+  if (skipsReplication === true)
+    return finding('blocker', 'replica', messages.diskNotReplicated(sourceParams));
   if (replica?.isReported !== true)
-    return finding('unknown', 'replica', messages.replicationUnknown(onTarget));
+    return finding('unknown', 'replica', messages.replicationUnknown(targetParams));
   return replica.lastSyncMs === null
-    ? finding('blocker', 'replica', messages.replicaIncomplete(onTarget))
+    ? finding('blocker', 'replica', messages.replicaIncomplete(targetParams))
     : null;
 }

@@ -29,11 +29,11 @@ export function drainProgress(snapshot: ClusterSnapshot, name: string): DrainPro
   const inMaintenance = snapshot.cluster.mode === 'standalone' ? false : isInMaintenance(node);
   if (inMaintenance !== true)
     return { state: inMaintenance === false ? 'inUse' : 'unknown', ...unknownCounts };
-  const onNode = snapshot.resources.filter((resource) => resource.node === name);
+  const resourcesOnNode = snapshot.resources.filter((resource) => resource.node === name);
   const isReported = snapshot.resources.every(
     (resource) => resource.node !== null && (resource.node !== name || isActive(resource) !== null),
   );
-  const left = onNode.filter((resource) => isActive(resource) === true);
+  const left = resourcesOnNode.filter((resource) => isActive(resource) === true);
   const counts = {
     left: isReported ? left.length : null,
     underway: left.filter(isMigrating).length,

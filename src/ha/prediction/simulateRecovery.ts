@@ -47,7 +47,7 @@ export function simulateRecovery(
   const placed = new Set(waiting.map(({ sid }) => sid));
   const movable = new Set(round.movable);
   const isMasterLost = lost.has(snapshot.cluster.master.node ?? '');
-  const caveatIf = (applies: boolean, text: string): string[] => (applies ? [text] : []);
+  const optionalCaveat = (applies: boolean, text: string): string[] => (applies ? [text] : []);
   return {
     round,
     outcomes: snapshot.resources
@@ -57,10 +57,10 @@ export function simulateRecovery(
         outcomeOf(resource, { snapshot, round, lost, isRecovered: placed.has(resource.sid) }),
       ),
     caveats: [
-      ...caveatIf(!isStableBefore || !isStableAfter, predictionMessages.endlessMoves()),
-      ...caveatIf(hasMoved && waiting.length > 0, predictionMessages.movesMayOverlap()),
+      ...optionalCaveat(!isStableBefore || !isStableAfter, predictionMessages.endlessMoves()),
+      ...optionalCaveat(hasMoved && waiting.length > 0, predictionMessages.movesMayOverlap()),
       // A new master fences all of the nodes at the same time.
-      ...caveatIf(
+      ...optionalCaveat(
         !isMasterLost && new Set(fenced.map(({ record }) => record.node)).size > 1,
         predictionMessages.staggeredFencing(),
       ),

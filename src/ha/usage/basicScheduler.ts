@@ -22,11 +22,11 @@ export class BasicScheduler implements Scheduler {
   }
 
   #count({ current, target }: UsedNodes, change: number): void {
-    this.#countOn(current, change);
-    if (target !== current) this.#countOn(target, change);
+    this.#adjustCount(current, change);
+    if (target !== current) this.#adjustCount(target, change);
   }
 
-  #countOn(node: string | null, change: number): void {
+  #adjustCount(node: string | null, change: number): void {
     if (node !== null) this.#counts.set(node, (this.#counts.get(node) ?? 0) + change);
   }
 }

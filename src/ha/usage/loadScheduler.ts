@@ -42,7 +42,7 @@ export class LoadScheduler implements Scheduler {
   readonly #base: ReadonlyMap<string, Load>;
   readonly #entries = new Map<string, Entry>();
   /** The entries on each node. A node's cached sum is recalculated when an entry leaves it. */
-  readonly #onNode: ReadonlyMap<string, Map<string, Entry>>;
+  readonly #entriesByNode: ReadonlyMap<string, Map<string, Entry>>;
   readonly #sums = new Map<string, Load>();
 
   private constructor(
@@ -57,7 +57,7 @@ export class LoadScheduler implements Scheduler {
     this.nodes = nodes;
     this.#capacity = capacity;
     this.#base = base;
-    this.#onNode = new Map(nodes.map((node) => [node, new Map()]));
+    this.#entriesByNode = new Map(nodes.map((node) => [node, new Map()]));
   }
 
   /** Returns `null` if the required metrics are missing. */
@@ -102,7 +102,7 @@ export class LoadScheduler implements Scheduler {
     };
     this.#entries.set(sid, entry);
     for (const node of entry.nodes) {
-      this.#onNode.get(node)?.set(sid, entry);
+      this.#entriesByNode.get(node)?.set(sid, entry);
       const sum = this.#sums.get(node);
       if (sum !== undefined) this.#sums.set(node, this.#withEntry(sum, entry, node));
     }
@@ -110,7 +110,7 @@ export class LoadScheduler implements Scheduler {
 
   #drop(sid: string): void {
     for (const node of this.#entries.get(sid)?.nodes ?? []) {
-      this.#onNode.get(node)?.delete(sid);
+      this.#entriesByNode.get(node)?.delete(sid);
       this.#sums.delete(node);
     }
     this.#entries.delete(sid);
@@ -175,7 +175,8 @@ export class LoadScheduler implements Scheduler {
     const cached = this.#sums.get(node);
     if (cached !== undefined) return cached;
     let load = this.#base.get(node) ?? { cpu: 0, mem: 0 };
-    for (const entry of this.#onNode.get(node)?.values() ?? []) load = this.#withEntry(load, entry, node);
+    for (const entry of this.#entriesByNode.get(node)?.values() ?? [])
+      load = this.#withEntry(load, entry, node);
     this.#sums.set(node, load);
     return load;
   }

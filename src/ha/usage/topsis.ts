@@ -26,9 +26,10 @@ export function rateByTopsis(
           return sum + part * part;
         }, 0),
       );
-    const toBest = distance(best);
-    const toWorst = distance(worst);
-    const rating = toBest + toWorst === 0 ? 0 : toWorst / (toBest + toWorst);
+    const distanceToBest = distance(best);
+    const distanceToWorst = distance(worst);
+    const rating =
+      distanceToBest + distanceToWorst === 0 ? 0 : distanceToWorst / (distanceToBest + distanceToWorst);
     return Math.round(rating * 1e12) / 1e12;
   });
 }

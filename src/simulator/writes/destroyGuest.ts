@@ -78,12 +78,12 @@ function requireSameGuest(context: WriteContext, guest: SimGuest, task: Task): v
 }
 
 /** Runs Proxmox's checks before a deletion, which it makes at the call and again in the task. */
-function checkRemovable(context: WriteContext, guest: SimGuest, inTask: boolean): void {
+function checkRemovable(context: WriteContext, guest: SimGuest, isInTask: boolean): void {
   const { params, view } = context;
   const name = `${guestTypeLabel(guest.type)} ${guest.vmid}`;
   if (guest.protected) throw new PveError(500, `can't remove ${name} - protection mode enabled\n`);
   // A container's lock fails the call; a VM's lock fails only the task.
-  if (guest.type === 'lxc' || inTask) requireUnlocked(context, guest);
+  if (guest.type === 'lxc' || isInTask) requireUnlocked(context, guest);
   if (params.purge !== '1' && view.cluster.store.resources.has(sidOf(guest)))
     throw new PveError(500, `unable to remove ${name} - used in HA resources and purge parameter not set.\n`);
   if (guest.startedAtMs !== null && params.force !== '1')

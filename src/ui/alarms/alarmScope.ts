@@ -10,7 +10,7 @@ import { describeMissingSections } from '../../domain/model/missingSections.ts';
  *
  * @param scope {@link allClusters}, or the id of a cluster or of one of its records.
  */
-export function alarmsIn(model: FleetModel, scope: string): readonly Alarm[] {
+export function alarmsInScope(model: FleetModel, scope: string): readonly Alarm[] {
   if (scope === allClusters) return model.alarms.all();
   const entry = model.entryOf(scope);
   if (entry === undefined) return [];

@@ -17,7 +17,7 @@ import { commonMessages } from '../text/commonMessages.ts';
 import { announceAlarms } from './alarmAnnouncement.ts';
 import { type AlarmFilter, matchesFilter } from './alarmFilter.ts';
 import { AlarmList } from './alarmList.ts';
-import { alarmsIn, isFullyRead } from './alarmScope.ts';
+import { alarmsInScope, isFullyRead } from './alarmScope.ts';
 import { alarmViewMessages as messages } from './alarmViewMessages.ts';
 import { ExpandedRows } from './expandedRows.ts';
 import { historyBlocks } from './historyBlocks.ts';
@@ -85,7 +85,7 @@ class AlarmsPage extends BasePage implements PageController {
     const scope = pageKey === '' ? allClusters : pageKey;
     this.#filter = { ...noFilter, scope };
     this.#showTab('active');
-    const [first] = scope === allClusters ? [] : alarmsIn(this.#services.model, scope);
+    const [first] = scope === allClusters ? [] : alarmsInScope(this.#services.model, scope);
     if (first !== undefined) this.#list.expand(first);
     this.changed.fire();
   }
@@ -93,7 +93,7 @@ class AlarmsPage extends BasePage implements PageController {
   build(nowMs: number): PageContent {
     const { model } = this.#services;
     const { scope } = this.#filter;
-    const alarms = alarmsIn(model, scope);
+    const alarms = alarmsInScope(model, scope);
     const suppressions = suppressionRows(model, model.clusterIdOf(scope) ?? null, nowMs);
     return {
       tab: messages.title(),

@@ -8,7 +8,7 @@ import { allClusters } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { headlineWithCluster } from '../../domain/notifications/clusterHeadline.ts';
 import { announceAlarms } from '../alarms/alarmAnnouncement.ts';
-import { alarmsIn, alarmsOfRecord, isFullyRead } from '../alarms/alarmScope.ts';
+import { alarmsInScope, alarmsOfRecord, isFullyRead } from '../alarms/alarmScope.ts';
 import { alarmViewMessages } from '../alarms/alarmViewMessages.ts';
 import { bannerMessages } from './bannerMessages.ts';
 
@@ -36,7 +36,7 @@ export function alarmBanners(
     const alarms = alarmsOfRecord(model, entry, recordId);
     return alarmLine(model, alarms, model.record(recordId) === undefined ? entry.id : recordId, tabKinds);
   }
-  const alarms = alarmsIn(model, scope);
+  const alarms = alarmsInScope(model, scope);
   // A cluster without spare votes has only an informational alarm, but its row is not green either.
   const isClear = alarms.every((alarm) => !needsAttention(alarm) && alarm.kind !== 'marginGone');
   if (!isClear || !isFullyRead(model, scope)) return alarmLine(model, alarms, scope, tabKinds);
@@ -50,7 +50,7 @@ export function alarmBanners(
 export function alarmAnnouncement(model: FleetModel, clusters: readonly ClusterEntry[]): string {
   return announceAlarms(
     model,
-    clusters.flatMap(({ id }) => alarmsIn(model, id)),
+    clusters.flatMap(({ id }) => alarmsInScope(model, id)),
   );
 }
 
@@ -73,7 +73,7 @@ function alarmLine(
   if (alarm === undefined) return [];
   const { id, icon, sinceMs, explanation, nextStep, subject } = alarm;
   const count = alarms.filter((other) => other !== alarm && severityOf(other) === 'critical').length;
-  const inContext = (text: string): string => {
+  const addContext = (text: string): string => {
     const headline =
       scope === allClusters || subject === null ? headlineWithCluster(model, alarm, text) : text;
     const format =
@@ -86,10 +86,10 @@ function alarmLine(
       id,
       tone: toneOfAlarm(alarm),
       icon: needsAttention(alarm) ? icon : 'info',
-      what: inContext(staticHeadline(alarm)),
+      what: addContext(staticHeadline(alarm)),
       ...(sinceMs === null
         ? {}
-        : { timedCondition: timedText((age) => inContext(headlineWithAge(alarm, age))) }),
+        : { timedCondition: timedText((age) => addContext(headlineWithAge(alarm, age))) }),
       why: explanation,
       next: needsAttention(alarm) && nextStep !== '' ? nextStep : null,
       sinceMs,

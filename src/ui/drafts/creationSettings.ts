@@ -112,7 +112,11 @@ export function creationSettings(placed: PlacedGuest): CreationSetting[] {
         { label: commonMessages.no(), patch: { onboot: false } },
       ],
     }),
-    ifSet(messages.tags(), tags || undefined, typed('tags', editMessages.tagsPrompt(), tags, parseTagList)),
+    optionalSetting(
+      messages.tags(),
+      tags || undefined,
+      typed('tags', editMessages.tagsPrompt(), tags, parseTagList),
+    ),
   ];
 }
 
@@ -190,7 +194,7 @@ function networkSettings(placed: PlacedGuest): CreationSetting[] {
     major(messages.bridge(), plainText(bridgeOf(placed), 60), {
       choices: placed.node.bridges.map((bridge) => ({ label: plainText(bridge, 60), patch: { bridge } })),
     }),
-    ifSet(
+    optionalSetting(
       messages.vlan(),
       vlan?.toString(),
       typed('vlan', messages.vlanPrompt(), vlan, optional(wholeNumber(1, 4094))),
@@ -212,19 +216,24 @@ function loginSettings({ source, template, address, user, sshKey, password }: Ne
         : messages.addressWithGateway({ address: ip, gateway: gw });
   const isSet = (secret: string | undefined) => (secret === undefined ? undefined : messages.isSet());
   return [
-    ifSet(
+    optionalSetting(
       messages.address(),
       addressText,
       typed('address', messages.addressPrompt(), `${ip ?? 'dhcp'} ${gw ?? ''}`.trim(), parseAddress),
       unset,
     ),
     isContainer
-      ? ifSet(messages.password(), isSet(password), {
+      ? optionalSetting(messages.password(), isSet(password), {
           ...typed('password', messages.passwordPrompt(), '', optional(parsePassword)),
           isSecret: true,
         })
-      : ifSet(messages.user(), user, typed('user', messages.userPrompt(), user, optional(parseUser)), unset),
-    ifSet(
+      : optionalSetting(
+          messages.user(),
+          user,
+          typed('user', messages.userPrompt(), user, optional(parseUser)),
+          unset,
+        ),
+    optionalSetting(
       messages.sshKey(),
       isSet(sshKey),
       typed('sshKey', messages.sshKeyPrompt(), sshKey, optional(parseSshKey)),
@@ -241,7 +250,7 @@ function minor(label: string, value: string, change: SettingPrompt): CreationSet
   return { label, value, change, isUnremarkable: true };
 }
 
-function ifSet(
+function optionalSetting(
   label: string,
   value: string | undefined,
   change: SettingPrompt,

@@ -32,13 +32,13 @@ function cloneText(changes: readonly PlanChange[]): string | null {
 
 function tagTexts({ before, after }: PlanChange): string[] {
   const tagsOf = (list: string | null): string[] => (list ?? '').split(/[;, ]+/).filter((tag) => tag !== '');
-  const missingIn = (list: string | null, tags: string | null): string[] =>
+  const findMissingTags = (list: string | null, tags: string | null): string[] =>
     tagsOf(tags)
       .filter((tag) => !tagsOf(list).includes(tag))
       .map((tag) => plainText(tag, 60));
   return [
-    ...missingIn(before, after).map((tag) => messages.addTag({ tag })),
-    ...missingIn(after, before).map((tag) => messages.removeTag({ tag })),
+    ...findMissingTags(before, after).map((tag) => messages.addTag({ tag })),
+    ...findMissingTags(after, before).map((tag) => messages.removeTag({ tag })),
   ];
 }
 

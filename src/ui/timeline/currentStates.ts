@@ -10,16 +10,16 @@ export function currentState(model: FleetModel, entry: ClusterEntry, subject: st
   const { quorum, master, fencing } = entry.record;
   if (reason === 'stale' || reason === 'neverRead') return null;
   if (subject === 'quorum')
-    return unlessUnknown({ kind: 'quorum', subject, state: quorum.state, node: null });
+    return nullIfUnknown({ kind: 'quorum', subject, state: quorum.state, node: null });
   if (reason !== null) return null;
   if (subject === 'quorumDevice')
-    return unlessUnknown({ kind: 'quorum', subject, state: quorum.device.state, node: null });
+    return nullIfUnknown({ kind: 'quorum', subject, state: quorum.device.state, node: null });
   if (subject === 'master')
-    return unlessUnknown({ kind: 'master', subject, state: master.state, node: master.node });
+    return nullIfUnknown({ kind: 'master', subject, state: master.state, node: master.node });
   if (subject === 'arming')
     return fencing.state === 'notOffered'
       ? null
-      : unlessUnknown({ kind: 'arming', subject, state: fencing.state, node: null });
+      : nullIfUnknown({ kind: 'arming', subject, state: fencing.state, node: null });
   if (subject.startsWith('node:')) {
     const node = model.node(model.nodeId(entry.id, subject.slice('node:'.length)));
     return node === undefined ? null : currentNodeState(subject, node);
@@ -38,7 +38,7 @@ export function currentState(model: FleetModel, entry: ClusterEntry, subject: st
   return resource === undefined ? null : currentResourceState(subject, resource);
 }
 
-function unlessUnknown(recorded: RecordedState): RecordedState | null {
+function nullIfUnknown(recorded: RecordedState): RecordedState | null {
   return recorded.state === 'unknown' || recorded.state === '' ? null : recorded;
 }
 
@@ -59,9 +59,9 @@ function currentNodeState(subject: string, node: ClusterNode): RecordedState | n
 }
 
 function currentGuestState(subject: string, guest: Guest): RecordedState | null {
-  return unlessUnknown({ kind: 'guest', subject, state: guest.status ?? '', node: guest.node });
+  return nullIfUnknown({ kind: 'guest', subject, state: guest.status ?? '', node: guest.node });
 }
 
 function currentResourceState(subject: string, resource: HaResource): RecordedState | null {
-  return unlessUnknown({ kind: 'service', subject, state: resource.state ?? '', node: resource.node });
+  return nullIfUnknown({ kind: 'service', subject, state: resource.state ?? '', node: resource.node });
 }

@@ -15,11 +15,11 @@ export function recordOfEvent(
     const id = toFleetId(entry.connection.id, recordId);
     return model.record(id) === undefined ? null : id;
   };
-  const inCluster = (name: string): string => `${entry.record.key}/${name}`;
-  if (kind === 'service') return existingId(`ha:${inCluster(subject.replace(/^wanted:/, ''))}`);
-  if (vmid !== null) return existingId(`guest:${inCluster(String(vmid))}`);
+  const qualifyName = (name: string): string => `${entry.record.key}/${name}`;
+  if (kind === 'service') return existingId(`ha:${qualifyName(subject.replace(/^wanted:/, ''))}`);
+  if (vmid !== null) return existingId(`guest:${qualifyName(String(vmid))}`);
   if (kind === 'rule') return existingId(subject.replace(':', `:${entry.record.key}/`));
   if ((kind === 'node' || kind === 'fencing' || kind === 'task') && node !== null)
-    return existingId(`node:${inCluster(node)}`);
+    return existingId(`node:${qualifyName(node)}`);
   return entry.id;
 }

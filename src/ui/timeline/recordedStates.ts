@@ -23,10 +23,10 @@ export function formatRecordedState({ kind, subject, state, node }: RecordedStat
     case 'service':
       if (subject.startsWith('wanted:')) return requestedState(state);
       // During recovery the guest is no longer on its old node and not yet on a new one.
-      return onNode(resourceStateByName(state, node), state === 'recovery' ? null : node);
+      return withNode(resourceStateByName(state, node), state === 'recovery' ? null : node);
     case 'guest':
       if (state === 'nodeLost') return downWithNode(node);
-      return onNode(guestState({ status: state, template: false }, { isNodeOffline: false }), node);
+      return withNode(guestState({ status: state, template: false }, { isNodeOffline: false }), node);
     case 'node':
     case 'fencing':
       return subject.startsWith('lrm:') ? recordedLrmState(state) : recordedNodeState(state);
@@ -48,7 +48,7 @@ export function formatRecordedState({ kind, subject, state, node }: RecordedStat
   }
 }
 
-function onNode(state: StateView, node: string | null): StateView {
+function withNode(state: StateView, node: string | null): StateView {
   // The label of a migration already names the source node.
   if (node === null || state.params.node === node) return state;
   return withLabel(state, recordedStateMessages.onNode({ state: state.label, node: plainText(node, 63) }));

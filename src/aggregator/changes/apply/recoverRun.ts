@@ -121,11 +121,11 @@ async function interruptedItemResult(
     message: applyResultMessages.recovering(),
   };
   await save(current);
-  const finishedWith = ({ status, reason, message, outcome }: ChangeResult): RunItemRecord => ({
+  const toFinishedItem = ({ status, reason, message, outcome }: ChangeResult): RunItemRecord => ({
     ...finishItem(current, clock, status, reason, message),
     outcome,
   });
-  const unknown = (detail: string): RunItemRecord => finishedWith(interruptedUnknownResult(detail));
+  const unknown = (detail: string): RunItemRecord => toFinishedItem(interruptedUnknownResult(detail));
   const cluster = options.clusterOf(clusterKey);
   if (cluster === null) return unknown(changeServiceMessages.clusterRemoved({ cluster: clusterKey }));
   const onTask = async (upid: string, progress: number | null): Promise<void> => {
@@ -142,7 +142,7 @@ async function interruptedItemResult(
       ? await options.recoverOperation(item, cluster, { isStopped, onTask, ...cancellation })
       : await interruptedChangeResult(recorded, item, taskRunner, { cluster, isStopped, onTask });
   if (finishedItem === null) return unknown(applyResultMessages.changeNotRecorded());
-  return finishedWith(finishedItem);
+  return toFinishedItem(finishedItem);
 }
 
 /** Finds the deletion request that an item created before its process died. */

@@ -27,7 +27,7 @@ export function toWireApprovalRequest(
           message: changeServiceMessages.clusterRemoved({ cluster: record.cluster }),
         }
       : writeBlocker(settings, cluster);
-  const unlessBlocked = (check: ReturnType<typeof canApprove>): ReturnType<typeof canApprove> =>
+  const withBlocker = (check: ReturnType<typeof canApprove>): ReturnType<typeof canApprove> =>
     check.allowed && blocker !== null ? { allowed: false, ...blocker } : check;
   const backup = record.target?.backup;
   const isOpen = record.state === 'pending' || record.state === 'approved';
@@ -50,9 +50,9 @@ export function toWireApprovalRequest(
       at: seconds(step.at_ms),
     })),
     may: {
-      approve: unlessBlocked(canApprove(record, actor, settings)),
+      approve: withBlocker(canApprove(record, actor, settings)),
       reject: canReject(record, actor),
-      execute: unlessBlocked(canExecute(record, actor, settings)),
+      execute: withBlocker(canExecute(record, actor, settings)),
     },
   };
 }

@@ -107,26 +107,28 @@ export function reportedBlockers(
   const rejection = check.rejections[node];
   const blocking = rejection?.['blocking-ha-resources'] ?? [];
   const apart = blocking.filter(({ cause }) => cause !== 'node-affinity').map(({ sid }) => sid);
-  const blockerIf = (
+  const optionalBlocker = (
     names: readonly string[],
     topic: PlacementFinding['topic'],
     describe: (list: string) => string,
   ) => (names.length === 0 ? [] : [finding('blocker', topic, describe(names.join(', ')))]);
   return [
-    ...blockerIf(check.hostDevices, 'device', (device) =>
+    ...optionalBlocker(check.hostDevices, 'device', (device) =>
       localResourceMessages.passthroughBlocksMigration({ device }),
     ),
-    ...blockerIf(mode === 'migrate' ? check.mappedDevices : [], 'device', (devices) =>
+    ...optionalBlocker(mode === 'migrate' ? check.mappedDevices : [], 'device', (devices) =>
       migrationCheckMessages.mappedDevices({ devices }),
     ),
-    ...blockerIf(check.localImages, 'localFile', (drives) => migrationCheckMessages.localDrive({ drives })),
-    ...blockerIf(rejection?.unavailable_storages ?? [], 'storage', (storage) =>
+    ...optionalBlocker(check.localImages, 'localFile', (drives) =>
+      migrationCheckMessages.localDrive({ drives }),
+    ),
+    ...optionalBlocker(rejection?.unavailable_storages ?? [], 'storage', (storage) =>
       localResourceMessages.volumeStorageAbsent({ storage, node }),
     ),
-    ...blockerIf(rejection?.['unavailable-resources'] ?? [], 'mapping', (devices) =>
+    ...optionalBlocker(rejection?.['unavailable-resources'] ?? [], 'mapping', (devices) =>
       migrationCheckMessages.targetLacksMappedDevice({ devices, node }),
     ),
-    ...blockerIf(apart, 'haRule', (sids) => localResourceMessages.keptApart({ sids, node })),
+    ...optionalBlocker(apart, 'haRule', (sids) => localResourceMessages.keptApart({ sids, node })),
     ...(blocking.length > apart.length
       ? [finding('blocker', 'haRule', migrationCheckMessages.targetViolatesNodeAffinity({ node }))]
       : []),

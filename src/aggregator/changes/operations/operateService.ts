@@ -236,7 +236,7 @@ export class OperateService {
     node: string,
     snapshot: ClusterSnapshot | null,
   ): Promise<DrainPlan> {
-    const plan = await readFrom(cluster, planDrain(cluster.api, node, this.#options.clock, snapshot));
+    const plan = await mapReadErrors(cluster, planDrain(cluster.api, node, this.#options.clock, snapshot));
     if (plan !== null) return plan;
     throw new ChangeRejectedError(
       404,
@@ -247,7 +247,7 @@ export class OperateService {
 
   /** Lists the backups that can be restored. Rejects with a 502 {@link ChangeRejectedError} when the cluster cannot be read. */
   backups(cluster: IntentCluster, query: BackupQuery): Promise<BackupList> {
-    return readFrom(cluster, listBackups(cluster.api, query));
+    return mapReadErrors(cluster, listBackups(cluster.api, query));
   }
 
   /**
@@ -255,7 +255,7 @@ export class OperateService {
    * the cluster cannot be read.
    */
   restorePreview(cluster: IntentCluster, request: RestorePreviewRequest): Promise<RestorePreview> {
-    return readFrom(cluster, previewRestore(cluster, request));
+    return mapReadErrors(cluster, previewRestore(cluster, request));
   }
 
   /**
@@ -274,7 +274,7 @@ export class OperateService {
 }
 
 /** Turns a failure to read the cluster into a 502. */
-async function readFrom<T>(cluster: IntentCluster, reading: Promise<T>): Promise<T> {
+async function mapReadErrors<T>(cluster: IntentCluster, reading: Promise<T>): Promise<T> {
   try {
     return await reading;
   } catch (error) {

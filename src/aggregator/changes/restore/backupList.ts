@@ -32,7 +32,7 @@ export function usableLocations({ nodes, storages }: ClusterFacts, name: string)
 }
 
 /** Reads the backups on one storage of one node. Rejects with `HttpFailure`. */
-export async function readBackupsOn(
+export async function readLocationBackups(
   api: ClusterApi,
   { node, storage, shared }: StorageFacts,
   vmid?: number,
@@ -86,7 +86,7 @@ export async function listBackups(api: ClusterApi, query: BackupQuery): Promise<
   const lists: ListedBackup[][] = [];
   await forEachBounded(locations, maxConcurrentReads, async (location) => {
     try {
-      lists.push(await readBackupsOn(api, location, query.vmid));
+      lists.push(await readLocationBackups(api, location, query.vmid));
     } catch (error) {
       if (!(error instanceof HttpFailure)) throw error;
       const { storage, node } = location;

@@ -5,7 +5,7 @@ import { canSeeBackups } from '../../../pve/permissions.ts';
 import type { ClusterApi } from '../intentCluster.ts';
 import { blocked } from '../preflight/findings.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
-import { backupReadDeadlineMs, parseBackupName, readBackupsOn, usableLocations } from './backupList.ts';
+import { backupReadDeadlineMs, parseBackupName, readLocationBackups, usableLocations } from './backupList.ts';
 import { restoreMessages } from './restoreMessages.ts';
 import { parseSavedConfig, type SavedConfig } from './savedConfig.ts';
 
@@ -42,7 +42,7 @@ export async function openBackup(
   if (permissions !== null && owner !== undefined && !canSeeBackups(permissions, storage, owner))
     return hidden;
 
-  const listed = (await readBackupsOn(api, location, owner)).find((backup) => backup.volume === volume);
+  const listed = (await readLocationBackups(api, location, owner)).find((backup) => backup.volume === volume);
   if (listed === undefined) return blocked('backup_gone', restoreMessages.backupGone({ volume, node }));
   if (listed.verification === 'failed')
     return blocked('backup_corrupt', restoreMessages.verificationFailed({ volume }));

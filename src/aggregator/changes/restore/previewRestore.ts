@@ -7,7 +7,7 @@ import type { IntentCluster } from '../intentCluster.ts';
 import { warning } from '../preflight/findings.ts';
 import type { ClusterFacts } from '../probe/clusterFacts.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
-import { parseBackupName, readBackupsOn, usableLocations } from './backupList.ts';
+import { parseBackupName, readLocationBackups, usableLocations } from './backupList.ts';
 import { newGuestFindings } from './newGuestFindings.ts';
 import { backupStorageOf, type OpenedBackup, openBackup } from './openBackup.ts';
 import { overwriteFindings } from './overwriteFindings.ts';
@@ -69,7 +69,7 @@ export async function previewRestore(
   }
 
   const location = locations.find((row) => row.node === node);
-  const backedUp = new Set(location && (await readBackupsOn(api, location)).map((other) => other.vmid));
+  const backedUp = new Set(location && (await readLocationBackups(api, location)).map((other) => other.vmid));
   const vmid = request.vmid ?? (await suggestVmid(probe, listed.vmid, backedUp));
   const storage = request.storage ?? suggestStorage(backup, facts, { vmid, node });
   const findings = await newGuestFindings({ backup, target: { vmid, node, storage }, probe, users }, request);

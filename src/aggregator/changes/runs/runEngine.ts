@@ -141,7 +141,7 @@ export class RunEngine {
    * Resolves when this process has finished a run or the timeout has passed; immediately if it is not working on the
    * run.
    */
-  async settledWithin(uuid: string, timeoutMs: number): Promise<void> {
+  async waitUntilSettled(uuid: string, timeoutMs: number): Promise<void> {
     const running = this.#running.get(uuid);
     if (running === undefined) return;
     const { clock } = this.#options;

@@ -74,16 +74,16 @@ export class RunWorker {
     this.#work = work;
     this.#options = options;
     const { runs } = options.store;
-    const asOwner = async (write: () => Promise<boolean>): Promise<void> => {
+    const writeAsOwner = async (write: () => Promise<boolean>): Promise<void> => {
       if (!(await this.#withStore(write))) throw new RunOwnershipLostError(run.run_uuid);
     };
     this.#control = {
       withStoreRetry: options.withStoreRetry,
       isStopped: options.isStopped,
       isCancelled: async () => (await this.#readRun())?.cancel_requested === 1,
-      assertOwnership: () => asOwner(() => renewLease(run, { runs, clock: options.clock })),
+      assertOwnership: () => writeAsOwner(() => renewLease(run, { runs, clock: options.clock })),
       save: async (item) => {
-        await asOwner(() => runs.saveItem(run, item, progressEvent(item)));
+        await writeAsOwner(() => runs.saveItem(run, item, progressEvent(item)));
         options.onDidChangeRun(run.run_uuid);
       },
     };

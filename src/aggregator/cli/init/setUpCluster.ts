@@ -72,13 +72,13 @@ export async function setUpCluster(options: InitOptions, prompter: Prompter | nu
     caFile: null,
     clusterCa: addresses.authority?.pem ?? null,
   };
-  const belongsHere = async (endpoint: ResolvedEndpoint): Promise<boolean> => {
+  const isSameCluster = async (endpoint: ResolvedEndpoint): Promise<boolean> => {
     const { error, clusterName } = await probeEndpoint(endpoint, callDeadlineMs);
     return error === null && clusterName === probe.clusterName;
   };
   // A pin would stop working when Proxmox renews the node's certificate.
   const canUseCa =
-    trusted.fingerprint !== null && byClusterCa.clusterCa !== null && (await belongsHere(byClusterCa));
+    trusted.fingerprint !== null && byClusterCa.clusterCa !== null && (await isSameCluster(byClusterCa));
   const endpoints = [canUseCa ? byClusterCa : trusted];
   for (const otherUrl of otherUrls) {
     const other = await connect(
@@ -94,7 +94,7 @@ export async function setUpCluster(options: InitOptions, prompter: Prompter | nu
       ...byClusterCa,
       url: nodeUrl,
     }));
-    const verdicts = await Promise.all(candidates.map(belongsHere));
+    const verdicts = await Promise.all(candidates.map(isSameCluster));
     endpoints.push(...candidates.filter((_candidate, index) => verdicts[index]));
   }
   if (endpoints.length > 1)

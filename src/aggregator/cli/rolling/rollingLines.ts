@@ -104,8 +104,10 @@ export function detailLines({ nodes }: RollingUpdate): string[] {
 export function statusLines(run: RollingUpdate, commandFor: (action: string) => string): string[] {
   const { state, reason, current, manual_step: manual, leftovers } = run;
   const suggest = (intro: string, command: string): string[] => [intro, `  ${command}`];
-  const onStep = (action: string, { node, step }: { readonly node: string; readonly step: string }): string =>
-    `${commandFor(action)} --node ${nameText(node)} --step ${step}`;
+  const stepCommand = (
+    action: string,
+    { node, step }: { readonly node: string; readonly step: string },
+  ): string => `${commandFor(action)} --node ${nameText(node)} --step ${step}`;
   const isManual = state === 'waiting_for_user' && manual !== null;
   return [
     stateLine(run),
@@ -115,11 +117,13 @@ export function statusLines(run: RollingUpdate, commandFor: (action: string) => 
         ? [
             serverText(manual.instruction),
             ...suggest(messages.runOnNode({ node: nameText(manual.node) }), plainText(manual.command)),
-            ...(manual.needs_confirmation ? suggest(messages.thenConfirm(), onStep('confirm', manual)) : []),
+            ...(manual.needs_confirmation
+              ? suggest(messages.thenConfirm(), stepCommand('confirm', manual))
+              : []),
           ]
         : []),
       ...(state === 'paused' ? suggest(messages.toResume(), commandFor('resume')) : []),
-      ...(current?.can_skip === true ? suggest(messages.toSkip(), onStep('skip', current)) : []),
+      ...(current?.can_skip === true ? suggest(messages.toSkip(), stepCommand('skip', current)) : []),
       ...warningLines(run.warnings),
       ...(leftovers.length === 0 ? [] : [`${rollingLabelMessages.notBackToNormal()}:`]),
       ...indent(

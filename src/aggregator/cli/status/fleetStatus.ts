@@ -73,14 +73,14 @@ function stateOf(alarms: readonly FleetAlarm[], isIncomplete: boolean): Monitori
 }
 
 function toClusterStatus(cluster: Cluster, reading: FleetReading): ClusterStatus {
-  const inCluster = <Row extends { readonly cluster: string | null }>(rows: readonly Row[]): Row[] =>
+  const filterByCluster = <Row extends { readonly cluster: string | null }>(rows: readonly Row[]): Row[] =>
     rows.filter((row) => row.cluster === cluster.key);
-  const alarms = inCluster(reading.alarms);
+  const alarms = filterByCluster(reading.alarms);
   const error = errorOf(cluster, alarms);
   const head = { cluster: cluster.key, state: stateOf(alarms, error !== null), error };
   if (error !== null) return { ...head, quorum: 'unknown', nodes: null, guests: null };
-  const nodes = inCluster(reading.nodes);
-  const guests = inCluster(reading.guests).filter(({ template }) => !template);
+  const nodes = filterByCluster(reading.nodes);
+  const guests = filterByCluster(reading.guests).filter(({ template }) => !template);
   // Proxmox reports the last known state of a guest for a while after its node has failed.
   const online = new Set(nodes.filter((node) => node.online === true).map(({ name }) => name));
   const running = guests.filter(({ status, node }) => status === 'running' && online.has(node ?? ''));

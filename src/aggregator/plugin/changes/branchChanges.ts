@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { deepEqual } from '../../../base/deepEqual.ts';
-import { ifAvailable, listRows, optionalNumber, optionalText } from '../../netbox/listRows.ts';
+import { listRows, nullIfUnavailable, optionalNumber, optionalText } from '../../netbox/listRows.ts';
 import type { NetBoxClient } from '../../netbox/netboxClient.ts';
 
 /** Reads the changes and apply jobs of a netbox-branching branch. */
@@ -95,7 +95,7 @@ export async function readBranchChanges(
   client: NetBoxClient,
   branchId: number,
 ): Promise<BranchChanges | null> {
-  const rows = await ifAvailable(
+  const rows = await nullIfUnavailable(
     listRows(client, '/plugins/branching/changes/', changeSchema, [['branch_id', branchId]]),
   );
   return rows === null ? null : new BranchChanges(rows.filter(({ branch }) => branch.id === branchId));
@@ -114,7 +114,7 @@ export async function readApplyJobs(
   field: 'run_uuid' | 'branch_id',
   value: string | number,
 ): Promise<ApplyJob[] | null> {
-  const rows = await ifAvailable(
+  const rows = await nullIfUnavailable(
     listRows(client, '/plugins/proxbox/apply-jobs/', applyJobSchema, [[field, value]]),
   );
   return rows?.filter((row) => row[field] === value) ?? null;

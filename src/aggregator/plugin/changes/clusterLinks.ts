@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { ChangeRejectedError } from '../../changes/changeRejectedError.ts';
-import { ifAvailable, listRows, optionalText, relationId, statusOf } from '../../netbox/listRows.ts';
+import { listRows, nullIfUnavailable, optionalText, relationId, statusOf } from '../../netbox/listRows.ts';
 import type { NetBoxClient } from '../../netbox/netboxClient.ts';
 import { branchChangeMessages } from './branchChangeMessages.ts';
 import type { NetBoxVm } from './netboxVms.ts';
@@ -50,7 +50,7 @@ export class ClusterLinks {
         if (statusOf(error) === 403) return null;
         throw error;
       }),
-      ifAvailable(listRows(client, '/plugins/proxbox/proxmox-clusters/', linkSchema)),
+      nullIfUnavailable(listRows(client, '/plugins/proxbox/proxmox-clusters/', linkSchema)),
     ]);
     return new ClusterLinks(registrations, endpoints, links ?? []);
   }

@@ -6,7 +6,7 @@ import type { ChangeRejectedError } from '../../changes/changeRejectedError.ts';
 import { changeServiceMessages } from '../../changes/changeServiceMessages.ts';
 import { mostSevere, warning } from '../../changes/preflight/findings.ts';
 import { branchChangeMessages } from './branchChangeMessages.ts';
-import { nameIn, vmidIn } from './matchVm.ts';
+import { getDiffName, getDiffVmid } from './matchVm.ts';
 
 /** Combines the plans and runs of several clusters into one reply to the NetBox plugin. */
 
@@ -14,7 +14,7 @@ import { nameIn, vmidIn } from './matchVm.ts';
 export function verdictOf(diff: IntentDiff, index: number, finding: PlanFinding): PlanVerdict {
   return {
     ...commonFields(diff, index),
-    vmid: vmidIn(diff),
+    vmid: getDiffVmid(diff),
     verdict: finding.verdict,
     reason: finding.code,
     message: finding.message,
@@ -121,7 +121,7 @@ export function rejectedRun(
   const results = diffs.map(
     (diff, index): RunItem => ({
       ...commonFields(diff, index),
-      vmid: vmidIn(diff) ?? 0,
+      vmid: getDiffVmid(diff) ?? 0,
       status: 'failed',
       reason: rejection.reason,
       message: rejection.detail,
@@ -172,7 +172,7 @@ function commonFields(diff: IntentDiff, index: number) {
     netbox_id: diff.netbox_id ?? null,
     op: diff.op,
     kind,
-    name: nameIn(diff),
+    name: getDiffName(diff),
     node: null,
   } as const;
 }

@@ -5,7 +5,12 @@ import { isNetBoxFailure } from '../../netbox/listRows.ts';
 import { branchChangeMessages } from './branchChangeMessages.ts';
 import { completeCreation } from './completeCreation.ts';
 import { completeUpdate } from './completeUpdate.ts';
-import { type ChangeSource, type GuestResolver, orRejection, type ResolvedChange } from './guestResolver.ts';
+import {
+  type ChangeSource,
+  catchRejection,
+  type GuestResolver,
+  type ResolvedChange,
+} from './guestResolver.ts';
 import { kindOf, vmidOf } from './netboxVms.ts';
 import { reserveVmid } from './newVmids.ts';
 import { payloadFor, withoutUnset } from './pluginPayload.ts';
@@ -42,7 +47,7 @@ export async function completeChanges(
   };
   const completed: (CompletedChange | ChangeRejectedError)[] = [];
   for (const change of changes)
-    completed.push(await orRejection(complete(change, resolver, partsOf, reserved).catch(toRejection)));
+    completed.push(await catchRejection(complete(change, resolver, partsOf, reserved).catch(toRejection)));
   return completed;
 }
 

@@ -61,7 +61,7 @@ export function completeUpdate(
   const title = payload.description === undefined ? '' : sent.text;
   return {
     payload: hasBlock ? { ...payload, description: null } : payload,
-    notes: hasBlock ? notesWith(live.description ?? null, title, sent.metadata) : null,
+    notes: hasBlock ? buildNotes(live.description ?? null, title, sent.metadata) : null,
     warnings: changes === null ? [] : unappliedChanges(context, changes),
   };
 }
@@ -101,7 +101,7 @@ function changedDisk(
 }
 
 /** Returns the notes with a new first line, where one is given, and exactly one metadata block at the end. */
-function notesWith(notes: string | null, title: string, metadata: string | null): string | null {
+function buildNotes(notes: string | null, title: string, metadata: string | null): string | null {
   const now = splitNotes(notes);
   const keepsTitle = title === '' || isPlaceholderDescription(title) || title === notesOf(notes).title;
   const block = metadata ?? now.metadata;

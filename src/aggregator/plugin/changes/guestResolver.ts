@@ -14,7 +14,7 @@ import { RegistrationError } from '../registrationError.ts';
 import { branchChangeMessages } from './branchChangeMessages.ts';
 import { type BranchChanges, readApplyJobs, readBranchChanges, readBranchSchema } from './branchChanges.ts';
 import { ClusterLinks, type EndpointRegistration } from './clusterLinks.ts';
-import { matchVm, nameIn, vmidIn } from './matchVm.ts';
+import { getDiffName, getDiffVmid, matchVm } from './matchVm.ts';
 import { type NetBoxVm, readDeletedVm, readVms, readVmsNamed, readVmsWithVmid, vmidOf } from './netboxVms.ts';
 
 /** Finds the Proxmox guest that a request from the NetBox plugin refers to. */
@@ -96,21 +96,21 @@ export class GuestResolver implements Disposable {
     diffs: readonly IntentDiff[],
     origin: ChangeOrigin,
   ): Promise<(ResolvedChange | ChangeRejectedError)[]> {
-    const netbox = await orReadError(this.#readSources(diffs, origin));
+    const netbox = await catchReadError(this.#readSources(diffs, origin));
     const results: (ResolvedChange | ChangeRejectedError)[] = [];
     for (const [index, diff] of diffs.entries()) {
       const resolving = async (): Promise<ResolvedChange> => {
         const source = 'readError' in netbox ? null : (netbox.sources[index] ?? null);
         if (source instanceof ChangeRejectedError) throw source;
         if (source !== null && 'links' in netbox) return this.#resolveViaNetBox(diff, source, netbox.links);
-        const name = nameIn(diff);
+        const name = getDiffName(diff);
         const notFound =
           name === null
             ? branchChangeMessages.vmNotFound()
             : branchChangeMessages.namedVmNotFound({ vm: name });
         const readError = 'readError' in netbox ? netbox.readError : notFound;
         const node = diff.payload?.node ?? diff.proxmox_node;
-        const hint = { vmid: vmidIn(diff), name, isNew: diff.op === 'create' };
+        const hint = { vmid: getDiffVmid(diff), name, isNew: diff.op === 'create' };
         const cluster = await this.resolveWithoutNetBox(
           { ...hint, node: hint.isNew && typeof node === 'string' ? node : null },
           readError,
@@ -118,7 +118,7 @@ export class GuestResolver implements Disposable {
         if ('links' in netbox) netbox.links.requireWrites(cluster.key);
         return { diff, cluster, source: { readError } };
       };
-      results.push(await orRejection(resolving()));
+      results.push(await catchRejection(resolving()));
     }
     return results;
   }
@@ -133,7 +133,7 @@ export class GuestResolver implements Disposable {
     const cluster = this.#cluster(
       registration?.cluster ?? branchChangeMessages.endpointId({ id: endpointId }),
     );
-    const netbox = await orReadError(
+    const netbox = await catchReadError(
       this.main().then((client) => Promise.all([this.#links(), readVmsWithVmid(client, vmid)])),
     );
     const notFound = (message: string): ChangeRejectedError =>
@@ -160,7 +160,7 @@ export class GuestResolver implements Disposable {
    * @throws ChangeRejectedError
    */
   async clusterOfDeletion(target: ConfirmedTarget, requestId: number | null): Promise<IntentCluster> {
-    const netbox = await orReadError(
+    const netbox = await catchReadError(
       this.main().then((client) => Promise.all([this.#links(), readDeletedVm(client, target, requestId)])),
     );
     if ('readError' in netbox) return this.resolveWithoutNetBox(target, netbox.readError);
@@ -254,13 +254,13 @@ export class GuestResolver implements Disposable {
           vms.filter(({ id }) => ids.includes(id)),
         );
       }
-      const name = nameIn(diff);
+      const name = getDiffName(diff);
       return name === null ? null : matchVm(diff, await readVmsNamed(client, name));
     };
     const sources: (ChangeSource | ChangeRejectedError | null)[] = [];
     for (const diff of diffs)
       sources.push(
-        await orRejection(find(diff).then((vm) => (vm === null ? null : { vm, client, changes }))),
+        await catchRejection(find(diff).then((vm) => (vm === null ? null : { vm, client, changes }))),
       );
     return { links, sources };
   }
@@ -298,7 +298,7 @@ export class GuestResolver implements Disposable {
           'guest_missing',
           branchChangeMessages.vmidNotRecorded({ vm: vm.name }),
         );
-      if ([vm.synced?.vmid, vmidIn(diff)].some((other) => other != null && other !== vmid))
+      if ([vm.synced?.vmid, getDiffVmid(diff)].some((other) => other != null && other !== vmid))
         throw new ChangeRejectedError(
           409,
           'guest_ambiguous',
@@ -391,7 +391,7 @@ function mightHave(facts: ClusterFacts | null, { vmid, node, isNew }: GuestHint)
 }
 
 /** Resolves with the reason instead of rejecting when NetBox cannot be read. */
-export async function orReadError<T extends object>(
+export async function catchReadError<T extends object>(
   pendingRead: Promise<T>,
 ): Promise<T | { readonly readError: string }> {
   try {
@@ -403,7 +403,7 @@ export async function orReadError<T extends object>(
 }
 
 /** Resolves with a change's rejection instead of throwing it. */
-export async function orRejection<T>(work: Promise<T>): Promise<T | ChangeRejectedError> {
+export async function catchRejection<T>(work: Promise<T>): Promise<T | ChangeRejectedError> {
   try {
     return await work;
   } catch (error) {

@@ -7,13 +7,13 @@ import { type NetBoxVm, vmidOf } from './netboxVms.ts';
 /** Finds the NetBox VM from which the plugin built a change. */
 
 /** Returns the name that a change carries. */
-export function nameIn({ name, payload }: IntentDiff): string | null {
+export function getDiffName({ name, payload }: IntentDiff): string | null {
   const provided = payload?.name ?? payload?.hostname ?? name;
   return typeof provided === 'string' ? provided : null;
 }
 
 /** Returns the VMID that a change carries. */
-export function vmidIn({ desired_vmid: desired, payload }: IntentDiff): number | null {
+export function getDiffVmid({ desired_vmid: desired, payload }: IntentDiff): number | null {
   const provided = payload?.vmid ?? desired;
   return typeof provided === 'number' ? provided : null;
 }
@@ -25,8 +25,8 @@ export function vmidIn({ desired_vmid: desired, payload }: IntentDiff): number |
  * @throws ChangeRejectedError when several VMs fit equally
  */
 export function matchVm(diff: IntentDiff, vms: readonly NetBoxVm[]): NetBoxVm | null {
-  const vmid = vmidIn(diff);
-  const named = vms.filter((vm) => vm.name === nameIn(diff) && (vmid === null || vmidOf(vm) === vmid));
+  const vmid = getDiffVmid(diff);
+  const named = vms.filter((vm) => vm.name === getDiffName(diff) && (vmid === null || vmidOf(vm) === vmid));
   if (named.length <= 1) return named[0] ?? null;
   const [only, other] = named.filter((vm) => hasSameValues(diff, vm));
   if (only !== undefined && other === undefined) return only;
@@ -34,7 +34,7 @@ export function matchVm(diff: IntentDiff, vms: readonly NetBoxVm[]): NetBoxVm | 
   throw new ChangeRejectedError(
     409,
     'guest_ambiguous',
-    branchChangeMessages.severalVmsMatch({ vm: String(nameIn(diff)), clusters }),
+    branchChangeMessages.severalVmsMatch({ vm: String(getDiffName(diff)), clusters }),
   );
 }
 

@@ -3,9 +3,9 @@ import type { GuestKind } from '../../../contract/intent/guestPayload.ts';
 import { sourceInfoOf } from '../../../netbox/actual.ts';
 import { recordedOwnership } from '../../../netbox/ownership.ts';
 import {
-  ifAvailable,
   listRows,
   listRowsByIds,
+  nullIfUnavailable,
   optionalNumber,
   optionalText,
   relationId,
@@ -102,7 +102,7 @@ export async function readDeletedVm(
   requestId: number | null,
 ): Promise<{ readonly name: string | null; readonly synced: SyncedGuest | null } | null> {
   const filter = requestId === null ? (['vmid', vmid] as const) : (['id', requestId] as const);
-  const rows = await ifAvailable(
+  const rows = await nullIfUnavailable(
     listRows(client, '/plugins/proxbox/deletion-requests/', deletionRequestSchema, [filter]),
   );
   const row = rows?.findLast(
@@ -118,7 +118,7 @@ async function withLinks(
   rows: readonly z.infer<typeof vmSchema>[],
 ): Promise<NetBoxVm[]> {
   const ids = rows.map(({ id }) => id);
-  const states = await ifAvailable(
+  const states = await nullIfUnavailable(
     listRowsByIds(client, syncStatesPath, syncStateSchema, 'virtual_machine_id', ids),
   );
   return rows.map((row) => ({

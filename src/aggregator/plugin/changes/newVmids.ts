@@ -3,7 +3,7 @@ import type { GuestKind } from '../../../contract/intent/guestPayload.ts';
 import { ChangeRejectedError } from '../../changes/changeRejectedError.ts';
 import type { IntentCluster } from '../../changes/intentCluster.ts';
 import { isVmidFree } from '../../changes/probe/vmidAvailability.ts';
-import { ifAvailable, listRows, relationId } from '../../netbox/listRows.ts';
+import { listRows, nullIfUnavailable, relationId } from '../../netbox/listRows.ts';
 import type { NetBoxClient } from '../../netbox/netboxClient.ts';
 import { branchChangeMessages } from './branchChangeMessages.ts';
 import type { ClusterLinks } from './clusterLinks.ts';
@@ -29,7 +29,7 @@ export async function reserveVmid(
   const lowest = Number(await cluster.api.get('/cluster/nextid'));
   for (let vmid = lowest; vmid < lowest + maxCandidates; vmid += 1) {
     if (reserved.has(vmid) || (vmid !== lowest && !(await isVmidFree(cluster.api, vmid)))) continue;
-    const recorded = (await ifAvailable(readVmsWithVmid(netbox.client, vmid))) ?? [];
+    const recorded = (await nullIfUnavailable(readVmsWithVmid(netbox.client, vmid))) ?? [];
     // Another request may have reserved it meanwhile.
     if (reserved.has(vmid) || recorded.some((vm) => netbox.links.candidates(vm)?.includes(cluster.key)))
       continue;
@@ -57,7 +57,9 @@ export async function linkCreatedGuest(
 ): Promise<void> {
   const [[vm], nodes] = await Promise.all([
     readVms(client, [id]),
-    ifAvailable(listRows(client, '/plugins/proxbox/proxmox-nodes/', nodeSchema, [['name', guest.node]])),
+    nullIfUnavailable(
+      listRows(client, '/plugins/proxbox/proxmox-nodes/', nodeSchema, [['name', guest.node]]),
+    ),
   ]);
   const node = nodes?.find(
     (row) =>

@@ -18,7 +18,12 @@ import { branchChangeMessages } from './branchChangeMessages.ts';
 import { type ApplyJob, readApplyJobs } from './branchChanges.ts';
 import { combinePlans, combineRuns, rejectedRun, verdictForPlugin, verdictOf } from './combinedReplies.ts';
 import { type CompletedChange, completeChanges } from './completeChanges.ts';
-import { type ChangeOrigin, type GuestResolver, orRejection, type ResolvedChange } from './guestResolver.ts';
+import {
+  type ChangeOrigin,
+  catchRejection,
+  type GuestResolver,
+  type ResolvedChange,
+} from './guestResolver.ts';
 import { MergeWatcher, type PlannedDeletion } from './mergeWatcher.ts';
 import { linkCreatedGuest } from './newVmids.ts';
 
@@ -120,7 +125,7 @@ export class PluginChanges implements Disposable {
           // The plugin sends the changes of a branch one by one, all under the ID of its job.
           const runUuid = `${request.run_uuid}.${diffsHash(cluster.key, diffs).slice(0, 12)}`;
           const command = { runUuid, planHash: request.plan_hash ?? null, waits };
-          const result = await orRejection(this.#applyTo(cluster, changes, command, actor, resolver));
+          const result = await catchRejection(this.#applyTo(cluster, changes, command, actor, resolver));
           if (result instanceof ChangeRejectedError && byCluster.size === 1) throw result;
           const run = result instanceof ChangeRejectedError ? rejectedRun(runUuid, diffs, result) : result;
           const results = run.results.map((item) => ({
@@ -176,7 +181,7 @@ export class PluginChanges implements Disposable {
         results === null && earlier !== null
           ? earlier
           : await intent.apply.start(cluster, actor, { runUuid, diffs, planHash });
-      if (waits) await intent.runs.settledWithin(runUuid, applyWaitMs);
+      if (waits) await intent.runs.waitUntilSettled(runUuid, applyWaitMs);
       const run = toWireRun((await intent.store.runs.find(runUuid)) ?? started);
       const items: RunItem[] = [];
       for (const item of run.results) {

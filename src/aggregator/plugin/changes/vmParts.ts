@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import {
-  ifAvailable,
   listRowsByIds,
+  nullIfUnavailable,
   optionalNumber,
   optionalText,
   relationId,
@@ -74,9 +74,9 @@ export async function readVmParts(
   const [disks, interfaces, intents] = await Promise.all([
     listRowsByIds(client, '/virtualization/virtual-disks/', diskSchema, byVm, ids),
     listRowsByIds(client, '/virtualization/interfaces/', interfaceSchema, byVm, newIds),
-    ifAvailable(listRowsByIds(client, '/plugins/proxbox/vm-intents/', intentSchema, byVm, ids)),
+    nullIfUnavailable(listRowsByIds(client, '/plugins/proxbox/vm-intents/', intentSchema, byVm, ids)),
   ]);
-  const bridges = await ifAvailable(
+  const bridges = await nullIfUnavailable(
     listRowsByIds(
       client,
       '/plugins/proxbox/sync-state/vm-interfaces/',

@@ -1,8 +1,8 @@
 import * as z from 'zod';
 import {
-  ifAvailable,
   listRows,
   listRowsByIds,
+  nullIfUnavailable,
   optionalNumber,
   optionalText,
   relationId,
@@ -104,7 +104,7 @@ export async function readNodeRecords(
   ]);
   const interfaces = allInterfaces.filter(({ type }) => !['bridge', 'lag', 'virtual'].includes(type.value));
   const interfaceIds = interfaces.map(({ id }) => id);
-  const interfaceStates = await ifAvailable(
+  const interfaceStates = await nullIfUnavailable(
     listRowsByIds(client, hardwarePaths.interfaceState, interfaceStateSchema, 'interface_id', interfaceIds),
   );
   const nodes = ready.flatMap(({ id, name, netbox_device: deviceId, ip_address: ip }): NodeRecord[] => {

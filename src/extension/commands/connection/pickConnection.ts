@@ -21,8 +21,8 @@ export async function pickConnection(
   accepts: (setting: ConnectionSetting) => boolean = () => true,
 ): Promise<ConnectionSetting | undefined> {
   const rowId = rowIdOf(argument);
-  const invokedOn = rowId === null ? undefined : registry.find(connectionIdOf(rowId));
-  if (invokedOn !== undefined && accepts(invokedOn)) return invokedOn;
+  const commandTarget = rowId === null ? undefined : registry.find(connectionIdOf(rowId));
+  if (commandTarget !== undefined && accepts(commandTarget)) return commandTarget;
   const candidates = registry.settings.filter(accepts);
   if (candidates.length === 0 && registry.settings.length > 0)
     throw new UserFacingError(connectionSetupMessages.notApplicable());

@@ -35,8 +35,8 @@ export async function pickDemoNode(
       })),
     )
     .sort((a, b) => compareNatural(`${a.cluster}/${a.name}`, `${b.cluster}/${b.name}`));
-  const invokedOn = nodeOfRow(rowIdOf(argument), nodes);
-  if (invokedOn !== undefined) return invokedOn;
+  const commandTarget = nodeOfRow(rowIdOf(argument), nodes);
+  if (commandTarget !== undefined) return commandTarget;
   const chosen = await showQuickPick(
     nodes.map((node) => ({ label: node.name, description: node.clusterName, node })),
     { placeHolder, matchOnDescription: true },

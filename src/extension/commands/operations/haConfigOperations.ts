@@ -113,11 +113,11 @@ async function promptForNewRule(
 ): Promise<RuleDraft | undefined> {
   const kind = await pickKey(ruleKinds, haCommandMessages.selectRuleType());
   if (kind === undefined) return undefined;
-  const invokedOn = rows.flatMap(
+  const commandTarget = rows.flatMap(
     (id) => (model.resource(id) ?? model.resource(model.resourceIdOf(id) ?? ''))?.sid ?? [],
   );
   const isNodeAffinity = kind === 'prefer' || kind === 'only';
-  const resources = await promptForResources(model, clusterId, isNodeAffinity ? 1 : 2, invokedOn);
+  const resources = await promptForResources(model, clusterId, isNodeAffinity ? 1 : 2, commandTarget);
   if (resources === undefined) return undefined;
   const nodes = isNodeAffinity ? await promptForNodes(model, clusterId, haCommandMessages.selectNodes()) : [];
   return nodes === undefined ? undefined : { kind, resources, nodes, isDisabled: false, comment: '' };
@@ -199,8 +199,8 @@ export async function runHaGroupOperation(
     if (name !== undefined) await confirmAndSend(views, clusterId, operation, toSectionUpdate(name, draft));
     return;
   }
-  const invokedOn = model.group(knownRecordId(model, argument) ?? '');
-  const group = await chooseRuleOrGroup(groups, invokedOn, 'group', describeGroup);
+  const commandTarget = model.group(knownRecordId(model, argument) ?? '');
+  const group = await chooseRuleOrGroup(groups, commandTarget, 'group', describeGroup);
   if (group === undefined) return;
   const { name } = group;
   if (operation === 'delete_ha_group') {
@@ -295,11 +295,11 @@ async function confirmAndSend(
 /** Returns the rule or group that a command was invoked on, or prompts for one. */
 async function chooseRuleOrGroup<RuleOrGroup extends HaRule | HaGroup>(
   records: readonly RuleOrGroup[],
-  invokedOn: RuleOrGroup | undefined,
+  commandTarget: RuleOrGroup | undefined,
   kind: 'rule' | 'group',
   describe: (record: RuleOrGroup) => string,
 ): Promise<RuleOrGroup | undefined> {
-  if (invokedOn !== undefined) return invokedOn;
+  if (commandTarget !== undefined) return commandTarget;
   if (records.length === 0)
     throw new UserFacingError(kind === 'rule' ? haCommandMessages.noRules() : haCommandMessages.noGroups());
   const choices = Object.fromEntries(

@@ -21,8 +21,8 @@ export async function chooseCluster(
   argument: unknown,
   title: string,
 ): Promise<string | undefined> {
-  const invokedOn = model.clusterIdOf(knownRecordId(model, argument) ?? '');
-  if (invokedOn !== undefined) return invokedOn;
+  const commandTarget = model.clusterIdOf(knownRecordId(model, argument) ?? '');
+  if (commandTarget !== undefined) return commandTarget;
   const entries = model.clusters().filter(({ record }) => record.mode === 'cluster');
   const [only, ...others] = entries;
   if (only === undefined) throw new UserFacingError(haCommandMessages.noHaCluster());

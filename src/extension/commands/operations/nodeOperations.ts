@@ -44,11 +44,11 @@ export async function chooseNode(
   operation: NodeOperation | 'drain' = 'drain',
 ) {
   const { model } = views.services;
-  const invokedOn = knownRecordId(model, argument) ?? '';
+  const commandTarget = knownRecordId(model, argument) ?? '';
   const id =
-    model.node(invokedOn) === undefined
+    model.node(commandTarget) === undefined
       ? (await pickBySearch(model, 'is:node', placeholder, operation))?.id
-      : invokedOn;
+      : commandTarget;
   const node = id === undefined ? undefined : model.node(id);
   const clusterId = id === undefined ? undefined : model.clusterIdOf(id);
   if (node === undefined || clusterId === undefined) return undefined;
@@ -235,11 +235,11 @@ export async function setNodeMaintenance(
   argument: unknown,
 ): Promise<void> {
   const { model } = services;
-  const invokedOn = knownRecordId(model, argument) ?? '';
+  const commandTarget = knownRecordId(model, argument) ?? '';
   const id =
-    model.node(invokedOn) === undefined
+    model.node(commandTarget) === undefined
       ? (await pickBySearch(model, 'is:node', operationCommandMessages.selectMaintenanceNode()))?.id
-      : invokedOn;
+      : commandTarget;
   if (id === undefined) return;
   const node = model.node(id);
   if (node !== undefined) openMaintenanceTerminal(model, model.clusterIdOf(id), node.name, enable);

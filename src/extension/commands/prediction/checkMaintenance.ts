@@ -11,11 +11,11 @@ export async function checkMaintenance(
   pages: PageManager,
   argument: unknown,
 ): Promise<void> {
-  const invokedOn = knownRecordId(model, argument) ?? '';
+  const commandTarget = knownRecordId(model, argument) ?? '';
   const id =
-    model.node(invokedOn) === undefined
+    model.node(commandTarget) === undefined
       ? (await pickBySearch(model, 'is:node', editorCommandMessages.selectMaintenanceNode()))?.id
-      : invokedOn;
+      : commandTarget;
   const node = id === undefined ? undefined : model.node(id);
   const clusterId = id === undefined ? undefined : model.clusterIdOf(id);
   if (node === undefined || clusterId === undefined) return;

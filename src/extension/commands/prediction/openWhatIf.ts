@@ -15,10 +15,10 @@ export async function openWhatIf(
   argument: unknown,
   selection: unknown,
 ): Promise<void> {
-  const invokedOn = knownRecordId(model, argument);
-  const rows = [...rowIdsOf(argument, selection), ...(invokedOn === null ? [] : [invokedOn])];
+  const commandTarget = knownRecordId(model, argument);
+  const rows = [...rowIdsOf(argument, selection), ...(commandTarget === null ? [] : [commandTarget])];
   const ids = new Set(
-    rows.some((id) => model.node(id) !== undefined) ? rows : await pickNodes(model, invokedOn),
+    rows.some((id) => model.node(id) !== undefined) ? rows : await pickNodes(model, commandTarget),
   );
   const [first] = [...ids].filter((id) => model.node(id) !== undefined);
   const clusterId = first === undefined ? undefined : model.clusterIdOf(first);
@@ -30,8 +30,8 @@ export async function openWhatIf(
 }
 
 /** Prompts for several nodes of the given cluster or, without a cluster, for one node of any cluster. */
-async function pickNodes(model: FleetModel, invokedOn: string | null): Promise<readonly string[]> {
-  const clusterId = invokedOn === null ? undefined : model.clusterIdOf(invokedOn);
+async function pickNodes(model: FleetModel, commandTarget: string | null): Promise<readonly string[]> {
+  const clusterId = commandTarget === null ? undefined : model.clusterIdOf(commandTarget);
   if (clusterId === undefined) {
     const placeholder = editorCommandMessages.selectFailingNode();
     const hit = await pickBySearch(model, 'is:node', placeholder);

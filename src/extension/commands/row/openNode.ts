@@ -17,12 +17,12 @@ export async function openNode(
   argument: unknown,
   mode: unknown,
 ): Promise<void> {
-  const invokedOn = knownRecordId(model, argument) ?? rowIdOf(argument) ?? '';
-  const host = model.guest(invokedOn)?.node ?? model.resource(invokedOn)?.node ?? null;
-  const clusterId = model.clusterIdOf(invokedOn);
+  const commandTarget = knownRecordId(model, argument) ?? rowIdOf(argument) ?? '';
+  const host = model.guest(commandTarget)?.node ?? model.resource(commandTarget)?.node ?? null;
+  const clusterId = model.clusterIdOf(commandTarget);
   const hostId = host === null || clusterId === undefined ? undefined : model.nodeId(clusterId, host);
-  const id = invokedOn.startsWith('node:')
-    ? invokedOn
+  const id = commandTarget.startsWith('node:')
+    ? commandTarget
     : (hostId ?? (await pickBySearch(model, 'is:node', nodePageMessages.selectNode()))?.id);
   if (id === undefined) return;
   const page = await pages.open('proxbox.node', id, { isPreview: mode === 'preview' });

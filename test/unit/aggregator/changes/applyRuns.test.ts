@@ -553,7 +553,7 @@ describe('an apply run', () => {
     setTaskStatus(createUpid, { status: 'running' });
     await run([create]);
     let isOver = false;
-    void service.runs.settledWithin('run-1', 120_000).then(() => {
+    void service.runs.waitUntilSettled('run-1', 120_000).then(() => {
       isOver = true;
     });
     await clock.advance(119_000);
