@@ -4,7 +4,7 @@ import type { Matching } from './matching.ts';
 import { MultiMap } from './multiMap.ts';
 import { netboxChangeMessages } from './netboxChangeMessages.ts';
 import { netboxFindingMessages } from './netboxFindingMessages.ts';
-import { addressesByInterface, hasUnreadAddresses } from './obsoleteParts.ts';
+import { addressesByInterface, hasUnloadedAddresses } from './obsoleteParts.ts';
 import type { DeletionPreview } from './plan.ts';
 
 /** Lists the objects that NetBox deletes along with a VM, and the addresses that must be unassigned first to be kept. */
@@ -36,7 +36,7 @@ export class DeletionPreviews {
     const isComplete =
       Number(fieldOf(vm, 'interface_count')) <= nics.length &&
       Number(fieldOf(vm, 'virtual_disk_count')) <= disks.length &&
-      !nics.some((nic) => hasUnreadAddresses(nic, this.#addresses.get(nic.id)));
+      !nics.some((nic) => hasUnloadedAddresses(nic, this.#addresses.get(nic.id)));
     return {
       deletes: [
         ...[...disks, ...nics].map((part) => this.#describe(part)),

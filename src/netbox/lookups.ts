@@ -171,7 +171,7 @@ const partCountFields = {
 } as const satisfies Partial<Record<NetBoxKind, unknown>>;
 
 /** Returns the IDs of the owners that have more parts than were read, because some parts lack the sync tag. */
-export function ownersOfUnreadParts(
+export function ownersOfUnloadedParts(
   kind: keyof typeof partCountFields,
   owners: Readonly<Record<'device' | 'vm', readonly number[]>>,
   actual: ActualObjects,

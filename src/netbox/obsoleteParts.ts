@@ -86,7 +86,7 @@ export function addressesByInterface(actual: ActualObjects): MultiMap<unknown, A
 }
 
 /** Whether an interface has addresses that were not read. Deleting the interface would delete them without a preview. */
-export function hasUnreadAddresses(nic: ActualObject, read: readonly ActualObject[]): boolean {
+export function hasUnloadedAddresses(nic: ActualObject, read: readonly ActualObject[]): boolean {
   const count = fieldOf(nic, 'count_ipaddresses');
   return typeof count !== 'number' || count > read.length;
 }
@@ -124,7 +124,7 @@ function attachedData(
   matching: MatchResults,
 ): string[] {
   const hasUserAddress =
-    hasUnreadAddresses(nic, addresses) ||
+    hasUnloadedAddresses(nic, addresses) ||
     addresses.some(
       (address) =>
         matching.keyOf('ipAddress', address.id) === null &&

@@ -13,7 +13,7 @@ import {
   linkedIds,
   matchedIds,
   needsReferenceLists,
-  ownersOfUnreadParts,
+  ownersOfUnloadedParts,
   recordKindsToQuery,
   unidentified,
   untracked,
@@ -78,13 +78,13 @@ class ObjectReader {
   }
 
   /** Reads the disks and interfaces of these owners that the lists by tag and cluster did not contain. */
-  async parts(owners: Parameters<typeof ownersOfUnreadParts>[1]): Promise<void> {
+  async parts(owners: Parameters<typeof ownersOfUnloadedParts>[1]): Promise<void> {
     await Promise.all(
       (['disk', 'vmInterface', 'deviceInterface'] as const).map((kind) =>
         this.byValues(
           kind,
           kind === 'deviceInterface' ? 'device_id' : 'virtual_machine_id',
-          ownersOfUnreadParts(kind, owners, this.#actual),
+          ownersOfUnloadedParts(kind, owners, this.#actual),
         ),
       ),
     );

@@ -266,8 +266,8 @@ function sha256(value: unknown): string {
   return createHash('sha256').update(JSON.stringify(value)).digest('hex');
 }
 
-function readOrReject<T>({ key }: RollingCluster, reading: Promise<T>): Promise<T> {
-  return reading.catch((error: unknown) => {
+function readOrReject<T>({ key }: RollingCluster, request: Promise<T>): Promise<T> {
+  return request.catch((error: unknown) => {
     if (!(error instanceof HttpFailure)) throw error;
     const cause = changeServiceMessages.clusterUnreadable({ cluster: key, error: error.message });
     throw new ChangeRejectedError(

@@ -25,7 +25,7 @@ type Result<T> =
   | { readonly data: null; readonly error: FleetError };
 
 /** Returns the status of a node about which nothing is known. */
-export function unreadNode(node: string, error: FleetError | null): NodeUpdates {
+export function unknownNodeUpdates(node: string, error: FleetError | null): NodeUpdates {
   return {
     node,
     readAtMs: null,
@@ -76,7 +76,7 @@ export async function readNodeUpdates(
     [...packages.filter(hasUpdate), ...(all.data ?? [])].map((row) => [row.name, toPending(row)]),
   );
   return {
-    ...unreadNode(node, status.error ?? main.error),
+    ...unknownNodeUpdates(node, status.error ?? main.error),
     ...status.data,
     ...refresh.data,
     readAtMs: clock.now(),

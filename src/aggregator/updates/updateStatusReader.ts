@@ -11,7 +11,7 @@ import type { ClusterUpdates, FleetUpdates, NodeUpdates } from '../../contract/m
 import { collectMessages } from '../collect/collectMessages.ts';
 import type { FleetCollector } from '../collector.ts';
 import { detailReadMessages } from '../details/detailReadMessages.ts';
-import { readNodeUpdates, unreadNode } from './nodeUpdates.ts';
+import { readNodeUpdates, unknownNodeUpdates } from './nodeUpdates.ts';
 import { type KernelObservations, withPinnedKernel } from './pinnedKernel.ts';
 
 /** Reads and caches the update status of a cluster's nodes. */
@@ -90,10 +90,10 @@ export class UpdateStatusReader {
       .map((node) => {
         const status = cache.nodes.get(node.name);
         const problem = error ?? offlineError(node);
-        if (problem === null) return status ?? unreadNode(node.name, null);
+        if (problem === null) return status ?? unknownNodeUpdates(node.name, null);
         // The versions remain useful, but the rest would be a verdict on a node that cannot be checked.
         const { managerVersion = null, runningKernel = null, readAtMs = null } = status ?? {};
-        return { ...unreadNode(node.name, problem), managerVersion, runningKernel, readAtMs };
+        return { ...unknownNodeUpdates(node.name, problem), managerVersion, runningKernel, readAtMs };
       })
       .sort((a, b) => compareNatural(a.node, b.node));
     return {

@@ -153,12 +153,12 @@ function explainUnpredictable(
   snapshot: ClusterSnapshot,
   { unpredictable }: ReportedServices,
 ): (sid: string) => string | null {
-  const isUnread = isPlacementConfigMissing(snapshot);
+  const isConfigMissing = isPlacementConfigMissing(snapshot);
   const unreported = new Set(
     snapshot.resources.filter((one) => !hasValidRequestState(one)).map(({ sid }) => sid),
   );
   return (sid) => {
-    if (isUnread) return predictionMessages.rulesNotLoaded();
+    if (isConfigMissing) return predictionMessages.rulesNotLoaded();
     if (unpredictable.has(sid)) return predictionMessages.ruleNotUnderstood();
     return unreported.has(sid) ? predictionMessages.requestStateMissing() : null;
   };

@@ -58,7 +58,7 @@ function nodeRow(
       : messages.notCurrent();
   /** A problem stays visible when its part can no longer be read, but a good result does not. */
   const cellOf = (part: Part, cell: Cell | null): Cell => {
-    const reason = health.unread.find((unread) => unread.part === part)?.reason;
+    const reason = health.unread.find((failure) => failure.part === part)?.reason;
     const problem =
       outdated ?? (reason === undefined ? null : messages.readFailed({ reason: plainText(reason, 200) }));
     if (cell === null) return unknownCell(problem ?? messages.notRead());

@@ -141,10 +141,11 @@ class NetBoxPage extends BasePage implements PageController {
     const {
       changes = [],
       questions: possibleMatches = [],
-      gone = [],
+      gone: orphans = [],
     } = this.#poller.snapshot(this.about)?.difference ?? {};
     return (
-      /^https?:/i.test(url) && [...changes, ...possibleMatches, ...gone].some((object) => object.url === url)
+      /^https?:/i.test(url) &&
+      [...changes, ...possibleMatches, ...orphans].some((object) => object.url === url)
     );
   }
 
@@ -262,12 +263,12 @@ class NetBoxPage extends BasePage implements PageController {
 }
 
 /** Returns the sections for orphans, failures, shared objects and notes. */
-function otherBlocks({ failed, gone, remarks, changes }: NetBoxReport): PageBlock[] {
+function otherBlocks({ failed, gone: orphans, remarks, changes }: NetBoxReport): PageBlock[] {
   const shared = changes.filter(({ subject }) => subject === null);
   const list = (id: string, title: string, items: readonly Line[]): PageBlock[] =>
     items.length === 0 ? [] : [section(id, title, lines(items.slice(0, maxRows)))];
   return [
-    ...(gone.length === 0
+    ...(orphans.length === 0
       ? []
       : [
           section('gone', netboxViewMessages.orphansTitle(), text(netboxViewMessages.orphansExplanation()), {

@@ -26,7 +26,7 @@ import { currentStepText, progressText, rollingUpdateState, stepKey } from './ro
 const activeIntervalMs = 2_000;
 const endedIntervalMs = 60_000;
 
-type Reading = { readonly run: RollingUpdate; readonly atMs: number };
+type PolledRun = { readonly run: RollingUpdate; readonly atMs: number };
 
 /** Follows and controls one rolling update. */
 export class ProgressPage extends BasePage implements PageController {
@@ -34,7 +34,7 @@ export class ProgressPage extends BasePage implements PageController {
   readonly #address: RunAddress;
   readonly #services: PageServices;
   readonly #port: RollingPort;
-  readonly #poller: PagePoller<Reading>;
+  readonly #poller: PagePoller<PolledRun>;
   readonly #expanded = new Map<string, boolean>();
   /** Why the last read failed. */
   #failure: string | null = null;
@@ -49,7 +49,7 @@ export class ProgressPage extends BasePage implements PageController {
       new PagePoller({
         clock: services.clock,
         read: () => this.#read(),
-        intervalMs: (reading) => (reading?.run.ended_at == null ? activeIntervalMs : endedIntervalMs),
+        intervalMs: (polled) => (polled?.run.ended_at == null ? activeIntervalMs : endedIntervalMs),
         onChange: () => this.changed.fire(),
       }),
     );
@@ -57,15 +57,15 @@ export class ProgressPage extends BasePage implements PageController {
 
   build(): PageContent {
     const { model } = this.#services;
-    const reading = this.#poller.value;
+    const polled = this.#poller.value;
     const isStale = this.#poller.error !== null;
-    const notice = warningNotice(messages.loadFailed(), this.#failure, staleDataText(reading?.atMs ?? null));
-    if (reading === null) {
+    const notice = warningNotice(messages.loadFailed(), this.#failure, staleDataText(polled?.atMs ?? null));
+    if (polled === null) {
       const blocks = [{ id: 'notice', ...(isStale ? notice : text([{ quiet: messages.loading() }])) }];
       const title = messages.title();
       return { tab: title, title, subtitle: '', state: '', buttons: [], banners: [], summary: '', blocks };
     }
-    const { run } = reading;
+    const { run } = polled;
     const { connectionId } = this.#address;
     const entry = this.#entryOf(run);
     const cluster = clusterNameByKey(model, connectionId, run.cluster);
@@ -167,7 +167,7 @@ export class ProgressPage extends BasePage implements PageController {
     });
   }
 
-  async #read(): Promise<Reading> {
+  async #read(): Promise<PolledRun> {
     const run = await this.#call((client) => client.get(this.#address.runUuid)).catch((error: Error) => {
       this.#failure = error.message;
       throw error;

@@ -18,7 +18,7 @@ const pollIntervalMs = 10_000;
 const maxRows = 200;
 const filterInput = 'taskFilter';
 
-interface Reading extends FailedTasks {
+interface PolledTasks extends FailedTasks {
   readonly readAtMs: number;
 }
 
@@ -27,7 +27,7 @@ export class RecentTasks implements Disposable {
   readonly #services: PageServices;
   readonly #recordId: string;
   readonly #onChange: () => void;
-  readonly #poller: PagePoller<Reading>;
+  readonly #poller: PagePoller<PolledTasks>;
   #isFailedOnly = false;
 
   /** @param recordId the ID of a cluster or node. */
@@ -90,11 +90,15 @@ export class RecentTasks implements Disposable {
     return this.#recordId.startsWith('node:');
   }
 
-  #content(entry: ClusterEntry, { tasks, unread, cut }: Reading, nowMs: number): Block[] {
+  #content(
+    entry: ClusterEntry,
+    { tasks, unread: failedNodes, cut: truncatedNodes }: PolledTasks,
+    nowMs: number,
+  ): Block[] {
     // Without this privilege, Proxmox lists only the token's own tasks.
     const hidden = explainHiddenData(entry.record, 'load');
     const warnings = [
-      ...unread.map(({ node, error }) =>
+      ...failedNodes.map(({ node, error }) =>
         warningNotice(
           node === null ? null : messages.nodeFailed({ node: nameText(node) }),
           plainText(error.message),
@@ -109,7 +113,7 @@ export class RecentTasks implements Disposable {
     // Before the last task of a truncated node, the list would have gaps.
     const completeSinceS = Math.max(
       0,
-      ...cut.map(({ node }) => tasks.findLast((task) => task.node === node)?.startS ?? 0),
+      ...truncatedNodes.map(({ node }) => tasks.findLast((task) => task.node === node)?.startS ?? 0),
     );
     const shown = tasks.filter(
       ({ startS, endS }, index) => endS === null || (index < maxRows && (startS ?? 0) >= completeSinceS),
@@ -118,13 +122,13 @@ export class RecentTasks implements Disposable {
     return [
       ...warnings,
       taskList(this.#services.model, entry, shown, options),
-      ...(cut.length > 0 || shown.length < tasks.length
+      ...(truncatedNodes.length > 0 || shown.length < tasks.length
         ? [text([{ quiet: messages.truncated({ count: shown.length }) }])]
         : []),
     ];
   }
 
-  async #read(): Promise<Reading> {
+  async #read(): Promise<PolledTasks> {
     const { model, clock } = this.#services;
     const entry = model.entryOf(this.#recordId);
     const node = model.node(this.#recordId)?.name;

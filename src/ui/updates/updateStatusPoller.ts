@@ -19,7 +19,7 @@ const loadingIntervalMs = 1_000;
 const maxAgesS = { refreshed: 0, shown: 60, polled: 600 };
 
 /** The status of one cluster as a page shows it. */
-export interface ClusterReading {
+export interface ClusterUpdateResult {
   readonly status: ClusterUpdates;
   readonly serverTimeMs: number;
   /** Whether the last request failed. */
@@ -49,7 +49,7 @@ export class UpdateStatusPoller implements Disposable {
   }
 
   /** Returns `null` until the cluster's server has responded. */
-  reading({ connection, record }: ClusterEntry): ClusterReading | null {
+  reading({ connection, record }: ClusterEntry): ClusterUpdateResult | null {
     const poller = this.#servers.get(connection.id)?.poller;
     const status = poller?.value?.clusters.find(({ cluster }) => cluster === record.key);
     return poller?.value == null || status === undefined

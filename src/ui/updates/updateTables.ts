@@ -12,7 +12,7 @@ import { commonMessages } from '../text/commonMessages.ts';
 import { shownState } from '../text/shownState.ts';
 import { updateMessages as messages } from './updateMessages.ts';
 import { differenceTexts, newerVersionIn, pendingState, readErrorText, rebootState } from './updateStates.ts';
-import type { ClusterReading } from './updateStatusPoller.ts';
+import type { ClusterUpdateResult } from './updateStatusPoller.ts';
 
 /** The figures and tables of the Updates page. */
 
@@ -29,14 +29,14 @@ export interface NodeView {
 export interface ClusterView {
   readonly entry: ClusterEntry;
   readonly name: string;
-  readonly reading: ClusterReading | null;
+  readonly reading: ClusterUpdateResult | null;
   readonly nodes: readonly NodeView[];
   /** Includes the nodes whose status has not arrived. */
   readonly nodeCount: number;
 }
 
 /** Evaluates a node. If the last request failed, its states become "last known". */
-export function toNodeView(status: NodeUpdates, { serverTimeMs, isStale }: ClusterReading): NodeView {
+export function toNodeView(status: NodeUpdates, { serverTimeMs, isStale }: ClusterUpdateResult): NodeView {
   const shown = (state: StateView): StateView => (isStale ? lastKnownState(state) : state);
   return { status, pending: shown(pendingState(status, serverTimeMs)), reboot: shown(rebootState(status)) };
 }
@@ -44,7 +44,7 @@ export function toNodeView(status: NodeUpdates, { serverTimeMs, isStale }: Clust
 export function toClusterView(
   model: FleetModel,
   entry: ClusterEntry,
-  reading: ClusterReading | null,
+  reading: ClusterUpdateResult | null,
 ): ClusterView {
   const nodes = reading?.status.nodes.map((status) => toNodeView(status, reading)) ?? [];
   const nodeCount = Math.max(nodes.length, model.index(entry.id).ids.node.size);
@@ -188,7 +188,7 @@ export function nodeTable(model: FleetModel, clusters: readonly ClusterView[]): 
 function nodeRow(
   model: FleetModel,
   { entry, name: cluster }: ClusterView,
-  reading: ClusterReading,
+  reading: ClusterUpdateResult,
   { status, pending, reboot }: NodeView,
 ): TableRow {
   const id = model.nodeId(entry.id, status.node);

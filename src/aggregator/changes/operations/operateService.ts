@@ -274,9 +274,9 @@ export class OperateService {
 }
 
 /** Turns a failure to read the cluster into a 502. */
-async function mapReadErrors<T>(cluster: IntentCluster, reading: Promise<T>): Promise<T> {
+async function mapReadErrors<T>(cluster: IntentCluster, request: Promise<T>): Promise<T> {
   try {
-    return await reading;
+    return await request;
   } catch (error) {
     if (!(error instanceof HttpFailure)) throw error;
     throw new ChangeRejectedError(

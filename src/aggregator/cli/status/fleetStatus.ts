@@ -11,7 +11,7 @@ export const exitCodeOfState = { ok: 0, warning: 1, critical: 2, unknown: 3 } as
 export type MonitoringState = keyof typeof exitCodeOfState;
 
 /** The records and alarms that a status is built from. */
-export interface FleetReading extends Pick<FleetRecords, 'clusters' | 'nodes' | 'guests'> {
+export interface FleetData extends Pick<FleetRecords, 'clusters' | 'nodes' | 'guests'> {
   readonly alarms: readonly FleetAlarm[];
 }
 
@@ -43,16 +43,16 @@ export function unknownStatus(error: string): FleetStatus {
 }
 
 /** Returns the status of the fleet, or of the named clusters. */
-export function toFleetStatus(reading: FleetReading, names: readonly string[]): FleetStatus {
-  const missing = names.find((name) => !reading.clusters.some(({ key }) => key === name));
+export function toFleetStatus(fleet: FleetData, names: readonly string[]): FleetStatus {
+  const missing = names.find((name) => !fleet.clusters.some(({ key }) => key === name));
   if (missing !== undefined) return unknownStatus(statusMessages.unknownCluster({ cluster: missing }));
-  if (reading.clusters.length === 0) return unknownStatus(statusMessages.noClusters());
+  if (fleet.clusters.length === 0) return unknownStatus(statusMessages.noClusters());
   const isSelected = (key: string | null): boolean =>
     names.length === 0 || names.some((name) => name === key);
-  const alarms = reading.alarms.filter(({ cluster }) => isSelected(cluster));
-  const clusters = reading.clusters
+  const alarms = fleet.alarms.filter(({ cluster }) => isSelected(cluster));
+  const clusters = fleet.clusters
     .filter(({ key }) => isSelected(key))
-    .map((cluster) => toClusterStatus(cluster, reading));
+    .map((cluster) => toClusterStatus(cluster, fleet));
   return {
     state: stateOf(
       alarms,
@@ -72,15 +72,15 @@ function stateOf(alarms: readonly FleetAlarm[], isIncomplete: boolean): Monitori
   return alarms.some(({ severity }) => severity === 'warning') ? 'warning' : 'ok';
 }
 
-function toClusterStatus(cluster: Cluster, reading: FleetReading): ClusterStatus {
+function toClusterStatus(cluster: Cluster, fleet: FleetData): ClusterStatus {
   const filterByCluster = <Row extends { readonly cluster: string | null }>(rows: readonly Row[]): Row[] =>
     rows.filter((row) => row.cluster === cluster.key);
-  const alarms = filterByCluster(reading.alarms);
+  const alarms = filterByCluster(fleet.alarms);
   const error = errorOf(cluster, alarms);
   const head = { cluster: cluster.key, state: stateOf(alarms, error !== null), error };
   if (error !== null) return { ...head, quorum: 'unknown', nodes: null, guests: null };
-  const nodes = filterByCluster(reading.nodes);
-  const guests = filterByCluster(reading.guests).filter(({ template }) => !template);
+  const nodes = filterByCluster(fleet.nodes);
+  const guests = filterByCluster(fleet.guests).filter(({ template }) => !template);
   // Proxmox reports the last known state of a guest for a while after its node has failed.
   const online = new Set(nodes.filter((node) => node.online === true).map(({ name }) => name));
   const running = guests.filter(({ status, node }) => status === 'running' && online.has(node ?? ''));

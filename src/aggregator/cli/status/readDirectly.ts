@@ -3,7 +3,7 @@ import { nullLogger } from '../../../base/logger.ts';
 import { alarmKinds } from '../../../domain/alarms/alarmKinds.ts';
 import type { ResolvedConfig } from '../../config.ts';
 import { type OpenedAggregator, openAggregator } from '../../openAggregator.ts';
-import type { FleetReading } from './fleetStatus.ts';
+import type { FleetData } from './fleetStatus.ts';
 import { withStoredMarks } from './storedMarks.ts';
 
 /** Reads the clusters and evaluates their alarms for the `status` command, without a running aggregator. */
@@ -17,7 +17,7 @@ const quietRounds = 2;
  * Reads the clusters of a configuration and evaluates their alarms in this process. It sends no notification and does
  * not write to the store, so an aggregator can be running at the same time.
  */
-export async function readDirectly(config: ResolvedConfig, timeoutMs: number): Promise<FleetReading> {
+export async function readDirectly(config: ResolvedConfig, timeoutMs: number): Promise<FleetData> {
   const aggregator = await openAggregator({
     config: {
       ...config,

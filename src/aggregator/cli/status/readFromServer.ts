@@ -6,13 +6,13 @@ import { isRow } from '../../../pve/values.ts';
 import { CommandError } from '../commandLine.ts';
 import { ServerConnection, type ServerOptions } from '../serverConnection.ts';
 import { serverConnectionMessages } from '../serverConnectionMessages.ts';
-import { type FleetReading, isNotRead } from './fleetStatus.ts';
+import { type FleetData, isNotRead } from './fleetStatus.ts';
 import { statusMessages } from './statusMessages.ts';
 
 const retryMs = 500;
 
 /** Reads the fleet and its alarms from a running aggregator. @throws CommandError or UsageError */
-export async function readFromServer(options: ServerOptions, timeoutMs: number): Promise<FleetReading> {
+export async function readFromServer(options: ServerOptions, timeoutMs: number): Promise<FleetData> {
   const startedMs = systemClock.monotonicMs();
   const connection = new ServerConnection(options);
   const server = connection.origin;

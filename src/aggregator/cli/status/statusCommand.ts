@@ -6,7 +6,7 @@ import { describeError } from '../describeError.ts';
 import { addServerOptions, type ServerOptions } from '../serverConnection.ts';
 import {
   exitCodeOfState,
-  type FleetReading,
+  type FleetData,
   type FleetStatus,
   toFleetStatus,
   unknownStatus,
@@ -51,7 +51,7 @@ function parseStatusOptions(args: readonly string[]): StatusOptions | null {
   return parseOptions<StatusOptions>(command, args);
 }
 
-async function readWithTimeout(options: StatusOptions): Promise<FleetReading> {
+async function readWithTimeout(options: StatusOptions): Promise<FleetData> {
   const { timeout = String(defaultTimeoutS) } = options;
   const seconds = /^\d{1,6}$/.test(timeout) ? Number(timeout) : 0;
   if (seconds < 1) throw new UsageError(cliMessages.invalidTimeout());
@@ -62,7 +62,7 @@ async function readWithTimeout(options: StatusOptions): Promise<FleetReading> {
   return Promise.race([read(options, seconds * 1000), expired]).finally(() => clearTimeout(timer));
 }
 
-async function read(options: StatusOptions, timeoutMs: number): Promise<FleetReading> {
+async function read(options: StatusOptions, timeoutMs: number): Promise<FleetData> {
   const { url, config: file, cluster: names = [] } = options;
   if (url === undefined && file !== undefined) {
     const config = loadConfig(file);

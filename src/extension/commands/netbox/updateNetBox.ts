@@ -110,12 +110,12 @@ export async function cleanUpNetBox(views: NetBoxViews, argument: unknown): Prom
   const chosen = await chooseReport(views, argument);
   if (chosen === undefined) return;
   const { snapshot, difference } = chosen;
-  const { gone, sweepCode } = difference;
+  const { gone: orphans, sweepCode } = difference;
   if (sweepCode === null)
     throw new UserFacingError(netboxCommandMessages.nothingToCleanUp({ host: hostOf(snapshot) }));
-  const unmarked = gone.filter(({ isMarked }) => !isMarked);
+  const unmarked = orphans.filter(({ isMarked }) => !isMarked);
   const shouldDelete = unmarked.length === 0;
-  const affected = shouldDelete ? gone : unmarked;
+  const affected = shouldDelete ? orphans : unmarked;
   const button = shouldDelete ? netboxCommandMessages.deleteButton() : netboxCommandMessages.markButton();
   const answer = await showModal(
     shouldDelete

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { type FleetReading, toFleetStatus } from '../../../../src/aggregator/cli/status/fleetStatus.ts';
+import { type FleetData, toFleetStatus } from '../../../../src/aggregator/cli/status/fleetStatus.ts';
 import { statusLines } from '../../../../src/aggregator/cli/status/statusLines.ts';
 import type { FleetAlarm } from '../../../../src/contract/model/fleetAlarm.ts';
 import {
@@ -17,11 +17,11 @@ function alarm(severity: FleetAlarm['severity'], change: Partial<FleetAlarm> = {
   };
 }
 
-function reading(alarms: readonly FleetAlarm[], west: ClusterOverrides = {}): FleetReading {
+function reading(alarms: readonly FleetAlarm[], west: ClusterOverrides = {}): FleetData {
   return { ...joinFleets(buildFleet('east'), buildFleet('west', west)), alarms };
 }
 
-const stateOf = (fleet: FleetReading, names: readonly string[] = []) => toFleetStatus(fleet, names).state;
+const stateOf = (fleet: FleetData, names: readonly string[] = []) => toFleetStatus(fleet, names).state;
 
 describe('the status for a monitoring system', () => {
   it('follows the most severe alarm, even if it is acknowledged', () => {
