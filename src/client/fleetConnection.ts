@@ -345,10 +345,10 @@ class StreamedConnection implements FleetConnection {
   }
 
   /** Returns whether a snapshot has a supported format and version. Fails the connection if it does not. */
-  #checkSnapshotVersion<Head extends { readonly schemaVersion: number }>(
-    head: Head | undefined,
+  #checkSnapshotVersion<Header extends { readonly schemaVersion: number }>(
+    head: Header | undefined,
     generation: number,
-  ): head is Head {
+  ): head is Header {
     if (head !== undefined && head.schemaVersion <= fleetSchemaVersion) return true;
     const problem =
       head === undefined

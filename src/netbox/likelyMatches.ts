@@ -22,7 +22,7 @@ export interface MatchRule {
   find(desired: DesiredObject, clusterId: number | null): readonly ActualObject[];
 }
 
-interface Sources {
+interface MatchSources {
   readonly desired: DesiredObjects;
   readonly actual: ActualObjects;
   readonly matchIndex: MatchIndex;
@@ -30,7 +30,7 @@ interface Sources {
 }
 
 /** Returns the match rules for a kind, strongest first: stable identifiers, then names. */
-export function matchRulesFor(kind: 'cluster' | 'device' | 'vm', sources: Sources): MatchRule[] {
+export function matchRulesFor(kind: 'cluster' | 'device' | 'vm', sources: MatchSources): MatchRule[] {
   const { actual, matchIndex } = sources;
   const findByName = (isExact: boolean): MatchRule['find'] => {
     return (desired, clusterId) =>
@@ -106,7 +106,7 @@ function isInClusterOrUnassigned(object: ActualObject, clusterId: number | null)
 function ownersOfAddresses(
   { kind, identity }: DesiredObject,
   clusterId: number | null,
-  { actual, matchIndex }: Sources,
+  { actual, matchIndex }: MatchSources,
 ): ActualObject[] {
   return (identity?.hosts ?? [])
     .flatMap((host) => matchIndex.addresses(host))
@@ -123,7 +123,7 @@ function ownersOfAddresses(
 }
 
 /** Returns the manually entered clusters that contain most of the nodes, or most of the guests and at least two. */
-function clustersWithMembers(cluster: DesiredObject, sources: Sources): ActualObject[] {
+function clustersWithMembers(cluster: DesiredObject, sources: MatchSources): ActualObject[] {
   const { desired, actual, matchIndex } = sources;
   return (['device', 'vm'] as const).flatMap((kind) => {
     const members = desired.listByKind(kind).filter(({ parent }) => parent === cluster.key);

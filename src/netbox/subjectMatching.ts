@@ -37,7 +37,7 @@ import { recordedOwnership } from './ownership.ts';
 /** Matches Proxmox clusters, nodes and guests with their NetBox objects. */
 
 /** A NetBox object whose source info refers to a desired object that another NetBox object matches. */
-export interface Displaced {
+export interface DisplacedObject {
   readonly object: ActualObject;
   readonly desired: DesiredObject;
   /** True if it represents something else, false if it is a duplicate. */
@@ -58,7 +58,7 @@ export class SubjectMatching {
   readonly #matches = new Map<string, Match>();
   /** Objects that are matched or await an adoption decision. */
   readonly #claimed = new Set<ActualObject>();
-  readonly #displaced = new Map<ActualObject, Displaced>();
+  readonly #displaced = new Map<ActualObject, DisplacedObject>();
 
   constructor(desired: DesiredObjects, actual: ActualObjects, options: MatchOptions) {
     this.#desired = desired;
@@ -96,7 +96,7 @@ export class SubjectMatching {
   }
 
   /** Returns the displaced objects that were not matched elsewhere. */
-  displaced(): Displaced[] {
+  displaced(): DisplacedObject[] {
     return [...this.#displaced.values()].filter(({ object }) => !this.#claimed.has(object));
   }
 

@@ -4,7 +4,7 @@ import { waitWithTimeout } from '../../base/waitWithTimeout.ts';
 import { type PluginProxmox, pluginProxmoxSchema } from '../../contract/plugin/pluginEndpoints.ts';
 import type { ClusterSet } from '../clusterSet.ts';
 import type { FleetCollector } from '../collector.ts';
-import type { PluginRecord, PluginRepository, Registrant } from '../store/pluginRecord.ts';
+import type { PluginRecord, PluginRepository, RegistrationActor } from '../store/pluginRecord.ts';
 import { type AddedClusters, clusterOf, credentialScopeOf, secretsOf } from './addedClusters.ts';
 import type { EndpointRegistration } from './changes/clusterLinks.ts';
 import type { CredentialVault } from './credentialVault.ts';
@@ -80,7 +80,7 @@ export class PluginEndpoints {
   }
 
   /** Registers an endpoint, or updates the existing one with the same name or NetBox ID. */
-  create(submitted: PluginProxmox, registrant: Registrant): Promise<PluginRecord> {
+  create(submitted: PluginProxmox, registrant: RegistrationActor): Promise<PluginRecord> {
     return this.#enqueue(async () => {
       const netboxId = netboxIdOf(submitted.name);
       const isSame = ({ fields }: PluginRecord): boolean =>
@@ -90,7 +90,11 @@ export class PluginEndpoints {
   }
 
   /** @throws RegistrationError `unknown` when there is no such endpoint */
-  change(id: number, submitted: Partial<PluginProxmox>, registrant: Registrant): Promise<PluginRecord> {
+  change(
+    id: number,
+    submitted: Partial<PluginProxmox>,
+    registrant: RegistrationActor,
+  ): Promise<PluginRecord> {
     return this.#enqueue(async () => {
       const existing = (await this.list()).find((record) => record.id === id);
       if (existing === undefined)
@@ -110,7 +114,7 @@ export class PluginEndpoints {
   async #save(
     existing: PluginRecord | null,
     submitted: Partial<PluginProxmox>,
-    registrant: Registrant,
+    registrant: RegistrationActor,
   ): Promise<PluginRecord> {
     const { password, token_name, token_value, ...rest } = submitted;
     const fields = pluginProxmoxSchema.parse({ ...existing?.fields, ...rest });

@@ -2,7 +2,7 @@ import { deepEqual } from '../../base/deepEqual.ts';
 import { netboxConfigSchema } from '../../contract/netboxConfig.ts';
 import { type PluginNetBox, pluginNetBoxSchema } from '../../contract/plugin/pluginEndpoints.ts';
 import { type ResolvedNetBox, resolveNetBox } from '../netbox/resolveNetBox.ts';
-import type { PluginRecord, PluginRepository, Registrant } from '../store/pluginRecord.ts';
+import type { PluginRecord, PluginRepository, RegistrationActor } from '../store/pluginRecord.ts';
 import type { CredentialVault } from './credentialVault.ts';
 import { hostOf, originOf } from './endpointAddress.ts';
 import { pluginBackendMessages } from './pluginBackendMessages.ts';
@@ -42,7 +42,7 @@ export class PluginNetBoxRegistration {
   }
 
   /** Saves the fields that the plugin sends, and keeps the others. */
-  async save(submitted: Partial<PluginNetBox>, registrant: Registrant): Promise<PluginRecord> {
+  async save(submitted: Partial<PluginNetBox>, registrant: RegistrationActor): Promise<PluginRecord> {
     const { store, vault } = this.#options;
     const existing = await this.find();
     const { token, token_key: tokenKey, ...rest } = submitted;

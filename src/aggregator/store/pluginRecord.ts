@@ -14,7 +14,7 @@ export interface PluginRecord {
 }
 
 /** The actor that the journal records for a registration. */
-export interface Registrant {
+export interface RegistrationActor {
   readonly actor: string;
   readonly keyId: string | null;
 }
@@ -23,5 +23,5 @@ export interface PluginRepository {
   /** Returns the records in ID order. */
   list(kind: PluginRecord['kind']): Promise<PluginRecord[]>;
   /** Creates or replaces a record, in one transaction with its journal entry. */
-  save(record: PluginRecord, by: Registrant): Promise<void>;
+  save(record: PluginRecord, by: RegistrationActor): Promise<void>;
 }

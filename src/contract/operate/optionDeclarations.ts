@@ -52,14 +52,14 @@ type ValueOf<Option> = Option extends { readonly type: 'flag' }
       ? Value
       : string;
 
-type OptionalKeys<Declared> = {
-  [Name in keyof Declared]: Declared[Name] extends { readonly isOptional: true } ? Name : never;
-}[keyof Declared];
+type OptionalKeys<Declarations> = {
+  [Name in keyof Declarations]: Declarations[Name] extends { readonly isOptional: true } ? Name : never;
+}[keyof Declarations];
 
 /** The values of an operation's options. */
-export type OptionsOf<Declared> = {
-  readonly [Name in Exclude<keyof Declared, OptionalKeys<Declared>>]: ValueOf<Declared[Name]>;
-} & { readonly [Name in OptionalKeys<Declared>]?: ValueOf<Declared[Name]> | undefined };
+export type OptionsOf<Declarations> = {
+  readonly [Name in Exclude<keyof Declarations, OptionalKeys<Declarations>>]: ValueOf<Declarations[Name]>;
+} & { readonly [Name in OptionalKeys<Declarations>]?: ValueOf<Declarations[Name]> | undefined };
 
 const shortLine = /^[^\p{Cc}\p{Cf}\p{Zl}\p{Zp}]{1,100}$/u;
 

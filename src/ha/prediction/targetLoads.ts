@@ -10,13 +10,13 @@ import { isShortOfMemory } from './memoryShortage.ts';
 /** Predicts the load of the remaining nodes after resources have moved. */
 
 /** The total load of the guests that move to a node. A value is NaN if an input was not reported. */
-interface Arrivals {
+interface IncomingLoad {
   readonly count: number;
   readonly memoryBytes: number;
   readonly cores: number;
 }
 
-const noArrivals: Arrivals = { count: 0, memoryBytes: 0, cores: 0 };
+const noIncomingLoad: IncomingLoad = { count: 0, memoryBytes: 0, cores: 0 };
 
 /**
  * Returns the remaining nodes with their predicted memory and CPU load. A value is `null` if an input was not
@@ -31,11 +31,11 @@ export function predictTargetLoads(
   offline: ReadonlySet<string>,
   outcomes: readonly ResourceOutcome[],
 ): TargetNode[] {
-  const arriving = new Map<string, Arrivals>();
+  const arriving = new Map<string, IncomingLoad>();
   for (const { sid, to, fate: outcome } of outcomes) {
     if (to === null || outcome === 'fails' || outcome === 'takenOver') continue;
     const guest = guestOf(sid);
-    const { count, memoryBytes, cores } = arriving.get(to) ?? noArrivals;
+    const { count, memoryBytes, cores } = arriving.get(to) ?? noIncomingLoad;
     arriving.set(to, {
       count: count + 1,
       memoryBytes: memoryBytes + ((guest && expectedMemoryBytes(guest)) ?? Number.NaN),
@@ -50,7 +50,7 @@ export function predictTargetLoads(
     .map((node) => {
       const { name, maxMemoryBytes, cpuRatio, maxCpu } = node;
       const memoryBytes = usedMemoryBytes(node);
-      const { count, ...added } = arriving.get(name) ?? noArrivals;
+      const { count, ...added } = arriving.get(name) ?? noIncomingLoad;
       const target: TargetNode = {
         node: name,
         arriving: count,

@@ -1,4 +1,11 @@
-import { isSettled, type Scenario, type ScenarioContext, seconds, until, type Wait } from './scenario.ts';
+import {
+  isSettled,
+  type Scenario,
+  type ScenarioContext,
+  seconds,
+  until,
+  type WaitCondition,
+} from './scenario.ts';
 import { scenarioMessages } from './scenarioMessages.ts';
 
 /** Scenario: each node that can be drained is drained, rebooted and returned to service in turn. */
@@ -16,7 +23,7 @@ export const rollingReboot: Scenario = {
 function* rebootNode(
   { cluster, report, runCommand: act }: ScenarioContext,
   node: string,
-): Generator<Wait, void, void> {
+): Generator<WaitCondition, void, void> {
   const countRemainingServices = (): number =>
     Object.values(cluster.store.managerStatus?.service_status ?? {}).filter(
       (record) => record.node === node && !['stopped', 'error'].includes(record.state),

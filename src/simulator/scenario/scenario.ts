@@ -4,7 +4,7 @@ import type { SimCluster } from '../world/model.ts';
 /** Types and helpers for writing demo scenarios. */
 
 /** A condition that a scenario waits for. Times are in simulated seconds. */
-export type Wait =
+export type WaitCondition =
   | { readonly kind: 'time'; readonly seconds: number }
   | {
       readonly kind: 'until';
@@ -30,7 +30,7 @@ export interface Scenario {
   /** Whether the cluster has what the scenario needs. */
   isApplicable(cluster: SimCluster): boolean;
   /** The scenario's steps. It undoes its changes in `finally`, so it can be stopped at any point. */
-  run(context: ScenarioContext): Generator<Wait, void, void>;
+  run(context: ScenarioContext): Generator<WaitCondition, void, void>;
 }
 
 export const scenarioIds = [
@@ -48,12 +48,12 @@ export const scenarioIds = [
 export type ScenarioId = (typeof scenarioIds)[number];
 
 /** Waits for a number of seconds. */
-export function seconds(count: number): Wait {
+export function seconds(count: number): WaitCondition {
   return { kind: 'time', seconds: count };
 }
 
 /** Waits for a condition, with a timeout. */
-export function until(condition: () => boolean, timeoutSeconds: number): Wait {
+export function until(condition: () => boolean, timeoutSeconds: number): WaitCondition {
   return { kind: 'until', condition, timeoutSeconds };
 }
 

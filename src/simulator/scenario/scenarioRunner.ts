@@ -1,7 +1,7 @@
 import { WorldCommandError } from '../world/behavior.ts';
 import type { SimCluster } from '../world/model.ts';
 import type { World } from '../world/world.ts';
-import type { ScenarioId, Wait } from './scenario.ts';
+import type { ScenarioId, WaitCondition } from './scenario.ts';
 import { scenarioMessages } from './scenarioMessages.ts';
 import { scenarios } from './scenarios.ts';
 
@@ -20,9 +20,9 @@ export interface ScenarioState {
 interface ActiveScenario {
   readonly id: ScenarioId;
   readonly cluster: string;
-  readonly steps: Generator<Wait, void, void>;
+  readonly steps: Generator<WaitCondition, void, void>;
   readonly said: { atMs: number; text: string }[];
-  wait: Wait | null;
+  wait: WaitCondition | null;
   waitSinceMs: number;
   isOver: boolean;
 }

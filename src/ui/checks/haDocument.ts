@@ -156,7 +156,7 @@ function nodesText(nodes: HaRule['nodes']): string {
     .join(',');
 }
 
-function sortByName<Named extends { readonly name: string }>(records: readonly Named[]): Named[] {
+function sortByName<Item extends { readonly name: string }>(records: readonly Item[]): Item[] {
   return [...records].sort((a, b) => compareCodeUnits(a.name, b.name));
 }
 

@@ -12,7 +12,7 @@ export interface PolledGuests {
 }
 
 /** A guest that was moved off a node, or shut down on it. */
-interface Departure {
+interface MigratedGuest {
   readonly item: RunItem;
   readonly vmid: number;
   readonly node: string;
@@ -34,18 +34,18 @@ export function returnSteps(
   node: string,
   guests: PolledGuests | null = null,
 ): OperateStep[] {
-  const isStillAway = ({ vmid, item }: Departure): boolean => {
+  const isStillOnOtherNode = ({ vmid, item }: MigratedGuest): boolean => {
     if (guests === null || (item.ended_at ?? 0) > guests.asOfS) return true;
     const guest = guests.find(vmid);
     if (guest === undefined) return false;
     return item.op === 'migrate' ? guest.node !== node : guest.node === node && guest.status !== 'running';
   };
-  const away = openDepartures(runs.filter((run) => run.cluster === cluster)).filter(
-    (item) => item.node === node && isStillAway(item),
+  const unreturned = findUnreturnedGuests(runs.filter((run) => run.cluster === cluster)).filter(
+    (item) => item.node === node && isStillOnOtherNode(item),
   );
-  const firstDrain = away.findIndex(({ isSingle }) => !isSingle);
+  const firstDrain = unreturned.findIndex(({ isSingle }) => !isSingle);
   // The step keeps the recorded name, so that the server rejects a new guest with a reused VMID.
-  return away
+  return unreturned
     .slice(Math.max(0, firstDrain))
     .map(({ vmid, item: { op, name } }) =>
       op === 'migrate'
@@ -55,8 +55,8 @@ export function returnSteps(
 }
 
 /** Replays the runs and returns the departures that no later step has undone, oldest first. */
-function openDepartures(runs: readonly IntentRun[]): Departure[] {
-  const byGuest = new Map<number, Departure[]>();
+function findUnreturnedGuests(runs: readonly IntentRun[]): MigratedGuest[] {
+  const byGuest = new Map<number, MigratedGuest[]>();
   let sequence = 0;
   for (const run of [...runs].reverse()) {
     const isDrain = run.drain_node != null;

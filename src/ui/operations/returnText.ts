@@ -14,9 +14,9 @@ const maxListed = 10;
 /**
  * Describes what bringing guests back will do.
  *
- * @param followers see {@link haFollowers}
+ * @param colocatedGuests see {@link findColocatedGuests}
  */
-export function returnLines(steps: readonly OperateStep[], followers: readonly Guest[] = []): string[] {
+export function returnLines(steps: readonly OperateStep[], colocatedGuests: readonly Guest[] = []): string[] {
   const namesOf = (verb: OperateStep['verb']): string[] =>
     steps.filter((step) => step.verb === verb).map(stepLabel);
   const summarize = (names: readonly string[], format: MessageFormat<'count' | 'guests'>): string[] => {
@@ -28,9 +28,9 @@ export function returnLines(steps: readonly OperateStep[], followers: readonly G
   const moved = summarize(namesOf('migrate'), nodeImpactMessages.willMigrateBack);
   return [
     ...moved,
-    ...(followers.length === 0
+    ...(colocatedGuests.length === 0
       ? []
-      : [nodeImpactMessages.followers({ guests: followers.map(changeLabel).join(', ') })]),
+      : [nodeImpactMessages.followers({ guests: colocatedGuests.map(changeLabel).join(', ') })]),
     ...(moved.length === 0 ? [] : [nodeImpactMessages.migrationDowntime()]),
     ...summarize(namesOf('start'), nodeImpactMessages.willStart),
   ];
@@ -42,7 +42,7 @@ export function stepLabel({ vmid, name }: OperateStep): string {
 }
 
 /** Returns the other guests that HA will move to a node because a rule keeps them together with a migrated guest. */
-export function haFollowers(
+export function findColocatedGuests(
   model: FleetModel,
   clusterId: string,
   node: string,

@@ -15,7 +15,7 @@ import { searchTextOf } from '../tree/treeFilter.ts';
 import { treeMessages } from '../tree/treeMessages.ts';
 import type { RowTarget } from '../tree/treeRow.ts';
 import { searchMessages } from './searchMessages.ts';
-import { matchesTerms, parseQuery, type Searchable } from './searchTerms.ts';
+import { matchesTerms, parseQuery, type SearchableRecord } from './searchTerms.ts';
 
 /** Finds matching clusters, nodes, guests, storages and HA objects. */
 
@@ -176,7 +176,7 @@ function hintFor(total: number, isEmptyQuery: boolean): string | null {
   return isEmptyQuery ? searchMessages.noProblems() : searchMessages.noResults({ filters: filterExamples });
 }
 
-interface Candidate extends Searchable {
+interface Candidate extends SearchableRecord {
   readonly kind: MemberKind | 'cluster';
   /** Identifiers in lowercase: VMID, name and service id. */
   readonly names: readonly string[];

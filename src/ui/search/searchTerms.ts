@@ -39,12 +39,12 @@ export interface Facets {
 }
 
 /** An object that a query can test. */
-export interface Searchable extends Facets {
+export interface SearchableRecord extends Facets {
   readonly searchText: string;
 }
 
 /** Whether an object meets all conditions of a query. */
-export function matchesTerms(candidate: Searchable, terms: readonly SearchTerm[]): boolean {
+export function matchesTerms(candidate: SearchableRecord, terms: readonly SearchTerm[]): boolean {
   for (const { key, value, negated } of terms) {
     const isMatch = key === null ? candidate.searchText.includes(value) : matchesFacet(candidate, key, value);
     if (isMatch === negated) return false;

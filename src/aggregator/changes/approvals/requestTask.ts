@@ -16,9 +16,9 @@ import {
   type CallResult,
   type Dispatch,
   maxStartDelayMs,
+  type PendingVerification,
   type TaskContext,
   type TaskJob,
-  type Undecided,
   type WaitState,
 } from '../tasks/taskJob.ts';
 import type { TaskRunner } from '../tasks/taskRunner.ts';
@@ -140,7 +140,10 @@ export class RequestTask {
     );
   }
 
-  async #verify(call: CallResult, { elapsedMs, hasTimedOut }: WaitState): Promise<ActionResult | Undecided> {
+  async #verify(
+    call: CallResult,
+    { elapsedMs, hasTimedOut }: WaitState,
+  ): Promise<ActionResult | PendingVerification> {
     const record = this.#record;
     const action = actionOf(record);
     if (call.state === 'ok') {

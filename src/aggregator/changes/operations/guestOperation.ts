@@ -30,10 +30,10 @@ export interface GuestOperationHooks<Options, Parameter extends string>
  * Combines a declaration with its live checks. By default, the task's result decides success, and {@link applicabilityBlocker}
  * finds the blockers.
  */
-export function guestOperation<Declared extends OptionDeclarations, Parameter extends string>(
-  declared: GuestOperationDeclaration<Declared, Parameter>,
-  { extraParams, ...hooks }: GuestOperationHooks<OptionsOf<Declared>, Parameter> = {},
-): Operation<GuestSubject, OptionsOf<Declared>> {
+export function guestOperation<Declarations extends OptionDeclarations, Parameter extends string>(
+  declared: GuestOperationDeclaration<Declarations, Parameter>,
+  { extraParams, ...hooks }: GuestOperationHooks<OptionsOf<Declarations>, Parameter> = {},
+): Operation<GuestSubject, OptionsOf<Declarations>> {
   const { call, isCancellable = false } = declared;
   return {
     subjectKind: guests,
@@ -74,10 +74,10 @@ export function applicabilityBlocker(
     : { code: 'guest_state', message: guestStepMessages.wrongState({ vmid, status: String(status) }) };
 }
 
-function buildCall<Declared, Parameter extends string>(
-  { method, isDelete, path, buildParams }: GuestCall<Declared, Parameter>,
+function buildCall<Declarations, Parameter extends string>(
+  { method, isDelete, path, buildParams }: GuestCall<Declarations, Parameter>,
   guest: GuestSubject,
-  options: OptionsOf<Declared>,
+  options: OptionsOf<Declarations>,
   extraParams: CallParams<Parameter> | undefined,
 ): OperationCall {
   const { node, kind, vmid } = guest;

@@ -3,7 +3,7 @@ import { mayHaveStartedTask } from '../../../pve/writeOutcome.ts';
 import type { ChangeResult } from '../changeResult.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import { listRunningTasks, type TaskQuery } from '../tasks/listTasks.ts';
-import type { CallResult, TaskContext, TaskJob, Undecided, WaitState } from '../tasks/taskJob.ts';
+import type { CallResult, PendingVerification, TaskContext, TaskJob, WaitState } from '../tasks/taskJob.ts';
 import { taskProgress } from '../tasks/taskLog.ts';
 import { taskPath } from '../tasks/upid.ts';
 import type { Operation, Progress, SentOperation } from './operation.ts';
@@ -90,7 +90,7 @@ export class OperationJob<Target extends Subject, Options> implements TaskJob<Ch
     );
   }
 
-  async verify(call: CallResult, waiting: WaitState): Promise<ChangeResult | Undecided> {
+  async verify(call: CallResult, waiting: WaitState): Promise<ChangeResult | PendingVerification> {
     const { operation, options, context } = this.#options;
     const { api } = context.cluster;
     if (call.state === 'refused') {

@@ -32,7 +32,7 @@ export type CallResult =
  * A verification without a result yet. `pending`: check again. `progressing`: check again and restart the timeout.
  * `retry`: search for the task, or follow it, again.
  */
-export type Undecided = 'pending' | 'progressing' | 'retry';
+export type PendingVerification = 'pending' | 'progressing' | 'retry';
 
 /** How long the verification has been waiting. */
 export interface WaitState {
@@ -52,9 +52,9 @@ export interface TaskJob<Result extends object> {
   /** Asks Proxmox to stop the task. Only for tasks that can be stopped without harm. */
   stopTask?(upid: string): Promise<unknown>;
   /** Compares the call's result with the actual state. It is called again after an `HttpFailure`, until the timeout. */
-  verify(call: CallResult, waiting: WaitState): Promise<Result | Undecided>;
+  verify(call: CallResult, waiting: WaitState): Promise<Result | PendingVerification>;
   /** The result when the state could not be read until the timeout. */
-  unverified(call: CallResult, reason: string): Result | Undecided;
+  unverified(call: CallResult, reason: string): Result | PendingVerification;
   /** How long Proxmox may be unreachable, and how long the effect may lag behind the task. Default: that of the runner. */
   readonly timeoutMs?: number | undefined;
   /** How long to look for the task of an unconfirmed call. Default: a few polls if `lost`, `maxStartDelayMs` if `interrupted`. */

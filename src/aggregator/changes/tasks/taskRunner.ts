@@ -29,7 +29,7 @@ export interface TaskRunnerOptions {
 }
 
 type Job = TaskJob<object>;
-type Unconfirmed = Extract<Dispatch, { state: 'lost' | 'interrupted' }>;
+type UnconfirmedDispatch = Extract<Dispatch, { state: 'lost' | 'interrupted' }>;
 
 /** The result of one search: the task that was attributed to the call, or the reason why finding none is inconclusive. */
 interface Adoption {
@@ -130,7 +130,7 @@ export class TaskRunner {
   /** Looks for the task of an unconfirmed call until it is found, its effect is visible, or the time is up. */
   async #search(
     job: Job,
-    { state, reason, sent }: Unconfirmed,
+    { state, reason, sent }: UnconfirmedDispatch,
     context: TaskContext,
   ): Promise<Extract<Dispatch, { state: 'accepted' }> | CallResult> {
     const { clock, pollMs } = this.#options;
@@ -196,7 +196,7 @@ export class TaskRunner {
 
   async #resultOf(
     job: Job,
-    current: Exclude<Dispatch, Unconfirmed> | CallResult,
+    current: Exclude<Dispatch, UnconfirmedDispatch> | CallResult,
     context: TaskContext,
   ): Promise<CallResult> {
     if (current.state === 'refused') return { ...current, message: current.failure.message };

@@ -20,7 +20,7 @@ export interface MergeWatcherOptions {
   readonly readJobs: (branchId: number) => Promise<readonly ApplyJob[]>;
 }
 
-interface Watch {
+interface BranchWatch {
   readonly deletions: readonly PlannedDeletion[];
   /** Jobs up to this ID belong to earlier merges of the branch. */
   readonly afterJobId: number;
@@ -48,7 +48,7 @@ const lostDeletionSchema = z.object({
  */
 export class MergeWatcher implements Disposable {
   readonly #options: MergeWatcherOptions;
-  readonly #watches = new Map<number, Watch>();
+  readonly #watches = new Map<number, BranchWatch>();
 
   constructor(options: MergeWatcherOptions) {
     this.#options = options;
@@ -72,11 +72,11 @@ export class MergeWatcher implements Disposable {
     this.#watches.clear();
   }
 
-  #schedule(branchId: number, watch: Watch): void {
+  #schedule(branchId: number, watch: BranchWatch): void {
     watch.timer = this.#options.clock.setTimeout(() => void this.#poll(branchId, watch), pollMs);
   }
 
-  async #poll(branchId: number, watch: Watch): Promise<void> {
+  async #poll(branchId: number, watch: BranchWatch): Promise<void> {
     const { clock, logger, readJobs } = this.#options;
     const jobs = await readJobs(branchId).catch(() => null);
     if (this.#watches.get(branchId) !== watch) return;

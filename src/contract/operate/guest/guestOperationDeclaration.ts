@@ -15,7 +15,7 @@ export interface CallTarget {
 export type GuestCallPath = `{${'guest' | 'node'}}/${string}`;
 
 /** The Proxmox API call that performs an operation. */
-export interface GuestCall<Declared, Parameter extends string> {
+export interface GuestCall<Declarations, Parameter extends string> {
   /** Defaults to POST. */
   readonly method?: 'PUT';
   /** Whether the call is a DELETE request. */
@@ -26,7 +26,7 @@ export interface GuestCall<Declared, Parameter extends string> {
   readonly parameters?: readonly Parameter[];
   /** Returns the parameters that can be derived from the options and the guest. */
   buildParams?(
-    options: OptionsOf<Declared>,
+    options: OptionsOf<Declarations>,
     guest: CallTarget,
   ): Readonly<Partial<Record<Parameter, string | number>>>;
   /**
@@ -42,7 +42,7 @@ export interface GuestCall<Declared, Parameter extends string> {
  * `aggregator/changes/operations`.
  */
 export interface GuestOperationDeclaration<
-  Declared extends OptionDeclarations = OptionDeclarations,
+  Declarations extends OptionDeclarations = OptionDeclarations,
   Parameter extends string = string,
 > {
   /** Title of the button, such as "Shut Down". */
@@ -56,9 +56,9 @@ export interface GuestOperationDeclaration<
   /** Position in a guest's context menu or in one of its submenus; `null` for an operation that is offered only in a specific context. */
   readonly menu: `${'top' | 'power' | 'snapshots' | 'manage'}@${number}` | null;
 
-  readonly options: Declared;
+  readonly options: Declarations;
   /** Returns the initial values of the form. */
-  defaultOptions?(guest: { readonly name: string | null }, now: Date): Partial<OptionsOf<Declared>>;
+  defaultOptions?(guest: { readonly name: string | null }, now: Date): Partial<OptionsOf<Declarations>>;
   /** Why the operation cannot apply to several guests. If set, the user picks one guest from the selection. */
   readonly singleGuestReason?: string;
 
@@ -92,11 +92,11 @@ export interface GuestOperationDeclaration<
   /** Warning about the impact on the guest's users; `null` when there is none, in which case no confirmation is shown. */
   readonly warning: string | null;
   /** Returns the success message, such as "Started." */
-  successMessage(options: OptionsOf<Declared>): string;
+  successMessage(options: OptionsOf<Declarations>): string;
   /** Returns the message for a guest that is already in the desired state. Defaults to naming that state. */
-  noOpMessage?(options: OptionsOf<Declared>): string;
+  noOpMessage?(options: OptionsOf<Declarations>): string;
 
-  readonly call: GuestCall<Declared, Parameter>;
+  readonly call: GuestCall<Declarations, Parameter>;
   /** Whether the task can safely be canceled. */
   readonly isCancellable?: true;
   /** The lock that Proxmox sets during the operation and leaves behind if it is interrupted. */
@@ -108,10 +108,10 @@ export const guestPermission = 'operate_guests';
 
 /** Declares a guest operation and infers the types of its options. */
 export function declareGuestOperation<
-  const Declared extends OptionDeclarations,
+  const Declarations extends OptionDeclarations,
   const Parameter extends string = never,
 >(
-  declaration: GuestOperationDeclaration<Declared, Parameter>,
-): GuestOperationDeclaration<Declared, Parameter> {
+  declaration: GuestOperationDeclaration<Declarations, Parameter>,
+): GuestOperationDeclaration<Declarations, Parameter> {
   return declaration;
 }

@@ -3,7 +3,12 @@ import type { OperateStep } from '../../../contract/operate/operateRoutes.ts';
 import type { FleetModel } from '../../../domain/fleet/fleetModel.ts';
 import { formatIntentError } from '../../../ui/changes/intentErrors.ts';
 import { type PolledGuests, returnSteps } from '../../../ui/operations/returnSteps.ts';
-import { haFollowers, isInMaintenance, returnLines, stepLabel } from '../../../ui/operations/returnText.ts';
+import {
+  findColocatedGuests,
+  isInMaintenance,
+  returnLines,
+  stepLabel,
+} from '../../../ui/operations/returnText.ts';
 import type { ChangeViews } from '../../changes/changeViews.ts';
 import { showModal } from '../../dialogs.ts';
 import { showMultiQuickPick } from '../../quickPick.ts';
@@ -76,7 +81,7 @@ async function confirmSteps(
     operationCommandMessages.chooseGuestsButton(),
   ];
   const title = operationCommandMessages.returnTitle({ node });
-  const lines = returnLines(steps, haFollowers(views.services.model, clusterId, node, steps));
+  const lines = returnLines(steps, findColocatedGuests(views.services.model, clusterId, node, steps));
   const choice = await confirmOnCluster(
     views,
     clusterId,

@@ -74,7 +74,7 @@ async function pickSides(
   if (only === undefined)
     throw new UserFacingError(editorCommandMessages.noSnapshotsToCompare({ guest: guestName }));
   if (choices.length === 1) return [only.name, null];
-  const pick = (placeHolder: string, items: readonly Side[]) => showQuickPick(items, { placeHolder });
+  const pick = (placeHolder: string, items: readonly SnapshotItem[]) => showQuickPick(items, { placeHolder });
   const first = await pick(editorCommandMessages.selectFirstSnapshot({ guest: guestName }), choices);
   if (first === undefined) return undefined;
   const now = {
@@ -92,6 +92,6 @@ async function pickSides(
   return isOlder ? [second.name, first.name] : [first.name, second.name];
 }
 
-interface Side extends vscode.QuickPickItem {
+interface SnapshotItem extends vscode.QuickPickItem {
   readonly name: string | null;
 }

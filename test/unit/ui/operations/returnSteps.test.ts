@@ -1,7 +1,11 @@
 import assert from 'node:assert/strict';
 import { type IntentRun, runSchema } from '../../../../src/contract/intent/run.ts';
 import { returnSteps } from '../../../../src/ui/operations/returnSteps.ts';
-import { haFollowers, isInMaintenance, returnLines } from '../../../../src/ui/operations/returnText.ts';
+import {
+  findColocatedGuests,
+  isInMaintenance,
+  returnLines,
+} from '../../../../src/ui/operations/returnText.ts';
 import {
   buildCluster,
   buildGuest,
@@ -94,7 +98,7 @@ describe('bringing guests back', () => {
       },
     });
     const steps = returnSteps([run('pve1', move(101))], 'lab', 'pve1');
-    const followers = haFollowers(model, 'cluster:c0.prod', 'pve1', steps);
+    const followers = findColocatedGuests(model, 'cluster:c0.prod', 'pve1', steps);
     assert.deepEqual(
       followers.map(({ vmid }) => vmid),
       [102, 103],

@@ -2,7 +2,7 @@ import { redactedTextRejection, restoreRedacted } from '../../../../base/redactF
 import type { Operation } from '../operation.ts';
 import type { Subject } from '../subject.ts';
 
-type Commented = Subject & { readonly entry: { readonly comment: string | null } | null };
+type WithComment = Subject & { readonly entry: { readonly comment: string | null } | null };
 
 /**
  * Wraps an operation that changes an HA comment. Clients see comments redacted and send them back with their edits,
@@ -10,7 +10,7 @@ type Commented = Subject & { readonly entry: { readonly comment: string | null }
  * secret.
  */
 export function preservingSecrets<
-  Target extends Commented,
+  Target extends WithComment,
   Options extends { readonly comment?: string | undefined },
 >(operation: Operation<Target, Options>): Operation<Target, Options> {
   const commentOf = ({ entry }: Target, { comment }: Options): string | null | undefined =>

@@ -13,7 +13,7 @@ export interface DigestOption {
   readonly digest?: string | null | undefined;
 }
 
-interface Commented {
+interface WithComment {
   readonly comment?: string | null | undefined;
 }
 
@@ -40,7 +40,7 @@ export interface SectionOperations<Entry, Options> {
 }
 
 /** Builds the create, change and delete operations for one type of HA section. */
-export function sectionOperations<Entry extends Commented, Options extends DigestOption & Commented>(
+export function sectionOperations<Entry extends WithComment, Options extends DigestOption & WithComment>(
   definition: SectionDefinition<Entry, Options>,
 ): SectionOperations<Entry, Options> {
   const { sectionType, subjectKind, path } = definition;
