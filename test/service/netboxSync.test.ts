@@ -148,9 +148,9 @@ describe('the sync command', () => {
     const failsWith = (exitCode: number) => (error: unknown) =>
       error instanceof SyncError && error.exitCode === exitCode;
     await assert.rejects(inProcess(), failsWith(exitCodes.busy));
-    await assert.rejects(inProcess({ waits: true, timeoutMs: 50 }), failsWith(exitCodes.outOfTime));
+    await assert.rejects(inProcess({ shouldWait: true, timeoutMs: 50 }), failsWith(exitCodes.timedOut));
     lock.dispose();
-    assert.deepEqual((await inProcess({ waits: true, clusters: ['edge'] })).failed, []);
+    assert.deepEqual((await inProcess({ shouldWait: true, clusters: ['edge'] })).failed, []);
   });
 
   it('creates and writes to a branch, and rejects a merged one', async () => {

@@ -53,15 +53,15 @@ function maskerForKnownSecrets(knownSecrets: readonly string[]): MultiStringRepl
   return masker;
 }
 
-function collectLiterals(value: unknown, isSecret: boolean, into: Set<string>): void {
+function collectLiterals(value: unknown, isSecret: boolean, literals: Set<string>): void {
   if (typeof value === 'string') {
-    if (isSecret && value.length >= minLiteralLength) into.add(value);
+    if (isSecret && value.length >= minLiteralLength) literals.add(value);
   } else if (Array.isArray(value)) {
-    for (const child of value) collectLiterals(child, isSecret, into);
+    for (const child of value) collectLiterals(child, isSecret, literals);
   } else if (typeof value === 'object' && value !== null && !(value instanceof Error)) {
     const isSecretField = secretFieldPredicate(value);
     for (const [name, child] of Object.entries(value)) {
-      collectLiterals(child, isSecret || isSecretField(name, child), into);
+      collectLiterals(child, isSecret || isSecretField(name, child), literals);
     }
   }
 }

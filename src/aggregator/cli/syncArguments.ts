@@ -13,7 +13,7 @@ export interface SyncArguments {
   readonly deletes: boolean;
   /** `null` uses the branch from the configuration. */
   readonly branch: string | null;
-  readonly waits: boolean;
+  readonly shouldWait: boolean;
   readonly timeoutMs: number;
   readonly isJson: boolean;
 }
@@ -57,7 +57,7 @@ export function readSyncArguments(args: readonly string[]): SyncArguments | null
     sweepCode: sweep ?? null,
     deletes: options.delete === true,
     branch: options.branch ?? null,
-    waits: options.wait === true,
+    shouldWait: options.wait === true,
     timeoutMs: timeoutS * 1000,
     isJson: options.json === true,
   };

@@ -34,7 +34,7 @@ import { createCliLogger, withStore } from './withStore.ts';
 /** The `aggregator sync` command, which syncs Proxmox to NetBox once. */
 
 /** The exit codes of `aggregator sync`. */
-export const exitCodes = { done: 0, failed: 1, usage: 2, partLeft: 3, outOfTime: 4, busy: 5 } as const;
+export const exitCodes = { done: 0, failed: 1, usage: 2, incomplete: 3, timedOut: 4, busy: 5 } as const;
 export type ExitCode = (typeof exitCodes)[keyof typeof exitCodes];
 
 /** The sync failed. The message is shown to the user. */
@@ -121,7 +121,7 @@ function startDeadline(clock: Clock, timeoutMs: number): Disposable & { readonly
   const expired = new Promise<never>((_resolve, reject) => {
     timer = clock.setTimeout(
       () =>
-        reject(new SyncError(cliMessages.syncTimedOut({ seconds: timeoutMs / 1000 }), exitCodes.outOfTime)),
+        reject(new SyncError(cliMessages.syncTimedOut({ seconds: timeoutMs / 1000 }), exitCodes.timedOut)),
       timeoutMs,
     );
   });
@@ -135,7 +135,7 @@ async function syncOnce(
   disposables: DisposableStore,
 ): Promise<NetBoxReport> {
   const { clock, onProgress } = options;
-  if (!args.isDryRun) await acquireLock(netbox.url, args.waits, options, disposables);
+  if (!args.isDryRun) await acquireLock(netbox.url, args.shouldWait, options, disposables);
   return runNetBoxSync({
     client: disposables.add(openNetBox(netbox, (path) => readFileSync(path))),
     config: args.branch === null ? netbox : { ...netbox, branch: args.branch },
@@ -196,5 +196,5 @@ function openFleet(
 export function exitCodeOf(report: NetBoxReport): ExitCode {
   const isIncomplete =
     report.failed.length > 0 || report.questions.length > 0 || report.unreadClusters.length > 0;
-  return isIncomplete ? exitCodes.partLeft : exitCodes.done;
+  return isIncomplete ? exitCodes.incomplete : exitCodes.done;
 }

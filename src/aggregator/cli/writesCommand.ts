@@ -41,12 +41,12 @@ export async function runWritesCommand(args: readonly string[]): Promise<number>
 
   const file = readConfigFile(options.config);
   const configured = file.clusters.map(({ name }) => name);
-  const named = [...new Set(options.cluster)];
-  requireClusters(options.config, file, named);
+  const clusterNames = [...new Set(options.cluster)];
+  requireClusters(options.config, file, clusterNames);
   const selected =
-    action === 'enable' && (options.all || configured.length === 1) && named.length === 0
+    action === 'enable' && (options.all || configured.length === 1) && clusterNames.length === 0
       ? configured
-      : named;
+      : clusterNames;
   if (action === 'enable' && selected.length === 0) throw new UsageError(writesMessages.clusterRequired());
 
   const config = loadStoreConfig(options.config);
@@ -67,13 +67,13 @@ export async function runWritesCommand(args: readonly string[]): Promise<number>
 function enablingPatch(clusters: readonly string[], current: Settings): IntentSettingsPatch {
   const endpoints = clusters.map((cluster) => ({ cluster, allow_writes: true }));
   if (current.netbox_to_proxmox_enabled) return { endpoints };
-  const dormant = current.endpoints
+  const endpointsToDisable = current.endpoints
     .filter(({ cluster, allow_writes }) => allow_writes === 1 && !clusters.includes(cluster))
     .map(({ cluster }) => ({ cluster, allow_writes: false }));
   return {
     netbox_to_proxmox_enabled: true,
     netbox_to_proxmox_typed_confirmation: enableWritesPhrase,
-    endpoints: [...endpoints, ...dormant],
+    endpoints: [...endpoints, ...endpointsToDisable],
   };
 }
 

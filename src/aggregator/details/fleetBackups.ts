@@ -67,7 +67,7 @@ export class FleetBackupReader implements Disposable {
       const hidden = coverage.index.sources.hasAllGuests ? [] : [backupMessages.guestsHidden()];
       result.clusters.push({
         cluster: key,
-        jobs: problem === null ? jobs : (jobs?.map((job) => withoutAllClear(job, problem)) ?? null),
+        jobs: problem === null ? jobs : (jobs?.map((job) => downgradeHealthyState(job, problem)) ?? null),
         unknown: [...(problem === null ? [] : [problem]), ...hidden, ...unknown],
       });
       const guests = records.guests.filter(({ vmid }) => query.vmid === undefined || vmid === query.vmid);
@@ -136,9 +136,9 @@ export class FleetBackupReader implements Disposable {
       vmid,
       name,
       node,
-      ...withoutAllClear(overall, problem),
+      ...downgradeHealthyState(overall, problem),
       lastSuccessMs: latest([overall.lastSuccessMs, ...storages.map(({ lastSuccessMs }) => lastSuccessMs)]),
-      jobs: jobs.map(({ missedAtMs: _, presence: _presence, ...job }) => withoutAllClear(job, problem)),
+      jobs: jobs.map(({ missedAtMs: _, presence: _presence, ...job }) => downgradeHealthyState(job, problem)),
       storages,
       excludedDisks: details === undefined ? null : [...details.excludedDisks],
       snapshots:
@@ -188,10 +188,10 @@ function clusterProblem({ clusters: [cluster] }: FleetRecords): string | null {
 }
 
 /** Keeps a known problem, but reports a good state as unknown while the data is not current. */
-function withoutAllClear<T extends { state: string; reason: string | null }>(
+function downgradeHealthyState<T extends { state: string; reason: string | null }>(
   item: T,
   problem: string | null,
 ): T {
-  const isGood = ['ok', 'running', 'notRun'].includes(item.state);
-  return problem !== null && isGood ? { ...item, state: 'unknown', reason: problem } : item;
+  const isHealthy = ['ok', 'running', 'notRun'].includes(item.state);
+  return problem !== null && isHealthy ? { ...item, state: 'unknown', reason: problem } : item;
 }

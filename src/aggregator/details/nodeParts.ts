@@ -41,13 +41,13 @@ const maxSearchLength = 4 * maxLineLength;
 const maxPorts = 100;
 
 /** Shortens a text from Proxmox to one line. */
-function short(text: string | null | undefined): string | null {
+function truncate(text: string | null | undefined): string | null {
   return text == null || text.trim() === '' ? null : plainText(text.replace(/\s+/g, ' ').trim(), 200);
 }
 
-function words(...texts: readonly (string | null)[]): string[] {
+function splitWords(...texts: readonly (string | null)[]): string[] {
   const all = texts.flatMap((text) => text?.split(/\s+/) ?? []);
-  return all.slice(0, maxPorts).flatMap((word) => short(word) ?? []);
+  return all.slice(0, maxPorts).flatMap((word) => truncate(word) ?? []);
 }
 
 function rowsOf<Row, T>(
@@ -64,11 +64,11 @@ function rowsOf<Row, T>(
 
 /** Parses one of APT's package lists. Returns `null` for a malformed response. */
 export const parsePackages = rowsOf(pvePackageRow, (row) => ({
-  name: short(row.Package) ?? '',
-  title: short(row.Title),
-  installedVersion: short(row.OldVersion),
-  candidateVersion: short(row.Version),
-  state: short(row.CurrentState),
+  name: truncate(row.Package) ?? '',
+  title: truncate(row.Title),
+  installedVersion: truncate(row.OldVersion),
+  candidateVersion: truncate(row.Version),
+  state: truncate(row.CurrentState),
 }));
 
 export const nodeParts: { readonly [Name in NodePartName]: NodePart<NodePartData<Name>> } = {
@@ -79,11 +79,11 @@ export const nodeParts: { readonly [Name in NodePartName]: NodePart<NodePartData
       const status = pveNodeStatus.safeParse(response).data;
       if (status === undefined) return null;
       const data = {
-        managerVersion: short(status.pveversion?.split('/')[1]),
-        kernel: short(status.kversion?.split(' ')[1]),
-        bootMode: short(status['boot-info']?.mode),
+        managerVersion: truncate(status.pveversion?.split('/')[1]),
+        kernel: truncate(status.kversion?.split(' ')[1]),
+        bootMode: truncate(status['boot-info']?.mode),
         isSecureBoot: status['boot-info']?.secureboot ?? null,
-        cpuModel: short(status.cpuinfo?.model),
+        cpuModel: truncate(status.cpuinfo?.model),
         sockets: status.cpuinfo?.sockets ?? null,
         loadAverage: status.loadavg.slice(0, 3),
         swapBytes: status.swap?.used ?? null,
@@ -110,15 +110,15 @@ export const nodeParts: { readonly [Name in NodePartName]: NodePart<NodePartData
     path: () => '/disks/list',
     privilege: 'Sys.Audit',
     parse: rowsOf(diskSchema.extend(pveDiskLayout.shape), (row) => ({
-      path: short(row.devpath) ?? '',
-      type: short(row.type),
-      model: short(row.model),
-      serial: short(row.serial),
+      path: truncate(row.devpath) ?? '',
+      type: truncate(row.type),
+      model: truncate(row.model),
+      serial: truncate(row.serial),
       sizeBytes: row.size,
-      usage: short(row.used),
+      usage: truncate(row.used),
       osds: [...new Set([...row['osdid-list'], row.osdid ?? -1])].filter((id) => id >= 0).slice(0, maxPorts),
       smart: smartVerdict(row.health),
-      smartText: short(row.health),
+      smartText: truncate(row.health),
       lifeLeftPercent: row.wearout === null ? null : Math.max(0, row.wearout),
     })),
   },
@@ -126,28 +126,28 @@ export const nodeParts: { readonly [Name in NodePartName]: NodePart<NodePartData
     path: () => '/network',
     privilege: null,
     parse: rowsOf(pveInterfaceRow, (row) => ({
-      name: short(row.iface) ?? '',
-      type: short(row.type),
+      name: truncate(row.iface) ?? '',
+      type: truncate(row.type),
       isActive: row.active,
       isAutostart: row.autostart,
-      addresses: words(row.cidr, row.cidr6, [row.method, row.method6].includes('dhcp') ? 'dhcp' : null),
-      gateways: words(row.gateway, row.gateway6),
-      ports: words(row.bridge_ports, row.slaves, row.ovs_ports, row.ovs_bonds, row['vlan-raw-device']),
-      bondMode: short(row.bond_mode),
+      addresses: splitWords(row.cidr, row.cidr6, [row.method, row.method6].includes('dhcp') ? 'dhcp' : null),
+      gateways: splitWords(row.gateway, row.gateway6),
+      ports: splitWords(row.bridge_ports, row.slaves, row.ovs_ports, row.ovs_bonds, row['vlan-raw-device']),
+      bondMode: truncate(row.bond_mode),
       isVlanAware: row.bridge_vlan_aware,
       mtu: row.mtu,
-      comment: short(row.comments),
+      comment: truncate(row.comments),
     })),
   },
   services: {
     path: () => '/services',
     privilege: 'Sys.Audit',
     parse: rowsOf(pveServiceRow, (row) => ({
-      name: short(row.name) ?? '',
-      description: short(row.desc),
-      state: short(row.state),
-      activeState: short(row['active-state']),
-      unitState: short(row['unit-state']),
+      name: truncate(row.name) ?? '',
+      description: truncate(row.desc),
+      state: truncate(row.state),
+      activeState: truncate(row['active-state']),
+      unitState: truncate(row['unit-state']),
     })),
   },
   packages: {

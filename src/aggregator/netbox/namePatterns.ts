@@ -9,7 +9,7 @@ import { createContext, Script } from 'node:vm';
  */
 const firstBudgetMs = 200;
 const laterBudgetMs = 20;
-const slowNamesAtFirstBudget = 3;
+const maxTimeoutsWithFirstBudget = 3;
 
 const script = new Script('run()');
 
@@ -50,7 +50,7 @@ export async function testNames(pattern: RegExp, names: readonly string[]): Prom
   let spentMs = 0;
   for (let slow = 0; results.length < names.length; ) {
     const before = results.length;
-    const budgetMs = slow < slowNamesAtFirstBudget ? firstBudgetMs : laterBudgetMs;
+    const budgetMs = slow < maxTimeoutsWithFirstBudget ? firstBudgetMs : laterBudgetMs;
     const started = process.cpuUsage();
     try {
       script.runInContext(context, { timeout: budgetMs });

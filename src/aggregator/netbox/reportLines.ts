@@ -13,7 +13,7 @@ const actionSymbols = { create: '+', update: '~', remove: '-', unknown: ' ' } as
 export function reportLines(report: NetBoxReport): string[] {
   const { dryRun } = report;
   // VMs that a sweep marked or deleted are already listed among the changes.
-  const swept = new Set(
+  const sweptObjects = new Set(
     report.changes.filter(({ isSweep }) => isSweep === true).map(({ netboxId }) => netboxId),
   );
   return [
@@ -27,7 +27,7 @@ export function reportLines(report: NetBoxReport): string[] {
     ...report.failed.map(({ object, why: reason }) => `! ${object}: ${reason}`),
     ...report.questions.flatMap((possibleMatch) => possibleMatchLines(possibleMatch, dryRun)),
     ...report.gone
-      .filter(({ netboxId }) => !swept.has(netboxId))
+      .filter(({ netboxId }) => !sweptObjects.has(netboxId))
       .flatMap((orphan) => orphanLines(orphan, dryRun)),
     ...(report.sweepCode === null || !dryRun
       ? []

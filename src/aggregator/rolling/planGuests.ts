@@ -50,15 +50,15 @@ function toGuest(step: DrainStep, acceptsRisks: boolean): GuestState {
 
 /** HA selects its targets after the run's own migrations, which change the load that its scheduler sees. */
 function predictHaTargets(guests: readonly GuestState[], node: string, snapshot: ClusterSnapshot): void {
-  const leftToHa = guests.filter(({ action }) => action === 'ha');
-  if (leftToHa.length === 0 || isPlacementConfigMissing(snapshot)) return;
+  const delegatedGuests = guests.filter(({ action }) => action === 'ha');
+  if (delegatedGuests.length === 0 || isPlacementConfigMissing(snapshot)) return;
   const targets = new Map(guests.map(({ kind, vmid, target }) => [haSid(kind, vmid), target]));
   const resources = snapshot.resources.map((resource) => ({
     ...resource,
     node: targets.get(resource.sid) ?? resource.node,
   }));
   const { records } = simulateDrain({ ...snapshot, resources }, node).round;
-  for (const guest of leftToHa) {
+  for (const guest of delegatedGuests) {
     const target = records[haSid(guest.kind, guest.vmid)]?.node ?? null;
     guest.target = target === node ? null : target;
   }

@@ -94,8 +94,8 @@ export async function planRollingUpdate(
     const votes = votesWithout(name);
     const quorum = quorumWaitReason(votes, name);
     const outage = usesCeph ? cephOutageWaitReason(ceph, name, offNodes) : null;
-    const holds = votes.votes === null || votes.neededVotes === null ? null : quorum === null;
-    if (holds === false && live.facts.nodes.length === 2)
+    const keepsQuorum = votes.votes === null || votes.neededVotes === null ? null : quorum === null;
+    if (keepsQuorum === false && live.facts.nodes.length === 2)
       blockers.push(messages.twoNodes.message({ cluster: cluster.key }));
     else if (quorum !== null) blockers.push(quorum.message);
     if (outage !== null) blockers.push(outage.message);
@@ -111,7 +111,7 @@ export async function planRollingUpdate(
       steps: state.steps.map(({ kind, isManual }) => ({ kind, is_manual: isManual })),
       guests: state.guests.map(({ state: _state, operation_run_uuid: _run, ...guest }) => guest),
       stopped_guests: guests.stoppedCount,
-      quorum: { holds, votes_after: votes.votes, needed_votes: votes.neededVotes },
+      quorum: { holds: keepsQuorum, votes_after: votes.votes, needed_votes: votes.neededVotes },
       ceph: !usesCeph
         ? 'not_used'
         : outage === null
@@ -140,7 +140,7 @@ export async function findStartBlockers(
   plan: RollingPlan,
 ): Promise<Message[]> {
   const node = { name: '', guests: [], isMaintenanceRequested: false };
-  const holds = await healthWaitReasons({ cluster, live, plan, node });
+  const waitReasons = await healthWaitReasons({ cluster, live, plan, node });
   const granted = await live.probe.privileges();
   const required = [
     // A guest that the token cannot see would go down with its node.
@@ -160,7 +160,7 @@ export async function findStartBlockers(
   );
   return [
     // HA finishes with a resource within seconds, and the run waits for that.
-    ...holds.map(({ message }) => message).filter(({ code }) => code !== gateMessages.haBusy.code),
+    ...waitReasons.map(({ message }) => message).filter(({ code }) => code !== gateMessages.haBusy.code),
     ...missing
       .filter((row) => row === missing.find(({ privileges }) => privileges === row.privileges))
       .map((row) =>

@@ -93,7 +93,7 @@ class ClusterQuery<List extends ClusterList> {
   /** On the monotonic clock. */
   readonly #startedMs: number;
   #name: string | null = null;
-  readonly #isNameSlow: boolean;
+  readonly #isNameLookupSlow: boolean;
 
   constructor(
     reader: ClusterReader,
@@ -110,7 +110,7 @@ class ClusterQuery<List extends ClusterList> {
       if (slowFailure !== null) this.#slowFailures.set(list, slowFailure);
     }
     // The name comes from the status, so do not wait for it if the status is known to be failing.
-    this.#isNameSlow =
+    this.#isNameLookupSlow =
       reader.timing('status').slowFailure !== null || this.#slowFailures.size === lists.length;
     void reader.name().then((name) => {
       this.#name = name;
@@ -129,7 +129,7 @@ class ClusterQuery<List extends ClusterList> {
   }
 
   get isSettled(): boolean {
-    const isNamed = this.#name !== null || (this.#isNameSlow && !this.#awaitsRetries);
+    const isNamed = this.#name !== null || (this.#isNameLookupSlow && !this.#awaitsRetries);
     return isNamed && this.#lists.every((list) => !this.#isAwaited(list));
   }
 

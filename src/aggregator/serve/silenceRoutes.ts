@@ -115,7 +115,7 @@ function requirePermission(request: FastifyRequest): void {
 }
 
 /** Builds a silence, and rejects one that could never match. */
-function toSilence(body: SilenceRequest, by: string, atMs: number): Silence {
+function toSilence(body: SilenceRequest, actor: string, atMs: number): Silence {
   const { node = null, vmid = null, storage = null, kind = null } = body;
   const note = readNote(body, atMs);
   const startsAtMs = Math.max(body.startsAtMs ?? atMs, atMs);
@@ -125,7 +125,7 @@ function toSilence(body: SilenceRequest, by: string, atMs: number): Silence {
     throw ReplyError.rejection(422, 'invalid_silence', messages.guestAndStorage());
   if (kind !== null && !alarmKinds.some((known) => known === kind))
     throw ReplyError.rejection(422, 'unknown_kind', messages.unknownKind({ kinds: alarmKinds.join(', ') }));
-  return { id: randomUUID(), node, vmid, storage, kind, by, atMs, startsAtMs, ...note };
+  return { id: randomUUID(), node, vmid, storage, kind, by: actor, atMs, startsAtMs, ...note };
 }
 
 /** Rejects a misspelled name, which would have no effect. A list that was never read rejects nothing. */

@@ -110,8 +110,8 @@ export function alarmRepository(db: Kysely<StoreSchema>): AlarmStore {
           ]),
         )
         .limit(rowsPerStatement);
-      const deleteSome = db.deleteFrom('alarm_occurrences').where('id', 'in', obsolete);
-      while ((await deleteSome.executeTakeFirst()).numDeletedRows > 0n) await nextTurn();
+      const deleteBatch = db.deleteFrom('alarm_occurrences').where('id', 'in', obsolete);
+      while ((await deleteBatch.executeTakeFirst()).numDeletedRows > 0n) await nextTurn();
       await db.deleteFrom('alarm_rule_states').where('updated_ms', '<', beforeMs).execute();
     },
 

@@ -23,5 +23,5 @@ export interface PluginRepository {
   /** Returns the records in ID order. */
   list(kind: PluginRecord['kind']): Promise<PluginRecord[]>;
   /** Creates or replaces a record, in one transaction with its journal entry. */
-  save(record: PluginRecord, by: RegistrationActor): Promise<void>;
+  save(record: PluginRecord, actor: RegistrationActor): Promise<void>;
 }

@@ -109,7 +109,7 @@ export async function readSettings(db: Kysely<StoreSchema>) {
 async function write(
   db: Transaction<StoreSchema>,
   { endpoints, ...changes }: IntentSettingsPatch,
-  stamp: Pick<EndpointSettingRow, 'updated_at_ms' | 'updated_by'>,
+  updateFields: Pick<EndpointSettingRow, 'updated_at_ms' | 'updated_by'>,
 ): Promise<void> {
   const values: Partial<StoredSettings> = { ...changes };
   // The phrase is stored and cleared with the flag, so that neither works alone.
@@ -117,7 +117,7 @@ async function write(
     values.netbox_to_proxmox_typed_confirmation = changes.netbox_to_proxmox_enabled ? enableWritesPhrase : '';
   for (const [name, value] of Object.entries(values)) {
     if (value === undefined) continue;
-    const change = { value_json: JSON.stringify(value), ...stamp };
+    const change = { value_json: JSON.stringify(value), ...updateFields };
     await db
       .insertInto('settings')
       .values({ name, ...change })
@@ -125,7 +125,7 @@ async function write(
       .execute();
   }
   for (const { cluster, allow_writes } of endpoints ?? []) {
-    const change = { allow_writes: allow_writes ? (1 as const) : (0 as const), ...stamp };
+    const change = { allow_writes: allow_writes ? (1 as const) : (0 as const), ...updateFields };
     await db
       .insertInto('endpoint_settings')
       .values({ cluster, ...change })

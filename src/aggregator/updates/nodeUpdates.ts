@@ -97,11 +97,11 @@ function parseStatus(
 ): Pick<NodeUpdates, 'managerVersion' | 'runningKernel' | 'bootedAtMs'> | null {
   const status = pveNodeStatus.safeParse(response).data;
   if (status === undefined) return null;
-  const short = (text: string | undefined) =>
+  const truncate = (text: string | undefined) =>
     text === undefined || text === '' ? null : plainText(text, 200);
   return {
-    managerVersion: short(status.pveversion?.split('/')[1]),
-    runningKernel: short(status.kversion?.split(' ')[1]),
+    managerVersion: truncate(status.pveversion?.split('/')[1]),
+    runningKernel: truncate(status.kversion?.split(' ')[1]),
     bootedAtMs: status.uptime === null ? null : nowMs - status.uptime * 1000,
   };
 }

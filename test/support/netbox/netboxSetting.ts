@@ -15,7 +15,7 @@ const usualArguments: SyncArguments = {
   sweepCode: null,
   deletes: false,
   branch: null,
-  waits: false,
+  shouldWait: false,
   timeoutMs: 600_000,
   isJson: true,
 };

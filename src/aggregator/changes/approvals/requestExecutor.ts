@@ -54,7 +54,7 @@ interface Execution extends JournalActor {
    * Whether the execution may wait for a temporary blocker. An interactive caller gets the error instead and can
    * retry.
    */
-  readonly mayWait: boolean;
+  readonly canRetry: boolean;
 }
 
 /** Lease of a request while its call is being sent. It is longer than the timeout of any call. */
@@ -111,7 +111,7 @@ export class RequestExecutor {
     await checkBeforeExecution(record, cluster, requests.guests);
 
     const requestedAtMs = clock.now();
-    const execution = { ...actor, requestedAtMs, mayWait: false };
+    const execution = { ...actor, requestedAtMs, canRetry: false };
     return this.#claimAndSend(record, cluster, execution, (entry) => actorEntry(actor, entry));
   }
 
@@ -168,7 +168,7 @@ export class RequestExecutor {
       return this.#revertToApproved(record, error, true);
     }
     try {
-      const execution = { actor, keyId: null, requestedAtMs, mayWait: true };
+      const execution = { actor, keyId: null, requestedAtMs, canRetry: true };
       await this.#claimAndSend(record, cluster, execution, (entry) =>
         systemEntry(approvalRequestMessages.resumedAfterRestart(), entry),
       );
@@ -213,7 +213,7 @@ export class RequestExecutor {
     try {
       const prepared = await this.#prepare(claimed, execution, cluster).catch(async (error: unknown) => {
         if (error instanceof ChangeRejectedError)
-          await this.#revertToApproved(claimed, error, execution.mayWait);
+          await this.#revertToApproved(claimed, error, execution.canRetry);
         throw error;
       });
       return await this.#send(prepared, cluster);
@@ -281,15 +281,15 @@ export class RequestExecutor {
   async #revertToApproved(
     expected: ApprovalRequestRecord,
     rejection: ChangeRejectedError,
-    mayWait: boolean,
+    canRetry: boolean,
   ): Promise<void> {
     const { store, clock, journal, requests } = this.#options;
     // Reload it, because the final check updates the node of a guest that has moved.
     const record = await requests.find(expected.id);
     if (record.state !== expected.state || record.lease_owner !== expected.lease_owner) return;
     const { detail: error, reason } = rejection;
-    const keepsWaiting = mayWait && isTemporary(rejection);
-    if (keepsWaiting && record.state === 'approved' && record.error === error) return;
+    const willRetry = canRetry && isTemporary(rejection);
+    if (willRetry && record.state === 'approved' && record.error === error) return;
     if (record.audit_entry_id !== null && reason !== 'journal_unavailable')
       await journal.complete(record.audit_entry_id, {
         result: 'blocked',
@@ -297,7 +297,7 @@ export class RequestExecutor {
         outcome: { reason },
       });
     const { executed_by, executed_at_ms } = record;
-    const execution = keepsWaiting ? { executed_by, executed_at_ms } : {};
+    const execution = willRetry ? { executed_by, executed_at_ms } : {};
     await store.change(
       record,
       { ...resetToApproved, ...execution, error, updated_at_ms: clock.now() },

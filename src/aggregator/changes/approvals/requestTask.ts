@@ -93,8 +93,9 @@ export class RequestTask {
     const dispatch = await this.#options.taskRunner.dispatch(this.#job, call, this.#context);
     if (dispatch.state !== 'refused' || !mayHaveStartedTask(dispatch.failure)) return dispatch;
     const live = await this.#readGuest();
-    const isUntouched = live !== 'unreadable' && live !== null && live.lock !== actionOf(this.#record).lock;
-    return isUntouched && dispatch.isUnproven !== true
+    const hasNoActionLock =
+      live !== 'unreadable' && live !== null && live.lock !== actionOf(this.#record).lock;
+    return hasNoActionLock && dispatch.isUnconfirmed !== true
       ? dispatch
       : this.unconfirmed(dispatch.failure.message);
   }
@@ -167,9 +168,9 @@ export class RequestTask {
       if (!hasTimedOut) return 'pending';
     }
     // The node did not respond, but the other nodes can still report whether the guest exists.
-    const isGone = await isVmidFree(this.#cluster.api, record.vmid).catch(() => null);
-    if (isGone === null) return 'retry';
-    return isGone
+    const isDeleted = await isVmidFree(this.#cluster.api, record.vmid).catch(() => null);
+    if (isDeleted === null) return 'retry';
+    return isDeleted
       ? action.failureResult(record, null, { kind: 'no_task', message }, this.#cluster)
       : unknownResult(record, action, message, approvedActionMessages.guestStillListed());
   }

@@ -25,9 +25,9 @@ export function resolveTagEdits(diff: ParsedDiff, live: string): ParsedDiff {
   if (added.length + removed.length === 0 || payload.tags !== undefined) return { ...diff, payload };
   const current = parseTags(live);
   // A datacenter with case-sensitive tags can have both `Web` and `web`.
-  const matches = (given: string, tag: string): boolean =>
-    current.includes(given) ? tag === given : tag.toLowerCase() === given.toLowerCase();
-  const kept = current.filter((tag) => !removed.some((given) => matches(given, tag)));
-  const missing = added.filter((given) => !kept.some((tag) => matches(given, tag)));
-  return { ...diff, payload: { ...payload, tags: [...new Set([...kept, ...missing])] } };
+  const matches = (tagName: string, tag: string): boolean =>
+    current.includes(tagName) ? tag === tagName : tag.toLowerCase() === tagName.toLowerCase();
+  const remainingTags = current.filter((tag) => !removed.some((tagName) => matches(tagName, tag)));
+  const missing = added.filter((tagName) => !remainingTags.some((tag) => matches(tagName, tag)));
+  return { ...diff, payload: { ...payload, tags: [...new Set([...remainingTags, ...missing])] } };
 }

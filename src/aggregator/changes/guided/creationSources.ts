@@ -44,12 +44,12 @@ export async function listCreationSources(probe: ClusterProbe, kind: GuestKind):
     }
   };
   // A shared storage has the same files on every node, so one request is enough.
-  const places = new Map<string, StorageFacts[]>();
+  const storagesByLocation = new Map<string, StorageFacts[]>();
   for (const row of storages.filter((candidate) => candidate.content.includes(content))) {
     const key = row.shared ? row.storage : `${row.node}/${row.storage}`;
-    places.set(key, [...(places.get(key) ?? []), row]);
+    storagesByLocation.set(key, [...(storagesByLocation.get(key) ?? []), row]);
   }
-  await Promise.all([...places.values()].map(read));
+  await Promise.all([...storagesByLocation.values()].map(read));
   const images = [...files]
     .sort(
       ([a], [b]) => compareNatural(a.slice(a.indexOf('/')), b.slice(b.indexOf('/'))) || compareNatural(a, b),

@@ -13,7 +13,7 @@ import { deviceFindings } from '../guest/deviceRules.ts';
 import { blockedChange, type GuestSize, type PreparedChange } from '../guest/preparedChange.ts';
 import type { ClusterApi } from '../intentCluster.ts';
 import { storageChoices } from '../operations/storageChoices.ts';
-import { type CheckedTarget, isDoubt, rankTargets } from '../operations/targetRanking.ts';
+import { type CheckedTarget, isRiskOrUnknown, rankTargets } from '../operations/targetRanking.ts';
 import { createBudgets } from '../plan/budgets.ts';
 import { failoverCapacityFindings } from '../plan/failoverCapacity.ts';
 import { prepareChange } from '../plan/makePlan.ts';
@@ -28,7 +28,7 @@ import { guidedChangeMessages } from './guidedChangeMessages.ts';
 /** A node with the results of its checks. */
 interface Candidate extends CheckedTarget {
   readonly size: GuestSize | undefined;
-  readonly offer: Pick<NodeSuggestion, 'storage' | 'storages' | 'bridges'>;
+  readonly resources: Pick<NodeSuggestion, 'storage' | 'storages' | 'bridges'>;
 }
 
 /** Each of these checks simulates the failure of every node twice. */
@@ -62,8 +62,8 @@ export async function suggestPlacement(
   return { vmid, nodes: rankTargets(candidates).map(toSuggestion) };
 }
 
-function toSuggestion({ node, findings, freeMemoryBytes, offer }: Candidate): NodeSuggestion {
-  const warnings = findings.filter(isDoubt).map(({ text }) => text);
+function toSuggestion({ node, findings, freeMemoryBytes, resources }: Candidate): NodeSuggestion {
+  const warnings = findings.filter(isRiskOrUnknown).map(({ text }) => text);
   const free =
     freeMemoryBytes === null || freeMemoryBytes < 0
       ? []
@@ -73,7 +73,7 @@ function toSuggestion({ node, findings, freeMemoryBytes, offer }: Candidate): No
     detail: [...free, ...warnings].join(' · ') || null,
     is_doubtful: warnings.length > 0,
     obstacle: summarize(findings.filter(({ level }) => level === 'blocker')) || null,
-    ...offer,
+    ...resources,
   };
 }
 
@@ -119,7 +119,7 @@ async function checkNode(
         ? []
         : finding(verdict === 'warning' ? 'warning' : 'blocker', 'config', message),
     ),
-    offer: {
+    resources: {
       storage: storage ?? null,
       storages: storageChoices(storages, request.disk_gb === undefined ? null : request.disk_gb * 1024 ** 3),
       bridges: networks?.bridges ?? [],

@@ -11,7 +11,7 @@ import { simulateDrain } from '../../../ha/prediction/settle.ts';
 import type { LiveHaRules } from './haConstraints.ts';
 import { migrationCheckMessages as messages } from './migrationCheckMessages.ts';
 import { blockersOf, findingsOf, type MigrationTarget } from './migrationTargets.ts';
-import { type CheckedTarget, isDoubt, isRisk, rankTargets } from './targetRanking.ts';
+import { type CheckedTarget, isRisk, isRiskOrUnknown, rankTargets } from './targetRanking.ts';
 
 /** Decides what happens to each guest when its node is drained. */
 
@@ -54,7 +54,7 @@ export class DrainAssignment {
       }))
       .filter(({ findings }) => blockersOf(findings).length === 0);
     const reason = explainBlockers(candidates);
-    if (afterMaintenance.length > 0) return this.#leaveToHa(sid, afterMaintenance, candidates, reason);
+    if (afterMaintenance.length > 0) return this.#delegateToHa(sid, afterMaintenance, candidates, reason);
     if (candidates.some(({ findings }) => blockersOf(findings).every(isAvoidable)))
       return { verb: 'undecided', target: null, reason };
     return candidates.some(canRelocate)
@@ -83,11 +83,11 @@ export class DrainAssignment {
     if (risks.length > 0)
       return { verb: 'undecided', target: null, possible_target: node, reason: summarize(risks) };
     this.#assign(sid, query);
-    return { verb: 'migrate', target: node, reason: summarize(findings.filter(isDoubt)) || null };
+    return { verb: 'migrate', target: node, reason: summarize(findings.filter(isRiskOrUnknown)) || null };
   }
 
   /** HA selects one node and never tries another, so only that node counts. */
-  #leaveToHa(
+  #delegateToHa(
     sid: string,
     possible: readonly Candidate[],
     all: readonly Candidate[],

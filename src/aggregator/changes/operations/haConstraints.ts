@@ -56,7 +56,7 @@ export class LiveHaRules {
     const group = this.#facts.ha.groups?.find((candidate) => candidate.group === resource.group);
     const members = [sid, ...this.together(sid)];
     const rule = this.#rules.find(
-      ({ kind, resources }) => kind === 'node' && members.some((one) => resources.has(one)),
+      ({ kind, resources }) => kind === 'node' && members.some((member) => resources.has(member)),
     );
     const apart = [...(this.#compiled.apart.get(sid) ?? [])].flatMap((other) => {
       const guest = this.#facts.guests.get(Number(other.split(':')[1]));

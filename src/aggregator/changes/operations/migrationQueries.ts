@@ -36,7 +36,7 @@ export async function readMigrationQueries(
   check: MigrationCheck | null,
 ): Promise<PlacementQuery[]> {
   const facts = await probe.facts();
-  const needs = await readNeeds(probe, guest, facts, check);
+  const needs = await readRequirements(probe, guest, facts, check);
   const nodes = await Promise.all(
     facts.nodes.map((node) =>
       node.online !== false && (node.name === guest.node || targets.includes(node.name))
@@ -62,7 +62,7 @@ export async function readMigrationQueries(
   return nodes.filter(({ name }) => targets.includes(name)).map((target) => ({ ...shared, target }));
 }
 
-async function readNeeds(
+async function readRequirements(
   probe: ClusterProbe,
   guest: MigratingGuest,
   facts: ClusterFacts,
@@ -105,8 +105,8 @@ async function readNode(
     ),
   ]);
   const live = liveNode(facts, name, cacheBytes);
-  const storages = live.storages?.map((one) =>
-    inactive.includes(one.name) ? { ...one, available: false } : one,
+  const storages = live.storages?.map((storage) =>
+    inactive.includes(storage.name) ? { ...storage, available: false } : storage,
   );
   return withState({ ...live, storages: storages ?? null, bridges: null, ...bridges, cpu }, node);
 }

@@ -16,7 +16,7 @@ import { OperationJob } from './operationJob.ts';
 import { notSentResult, rejectedResult } from './operationResults.ts';
 import { formatProxmoxError } from './proxmoxErrorText.ts';
 import { type OperationCall, sendOperationCall } from './sendOperationCall.ts';
-import { notSentYet, parseSentRecord, type SentRecord } from './sentRecord.ts';
+import { parseSentRecord, type SentRecord, unsentRecord } from './sentRecord.ts';
 import type { Subject } from './subject.ts';
 import type { VmidAllocator } from './vmidAllocator.ts';
 
@@ -45,7 +45,7 @@ export async function executeOperationStep(
   const { kind, vmid, node, name } = subject;
   // Checking may have taken longer than the lease.
   await options.assertOwnership();
-  const item = { ...started, kind, vmid, node, name, sent_json: JSON.stringify(notSentYet) };
+  const item = { ...started, kind, vmid, node, name, sent_json: JSON.stringify(unsentRecord) };
   const auditFields = {
     action: `operate_${step.name}`,
     target: subject.target,
@@ -66,7 +66,7 @@ async function send(
   saveRecord: (record: SentRecord) => Promise<void>,
 ): Promise<ChangeResult> {
   const { cluster } = context;
-  let record: SentRecord = { ...notSentYet, statusBefore: subject.status ?? null };
+  let record: SentRecord = { ...unsentRecord, statusBefore: subject.status ?? null };
   const reservations: Disposable[] = [];
   const reserveVmid = async (): Promise<number> => {
     const reservation = await vmids.reserve(cluster);
@@ -109,7 +109,7 @@ export function recoverStep(
   { clock, taskRunner, ...context }: TaskContext & Pick<StepOptions, 'clock' | 'taskRunner'>,
 ): Promise<ChangeResult> {
   const { vmid, node, name, upid } = item;
-  const record = parseSentRecord(item.sent_json) ?? { ...notSentYet, sentMs: item.started_at_ms };
+  const record = parseSentRecord(item.sent_json) ?? { ...unsentRecord, sentMs: item.started_at_ms };
   const { sentMs, earlierTasks } = record;
   if (sentMs === null) return Promise.resolve(notSentResult());
   const job = new OperationJob({

@@ -108,7 +108,7 @@ export interface Operation<Target extends Subject, Options> {
   /** Returns recovery advice for a subject that a failure left partly changed; `null` if it is unchanged. */
   recoveryHint?(subject: Target, options: Options, sent: SentOperation): string | null;
   /** Whether the intended state is that the subject no longer exists. */
-  readonly succeedsWhenGone?: boolean;
+  readonly succeedsIfDeleted?: boolean;
   /** Whether the operation leaves no state to check, so that only the result of its task counts. */
   readonly isVerifiedByTask?: boolean;
   /** Whether a second, identical call has no further effect. Such a step is sent again if a restart left no trace of it. */

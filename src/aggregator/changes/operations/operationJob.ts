@@ -54,7 +54,7 @@ export class OperationJob<Target extends Subject, Options> implements TaskJob<Ch
   readonly searchMs: number | undefined;
   readonly stopTask?: (upid: string) => Promise<unknown>;
   readonly #options: OperationJobOptions<Target, Options>;
-  #subjectWhenFirstDone: Target | null = null;
+  #firstCompletedSubject: Target | null = null;
   #lastTaskSeenMs: number | null = null;
   #wasOverruled = false;
 
@@ -82,7 +82,7 @@ export class OperationJob<Target extends Subject, Options> implements TaskJob<Ch
   async isEffectVisible(): Promise<boolean> {
     const { operation, options, context } = this.#options;
     const current = await this.#read();
-    if (current === null) return operation.succeedsWhenGone === true;
+    if (current === null) return operation.succeedsIfDeleted === true;
     const sent = this.#sentOperation(null);
     return (
       operation.isRecorded?.(current, options, sent) === true ||
@@ -109,13 +109,13 @@ export class OperationJob<Target extends Subject, Options> implements TaskJob<Ch
     }
     const current = await this.#read();
     if (current === null)
-      return operation.succeedsWhenGone === true
+      return operation.succeedsIfDeleted === true
         ? successResult(operation.successMessage(options), call)
         : unknownResult(operationStepMessages.subjectVanished({ subject: this.#label }));
     const sent = this.#sentOperation(call);
     if (await operation.isInDesiredState(current, options, api, sent)) {
-      this.#subjectWhenFirstDone ??= current;
-      const isSettled = operation.isSettled?.(current, this.#subjectWhenFirstDone, options) ?? true;
+      this.#firstCompletedSubject ??= current;
+      const isSettled = operation.isSettled?.(current, this.#firstCompletedSubject, options) ?? true;
       return isSettled || waiting.hasTimedOut
         ? successResult(operation.successMessage(options), call, this.#wasOverruled)
         : 'pending';

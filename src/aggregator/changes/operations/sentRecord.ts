@@ -17,7 +17,7 @@ const sentRecordSchema = z.object({
 export type SentRecord = z.infer<typeof sentRecordSchema>;
 
 /** The record of a step that has not sent its call. */
-export const notSentYet: SentRecord = sentRecordSchema.parse({});
+export const unsentRecord: SentRecord = sentRecordSchema.parse({});
 
 /** Reads a stored record; `null` for a step of release 0.2.0, which stored none. */
 export function parseSentRecord(json: string | null): SentRecord | null {

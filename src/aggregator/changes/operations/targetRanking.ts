@@ -23,7 +23,7 @@ export function isRisk({ level, topic }: PlacementFinding): boolean {
 }
 
 /** Returns whether a finding is a risk or something that could not be checked. */
-export function isDoubt({ level }: PlacementFinding): boolean {
+export function isRiskOrUnknown({ level }: PlacementFinding): boolean {
   return level === 'warning' || level === 'unknown';
 }
 
@@ -41,7 +41,7 @@ function penaltiesOf({ findings, freeMemoryBytes, hasPartner }: CheckedTarget): 
     findings.some(({ level }) => level === 'blocker'),
     hasPartner !== true,
     findings.some(isRisk),
-    findings.some(isDoubt),
+    findings.some(isRiskOrUnknown),
     !findings.some(({ level, topic }) => level === 'note' && topic === 'replica'),
     -(freeMemoryBytes ?? 0),
   ].map(Number);

@@ -31,7 +31,7 @@ export async function bridgeFindings(
   if (target === null)
     return [warning('bridges_unknown', planFindingMessages.bridgesUnknown({ node }), 'nics')];
   return desired
-    .filter(({ bridge }) => lacks(target, bridge))
+    .filter(({ bridge }) => isBridgeMissing(target, bridge))
     .map(({ key, bridge }) =>
       blocked(
         'bridge_unknown',
@@ -63,7 +63,7 @@ export async function inheritedBridgeFindings(
   const target = inherited.length === 0 ? null : await readNetworks(node, probe);
   if (target === null) return [];
   return inherited
-    .filter(({ bridge }) => lacks(target, bridge))
+    .filter(({ bridge }) => isBridgeMissing(target, bridge))
     .map(({ key, bridge }) =>
       warning(
         'template_bridge_unknown',
@@ -82,7 +82,7 @@ async function readNetworks(
   return found === null || found.bridges.length === 0 ? null : { name: node, ...found };
 }
 
-function lacks(target: PlacementNode, bridge: string): boolean {
+function isBridgeMissing(target: PlacementNode, bridge: string): boolean {
   return (
     planProblem(planQuery(target, { kind: 'unknown', needs: { bridges: [bridge] } }))?.level === 'blocker'
   );

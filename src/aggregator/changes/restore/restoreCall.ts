@@ -74,12 +74,12 @@ export function newGuestCall(backup: OpenedBackup, target: RestoreTarget, option
 /** Sets a network device's link down. Proxmox generates a MAC address for a device that has none. */
 function disconnect(nic: string, keepsMac: boolean): string {
   let { head, pairs } = parsePropertyString(nic);
-  const kept = new Map(pairs).set('link_down', '1');
+  const options = new Map(pairs).set('link_down', '1');
   for (const [key, value] of keepsMac ? [] : pairs) {
     if (!/^(?:[0-9A-F]{2}:){5}[0-9A-F]{2}$/i.test(value)) continue;
-    kept.delete(key);
+    options.delete(key);
     // A VM's device is written as `virtio=MAC`.
     if (key !== 'hwaddr' && key !== 'macaddr') head = key;
   }
-  return formatPropertyString({ head, pairs: kept });
+  return formatPropertyString({ head, pairs: options });
 }

@@ -141,7 +141,7 @@ export async function restorePrivilegeFindings(
   { params }: RestoreCall,
   createsPrivileged: boolean,
 ): Promise<PlanFinding[]> {
-  const needs = (privilege: string, path: string, purpose: string): PrivilegeRequirement => ({
+  const requirement = (privilege: string, path: string, purpose: string): PrivilegeRequirement => ({
     privileges: [privilege],
     paths: [path],
     purpose,
@@ -149,7 +149,7 @@ export async function restorePrivilegeFindings(
   const guest = `/vms/${target.vmid}`;
   const requirements = [
     ...[...disksByStorage(backup, target.storage)].flatMap(([storage, disks]) =>
-      disks.map(({ key }) => needs('Datastore.AllocateSpace', `/storage/${storage}`, key)),
+      disks.map(({ key }) => requirement('Datastore.AllocateSpace', `/storage/${storage}`, key)),
     ),
     ...Object.entries(backup.config.values).flatMap(([key, value]) => {
       if (isNicKey(key)) return bridgeRequirements(key, value);
@@ -158,15 +158,15 @@ export async function restorePrivilegeFindings(
       const name = type === 'dir' ? (head ?? pairs.get('dirid')) : pairs.get('mapping');
       return type === undefined || name === undefined
         ? []
-        : [needs('Mapping.Use', `/mapping/${type}/${name}`, key)];
+        : [requirement('Mapping.Use', `/mapping/${type}/${name}`, key)];
     }),
     ...Object.keys(params).flatMap((key) => {
-      if (isNicKey(key)) return [needs('VM.Config.Network', guest, key)];
-      return key === 'onboot' || key === 'tags' ? [needs('VM.Config.Options', guest, key)] : [];
+      if (isNicKey(key)) return [requirement('VM.Config.Network', guest, key)];
+      return key === 'onboot' || key === 'tags' ? [requirement('VM.Config.Options', guest, key)] : [];
     }),
   ];
   if (createsPrivileged && ((await probe.majorVersion()) ?? 0) >= 9)
-    requirements.push(needs('Sys.Modify', '/', preflightMessages.forPrivilegedContainer()));
+    requirements.push(requirement('Sys.Modify', '/', preflightMessages.forPrivilegedContainer()));
   return missingPrivilegeFindings(requirements, probe);
 }
 

@@ -122,8 +122,8 @@ export class RunWorker {
     const { store, journal, clock, onDidChangeRun } = this.#options;
     const run = this.#run;
     const { isComplete = true, remaining_json = null } = (await this.#work.conclude?.()) ?? {};
-    const itemsOverall = overallResultOf(items);
-    const overall = !isComplete && itemsOverall === 'succeeded' ? 'partial' : itemsOverall;
+    const itemsResult = overallResultOf(items);
+    const overall = !isComplete && itemsResult === 'succeeded' ? 'partial' : itemsResult;
     const { audit_entry_id: entry } = run;
     const note = this.#work.recoverItem === undefined ? {} : { message: runEngineMessages.takenOver() };
     if (entry !== null)

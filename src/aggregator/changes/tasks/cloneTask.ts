@@ -26,15 +26,15 @@ export async function identifyCloneTask(
 ): Promise<string | null> {
   const { vmid } = target;
   const mention = new RegExp(`\\b(?:vm|subvol|basevol|base)-${vmid}-|\\bID ${vmid}\\b|\\bto ${vmid}\\b`);
-  const mentioningTasks: string[] = [];
+  const matchingTasks: string[] = [];
   for (const upid of upids)
     if ((await readLogLines(api, upid, maxLogLines)).some((line) => mention.test(line)))
-      mentioningTasks.push(upid);
+      matchingTasks.push(upid);
   // Some storages name no volume in the log. The VMID was free before the call, so a single clone that is creating it is ours.
   const matches =
-    mentioningTasks.length === 0 && upids.length === 1 && (await isBeingCloned(api, target))
+    matchingTasks.length === 0 && upids.length === 1 && (await isBeingCloned(api, target))
       ? upids
-      : mentioningTasks;
+      : matchingTasks;
   return matches.length === 1 ? (matches[0] ?? null) : null;
 }
 

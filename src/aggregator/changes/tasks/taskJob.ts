@@ -10,8 +10,8 @@ import type { TaskQuery } from './listTasks.ts';
 export type Dispatch =
   /** `upid` is `null` for a call that starts no task. `isAdopted`: the task was looked up, not named in the reply. */
   | { readonly state: 'accepted'; readonly upid: string | null; readonly isAdopted: boolean }
-  /** `isUnproven`: the node's task list could not confirm that no task was started. */
-  | { readonly state: 'refused'; readonly failure: HttpFailure; readonly isUnproven?: boolean }
+  /** `isUnconfirmed`: the node's task list could not confirm that no task was started. */
+  | { readonly state: 'refused'; readonly failure: HttpFailure; readonly isUnconfirmed?: boolean }
   /** The reply was lost (`lost`), or the aggregator stopped around the time of the call (`interrupted`). */
   | { readonly state: 'lost' | 'interrupted'; readonly reason: string; readonly sent: SentCall };
 

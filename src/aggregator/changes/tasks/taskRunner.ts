@@ -83,8 +83,8 @@ export class TaskRunner {
       found = await this.#tryAdopt(job, task, sent, context);
     }
     if (found?.upid != null) return { state: 'accepted', upid: found.upid, isAdopted: true };
-    const isUnproven = found?.uncertainty !== null;
-    return isUnproven && isTaskNotRecorded(failure) ? lost : { state: 'refused', failure, isUnproven };
+    const isUnconfirmed = found?.uncertainty !== null;
+    return isUnconfirmed && isTaskNotRecorded(failure) ? lost : { state: 'refused', failure, isUnconfirmed };
   }
 
   /** Continues after {@link dispatch}, or after a restart from what was recorded. Sends nothing but a request to stop the task. */

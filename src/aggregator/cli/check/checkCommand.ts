@@ -24,7 +24,7 @@ interface CheckOptions {
 }
 
 const exitCodes = { passed: 0, failed: 1, invalid: 2 } as const;
-const clustersAtOnce = 16;
+const maxConcurrentClusters = 16;
 
 /** Runs `aggregator check …`. It changes nothing and sends no notification. */
 export async function runCheckCommand(args: readonly string[]): Promise<number> {
@@ -63,7 +63,7 @@ export async function runCheckCommand(args: readonly string[]): Promise<number> 
 async function checkConnections(config: ResolvedConfig): Promise<CheckResult[]> {
   const { result, hasKey, writableClusters } = await checkStore(config);
   const byCluster = new Map<string, CheckResult[]>();
-  await forEachBounded(config.clusters, clustersAtOnce, async (cluster) => {
+  await forEachBounded(config.clusters, maxConcurrentClusters, async (cluster) => {
     const isWritable = writableClusters.includes(cluster.name);
     byCluster.set(cluster.name, await checkCluster(cluster, config.callDeadlineMs, isWritable));
   });

@@ -29,7 +29,7 @@ export async function checkStore({ store }: ResolvedConfig): Promise<StoreCheck>
   const { inspectStore } = await import('../../store/inspectStore.ts');
   try {
     return await inspectStore(store, { clock: systemClock, logger: nullLogger }, (found) =>
-      judge(store, found),
+      evaluateStore(store, found),
     );
   } catch (error) {
     if (error instanceof StoreError) return toCheck('failed', error.message, null);
@@ -38,7 +38,7 @@ export async function checkStore({ store }: ResolvedConfig): Promise<StoreCheck>
   }
 }
 
-async function judge(store: ResolvedStore, found: InspectedStore): Promise<StoreCheck> {
+async function evaluateStore(store: ResolvedStore, found: InspectedStore): Promise<StoreCheck> {
   const { location } = found;
   switch (found.schema) {
     case 'missing':

@@ -11,7 +11,7 @@ import { formatSecrets } from '../secretsFile.ts';
 import { commandLineActor, systemUserName, withStore } from '../withStore.ts';
 import { defaultConfigFile, type InitOptions, initVariables, readInitArguments } from './initArguments.ts';
 import { initMessages } from './initMessages.ts';
-import { inform, openTerminalPrompter, type Prompter } from './prompter.ts';
+import { openTerminalPrompter, type Prompter, printInfo } from './prompter.ts';
 import { type NewChannel, setUpChannel } from './setUpChannel.ts';
 import { type NewCluster, setUpCluster } from './setUpCluster.ts';
 
@@ -81,13 +81,13 @@ export async function initialize(options: InitOptions, prompter: Prompter | null
     for (const file of created) rmSync(file, { force: true });
     throw error;
   }
-  inform(initMessages.created({ files: created.join(', ') }));
-  inform(initMessages.keyFollows({ actor }));
+  printInfo(initMessages.created({ files: created.join(', ') }));
+  printInfo(initMessages.keyFollows({ actor }));
   print(key);
-  const shown = options.config ?? defaultConfigFile;
-  const file = /^[\w./-]+$/.test(shown) ? shown : `'${shown.replaceAll("'", "'\\''")}'`;
-  if (channel !== null) inform(initMessages.nextTest({ file }));
-  inform(initMessages.nextStart({ file }));
+  const displayPath = options.config ?? defaultConfigFile;
+  const file = /^[\w./-]+$/.test(displayPath) ? displayPath : `'${displayPath.replaceAll("'", "'\\''")}'`;
+  if (channel !== null) printInfo(initMessages.nextTest({ file }));
+  printInfo(initMessages.nextStart({ file }));
 }
 
 function filesOf({ config = defaultConfigFile, store }: InitOptions, usesPostgres: boolean): NewFiles {

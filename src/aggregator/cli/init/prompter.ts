@@ -59,12 +59,12 @@ export async function askUntilValid<T>(ask: () => Promise<string>, parse: (answe
       return parse(answer);
     } catch (error) {
       if (!(error instanceof CommandError)) throw error;
-      inform(error.message);
+      printInfo(error.message);
     }
   }
 }
 
 /** Writes a line for the user. Standard output is reserved for the key. */
-export function inform(text: string): void {
+export function printInfo(text: string): void {
   process.stderr.write(`${text}\n`);
 }

@@ -21,7 +21,7 @@ import { CommandError, UsageError, warn } from '../commandLine.ts';
 import { readSecretFile } from '../secretsFile.ts';
 import { type InitOptions, initVariables } from './initArguments.ts';
 import { initMessages } from './initMessages.ts';
-import { askUntilValid, inform, type Prompter } from './prompter.ts';
+import { askUntilValid, type Prompter, printInfo } from './prompter.ts';
 
 /** Connects to the first cluster, establishes trust in its certificates and finds its other nodes. */
 
@@ -45,7 +45,7 @@ const callDeadlineMs = 10_000;
 export async function setUpCluster(options: InitOptions, prompter: Prompter | null): Promise<NewCluster> {
   const [url = await askForUrl(prompter), ...otherUrls] = new Set(options.url?.map(toOrigin));
   const token = await readToken(options, prompter);
-  const given: ResolvedEndpoint = {
+  const enteredEndpoint: ResolvedEndpoint = {
     url,
     credential: { kind: 'token', token },
     verifyTls: true,
@@ -53,8 +53,8 @@ export async function setUpCluster(options: InitOptions, prompter: Prompter | nu
     caFile: options.caFile === undefined ? null : path.resolve(options.caFile),
     clusterCa: null,
   };
-  const { endpoint: trusted, probe } = await connect(given, prompter);
-  inform(
+  const { endpoint: trusted, probe } = await connect(enteredEndpoint, prompter);
+  printInfo(
     initMessages.connected({
       cluster: plainText(probe.clusterName ?? url),
       version: plainText(probe.version ?? '?'),
@@ -67,7 +67,7 @@ export async function setUpCluster(options: InitOptions, prompter: Prompter | nu
     readClusterAddresses(api, systemClock),
   );
   const byClusterCa = {
-    ...given,
+    ...enteredEndpoint,
     fingerprint: null,
     caFile: null,
     clusterCa: addresses.authority?.pem ?? null,
@@ -82,7 +82,7 @@ export async function setUpCluster(options: InitOptions, prompter: Prompter | nu
   const endpoints = [canUseCa ? byClusterCa : trusted];
   for (const otherUrl of otherUrls) {
     const other = await connect(
-      { ...(given.caFile === null ? byClusterCa : given), url: otherUrl },
+      { ...(enteredEndpoint.caFile === null ? byClusterCa : enteredEndpoint), url: otherUrl },
       prompter,
     );
     if (other.probe.clusterName !== probe.clusterName)
@@ -98,7 +98,7 @@ export async function setUpCluster(options: InitOptions, prompter: Prompter | nu
     endpoints.push(...candidates.filter((_candidate, index) => verdicts[index]));
   }
   if (endpoints.length > 1)
-    inform(initMessages.endpoints({ urls: endpoints.map((endpoint) => endpoint.url).join(', ') }));
+    printInfo(initMessages.endpoints({ urls: endpoints.map((endpoint) => endpoint.url).join(', ') }));
   else if (addresses.nodes.length > 1) warn(initMessages.oneEndpoint());
   return {
     name: options.name ?? clusterNameSchema.safeParse(probe.clusterName).data ?? 'proxmox',
@@ -129,7 +129,9 @@ async function connect(endpoint: ResolvedEndpoint, prompter: Prompter | null): P
 
 async function confirmCertificate(certificate: Certificate, prompter: Prompter): Promise<boolean> {
   const { subject, issuer, fingerprint256: fingerprint } = certificate;
-  inform(initMessages.certificate({ subject: plainText(subject), issuer: plainText(issuer), fingerprint }));
+  printInfo(
+    initMessages.certificate({ subject: plainText(subject), issuer: plainText(issuer), fingerprint }),
+  );
   return /^y(es)?$/i.test(await prompter.ask(initMessages.askTrust()));
 }
 
@@ -164,9 +166,9 @@ function toOrigin(text: string): string {
 }
 
 async function readToken({ tokenFile }: InitOptions, prompter: Prompter | null): Promise<string> {
-  const given =
+  const enteredToken =
     tokenFile === undefined ? process.env[initVariables.token] || null : readSecretFile(tokenFile);
-  if (given !== null) return toToken(given);
+  if (enteredToken !== null) return toToken(enteredToken);
   if (prompter === null) throw new UsageError(initMessages.tokenRequired({ variable: initVariables.token }));
   return askUntilValid(async () => {
     const id = await prompter.ask(initMessages.askTokenId());

@@ -5,7 +5,7 @@ import { plainText } from '../../../base/text.ts';
 import { rollingRoutes } from '../../../contract/rolling/rollingRoutes.ts';
 import type { RollingUpdate } from '../../../contract/rolling/rollingUpdate.ts';
 import { CommandError, print, UsageError, warn } from '../commandLine.ts';
-import { inform, openTerminalPrompter } from '../init/prompter.ts';
+import { openTerminalPrompter, printInfo } from '../init/prompter.ts';
 import { ServerConnection, ServerUnreachableError } from '../serverConnection.ts';
 import { followRun } from './followRun.ts';
 import { createRollingApi, type RollingApi } from './rollingApi.ts';
@@ -103,7 +103,7 @@ async function findRun(api: RollingApi, { run, cluster }: RollingArguments): Pro
 }
 
 function follow(api: RollingApi, options: RollingArguments, first: RollingUpdate): Promise<RollingUpdate> {
-  if (first.ended_at === null && process.stderr.isTTY) inform(messages.following());
+  if (first.ended_at === null && process.stderr.isTTY) printInfo(messages.following());
   return followRun(first, {
     read: () => api(rollingRoutes.get, { runUuid: first.run_uuid }),
     statusLines: (run) => statusOf(options, run),

@@ -11,7 +11,7 @@ import { withStoredMarks } from './storedMarks.ts';
 /** The pause between rounds, in which backups, replication and Ceph are read in the background. */
 const pauseMs = 500;
 /** Reading ends after this many rounds in which no further alarm rule got its data. */
-const quietRounds = 2;
+const stableRounds = 2;
 
 /**
  * Reads the clusters of a configuration and evaluates their alarms in this process. It sends no notification and does
@@ -31,7 +31,7 @@ export async function readDirectly(config: ResolvedConfig, timeoutMs: number): P
     allowedHosts: [],
   });
   try {
-    await readUntilQuiet(aggregator, systemClock.monotonicMs() + timeoutMs / 2);
+    await readUntilStable(aggregator, systemClock.monotonicMs() + timeoutMs / 2);
     const alarms = await aggregator.alarms.read();
     return { ...aggregator.collector.snapshot(), alarms };
   } finally {
@@ -40,10 +40,10 @@ export async function readDirectly(config: ResolvedConfig, timeoutMs: number): P
 }
 
 /** The first round has only the main lists. Stopping there would report a failed backup as OK. */
-async function readUntilQuiet({ collector, alarms }: OpenedAggregator, untilMs: number): Promise<void> {
-  let mostRules = -1;
+async function readUntilStable({ collector, alarms }: OpenedAggregator, untilMs: number): Promise<void> {
+  let maxRuleCount = -1;
   let keys = collector.readers.map(({ key }) => key);
-  for (let quiet = 0; ; ) {
+  for (let unchangedRounds = 0; ; ) {
     await alarms.ensureCurrent();
     // A cluster that has failed is not waited for again.
     keys = (await Promise.all(keys.map((key) => collector.refresh(key)))).flat();
@@ -51,9 +51,9 @@ async function readUntilQuiet({ collector, alarms }: OpenedAggregator, untilMs: 
     const rules = keys.flatMap((cluster) =>
       alarmKinds.filter((kind) => alarms.canConfirmEnd({ cluster, kind })),
     ).length;
-    quiet = rules > mostRules ? 0 : quiet + 1;
-    mostRules = Math.max(mostRules, rules);
-    if (keys.length === 0 || quiet >= quietRounds || systemClock.monotonicMs() >= untilMs) return;
+    unchangedRounds = rules > maxRuleCount ? 0 : unchangedRounds + 1;
+    maxRuleCount = Math.max(maxRuleCount, rules);
+    if (keys.length === 0 || unchangedRounds >= stableRounds || systemClock.monotonicMs() >= untilMs) return;
     await delay(systemClock, pauseMs);
   }
 }

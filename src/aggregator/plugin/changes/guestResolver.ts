@@ -193,7 +193,7 @@ export class GuestResolver implements Disposable {
     if (hint.vmid === null) throw reject(branchChangeMessages.noVmidGiven());
     const keys = [...new Set(registrations.map(({ cluster }) => cluster))];
     const facts = await Promise.all(keys.map((key) => this.#facts(clusterOf(key))));
-    const possible = keys.filter((_key, index) => mightHave(facts[index] ?? null, hint));
+    const possible = keys.filter((_key, index) => mayContainGuest(facts[index] ?? null, hint));
     const [key, other] = possible;
     if (key === undefined)
       throw reject(branchChangeMessages.noClusterMatches({ vmid: hint.vmid }), 'guest_missing');
@@ -383,7 +383,7 @@ export class GuestResolver implements Disposable {
   }
 }
 
-function mightHave(facts: ClusterFacts | null, { vmid, node, isNew }: GuestHint): boolean {
+function mayContainGuest(facts: ClusterFacts | null, { vmid, node, isNew }: GuestHint): boolean {
   if (facts === null) return true;
   if (isNew === true) return node == null || facts.nodes.some(({ name }) => name === node);
   const guest = facts.guests.get(vmid ?? 0);

@@ -26,11 +26,15 @@ export function getDiffVmid({ desired_vmid: desired, payload }: IntentDiff): num
  */
 export function matchVm(diff: IntentDiff, vms: readonly NetBoxVm[]): NetBoxVm | null {
   const vmid = getDiffVmid(diff);
-  const named = vms.filter((vm) => vm.name === getDiffName(diff) && (vmid === null || vmidOf(vm) === vmid));
-  if (named.length <= 1) return named[0] ?? null;
-  const [only, other] = named.filter((vm) => hasSameValues(diff, vm));
+  const vmsWithName = vms.filter(
+    (vm) => vm.name === getDiffName(diff) && (vmid === null || vmidOf(vm) === vmid),
+  );
+  if (vmsWithName.length <= 1) return vmsWithName[0] ?? null;
+  const [only, other] = vmsWithName.filter((vm) => hasSameValues(diff, vm));
   if (only !== undefined && other === undefined) return only;
-  const clusters = named.map(({ cluster }) => cluster?.name ?? branchChangeMessages.noCluster()).join(', ');
+  const clusters = vmsWithName
+    .map(({ cluster }) => cluster?.name ?? branchChangeMessages.noCluster())
+    .join(', ');
   throw new ChangeRejectedError(
     409,
     'guest_ambiguous',

@@ -35,7 +35,7 @@ const mergeWaitMs = 10 * 60_000;
 const jobWaitMs = 90 * 60_000;
 
 /** The result of a deletion that passed the plugin's own checks (branch intent, user's permission) and then hit its bug. */
-const lostDeletionSchema = z.object({
+const failedDeletionSchema = z.object({
   op: z.literal('delete'),
   status: z.literal('failed'),
   message: z.string().startsWith('Deleted VM ChangeDiff does not contain'),
@@ -97,7 +97,7 @@ export class MergeWatcher implements Disposable {
     }
     this.#watches.delete(branchId);
     for (const { name, file } of watch.deletions)
-      if (lostDeletionSchema.safeParse(job.per_vm_results[name]).success)
+      if (failedDeletionSchema.safeParse(job.per_vm_results[name]).success)
         await file(job).catch((error: unknown) =>
           logger.warn('could not create a deletion request for a NetBox branch', { branchId, name, error }),
         );

@@ -17,15 +17,18 @@ import type { NetBoxClient } from '../../netbox/netboxClient.ts';
 const vmsPath = '/virtualization/virtual-machines/';
 export const syncStatesPath = '/plugins/proxbox/sync-state/virtual-machines/';
 
-const named = z.object({ id: z.number(), name: optionalText, slug: optionalText }).nullable().catch(null);
+const namedObjectSchema = z
+  .object({ id: z.number(), name: optionalText, slug: optionalText })
+  .nullable()
+  .catch(null);
 
 const vmSchema = z.object({
   id: z.number(),
   name: z.string(),
-  cluster: named,
-  device: named,
-  role: named,
-  virtual_machine_type: named,
+  cluster: namedObjectSchema,
+  device: namedObjectSchema,
+  role: namedObjectSchema,
+  virtual_machine_type: namedObjectSchema,
   vcpus: optionalNumber,
   memory: optionalNumber,
   disk: optionalNumber,

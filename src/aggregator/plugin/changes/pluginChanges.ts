@@ -92,7 +92,7 @@ export class PluginChanges implements Disposable {
           if (diff.op === 'delete' && verdict.verdict !== 'blocked' && 'vm' in source)
             deletions.push({
               name: source.vm.name,
-              file: (job) => this.#fileDeletion(cluster, diff, job, actor),
+              file: (job) => this.#requestDeletion(cluster, diff, job, actor),
             });
         }
         return plan;
@@ -104,8 +104,8 @@ export class PluginChanges implements Disposable {
       if (!plan.permitted || branchId === null || deletions.length === 0) return plan;
       const jobs = await readApplyJobs(await resolver.main(), 'branch_id', branchId).catch(() => null);
       if (jobs !== null) this.#merges.watch(branchId, deletions, jobs);
-      const unwatched = branchChangeMessages.applyJobsForbidden();
-      return jobs === null ? { ...plan, summary: `${plan.summary} ${unwatched}` } : plan;
+      const warning = branchChangeMessages.applyJobsForbidden();
+      return jobs === null ? { ...plan, summary: `${plan.summary} ${warning}` } : plan;
     });
   }
 
@@ -214,7 +214,7 @@ export class PluginChanges implements Disposable {
    * Applies a deletion, which files an approval request. The fixed run ID prevents two aggregators from filing it
    * twice.
    */
-  async #fileDeletion(
+  async #requestDeletion(
     cluster: IntentCluster,
     diff: IntentDiff,
     job: ApplyJob,

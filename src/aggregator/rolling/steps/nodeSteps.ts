@@ -158,9 +158,9 @@ async function findRebootBlocker(context: StepContext): Promise<StepResult | nul
     scheduleSteps(node, 'set_noout');
     return { kind: 'pause', message: messages.nooutCleared.message() };
   }
-  const isLeftToHa = await leavesGuestsToPolicy(cluster, node);
+  const isDelegatedToHa = await leavesGuestsToPolicy(cluster, node);
   const canRemainOnNode = (vmid: number): boolean =>
-    isLeftToHa && node.guests.some((guest) => guest.vmid === vmid && guest.action === 'ha');
+    isDelegatedToHa && node.guests.some((guest) => guest.vmid === vmid && guest.action === 'ha');
   if (![...(await readActiveVmids(cluster.api, node.name))].every(canRemainOnNode)) {
     scheduleSteps(node, 'drain');
     return { kind: 'replanned' };

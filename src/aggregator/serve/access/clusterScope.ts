@@ -27,11 +27,11 @@ export function requireNamedClusters(
   inputs: readonly unknown[],
 ): void {
   if (key.clusters === null) return;
-  const named = inputs.flatMap((input) =>
+  const clusterNames = inputs.flatMap((input) =>
     typeof input === 'object' && input !== null && 'cluster' in input && typeof input.cluster === 'string'
       ? [input.cluster]
       : [],
   );
-  if (scope === 'cluster' && named.length === 0) throw fleetAccessRequired();
-  if (!named.every((cluster) => canAccessCluster(key, cluster))) throw unknownCluster();
+  if (scope === 'cluster' && clusterNames.length === 0) throw fleetAccessRequired();
+  if (!clusterNames.every((cluster) => canAccessCluster(key, cluster))) throw unknownCluster();
 }

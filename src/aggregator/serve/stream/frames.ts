@@ -41,10 +41,10 @@ export function* partFrames(
   for (const name of memberLists) {
     const list: readonly unknown[] = records[name];
     for (let at = 0; at < list.length; ) {
-      const taken = list.slice(at, at + recordsPerPart - count);
-      (part[name] as unknown[]) = taken;
-      at += taken.length;
-      count += taken.length;
+      const slice = list.slice(at, at + recordsPerPart - count);
+      (part[name] as unknown[]) = slice;
+      at += slice.length;
+      count += slice.length;
       if (count < recordsPerPart) continue;
       yield eventFrame('part', { ...position, cluster, isLast: false, records: part });
       part = emptyRecords();

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { shutdown } from '../../../../src/aggregator/changes/operations/definitions/power.ts';
 import { OperationJob } from '../../../../src/aggregator/changes/operations/operationJob.ts';
-import { notSentYet } from '../../../../src/aggregator/changes/operations/sentRecord.ts';
+import { unsentRecord } from '../../../../src/aggregator/changes/operations/sentRecord.ts';
 import type { TaskContext } from '../../../../src/aggregator/changes/tasks/taskJob.ts';
 import { systemClock } from '../../../../src/base/clock.ts';
 
@@ -13,7 +13,7 @@ async function outcomeOf(...statuses: string[]): Promise<unknown> {
     operation: { ...shutdown, subjectKind: { ...shutdown.subjectKind, read } } as unknown as typeof shutdown,
     options: {},
     subject: { vmid: 101, node: 'pve1', name: 'web' },
-    record: () => ({ ...notSentYet, statusBefore: 'running' }),
+    record: () => ({ ...unsentRecord, statusBefore: 'running' }),
     clock: systemClock,
     context: { cluster: { api: { get: async () => [] } } } as unknown as TaskContext,
     isRecovery: false,

@@ -103,7 +103,7 @@ export const removeFromHa: Operation<HaResourceSubject, HaResourceOperationOptio
   successMessage: () => haStepMessages.removed(),
   noOpMessage: () => haStepMessages.notManaged(),
   isRecorded: ({ entry }) => entry === null,
-  succeedsWhenGone: true,
+  succeedsIfDeleted: true,
   // While HA is disarmed, the resource's status row is not removed.
   isInDesiredState: ({ entry, haState, ha }) =>
     entry === null && (haState === null || disarmStateOf(ha) !== null),

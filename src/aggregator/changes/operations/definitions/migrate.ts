@@ -10,7 +10,7 @@ import { migrationCheckMessages } from '../migrationCheckMessages.ts';
 import { assessMigration, blockersOf, findingsOf, guestBlocker } from '../migrationTargets.ts';
 import { findMoveFailure, isLeftStopped, moveRecoveryHint } from '../moveResult.ts';
 import { operationStepMessages } from '../operationStepMessages.ts';
-import { isDoubt, rankTargets } from '../targetRanking.ts';
+import { isRiskOrUnknown, rankTargets } from '../targetRanking.ts';
 
 /** The migrate operation, with its live checks and its list of target nodes. */
 export const migrate = guestOperation(declared, {
@@ -76,7 +76,7 @@ export const migrate = guestOperation(declared, {
       return {
         obstacle: guestBlocker(guest.vmid, assessment)?.message ?? null,
         choices: rankTargets(targets).map(({ node, findings, freeMemoryBytes }) => {
-          const doubts = findings.filter(isDoubt);
+          const warnings = findings.filter(isRiskOrUnknown);
           const hasReplica = findings.some(({ level, topic }) => level === 'note' && topic === 'replica');
           const copy = hasReplica
             ? migrationCheckMessages.copiesChanges()
@@ -87,9 +87,9 @@ export const migrate = guestOperation(declared, {
               formatFreeMemory(freeMemoryBytes),
               ...(isLive ? [migrationCheckMessages.liveMigration()] : []),
               ...(assessment.hasLocalDisks ? [copy] : []),
-              ...doubts.flatMap(({ topic, text }) => (topic === 'memory' ? [] : [text])),
+              ...warnings.flatMap(({ topic, text }) => (topic === 'memory' ? [] : [text])),
             ].join(' · '),
-            is_doubtful: doubts.length > 0,
+            is_doubtful: warnings.length > 0,
             obstacle: summarize(blockersOf(findings)) || null,
           };
         }),

@@ -66,7 +66,7 @@ export function sectionOperations<Entry extends WithComment, Options extends Dig
     entry !== null &&
     definition.isSame(entry, options) &&
     hasComment(entry.comment, options.comment ?? '', sent);
-  const isGone = ({ entry, isSupported }: Section): boolean => isSupported && entry === null;
+  const isDeleted = ({ entry, isSupported }: Section): boolean => isSupported && entry === null;
   const common = {
     subjectKind: subjectKind,
     taskTypes: [],
@@ -123,8 +123,8 @@ export function sectionOperations<Entry extends WithComment, Options extends Dig
       successMessage: () => haStepMessages.sectionDeleted(),
       noOpMessage: () => haStepMessages.sectionAlreadyDeleted({ section: sectionType }),
       isIdempotent: true,
-      isInDesiredState: isGone,
-      isRecorded: isGone,
+      isInDesiredState: isDeleted,
+      isRecorded: isDeleted,
       blocker: (section, options) =>
         availabilityBlocker(section) ??
         staleDigestBlocker(section, options) ??
