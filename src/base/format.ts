@@ -23,8 +23,8 @@ export function formatDuration(durationMs: number): string {
     [seconds % 60, 's'],
   ] as const;
   const largest = units.findIndex(([count]) => count > 0);
-  const shown = largest === -1 ? units.slice(-1) : units.slice(largest, largest + 2);
-  return shown
+  const displayedUnits = largest === -1 ? units.slice(-1) : units.slice(largest, largest + 2);
+  return displayedUnits
     .filter(([count], index) => index === 0 || count > 0)
     .map(([count, unit]) => `${count}${unit}`)
     .join(' ');
@@ -65,6 +65,6 @@ export function plural(count: number, singular: string, pluralForm = `${singular
 
 /** Lists the first names and counts the rest: "pve1, pve2 and 3 more". */
 export function formatNameList(names: readonly string[], maxNames: number): string {
-  const more = names.length - maxNames;
-  return `${names.slice(0, maxNames).join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
+  const omittedCount = names.length - maxNames;
+  return `${names.slice(0, maxNames).join(', ')}${omittedCount > 0 ? ` and ${omittedCount} more` : ''}`;
 }

@@ -38,14 +38,14 @@ const secretPatterns: readonly (readonly [RegExp, string])[] = [
 /** Patterns for the value after a name. Values that are already redacted are skipped. */
 const notRedacted = String.raw`(?!["']?\[redacted)`;
 const afterEquals = new RegExp(`${notRedacted}(?:${quotedValue}|[^\\s&"',;]+)`, 'y');
-const inQuotes = new RegExp(`${notRedacted}(?:${quotedValue})`, 'y');
+const quotedValuePattern = new RegExp(`${notRedacted}(?:${quotedValue})`, 'y');
 /** A public key is prefixed with its type. */
 const afterColon = new RegExp(
   `${notRedacted}(?:${quotedValue}|(?:(?:ssh|ecdsa|sk)-[\\w@.-]+\\s+)?[^\\s"',;]+)`,
   'y',
 );
 /** The word after "token:" may be part of a sentence, so it is redacted only if it looks randomly generated. */
-const randomLooking = new RegExp(`${notRedacted}(?=[^\\s"',;]{0,100}\\d)[^\\s"',;]{6,}`, 'y');
+const randomTokenPattern = new RegExp(`${notRedacted}(?=[^\\s"',;]{0,100}\\d)[^\\s"',;]{6,}`, 'y');
 
 /** A command-line option and its value: `--password X`, `-cipassword X`, `'--token' 'X'`. */
 const option = /(?<![\w.-])(--?[a-z][\w.-]*)['"]?[ \t]+/gi;
@@ -68,8 +68,8 @@ function valuePatternFor({ name, isQuoted, separator }: Setting): RegExp | null 
   if (separator === '=') return isSecretName(name) ? afterEquals : null;
   const certainty = classifySecretSuffix(name);
   if (certainty === null) return null;
-  if (isQuoted) return inQuotes;
-  return certainty === 'name' ? afterColon : randomLooking;
+  if (isQuoted) return quotedValuePattern;
+  return certainty === 'name' ? afterColon : randomTokenPattern;
 }
 
 /**

@@ -151,10 +151,10 @@ function haListOf<List extends HaListName>(
   const rows = rowsOf<HaRow<List>>(reported.rows, name);
   if (rows.length === 0 && haStatus.state === 'failed' && summary.value.errors === null) return haStatus;
   const unnamed = reported.rows.filter((row) => row.cluster_name === null).length;
-  return { state: 'read', value: rows, dropped: reported.dropped + unnamed + rows.filter(lacksName).length };
+  return { state: 'read', value: rows, dropped: reported.dropped + unnamed + rows.filter(isUnnamed).length };
 }
 
-function lacksName(row: object): boolean {
+function isUnnamed(row: object): boolean {
   return (
     ('sid' in row && row.sid === null) ||
     ('group' in row && !('sid' in row) && row.group === null) ||

@@ -57,7 +57,7 @@ export class Crm {
         else if (this.#takeLock()) this.#setState('master');
         return;
       case 'lost_manager_lock':
-        if (this.#healthyRecord(isUpdated) !== null && this.#takeLock()) this.#setState('master');
+        if (this.#readRecordIfHealthy(isUpdated) !== null && this.#takeLock()) this.#setState('master');
         return;
       case 'master':
         if (!this.#takeLock()) this.#setState('lost_manager_lock');
@@ -117,7 +117,7 @@ export class Crm {
   }
 
   /** Returns the stored manager record, or `null` if this node must not act on it. */
-  #healthyRecord(isUpdated: boolean): StoredManagerRecord | null {
+  #readRecordIfHealthy(isUpdated: boolean): StoredManagerRecord | null {
     let record: StoredManagerRecord;
     try {
       record = this.#env.readManager();
@@ -145,7 +145,7 @@ export class Crm {
   }
 
   #canBecomeActive(isUpdated: boolean): boolean {
-    const record = this.#healthyRecord(isUpdated);
+    const record = this.#readRecordIfHealthy(isUpdated);
     if (record === null) return false;
     const count = this.#serviceCount();
     if (count === null) return false;
@@ -167,7 +167,7 @@ export class Crm {
   }
 
   #canGoIdle(isUpdated: boolean): boolean {
-    const record = this.#healthyRecord(isUpdated);
+    const record = this.#readRecordIfHealthy(isUpdated);
     if (record === null || record.disarm !== undefined) return false;
     return this.#serviceCount() === 0 && Object.keys(record.service_status).length === 0;
   }

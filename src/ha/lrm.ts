@@ -188,17 +188,17 @@ export class Lrm {
         this.#write();
         return false;
       case 'active':
-        return this.#workActive(isUpdated);
+        return this.#runActiveRound(isUpdated);
       case 'lost_agent_lock':
-        return this.#workLostLock();
+        return this.#runLostLockRound();
       case 'maintenance':
-        return this.#workMaintenance();
+        return this.#runMaintenanceRound();
       default:
         return false;
     }
   }
 
-  #workActive(isUpdated: boolean): boolean {
+  #runActiveRound(isUpdated: boolean): boolean {
     let shouldExit = false;
     try {
       if (this.#refresh()) {
@@ -227,7 +227,7 @@ export class Lrm {
     return true;
   }
 
-  #workLostLock(): boolean {
+  #runLostLockRound(): boolean {
     if (!this.#isExitRequested) return false;
     if (this.#isBusy()) {
       this.#env.err();
@@ -239,7 +239,7 @@ export class Lrm {
     return true;
   }
 
-  #workMaintenance(): boolean {
+  #runMaintenanceRound(): boolean {
     if (!this.#refresh()) return true;
     let shouldExit = false;
     if (!this.#isBusy()) {

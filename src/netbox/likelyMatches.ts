@@ -37,7 +37,7 @@ export function matchRulesFor(kind: 'cluster' | 'device' | 'vm', sources: MatchS
       namesOf(desired)
         .flatMap((name) =>
           matchIndex
-            .named(kind, name)
+            .findByName(kind, name)
             .filter((object) => isSameName(textOf(object, 'name'), name) === isExact),
         )
         .filter(
@@ -60,7 +60,7 @@ export function matchRulesFor(kind: 'cluster' | 'device' | 'vm', sources: MatchS
         describe: netboxChangeMessages.originManualAs,
         find: (cluster) =>
           matchIndex
-            .named(kind, cluster.label)
+            .findByName(kind, cluster.label)
             .filter((object) => !isUntracked(object) && sources.identities.mayBeSameCluster(cluster, object)),
       },
     ];
@@ -130,7 +130,7 @@ function clustersWithMembers(cluster: DesiredObject, sources: MatchSources): Act
     const votes = new Map<unknown, number>();
     for (const member of members) {
       const candidates = [
-        ...namesOf(member).flatMap((name) => matchIndex.named(kind, name)),
+        ...namesOf(member).flatMap((name) => matchIndex.findByName(kind, name)),
         ...matchIndex.withMacs(member.identity?.macs ?? []).flatMap(({ id }) => actual.get('vm', id) ?? []),
         ...(kind === 'device' ? ownersOfAddresses(member, null, sources) : []),
       ];

@@ -43,7 +43,7 @@ export class MatchIndex {
   }
 
   /** Returns the objects with this name, ignoring case and domain. */
-  named(kind: string, name: string): readonly ActualObject[] {
+  findByName(kind: string, name: string): readonly ActualObject[] {
     return this.#byShortName.get(`${kind}:${shortName(name)}`);
   }
 

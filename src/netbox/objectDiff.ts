@@ -111,11 +111,11 @@ export class ObjectDiff {
     const record = this.#buildOwnership(object, ownership, writable, tags.ownedTagKeys);
     // Only a decision justifies a separate write. Everything else is recorded with the next change, so an upgrade
     // writes nothing.
-    const isDecision =
+    const needsSeparateWrite =
       record.origin !== before.origin ||
       (before.uuid !== undefined && record.uuid !== before.uuid) ||
       record.attempted?.some((host) => before.attempted?.includes(host) !== true) === true;
-    if ((isDecision || changes.length + custom.length > 0) && !isSame(record, stored[ownershipField]))
+    if ((needsSeparateWrite || changes.length + custom.length > 0) && !isSame(record, stored[ownershipField]))
       custom.push(...Object.entries(this.#recordValue(object, record)));
     if (custom.length === 0) return changes;
     const previousValues = Object.fromEntries(custom.map(([name]) => [name, stored[name] ?? null]));
@@ -132,10 +132,10 @@ export class ObjectDiff {
       const usable = [field.value, ...(field.fallbacks ?? [])].filter(({ ref }) =>
         isWritable(this.#matching.get(ref)),
       );
-      const certain = usable.find(
+      const resolvable = usable.find(
         ({ ref }) => this.#matching.idOf(ref) !== null || willBeCreated(this.#matching.get(ref)),
       );
-      const value = certain ?? usable[0];
+      const value = resolvable ?? usable[0];
       return value === undefined ? [] : [[name, { ...field, value }]];
     });
   }

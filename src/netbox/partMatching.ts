@@ -86,10 +86,10 @@ export class PartMatching {
     const unmatched = manualParts.filter(
       (disk) => !siblings.some(({ fields }) => hasSize(disk, fields.size?.value)),
     );
-    const isMaintained = this.#parts
+    const hasSyncedDisks = this.#parts
       .get(`disk:${ownerId}`)
       .some((disk) => this.#matching.ownership(disk).origin === 'created');
-    if (unmatched.length === 0 || isMaintained || this.#matching.options.adopts(desired.key, false))
+    if (unmatched.length === 0 || hasSyncedDisks || this.#matching.options.adopts(desired.key, false))
       return missing;
     return {
       state: 'skipped',

@@ -120,7 +120,7 @@ export function featuresOf(endpoint: Row, globalSettings: Row): PluginFeatures {
     return (typeof defaultValue === 'number' ? Number(value) : value) !== defaultValue;
   };
   const rules = setting('enable_tenant_name_regex') === true ? setting('tenant_name_regex_rules') : null;
-  const tuned = Object.keys(tuningDefaults).filter((name) => differs(name, tuningDefaults[name]));
+  const changedSettings = Object.keys(tuningDefaults).filter((name) => differs(name, tuningDefaults[name]));
   return {
     tenantRules: (Array.isArray(rules) ? rules : [])
       .filter(isRecord)
@@ -139,7 +139,7 @@ export function featuresOf(endpoint: Row, globalSettings: Row): PluginFeatures {
       ...modes
         .filter((name) => setting(name) === 'bootstrap_only')
         .map((name) => pluginSettingMessages.bootstrapOnly.message({ name })),
-      ...tuned.map((name) =>
+      ...changedSettings.map((name) =>
         pluginSettingMessages.unsupported.message({ name, behavior: pluginSettingMessages.tuning() }),
       ),
     ],

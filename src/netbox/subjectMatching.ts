@@ -86,7 +86,7 @@ export class SubjectMatching {
         identities: this.identities,
       }))
         step((object) =>
-          this.#matchLikely(object, rule.find(object, this.#idOf(object.parent)), rule.describe),
+          this.#matchHeuristically(object, rule.find(object, this.#idOf(object.parent)), rule.describe),
         );
     }
   }
@@ -254,7 +254,7 @@ export class SubjectMatching {
       const mayHaveMoved =
         guest.identity === null &&
         this.matchIndex
-          .named('vm', guest.label)
+          .findByName('vm', guest.label)
           .some((candidate) => isCandidate(candidate) && this.orphanInfo(candidate) !== null);
       return mayHaveMoved ? deferred : null;
     });
@@ -302,7 +302,7 @@ export class SubjectMatching {
     ];
   }
 
-  #matchLikely(
+  #matchHeuristically(
     desired: DesiredObject,
     candidates: readonly ActualObject[],
     describe: MatchRule['describe'],

@@ -33,15 +33,15 @@ export class SettingProblemReporter {
   }
 }
 
-function problemText({ index, id, message }: SettingProblem, more: number): string {
+function problemText({ index, id, message }: SettingProblem, omittedCount: number): string {
   if (index === null) return settingProblemMessages.invalidList({ reason: message });
   const name = id === null ? `#${index + 1}` : plainText(id, 60);
   const text = settingProblemMessages.invalidConnection({ name, reason: message });
-  return more > 0 ? `${text} ${settingProblemMessages.moreProblems({ count: more })}` : text;
+  return omittedCount > 0 ? `${text} ${settingProblemMessages.moreProblems({ count: omittedCount })}` : text;
 }
 
-async function showProblem(first: SettingProblem, more: number): Promise<void> {
-  const choice = await showWarning(problemText(first, more), extensionMessages.openSettings());
+async function showProblem(first: SettingProblem, omittedCount: number): Promise<void> {
+  const choice = await showWarning(problemText(first, omittedCount), extensionMessages.openSettings());
   if (choice !== undefined)
     await vscode.commands.executeCommand('workbench.action.openSettings', 'proxbox.connections');
 }

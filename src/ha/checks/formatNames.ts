@@ -15,8 +15,8 @@ export function formatNames(names: readonly string[], conjunction: 'and' | 'or' 
   const listedNames = names
     .slice(0, names.length > maxListedNames ? maxListedNames - 1 : maxListedNames)
     .map(sanitizeName);
-  const more = names.length - listedNames.length;
-  const parts = more > 0 ? [...listedNames, `${more} more`] : listedNames;
+  const omittedCount = names.length - listedNames.length;
+  const parts = omittedCount > 0 ? [...listedNames, `${omittedCount} more`] : listedNames;
   const [last = ''] = parts.slice(-1);
   return parts.length < 2 ? last : `${parts.slice(0, -1).join(', ')} ${conjunction} ${last}`;
 }

@@ -41,7 +41,7 @@ export function explainMissingSection(name: SectionName, { state, droppedRows }:
 
 /** Builds the single finding that covers all checks that could not run. */
 export function notCheckedFinding(checked: 'none' | 'some', reasons: readonly string[]): Finding {
-  const more = reasons.length - maxListedReasons;
+  const omittedCount = reasons.length - maxListedReasons;
   return {
     id: 'not-checked',
     code: 'not-checked',
@@ -54,7 +54,7 @@ export function notCheckedFinding(checked: 'none' | 'some', reasons: readonly st
     ),
     explanation: joinSentences(
       ...reasons.slice(0, maxListedReasons),
-      more > 0 ? notCheckedMessages.moreReasons({ count: more }) : null,
+      omittedCount > 0 ? notCheckedMessages.moreReasons({ count: omittedCount }) : null,
     ),
     nextStep: notCheckedMessages.notCheckedStep(),
     subjects: subjectsOf({}),

@@ -69,9 +69,9 @@ function checkRequiredFeatures(
       : [finding('unknown', 'cpu', messages.cpuMissing(params))];
   // The guest runs on its own node, so a feature that this node does not report either cannot be required.
   const unreported = from === null ? [] : missingFeatures(from, required);
-  const lacking = missingFeatures(to, required).filter((feature) => !unreported.includes(feature));
-  if (lacking.length === 0) return [];
-  const text = messages.cpuLacksFeatures({ ...params, features: lacking.join(', ') });
+  const unsupported = missingFeatures(to, required).filter((feature) => !unreported.includes(feature));
+  if (unsupported.length === 0) return [];
+  const text = messages.cpuLacksFeatures({ ...params, features: unsupported.join(', ') });
   return [finding(from?.features == null ? 'unknown' : 'blocker', 'cpu', text)];
 }
 

@@ -14,11 +14,17 @@ export function checkHaRules({ ha, source, target, nodes }: PlacementQuery): Pla
   if (priority === undefined) return [finding('blocker', 'haRule', messages.nodeNotAllowed({ node, rule }))];
   if (!hasFailback || source === null) return [];
   // A guest returns to its own node, unless that node is in maintenance.
-  const better = (source.isInMaintenance === true ? nodes : [source]).find(
+  const preferredNode = (source.isInMaintenance === true ? nodes : [source]).find(
     ({ name, isOnline, isInMaintenance }) =>
       isOnline !== false && isInMaintenance !== true && (priorities.get(name) ?? priority) > priority,
   );
-  return better === undefined
+  return preferredNode === undefined
     ? []
-    : [finding('blocker', 'haFailback', messages.lowerPriority({ node, preferred: better.name, rule }))];
+    : [
+        finding(
+          'blocker',
+          'haFailback',
+          messages.lowerPriority({ node, preferred: preferredNode.name, rule }),
+        ),
+      ];
 }

@@ -67,9 +67,9 @@ const maxListedFindings = 2;
 
 /** Joins the first findings into one text. */
 export function summarize(findings: readonly PlacementFinding[]): string {
-  const more = findings.length - maxListedFindings;
+  const omittedCount = findings.length - maxListedFindings;
   return joinSentences(
     ...findings.slice(0, maxListedFindings).map(({ text }) => text),
-    more > 0 ? messages.moreReasons({ count: more }) : null,
+    omittedCount > 0 ? messages.moreReasons({ count: omittedCount }) : null,
   );
 }

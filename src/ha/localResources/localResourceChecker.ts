@@ -96,10 +96,13 @@ function check(query: PlacementQuery): PlacementVerdict {
 }
 
 /** An older server reports only the targets of replication jobs, so it is unknown whether their copies are complete. */
-function needsOf(ties: GuestLocalResources): GuestNeeds {
-  if (ties.replicas !== null || ties.replicatedTo === null) return ties;
+function needsOf(localResources: GuestLocalResources): GuestNeeds {
+  if (localResources.replicas !== null || localResources.replicatedTo === null) return localResources;
   const unreported = { jobId: '', isEnabled: true, isReported: false, lastSyncMs: null, failCount: null };
-  return { ...ties, replicas: ties.replicatedTo.map((target) => ({ ...unreported, target })) };
+  return {
+    ...localResources,
+    replicas: localResources.replicatedTo.map((target) => ({ ...unreported, target })),
+  };
 }
 
 function toPlacementNode(node: ClusterNode, usage: readonly ClusterStorage[]): PlacementNode {

@@ -24,7 +24,7 @@ interface Candidate {
 
 /** Moves services when the load of the nodes stays uneven for some rounds (Proxmox VE cluster resource scheduling). */
 export class LoadBalancer {
-  #unevenRounds = 0;
+  #imbalancedRounds = 0;
 
   step(round: Round): void {
     const { settings, usage, records } = round;
@@ -37,17 +37,17 @@ export class LoadBalancer {
     if (isMoving) return;
     // The basic scheduler, used when metrics are missing, has no imbalance, so the count restarts.
     if (!(scheduler instanceof LoadScheduler)) {
-      this.#unevenRounds = 0;
+      this.#imbalancedRounds = 0;
       return;
     }
     const imbalance = scheduler.imbalanceOf(scheduler.loadsForBalance());
     if (imbalance <= settings.threshold) {
-      this.#unevenRounds = 0;
+      this.#imbalancedRounds = 0;
       return;
     }
-    this.#unevenRounds += 1;
-    if (this.#unevenRounds < settings.holdDuration) return;
-    this.#unevenRounds = 0;
+    this.#imbalancedRounds += 1;
+    if (this.#imbalancedRounds < settings.holdDuration) return;
+    this.#imbalancedRounds = 0;
     const best = chooseCandidate(round, scheduler);
     if (best === null || (imbalance - best.imbalance) / imbalance < settings.margin) return;
     const { leader } = best.bundle;

@@ -4,12 +4,12 @@ import type { Round } from './managerState.ts';
 
 /** Fences offline nodes and releases their services for recovery. Returns true if a state changed. */
 export function fenceNodes(round: Round): boolean {
-  const tried = new Map<string, boolean>();
+  const fenceResults = new Map<string, boolean>();
   const tryOnce = (node: string): boolean => {
-    const cached = tried.get(node);
+    const cached = fenceResults.get(node);
     if (cached !== undefined) return cached;
     const isFenced = tryFence(round, node);
-    tried.set(node, isFenced);
+    fenceResults.set(node, isFenced);
     return isFenced;
   };
   let isChanged = false;
@@ -21,7 +21,7 @@ export function fenceNodes(round: Round): boolean {
     isChanged = true;
   }
   for (const node of sortedKeys(round.record.node_status)) {
-    if (round.record.node_status[node] !== 'fence' || tried.has(node)) continue;
+    if (round.record.node_status[node] !== 'fence' || fenceResults.has(node)) continue;
     if (tryOnce(node)) isChanged = true;
   }
   return isChanged;

@@ -33,11 +33,11 @@ export function drainProgress(snapshot: ClusterSnapshot, name: string): DrainPro
   const isReported = snapshot.resources.every(
     (resource) => resource.node !== null && (resource.node !== name || isActive(resource) !== null),
   );
-  const left = resourcesOnNode.filter((resource) => isActive(resource) === true);
+  const remaining = resourcesOnNode.filter((resource) => isActive(resource) === true);
   const counts = {
-    left: isReported ? left.length : null,
-    underway: left.filter(isMigrating).length,
-    stuck: node.online === true && left.length > 0 ? countStuck(snapshot, name, left) : 0,
+    left: isReported ? remaining.length : null,
+    underway: remaining.filter(isMigrating).length,
+    stuck: node.online === true && remaining.length > 0 ? countStuck(snapshot, name, remaining) : 0,
     moved: isManagerStatusCurrent(snapshot.cluster)
       ? snapshot.resources.filter(
           ({ maintenanceNode, node: currentNode }) =>
@@ -47,15 +47,15 @@ export function drainProgress(snapshot: ClusterSnapshot, name: string): DrainPro
   };
   if (node.online === null) return { state: 'unknown', ...counts };
   if (!node.online)
-    return { state: left.length > 0 ? 'lost' : isReported ? 'poweredOff' : 'unknown', ...counts };
-  return { state: left.length > 0 ? 'draining' : isReported ? 'drained' : 'unknown', ...counts };
+    return { state: remaining.length > 0 ? 'lost' : isReported ? 'poweredOff' : 'unknown', ...counts };
+  return { state: remaining.length > 0 ? 'draining' : isReported ? 'drained' : 'unknown', ...counts };
 }
 
 /** Counts the resources that have no other eligible node or are held by local disks or devices. */
-function countStuck(snapshot: ClusterSnapshot, name: string, left: readonly HaResource[]): number {
+function countStuck(snapshot: ClusterSnapshot, name: string, remaining: readonly HaResource[]): number {
   const { round } = simulateDrain(snapshot, name);
   const localResources = new LocalResourceChecker(snapshot);
-  return left.filter((resource) => {
+  return remaining.filter((resource) => {
     const to = round.records[resource.sid]?.node;
     if (isMigrating(resource) || to === undefined) return false;
     return to === name || localResources.move(resource.sid, to).can === false;

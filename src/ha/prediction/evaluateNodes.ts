@@ -106,13 +106,13 @@ function evaluateNode(
     const source = findNodeAffinitySource(sources);
     const ownPriority = round.rules.nodes.get(sid)?.get(node) ?? null;
     const rule = source === undefined ? explanationMessages.unnamedRule() : labelOf(source);
-    const better = choice.preferred.join(', ');
+    const preferredNodes = choice.preferred.join(', ');
     return {
       verdict: 'lower',
       why:
         ownPriority === null || ownPriority < 0
-          ? explanationMessages.otherNodesPreferred({ rule, nodes: better })
-          : explanationMessages.lowerPriority({ rule, priority: ownPriority, nodes: better }),
+          ? explanationMessages.otherNodesPreferred({ rule, nodes: preferredNodes })
+          : explanationMessages.lowerPriority({ rule, priority: ownPriority, nodes: preferredNodes }),
     };
   }
   if (!candidates.includes(node)) {

@@ -139,7 +139,11 @@ function movementOf(facts: PlacementFacts): Movement {
   const { snapshot, resource } = facts;
   const { sid, node, crmState } = resource;
   const params = { sid, node: node ?? '' };
-  const stays = (answer: string, ...outlook: string[]): Movement => ({ answer, movement: 'stays', outlook });
+  const staysInPlace = (answer: string, ...outlook: string[]): Movement => ({
+    answer,
+    movement: 'stays',
+    outlook,
+  });
   if (isMigrating(resource))
     return {
       answer:
@@ -151,12 +155,12 @@ function movementOf(facts: PlacementFacts): Movement {
     };
   switch (crmState) {
     case 'error':
-      return stays(explanationMessages.inError(params), explanationMessages.inErrorOutlook());
+      return staysInPlace(explanationMessages.inError(params), explanationMessages.inErrorOutlook());
     case 'freeze':
-      return stays(explanationMessages.frozen(params), explanationMessages.frozenOutlook());
+      return staysInPlace(explanationMessages.frozen(params), explanationMessages.frozenOutlook());
     case 'stopped':
     case 'request_stop':
-      return stays(explanationMessages.stopped(params), stoppedOutlook(resource));
+      return staysInPlace(explanationMessages.stopped(params), stoppedOutlook(resource));
     case 'fence':
       return {
         answer: explanationMessages.awaitingFence(params),
@@ -170,7 +174,7 @@ function movementOf(facts: PlacementFacts): Movement {
   if (resource.requestState !== 'started' && resource.requestState !== 'enabled')
     return resource.requestState === null
       ? { answer: explanationMessages.requestStateMissing({ sid }), movement: 'unknown', outlook: [] }
-      : stays(explanationMessages.notRequestedToRun({ sid, state: resource.requestState }));
+      : staysInPlace(explanationMessages.notRequestedToRun({ sid, state: resource.requestState }));
   const reason = explainCurrentNode(facts);
   const blocked = movementBlocker(snapshot);
   if (blocked !== null) return { answer: reason, movement: blocked.movement, outlook: [blocked.text] };
@@ -181,7 +185,8 @@ function movementOf(facts: PlacementFacts): Movement {
     return { answer: reason, movement: 'unknown', outlook: [predictionMessages.failbackMissing()] };
   if (target !== null && target !== node) {
     const { can, why } = new LocalResourceChecker(snapshot).move(sid, target);
-    if (can === false) return stays(reason, predictionMessages.moveBlocked({ node: target, reason: why }));
+    if (can === false)
+      return staysInPlace(reason, predictionMessages.moveBlocked({ node: target, reason: why }));
     const nodes = loadDependentTargets(facts, settled);
     return {
       answer: reason,

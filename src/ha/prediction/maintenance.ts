@@ -43,11 +43,11 @@ export function maintenanceReadiness(reported: ClusterSnapshot, node: string): M
   if (!isStable) gaps.push(predictionMessages.endlessMoves());
   const quorum = quorumAfter(snapshot, new Set([node]));
   if (quorum.holds === null) gaps.push(missingDataMessages.votesIncomplete());
-  const staying = stayingGuests(snapshot, node, outcomes);
+  const remainingGuests = findRemainingGuests(snapshot, node, outcomes);
   // A drain also migrates the guests that HA leaves behind.
   const leaving = [
     ...outcomes.filter(({ sid, fate }) => fate === 'moves' || migrations.redirectable.has(sid)),
-    ...staying,
+    ...remainingGuests,
   ];
   const migrated = new Set(drainBlocker(snapshot, node) === null ? leaving.map(({ sid }) => sid) : []);
   const outage = createOutagePredictor(snapshot)([node], migrated);
@@ -68,7 +68,7 @@ export function maintenanceReadiness(reported: ClusterSnapshot, node: string): M
     drain: drainProgress(snapshot, node),
     quorum: { ...quorum, marginAfter: quorumMarginWithoutNode(snapshot, node, quorum) },
     resources: affected,
-    staying,
+    staying: remainingGuests,
     ceph: outage.ceph,
     frozen: outage.frozen,
     targets: predictTargetLoads(snapshot.nodes, localResources.guestOf, new Set([node]), outcomes),
@@ -209,7 +209,7 @@ function explainNotMoved(resource: HaResource): string {
 }
 
 /** Returns the running guests on the node that HA will not move. */
-function stayingGuests(
+function findRemainingGuests(
   { guests, nodes }: ClusterSnapshot,
   node: string,
   outcomes: readonly ResourceOutcome[],

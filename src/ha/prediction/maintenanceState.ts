@@ -16,7 +16,7 @@ export function isActive(resource: HaResource): boolean | null {
 }
 
 /** Returns whether HA is supposed to keep a resource running, or `null` if that was not reported. */
-export function isSupposedToRun({ requestState, crmState, configured }: HaResource): boolean | null {
+export function isExpectedToRun({ requestState, crmState, configured }: HaResource): boolean | null {
   if (configured === false || crmState === 'error') return false;
   return requestState === null ? null : requestState === 'started' || requestState === 'enabled';
 }

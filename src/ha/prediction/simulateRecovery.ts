@@ -2,7 +2,7 @@ import type { HaResource } from '../../contract/model/placement.ts';
 import type { ResourceOutcome } from '../../contract/model/whatIf.ts';
 import { compareCodeUnits, type ServiceRecord } from '../haRecords.ts';
 import { type ClusterSnapshot, isIgnored } from './clusterSnapshot.ts';
-import { isSupposedToRun } from './maintenanceState.ts';
+import { isExpectedToRun } from './maintenanceState.ts';
 import { predictionMessages } from './predictionMessages.ts';
 import type { ReportedServices } from './reportedServices.ts';
 import { explainNoEligibleNode } from './ruleViolations.ts';
@@ -112,7 +112,7 @@ function outcomeOf(
   const isLost = node !== null && lost.has(node);
   if (record.state === 'recovery') {
     if (!isLost) return { ...base, fate: 'stays', why: predictionMessages.alreadyInRecovery() };
-    if (isSupposedToRun(resource) === false)
+    if (isExpectedToRun(resource) === false)
       return { ...base, fate: 'stays', why: predictionMessages.stoppedNotReassigned() };
     return { ...base, fate: 'stuck', why: explainNoEligibleNode(snapshot, sid, round) };
   }

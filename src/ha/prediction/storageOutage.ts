@@ -37,8 +37,10 @@ export function createOutagePredictor({
   const offline = nodes.filter(({ online }) => online === false).map(({ name }) => name);
   // An HA guest counts even while it is down, because HA may be about to start it.
   const relevant = guests.filter((guest) => isRunning(guest) || guest.haManaged === 'managed');
-  const usedNames = new Set(relevant.flatMap(({ ties }) => ties?.storages.map(({ name }) => name) ?? []));
-  const unloaded = relevant.filter(({ ties }) => ties === null);
+  const usedNames = new Set(
+    relevant.flatMap(({ ties: localResources }) => localResources?.storages.map(({ name }) => name) ?? []),
+  );
+  const unloaded = relevant.filter(({ ties: localResources }) => localResources === null);
   const used = ceph.storages.filter(
     ({ name, holdsDisks }) => usedNames.has(name) || (holdsDisks && unloaded.length > 0),
   );
@@ -47,15 +49,15 @@ export function createOutagePredictor({
     const lost = new Set([...offline, ...stopped]);
     const verdicts = used.map((storage) => ({ storage, ...cephIoOf(ceph).afterFailure(storage, lost) }));
     const blocked = verdicts.filter(({ io }) => io === 'blocks').map(({ storage }) => storage);
-    const remains = (guest: Guest): boolean =>
+    const isRemaining = (guest: Guest): boolean =>
       isRunning(guest) && (!lost.has(guest.node ?? '') || migrated?.has(sidOf(guest)) === true);
-    const uncertain = blocked.some(({ holdsDisks }) => holdsDisks) ? unloaded.filter(remains).length : 0;
+    const uncertain = blocked.some(({ holdsDisks }) => holdsDisks) ? unloaded.filter(isRemaining).length : 0;
     return {
       ceph: {
         io: worstVerdict(verdicts).io,
         storages: verdicts.map(({ storage, io, why }) => ({ name: storage.name, io, why })),
       },
-      frozen: blocked.length === 0 ? [] : frozenGuests(relevant.filter(remains), blocked),
+      frozen: blocked.length === 0 ? [] : frozenGuests(relevant.filter(isRemaining), blocked),
       unknowns: [
         ...new Set(verdicts.flatMap(({ io, why }) => (io === 'blocks' ? [] : (why ?? [])))),
         ...(uncertain === 0 ? [] : [cephMessages.guestsMayFreeze({ count: uncertain })]),
@@ -91,9 +93,11 @@ export function applyOutage(
 ): ResourceOutcome {
   const isStarted = outcome.fate === 'recovers' || (outcome.fate === 'unknown' && outcome.to !== null);
   if (ceph === null || ceph.io === 'continues' || !isStarted) return outcome;
-  const own = ceph.storages.filter(({ name }) => guest?.ties?.storages.some((used) => used.name === name));
-  const { io } = worstVerdict(own);
-  const cause = own.find((storage) => storage.io === io);
+  const guestStorages = ceph.storages.filter(({ name }) =>
+    guest?.ties?.storages.some((used) => used.name === name),
+  );
+  const { io } = worstVerdict(guestStorages);
+  const cause = guestStorages.find((storage) => storage.io === io);
   if (cause === undefined || io === 'continues') return outcome;
   const params = { storage: sanitizeName(cause.name), reason: cause.why ?? '' };
   if (io === 'blocks') return { ...outcome, fate: 'fails', why: cephMessages.storageBlocks(params) };

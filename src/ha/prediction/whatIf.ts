@@ -7,7 +7,7 @@ import { type ClusterSnapshot, isIgnored, offlineNodeNames } from './clusterSnap
 import { failoverStepMessages } from './failoverStepMessages.ts';
 import { sidOf } from './guestIds.ts';
 import { fenceS } from './haTimings.ts';
-import { isSupposedToRun } from './maintenanceState.ts';
+import { isExpectedToRun } from './maintenanceState.ts';
 import { hasValidRequestState, isPlacementConfigMissing, missingInputs } from './missingInputs.ts';
 import { predictionMessages } from './predictionMessages.ts';
 import { predictStarts, startCaveats } from './predictStarts.ts';
@@ -155,7 +155,7 @@ function explainUnpredictable(
 ): (sid: string) => string | null {
   const isConfigMissing = isPlacementConfigMissing(snapshot);
   const unreported = new Set(
-    snapshot.resources.filter((one) => !hasValidRequestState(one)).map(({ sid }) => sid),
+    snapshot.resources.filter((resource) => !hasValidRequestState(resource)).map(({ sid }) => sid),
   );
   return (sid) => {
     if (isConfigMissing) return predictionMessages.rulesNotLoaded();
@@ -193,7 +193,7 @@ function unknownOutcome({ sid, name, node }: HaResource): ResourceOutcome {
 
 function outcomeWhileDisarmed(resource: HaResource, offline: ReadonlySet<string>): ResourceOutcome {
   const { sid, name, node } = resource;
-  if (node === null || !offline.has(node) || isSupposedToRun(resource) === false)
+  if (node === null || !offline.has(node) || isExpectedToRun(resource) === false)
     return { sid, name, from: node, fate: 'stays', to: null, why: null };
   const reason = predictionMessages.disarmedNotRecovered();
   return { sid, name, from: node, fate: 'waits', to: null, why: reason };

@@ -2,7 +2,7 @@ import type { ClusterNode } from '../../contract/model/node.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
 import type { ResourceOutcome } from '../../contract/model/whatIf.ts';
 import type { ClusterSnapshot } from './clusterSnapshot.ts';
-import { isActive, isSupposedToRun } from './maintenanceState.ts';
+import { isActive, isExpectedToRun } from './maintenanceState.ts';
 import { predictionMessages } from './predictionMessages.ts';
 
 /** Predicts what happens to the remaining nodes and their resources when quorum is lost. */
@@ -60,7 +60,7 @@ export function outcomeWithoutQuorum(
 ): ResourceOutcome {
   const { sid, name, node } = resource;
   const base = { sid, name, from: node, to: null };
-  const shouldRun = isSupposedToRun(resource);
+  const shouldRun = isExpectedToRun(resource);
   if (shouldRun === false) return { ...base, fate: 'stays', why: null };
   if (shouldRun === null || node === null)
     return { ...base, fate: 'unknown', why: predictionMessages.stateMissing() };

@@ -47,10 +47,10 @@ export function alarmFacts(
 ): LineFact[] {
   const { explanation, guests, nextStep } = alarm;
   const links = guests.slice(0, maxNamedGuests).map(({ id, label }) => recordLink(model, id, label));
-  const more = guests.length - links.length;
+  const omittedCount = guests.length - links.length;
   const guestLine: Line = [
     ...links.flatMap((link, index) => (index === 0 ? [link] : [', ', link])),
-    ...(more > 0 ? [' ', commonMessages.andMore({ count: more })] : []),
+    ...(omittedCount > 0 ? [' ', commonMessages.andMore({ count: omittedCount })] : []),
   ];
   const facts: LineFact[] = [
     { label: messages.details(), line: explanation },

@@ -34,8 +34,8 @@ export function newIntentDefaults(cluster: string, entry: ClusterEntry | undefin
   let vmid = 100;
   while (used.has(vmid)) vmid += 1;
   const storagesWithDisks = new Set(
-    guests.flatMap(({ ties }) =>
-      (ties?.storages ?? []).filter(({ use }) => use === 'disk').map(({ name }) => name),
+    guests.flatMap(({ ties: localResources }) =>
+      (localResources?.storages ?? []).filter(({ use }) => use === 'disk').map(({ name }) => name),
     ),
   );
   const [toUpdate, ...others] = guests

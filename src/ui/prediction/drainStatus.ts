@@ -22,16 +22,21 @@ export function drainStatusText(drain: DrainProgress, node: string): string | nu
 }
 
 /** Formats the counts of a drain: "2 of 7 moved, 1 moving, 1 stuck". Counts that were not reported are omitted. */
-export function drainCountsText({ left, moved, underway, stuck }: DrainProgress): string {
+export function drainCountsText({
+  left: remaining,
+  moved,
+  underway: migrating,
+  stuck,
+}: DrainProgress): string {
   const first =
-    left === null
+    remaining === null
       ? drainStatusMessages.remainingUnknown()
       : moved === null
-        ? drainStatusMessages.remaining({ count: left })
-        : drainStatusMessages.moved({ moved, total: moved + left });
+        ? drainStatusMessages.remaining({ count: remaining })
+        : drainStatusMessages.moved({ moved, total: moved + remaining });
   return [
     first,
-    ...(underway !== null && underway > 0 ? [drainStatusMessages.moving({ count: underway })] : []),
+    ...(migrating !== null && migrating > 0 ? [drainStatusMessages.moving({ count: migrating })] : []),
     ...(stuck !== null && stuck > 0 ? [drainStatusMessages.stuck({ count: stuck })] : []),
   ].join(', ');
 }

@@ -30,12 +30,15 @@ import type { GuestOutcome, NodeColumn, PredictionReport } from './predictionRep
  */
 export function maintenanceReport(snapshot: ClusterSnapshot, name: string, node: string): PredictionReport {
   const prediction = maintenanceReadiness(snapshot, node);
-  const staying = remainingGuestRows(prediction);
-  const rows = withFrozenGuests([...prediction.resources.map(outcomeRow), ...staying], prediction.frozen);
+  const remainingGuests = remainingGuestRows(prediction);
+  const rows = withFrozenGuests(
+    [...prediction.resources.map(outcomeRow), ...remainingGuests],
+    prediction.frozen,
+  );
   const cells = cellsByNode(
     snapshot,
     new Map(prediction.resources.map((predicted) => [predicted.sid, predicted])),
-    staying,
+    remainingGuests,
     rows,
   );
   const names = snapshot.nodes.map((member) => member.name).sort(compareNatural);
@@ -100,8 +103,8 @@ function maintenanceVerdict(
 }
 
 /** Counts the containers that HA or a drain will migrate. */
-function countRestarts({ resources, staying }: MaintenanceReadiness): number {
-  return [...resources.filter(({ fate }) => fate === 'moves'), ...staying].filter(({ sid }) =>
+function countRestarts({ resources, staying: remainingGuests }: MaintenanceReadiness): number {
+  return [...resources.filter(({ fate }) => fate === 'moves'), ...remainingGuests].filter(({ sid }) =>
     isContainer(sid),
   ).length;
 }
@@ -128,7 +131,7 @@ function readinessText({ answer, node, drain }: MaintenanceReadiness): string {
 }
 
 function maintenanceTiles(prediction: MaintenanceReadiness): PredictionReport['tiles'] {
-  const { resources, staying, quorum } = prediction;
+  const { resources, staying: remainingGuests, quorum } = prediction;
   const messages = predictionPageMessages;
   const isComplete = countFate(resources, 'unknown') === 0;
   const stuck: OutcomeCount[] = [
@@ -148,7 +151,7 @@ function maintenanceTiles(prediction: MaintenanceReadiness): PredictionReport['t
     ...(isComplete && totalOf(stuck) === 0
       ? []
       : [countTile(messages.stuckTile(), 'fail', stuck, isComplete)]),
-    countTile(messages.shutDownTile(), 'warn', [[staying.length, messages.guestsShutDown]]),
+    countTile(messages.shutDownTile(), 'warn', [[remainingGuests.length, messages.guestsShutDown]]),
     ...frozenTiles(prediction),
   ];
 }
@@ -225,8 +228,8 @@ function maintenanceNodeState({ state }: DrainProgress): StateView {
 }
 
 /** Returns the rows for running guests that HA will not move. They stop with the node unless a drain migrates them. */
-function remainingGuestRows({ staying, node }: MaintenanceReadiness): GuestOutcome[] {
-  return staying.map(({ sid, name, why }) => {
+function remainingGuestRows({ staying: remainingGuests, node }: MaintenanceReadiness): GuestOutcome[] {
+  return remainingGuests.map(({ sid, name, why }) => {
     const reason = joinSentences(
       plainText(why ?? '', 200),
       isContainer(sid) ? predictionPageMessages.containerMigrationRestarts() : null,

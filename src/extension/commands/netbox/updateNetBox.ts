@@ -150,9 +150,9 @@ async function sendUpdate(
 }
 
 function formatList(lines: readonly string[]): string {
-  const more = lines.length - maxListedObjects;
+  const omittedCount = lines.length - maxListedObjects;
   return [
     ...lines.slice(0, maxListedObjects),
-    ...(more > 0 ? [netboxCommandMessages.moreObjects({ count: more })] : []),
+    ...(omittedCount > 0 ? [netboxCommandMessages.moreObjects({ count: omittedCount })] : []),
   ].join('\n');
 }
