@@ -150,7 +150,7 @@ export class NodeApi {
         : readFields(request.headers['content-type'], body);
     const { cluster } = this.#services;
     const view = match.route.isHandledLocally === true ? this.#view() : this.#viewFor(match.parameters.node);
-    return runWrite({ match, view, live: cluster, identity, given: provided });
+    return runWrite({ match, view, live: cluster, identity, rawParams: provided });
   }
 
   #view(): ClusterView {

@@ -32,7 +32,7 @@ export class SimulatedTerminal {
   #line = '';
   #username = 'root';
   #size = { columns: 80, rows: 24 };
-  #wasReturn = false;
+  #wasCarriageReturn = false;
 
   constructor(target: TerminalTarget, write: (text: string) => void, onEnd: () => void) {
     this.#target = target;
@@ -54,10 +54,10 @@ export class SimulatedTerminal {
   }
 
   #handleKey(character: string): void {
-    const isReturn = character === '\r';
-    if (character === '\n' && this.#wasReturn) return;
-    this.#wasReturn = isReturn;
-    if (isReturn || character === '\n') this.#submitLine();
+    const isCarriageReturn = character === '\r';
+    if (character === '\n' && this.#wasCarriageReturn) return;
+    this.#wasCarriageReturn = isCarriageReturn;
+    if (isCarriageReturn || character === '\n') this.#submitLine();
     else if (character === '\x7f' || character === '\b') {
       if (this.#line !== '' && this.#mode !== 'password') this.#write('\b \b');
       this.#line = [...this.#line].slice(0, -1).join('');

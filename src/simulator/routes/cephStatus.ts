@@ -25,7 +25,7 @@ export function cephStatus(cluster: SimCluster, ceph: SimCeph): unknown {
   return {
     fsid: '5d1c7e0a-3b52-4f6e-9a41-c0ffee000001',
     health: {
-      status: severities.find((one) => one === 'HEALTH_ERR') ?? severities[0] ?? 'HEALTH_OK',
+      status: severities.find((severity) => severity === 'HEALTH_ERR') ?? severities[0] ?? 'HEALTH_OK',
       checks,
       mutes: [],
     },

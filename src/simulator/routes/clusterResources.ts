@@ -110,7 +110,7 @@ function storageRows({ view, hasPrivilege }: RouteContext): Row[] {
         content: storage.content,
         shared: storage.shared ? 1 : 0,
       };
-      if (view.hasStatsOf(node)) {
+      if (view.hasStatsFor(node)) {
         row.status = 'available';
         row.maxdisk = storage.totalBytes;
         row.disk = usedBytes(storage, node.name);
@@ -129,7 +129,7 @@ export function usedBytes(storage: SimStorage, node: string): number {
 function networkRows({ view, hasPrivilege }: RouteContext): Row[] {
   if (!hasPrivilege('/sdn/zones/localnetwork', 'SDN.Audit')) return [];
   return view.nodes.map((node) => {
-    const status = view.hasStatsOf(node) ? 'ok' : 'unknown';
+    const status = view.hasStatsFor(node) ? 'ok' : 'unknown';
     return view.cluster.release.networkRows
       ? {
           id: `network/${node.name}/zone/localnetwork`,

@@ -29,7 +29,7 @@ export function nodeStats(view: ClusterView, node: SimNode, canAudit: boolean): 
     type: 'node',
     status: isOnline ? 'online' : 'offline',
   };
-  if (!canAudit || !view.hasStatsOf(node)) return row;
+  if (!canAudit || !view.hasStatsFor(node)) return row;
   row.level = '';
   row.maxcpu = node.cores;
   row.maxmem = node.memoryBytes;
@@ -45,5 +45,5 @@ export function nodeStats(view: ClusterView, node: SimNode, canAudit: boolean): 
 /** Whether this node still has the statistics of a guest's node. */
 export function hasGuestStats(view: ClusterView, guest: SimGuest): boolean {
   const node = view.cluster.nodes.get(view.nodeOf(guest));
-  return node !== undefined && view.hasStatsOf(node);
+  return node !== undefined && view.hasStatsFor(node);
 }

@@ -21,7 +21,7 @@ export const taskRoutes: readonly Route[] = [
   get('/cluster/tasks', null, (context) => {
     const { view } = context;
     const rows = view.nodes
-      .filter((node) => view.hasStatsOf(node))
+      .filter((node) => view.hasStatsFor(node))
       .flatMap((node) =>
         view.cluster.tasks
           .listByNode(node.name)

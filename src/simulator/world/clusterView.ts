@@ -45,7 +45,7 @@ export class ClusterView {
   }
 
   /** Whether this node still has the statistics that `node` last broadcast. */
-  hasStatsOf(node: SimNode): boolean {
+  hasStatsFor(node: SimNode): boolean {
     if (this.isOnline(node)) return true;
     const contactLostAt = Math.min(
       node.lostAtMs ?? Number.POSITIVE_INFINITY,

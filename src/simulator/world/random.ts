@@ -77,6 +77,6 @@ export function smoothNoise(key: number, timeMs: number, periodMs: number): numb
   const position = timeMs / periodMs;
   const step = Math.floor(position);
   const part = position - step;
-  const ease = part * part * (3 - 2 * part);
-  return hashUnit(key, step) * (1 - ease) + hashUnit(key, step + 1) * ease;
+  const weight = part * part * (3 - 2 * part);
+  return hashUnit(key, step) * (1 - weight) + hashUnit(key, step + 1) * weight;
 }

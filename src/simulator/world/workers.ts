@@ -28,7 +28,7 @@ export interface TaskSpec {
   readonly id: string;
   readonly user: string;
   /** The guests that the task locks. */
-  readonly holds: readonly number[];
+  readonly lockedVmids: readonly number[];
   readonly durationMs: number;
   readonly stages: readonly Stage[];
   /** Whether the task must wait for other tasks before its last step. */
@@ -79,10 +79,10 @@ export class Workers {
    */
   start(job: TaskSpec, nowMs: number): Task {
     const task = this.#cluster.tasks.start(job.node, job.type, job.id, nowMs, job.user);
-    const isBusy = job.holds.some((lockedVmid) => this.holds(lockedVmid));
+    const isBusy = job.lockedVmids.some((lockedVmid) => this.holds(lockedVmid));
     if (isBusy) task.log.push('trying to acquire lock...');
     // A clone task's ID is the template, while it locks the new guest.
-    const vmids = [...job.holds, Number(job.id)];
+    const vmids = [...job.lockedVmids, Number(job.id)];
     const slow = this.faults.take('slow', job.type, ...vmids);
     const running: RunningTask = {
       ...job,
@@ -110,7 +110,7 @@ export class Workers {
     return (
       this.#isBusyElsewhere(vmid) ||
       [...this.#running.values()].some(
-        ({ holds, lockDeadlineMs }) => lockDeadlineMs === null && holds.includes(vmid),
+        ({ lockedVmids, lockDeadlineMs }) => lockDeadlineMs === null && lockedVmids.includes(vmid),
       )
     );
   }
@@ -118,7 +118,7 @@ export class Workers {
   /** Returns the running tasks of a type for a guest. */
   running(type: string, vmid: number): Task[] {
     return [...this.#running.values()]
-      .filter((job) => job.type === type && job.holds.includes(vmid))
+      .filter((job) => job.type === type && job.lockedVmids.includes(vmid))
       .map(({ task }) => task);
   }
 
@@ -137,7 +137,7 @@ export class Workers {
   /** Tries to acquire the task's guests, and fails the task after the lock timeout. */
   #acquireGuests(job: RunningTask, nowMs: number): boolean {
     if (job.lockDeadlineMs === null) return true;
-    const busy = job.holds.find((lockedVmid) => this.holds(lockedVmid));
+    const busy = job.lockedVmids.find((lockedVmid) => this.holds(lockedVmid));
     if (busy === undefined) {
       job.lockDeadlineMs = null;
       job.startedAtMs = nowMs;
@@ -169,7 +169,7 @@ export class Workers {
       // The cluster file system is read-only without quorum.
       if (job.isLocal !== true && (!node.member || !this.#cluster.quorate)) {
         const type = job.type.startsWith('vz') ? 'lxc' : 'qemu';
-        const path = configPath(job.node, type, Number(job.holds[0] ?? job.id));
+        const path = configPath(job.node, type, Number(job.lockedVmids[0] ?? job.id));
         this.#end(job, nowMs, `unable to open file '${path}.tmp.${job.task.pid}' - Permission denied`);
         return;
       }

@@ -87,7 +87,7 @@ function backUp(context: WriteContext): string {
       type: 'vzdump',
       id: localVmids.length === 1 ? String(localVmids[0]) : '',
       user,
-      holds: [],
+      lockedVmids: [],
       durationMs: totalMs,
       undo(_task, nowMs) {
         for (const backup of backups) backup.release(nowMs);

@@ -90,7 +90,7 @@ function runBulkAction(
       type,
       id: '',
       user,
-      holds: [],
+      lockedVmids: [],
       isLocal: true,
       durationMs: view.cluster.timings.secondMs,
       isWaiting: () => started.some((upid) => view.cluster.tasks.byUpid(upid)?.endtime === undefined),

@@ -72,7 +72,7 @@ function updateInTask(context: WriteContext): string | null {
       type: 'qmconfig',
       id: String(guest.vmid),
       user,
-      holds: [guest.vmid],
+      lockedVmids: [guest.vmid],
       durationMs: waitsForTask ? 0 : view.cluster.timings.guestCreateMs / 3,
       stages: [
         {

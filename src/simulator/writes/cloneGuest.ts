@@ -91,7 +91,7 @@ function cloneGuest(context: WriteContext): string {
       type: isVm ? 'qmclone' : 'vzclone',
       id: String(source.vmid),
       user,
-      holds: [newid],
+      lockedVmids: [newid],
       durationMs: guestCreateMs + (full ? (bytes / gib) * copyMsPerGib : 0),
       undo() {
         freeVolumes(context, volumes);

@@ -37,7 +37,7 @@ function destroyGuest(context: WriteContext): string {
       type: guest.type === 'qemu' ? 'qmdestroy' : 'vzdestroy',
       id: String(guest.vmid),
       user,
-      holds: [guest.vmid],
+      lockedVmids: [guest.vmid],
       durationMs: view.cluster.timings.guestDestroyMs,
       stages: [
         {

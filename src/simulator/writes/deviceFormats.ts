@@ -184,14 +184,14 @@ export const qemuNet = optionsRule(
   { first: 'model', models },
 );
 
-const ipConfigRule = (family: 'ipv4' | 'ipv6', keywordsDisk: readonly string[]): Rule =>
+const ipConfigRule = (family: 'ipv4' | 'ipv6', keywords: readonly string[]): Rule =>
   text({
     format(value) {
       const [address = '', bits = '', ...rest] = value.split('/');
       const isValid = family === 'ipv4' ? isIPv4(address) : isIPv6(address) && !address.includes('%');
       const isPrefix =
         /^\d+$/.test(bits) && Number(bits) > 7 && Number(bits) <= (family === 'ipv4' ? 32 : 128);
-      return keywordsDisk.includes(value) || (isValid && isPrefix && rest.length === 0)
+      return keywords.includes(value) || (isValid && isPrefix && rest.length === 0)
         ? null
         : `value does not look like a valid ${family} network configuration`;
     },

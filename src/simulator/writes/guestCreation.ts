@@ -78,7 +78,7 @@ export function startCreation(context: WriteContext, creation: Creation): string
       type: type === 'qemu' ? 'qmcreate' : 'vzcreate',
       id: String(vmid),
       user,
-      holds: [vmid],
+      lockedVmids: [vmid],
       durationMs,
       undo() {
         freeVolumes(context, volumes);

@@ -10,7 +10,7 @@ export function requestHaStart(context: WriteContext, guest: SimGuest): string {
   return startHaTask(context, guest, 'hastart', (task, nowMs) => {
     const sid = sidOf(guest);
     task.log.push(`Requesting HA start for ${guestTypeLabel(guest.type)} ${guest.vmid}`);
-    requireNoError(context, task, guest, `set ${sid} --state started`);
+    requireNotInErrorState(context, task, guest, `set ${sid} --state started`);
     context.live.behavior.setHaResource(sid, { state: 'started' }, nowMs);
   });
 }
@@ -23,7 +23,7 @@ export function requestHaStop(context: WriteContext, guest: SimGuest, timeoutS: 
   return startHaTask(context, guest, 'hastop', (task) => {
     const sid = sidOf(guest);
     task.log.push(`Requesting HA stop for ${guestTypeLabel(guest.type)} ${guest.vmid}`);
-    requireNoError(context, task, guest, `crm-command stop ${sid} ${timeoutS}`);
+    requireNotInErrorState(context, task, guest, `crm-command stop ${sid} ${timeoutS}`);
     context.live.behavior.queueHaStop(sid, timeoutS);
   });
 }
@@ -36,7 +36,7 @@ export function requestHaMove(context: WriteContext, guest: SimGuest, target: st
     task.log.push(
       `Requesting HA migration for ${guestTypeLabel(guest.type)} ${guest.vmid} to node ${target}`,
     );
-    requireNoError(context, task, guest, command);
+    requireNotInErrorState(context, task, guest, command);
     const { blocking } = moveEffects(context.view.cluster.store, sid, target);
     if (blocking.length > 0) {
       task.log.push(
@@ -53,7 +53,7 @@ export function requestHaMove(context: WriteContext, guest: SimGuest, target: st
   });
 }
 
-function requireNoError({ view }: WriteContext, task: Task, guest: SimGuest, command: string): void {
+function requireNotInErrorState({ view }: WriteContext, task: Task, guest: SimGuest, command: string): void {
   const sid = sidOf(guest);
   if (view.cluster.store.managerStatus?.service_status[sid]?.state !== 'error') return;
   task.log.push(`service '${sid}' in error state, must be disabled and fixed first`);
@@ -72,7 +72,7 @@ function startHaTask(
       type,
       id: String(guest.vmid),
       user,
-      holds: [],
+      lockedVmids: [],
       durationMs: view.cluster.timings.secondMs,
       stages: [{ share: 1, run }],
     },

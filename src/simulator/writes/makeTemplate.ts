@@ -52,7 +52,7 @@ function makeTemplate(context: WriteContext): string | null {
       type: 'qmtemplate',
       id: String(guest.vmid),
       user,
-      holds: [guest.vmid],
+      lockedVmids: [guest.vmid],
       durationMs: view.cluster.timings.guestCreateMs / 3,
       stages: [{ share: 1, run: () => convert(context, guest, node) }],
     },

@@ -189,7 +189,7 @@ function startMigration(context: WriteContext, migration: Migration): string {
       type: guest.type === 'qemu' ? 'qmigrate' : 'vzmigrate',
       id: String(guest.vmid),
       user,
-      holds: [guest.vmid],
+      lockedVmids: [guest.vmid],
       durationMs,
       interruptedStatus: isLive ? 'migration problems' : 'migration aborted',
       undo(task, nowMs) {

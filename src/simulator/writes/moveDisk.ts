@@ -67,7 +67,7 @@ function moveDisk(context: WriteContext): string {
       type: isVm ? 'qmmove' : 'move_volume',
       id: String(guest.vmid),
       user,
-      holds: [guest.vmid],
+      lockedVmids: [guest.vmid],
       durationMs: timings.secondMs + (disk.sizeBytes / gib) * timings.copyMsPerGib,
       undo() {
         if (created !== null) freeVolumes(context, [created]);

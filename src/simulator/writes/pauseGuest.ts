@@ -113,7 +113,7 @@ function startTask(
       type,
       id: String(guest.vmid),
       user,
-      holds: [guest.vmid],
+      lockedVmids: [guest.vmid],
       // Only actions that change the lock write to the cluster file system.
       isLocal: type === 'qmpause' || (type === 'qmresume' && guest.lock === null),
       durationMs,

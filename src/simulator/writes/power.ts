@@ -108,7 +108,7 @@ function findGuest(context: WriteContext, action: Action): SimGuest | string {
       type: `${isVm ? 'qm' : 'vz'}${action}`,
       id: parameters.vmid ?? '',
       user,
-      holds: [],
+      lockedVmids: [],
       durationMs: 0,
       stages: [
         {
@@ -147,7 +147,7 @@ function start(context: WriteContext, guest: SimGuest, user: string): string {
       type: guest.type === 'qemu' ? 'qmstart' : 'vzstart',
       id: String(guest.vmid),
       user,
-      holds: [guest.vmid],
+      lockedVmids: [guest.vmid],
       durationMs: view.cluster.timings.guestStartMs,
       stages: [
         {
@@ -218,7 +218,7 @@ function shutDown(context: WriteContext, guest: SimGuest, action: 'shutdown' | '
     startGuest(guest, nowMs, random);
   };
   // A VM's reboot task ends when the VM is off. qmeventd then starts it again.
-  const startAgain = (): void => {
+  const restart = (): void => {
     start(context, guest, 'root@pam');
   };
   return startPowerTask(
@@ -227,7 +227,7 @@ function shutDown(context: WriteContext, guest: SimGuest, action: 'shutdown' | '
     action,
     stopMs + startMs,
     finish,
-    action === 'reboot' && isVm ? startAgain : undefined,
+    action === 'reboot' && isVm ? restart : undefined,
   );
 }
 
@@ -253,7 +253,7 @@ function startPowerTask(
       type: `${isVm ? 'qm' : 'vz'}${action}`,
       id: String(guest.vmid),
       user,
-      holds: [guest.vmid],
+      lockedVmids: [guest.vmid],
       isLocal: true,
       durationMs,
       ...(onDone === undefined ? {} : { onDone }),

@@ -45,7 +45,7 @@ function resizeDisk(context: WriteContext): string {
       type: 'resize',
       id: String(guest.vmid),
       user,
-      holds: [guest.vmid],
+      lockedVmids: [guest.vmid],
       durationMs: view.cluster.timings.guestCreateMs / 3,
       stages: [
         {

@@ -76,7 +76,7 @@ export function restoreGuest(
       type: type === 'qemu' ? 'qmrestore' : 'vzrestore',
       id: String(vmid),
       user,
-      holds: [vmid],
+      lockedVmids: [vmid],
       durationMs: cluster.timings.guestCreateMs + (bytes / 1024 ** 3) * cluster.timings.copyMsPerGib,
       undo: () => restore.undo(existing === undefined),
       stages: [

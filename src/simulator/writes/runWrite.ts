@@ -17,11 +17,11 @@ export interface WriteCall {
   readonly live: LiveCluster;
   readonly identity: Identity;
   /** Form fields or query, unchecked. */
-  readonly given: Params;
+  readonly rawParams: Params;
 }
 
 /** Checks privileges, validates parameters and performs the write, in the API server's order. Returns `data`. */
-export function runWrite({ match, view, live, identity, given: provided }: WriteCall): unknown {
+export function runWrite({ match, view, live, identity, rawParams: provided }: WriteCall): unknown {
   const { route, parameters } = match;
   live.writes.fire({
     method: route.method,

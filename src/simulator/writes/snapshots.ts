@@ -201,7 +201,7 @@ function startSnapshotTask(
       type: `${guest.type === 'qemu' ? 'qm' : 'vz'}${action}`,
       id: String(guest.vmid),
       user,
-      holds: [guest.vmid],
+      lockedVmids: [guest.vmid],
       durationMs: view.cluster.timings.guestDestroyMs,
       stages,
       ...(undo === undefined ? {} : { undo }),

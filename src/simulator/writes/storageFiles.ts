@@ -26,7 +26,7 @@ function removeVolume(context: WriteContext): string {
       type: 'imgdel',
       id: `${volume?.vmid ?? ''}@${storageOf(volid)}`,
       user,
-      holds: [],
+      lockedVmids: [],
       isLocal: true,
       durationMs: timings.secondMs,
       stages: [
