@@ -70,12 +70,12 @@ export function renderBlock(block: Block | TableChange, level = 2): TemplateResu
 }
 
 function renderSection(section: SectionBlock, level: number): TemplateResult {
-  const { title, isTitleHidden, tone, isCollapsed: isFolded, record, menuTags, blocks } = section;
+  const { title, isTitleHidden, tone, isCollapsed, record, menuTags, blocks } = section;
   const head = heading(level, renderLine(title), isTitleHidden === true ? 'sr' : '');
   const content = blocks.map((block) => renderBlock(block, level + 1));
   const frame = tone === undefined ? '' : `framed edge-${tone}`;
   const context = record === undefined ? nothing : rowContext(record, { menuTags });
-  return isFolded === undefined
+  return isCollapsed === undefined
     ? html`<section class=${frame} data-vscode-context=${context}>${head}${content}</section>`
-    : html`<details class=${frame} ?open=${!isFolded}><summary>${head}</summary>${content}</details>`;
+    : html`<details class=${frame} ?open=${!isCollapsed}><summary>${head}</summary>${content}</details>`;
 }

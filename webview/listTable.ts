@@ -9,14 +9,14 @@ import { webviewMessages } from './webviewMessages.ts';
 /** Renders a short, static table. */
 
 /** A table with this many columns gives up its bars and its padding sooner. */
-const manyColumns = 10;
+const denseColumnCount = 10;
 
 /** Renders a short table. The extension sorts and expands its rows. */
 export function renderList(list: ListBlock, renderBlock: (block: Block) => TemplateResult): TemplateResult {
   const { caption, columns, rows, isDense } = list;
   const previews = list.hasPreviews === true ? ' previews' : '';
   const clamped = list.isPreviewClamped === true ? ' clamped' : '';
-  const width = columns.length >= manyColumns ? ' many-columns' : '';
+  const width = columns.length >= denseColumnCount ? ' many-columns' : '';
   return html`<table class=${isDense === true ? `stacks dense${previews}${clamped}${width}` : 'stacks'}>
     <caption class="sr">${caption}</caption>
     <thead class=${list.isHeaderHidden === true ? 'sr' : nothing}><tr>${columns.map(renderHeader)}</tr></thead>

@@ -468,7 +468,7 @@ export const pageToHostSchema = z.discriminatedUnion('type', [
   /** The page has loaded and is waiting for content. */
   z.strictObject({ type: z.literal('ready') }),
   /** The page failed to render its content. */
-  z.strictObject({ type: z.literal('undrawn'), why: z.string().max(400) }),
+  z.strictObject({ type: z.literal('undrawn'), reason: z.string().max(400) }),
   z.strictObject({ type: z.literal('more') }),
   z.strictObject({ type: z.literal('action'), action: pageActionSchema }),
 ]);

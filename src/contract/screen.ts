@@ -17,7 +17,7 @@ export type HostToScreenMessage =
     }
   | { readonly type: 'bytes'; readonly bytes: Uint8Array }
   | { readonly type: 'opening' }
-  | { readonly type: 'ended'; readonly why: string };
+  | { readonly type: 'ended'; readonly reason: string };
 
 const bytes = z.custom<Uint8Array>((value) => ArrayBuffer.isView(value));
 

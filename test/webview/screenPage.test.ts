@@ -91,7 +91,7 @@ describe('VM screen page', () => {
   });
 
   it('shows why the console closed, and can reconnect', async () => {
-    await post({ type: 'ended', why: 'Proxmox closed it.' });
+    await post({ type: 'ended', reason: 'Proxmox closed it.' });
     await statusIs('Proxmox closed it.');
     assert.ok(await harness.page.getByRole('button', { name: 'Ctrl+Alt+Del' }).isDisabled());
     await harness.page.getByRole('button', { name: screenMessages.reconnect() }).click();

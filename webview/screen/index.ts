@@ -117,7 +117,7 @@ window.addEventListener('message', ({ data }: MessageEvent<HostToScreenMessage |
       return;
     case 'ended':
       stopViewer();
-      setStatus(loginError ?? data.why, 'closed');
+      setStatus(loginError ?? data.reason, 'closed');
   }
 });
 

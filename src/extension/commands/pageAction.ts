@@ -100,13 +100,13 @@ async function runConnectionAction(
         await showError(httpsChange.reason);
         return;
       }
-      const turnOff = tlsPromptMessages.disableHttpsButton();
-      if ((await showModal(httpsChange.question, httpsChange.detail, turnOff)) === turnOff)
+      const disableButton = tlsPromptMessages.disableHttpsButton();
+      if ((await showModal(httpsChange.question, httpsChange.detail, disableButton)) === disableButton)
         await services.registry.save(httpsChange.changed);
       return;
     }
     case 'disableVerify': {
-      const turnOff = tlsPromptMessages.disableVerifyButton();
+      const disableButton = tlsPromptMessages.disableVerifyButton();
       const unverified = withoutVerification(setting, endpoint ?? null);
       if (unverified === null) {
         await showError(tlsPromptMessages.ambiguousNode({ name: plainText(setting.name, 60) }));
@@ -117,9 +117,9 @@ async function runConnectionAction(
           ? tlsPromptMessages.disableVerifyQuestion({ name: setting.name })
           : tlsPromptMessages.disableVerifyAtQuestion({ name: setting.name, endpoint }),
         tlsPromptMessages.unverifiedWarning(),
-        turnOff,
+        disableButton,
       );
-      if (answer === turnOff) await services.registry.save(unverified);
+      if (answer === disableButton) await services.registry.save(unverified);
     }
   }
 }

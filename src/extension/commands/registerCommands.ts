@@ -372,7 +372,7 @@ export function registerCommands(services: Services, targets: CommandTargets): D
     (await import('./demo/removeDemo.ts')).confirmAndRemoveDemo(services),
   );
   register('proxbox.demo.stageFailure', async () =>
-    (await import('./demo/runScenario.ts')).stageFailure(services),
+    (await import('./demo/runScenario.ts')).simulateFailure(services),
   );
   register('proxbox.demo.pullPlug', async (argument) =>
     (await import('./demo/powerNode.ts')).powerNode(services, argument, false),

@@ -58,9 +58,9 @@ class SearchPick implements Disposable {
     this.#addresses = this.#disposables.add(new AddressSearch(model, systemClock, () => this.#refresh()));
     this.#pick.placeholder = placeholder;
     this.#pick.ignoreFocusOut = true;
-    this.#pick.onDidChangeValue(() => this.#searchTyped());
+    this.#pick.onDidChangeValue(() => this.#searchInputValue());
     this.#disposables.add(model.onDidChange(() => this.#scheduleRefresh()));
-    this.#searchTyped();
+    this.#searchInputValue();
     this.result = new Promise((resolve) => {
       this.#pick.onDidAccept(() => {
         // While the typed query is still being searched, the selected item is from an earlier one.
@@ -89,7 +89,7 @@ class SearchPick implements Disposable {
     this.#pick.dispose();
   }
 
-  #searchTyped(): void {
+  #searchInputValue(): void {
     this.#search((result) => {
       this.#pick.busy = false;
       this.#show(result);

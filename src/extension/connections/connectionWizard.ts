@@ -214,7 +214,7 @@ async function applyChoice(
           updateTlsSettings(
             draft,
             { fingerprint: error.certificate.fingerprint256 },
-            presentingNodeFilter(draft, error),
+            filterByFailingEndpoint(draft, error),
           );
       }
       return null;
@@ -225,7 +225,7 @@ async function applyChoice(
         filters: { Certificates: ['pem', 'crt', 'cer'] },
       });
       if (chosen?.[0] !== undefined)
-        updateTlsSettings(draft, { caFile: chosen[0].fsPath }, presentingNodeFilter(draft, error));
+        updateTlsSettings(draft, { caFile: chosen[0].fsPath }, filterByFailingEndpoint(draft, error));
       return null;
     }
     case 'unverified': {
@@ -236,14 +236,14 @@ async function applyChoice(
         connect,
       );
       if (answer === connect)
-        updateTlsSettings(draft, { verifySsl: false }, presentingNodeFilter(draft, error));
+        updateTlsSettings(draft, { verifySsl: false }, filterByFailingEndpoint(draft, error));
       return null;
     }
   }
 }
 
 /** Matches the node that presented the rejected certificate, so that the user's choice applies only to that node. */
-function presentingNodeFilter(
+function filterByFailingEndpoint(
   { nodes }: ConnectionDraft,
   error: FleetError | null,
 ): (node: DraftNode) => boolean {

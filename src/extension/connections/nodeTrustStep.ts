@@ -167,6 +167,6 @@ function removeUnreachable(
   );
 }
 
-function isSameAddress(one: DraftNode, other: DraftNode): boolean {
-  return one.host === other.host && one.port === other.port;
+function isSameAddress(node: DraftNode, other: DraftNode): boolean {
+  return node.host === other.host && node.port === other.port;
 }

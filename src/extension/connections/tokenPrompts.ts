@@ -5,7 +5,7 @@ import { type StepAnswer, type StepPosition, showInputStep } from './wizardSteps
 /** Wizard prompts for the ID and secret of a Proxmox API token. */
 
 /** Secrets are UUIDs, so one that is being typed matches only when it is complete. */
-const endsWithSecret = /(?:^["']?|=)[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}["']?$/i;
+const trailingSecretPattern = /(?:^["']?|=)[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}["']?$/i;
 
 /**
  * Prompts for a token ID. If the user pastes a full token, it is accepted immediately so that the secret does not
@@ -21,8 +21,9 @@ export async function promptForTokenId(
     value,
     check: (text) =>
       isPveTokenId(text) || parsePveToken(text) !== null ? null : connectionSetupMessages.tokenIdInvalid(),
-    acceptsImmediately: (text) => endsWithSecret.test(text) && parsePveToken(text) !== null,
-    reasonToClear: (text) => (endsWithSecret.test(text) ? connectionSetupMessages.secretInsteadOfId() : null),
+    acceptsImmediately: (text) => trailingSecretPattern.test(text) && parsePveToken(text) !== null,
+    reasonToClear: (text) =>
+      trailingSecretPattern.test(text) ? connectionSetupMessages.secretInsteadOfId() : null,
   });
   return typeof answer === 'object' ? { value: parsePveToken(answer.value) ?? answer.value } : answer;
 }

@@ -69,7 +69,7 @@ export async function pickConsole({ model }: Services): Promise<string | undefin
 export function requestedDisplay(argument: unknown): ConsoleDisplay | undefined {
   const display =
     typeof argument === 'object' && argument !== null && 'display' in argument ? argument.display : null;
-  return consoleDisplays.find((one) => one === display);
+  return consoleDisplays.find((known) => known === display);
 }
 
 function createOpener(

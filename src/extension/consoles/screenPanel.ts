@@ -100,7 +100,7 @@ class ScreenPanel {
   #end(reason: string): void {
     this.#session = null;
     this.#state = 'ended';
-    this.#send({ type: 'ended', why: plainText(reason, 300) });
+    this.#send({ type: 'ended', reason: plainText(reason, 300) });
   }
 
   async #reopen(): Promise<void> {

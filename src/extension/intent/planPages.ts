@@ -28,7 +28,7 @@ export class PlanPages {
 
   /** Opens the plan page, next to its document if that has an editor. */
   async openPlan({ uri, draft }: IntentDocument): Promise<void> {
-    await this.#pages.open(planPageType, uri.toString(), { isBeside: draft === undefined });
+    await this.#pages.open(planPageType, uri.toString(), { opensBeside: draft === undefined });
   }
 
   /** Opens a run, on its document's plan page if there is one. */

@@ -29,29 +29,29 @@ export class PageManager implements Disposable {
    * Opens or reveals a page.
    *
    * @param pageKey identifies what the page shows.
-   * @param options.isBeside opens the page next to the active editor, which keeps the focus.
+   * @param options.opensBeside opens the page next to the active editor, which keeps the focus.
    * @param options.isPreview replaces the group's previous preview page, like a file that is clicked once. A page stops being a
    * preview when it is opened again or used.
    */
   async open(
     type: PageType,
     pageKey: string,
-    { isBeside = false, isPreview = false } = {},
+    { opensBeside = false, isPreview = false } = {},
   ): Promise<PageController> {
     const { openPage, show } = await this.#load(type, pageKey);
     const existing = this.#find(type, pageKey);
     if (existing !== undefined) {
       existing.isPreview = false;
-      existing.panel.reveal(undefined, isBeside);
+      existing.panel.reveal(undefined, opensBeside);
       existing.page.navigateTo?.(pageKey);
       return existing.page;
     }
     const page = openPage(pageKey);
     if (page === null) throw new Error(extensionMessages.pageUnavailable({ key: pageKey }));
-    const viewColumn = isBeside ? vscode.ViewColumn.Beside : vscode.ViewColumn.Active;
+    const viewColumn = opensBeside ? vscode.ViewColumn.Beside : vscode.ViewColumn.Active;
     const title = titleOf(page);
     const replaced = isPreview ? this.#previewInActiveGroup() : undefined;
-    const panel = vscode.window.createWebviewPanel(type, title, { viewColumn, preserveFocus: isBeside });
+    const panel = vscode.window.createWebviewPanel(type, title, { viewColumn, preserveFocus: opensBeside });
     show(page, panel).isPreview =
       isPreview && vscode.workspace.getConfiguration('workbench.editor').get('enablePreview') !== false;
     replaced?.panel.dispose();

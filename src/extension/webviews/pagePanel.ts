@@ -100,7 +100,7 @@ export class PagePanel implements Disposable {
         this.#send();
         return;
       case 'undrawn':
-        logger.warn('A page failed to render', { viewType, reason: parsed.why });
+        logger.warn('A page failed to render', { viewType, reason: parsed.reason });
         return;
       case 'action':
         this.isPreview = false;

@@ -17,11 +17,11 @@ export function rollingUpdateRow(
 ): ListRow {
   const state = rollingUpdateState(run);
   const label = rollingTitle(run.mode, clusterNameOf(run.cluster));
-  const when =
+  const timeText =
     run.ended_at === null
       ? currentStepText(run)
       : commonMessages.ago({ age: formatAge(nowMs - run.ended_at * 1000) });
-  const description = [state.label, when, activityMessages.byActor({ actor: actorName(run.actor) })]
+  const description = [state.label, timeText, activityMessages.byActor({ actor: actorName(run.actor) })]
     .filter((part) => part !== null)
     .join(' · ');
   return {

@@ -191,7 +191,7 @@ class AlarmsPage extends BasePage implements PageController {
 
   #toolbar(): PageBlock {
     const { model } = this.#services;
-    const { scope, severity, isAcknowledged, text: words } = this.#filter;
+    const { scope, severity, isAcknowledged, text: searchText } = this.#filter;
     const all = { value: '', label: messages.all() };
     const choices: ChoicesBlock[] = [clusterDropdown(model, model.clusterIdOf(scope) ?? scope)];
     if (this.#tab !== 'silences')
@@ -210,7 +210,8 @@ class AlarmsPage extends BasePage implements PageController {
           { value: 'true', label: messages.acknowledged() },
         ]),
       );
-    const isFiltered = scope !== allClusters || severity !== null || isAcknowledged !== null || words !== '';
+    const isFiltered =
+      scope !== allClusters || severity !== null || isAcknowledged !== null || searchText !== '';
     return {
       id: 'filters',
       ...buttons(isFiltered ? pageButton('clear', messages.clearFilters()) : null),
@@ -233,21 +234,21 @@ class AlarmsPage extends BasePage implements PageController {
     const { model } = this.#services;
     const { scope } = this.#filter;
     const matching = alarms.filter((alarm) => matchesFilter(model, alarm, this.#filter));
-    const shown = matching.slice(0, this.#pageCount * rowsPerPage);
+    const visible = matching.slice(0, this.#pageCount * rowsPerPage);
     const blocks: PageBlock[] = [];
     if (!alarms.some(needsAttention) || !isFullyRead(model, scope))
       blocks.push({ id: 'verdict', ...text(noAlarmsLine(model, scope, alarms)) });
-    if (shown.length > 0)
+    if (visible.length > 0)
       blocks.push({
         id: 'alarms',
-        ...this.#list.build(shown, { isCompact: false, isBrief: false }),
+        ...this.#list.build(visible, { isCompact: false, isBrief: false }),
       });
     else if (alarms.length > 0) blocks.push({ id: 'empty', ...text(messages.noMatch()) });
-    if (shown.length > 0 && shown.length < alarms.length) {
-      const count = messages.shownOfTotal({ shown: shown.length, total: alarms.length });
+    if (visible.length > 0 && visible.length < alarms.length) {
+      const count = messages.shownOfTotal({ shown: visible.length, total: alarms.length });
       blocks.push({ id: 'count', ...text([{ quiet: count }]) });
     }
-    if (shown.length < matching.length)
+    if (visible.length < matching.length)
       blocks.push({ id: 'more', ...buttons(pageButton('more', messages.showMore())) });
     return blocks;
   }

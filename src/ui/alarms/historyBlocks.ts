@@ -96,14 +96,14 @@ function entriesOf(
 }
 
 /** Applies the filters that the server does not. */
-function matches(model: FleetModel, entry: HistoryEntry, { scope, text: words }: AlarmFilter): boolean {
+function matches(model: FleetModel, entry: HistoryEntry, { scope, text: searchText }: AlarmFilter): boolean {
   const { source, subject, summary, explanation, kind, guests, active } = entry;
   const name = (model.node(scope) ?? model.storage(scope))?.name;
   const vmid = model.guest(scope)?.vmid;
   return (
     (name === undefined || subject.split(' ').includes(name)) &&
     (vmid === undefined || guests.some((guest) => guest.vmid === vmid)) &&
-    matchesWords(words, () => [
+    matchesWords(searchText, () => [
       source,
       subject,
       summary,

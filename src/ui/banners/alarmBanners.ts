@@ -38,8 +38,8 @@ export function alarmBanners(
   }
   const alarms = alarmsInScope(model, scope);
   // A cluster without spare votes has only an informational alarm, but its row is not green either.
-  const isClear = alarms.every((alarm) => !needsAttention(alarm) && alarm.kind !== 'marginGone');
-  if (!isClear || !isFullyRead(model, scope)) return alarmLine(model, alarms, scope, tabKinds);
+  const isAllClear = alarms.every((alarm) => !needsAttention(alarm) && alarm.kind !== 'marginGone');
+  if (!isAllClear || !isFullyRead(model, scope)) return alarmLine(model, alarms, scope, tabKinds);
   const what = alarms.length === 0 ? alarmViewMessages.allClear() : alarmViewMessages.onlyInformation();
   return [
     { ...lineFields(alarms, scope), id: 'well', tone: 'ok', icon: 'pass', what, why: null, sinceMs: null },

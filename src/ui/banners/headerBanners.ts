@@ -23,10 +23,10 @@ export function headerBanners(model: FleetModel, selected: string, vmid: number 
 
 /** Calls back when the banners change. Used by pages that are too expensive to rebuild on every model change. */
 export function watchBanners(model: FleetModel, banners: () => Banner[], onChange: () => void): Disposable {
-  let shown = banners();
+  let current = banners();
   return model.onDidChange(() => {
-    const before = shown;
-    shown = banners();
-    if (!deepEqual(before, shown)) onChange();
+    const before = current;
+    current = banners();
+    if (!deepEqual(before, current)) onChange();
   });
 }

@@ -68,7 +68,7 @@ function nodeRow(
   const cells = {
     pools: cellOf('zfsPools', zfsPools && poolsCell(zfsPools)),
     smart: cellOf('disks', disks && smartCell(disks)),
-    life: cellOf('disks', disks && lifeCell(disks)),
+    life: cellOf('disks', disks && ssdLifeCell(disks)),
     cache: cellOf('zfsCache', cacheCell(node.zfsCacheBytes, zfsPools)),
   };
   const tones = Object.values(cells).map(({ tone }) => tone);
@@ -109,7 +109,7 @@ function smartCell({ count, unknownCount: unknown, flagged }: Disks): Cell {
       };
 }
 
-function lifeCell({ minLifeLeftPercent: percent }: Disks): Cell {
+function ssdLifeCell({ minLifeLeftPercent: percent }: Disks): Cell {
   if (percent === null) return unknownCell(messages.lifeNotReported());
   return {
     text: formatPercent(percent / 100),

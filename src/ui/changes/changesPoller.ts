@@ -68,10 +68,10 @@ export class ChangesPoller extends ServerPoller<ChangesConnection, ChangesSnapsh
   protected override intervalMs(isWatched: boolean): number {
     if (isWatched) return this.#isBusy() ? busyIntervalMs : visibleIntervalMs;
     // A rolling update may need the user at any time.
-    const isRolling = this.snapshots.some(({ rollingUpdates = [] }) =>
+    const hasActiveRollingUpdate = this.snapshots.some(({ rollingUpdates = [] }) =>
       rollingUpdates.some((run) => run.ended_at === null),
     );
-    return isRolling ? visibleIntervalMs : idleIntervalMs;
+    return hasActiveRollingUpdate ? visibleIntervalMs : idleIntervalMs;
   }
 
   #isBusy(): boolean {

@@ -48,7 +48,7 @@ export interface CreationSetting {
   readonly label: string;
   readonly value: string;
   /** Whether the summary omits it, because it is off or inherited. */
-  readonly isUnremarkable: boolean;
+  readonly isOmittedFromSummary: boolean;
   readonly change: SettingPrompt;
 }
 
@@ -78,7 +78,7 @@ export function describeSource(source: CreationSource): { readonly name: string;
 /** Returns the lines that describe a guest in the dialog that confirms its plan. */
 export function creationSummary(placed: PlacedGuest): string[] {
   const { source, sshKey, password } = placed.guest;
-  const settings = creationSettings(placed).filter(({ isUnremarkable }) => !isUnremarkable);
+  const settings = creationSettings(placed).filter(({ isOmittedFromSummary }) => !isOmittedFromSummary);
   return [
     ...[{ label: messages.source(), value: describeSource(source).name }, ...settings].map(
       ({ label, value }) => draftMessages.setting({ label, value }),
@@ -160,29 +160,29 @@ function locationSettings({ guest, node, nodes }: PlacedGuest): CreationSetting[
 
 function sizeSettings({ template, cores, memoryMib, diskGib }: NewGuest): CreationSetting[] {
   const [onlyDisk] = template?.disks.length === 1 ? template.disks : [];
-  const shown = (
-    own: number | undefined,
+  const formatSetting = (
+    value: number | undefined,
     inherited: number | null | undefined,
     format: (value: number) => string,
   ) => {
-    if (own !== undefined) return format(own);
+    if (value !== undefined) return format(value);
     return inherited == null ? messages.asTemplate() : messages.inherited({ value: format(inherited) });
   };
   const minDiskGib = Math.ceil(onlyDisk?.size_gib ?? 1);
   return [
     major(
       (template?.sockets ?? 1) > 1 ? editMessages.coresPerSocket() : editMessages.cores(),
-      shown(cores, template?.cores, String),
+      formatSetting(cores, template?.cores, String),
       typed('cores', editMessages.coresPrompt(), cores ?? template?.cores, parseCores),
     ),
     major(
       editMessages.memory(),
-      shown(memoryMib, template?.memory_mib, formatMib),
+      formatSetting(memoryMib, template?.memory_mib, formatMib),
       typed('memoryMib', editMessages.memoryPrompt(), memoryMib ?? template?.memory_mib, parseMemory),
     ),
     major(
       messages.diskSize(),
-      shown(diskGib, onlyDisk?.size_gib, formatGib),
+      formatSetting(diskGib, onlyDisk?.size_gib, formatGib),
       typed('diskGib', messages.diskSizePrompt(), diskGib ?? minDiskGib, wholeNumber(minDiskGib, maxDiskGib)),
     ),
   ];
@@ -243,11 +243,11 @@ function loginSettings({ source, template, address, user, sshKey, password }: Ne
 }
 
 function major(label: string, value: string, change: SettingPrompt): CreationSetting {
-  return { label, value, change, isUnremarkable: false };
+  return { label, value, change, isOmittedFromSummary: false };
 }
 
 function minor(label: string, value: string, change: SettingPrompt): CreationSetting {
-  return { label, value, change, isUnremarkable: true };
+  return { label, value, change, isOmittedFromSummary: true };
 }
 
 function optionalSetting(

@@ -20,6 +20,8 @@ export function savedText({ cluster, guests }: IntentDocument, hasPassword: bool
   const notes = guests.map((guest) => (guest.op === 'delete' ? '' : (guest.description ?? '')));
   if (notes.some((text) => redactFreeText(text) !== text)) return null;
   const comments = [draftMessages.savedComment(), ...(hasPassword ? [draftMessages.passwordOmitted()] : [])];
-  const kept = guests.map((guest) => (guest.op === 'update' ? { ...guest, expect: undefined } : guest));
-  return `${comments.map((comment) => `# ${comment}\n`).join('')}${draftText(cluster, kept)}`;
+  const withoutExpectations = guests.map((guest) =>
+    guest.op === 'update' ? { ...guest, expect: undefined } : guest,
+  );
+  return `${comments.map((comment) => `# ${comment}\n`).join('')}${draftText(cluster, withoutExpectations)}`;
 }

@@ -39,8 +39,8 @@ export function parseName(text: string): Parsed<string> {
 
 /** Parses a size to MiB. `unit` applies to a number without one. Returns NaN for any other text. */
 function toMib(text: string, unit: 'M' | 'G'): number {
-  const [, amount, given = unit] = /^(\d+(?:\.\d+)?)\s*(?:([MGT])(?:i?B)?)?$/i.exec(text.trim()) ?? [];
-  return Math.round(Number(amount) * 1024 ** 'MGT'.indexOf(given.toUpperCase()));
+  const [, amount, enteredUnit = unit] = /^(\d+(?:\.\d+)?)\s*(?:([MGT])(?:i?B)?)?$/i.exec(text.trim()) ?? [];
+  return Math.round(Number(amount) * 1024 ** 'MGT'.indexOf(enteredUnit.toUpperCase()));
 }
 
 /** Parses memory to MiB: `512`, `4 GiB`. */
@@ -77,13 +77,15 @@ export interface TagEdit {
  * Returns a parser that compares the edited list with the one that was shown, so that tags which the user never saw are
  * kept. `-tag` removes a tag that was not shown.
  */
-export function tagEdit(shown: readonly string[]): InputParser<TagEdit> {
+export function tagEdit(currentTags: readonly string[]): InputParser<TagEdit> {
   return (text) => {
     const words = splitWords(text);
-    const named = words.filter((word) => /^-./.test(word)).map((word) => word.slice(1));
-    const listed = words.filter((word) => !/^-./.test(word) && !named.includes(word));
-    const added = parseTagList(listed.filter((tag) => !shown.includes(tag)).join(' '));
-    const removed = parseTagList([...shown.filter((tag) => !listed.includes(tag)), ...named].join(' '));
+    const removals = words.filter((word) => /^-./.test(word)).map((word) => word.slice(1));
+    const listed = words.filter((word) => !/^-./.test(word) && !removals.includes(word));
+    const added = parseTagList(listed.filter((tag) => !currentTags.includes(tag)).join(' '));
+    const removed = parseTagList(
+      [...currentTags.filter((tag) => !listed.includes(tag)), ...removals].join(' '),
+    );
     if ('error' in added) return added;
     return 'error' in removed ? removed : { value: { added: added.value, removed: removed.value } };
   };

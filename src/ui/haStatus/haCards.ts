@@ -108,12 +108,12 @@ export function clusterCard(model: FleetModel, entry: ClusterEntry, context: Clu
 export function capacityFacts(model: FleetModel, { id, record }: ClusterEntry): Fact[] {
   const { cpu, memory, storage } = clusterCapacity(model, id);
   const isCurrent = model.lastKnown(id) === null && record.sections.resources.state === 'read';
-  const dated = (state: string | null): string | null =>
+  const markIfLastKnown = (state: string | null): string | null =>
     state === null || isCurrent ? state : stateMessages.lastKnown({ state });
   return [
-    fact(commonMessages.cpu(), dated(cpuText(cpu))),
-    fact(commonMessages.memory(), dated(freeCapacityText(memory))),
-    fact(clusterLabelMessages.guestStorage(), dated(freeCapacityText(storage))),
+    fact(commonMessages.cpu(), markIfLastKnown(cpuText(cpu))),
+    fact(commonMessages.memory(), markIfLastKnown(freeCapacityText(memory))),
+    fact(clusterLabelMessages.guestStorage(), markIfLastKnown(freeCapacityText(storage))),
   ];
 }
 
@@ -272,13 +272,13 @@ export function nodesText(model: FleetModel, clusterId: string, context: Cluster
 /** Formats a total with its notable states: "48 (1 in error state, 2 migrating)". Stale data shows only the total. */
 export function tallyText(tally: Tally, context: Pick<ClusterContext, 'lastKnown'>): string {
   if (context.lastKnown !== null) return haStatusMessages.lastKnownCount({ count: tally.total });
-  const notable = tally.categories
+  const problemCategories = tally.categories
     .filter(({ tone }) => toneRank[tone] >= toneRank.busy)
     .slice(0, 3)
     .map(({ category, count }) => `${count} ${category}`);
-  return notable.length === 0
+  return problemCategories.length === 0
     ? String(tally.total)
-    : haStatusMessages.totalWithStates({ total: tally.total, states: notable.join(', ') });
+    : haStatusMessages.totalWithStates({ total: tally.total, states: problemCategories.join(', ') });
 }
 
 function fact(label: string, value: string | null): Fact {

@@ -40,16 +40,16 @@ export class PageDiffer {
 
   #changeOf(block: ContentBlock, before: string | undefined): BlockChange {
     const { id } = block;
-    const same: UnchangedBlock = { kind: 'same', id };
+    const unchanged: UnchangedBlock = { kind: 'same', id };
     if (block.kind !== 'liveTable') {
       const text = JSON.stringify(block);
       this.#blocks.set(id, text);
-      return text === before ? same : (block satisfies PageBlock);
+      return text === before ? unchanged : (block satisfies PageBlock);
     }
     const { source, about } = block;
     this.#blocks.set(id, about);
     if (about !== before) return { kind: 'table', id, table: source.full() };
     const patch = source.patch();
-    return patch === null ? same : ({ kind: 'tableChange', id, patch } satisfies TableChange);
+    return patch === null ? unchanged : ({ kind: 'tableChange', id, patch } satisfies TableChange);
   }
 }

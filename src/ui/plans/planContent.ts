@@ -99,7 +99,7 @@ function planLine(row: PlanRow): ChangeLine {
     subject: subjectOf(row),
     summary: isPermitted ? summary : changes,
     end: rowLinks(row),
-    notes: [...(isPermitted ? [] : [problem]), ...quiet(notes)],
+    notes: [...(isPermitted ? [] : [problem]), ...mutedLines(notes)],
   };
 }
 
@@ -118,11 +118,11 @@ function runLine(row: PlanRow): ChangeLine {
       ...(run?.ratio == null ? [] : [{ ratio: run.ratio, label: planPageMessages.taskProgressLabel() }, ' ']),
       ...rowLinks(row),
     ],
-    notes: [...(message === '' ? [] : [message]), ...quiet(predictions)],
+    notes: [...(message === '' ? [] : [message]), ...mutedLines(predictions)],
   };
 }
 
-function quiet(notes: readonly string[]): Line[] {
+function mutedLines(notes: readonly string[]): Line[] {
   return notes.map((note) => [{ quiet: note }]);
 }
 

@@ -6,7 +6,7 @@ import { isShortOfMemory } from '../../ha/prediction/memoryShortage.ts';
 import type { BlockedCause } from './blockedCause.ts';
 import { nodeListParams } from './offlineNodeNotes.ts';
 import {
-  countFate,
+  countOutcomes,
   countTile,
   frozenTiles,
   hasNoSpareVote,
@@ -37,7 +37,7 @@ export function failureVerdict(
   cause: BlockedCause | null = null,
 ): Pick<PredictionReport, 'verdict' | 'tiles'> {
   const { quorum, resources, unmanaged, isExact } = prediction;
-  const count = (fate: Parameters<typeof countFate>[1]): number => countFate(resources, fate);
+  const count = (fate: Parameters<typeof countOutcomes>[1]): number => countOutcomes(resources, fate);
   const down: OutcomeCount[] = [
     ...failingFates.map((fate): OutcomeCount => [count(fate), failingFormats[fate]]),
     [unmanaged.length, messages.unmanagedDown],
@@ -113,7 +113,7 @@ function worstConsequence(prediction: WhatIf, downCount: number, isComplete: boo
   if (targets.some(isShortOfMemory) || (ceph !== null && ceph.io !== 'continues'))
     return ['warn', messages.survivesWithConcerns()];
   if (!isExact) return ['unknown', messages.probablySurvives()];
-  const count = countFate(resources, 'recovers');
+  const count = countOutcomes(resources, 'recovers');
   return ['ok', count === 0 ? messages.noGuestsDown() : messages.allRestart({ count })];
 }
 

@@ -10,7 +10,7 @@ import { drainStatusText } from './drainStatus.ts';
 import { withFrozenGuests } from './frozenGuestRows.ts';
 import { offlineNodeNotes } from './offlineNodeNotes.ts';
 import {
-  countFate,
+  countOutcomes,
   countTile,
   frozenTiles,
   type OutcomeCount,
@@ -64,7 +64,7 @@ export function maintenanceReport(snapshot: ClusterSnapshot, name: string, node:
   };
 }
 
-const answerTones: Readonly<Record<MaintenanceReadiness['answer'], Tone>> = {
+const readinessTones: Readonly<Record<MaintenanceReadiness['answer'], Tone>> = {
   ready: 'ok',
   attention: 'warn',
   blocked: 'fail',
@@ -84,14 +84,14 @@ function maintenanceVerdict(
     return { tone: 'fail', headline: progress, details: [], next: predictionPageMessages.bringBack() };
   const isBlocked = answer === 'blocked';
   return {
-    tone: answerTones[answer],
+    tone: readinessTones[answer],
     headline: readinessText(prediction),
     ...(isBlocked && cause !== null ? { next: cause.next } : {}),
     details: [
       ...(isBlocked ? [cause?.why ?? plainText(prediction.reasons[0] ?? '', 300)] : []),
       ...(progress === null ? [] : [progress]),
       ...outcomeSentences([
-        [countFate(resources, 'unknown'), predictionPageMessages.resourcesUnknown],
+        [countOutcomes(resources, 'unknown'), predictionPageMessages.resourcesUnknown],
         [isBlocked ? 0 : countRestarts(prediction), predictionPageMessages.containersRestart],
       ]),
       ...(answer === 'unknown' || isExact ? [] : [predictionPageMessages.targetsApproximate()]),
@@ -133,18 +133,18 @@ function readinessText({ answer, node, drain }: MaintenanceReadiness): string {
 function maintenanceTiles(prediction: MaintenanceReadiness): PredictionReport['tiles'] {
   const { resources, staying: remainingGuests, quorum } = prediction;
   const messages = predictionPageMessages;
-  const isComplete = countFate(resources, 'unknown') === 0;
+  const isComplete = countOutcomes(resources, 'unknown') === 0;
   const stuck: OutcomeCount[] = [
-    [countFate(resources, 'stuck'), messages.resourcesStuck],
-    [countFate(resources, 'fails'), messages.resourcesFail],
-    [countFate(resources, 'waits'), messages.resourcesCannotMove],
+    [countOutcomes(resources, 'stuck'), messages.resourcesStuck],
+    [countOutcomes(resources, 'fails'), messages.resourcesFail],
+    [countOutcomes(resources, 'waits'), messages.resourcesCannotMove],
   ];
   return [
     quorumTile(quorum, votesText(prediction)),
     countTile(
       messages.movedTile(),
       'busy',
-      [[countFate(resources, 'moves'), messages.resourcesMove]],
+      [[countOutcomes(resources, 'moves'), messages.resourcesMove]],
       isComplete,
     ),
     // A zero would seem to contradict the guests that HA leaves to the drain.

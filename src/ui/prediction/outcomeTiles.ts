@@ -12,7 +12,7 @@ import { predictionPageMessages as messages } from './predictionPageMessages.ts'
 export type OutcomeCount = readonly [count: number, format: MessageFormat<'count'>];
 
 /** Counts the HA resources that have an outcome. */
-export function countFate(resources: readonly ResourceOutcome[], fate: ResourceOutcome['fate']): number {
+export function countOutcomes(resources: readonly ResourceOutcome[], fate: ResourceOutcome['fate']): number {
   return resources.filter((resource) => resource.fate === fate).length;
 }
 

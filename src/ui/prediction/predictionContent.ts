@@ -90,7 +90,7 @@ export function predictionContent(
     summary: joinSentences(headline, ...details, next),
     blocks: [
       bannerBlock(verdictBanner('verdict', { tone, icon: toneIcons[tone] }, result, details.join(' '), next)),
-      tiles('figures', ...(isCurrent(context) ? figures : figures.map(withoutAllClear))),
+      tiles('figures', ...(isCurrent(context) ? figures : figures.map(withoutOkTone))),
       ...list('reasons', messages.concerns(), reasons),
       ...list('notes', messages.notes(), notes),
       section('fates', messages.affectedGuests(), guestList(outcomes, context)),
@@ -160,7 +160,7 @@ function isCurrent({ freshness }: PredictionContext): boolean {
 }
 
 /** A good result that is based on stale data is not shown in green. */
-function withoutAllClear(tile: Tile): Tile {
+function withoutOkTone(tile: Tile): Tile {
   if (typeof tile.value === 'string') return tile;
   const stale = { icon: 'history', tone: 'unknown', label: messages.basedOnStaleData() } as const;
   const isAllClear = (span: Span): boolean =>

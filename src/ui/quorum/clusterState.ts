@@ -17,7 +17,7 @@ import { statusBarMessages } from './statusBarMessages.ts';
  * quorum.
  */
 export function clusterState(model: FleetModel, context: ClusterContext, clusterId: string): StateView {
-  const base = worstState(freshnessIfNoteworthy(context), context.quorum);
+  const base = worstState(freshnessOrQuorumState(context), context.quorum);
   const alarm = model.alarms.forCluster(clusterId).find(needsAttention);
   const [missingDataText] = context.lastKnown === null ? describeMissingSections(context.cluster) : [];
   if (alarm !== undefined)
@@ -58,6 +58,6 @@ function unknownCephState(
   );
 }
 
-function freshnessIfNoteworthy({ freshness, quorum }: ClusterContext): StateView {
+function freshnessOrQuorumState({ freshness, quorum }: ClusterContext): StateView {
   return isProblemTone(freshness.tone) || freshness.tone === 'unknown' ? freshness : quorum;
 }

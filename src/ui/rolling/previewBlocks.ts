@@ -124,7 +124,7 @@ function nodeList(scope: PageScope, { nodes, mode }: RollingPreview): ListBlock 
           count === 0
             ? commonMessages.none()
             : [{ toned: commonMessages.guestCount({ count }), tone: 'warn' }],
-          holdsLine(node.quorum.holds, quorumText(node.quorum)),
+          statusLine(node.quorum.holds, quorumText(node.quorum)),
           ...(hasCeph ? [cephLine(node)] : []),
           ...(hasUpdates ? [updatesLine(node)] : []),
         ],
@@ -133,13 +133,13 @@ function nodeList(scope: PageScope, { nodes, mode }: RollingPreview): ListBlock 
   };
 }
 
-function holdsLine(holds: boolean | null, label: string): Line {
+function statusLine(holds: boolean | null, label: string): Line {
   if (holds === null) return [{ toned: label, tone: 'unknown' }];
   return holds ? label : [{ toned: label, tone: 'fail' }];
 }
 
 function cephLine({ ceph }: PlannedNode): Line {
-  return holdsLine(ceph === 'unknown' ? null : ceph !== 'blocked', cephLabels[ceph]());
+  return statusLine(ceph === 'unknown' ? null : ceph !== 'blocked', cephLabels[ceph]());
 }
 
 function updatesLine({ pending_updates: count, needs_reboot: needsReboot }: PlannedNode): Line {

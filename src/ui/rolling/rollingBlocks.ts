@@ -58,7 +58,7 @@ export function guestList<Guest extends PlannedGuest>(
   guests: readonly Guest[],
   last: { readonly column: ListColumn; readonly cell: (guest: Guest) => Line },
 ): ListBlock {
-  const hasLast = guests.some((guest) => last.cell(guest) !== '');
+  const hasLastColumn = guests.some((guest) => last.cell(guest) !== '');
   return {
     kind: 'list',
     caption,
@@ -66,7 +66,7 @@ export function guestList<Guest extends PlannedGuest>(
       { title: commonMessages.guest() },
       { title: messages.action() },
       { title: messages.downtime(), isTitleRequired: true },
-      ...(hasLast ? [last.column] : []),
+      ...(hasLastColumn ? [last.column] : []),
     ],
     rows: guests.map((guest) => ({
       cells: [
@@ -75,7 +75,7 @@ export function guestList<Guest extends PlannedGuest>(
         guest.downtime === 'none'
           ? [{ quiet: downtimeLabels.none() }]
           : [{ toned: downtimeLabels[guest.downtime](), tone: 'warn' }],
-        ...(hasLast ? [last.cell(guest)] : []),
+        ...(hasLastColumn ? [last.cell(guest)] : []),
       ],
     })),
   };

@@ -18,11 +18,11 @@ export interface SearchTerm {
 export function parseQuery(query: string): readonly SearchTerm[] {
   const terms: SearchTerm[] = [];
   for (const match of query.matchAll(/(!?)(?:([a-z]+):)?(?:"([^"]*)"?|(\S+))/giu)) {
-    const [, bang = '', rawKey, quoted, plain] = match;
+    const [, negation = '', rawKey, quoted, plain] = match;
     const key = knownKeys.find((candidate) => candidate === rawKey?.toLowerCase()) ?? null;
     const text = (quoted ?? plain ?? '').toLowerCase();
     const value = key === null && rawKey !== undefined ? `${rawKey.toLowerCase()}:${text}` : text;
-    if (value !== '') terms.push({ key, value, negated: bang === '!' });
+    if (value !== '') terms.push({ key, value, negated: negation === '!' });
   }
   return terms;
 }

@@ -132,11 +132,11 @@ function markText(
   toLocal: (serverMs: number) => number,
 ): string {
   if (by === null || atMs === null) return messages.markedInConfiguration();
-  const who = { user: actorName(by), time: formatDayAndTime(toLocal(atMs)) };
+  const params = { user: actorName(by), time: formatDayAndTime(toLocal(atMs)) };
   const text =
     expiresAtMs === null
-      ? messages.markedBy(who)
-      : messages.markedByUntil({ ...who, until: formatDayAndTime(toLocal(expiresAtMs)) });
+      ? messages.markedBy(params)
+      : messages.markedByUntil({ ...params, until: formatDayAndTime(toLocal(expiresAtMs)) });
   return comment === null
     ? text
     : `${text} ${alarmStatusMessages.comment({ comment: plainText(comment, 300) })}`;

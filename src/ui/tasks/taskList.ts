@@ -78,8 +78,8 @@ export function taskUserText({ actor, user }: Pick<GuestTask, 'actor' | 'user'>)
 
 function userCell({ actor, user }: ListedTask): Line {
   if (actor == null) return taskUserText({ user });
-  const person = { strong: plainText(actor, 60) };
-  return user === null ? [person] : [person, ' ', { quiet: messages.via({ user: nameText(user) }) }];
+  const actorSpan = { strong: plainText(actor, 60) };
+  return user === null ? [actorSpan] : [actorSpan, ' ', { quiet: messages.via({ user: nameText(user) }) }];
 }
 
 function duration({ startS, endS }: ListedTask): string {

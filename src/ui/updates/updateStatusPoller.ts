@@ -75,18 +75,21 @@ export class UpdateStatusPoller implements Disposable {
 
   /** Starts and stops requests to match the clusters. Call it when they may have changed. */
   update(): void {
-    const wanted = new Map<string, { readonly entry: ClusterEntry; readonly cluster: string | null }>();
+    const requestedClusters = new Map<
+      string,
+      { readonly entry: ClusterEntry; readonly cluster: string | null }
+    >();
     for (const entry of this.#clusters())
-      wanted.set(entry.connection.id, {
+      requestedClusters.set(entry.connection.id, {
         entry,
-        cluster: wanted.has(entry.connection.id) ? null : entry.record.key,
+        cluster: requestedClusters.has(entry.connection.id) ? null : entry.record.key,
       });
     for (const [id, { cluster, poller }] of this.#servers) {
-      if (wanted.get(id)?.cluster === cluster) continue;
+      if (requestedClusters.get(id)?.cluster === cluster) continue;
       poller.dispose();
       this.#servers.delete(id);
     }
-    for (const [id, { entry, cluster }] of wanted) {
+    for (const [id, { entry, cluster }] of requestedClusters) {
       const server = this.#servers.get(id) ?? this.#open(entry, cluster);
       this.#servers.set(id, server);
       server.poller.setVisible(this.#isVisible);

@@ -60,13 +60,13 @@ export async function reviewCertificate(services: Services, argument: unknown): 
     await showInfo(tlsPromptMessages.nothingToReview({ name: setting.name }));
     return;
   }
-  const turnOn = tlsPromptMessages.enableVerifyButton();
+  const enableButton = tlsPromptMessages.enableVerifyButton();
   const answer = await showModal(
     tlsPromptMessages.enableVerifyQuestion({ name: plainText(setting.name, 60) }),
     tlsPromptMessages.enableVerifyDetail(),
-    turnOn,
+    enableButton,
   );
-  if (answer === turnOn) await services.registry.save(verified);
+  if (answer === enableButton) await services.registry.save(verified);
 }
 
 interface RejectedCertificate {

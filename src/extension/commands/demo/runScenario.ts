@@ -39,7 +39,7 @@ async function readStatus(services: Services, connectionId: string): Promise<Sce
  * Powers off a node of the largest simulated cluster without asking, unless a scenario is already running. The node
  * returns after HA has recovered its guests.
  */
-export async function stageFailure(services: Services): Promise<void> {
+export async function simulateFailure(services: Services): Promise<void> {
   const connectionId = demoConnectionId(services);
   const { scenarios, playing } = await readStatus(services, connectionId);
   if (playing?.isOver === false) {
@@ -58,7 +58,7 @@ export async function stageFailure(services: Services): Promise<void> {
   const started = (await readStatus(services, connectionId)).playing;
   if (started === null) return;
   // The narration lasts for minutes, and the page that ran this command must not wait for it.
-  showNarration(services, connectionId, started).catch((error: unknown) =>
+  showScenarioProgress(services, connectionId, started).catch((error: unknown) =>
     services.logger.warn('Failed to follow the scenario', { error }),
   );
 }
@@ -69,7 +69,7 @@ export async function runScenario(services: Services): Promise<void> {
   const read = () => readStatus(services, connectionId);
   const { scenarios, playing: scenario } = await read();
   if (scenario?.isOver === false) {
-    await showNarration(services, connectionId, scenario);
+    await showScenarioProgress(services, connectionId, scenario);
     return;
   }
   const chosen = await showQuickPick(
@@ -87,11 +87,11 @@ export async function runScenario(services: Services): Promise<void> {
   if (cluster === undefined) return;
   await postToSimulator(services, connectionId, '/scenario', { id, cluster });
   const started = (await read()).playing;
-  if (started !== null) await showNarration(services, connectionId, started);
+  if (started !== null) await showScenarioProgress(services, connectionId, started);
 }
 
 /** Shows the narration until the scenario ends. Canceling stops the scenario and reverts its changes. */
-async function showNarration(
+async function showScenarioProgress(
   services: Services,
   connectionId: string,
   first: NonNullable<ScenarioStatus['playing']>,
@@ -102,8 +102,8 @@ async function showNarration(
     }),
     async (report, cancellation) => {
       for (let current: ScenarioStatus['playing'] = first; current !== null && !current.isOver; ) {
-        const narration = current.said.at(-1)?.text;
-        if (narration !== undefined) report(plainText(narration, 200));
+        const message = current.said.at(-1)?.text;
+        if (message !== undefined) report(plainText(message, 200));
         await waitForNextPoll(cancellation);
         if (!services.registry.active.has(connectionId)) return;
         if (cancellation.isCancellationRequested) {

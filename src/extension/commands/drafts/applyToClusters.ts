@@ -37,7 +37,7 @@ export async function applyToClusters(planned: readonly PlannedDraft[]): Promise
     }),
   );
   const runOf = ({ draft }: PlannedDraft) => draft.document.session.follower?.run ?? null;
-  const items = () => planned.flatMap((one) => runOf(one)?.results ?? []);
+  const items = () => planned.flatMap((entry) => runOf(entry)?.results ?? []);
   const read = () => {
     const [done, total] = [
       items().filter(isItemFinished).length,
@@ -53,12 +53,14 @@ export async function applyToClusters(planned: readonly PlannedDraft[]): Promise
   });
   changed.dispose();
   void vscode.commands.executeCommand('proxbox.deletion.refresh');
-  const failures = planned.flatMap((one) => {
-    const run = runOf(one);
+  const failures = planned.flatMap((entry) => {
+    const run = runOf(entry);
     if (run?.state === 'done' && isRunSuccessful(run)) return [];
     const reason =
-      rejections.get(one.draft) ?? (run?.state === 'done' ? runResultText(run) : messages.noResult());
-    return [{ draft: one.draft, text: messages.skipped({ subject: plainText(one.cluster, 60), reason }) }];
+      rejections.get(entry.draft) ?? (run?.state === 'done' ? runResultText(run) : messages.noResult());
+    return [
+      { draft: entry.draft, text: messages.skipped({ subject: plainText(entry.cluster, 60), reason }) },
+    ];
   });
   const count = items().filter(({ status }) => status === 'succeeded').length;
   if (failures.length === 0) {

@@ -67,11 +67,11 @@ export class Draft {
 
 /** Keeps drafts while `body` runs. After that, a draft lasts as long as its page or its run. */
 export async function withDrafts<T>(drafts: readonly Draft[], body: () => Promise<T>): Promise<T> {
-  const holds = new DisposableStore();
-  for (const draft of drafts) holds.add(draft.workbench.documents.retain(draft.document));
+  const references = new DisposableStore();
+  for (const draft of drafts) references.add(draft.workbench.documents.retain(draft.document));
   try {
     return await body();
   } finally {
-    holds.dispose();
+    references.dispose();
   }
 }

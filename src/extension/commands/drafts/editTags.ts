@@ -25,7 +25,7 @@ export async function editTags(
   guestIds: readonly string[],
 ): Promise<void> {
   const [only, ...others] = guestIds;
-  if (others.length > 0) return editSeveral(views, workbench, guestIds);
+  if (others.length > 0) return editMultipleGuests(views, workbench, guestIds);
   const edited = only === undefined ? null : await beginEdit(views, only, messages.tagsTitle());
   const edit =
     edited && (await promptForTags(edited.promptTitle, messages.tagsPrompt(), edited.settings.tags));
@@ -33,7 +33,7 @@ export async function editTags(
     await finishEdit(workbench, edited, fieldsOf(edit), () => ({ summary: summaryOf(edit) }));
 }
 
-async function editSeveral(
+async function editMultipleGuests(
   { services: { model } }: ChangeViews,
   workbench: IntentWorkbench,
   guestIds: readonly string[],
@@ -96,13 +96,13 @@ async function planWithoutBlocked(
 async function promptForTags(
   title: string,
   prompt: string,
-  shown: readonly string[],
+  currentTags: readonly string[],
 ): Promise<TagEdit | null> {
-  const value = shown.map((tag) => `${tag} `).join('');
+  const value = currentTags.map((tag) => `${tag} `).join('');
   // Without a selection, typing adds a tag instead of replacing all of them.
   const answer = await promptForValue(
     { title, prompt, value, valueSelection: [value.length, value.length] },
-    tagEdit(shown),
+    tagEdit(currentTags),
   );
   if (answer === null) return null;
   if (answer.value.added.length + answer.value.removed.length > 0) return answer.value;

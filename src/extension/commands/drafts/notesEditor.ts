@@ -21,7 +21,7 @@ interface OpenNotes {
   readonly uri: vscode.Uri;
   readonly edited: EditedGuest;
   /** The notes in Proxmox that the user has seen. */
-  seen: string;
+  baseline: string;
 }
 
 /** Edit Notes: opens the notes of a guest as a Markdown document, and plans the change when the user saves it. */
@@ -67,7 +67,7 @@ export class NotesEditor implements Disposable {
       if (edited === null) return;
       const { description } = edited.settings;
       uri = this.#createFile(edited, description);
-      this.#open.set(uri.toString(), { uri, edited, seen: description });
+      this.#open.set(uri.toString(), { uri, edited, baseline: description });
     }
     await vscode.window.showTextDocument(uri, { preview: false });
   }
@@ -85,14 +85,14 @@ export class NotesEditor implements Disposable {
     const result = await finishEdit(
       this.#workbench,
       edited,
-      { description, expect: { description: notes.seen } },
+      { description, expect: { description: notes.baseline } },
       (codes) =>
         codes.includes('changed_meanwhile')
           ? { summary, reviseButton: messages.compareNotes() }
           : { summary },
     );
     if (result === 'revise') await this.#compare(notes);
-    if (result === 'applied') notes.seen = redactFreeText(description);
+    if (result === 'applied') notes.baseline = redactFreeText(description);
   }
 
   /** Shows the current notes next to the user's. The user has then seen them, and the next plan may replace them. */
@@ -101,7 +101,7 @@ export class NotesEditor implements Disposable {
     const { description } = await readSettings(edited.access, edited.guest);
     const title = messages.notesDiffTitle({ guest: changeLabel(edited.guest) });
     await vscode.commands.executeCommand('vscode.diff', this.#createFile(edited, description), uri, title);
-    notes.seen = description;
+    notes.baseline = description;
   }
 
   #createFile({ guest }: EditedGuest, text: string): vscode.Uri {

@@ -113,11 +113,11 @@ async function promptForNewRule(
 ): Promise<RuleDraft | undefined> {
   const kind = await pickKey(ruleKinds, haCommandMessages.selectRuleType());
   if (kind === undefined) return undefined;
-  const commandTarget = rows.flatMap(
+  const commandTargets = rows.flatMap(
     (id) => (model.resource(id) ?? model.resource(model.resourceIdOf(id) ?? ''))?.sid ?? [],
   );
   const isNodeAffinity = kind === 'prefer' || kind === 'only';
-  const resources = await promptForResources(model, clusterId, isNodeAffinity ? 1 : 2, commandTarget);
+  const resources = await promptForResources(model, clusterId, isNodeAffinity ? 1 : 2, commandTargets);
   if (resources === undefined) return undefined;
   const nodes = isNodeAffinity ? await promptForNodes(model, clusterId, haCommandMessages.selectNodes()) : [];
   return nodes === undefined ? undefined : { kind, resources, nodes, isDisabled: false, comment: '' };

@@ -44,7 +44,7 @@ export async function promptForNodes(
     .flatMap((id) => model.node(id)?.name ?? [])
     .sort(compareNatural);
   const chosen = await showMultiQuickPick(
-    nodeNames.map((name) => ({ label: name, picked: current.some((one) => one.name === name) })),
+    nodeNames.map((name) => ({ label: name, picked: current.some((node) => node.name === name) })),
     { placeHolder },
   );
   if (chosen === undefined || chosen.length === 0) return undefined;

@@ -64,7 +64,7 @@ export async function recoverResources(views: ChangeViews, guestIds: readonly st
     resourcesInError.length === 1
       ? changeLabel(first.guest)
       : operationCommandMessages.guestCount({ count: resourcesInError.length });
-  const task = failed.find((one) => one.task !== null)?.task ?? null;
+  const task = failed.find((resource) => resource.task !== null)?.task ?? null;
   const [recover, openLog] = [haCommandMessages.recover(), extensionMessages.openTaskLog()];
   const choice = await showModal(
     haCommandMessages.recoverQuestion({ guests: targetLabel }),

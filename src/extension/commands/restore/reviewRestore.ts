@@ -62,29 +62,30 @@ export async function reviewRestore(scope: RestoreScope, backup: ListedBackup): 
   let flags = defaultRestoreFlags;
   let choices: Choices = backup.node === null ? {} : { node: backup.node };
   for (;;) {
-    const shown = await preview(scope, backup, choices, flags);
-    const choice = await pickRow(reviewRows(backup, shown, flags, existingLabel), {
+    const previewResult = await preview(scope, backup, choices, flags);
+    const choice = await pickRow(reviewRows(backup, previewResult, flags, existingLabel), {
       title: messages.reviewTitle({
-        guest: changeLabel({ ...backup, name: shown.name }),
+        guest: changeLabel({ ...backup, name: previewResult.name }),
         time: backupTime(backup, systemClock.now()),
       }),
-      placeHolder: shown.findings.some(isBlocking)
+      placeHolder: previewResult.findings.some(isBlocking)
         ? messages.blockedPlaceholder()
         : messages.reviewPlaceholder(),
     });
     if (choice === undefined) return;
-    if (choice === 'restore') return runRestore(scope, backup, shown, flags);
+    if (choice === 'restore') return runRestore(scope, backup, previewResult, flags);
     if (choice === 'overwrite') return requestOverwrite(scope, backup);
     if (choice === 'vmid') {
-      const vmid = await promptForVmid(messages.vmidPrompt(), String(shown.vmid));
+      const vmid = await promptForVmid(messages.vmidPrompt(), String(previewResult.vmid));
       choices = { ...choices, vmid: vmid ?? choices.vmid };
     } else if (choice === 'node') {
-      const node = await pickName(shown.nodes, { placeHolder: messages.selectNode() });
+      const node = await pickName(previewResult.nodes, { placeHolder: messages.selectNode() });
       // The other node may not have the chosen storage.
-      if (node !== undefined && node !== shown.node) choices = { vmid: choices.vmid, node };
+      if (node !== undefined && node !== previewResult.node) choices = { vmid: choices.vmid, node };
     } else if (choice === 'storage') {
-      if (shown.storages.length === 0) void showWarning(messages.noStorage({ node: shown.node }));
-      else choices = { ...choices, storage: (await pickStorage(shown)) ?? choices.storage };
+      if (previewResult.storages.length === 0)
+        void showWarning(messages.noStorage({ node: previewResult.node }));
+      else choices = { ...choices, storage: (await pickStorage(previewResult)) ?? choices.storage };
     } else if (typeof choice === 'string') flags = { ...flags, [choice]: !flags[choice] };
     else void (choice.finding.verdict === 'permitted' ? showInfo : showWarning)(choice.finding.message);
   }
@@ -137,17 +138,17 @@ async function runRestore(
 /** Creates the approval request and opens its page, which lists what would be lost. */
 async function requestOverwrite(scope: RestoreScope, backup: ListedBackup): Promise<void> {
   const { views, access } = scope;
-  let shown = await preview(scope, backup, { overwrite: true });
-  let blocker = shown.findings.find(isBlocking);
-  while (blocker?.field === 'storage' && shown.storages.length > 1) {
+  let previewResult = await preview(scope, backup, { overwrite: true });
+  let blocker = previewResult.findings.find(isBlocking);
+  while (blocker?.field === 'storage' && previewResult.storages.length > 1) {
     void showWarning(blocker.message);
-    const storage = await pickStorage(shown);
+    const storage = await pickStorage(previewResult);
     if (storage === undefined) return;
-    shown = await preview(scope, backup, { overwrite: true, storage });
-    blocker = shown.findings.find(isBlocking);
+    previewResult = await preview(scope, backup, { overwrite: true, storage });
+    blocker = previewResult.findings.find(isBlocking);
   }
   if (blocker !== undefined) throw new UserFacingError(blocker.message);
-  const { vmid, node, storage } = shown;
+  const { vmid, node, storage } = previewResult;
   const { model } = views.services;
   const name = model.guest(model.guestId(scope.clusterId, vmid))?.name ?? null;
   const title = messages.overwriteTitle({ guest: changeLabel({ kind: backup.kind, vmid, name }) });

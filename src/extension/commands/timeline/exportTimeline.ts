@@ -30,10 +30,10 @@ export async function exportTimeline(services: Services, argument: unknown): Pro
       ? chosen[0]
       : (
           await showQuickPick(
-            chosen.map((source) => ({ label: plainText(source.connection.name, 60), each: source })),
+            chosen.map((source) => ({ label: plainText(source.connection.name, 60), source })),
             { placeHolder: editorCommandMessages.selectTimelineServer() },
           )
-        )?.each;
+        )?.source;
   if (picked === undefined) return;
   const { connection, cluster } = picked;
   const name = plainText(cluster ?? connection.name, 60);
