@@ -132,11 +132,11 @@ export function cephOutageWaitReason(
       .map(({ name }) => name),
   };
   const lost = new Set([node, ...offNodes]);
-  const { io, why } = worstVerdict(
+  const { io, why: reason } = worstVerdict(
     [allPools, ...ceph.storages].map((storage) => cephIoOf(ceph).afterFailure(storage, lost)),
   );
   if (io === 'continues') return null;
-  const params = { node, reason: why ?? '' };
+  const params = { node, reason: reason ?? '' };
   if (io === 'unknown') return { ...concern(cephMessages.effectUnknown.message(params)), isUnknown: true };
   return (io === 'unsafe' ? waitFor : concern)(cephMessages.waitForCeph.message(params));
 }

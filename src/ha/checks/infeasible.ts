@@ -9,13 +9,13 @@ import { type RuleAnalysis, ruleSubject } from './ruleAnalysis.ts';
 
 interface ConflictTexts {
   readonly title: { message(params: { rules: string; sids: string; count: number }): Message };
-  readonly why: () => string;
+  readonly reason: () => string;
   readonly nextStep: () => string;
 }
 
 const conflictTexts = (check: RuleCheck): ConflictTexts => ({
   title: checkMessages[`${check}Title`],
-  why: checkMessages[check],
+  reason: checkMessages[check],
   nextStep: checkMessages[`${check}Step`],
 });
 
@@ -35,7 +35,7 @@ export function infeasibleRules(snapshot: ClusterSnapshot, { conflicts }: RuleAn
     const ids = rules.map(({ id }) => id);
     const subjects = ids.map((id) => ruleSubject(id, snapshot));
     for (const id of ids) explained.add(id);
-    const { title, why: reason, nextStep } = conflictTexts(check);
+    const { title, reason, nextStep } = conflictTexts(check);
     const reported = ids.map((id) => proxmoxErrors.get(id) ?? '').find((text) => text !== '');
     return {
       id: `rule-infeasible/${check}/${[...ids].sort().join('/')}`,

@@ -57,7 +57,7 @@ export function predictChange(
     const to = predicted.records[sid]?.node;
     if (to === undefined || to === (currentRound.records[sid]?.node ?? resource.node)) return [];
     const isTargetUncertain = isLoadUncertain && (findCandidates(predicted, sid)?.candidates.length ?? 0) > 1;
-    const { can, why: reason } = localResources.move(sid, to);
+    const { can, reason } = localResources.move(sid, to);
     return [{ resource, to, isTargetUncertain, blocker: can === false ? reason : null }];
   });
   const after = runChecks({ ...stableInput, snapshot: applyMoves(changed, moves) });

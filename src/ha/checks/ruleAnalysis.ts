@@ -61,14 +61,14 @@ export function analyzeRules(snapshot: ClusterSnapshot): RuleAnalysis {
       snapshot.nodes.map(({ name }) => name),
     ),
     unpredictable,
-    unknowns: uninterpretable.flatMap(({ why: reason }) => reason),
+    unknowns: uninterpretable.flatMap(({ reasons }) => reasons),
   };
 }
 
 function negativeNodeAffinityRules({ rules }: ClusterSnapshot): UninterpretableRule[] {
   return rules
     .filter(avoidsNodes)
-    .map((rule) => ({ id: rule.name, sids: rule.resources, why: [avoidanceCaveat(rule)] }));
+    .map((rule) => ({ id: rule.name, sids: rule.resources, reasons: [avoidanceCaveat(rule)] }));
 }
 
 /** Returns the rule with this ID as a finding subject, or the group if the rule represents one. */

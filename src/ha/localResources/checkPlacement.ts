@@ -41,7 +41,7 @@ export function checkPlacement(query: PlacementQuery): PlacementFinding[] {
 export interface PlacementVerdict {
   readonly can: boolean | null;
   /** The blockers or the missing information, as sentences. Empty if `can` is true. */
-  readonly why: string;
+  readonly reason: string;
   /** Risks that do not stop Proxmox from trying. */
   readonly warnings: readonly PlacementFinding[];
   readonly notes: readonly string[];
@@ -52,11 +52,11 @@ export function toVerdict(findings: readonly PlacementFinding[]): PlacementVerdi
   const at = (level: PlacementFinding['level']): PlacementFinding[] =>
     findings.filter((candidate) => candidate.level === level);
   const blockers = at('blocker');
-  if (blockers.length > 0) return { can: false, why: summarize(blockers), warnings: [], notes: [] };
+  if (blockers.length > 0) return { can: false, reason: summarize(blockers), warnings: [], notes: [] };
   const unknown = at('unknown');
   return {
     can: unknown.length === 0 ? true : null,
-    why: summarize(unknown),
+    reason: summarize(unknown),
     warnings: at('warning'),
     notes: at('note').map(({ text }) => text),
   };

@@ -184,9 +184,9 @@ function movementOf(facts: PlacementFacts): Movement {
   if ((target !== node || outlook.length > 0) && dependsOnFailback(facts))
     return { answer: reason, movement: 'unknown', outlook: [predictionMessages.failbackMissing()] };
   if (target !== null && target !== node) {
-    const { can, why } = new LocalResourceChecker(snapshot).move(sid, target);
+    const { can, reason: moveReason } = new LocalResourceChecker(snapshot).move(sid, target);
     if (can === false)
-      return staysInPlace(reason, predictionMessages.moveBlocked({ node: target, reason: why }));
+      return staysInPlace(reason, predictionMessages.moveBlocked({ node: target, reason: moveReason }));
     const nodes = loadDependentTargets(facts, settled);
     return {
       answer: reason,
@@ -195,7 +195,7 @@ function movementOf(facts: PlacementFacts): Movement {
         nodes === null
           ? explanationMessages.movesSoon({ node: target })
           : explanationMessages.movesSoonToOneOf({ nodes }),
-        ...(can === null ? [explanationMessages.moveMayFail({ reason: why })] : []),
+        ...(can === null ? [explanationMessages.moveMayFail({ reason: moveReason })] : []),
       ],
     };
   }

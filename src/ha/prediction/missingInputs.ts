@@ -127,7 +127,7 @@ function ruleCaveats(snapshot: ClusterSnapshot): string[] {
       .flatMap((rule) => unknownNodeCaveats(checkMessages.ruleLabel, rule)),
     ...groups.flatMap((group) => unknownNodeCaveats(checkMessages.groupLabel, group)),
     ...missingGuests(snapshot),
-    ...uninterpretableRules(snapshot).flatMap(({ why: reason }) => reason),
+    ...uninterpretableRules(snapshot).flatMap(({ reasons }) => reasons),
   ];
 }
 

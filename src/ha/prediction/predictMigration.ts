@@ -12,14 +12,14 @@ import { predictionMessages } from './predictionMessages.ts';
 export function predictMigration(
   outcome: ResourceOutcome,
   to: string,
-  { can, why, warnings, notes }: PlacementVerdict,
+  { can, reason: verdictReason, warnings, notes }: PlacementVerdict,
   blocked: 'stays' | 'stuck',
 ): ResourceOutcome {
   if (can === true)
     return { ...outcome, to, why: appendNotes(outcome.why, [...warnings.map(({ text }) => text), ...notes]) };
   const reason = (can === null ? predictionMessages.moveUncertain : predictionMessages.moveBlocked)({
     node: to,
-    reason: why,
+    reason: verdictReason,
   });
   return can === null
     ? { ...outcome, fate: 'unknown', to, why: reason }

@@ -35,7 +35,7 @@ function predictStart(
   let to = first;
   let previous: { readonly node: string; readonly reason: string } | null = null;
   for (;;) {
-    const { can, why, notes } = localResources.start(sid, to);
+    const { can, reason: verdictReason, notes } = localResources.start(sid, to);
     // The same reason for two nodes is given only once.
     const previousFailure: string =
       previous === null
@@ -43,7 +43,7 @@ function predictStart(
         : predictionMessages
             .firstStartFails({
               ...previous,
-              ...(can !== true && previous.reason === why ? { reason: '' } : {}),
+              ...(can !== true && previous.reason === verdictReason ? { reason: '' } : {}),
             })
             .trimEnd();
     if (can === true) {
@@ -56,7 +56,7 @@ function predictStart(
       previousFailure,
       (isUncertain ? predictionMessages.startUncertain : predictionMessages.startBlocked)({
         node: to,
-        reason: why,
+        reason: verdictReason,
       }),
     );
     const record = round.records[sid];
@@ -73,7 +73,7 @@ function predictStart(
     const next = failed.length <= limit ? round.select(sid, 'try-next') : null;
     if (next === null || next === to) return { ...outcome, to, fate: 'fails', why: reason };
     round.set(sid, { ...record, node: next, failed_nodes: [...failed] });
-    previous = { node: to, reason: why };
+    previous = { node: to, reason: verdictReason };
     to = next;
   }
 }

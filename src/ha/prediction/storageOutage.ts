@@ -55,11 +55,11 @@ export function createOutagePredictor({
     return {
       ceph: {
         io: worstVerdict(verdicts).io,
-        storages: verdicts.map(({ storage, io, why }) => ({ name: storage.name, io, why })),
+        storages: verdicts.map(({ storage, io, why: reason }) => ({ name: storage.name, io, why: reason })),
       },
       frozen: blocked.length === 0 ? [] : frozenGuests(relevant.filter(isRemaining), blocked),
       unknowns: [
-        ...new Set(verdicts.flatMap(({ io, why }) => (io === 'blocks' ? [] : (why ?? [])))),
+        ...new Set(verdicts.flatMap(({ io, why: reason }) => (io === 'blocks' ? [] : (reason ?? [])))),
         ...(uncertain === 0 ? [] : [cephMessages.guestsMayFreeze({ count: uncertain })]),
       ],
     };
@@ -108,7 +108,9 @@ export function applyOutage(
 
 /** Returns the distinct reasons of the storages with one of these results. */
 export function reasonsFor(ceph: CephPrediction | null, ...results: IoVerdict['io'][]): string[] {
-  return [...new Set(ceph?.storages.flatMap(({ io, why }) => (results.includes(io) ? (why ?? []) : [])))];
+  return [
+    ...new Set(ceph?.storages.flatMap(({ io, why: reason }) => (results.includes(io) ? (reason ?? []) : []))),
+  ];
 }
 
 /** Names the guests that will freeze. Returns no sentence if there are none. */

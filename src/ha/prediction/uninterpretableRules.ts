@@ -14,7 +14,7 @@ export interface UninterpretableRule {
   /** The HA resources that it lists. */
   readonly sids: readonly string[];
   /** One sentence for each problem. */
-  readonly why: readonly string[];
+  readonly reasons: readonly string[];
 }
 
 /** Returns the rules and groups that are incomplete or not understood. */
@@ -27,15 +27,17 @@ export function uninterpretableRules({
   const fromRules = rules
     // A rule that represents a group is checked through the group.
     .filter(({ disabled, fromGroup }) => !disabled && (fromGroup === null || !groupNames.has(fromGroup)))
-    .map((rule): UninterpretableRule => ({ id: rule.name, sids: rule.resources, why: ruleProblems(rule) }));
+    .map(
+      (rule): UninterpretableRule => ({ id: rule.name, sids: rule.resources, reasons: ruleProblems(rule) }),
+    );
   const fromGroups = groups.map(
     (group): UninterpretableRule => ({
       id: ruleIdOfGroup(group.name),
       sids: resources.filter((resource) => resource.group === group.name).map(({ sid }) => sid),
-      why: groupProblems(group),
+      reasons: groupProblems(group),
     }),
   );
-  return [...fromRules, ...fromGroups].filter(({ why: reason }) => reason.length > 0);
+  return [...fromRules, ...fromGroups].filter(({ reasons }) => reasons.length > 0);
 }
 
 /**

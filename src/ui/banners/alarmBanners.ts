@@ -40,9 +40,17 @@ export function alarmBanners(
   // A cluster without spare votes has only an informational alarm, but its row is not green either.
   const isAllClear = alarms.every((alarm) => !needsAttention(alarm) && alarm.kind !== 'marginGone');
   if (!isAllClear || !isFullyRead(model, scope)) return alarmLine(model, alarms, scope, tabKinds);
-  const what = alarms.length === 0 ? alarmViewMessages.allClear() : alarmViewMessages.onlyInformation();
+  const summary = alarms.length === 0 ? alarmViewMessages.allClear() : alarmViewMessages.onlyInformation();
   return [
-    { ...lineFields(alarms, scope), id: 'well', tone: 'ok', icon: 'pass', what, why: null, sinceMs: null },
+    {
+      ...lineFields(alarms, scope),
+      id: 'well',
+      tone: 'ok',
+      icon: 'pass',
+      what: summary,
+      why: null,
+      sinceMs: null,
+    },
   ];
 }
 

@@ -35,11 +35,11 @@ export function explainedState(state: StateView): TextBlock {
 export function verdictBanner(
   id: string,
   { tone, icon }: Pick<StateView, 'tone' | 'icon'>,
-  what: string,
-  why: string | null = null,
+  summary: string,
+  reason: string | null = null,
   next: string | null = null,
 ): Banner {
-  return { id, tone, icon, what, why, next, buttons: [], sinceMs: null };
+  return { id, tone, icon, what: summary, why: reason, next, buttons: [], sinceMs: null };
 }
 
 /** Places a banner among a page's blocks. */

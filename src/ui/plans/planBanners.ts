@@ -14,8 +14,8 @@ import type { PlanViewInput } from './planViewInput.ts';
 export function planVerdict({ plan, run, status, blockers }: PlanViewInput): Banner | null {
   if (plan === null || run !== null || status.kind !== 'ready') return null;
   const counts = countVerdicts(plan.verdicts);
-  const verdict = (tone: Tone, icon: string, what: string, why: string | null = null): Banner =>
-    verdictBanner('plan/verdict', { tone, icon }, what, why);
+  const verdict = (tone: Tone, icon: string, summary: string, reason: string | null = null): Banner =>
+    verdictBanner('plan/verdict', { tone, icon }, summary, reason);
   if (counts.blocked > 0)
     return verdict(
       'fail',
@@ -81,11 +81,11 @@ export function planBanners(input: PlanViewInput): Banner[] {
     id: string,
     tone: Tone,
     icon: string,
-    what: string,
+    summary: string,
     reason: string | null,
     buttons: readonly ActionButton[] = [],
   ): void => {
-    list.push({ id, tone, icon, what, why: reason, next: null, buttons, sinceMs: null });
+    list.push({ id, tone, icon, what: summary, why: reason, next: null, buttons, sinceMs: null });
   };
   if (run !== null && run.failure !== null && run.run?.state !== 'done')
     add('run/trouble', 'unknown', 'debug-disconnect', planPageMessages.runUpdatesInterrupted(), run.failure);

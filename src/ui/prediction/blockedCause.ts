@@ -13,8 +13,8 @@ import { blockedCauseMessages as messages } from './predictionPageMessages.ts';
 
 /** Why a prediction has a bad result, and what to do about it. */
 export interface BlockedCause {
-  readonly why: string;
-  readonly next: string;
+  readonly reason: string;
+  readonly nextStep: string;
 }
 
 /**
@@ -29,23 +29,24 @@ export function blockedCause(
   const [reason] = reasonsFor(ceph, 'blocks');
   if (reason !== undefined) return cephCause(snapshot, plainText(reason, 300));
   const [risk] = reasonsFor(ceph, 'unsafe');
-  if (risk !== undefined) return { why: plainText(risk, 300), next: messages.waitForCeph() };
+  if (risk !== undefined) return { reason: plainText(risk, 300), nextStep: messages.waitForCeph() };
   const { state } = snapshot.cluster.fencing;
   if (state === 'disarmed' || state === 'disarming')
-    return { why: messages.disarmed(), next: stateMessages.armHa() };
+    return { reason: messages.disarmed(), nextStep: stateMessages.armHa() };
   return guestCause(resources);
 }
 
 function quorumCause(snapshot: ClusterSnapshot, votesAfter: number | null): BlockedCause {
   const { mode, quorum } = snapshot.cluster;
-  if (mode === 'standalone') return { why: messages.standalone(), next: messages.planDowntime() };
-  if (quorum.state === 'notQuorate') return { why: messages.noQuorum(), next: messages.restoreQuorum() };
+  if (mode === 'standalone') return { reason: messages.standalone(), nextStep: messages.planDowntime() };
+  if (quorum.state === 'notQuorate')
+    return { reason: messages.noQuorum(), nextStep: messages.restoreQuorum() };
   const offline = nodeListParams(offlineNodeNames(snapshot));
   if (offline.count > 0)
-    return { why: messages.offlineLosesQuorum(offline), next: messages.bringBack(offline) };
+    return { reason: messages.offlineLosesQuorum(offline), nextStep: messages.bringBack(offline) };
   return quorum.device.state === 'notConnected'
-    ? { why: messages.deviceLosesQuorum(), next: messages.reconnectDevice() }
-    : { why: messages.tooFewVotes(), next: voteAdvice(quorum, votesAfter) };
+    ? { reason: messages.deviceLosesQuorum(), nextStep: messages.reconnectDevice() }
+    : { reason: messages.tooFewVotes(), nextStep: voteAdvice(quorum, votesAfter) };
 }
 
 /** Quorum is a majority, so losing n votes takes a cluster of 2n + 1. One more vote helps only if it reaches that. */
@@ -67,9 +68,9 @@ function cephCause(snapshot: ClusterSnapshot, reason: string): BlockedCause {
     offlineNodeNames(snapshot).filter((name) => daemons.some(({ node }) => node === name)),
   );
   if (offline.count > 0)
-    return { why: messages.offlineBlocksCeph(offline), next: messages.bringBack(offline) };
+    return { reason: messages.offlineBlocksCeph(offline), nextStep: messages.bringBack(offline) };
   const repair = ceph === null ? null : degradedState(ceph, [])?.state.nextStep;
-  return { why: reason, next: repair ?? messages.reviewCeph() };
+  return { reason, nextStep: repair ?? messages.reviewCeph() };
 }
 
 function guestCause(resources: readonly ResourceOutcome[]): BlockedCause | null {
@@ -78,10 +79,10 @@ function guestCause(resources: readonly ResourceOutcome[]): BlockedCause | null 
   if (first === undefined) return null;
   const guest = plainText(first.name ?? first.sid, 60);
   return {
-    why: joinSentences(
+    reason: joinSentences(
       messages.guest({ guest, reason: plainText(first.why ?? '', 200) }),
       failing.length === 1 ? null : messages.moreGuests({ count: failing.length - 1 }),
     ),
-    next: messages.fixGuests({ count: failing.length }),
+    nextStep: messages.fixGuests({ count: failing.length }),
   };
 }

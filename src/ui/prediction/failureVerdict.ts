@@ -53,7 +53,7 @@ export function failureVerdict(
     [count('moves'), messages.resourcesMoveByRule],
   ]);
   const shownCause = tone === 'fail' ? cause : null;
-  const remedy = shownCause?.next ?? (unmanaged.length > 0 ? messages.addToHa() : null);
+  const remedy = shownCause?.nextStep ?? (unmanaged.length > 0 ? messages.addToHa() : null);
   const offline = prediction.alreadyOffline;
   // A cause in quorum or Ceph has its own advice about offline nodes.
   const shouldRestore =
@@ -79,12 +79,12 @@ export function failureVerdict(
       details: [
         ...(shownCause === null
           ? outcomeSentences([[unmanaged.length, messages.guestsUnmanaged]])
-          : [shownCause.why]),
+          : [shownCause.reason]),
         ...(isOnlyUnmanaged ? [messages.onlyUnmanagedDown()] : []),
         ...details,
         isExact ? messages.exact() : messages.approximate(),
       ],
-      ...(next === '' ? {} : { next }),
+      ...(next === '' ? {} : { nextStep: next }),
     },
     tiles: [
       quorumTile(quorum, quorumText(quorum)),

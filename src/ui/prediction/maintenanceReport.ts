@@ -81,14 +81,14 @@ function maintenanceVerdict(
   if (progress !== null && drain.state === 'poweredOff')
     return { tone: 'held', headline: progress, details: [] };
   if (progress !== null && drain.state === 'lost')
-    return { tone: 'fail', headline: progress, details: [], next: predictionPageMessages.bringBack() };
+    return { tone: 'fail', headline: progress, details: [], nextStep: predictionPageMessages.bringBack() };
   const isBlocked = answer === 'blocked';
   return {
     tone: readinessTones[answer],
     headline: readinessText(prediction),
-    ...(isBlocked && cause !== null ? { next: cause.next } : {}),
+    ...(isBlocked && cause !== null ? { nextStep: cause.nextStep } : {}),
     details: [
-      ...(isBlocked ? [cause?.why ?? plainText(prediction.reasons[0] ?? '', 300)] : []),
+      ...(isBlocked ? [cause?.reason ?? plainText(prediction.reasons[0] ?? '', 300)] : []),
       ...(progress === null ? [] : [progress]),
       ...outcomeSentences([
         [countOutcomes(resources, 'unknown'), predictionPageMessages.resourcesUnknown],
@@ -229,9 +229,9 @@ function maintenanceNodeState({ state }: DrainProgress): StateView {
 
 /** Returns the rows for running guests that HA will not move. They stop with the node unless a drain migrates them. */
 function remainingGuestRows({ staying: remainingGuests, node }: MaintenanceReadiness): GuestOutcome[] {
-  return remainingGuests.map(({ sid, name, why }) => {
+  return remainingGuests.map(({ sid, name, why: haReason }) => {
     const reason = joinSentences(
-      plainText(why ?? '', 200),
+      plainText(haReason ?? '', 200),
       isContainer(sid) ? predictionPageMessages.containerMigrationRestarts() : null,
     );
     return {

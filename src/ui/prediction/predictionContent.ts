@@ -74,7 +74,7 @@ export function predictionContent(
   context: PredictionContext,
 ): PageContent {
   const { mode } = scenario;
-  const { tone, headline, details, next = null } = verdict;
+  const { tone, headline, details, nextStep = null } = verdict;
   const result = mode === 'failure' ? withCondition(headline, scenario.nodes, offlineNodes) : headline;
   const list = (id: string, title: string, sentences: readonly string[], isNumbered = false) =>
     sentences.length === 0 ? [] : [section(id, title, lines(sentences, isNumbered))];
@@ -87,9 +87,11 @@ export function predictionContent(
     choices: [nodeChoices(scenario, columns, offlineNodes)],
     buttons: [...context.buttons, pageButton('copy', messages.copyAsText())],
     banners: [],
-    summary: joinSentences(headline, ...details, next),
+    summary: joinSentences(headline, ...details, nextStep),
     blocks: [
-      bannerBlock(verdictBanner('verdict', { tone, icon: toneIcons[tone] }, result, details.join(' '), next)),
+      bannerBlock(
+        verdictBanner('verdict', { tone, icon: toneIcons[tone] }, result, details.join(' '), nextStep),
+      ),
       tiles('figures', ...(isCurrent(context) ? figures : figures.map(withoutOkTone))),
       ...list('reasons', messages.concerns(), reasons),
       ...list('notes', messages.notes(), notes),

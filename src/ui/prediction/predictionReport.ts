@@ -46,7 +46,7 @@ export interface PredictionReport {
     readonly tone: Tone;
     readonly headline: string;
     readonly details: readonly string[];
-    readonly next?: string;
+    readonly nextStep?: string;
   };
   /** The nodes that are already offline, and therefore part of every prediction. */
   readonly offlineNodes: readonly string[];

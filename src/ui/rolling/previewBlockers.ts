@@ -21,8 +21,8 @@ const nextSteps: ReadonlyMap<string, () => string> = new Map([
 
 /** Returns the cause and the next step for the banner, and the blockers that the banner does not state. */
 export function summarizeBlockers(blockers: readonly RollingMessage[]): {
-  readonly why: string | null;
-  readonly next: string;
+  readonly reason: string | null;
+  readonly nextStep: string;
   readonly others: readonly RollingMessage[];
 } {
   const offline = blockers.filter(({ code }) => code === nodeOfflineCode);
@@ -31,14 +31,14 @@ export function summarizeBlockers(blockers: readonly RollingMessage[]): {
     const params = { nodes: nodeNames(offline), count: offline.length };
     const others = first === null ? [] : [first, ...rest];
     return {
-      why: withCount(messages.nodesOffline(params), others),
-      next: messages.bringBack(params),
+      reason: withCount(messages.nodesOffline(params), others),
+      nextStep: messages.bringBack(params),
       others,
     };
   }
   return {
-    why: first === null ? null : withCount(serverText(first), rest),
-    next: nextSteps.get(first?.code ?? '')?.() ?? messages.resolveBlockers({ count: rest.length + 1 }),
+    reason: first === null ? null : withCount(serverText(first), rest),
+    nextStep: nextSteps.get(first?.code ?? '')?.() ?? messages.resolveBlockers({ count: rest.length + 1 }),
     others: rest,
   };
 }

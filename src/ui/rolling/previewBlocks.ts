@@ -69,11 +69,11 @@ export function previewBlocks(
 
 function verdict(preview: RollingPreview): Banner {
   const { nodes, warnings } = preview;
-  const what = previewVerdict(preview);
+  const summary = previewVerdict(preview);
   if (!preview.can_start) {
-    const { why, next } = summarizeBlockers(preview.blockers);
+    const { reason, nextStep } = summarizeBlockers(preview.blockers);
     return {
-      ...verdictBanner('verdict', { tone: 'fail', icon: 'error' }, what, why, next),
+      ...verdictBanner('verdict', { tone: 'fail', icon: 'error' }, summary, reason, nextStep),
       buttons: preview.active_run_uuid === null ? [] : [pageButton('progress', messages.showProgress())],
     };
   }
@@ -82,7 +82,7 @@ function verdict(preview: RollingPreview): Banner {
   const isClear =
     warnings.length + guestsWithDowntime(preview).length === 0 &&
     nodes.every(({ quorum, ceph }) => quorum.holds === true && (ceph === 'holds' || ceph === 'not_used'));
-  const why = joinSentences(
+  const reason = joinSentences(
     messages.scope({ count: nodes.length }),
     manualSteps.length === 0 ? null : messages.manualSteps({ count: manualSteps.length, steps }),
     warnings.length === 0 ? null : messages.reviewWarnings({ count: warnings.length }),
@@ -90,8 +90,8 @@ function verdict(preview: RollingPreview): Banner {
   return verdictBanner(
     'verdict',
     isClear ? { tone: 'ok', icon: 'pass' } : { tone: 'warn', icon: 'warning' },
-    what,
-    why,
+    summary,
+    reason,
   );
 }
 

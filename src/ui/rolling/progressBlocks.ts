@@ -68,7 +68,7 @@ function statusBanner(scope: ProgressScope, run: RollingUpdate): Banner {
   const state = rollingUpdateState(run);
   const count = leftovers.length;
   const result = count > 0 ? messages.leftoverCount({ count }) : rollingLabelMessages.nothingLeft();
-  const why =
+  const detail =
     run.ended_at !== null
       ? result
       : joinSentences(
@@ -76,7 +76,12 @@ function statusBanner(scope: ProgressScope, run: RollingUpdate): Banner {
           run.state === 'running' ? null : state.explanation,
         );
   return {
-    ...verdictBanner('status', state, currentStepText(run) ?? state.explanation, why === '' ? null : why),
+    ...verdictBanner(
+      'status',
+      state,
+      currentStepText(run) ?? state.explanation,
+      detail === '' ? null : detail,
+    ),
     buttons:
       current?.can_skip === true && run.state !== 'running'
         ? [stepButton(scope, 'skip', messages.skip(), current)]

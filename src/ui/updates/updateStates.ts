@@ -27,13 +27,13 @@ export function pendingState(node: NodeUpdates, serverNowMs: number): StateView 
   }
   if (pendingScope === 'unknown') return unknownState(node, node.error ?? pendingError);
   if (pendingScope === 'main') {
-    const why =
+    const reason =
       pendingError === null || pendingError.code === 'forbidden'
         ? messages.needsSysModify()
         : messages.listFailed({ reason: reasonOf(pendingError) });
     return count > 0
-      ? stateView(messages.atLeast.message({ count }), 'neutral', 'package', why)
-      : stateView(messages.notVisible, 'unknown', 'eye-closed', why);
+      ? stateView(messages.atLeast.message({ count }), 'neutral', 'package', reason)
+      : stateView(messages.notVisible, 'unknown', 'eye-closed', reason);
   }
   if (count > 0)
     return stateView(

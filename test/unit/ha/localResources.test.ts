@@ -55,8 +55,8 @@ function check(
       ],
     });
     const reported = checker[operation](kind === 'lxc' ? 'ct:101' : 'vm:101', 'pve2');
-    assert.deepEqual([reported.can, can === true ? reported.why : ''], [can, '']);
-    if (reasonPattern !== undefined) assert.match(reported.why, reasonPattern);
+    assert.deepEqual([reported.can, can === true ? reported.reason : ''], [can, '']);
+    if (reasonPattern !== undefined) assert.match(reported.reason, reasonPattern);
     assert.match(reported.notes.join(), notes ?? /^/);
     if (notes === undefined && operation === 'start') assert.deepEqual(reported.notes, []);
   });

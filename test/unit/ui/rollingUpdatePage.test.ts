@@ -93,7 +93,10 @@ describe('the preview of a rolling update', () => {
       gateMessages.cephRecovering.message({ count: 1 }),
       serverMessage('Unknown to this version.'),
     ];
-    assert.equal(new Set(blockers.map((blocker) => summarizeBlockers([blocker]).next)).size, blockers.length);
+    assert.equal(
+      new Set(blockers.map((blocker) => summarizeBlockers([blocker]).nextStep)).size,
+      blockers.length,
+    );
   });
 
   it("keeps the aggregator's order when a node is excluded", async () => {

@@ -248,12 +248,12 @@ describe('Ceph in predictions', () => {
       maintenanceReport(snapshot, 'prod', 'pve1'),
     ])
       assert.deepEqual(
-        [verdict.tone, verdict.details[0], verdict.next],
+        [verdict.tone, verdict.details[0], verdict.nextStep],
         ['fail', blockedCauseMessages.offlineBlocksCeph(offline), blockedCauseMessages.bringBack(offline)],
       );
     const { verdict } = maintenanceReport(await snapshotOf(twoCopies), 'prod', 'pve1');
     assert.match(verdict.details[0] ?? '', messagePattern(cephMessages.tooFewCopies));
-    assert.equal(verdict.next, blockedCauseMessages.reviewCeph());
+    assert.equal(verdict.nextStep, blockedCauseMessages.reviewCeph());
   });
 
   it('blocks maintenance until recovery has finished', async () => {

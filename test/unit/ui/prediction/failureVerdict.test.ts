@@ -71,7 +71,7 @@ describe('the verdict on a node failure', () => {
       unmanaged: [{ vmid: 200, kind: 'qemu' }],
     };
     assert.equal(
-      failureVerdict(whatIfSchema.parse(fields), true).verdict.next,
+      failureVerdict(whatIfSchema.parse(fields), true).verdict.nextStep,
       `${blockedCauseMessages.bringBack({ nodes: 'pve4' })} ${messages.addToHa()}`,
     );
   });
@@ -85,7 +85,7 @@ describe('the verdict on a node failure', () => {
       return blockedCause(
         snapshot,
         whatIfSchema.parse({ cluster: 'prod', quorum: { holds: false, votesAfter } }),
-      )?.next;
+      )?.nextStep;
     };
     assert.equal(adviceFor(2, 1), blockedCauseMessages.addVotes());
     assert.equal(adviceFor(4, 2), blockedCauseMessages.addVotes());

@@ -49,7 +49,7 @@ export const migrate = guestOperation(declared, {
     const [candidate] = assessment.targets;
     if (candidate === undefined)
       return { code: 'target_not_allowed', message: operationStepMessages.noSuchNode({ node: target }) };
-    const { can, why: reason } = toVerdict(findingsOf(candidate));
+    const { can, reason } = toVerdict(findingsOf(candidate));
     return can === false
       ? {
           code: 'target_not_allowed',
