@@ -11,8 +11,8 @@ export function renderDiagram({ caption, columns }: DiagramBlock): TemplateResul
     <div class="picture" aria-hidden="true">${columns.map(renderColumn)}</div>`;
 }
 
-function renderColumn({ title, state, isGone, before, after }: DiagramColumn): TemplateResult {
-  return html`<div class=${isGone ? 'gone-column' : ''}>
+function renderColumn({ title, state, isOffline, before, after }: DiagramColumn): TemplateResult {
+  return html`<div class=${isOffline ? 'gone-column' : ''}>
     <h3>${title}</h3>
     <p>${stateBadge(state)}</p>
     <h4>${webviewMessages.before()}</h4>${renderCells(before)}

@@ -306,7 +306,7 @@ export interface DiagramColumn {
   readonly title: string;
   readonly state: StateView;
   /** Draws the column as offline. */
-  readonly isGone: boolean;
+  readonly isOffline: boolean;
   readonly before: readonly DiagramCell[];
   readonly after: readonly DiagramCell[];
 }

@@ -79,7 +79,7 @@ export class Workers {
    */
   start(job: TaskSpec, nowMs: number): Task {
     const task = this.#cluster.tasks.start(job.node, job.type, job.id, nowMs, job.user);
-    const isBusy = job.lockedVmids.some((lockedVmid) => this.holds(lockedVmid));
+    const isBusy = job.lockedVmids.some((lockedVmid) => this.isLocked(lockedVmid));
     if (isBusy) task.log.push('trying to acquire lock...');
     // A clone task's ID is the template, while it locks the new guest.
     const vmids = [...job.lockedVmids, Number(job.id)];
@@ -106,7 +106,7 @@ export class Workers {
   }
 
   /** Whether a task holds the guest's lock, or HA is working on the guest. */
-  holds(vmid: number): boolean {
+  isLocked(vmid: number): boolean {
     return (
       this.#isBusyElsewhere(vmid) ||
       [...this.#running.values()].some(
@@ -137,7 +137,7 @@ export class Workers {
   /** Tries to acquire the task's guests, and fails the task after the lock timeout. */
   #acquireGuests(job: RunningTask, nowMs: number): boolean {
     if (job.lockDeadlineMs === null) return true;
-    const busy = job.lockedVmids.find((lockedVmid) => this.holds(lockedVmid));
+    const busy = job.lockedVmids.find((lockedVmid) => this.isLocked(lockedVmid));
     if (busy === undefined) {
       job.lockDeadlineMs = null;
       job.startedAtMs = nowMs;

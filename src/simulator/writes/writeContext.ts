@@ -89,7 +89,7 @@ export function requireUnlocked({ params }: Pick<WriteContext, 'params'>, guest:
 
 /** Throws 500 if a task holds the guest's lock file. A real node waits for the lock and then times out. */
 export function requireIdle({ live, view }: WriteContext, { vmid }: SimGuest): void {
-  if (live.workers.holds(vmid)) throw new PveError(500, `${lockTimeout(view.cluster, vmid)}\n`);
+  if (live.workers.isLocked(vmid)) throw new PveError(500, `${lockTimeout(view.cluster, vmid)}\n`);
 }
 
 /** Throws 500 `VM 100 already exists on node …` if the VMID is in use anywhere in the cluster. */

@@ -41,8 +41,8 @@ export interface PlannedDocument {
 }
 
 export interface PlanSources {
-  /** @param about the URI of the document */
-  document(about: string): PlannedDocument | null;
+  /** @param pageKey the URI of the document */
+  document(pageKey: string): PlannedDocument | null;
   port(connectionId: string): IntentPort | null;
 }
 
@@ -62,20 +62,20 @@ export function runPageKey({ connectionId, runUuid }: RunAddress): string {
 
 /** Opens the page for a run, or for a document's plan, which shows the run once the plan is applied. */
 export function openPlanPage(
-  about: string,
+  pageKey: string,
   services: PageServices,
   sources: PlanSources,
   poller: RequestSource,
 ): PageController | null {
-  const [, connectionId, runUuid] = /^run:([a-z0-9-]+)\/(.+)$/s.exec(about) ?? [];
+  const [, connectionId, runUuid] = /^run:([a-z0-9-]+)\/(.+)$/s.exec(pageKey) ?? [];
   if (connectionId !== undefined && runUuid !== undefined) {
     const run = runSource({ connectionId, runUuid }, services, sources);
-    return new PlanPage(about, services, run, poller);
+    return new PlanPage(pageKey, services, run, poller);
   }
-  const document = sources.document(about);
+  const document = sources.document(pageKey);
   return document === null
     ? null
-    : new PlanPage(about, services, planSource(about, services, document), poller);
+    : new PlanPage(pageKey, services, planSource(pageKey, services, document), poller);
 }
 
 /** The data source of a page: a document's plan, or a run without a document. */
@@ -104,8 +104,8 @@ class PlanPage implements PageController {
   readonly #pollSubscription: ToggledSubscription;
   #isVisible = false;
 
-  constructor(about: string, services: PageServices, source: PageSource, poller: RequestSource) {
-    this.about = about;
+  constructor(pageKey: string, services: PageServices, source: PageSource, poller: RequestSource) {
+    this.about = pageKey;
     this.#services = services;
     this.#source = source;
     this.#poller = poller;
@@ -199,7 +199,7 @@ function requireGuestId(model: FleetModel, clusterId: string, vmid: number): str
   );
 }
 
-function planSource(about: string, { run }: PageServices, document: PlannedDocument): PageSource {
+function planSource(pageKey: string, { run }: PageServices, document: PlannedDocument): PageSource {
   const { session, actions = [] } = document;
   return {
     actions,
@@ -213,8 +213,8 @@ function planSource(about: string, { run }: PageServices, document: PlannedDocum
     vmidOf: (index) => session.verdict(index)?.vmid ?? null,
     async handle({ name, value }) {
       await actions.find((action) => action.name === name)?.run();
-      if (name === 'planAgain') await run('proxbox.intent.plan', about);
-      if (name === 'apply' || name === 'cancelRest') await run(`proxbox.intent.${name}`, about);
+      if (name === 'planAgain') await run('proxbox.intent.plan', pageKey);
+      if (name === 'apply' || name === 'cancelRest') await run(`proxbox.intent.${name}`, pageKey);
       if (name === 'openDiff') await document.compare(Number(value));
       if (name === 'goToLine') await document.revealChange(Number(value));
     },

@@ -105,7 +105,7 @@ export function predictionContent(
           columns: columns.map(({ node, isOffline, state, before, after }) => ({
             title: node,
             state,
-            isGone: isOffline,
+            isOffline,
             before,
             after,
           })),

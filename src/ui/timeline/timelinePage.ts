@@ -30,8 +30,8 @@ export function timelinePageKey(cluster: string | null, guest: number | null): s
 }
 
 /** Opens the timeline page. Returns `null` if the key is not a valid filter. */
-export function openTimelinePage(about: string, services: PageServices): PageController | null {
-  const filter = parsePageParams(about, timelineFilterSchema);
+export function openTimelinePage(pageKey: string, services: PageServices): PageController | null {
+  const filter = parsePageParams(pageKey, timelineFilterSchema);
   return filter === null ? null : new TimelinePage(filter, services);
 }
 

@@ -29,7 +29,7 @@ export interface NodeView {
 export interface ClusterView {
   readonly entry: ClusterEntry;
   readonly name: string;
-  readonly reading: ClusterUpdateResult | null;
+  readonly result: ClusterUpdateResult | null;
   readonly nodes: readonly NodeView[];
   /** Includes the nodes whose status has not arrived. */
   readonly nodeCount: number;
@@ -44,11 +44,11 @@ export function toNodeView(status: NodeUpdates, { serverTimeMs, isStale }: Clust
 export function toClusterView(
   model: FleetModel,
   entry: ClusterEntry,
-  reading: ClusterUpdateResult | null,
+  result: ClusterUpdateResult | null,
 ): ClusterView {
-  const nodes = reading?.status.nodes.map((status) => toNodeView(status, reading)) ?? [];
+  const nodes = result?.status.nodes.map((status) => toNodeView(status, result)) ?? [];
   const nodeCount = Math.max(nodes.length, model.index(entry.id).ids.node.size);
-  return { entry, name: clusterDisplayName(model, entry), reading, nodes, nodeCount };
+  return { entry, name: clusterDisplayName(model, entry), result, nodes, nodeCount };
 }
 
 /** Counts the nodes of these clusters. A node whose state is unknown is never counted as fine. */
@@ -77,7 +77,7 @@ export function updateTiles(clusters: readonly ClusterView[]): Tile[] {
   const isRead = clusters.some(({ nodes }) => nodes.some(({ status }) => status.readAtMs !== null));
   const figure = (count: number, total: number): Line =>
     isRead ? messages.countOfTotal({ count, total }) : [{ quiet: commonMessages.unknown() }];
-  const mixed = clusters.filter(({ reading }) => (reading?.status.differences.length ?? 0) > 0).length;
+  const mixed = clusters.filter(({ result }) => (result?.status.differences.length ?? 0) > 0).length;
   return [
     { label: messages.nodesWithUpdates(), value: figure(updates, total) },
     { label: messages.nodesToReboot(), value: figure(reboots, total) },
@@ -89,9 +89,9 @@ export function updateTiles(clusters: readonly ClusterView[]): Tile[] {
 /** Explains why the updates of some nodes are not fully known, with one line for each of the first reasons. */
 export function notCheckedReasons(clusters: readonly ClusterView[]): string[] {
   const nodesByReason = new Map<string, string[]>();
-  for (const { name: cluster, reading, nodes } of clusters) {
+  for (const { name: cluster, result, nodes } of clusters) {
     // The page has a notice for a failed request.
-    if (reading?.isStale === true) continue;
+    if (result?.isStale === true) continue;
     for (const { status, pending } of nodes) {
       const isLoading = status.readAtMs === null && status.error === null;
       const isChecked = pending.tone !== 'unknown' && status.pendingScope === 'all';
@@ -144,13 +144,13 @@ export function clusterList(
   };
 }
 
-function versionsLine({ reading, nodes }: ClusterView): Line {
-  if (reading?.status.error != null)
-    return [{ toned: commonMessages.unknown(), tone: 'unknown', hint: readErrorText(reading.status.error) }];
-  const [first, ...others] = reading === null ? [] : differenceTexts(reading.status);
+function versionsLine({ result, nodes }: ClusterView): Line {
+  if (result?.status.error != null)
+    return [{ toned: commonMessages.unknown(), tone: 'unknown', hint: readErrorText(result.status.error) }];
+  const [first, ...others] = result === null ? [] : differenceTexts(result.status);
   if (first !== undefined) return [{ toned: first, tone: 'warn' }, ...others.map((note) => ({ note }))];
   const isKnown =
-    reading?.isStale === false &&
+    result?.isStale === false &&
     nodes.length > 0 &&
     nodes.every(
       ({ status }) =>
@@ -174,10 +174,10 @@ export function nodeTable(model: FleetModel, clusters: readonly ClusterView[]): 
       { id: 'refreshed', title: messages.refreshed(), priority: 3 },
     ],
     rows: clusters.flatMap((cluster) => {
-      const { reading } = cluster;
-      return reading === null ? [] : cluster.nodes.map((node) => nodeRow(model, cluster, reading, node));
+      const { result } = cluster;
+      return result === null ? [] : cluster.nodes.map((node) => nodeRow(model, cluster, result, node));
     }),
-    empty: clusters.some(({ reading }) => reading === null) ? messages.loading() : messages.noNodes(),
+    empty: clusters.some(({ result }) => result === null) ? messages.loading() : messages.noNodes(),
     notice: null,
     sortedBy: 'cluster',
     isAscending: true,
@@ -188,13 +188,13 @@ export function nodeTable(model: FleetModel, clusters: readonly ClusterView[]): 
 function nodeRow(
   model: FleetModel,
   { entry, name: cluster }: ClusterView,
-  reading: ClusterUpdateResult,
+  result: ClusterUpdateResult,
   { status, pending, reboot }: NodeView,
 ): TableRow {
   const id = model.nodeId(entry.id, status.node);
   const open = { kind: 'open', id, tab: 'versions' } as const;
   const versionCell = (component: 'manager' | 'kernel', version: string | null): Cell => {
-    const newer = newerVersionIn(reading.status, component, version);
+    const newer = newerVersionIn(result.status, component, version);
     const text = version === null ? commonMessages.unknown() : nameText(version);
     return newer === null
       ? { text }
@@ -208,7 +208,7 @@ function nodeRow(
     kernel: versionCell('kernel', status.runningKernel),
     updates: { ...stateCell(offline ?? pending), sort: status.pending.length },
     reboot: stateCell(offline === undefined ? reboot : lastKnownState(reboot)),
-    refreshed: refreshCell(status, reading.serverTimeMs),
+    refreshed: refreshCell(status, result.serverTimeMs),
   };
   const tone: Tone =
     toneRank[reboot.tone] > toneRank[pending.tone] && reboot.tone !== 'ok' ? reboot.tone : pending.tone;

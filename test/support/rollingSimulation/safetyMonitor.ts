@@ -67,7 +67,7 @@ export class SafetyMonitor {
     } else if (template.endsWith('/shutdown')) {
       if (!this.#allowedShutdowns.includes(vmid))
         this.#report('guestHarmed', `${vmid} was shut down without consent`);
-      if (truth.guests.get(vmid)?.startedAtMs === null || live.workers.holds(vmid))
+      if (truth.guests.get(vmid)?.startedAtMs === null || live.workers.isLocked(vmid))
         this.#report('stepRepeated', `shutdown of ${vmid}`);
     }
   }

@@ -114,7 +114,7 @@ export class PluginChanges implements Disposable {
    *
    * @throws ChangeRejectedError before anything is changed, if a change cannot be resolved or the only cluster rejects it
    */
-  apply(request: ApplyRequest, waits: boolean, actor: IntentActor): Promise<IntentRun> {
+  apply(request: ApplyRequest, shouldWait: boolean, actor: IntentActor): Promise<IntentRun> {
     return this.#withResolver(async (resolver) => {
       const origin = { branchId: request.branch_id ?? null, runUuid: request.run_uuid };
       const { byCluster, rejected } = await resolveAll(resolver, request.diffs, origin);
@@ -124,7 +124,7 @@ export class PluginChanges implements Disposable {
           const diffs = changes.map(({ diff }) => diff);
           // The plugin sends the changes of a branch one by one, all under the ID of its job.
           const runUuid = `${request.run_uuid}.${diffsHash(cluster.key, diffs).slice(0, 12)}`;
-          const command = { runUuid, planHash: request.plan_hash ?? null, waits };
+          const command = { runUuid, planHash: request.plan_hash ?? null, shouldWait };
           const result = await catchRejection(this.#applyTo(cluster, changes, command, actor, resolver));
           if (result instanceof ChangeRejectedError && byCluster.size === 1) throw result;
           const run = result instanceof ChangeRejectedError ? rejectedRun(runUuid, diffs, result) : result;
@@ -159,8 +159,8 @@ export class PluginChanges implements Disposable {
     {
       runUuid,
       planHash,
-      waits,
-    }: { readonly runUuid: string; readonly planHash: string | null; readonly waits: boolean },
+      shouldWait,
+    }: { readonly runUuid: string; readonly planHash: string | null; readonly shouldWait: boolean },
     actor: IntentActor,
     resolver: GuestResolver,
   ): Promise<IntentRun> {
@@ -181,7 +181,7 @@ export class PluginChanges implements Disposable {
         results === null && earlier !== null
           ? earlier
           : await intent.apply.start(cluster, actor, { runUuid, diffs, planHash });
-      if (waits) await intent.runs.waitUntilSettled(runUuid, applyWaitMs);
+      if (shouldWait) await intent.runs.waitUntilSettled(runUuid, applyWaitMs);
       const run = toWireRun((await intent.store.runs.find(runUuid)) ?? started);
       const items: RunItem[] = [];
       for (const item of run.results) {
