@@ -165,7 +165,7 @@ export class AddressMatching {
     });
     return this.#matching.options.adopts(address.key, true)
       ? { state: 'found', object, isAdopted: true, adoptionOrigin: reason }
-      : { state: 'question', object, reason };
+      : { state: 'possibleMatch', object, reason };
   }
 
   /** NetBox accepts no single address within a range that is marked as populated, such as a DHCP pool. */

@@ -81,7 +81,7 @@ export function deferUndecidedSites(desired: DesiredObjects, subjects: SubjectMa
     if (
       isScoped ||
       hasConfiguredSite(key, desired) ||
-      !nodes.some((node) => subjects.get(node.key).state === 'question')
+      !nodes.some((node) => subjects.get(node.key).state === 'possibleMatch')
     )
       continue;
     if (match.state === 'missing')
@@ -92,7 +92,7 @@ export function deferUndecidedSites(desired: DesiredObjects, subjects: SubjectMa
     for (const node of nodes) {
       const nodeMatch = subjects.get(node.key);
       if (nodeMatch.state === 'missing') matches.set(node.key, deferred);
-      else if (nodeMatch.state === 'question') matches.set(node.key, nodeMatch);
+      else if (nodeMatch.state === 'possibleMatch') matches.set(node.key, nodeMatch);
     }
   }
   return matches;

@@ -17,16 +17,16 @@ export type Match =
       readonly rejectionRemark?: string;
     }
   /** NetBox has a likely match. Nothing is written or derived until a user decides. */
-  | { readonly state: 'question'; readonly object: ActualObject; readonly reason: string }
+  | { readonly state: 'possibleMatch'; readonly object: ActualObject; readonly reason: string }
   /** The object cannot be written until a user resolves the problem. */
   | { readonly state: 'blocked'; readonly reason: Message }
   /** The object is intentionally not written, and is reported in a remark. */
   | { readonly state: 'skipped'; readonly reason: Message }
   /** The object depends on another one that is not written in this run. */
-  | { readonly state: 'held' };
+  | { readonly state: 'deferred' };
 
 export const missing: Match = { state: 'missing' };
-export const deferred: Match = { state: 'held' };
+export const deferred: Match = { state: 'deferred' };
 
 /** Returns the match for an object, or {@link missing} if there is none. */
 export function found(object: ActualObject | undefined, isAdopted = false): Match {

@@ -54,7 +54,7 @@ export class Matching implements MatchResults {
     const match = isDeferred ? deferred : (this.#blockedBySourceField(object) ?? search(object));
     this.#matches.set(object.key, match);
     if (match.state === 'found') this.#claimedKeys.set(`${object.kind}:${match.object.id}`, object.key);
-    if (match.state === 'question') this.#awaitingAdoption.add(match.object);
+    if (match.state === 'possibleMatch') this.#awaitingAdoption.add(match.object);
     return match;
   }
 
@@ -177,8 +177,8 @@ export class Matching implements MatchResults {
   /** Matches a plugin record by its key fields. */
   #matchRecord(desired: DesiredObject, keyFields: readonly string[]): Match {
     const keyValues = keyFields.map((field) => desired.fields[field]?.value);
-    if (keyValues.some((value) => isRef(value) && this.get(value.ref).state === 'held'))
-      return { state: 'held' };
+    if (keyValues.some((value) => isRef(value) && this.get(value.ref).state === 'deferred'))
+      return { state: 'deferred' };
     const values = keyValues.map((value) => (isRef(value) ? this.idOf(value.ref) : value));
     // A record cannot exist before its owner does.
     if (values.includes(null)) return missing;

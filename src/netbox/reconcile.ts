@@ -129,7 +129,7 @@ class Reconciler {
     else if (match.state === 'blocked') this.#addProblem(desired, match.reason);
     else if (match.state === 'skipped')
       this.#remarks.push({ cluster: desired.cluster, label: desired.label, ...match.reason });
-    else if (match.state === 'held') this.#countDeferred(desired);
+    else if (match.state === 'deferred') this.#countDeferred(desired);
     else this.#possibleMatches.set(desired.key, toPossibleMatch(desired, match.object, match.reason));
   }
 

@@ -330,7 +330,7 @@ export class SubjectMatching {
   #requestAdoption({ key }: DesiredObject, object: ActualObject, reason: string): Match {
     return this.#options.adopts(key, true)
       ? { state: 'found', object, isAdopted: sourceInfoOf(object) === null, adoptionOrigin: reason }
-      : { state: 'question', object, reason };
+      : { state: 'possibleMatch', object, reason };
   }
 }
 

@@ -39,7 +39,7 @@ export class VlanMatching {
   /** Searches for a VLAN. Clusters and devices must be matched first. */
   search(vlan: DesiredObject): Match {
     // Every interface has its VLAN already.
-    if (!this.#actual.wasRequested('vlan')) return { state: 'held' };
+    if (!this.#actual.wasRequested('vlan')) return { state: 'deferred' };
     const vid = vlan.fields.vid?.value;
     const location = this.#locationOf(vlan);
     const candidates = this.#actual
