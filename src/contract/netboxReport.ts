@@ -80,15 +80,17 @@ export const netboxReportSchema = z.object({
   changes: lenientRows(netboxChangeSchema),
   /** The number of objects that were up to date. */
   unchanged: z.number(),
-  /** Objects that could not be read or written, each with the reason. `cluster` is `null` for shared objects. */
+  /** Objects that could not be read or written, with the reason in `why`. `cluster` is `null` for shared objects. */
   failed: lenientRows(z.object({ object: z.string(), cluster: lenientText, why: z.string() })),
+  /** Possible matches: existing NetBox objects that are not updated until a user adopts them. */
   questions: lenientRows(netboxPossibleMatchSchema),
   /** Orphaned VMs: NetBox VMs whose guests no longer exist. */
   gone: lenientRows(netboxOrphanSchema),
   /** Identifies exactly these orphaned VMs for a sweep. `null` if there are none. */
   sweepCode: lenientText,
-  /** Clusters that were skipped. */
+  /** Clusters that were skipped because their data was unavailable. `why` is the reason. */
   unreadClusters: lenientRows(z.object({ cluster: z.string(), why: z.string() })),
+  /** Informational notes about the run, as sentences. */
   remarks: z.array(z.string()).catch([]),
   requests: z.object({ reads: z.number(), writes: z.number() }),
   durationMs: z.number(),

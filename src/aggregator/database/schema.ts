@@ -254,6 +254,7 @@ export interface RequestHistoryTable {
 /** The last known state of each timeline subject, such as a node or a guest. "Lane" is the stored name for a subject. */
 export interface TimelineLanesTable {
   cluster: string;
+  /** The subject whose state the row holds. */
   lane: string;
   /** Incremented with every change, and used for compare-and-set. */
   seq: number;

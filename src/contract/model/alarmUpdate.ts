@@ -28,6 +28,7 @@ const alarmDisplaySchema = z.object({
   impact: messageSchema.nullable().catch(null),
   /** False if `sinceMs` is only the time at which the aggregator found an existing condition. */
   hasStartTime: z.boolean().catch(true),
+  /** Whether the condition already existed when it was first observed, so it may have started before `sinceMs`. */
   mayBeOlder: z.boolean().catch(false),
   namesGuestInHeadline: z.boolean().catch(false),
   namesAllGuests: z.boolean().catch(false),

@@ -68,6 +68,7 @@ export type HangingBackup = z.infer<typeof hangingBackupSchema>;
 export const backupStatusSchema = z.object({
   /** `null` if the jobs could not be read. */
   jobs: z.array(backupJobSchema).nullable().catch(null).default(null),
+  /** The backup tasks that have been running for too long. */
   hanging: lenientRows(hangingBackupSchema),
   /** The guests in an enabled job whose last backup is older than the `backupAgeHours` threshold. */
   tooOldVmids: vmids,

@@ -71,6 +71,7 @@ export const quorumSchema = z.object({
   provenance: z
     .object({ quorate: lenientText, expectedVotes: lenientText, votes: lenientText, device: lenientText })
     .catch({ quorate: null, expectedVotes: null, votes: null, device: null }),
+  /** The quorum state that each endpoint reported. */
   views: lenientRows(quorumViewSchema),
 });
 export type Quorum = z.infer<typeof quorumSchema>;

@@ -10,6 +10,7 @@ const permissions = [guestPermission] as const;
 
 /** Reply to an operation in proxbox-api's format. `task_upid`, `sse_url` and `target` are set only for a migration. */
 export const dispatchedOperationSchema = z.object({
+  /** The name of the operation. */
   verb: z.string(),
   vmid: z.number(),
   vm_type: z.string(),

@@ -26,6 +26,7 @@ const optionDocs = guestOperationNames
 
 /** One operation on a guest, a node or HA. */
 export const operateStepSchema = z.strictObject({
+  /** The name of the operation. */
   verb: z.enum(operationNames),
   /** Target guest, or the free VMID that `restore` creates. */
   vmid: z.number().int().min(1).max(999_999_999).optional(),
