@@ -2,6 +2,7 @@ import { backoffDelayMs } from '../../base/backoff.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import { Poller } from '../../base/poller.ts';
+import { StatusChecker, type StatusCheckerOptions } from './statusChecker.ts';
 
 /** The outcome of a polling round. `refused` means that the credential was rejected. */
 export type RoundOutcome = 'good' | 'partial' | 'failed' | 'refused';
@@ -11,6 +12,7 @@ export interface ClusterLoopOptions {
   readonly round: () => Promise<RoundOutcome>;
   /** Returns the current interval between rounds. */
   readonly intervalMs: () => number;
+  readonly statusCheck?: Pick<StatusCheckerOptions, 'configuredIntervalMs' | 'hasStatusChanged'>;
   /** The delay before the first round, which staggers the start of many loops. */
   readonly delayMs: number;
   readonly clock: Clock;
@@ -37,6 +39,7 @@ const failuresForMaxBackoff = 10;
 export class ClusterLoop implements Disposable {
   readonly #options: ClusterLoopOptions;
   readonly #poller: Poller;
+  readonly #checker: StatusChecker | undefined;
   #startedMs = 0;
   #failures = 0;
   #isUnauthorized = false;
@@ -44,16 +47,24 @@ export class ClusterLoop implements Disposable {
 
   constructor(options: ClusterLoopOptions) {
     this.#options = options;
-    this.#poller = new Poller(options.clock, async () => {
-      this.#startedMs = options.clock.monotonicMs();
-      return this.#recordOutcome(await options.round());
+    const { clock, intervalMs, statusCheck } = options;
+    this.#poller = new Poller(clock, async () => {
+      this.#checker?.stop();
+      this.#startedMs = clock.monotonicMs();
+      const delayMs = this.#recordOutcome(await options.round());
+      if (this.isEnabled && this.#failures === 0) this.#checker?.start(delayMs);
+      return delayMs;
     });
+    this.#checker =
+      statusCheck &&
+      new StatusChecker({ ...statusCheck, clock, intervalMs, startRound: () => void this.runNow() });
   }
 
   /** Enabling starts a round after the initial delay, unless the backoff for a rejected credential is still active. */
   setEnabled(isEnabled: boolean): void {
     if (this.isEnabled === isEnabled) return;
     const { clock, delayMs } = this.#options;
+    this.#checker?.stop();
     if (!isEnabled) this.#poller.stop();
     else
       this.#poller.start(
@@ -76,6 +87,7 @@ export class ClusterLoop implements Disposable {
   }
 
   dispose(): void {
+    this.#checker?.stop();
     this.#poller.dispose();
   }
 

@@ -3,9 +3,9 @@ import type { Quorum } from '../../contract/model/cluster.ts';
 import type { ResourceOutcome, WhatIf } from '../../contract/model/whatIf.ts';
 import { degradedState } from '../../domain/states/cephStates.ts';
 import { stateMessages } from '../../domain/states/stateMessages.ts';
+import { expectedBlocks, reasonsFor } from '../../ha/ceph/ioVerdict.ts';
 import { type ClusterSnapshot, offlineNodeNames } from '../../ha/prediction/clusterSnapshot.ts';
 import { isFailingFate } from '../../ha/prediction/failingFates.ts';
-import { reasonsFor } from '../../ha/prediction/storageOutage.ts';
 import { nodeListParams } from './offlineNodeNotes.ts';
 import { blockedCauseMessages as messages } from './predictionPageMessages.ts';
 
@@ -26,10 +26,13 @@ export function blockedCause(
   { quorum, ceph, resources }: Pick<WhatIf, 'quorum' | 'ceph' | 'resources'>,
 ): BlockedCause | null {
   if (quorum.holds === false) return quorumCause(snapshot, quorum.votesAfter);
-  const [reason] = reasonsFor(ceph, 'blocks');
-  if (reason !== undefined) return cephCause(snapshot, plainText(reason, 300));
+  const [reason] = expectedBlocks(ceph);
+  if (reason !== undefined) return cephCause(snapshot, plainText(reason, 300), ceph?.io === 'blocks');
   const [risk] = reasonsFor(ceph, 'unsafe');
-  if (risk !== undefined) return { reason: plainText(risk, 300), nextStep: messages.waitForCeph() };
+  if (risk !== undefined)
+    return ceph?.storages.some(({ blockChance }) => blockChance !== undefined)
+      ? cephCause(snapshot, plainText(risk, 300), false)
+      : { reason: plainText(risk, 300), nextStep: messages.waitForCeph() };
   const { state } = snapshot.cluster.fencing;
   if (state === 'disarmed' || state === 'disarming')
     return { reason: messages.disarmed(), nextStep: stateMessages.armHa() };
@@ -61,14 +64,17 @@ function voteAdvice(
     : messages.keepVotes({ needed, total, expected });
 }
 
-function cephCause(snapshot: ClusterSnapshot, reason: string): BlockedCause {
+function cephCause(snapshot: ClusterSnapshot, reason: string, isCertain: boolean): BlockedCause {
   const { ceph } = snapshot.cluster;
   const daemons = [...(ceph?.monitors ?? []), ...(ceph?.osds ?? [])];
   const offline = nodeListParams(
     offlineNodeNames(snapshot).filter((name) => daemons.some(({ node }) => node === name)),
   );
   if (offline.count > 0)
-    return { reason: messages.offlineBlocksCeph(offline), nextStep: messages.bringBack(offline) };
+    return {
+      reason: isCertain ? messages.offlineBlocksCeph(offline) : reason,
+      nextStep: messages.bringBack(offline),
+    };
   const repair = ceph === null ? null : degradedState(ceph, [])?.state.nextStep;
   return { reason, nextStep: repair ?? messages.reviewCeph() };
 }

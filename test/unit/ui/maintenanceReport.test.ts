@@ -65,7 +65,7 @@ describe('the maintenance report', () => {
       tone: 'fail',
       headline: predictionPageMessages.blocked({ node: 'pve3' }),
       details: [blockedCauseMessages.guest({ guest: 'guest-104', reason: shown.outcomes[0]?.reason ?? '' })],
-      next: blockedCauseMessages.fixGuests({ count: 1 }),
+      nextStep: blockedCauseMessages.fixGuests({ count: 1 }),
     });
     assert.deepEqual(
       shown.outcomes.map(({ id, state }) => [id, state.label]),
