@@ -21,7 +21,7 @@ export interface ProxboxApiSections {
 }
 
 /** Returns the names of all clusters that appear in any response. */
-export function clusterNamesIn({ summary, status, resources }: ProxboxApiResponses): Set<string> {
+export function collectClusterNames({ summary, status, resources }: ProxboxApiResponses): Set<string> {
   const names = new Set<string>();
   const add = (name: string | null): void => {
     if (name !== null) names.add(name);
@@ -151,10 +151,10 @@ function haListOf<List extends HaListName>(
   const rows = rowsOf<HaRow<List>>(reported.rows, name);
   if (rows.length === 0 && haStatus.state === 'failed' && summary.value.errors === null) return haStatus;
   const unnamed = reported.rows.filter((row) => row.cluster_name === null).length;
-  return { state: 'read', value: rows, dropped: reported.dropped + unnamed + rows.filter(lacksName).length };
+  return { state: 'read', value: rows, dropped: reported.dropped + unnamed + rows.filter(isUnnamed).length };
 }
 
-function lacksName(row: object): boolean {
+function isUnnamed(row: object): boolean {
   return (
     ('sid' in row && row.sid === null) ||
     ('group' in row && !('sid' in row) && row.group === null) ||

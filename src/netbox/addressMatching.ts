@@ -9,6 +9,8 @@ import { netboxFindingMessages } from './netboxFindingMessages.ts';
 import { recordedOwnership } from './ownership.ts';
 import { type VrfId, VrfSelector, vrfOf } from './vrfSelector.ts';
 
+/** Matches the IP addresses of nodes and guests with those in NetBox. */
+
 /** Roles of addresses that several hosts use. */
 const sharedRoles: readonly unknown[] = ['anycast', 'vip', 'vrrp', 'hsrp', 'glbp', 'carp'];
 
@@ -163,7 +165,7 @@ export class AddressMatching {
     });
     return this.#matching.options.adopts(address.key, true)
       ? { state: 'found', object, isAdopted: true, adoptionOrigin: reason }
-      : { state: 'question', object, reason };
+      : { state: 'possibleMatch', object, reason };
   }
 
   /** NetBox accepts no single address within a range that is marked as populated, such as a DHCP pool. */

@@ -12,6 +12,8 @@ import type { Identities } from './identities.ts';
 import type { MatchIndex } from './matchIndex.ts';
 import { netboxChangeMessages } from './netboxChangeMessages.ts';
 
+/** The rules that find existing NetBox objects which probably represent a Proxmox object. */
+
 /** A rule that finds NetBox objects which probably represent a desired object. */
 export interface MatchRule {
   /** Describes the origin of a match that has a different name in NetBox. */
@@ -20,7 +22,7 @@ export interface MatchRule {
   find(desired: DesiredObject, clusterId: number | null): readonly ActualObject[];
 }
 
-interface Sources {
+interface MatchSources {
   readonly desired: DesiredObjects;
   readonly actual: ActualObjects;
   readonly matchIndex: MatchIndex;
@@ -28,14 +30,14 @@ interface Sources {
 }
 
 /** Returns the match rules for a kind, strongest first: stable identifiers, then names. */
-export function matchRulesFor(kind: 'cluster' | 'device' | 'vm', sources: Sources): MatchRule[] {
+export function matchRulesFor(kind: 'cluster' | 'device' | 'vm', sources: MatchSources): MatchRule[] {
   const { actual, matchIndex } = sources;
   const findByName = (isExact: boolean): MatchRule['find'] => {
     return (desired, clusterId) =>
       namesOf(desired)
         .flatMap((name) =>
           matchIndex
-            .named(kind, name)
+            .findByName(kind, name)
             .filter((object) => isSameName(textOf(object, 'name'), name) === isExact),
         )
         .filter(
@@ -58,7 +60,7 @@ export function matchRulesFor(kind: 'cluster' | 'device' | 'vm', sources: Source
         describe: netboxChangeMessages.originManualAs,
         find: (cluster) =>
           matchIndex
-            .named(kind, cluster.label)
+            .findByName(kind, cluster.label)
             .filter((object) => !isUntracked(object) && sources.identities.mayBeSameCluster(cluster, object)),
       },
     ];
@@ -104,7 +106,7 @@ function isInClusterOrUnassigned(object: ActualObject, clusterId: number | null)
 function ownersOfAddresses(
   { kind, identity }: DesiredObject,
   clusterId: number | null,
-  { actual, matchIndex }: Sources,
+  { actual, matchIndex }: MatchSources,
 ): ActualObject[] {
   return (identity?.hosts ?? [])
     .flatMap((host) => matchIndex.addresses(host))
@@ -121,14 +123,14 @@ function ownersOfAddresses(
 }
 
 /** Returns the manually entered clusters that contain most of the nodes, or most of the guests and at least two. */
-function clustersWithMembers(cluster: DesiredObject, sources: Sources): ActualObject[] {
+function clustersWithMembers(cluster: DesiredObject, sources: MatchSources): ActualObject[] {
   const { desired, actual, matchIndex } = sources;
   return (['device', 'vm'] as const).flatMap((kind) => {
-    const members = desired.ofKind(kind).filter(({ parent }) => parent === cluster.key);
+    const members = desired.listByKind(kind).filter(({ parent }) => parent === cluster.key);
     const votes = new Map<unknown, number>();
     for (const member of members) {
       const candidates = [
-        ...namesOf(member).flatMap((name) => matchIndex.named(kind, name)),
+        ...namesOf(member).flatMap((name) => matchIndex.findByName(kind, name)),
         ...matchIndex.withMacs(member.identity?.macs ?? []).flatMap(({ id }) => actual.get('vm', id) ?? []),
         ...(kind === 'device' ? ownersOfAddresses(member, null, sources) : []),
       ];

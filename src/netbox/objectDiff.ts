@@ -111,11 +111,11 @@ export class ObjectDiff {
     const record = this.#buildOwnership(object, ownership, writable, tags.ownedTagKeys);
     // Only a decision justifies a separate write. Everything else is recorded with the next change, so an upgrade
     // writes nothing.
-    const isDecision =
+    const needsSeparateWrite =
       record.origin !== before.origin ||
       (before.uuid !== undefined && record.uuid !== before.uuid) ||
       record.attempted?.some((host) => before.attempted?.includes(host) !== true) === true;
-    if ((isDecision || changes.length + custom.length > 0) && !isSame(record, stored[ownershipField]))
+    if ((needsSeparateWrite || changes.length + custom.length > 0) && !isSame(record, stored[ownershipField]))
       custom.push(...Object.entries(this.#recordValue(object, record)));
     if (custom.length === 0) return changes;
     const previousValues = Object.fromEntries(custom.map(([name]) => [name, stored[name] ?? null]));
@@ -130,12 +130,12 @@ export class ObjectDiff {
     return Object.entries(fields).flatMap(([name, field]): Fields => {
       if (!isRef(field.value)) return [[name, field]];
       const usable = [field.value, ...(field.fallbacks ?? [])].filter(({ ref }) =>
-        isWritable(this.#matching.of(ref)),
+        isWritable(this.#matching.get(ref)),
       );
-      const certain = usable.find(
-        ({ ref }) => this.#matching.idOf(ref) !== null || willBeCreated(this.#matching.of(ref)),
+      const resolvable = usable.find(
+        ({ ref }) => this.#matching.idOf(ref) !== null || willBeCreated(this.#matching.get(ref)),
       );
-      const value = certain ?? usable[0];
+      const value = resolvable ?? usable[0];
       return value === undefined ? [] : [[name, { ...field, value }]];
     });
   }
@@ -236,7 +236,7 @@ export class ObjectDiff {
     const actual = this.#matching.objectOf(key);
     const before = actual === null ? [] : (this.#matching.ownership(actual).attempted ?? []);
     const current = (identity?.hosts ?? []).filter((host) => {
-      const match = this.#matching.of(`ipAddress:${host}@${key}`);
+      const match = this.#matching.get(`ipAddress:${host}@${key}`);
       return match.state === 'missing' && match.rejectionRemark !== undefined;
     });
     return [...new Set([...before, ...current])].slice(-maxAttempts);
@@ -310,7 +310,7 @@ export class ObjectDiff {
   }
 
   #isAvailable(customField: string): boolean {
-    return this.#matching.of(`customField:${customField}`).state !== 'blocked';
+    return this.#matching.get(`customField:${customField}`).state !== 'blocked';
   }
 
   /** NetBox applies the defaults of custom fields only to a new object that is sent without any custom field. */

@@ -6,6 +6,8 @@ import { netboxChangeMessages } from './netboxChangeMessages.ts';
 import { netboxFindingMessages } from './netboxFindingMessages.ts';
 import type { Change } from './plan.ts';
 
+/** Finds the disks, interfaces and addresses in NetBox that their guests no longer have. */
+
 /** The parts that can become obsolete, children first, with their owner field. */
 const partDefinitions = {
   ipAddress: { owner: 'assigned_object_id', reason: netboxChangeMessages.notReported() },
@@ -84,7 +86,7 @@ export function addressesByInterface(actual: ActualObjects): MultiMap<unknown, A
 }
 
 /** Whether an interface has addresses that were not read. Deleting the interface would delete them without a preview. */
-export function hasUnreadAddresses(nic: ActualObject, read: readonly ActualObject[]): boolean {
+export function hasUnloadedAddresses(nic: ActualObject, read: readonly ActualObject[]): boolean {
   const count = fieldOf(nic, 'count_ipaddresses');
   return typeof count !== 'number' || count > read.length;
 }
@@ -122,7 +124,7 @@ function attachedData(
   matching: MatchResults,
 ): string[] {
   const hasUserAddress =
-    hasUnreadAddresses(nic, addresses) ||
+    hasUnloadedAddresses(nic, addresses) ||
     addresses.some(
       (address) =>
         matching.keyOf('ipAddress', address.id) === null &&

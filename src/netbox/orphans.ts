@@ -8,6 +8,8 @@ import { addressRecordsByVm, removalOf } from './obsoleteAgentRecords.ts';
 import type { Change, NetBoxPlan, OrphanedVm } from './plan.ts';
 import { orphanSlug, orphanTag, orphanTagFields } from './sharedObjects.ts';
 
+/** Finds, marks and deletes the NetBox VMs whose guests no longer exist in Proxmox. */
+
 const orphanStatus = 'decommissioning';
 
 /**
@@ -41,7 +43,7 @@ export function findOrphanedVms(actual: ActualObjects, matching: Matching): Orph
         isMarked,
         blockingRecords,
         isReplaced,
-        deletion: previews.of(vm),
+        deletion: previews.forVm(vm),
       },
     ];
   });

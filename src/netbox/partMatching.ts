@@ -27,7 +27,7 @@ export class PartMatching {
     this.#addresses = addressesByInterface(actual);
     for (const kind of ['vmInterface', 'disk', 'deviceInterface'] as const) {
       for (const part of actual.all(kind)) this.#parts.add(`${kind}:${assigneeOf(part)?.id}`, part);
-      for (const part of desired.ofKind(kind)) this.#desiredParts.add(`${kind}:${part.parent}`, part);
+      for (const part of desired.listByKind(kind)) this.#desiredParts.add(`${kind}:${part.parent}`, part);
     }
   }
 
@@ -86,10 +86,10 @@ export class PartMatching {
     const unmatched = manualParts.filter(
       (disk) => !siblings.some(({ fields }) => hasSize(disk, fields.size?.value)),
     );
-    const isMaintained = this.#parts
+    const hasSyncedDisks = this.#parts
       .get(`disk:${ownerId}`)
       .some((disk) => this.#matching.ownership(disk).origin === 'created');
-    if (unmatched.length === 0 || isMaintained || this.#matching.options.adopts(desired.key, false))
+    if (unmatched.length === 0 || hasSyncedDisks || this.#matching.options.adopts(desired.key, false))
       return missing;
     return {
       state: 'skipped',

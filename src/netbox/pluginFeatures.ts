@@ -3,6 +3,8 @@ import { syncModes } from '../contract/plugin/stageRoutes.ts';
 import { isRecord } from './actual.ts';
 import { pluginSettingMessages } from './pluginSettingMessages.ts';
 
+/** Derives the optional sync features of an endpoint from the NetBox plugin's settings. */
+
 type Row = Readonly<Record<string, unknown>>;
 
 /** Assigns a tenant to the VMs whose names match. `pattern` is a Python regular expression. */
@@ -118,7 +120,7 @@ export function featuresOf(endpoint: Row, globalSettings: Row): PluginFeatures {
     return (typeof defaultValue === 'number' ? Number(value) : value) !== defaultValue;
   };
   const rules = setting('enable_tenant_name_regex') === true ? setting('tenant_name_regex_rules') : null;
-  const tuned = Object.keys(tuningDefaults).filter((name) => differs(name, tuningDefaults[name]));
+  const changedSettings = Object.keys(tuningDefaults).filter((name) => differs(name, tuningDefaults[name]));
   return {
     tenantRules: (Array.isArray(rules) ? rules : [])
       .filter(isRecord)
@@ -137,7 +139,7 @@ export function featuresOf(endpoint: Row, globalSettings: Row): PluginFeatures {
       ...modes
         .filter((name) => setting(name) === 'bootstrap_only')
         .map((name) => pluginSettingMessages.bootstrapOnly.message({ name })),
-      ...tuned.map((name) =>
+      ...changedSettings.map((name) =>
         pluginSettingMessages.unsupported.message({ name, behavior: pluginSettingMessages.tuning() }),
       ),
     ],

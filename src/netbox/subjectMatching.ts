@@ -34,8 +34,10 @@ import { netboxChangeMessages } from './netboxChangeMessages.ts';
 import { netboxFindingMessages } from './netboxFindingMessages.ts';
 import { recordedOwnership } from './ownership.ts';
 
+/** Matches Proxmox clusters, nodes and guests with their NetBox objects. */
+
 /** A NetBox object whose source info refers to a desired object that another NetBox object matches. */
-export interface Displaced {
+export interface DisplacedObject {
   readonly object: ActualObject;
   readonly desired: DesiredObject;
   /** True if it represents something else, false if it is a duplicate. */
@@ -56,7 +58,7 @@ export class SubjectMatching {
   readonly #matches = new Map<string, Match>();
   /** Objects that are matched or await an adoption decision. */
   readonly #claimed = new Set<ActualObject>();
-  readonly #displaced = new Map<ActualObject, Displaced>();
+  readonly #displaced = new Map<ActualObject, DisplacedObject>();
 
   constructor(desired: DesiredObjects, actual: ActualObjects, options: MatchOptions) {
     this.#desired = desired;
@@ -66,11 +68,11 @@ export class SubjectMatching {
     this.matchIndex = new MatchIndex(actual);
     for (const kind of trackedKinds) {
       const step = (search: (object: DesiredObject) => Match | null): void => {
-        for (const object of desired.ofKind(kind))
+        for (const object of desired.listByKind(kind))
           if (!this.#matches.has(object.key)) this.#setMatch(object, search(object));
       };
       step((object) =>
-        actual.readErrors.has(kind) || !isWritable(this.of(object.parent)) ? deferred : null,
+        actual.readErrors.has(kind) || !isWritable(this.get(object.parent)) ? deferred : null,
       );
       step((object) => this.#matchByMapping(kind, object));
       step((object) => this.#matchByIdentity(kind, object));
@@ -84,17 +86,17 @@ export class SubjectMatching {
         identities: this.identities,
       }))
         step((object) =>
-          this.#matchLikely(object, rule.find(object, this.#idOf(object.parent)), rule.describe),
+          this.#matchHeuristically(object, rule.find(object, this.#idOf(object.parent)), rule.describe),
         );
     }
   }
 
-  of(key: string | null): Match {
+  get(key: string | null): Match {
     return this.#matches.get(key ?? '') ?? missing;
   }
 
   /** Returns the displaced objects that were not matched elsewhere. */
-  displaced(): Displaced[] {
+  displaced(): DisplacedObject[] {
     return [...this.#displaced.values()].filter(({ object }) => !this.#claimed.has(object));
   }
 
@@ -118,7 +120,7 @@ export class SubjectMatching {
   #clustersOf(object: ActualObject): string[] {
     const id = fieldOf(object, 'cluster');
     const containing = this.#desired
-      .ofKind('cluster')
+      .listByKind('cluster')
       .find(({ key }) => id !== null && this.#idOf(key) === id);
     return [sourceInfoOf(object)?.id.replace(/\/[^/]*$/, ''), containing?.cluster].filter(
       (key) => key != null,
@@ -136,7 +138,7 @@ export class SubjectMatching {
   }
 
   #idOf(key: string | null): number | null {
-    const match = this.of(key);
+    const match = this.get(key);
     return match.state === 'found' ? match.object.id : null;
   }
 
@@ -252,7 +254,7 @@ export class SubjectMatching {
       const mayHaveMoved =
         guest.identity === null &&
         this.matchIndex
-          .named('vm', guest.label)
+          .findByName('vm', guest.label)
           .some((candidate) => isCandidate(candidate) && this.orphanInfo(candidate) !== null);
       return mayHaveMoved ? deferred : null;
     });
@@ -300,7 +302,7 @@ export class SubjectMatching {
     ];
   }
 
-  #matchLikely(
+  #matchHeuristically(
     desired: DesiredObject,
     candidates: readonly ActualObject[],
     describe: MatchRule['describe'],
@@ -328,7 +330,7 @@ export class SubjectMatching {
   #requestAdoption({ key }: DesiredObject, object: ActualObject, reason: string): Match {
     return this.#options.adopts(key, true)
       ? { state: 'found', object, isAdopted: sourceInfoOf(object) === null, adoptionOrigin: reason }
-      : { state: 'question', object, reason };
+      : { state: 'possibleMatch', object, reason };
   }
 }
 

@@ -3,6 +3,8 @@ import { authoritative, type DesiredObject, type DesiredObjects } from './desire
 import type { Matching } from './matching.ts';
 import { defaultTagColor, tagDescription, tagKey } from './sharedObjects.ts';
 
+/** Decides when the sync may change the color of a NetBox tag. */
+
 /*
  * NetBox does not record whether the sync or a user chose a tag's color. Each cluster therefore records the colors
  * that its tags had in Proxmox.
@@ -22,8 +24,8 @@ export function withSyncedColor(
     textOf(actual, 'color') === defaultTagColor && textOf(actual, 'description') === tagDescription;
   const isOwned =
     isUncolored ||
-    desired.ofKind('cluster').some(({ key, sourceInfo }) => {
-      const match = matching.of(key);
+    desired.listByKind('cluster').some(({ key, sourceInfo }) => {
+      const match = matching.get(key);
       const last = match.state === 'found' ? sourceInfoOf(match.object)?.colors?.[name] : undefined;
       return last === textOf(actual, 'color') && sourceInfo?.colors?.[name] === color.value;
     });

@@ -5,6 +5,8 @@ import type { Match } from './match.ts';
 import type { Matching } from './matching.ts';
 import { netboxFindingMessages } from './netboxFindingMessages.ts';
 
+/** Finds the NetBox VLAN for a Proxmox VLAN tag. */
+
 /** How closely a VLAN's scope matches a cluster, best first. */
 const scopeRanks = { own: 0, wider: 1, unclear: 2, global: 3 } as const;
 type ScopeMatch = keyof typeof scopeRanks;
@@ -37,7 +39,7 @@ export class VlanMatching {
   /** Searches for a VLAN. Clusters and devices must be matched first. */
   search(vlan: DesiredObject): Match {
     // Every interface has its VLAN already.
-    if (!this.#actual.wasRequested('vlan')) return { state: 'held' };
+    if (!this.#actual.wasRequested('vlan')) return { state: 'deferred' };
     const vid = vlan.fields.vid?.value;
     const location = this.#locationOf(vlan);
     const candidates = this.#actual
@@ -85,7 +87,7 @@ export class VlanMatching {
   }
 
   #locationOf(vlan: DesiredObject): ClusterLocation {
-    const match = this.#matching.of(vlan.parent ?? '');
+    const match = this.#matching.get(vlan.parent ?? '');
     const cluster = match.state === 'found' ? match.object : null;
     const selected = memberSite(vlan.parent ?? '', this.#desired, this.#matching);
     const site = isRef(selected) ? this.#matching.idOf(selected.ref) : selected;

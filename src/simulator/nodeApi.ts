@@ -16,6 +16,8 @@ import type { LiveCluster } from './world/world.ts';
 import { runWrite } from './writes/runWrite.ts';
 import { matchWrite } from './writes/writeTable.ts';
 
+/** Handles the API calls to one simulated node, as pvedaemon does. */
+
 const maxBodyBytes = 512 * 1024;
 const maxCacheEntries = 400;
 
@@ -148,7 +150,7 @@ export class NodeApi {
         : readFields(request.headers['content-type'], body);
     const { cluster } = this.#services;
     const view = match.route.isHandledLocally === true ? this.#view() : this.#viewFor(match.parameters.node);
-    return runWrite({ match, view, live: cluster, identity, given: provided });
+    return runWrite({ match, view, live: cluster, identity, rawParams: provided });
   }
 
   #view(): ClusterView {

@@ -1,8 +1,10 @@
 import type { Ceph, CephStatus } from '../../contract/model/ceph.ts';
 import { cephIoOf } from '../../ha/ceph/cephIo.ts';
 import { countPgs } from '../../ha/ceph/pgStates.ts';
-import { type ScrapedCluster, whileCurrent } from './clusterMetrics.ts';
+import { onlyIfCurrent, type ScrapedCluster } from './clusterMetrics.ts';
 import { type Metric, type Sample, single } from './metric.ts';
+
+/** The Prometheus metrics of Ceph. */
 
 const healthLevels: Readonly<Record<CephStatus['health'], number | null>> = {
   ok: 0,
@@ -12,8 +14,10 @@ const healthLevels: Readonly<Record<CephStatus['health'], number | null>> = {
 };
 
 /** Restricts a metric to clusters whose Ceph status is current. */
-function ofStatus(samples: (status: CephStatus, ceph: Ceph) => Sample[]): Metric<ScrapedCluster>['samples'] {
-  return whileCurrent(({ cluster: { ceph } }) =>
+function fromCephStatus(
+  samples: (status: CephStatus, ceph: Ceph) => Sample[],
+): Metric<ScrapedCluster>['samples'] {
+  return onlyIfCurrent(({ cluster: { ceph } }) =>
     ceph?.state === 'read' && ceph.status !== null ? samples(ceph.status, ceph) : [],
   );
 }
@@ -27,7 +31,7 @@ export const cephMetrics: readonly Metric<ScrapedCluster>[] = [
   {
     name: 'proxbox_ceph_up',
     help: "1 if Ceph's status could be read. A cluster without its own Ceph has no series.",
-    samples: whileCurrent(({ cluster: { ceph } }) =>
+    samples: onlyIfCurrent(({ cluster: { ceph } }) =>
       ceph === null ||
       ceph.state === 'never' ||
       (ceph.status === null && ceph.storages.every(({ isExternal }) => isExternal))
@@ -38,12 +42,12 @@ export const cephMetrics: readonly Metric<ScrapedCluster>[] = [
   {
     name: 'proxbox_ceph_health',
     help: "Ceph's overall health: 0 for HEALTH_OK, 1 for HEALTH_WARN and 2 for HEALTH_ERR. I/O can hang at 1.",
-    samples: ofStatus(({ health }) => single(healthLevels[health])),
+    samples: fromCephStatus(({ health }) => single(healthLevels[health])),
   },
   {
     name: 'proxbox_ceph_io_blocked',
     help: '1 if I/O on the Ceph storage hangs.',
-    samples: whileCurrent(({ id, model, cluster: { ceph } }) =>
+    samples: onlyIfCurrent(({ id, model, cluster: { ceph } }) =>
       ceph === null
         ? []
         : ceph.storages.map((storage) => {
@@ -55,19 +59,21 @@ export const cephMetrics: readonly Metric<ScrapedCluster>[] = [
   {
     name: 'proxbox_ceph_osds',
     help: 'Number of OSDs: all, up and in.',
-    samples: ofStatus(({ osdCount, osdsUp, osdsIn }) => byState({ all: osdCount, up: osdsUp, in: osdsIn })),
+    samples: fromCephStatus(({ osdCount, osdsUp, osdsIn }) =>
+      byState({ all: osdCount, up: osdsUp, in: osdsIn }),
+    ),
   },
   {
     name: 'proxbox_ceph_monitors',
     help: 'Number of Ceph monitors: all and in_quorum.',
-    samples: ofStatus((_, { monitors }) =>
+    samples: fromCephStatus((_, { monitors }) =>
       byState({ all: monitors?.length, in_quorum: monitors?.filter(({ isInQuorum }) => isInQuorum).length }),
     ),
   },
   {
     name: 'proxbox_ceph_placement_groups',
     help: 'Number of placement groups: all, inactive and degraded. There are no series without a manager.',
-    samples: ofStatus((status) => {
+    samples: fromCephStatus((status) => {
       const pgs = countPgs(status);
       return byState({ all: pgs?.total, inactive: pgs?.inactive, degraded: pgs?.degraded });
     }),

@@ -3,6 +3,8 @@ import { HttpFailure } from '../../http/httpFailure.ts';
 import { type NetBoxClient, NetBoxRejectionError } from './netboxClient.ts';
 import { queryChunks } from './queryChunks.ts';
 
+/** Helpers for reading and validating lists from NetBox's REST API. */
+
 type Query = Parameters<NetBoxClient['list']>[1];
 
 /** A relation as its ID. NetBox sends it as a number or as a nested object, depending on the serializer. */
@@ -61,7 +63,7 @@ export function statusOf(error: unknown): number | null {
 }
 
 /** Resolves with `null` if the route does not exist (404) or the token cannot view it (403). */
-export async function ifAvailable<T>(request: Promise<T>): Promise<T | null> {
+export async function nullIfUnavailable<T>(request: Promise<T>): Promise<T | null> {
   try {
     return await request;
   } catch (error) {

@@ -9,9 +9,11 @@ import {
 } from '../../netbox/desired.ts';
 import { nameOfKey } from '../../netbox/match.ts';
 import type { SubjectMatching } from '../../netbox/subjectMatching.ts';
-import { ifAvailable, listRowsByIds, relationId } from './listRows.ts';
+import { listRowsByIds, nullIfUnavailable, relationId } from './listRows.ts';
 import type { NetBoxClient } from './netboxClient.ts';
 import { pluginRuleMessages } from './pluginRuleMessages.ts';
+
+/** Applies the cluster, device and site from the metadata in a guest's notes to its NetBox VM. */
 
 /** The metadata keys that set a VM's placement. NetBox checks their values against each other. */
 export const placementFields: readonly string[] = ['cluster', 'device', 'site'];
@@ -36,7 +38,7 @@ export async function readLocationSites(
     .filter((cluster) => fieldOf(cluster, 'scope_type') === 'dcim.location')
     .map((cluster) => Number(fieldOf(cluster, 'scope_id')));
   const schema = z.object({ id: z.number(), site: relationId });
-  const rows = await ifAvailable(listRowsByIds(client, '/dcim/locations/', schema, 'id', ids));
+  const rows = await nullIfUnavailable(listRowsByIds(client, '/dcim/locations/', schema, 'id', ids));
   return new Map(rows?.map(({ id, site }) => [id, site]));
 }
 
@@ -71,7 +73,7 @@ export function applyPlacement(
   });
   if (otherCluster !== null)
     // The VLANs belong to the site of the Proxmox cluster, and NetBox rejects them in another site.
-    for (const { key, parent } of desired.ofKind('vmInterface'))
+    for (const { key, parent } of desired.listByKind('vmInterface'))
       if (parent === vm.key) desired.removeField(key, 'untagged_vlan');
   if (otherCluster === null && device !== null && nodeKey !== null)
     desired.addRemark(
@@ -116,7 +118,7 @@ function requestedDevice(
   const isNode =
     otherCluster === null &&
     context.desired
-      .ofKind('device')
+      .listByKind('device')
       .some(({ key, parent }) => parent === vm.parent && matchedObject(key, context) === device);
   if (isNode || (cluster !== null && fieldOf(device, 'cluster') === cluster.id)) return device;
   errors.push(pluginRuleMessages.deviceOutsideCluster({ device: textOf(device, 'name') }));
@@ -145,10 +147,10 @@ function siteOfCluster(cluster: ActualObject | null, { locationSites }: Placemen
 }
 
 function matchedObject(key: string | null, { subjects }: PlacementContext): ActualObject | null {
-  const match = subjects.of(key);
+  const match = subjects.get(key);
   return match.state === 'found' ? match.object : null;
 }
 
 function isMatched(cluster: ActualObject, context: PlacementContext): boolean {
-  return context.desired.ofKind('cluster').some(({ key }) => matchedObject(key, context) === cluster);
+  return context.desired.listByKind('cluster').some(({ key }) => matchedObject(key, context) === cluster);
 }

@@ -1,13 +1,15 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { createContext, Script } from 'node:vm';
 
+/** Matches guest names against the NetBox plugin's Python regular expressions, with a timeout. */
+
 /**
  * The timeout of one matching attempt. A name is skipped as too slow once it has used half of that in CPU time. After
  * a few slow names, the shorter timeout applies, so that a bad pattern cannot stall the aggregator.
  */
 const firstBudgetMs = 200;
 const laterBudgetMs = 20;
-const slowNamesAtFirstBudget = 3;
+const maxTimeoutsWithFirstBudget = 3;
 
 const script = new Script('run()');
 
@@ -48,7 +50,7 @@ export async function testNames(pattern: RegExp, names: readonly string[]): Prom
   let spentMs = 0;
   for (let slow = 0; results.length < names.length; ) {
     const before = results.length;
-    const budgetMs = slow < slowNamesAtFirstBudget ? firstBudgetMs : laterBudgetMs;
+    const budgetMs = slow < maxTimeoutsWithFirstBudget ? firstBudgetMs : laterBudgetMs;
     const started = process.cpuUsage();
     try {
       script.runInContext(context, { timeout: budgetMs });

@@ -10,6 +10,8 @@ import { sweepCodeOf } from './orphanConfirmation.ts';
 import { syncReportMessages } from './syncReportMessages.ts';
 import type { WriteOutcome } from './writePlan.ts';
 
+/** Converts the result of a NetBox sync to the report that the API returns. */
+
 export interface RunResult
   extends Pick<NetBoxReport, 'run' | 'netbox' | 'branch' | 'requests' | 'endedAtMs' | 'durationMs'> {
   /** NetBox's URL, for links. */
@@ -37,7 +39,7 @@ export function toReport({ comparison, outcome, url, ...run }: RunResult): NetBo
         why: reason,
       })),
     ],
-    questions: plan.questions.map(({ kind, key, label, id, origin, waiting, after, changes }) => ({
+    questions: plan.possibleMatches.map(({ kind, key, label, id, origin, waiting, after, changes }) => ({
       name: nameOfKey(key),
       subject: key,
       object: label,

@@ -2,7 +2,7 @@ import { joinSentences, plainText } from '../../base/text.ts';
 import type {
   NetBoxChange,
   NetBoxOrphan,
-  NetBoxQuestion,
+  NetBoxPossibleMatch,
   NetBoxReport,
 } from '../../contract/netboxReport.ts';
 import { syncReportMessages } from './syncReportMessages.ts';
@@ -13,7 +13,7 @@ const actionSymbols = { create: '+', update: '~', remove: '-', unknown: ' ' } as
 export function reportLines(report: NetBoxReport): string[] {
   const { dryRun } = report;
   // VMs that a sweep marked or deleted are already listed among the changes.
-  const swept = new Set(
+  const sweptObjects = new Set(
     report.changes.filter(({ isSweep }) => isSweep === true).map(({ netboxId }) => netboxId),
   );
   return [
@@ -25,9 +25,9 @@ export function reportLines(report: NetBoxReport): string[] {
       return [changeLine(change), ...(deleted?.deletes ?? []).map((part) => `    - ${part}`)];
     }),
     ...report.failed.map(({ object, why: reason }) => `! ${object}: ${reason}`),
-    ...report.questions.flatMap((question) => questionLines(question, dryRun)),
+    ...report.questions.flatMap((possibleMatch) => possibleMatchLines(possibleMatch, dryRun)),
     ...report.gone
-      .filter(({ netboxId }) => !swept.has(netboxId))
+      .filter(({ netboxId }) => !sweptObjects.has(netboxId))
       .flatMap((orphan) => orphanLines(orphan, dryRun)),
     ...(report.sweepCode === null || !dryRun
       ? []
@@ -69,8 +69,8 @@ function summaryLine({
 /** Names and descriptions from NetBox can have any length, and may contain control characters. */
 const maxLineLength = 2_000;
 
-function questionLines(question: NetBoxQuestion, withChanges: boolean): string[] {
-  const { name, object, netboxId, origin, waiting, after, changes = [] } = question;
+function possibleMatchLines(possibleMatch: NetBoxPossibleMatch, withChanges: boolean): string[] {
+  const { name, object, netboxId, origin, waiting, after, changes = [] } = possibleMatch;
   return [
     joinSentences(
       `? ${syncReportMessages.question({ object, id: netboxId, origin, name })}`,

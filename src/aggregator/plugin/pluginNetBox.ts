@@ -2,11 +2,13 @@ import { deepEqual } from '../../base/deepEqual.ts';
 import { netboxConfigSchema } from '../../contract/netboxConfig.ts';
 import { type PluginNetBox, pluginNetBoxSchema } from '../../contract/plugin/pluginEndpoints.ts';
 import { type ResolvedNetBox, resolveNetBox } from '../netbox/resolveNetBox.ts';
-import type { PluginRecord, PluginRepository, Registrant } from '../store/pluginRecord.ts';
+import type { PluginRecord, PluginRepository, RegistrationActor } from '../store/pluginRecord.ts';
 import type { CredentialVault } from './credentialVault.ts';
 import { hostOf, originOf } from './endpointAddress.ts';
 import { pluginBackendMessages } from './pluginBackendMessages.ts';
 import { RegistrationError } from './registrationError.ts';
+
+/** Stores the address and token of the NetBox instance whose plugin uses this aggregator. */
 
 export interface PluginNetBoxOptions {
   readonly store: PluginRepository;
@@ -40,7 +42,7 @@ export class PluginNetBoxRegistration {
   }
 
   /** Saves the fields that the plugin sends, and keeps the others. */
-  async save(submitted: Partial<PluginNetBox>, registrant: Registrant): Promise<PluginRecord> {
+  async save(submitted: Partial<PluginNetBox>, registrant: RegistrationActor): Promise<PluginRecord> {
     const { store, vault } = this.#options;
     const existing = await this.find();
     const { token, token_key: tokenKey, ...rest } = submitted;
@@ -56,7 +58,7 @@ export class PluginNetBoxRegistration {
       if (!deepEqual(next, existing)) await store.save(next, registrant);
       return next;
     };
-    if (this.#configuredAt(url) !== null) return save(null);
+    if (this.#findConfigured(url) !== null) return save(null);
     if (vault === null) throw new RegistrationError(pluginBackendMessages.netboxNotConfigured({ url }));
     if (provided === null) throw new RegistrationError(pluginBackendMessages.tokenRequired({ url }));
     return save(isSameAddress && provided === before ? existing.sealed : vault.seal(provided, url));
@@ -74,7 +76,7 @@ export class PluginNetBoxRegistration {
     if (record === null || record.fields.enabled === false) return null;
     const fields = pluginNetBoxSchema.parse(record.fields);
     const url = urlOf(fields);
-    const configured = this.#configuredAt(url);
+    const configured = this.#findConfigured(url);
     if (configured !== null) return { config: configured, error: null };
     const token = this.#tokenOf(record);
     if (token !== null) this.#options.onSecret(token);
@@ -106,7 +108,7 @@ export class PluginNetBoxRegistration {
     return sealed === null ? null : (vault?.open(sealed, urlOf(pluginNetBoxSchema.parse(fields))) ?? null);
   }
 
-  #configuredAt(url: string): ResolvedNetBox | null {
+  #findConfigured(url: string): ResolvedNetBox | null {
     const { configured } = this.#options;
     return configured !== null && authorityOf(configured.url) === authorityOf(url) ? configured : null;
   }

@@ -8,8 +8,14 @@ import { hasPrivilege } from '../../pve/permissions.ts';
 import { ChangeRejectedError } from '../changes/changeRejectedError.ts';
 import { operationStepMessages } from '../changes/operations/operationStepMessages.ts';
 import { preflightMessages } from '../changes/preflight/preflightMessages.ts';
-import { cephOutageHold, cephWarnings, isNooutSet, readCephLayout, readCephStatus } from './cephGate.ts';
-import { criticalAlarms, healthHolds, quorumHold } from './gates.ts';
+import {
+  cephOutageWaitReason,
+  cephWarnings,
+  isNooutSet,
+  readCephLayout,
+  readCephStatus,
+} from './cephGate.ts';
+import { criticalAlarms, healthWaitReasons, quorumWaitReason } from './gates.ts';
 import {
   type LiveState,
   type RollingCluster,
@@ -45,7 +51,7 @@ export async function planRollingUpdate(
     cluster.readAlarms().then(criticalAlarms),
   ]);
   const { mode, accept_risks: acceptsRisks = false } = request;
-  const offNodes = findOffNodes(cluster, live);
+  const offNodes = findIntentionallyOffNodes(cluster, live);
   const names = orderNodes(cluster.key, live, request.nodes, offNodes);
   const status = await readCephStatus(cluster, live.facts);
   const usesCeph = 'value' in status || (status.kind !== 'absent' && status.kind !== 'notOffered');
@@ -86,10 +92,10 @@ export async function planRollingUpdate(
     ]);
     const state = planSteps(name, guests, { mode, shutdownPolicy, ceph, canSetFlags });
     const votes = votesWithout(name);
-    const quorum = quorumHold(votes, name);
-    const outage = usesCeph ? cephOutageHold(ceph, name, offNodes) : null;
-    const holds = votes.votes === null || votes.neededVotes === null ? null : quorum === null;
-    if (holds === false && live.facts.nodes.length === 2)
+    const quorum = quorumWaitReason(votes, name);
+    const outage = usesCeph ? cephOutageWaitReason(ceph, name, offNodes) : null;
+    const keepsQuorum = votes.votes === null || votes.neededVotes === null ? null : quorum === null;
+    if (keepsQuorum === false && live.facts.nodes.length === 2)
       blockers.push(messages.twoNodes.message({ cluster: cluster.key }));
     else if (quorum !== null) blockers.push(quorum.message);
     if (outage !== null) blockers.push(outage.message);
@@ -105,7 +111,7 @@ export async function planRollingUpdate(
       steps: state.steps.map(({ kind, isManual }) => ({ kind, is_manual: isManual })),
       guests: state.guests.map(({ state: _state, operation_run_uuid: _run, ...guest }) => guest),
       stopped_guests: guests.stoppedCount,
-      quorum: { holds, votes_after: votes.votes, needed_votes: votes.neededVotes },
+      quorum: { holds: keepsQuorum, votes_after: votes.votes, needed_votes: votes.neededVotes },
       ceph: !usesCeph
         ? 'not_used'
         : outage === null
@@ -134,7 +140,7 @@ export async function findStartBlockers(
   plan: RollingPlan,
 ): Promise<Message[]> {
   const node = { name: '', guests: [], isMaintenanceRequested: false };
-  const holds = await healthHolds({ cluster, live, plan, node });
+  const waitReasons = await healthWaitReasons({ cluster, live, plan, node });
   const granted = await live.probe.privileges();
   const required = [
     // A guest that the token cannot see would go down with its node.
@@ -154,7 +160,7 @@ export async function findStartBlockers(
   );
   return [
     // HA finishes with a resource within seconds, and the run waits for that.
-    ...holds.map(({ message }) => message).filter(({ code }) => code !== gateMessages.haBusy.code),
+    ...waitReasons.map(({ message }) => message).filter(({ code }) => code !== gateMessages.haBusy.code),
     ...missing
       .filter((row) => row === missing.find(({ privileges }) => privileges === row.privileges))
       .map((row) =>
@@ -163,7 +169,7 @@ export async function findStartBlockers(
   ];
 }
 
-function findOffNodes(cluster: RollingCluster, { facts }: LiveState): string[] {
+function findIntentionallyOffNodes(cluster: RollingCluster, { facts }: LiveState): string[] {
   const marks = cluster.records()?.cluster.intentionallyOff ?? [];
   return facts.nodes
     .filter(

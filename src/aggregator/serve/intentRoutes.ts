@@ -32,6 +32,8 @@ import { ReplyError } from './replyError.ts';
 import type { RouteRegistrar } from './routeRegistrar.ts';
 import type { RunEventStreams } from './stream/runEventStreams.ts';
 
+/** The HTTP handlers of the write API: plans, runs, operations and approval requests. */
+
 /** Handles requests from the NetBox plugin, which identify guests by their NetBox IDs. */
 interface PluginChanges {
   plan(diffs: readonly IntentDiff[], branchId: number | null, actor: IntentActor): Promise<PlanReply>;
@@ -124,7 +126,7 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
         if (started.run.state === 'running') reply.code(202);
         return toWireRun(started);
       }
-      await intent.runs.settledWithin(runUuid, maxApplyWaitMs);
+      await intent.runs.waitUntilSettled(runUuid, maxApplyWaitMs);
       const current = (await intent.store.runs.find(runUuid)) ?? started;
       // A longer run continues in the background, and the client can poll or stream it.
       if (current.run.state === 'running') reply.code(202);

@@ -6,6 +6,8 @@ import type { AlarmOccurrence, AlarmStore } from '../alarms/alarmStore.ts';
 import type { AlarmOccurrencesTable, StoreSchema } from '../database/schema.ts';
 import { parseStoredJson } from './storedJson.ts';
 
+/** Stores the alarm history and the state of the alarm rules. */
+
 /** The rows per update or delete. SQLite is synchronous, so a large statement would block everything else. */
 const rowsPerStatement = 500;
 /** This many of the newest occurrences are never deleted because of their age, in case the clock is wrong. */
@@ -17,7 +19,7 @@ const maxLagMs = 5 * 60_000;
 export function alarmRepository(db: Kysely<StoreSchema>): AlarmStore {
   const updateOpen = () => db.updateTable('alarm_occurrences').where('ended_ms', 'is', null);
   /** Returns the id of the newest row after `count` others; 0 if there are no more than that. */
-  const rowBeyond = async (count: number): Promise<number> => {
+  const findRowAtOffset = async (count: number): Promise<number> => {
     const select = db.selectFrom('alarm_occurrences').select('id').orderBy('id', 'desc');
     return (await select.limit(1).offset(count).executeTakeFirst())?.id ?? 0;
   };
@@ -94,7 +96,10 @@ export function alarmRepository(db: Kysely<StoreSchema>): AlarmStore {
     },
 
     async prune(beforeMs, maxRows) {
-      const [lastExpirable, lastOverflowing] = [await rowBeyond(minRetained), await rowBeyond(maxRows)];
+      const [lastExpirable, lastOverflowing] = [
+        await findRowAtOffset(minRetained),
+        await findRowAtOffset(maxRows),
+      ];
       const obsolete = db
         .selectFrom('alarm_occurrences')
         .select('id')
@@ -105,8 +110,8 @@ export function alarmRepository(db: Kysely<StoreSchema>): AlarmStore {
           ]),
         )
         .limit(rowsPerStatement);
-      const deleteSome = db.deleteFrom('alarm_occurrences').where('id', 'in', obsolete);
-      while ((await deleteSome.executeTakeFirst()).numDeletedRows > 0n) await nextTurn();
+      const deleteBatch = db.deleteFrom('alarm_occurrences').where('id', 'in', obsolete);
+      while ((await deleteBatch.executeTakeFirst()).numDeletedRows > 0n) await nextTurn();
       await db.deleteFrom('alarm_rule_states').where('updated_ms', '<', beforeMs).execute();
     },
 

@@ -12,6 +12,8 @@ import { toFleetError } from '../collect/toFleetError.ts';
 import { detailReadMessages } from '../details/detailReadMessages.ts';
 import { parsePackages } from '../details/nodeParts.ts';
 
+/** Reads a node's package versions, pending updates and reboot state. */
+
 /** Proxmox loads APT's cache for each package list, which takes seconds on a busy node. */
 const deadlineMs = 20_000;
 
@@ -23,7 +25,7 @@ type Result<T> =
   | { readonly data: null; readonly error: FleetError };
 
 /** Returns the status of a node about which nothing is known. */
-export function unreadNode(node: string, error: FleetError | null): NodeUpdates {
+export function unknownNodeUpdates(node: string, error: FleetError | null): NodeUpdates {
   return {
     node,
     readAtMs: null,
@@ -74,7 +76,7 @@ export async function readNodeUpdates(
     [...packages.filter(hasUpdate), ...(all.data ?? [])].map((row) => [row.name, toPending(row)]),
   );
   return {
-    ...unreadNode(node, status.error ?? main.error),
+    ...unknownNodeUpdates(node, status.error ?? main.error),
     ...status.data,
     ...refresh.data,
     readAtMs: clock.now(),
@@ -95,11 +97,11 @@ function parseStatus(
 ): Pick<NodeUpdates, 'managerVersion' | 'runningKernel' | 'bootedAtMs'> | null {
   const status = pveNodeStatus.safeParse(response).data;
   if (status === undefined) return null;
-  const short = (text: string | undefined) =>
+  const truncate = (text: string | undefined) =>
     text === undefined || text === '' ? null : plainText(text, 200);
   return {
-    managerVersion: short(status.pveversion?.split('/')[1]),
-    runningKernel: short(status.kversion?.split(' ')[1]),
+    managerVersion: truncate(status.pveversion?.split('/')[1]),
+    runningKernel: truncate(status.kversion?.split(' ')[1]),
     bootedAtMs: status.uptime === null ? null : nowMs - status.uptime * 1000,
   };
 }

@@ -2,6 +2,8 @@ import { cpuTypeFeatures, type NodeCpu } from '../../contract/model/nodeCapabili
 import { localResourceMessages as messages } from './localResourceMessages.ts';
 import { finding, type PlacementFinding, type PlacementQuery } from './placementQuery.ts';
 
+/** Checks that a target node can provide the vCPU count and CPU type of a VM. */
+
 /** CPU types that pass the features of the node's CPU on to the VM. */
 const hostTypes: ReadonlySet<string> = new Set(['host', 'max']);
 
@@ -48,7 +50,7 @@ function checkCpuType(type: string, { mode, source, target }: PlacementQuery): P
       ? []
       : [finding('unknown', 'cpu', messages.cpuTypeOfOtherVendor(vendors))];
   if (from.vendor !== to.vendor) return [finding('warning', 'cpu', messages.otherCpuVendor(vendors))];
-  const lost = lackedBy(to, from.features?.split(' ') ?? []);
+  const lost = missingFeatures(to, from.features?.split(' ') ?? []);
   return lost.length === 0
     ? []
     : [finding('warning', 'cpu', messages.olderCpu({ ...params, features: lost.join(', ') }))];
@@ -66,14 +68,14 @@ function checkRequiredFeatures(
       ? []
       : [finding('unknown', 'cpu', messages.cpuMissing(params))];
   // The guest runs on its own node, so a feature that this node does not report either cannot be required.
-  const unreported = from === null ? [] : lackedBy(from, required);
-  const lacking = lackedBy(to, required).filter((feature) => !unreported.includes(feature));
-  if (lacking.length === 0) return [];
-  const text = messages.cpuLacksFeatures({ ...params, features: lacking.join(', ') });
+  const unreported = from === null ? [] : missingFeatures(from, required);
+  const unsupported = missingFeatures(to, required).filter((feature) => !unreported.includes(feature));
+  if (unsupported.length === 0) return [];
+  const text = messages.cpuLacksFeatures({ ...params, features: unsupported.join(', ') });
   return [finding(from?.features == null ? 'unknown' : 'blocker', 'cpu', text)];
 }
 
-function lackedBy({ features }: NodeCpu, required: readonly string[]): string[] {
+function missingFeatures({ features }: NodeCpu, required: readonly string[]): string[] {
   if (features === null) return [];
   const present = ` ${features} `;
   return required.filter((feature) => feature !== '' && !present.includes(` ${feature} `));

@@ -2,12 +2,14 @@ import type { HaResource } from '../../contract/model/placement.ts';
 import type { ResourceOutcome } from '../../contract/model/whatIf.ts';
 import { compareCodeUnits, type ServiceRecord } from '../haRecords.ts';
 import { type ClusterSnapshot, isIgnored } from './clusterSnapshot.ts';
-import { isSupposedToRun } from './maintenanceState.ts';
+import { isExpectedToRun } from './maintenanceState.ts';
 import { predictionMessages } from './predictionMessages.ts';
 import type { ReportedServices } from './reportedServices.ts';
 import { explainNoEligibleNode } from './ruleViolations.ts';
 import { simulateRounds } from './settle.ts';
 import { availableNodes, SimulatedRound } from './simulatedRound.ts';
+
+/** Simulates how the HA manager recovers resources after nodes fail. */
 
 /** The placement after recovery, with the final simulated round. */
 export interface RecoveryPlacement {
@@ -45,7 +47,7 @@ export function simulateRecovery(
   const placed = new Set(waiting.map(({ sid }) => sid));
   const movable = new Set(round.movable);
   const isMasterLost = lost.has(snapshot.cluster.master.node ?? '');
-  const caveatIf = (applies: boolean, text: string): string[] => (applies ? [text] : []);
+  const optionalCaveat = (applies: boolean, text: string): string[] => (applies ? [text] : []);
   return {
     round,
     outcomes: snapshot.resources
@@ -55,10 +57,10 @@ export function simulateRecovery(
         outcomeOf(resource, { snapshot, round, lost, isRecovered: placed.has(resource.sid) }),
       ),
     caveats: [
-      ...caveatIf(!isStableBefore || !isStableAfter, predictionMessages.endlessMoves()),
-      ...caveatIf(hasMoved && waiting.length > 0, predictionMessages.movesMayOverlap()),
+      ...optionalCaveat(!isStableBefore || !isStableAfter, predictionMessages.endlessMoves()),
+      ...optionalCaveat(hasMoved && waiting.length > 0, predictionMessages.movesMayOverlap()),
       // A new master fences all of the nodes at the same time.
-      ...caveatIf(
+      ...optionalCaveat(
         !isMasterLost && new Set(fenced.map(({ record }) => record.node)).size > 1,
         predictionMessages.staggeredFencing(),
       ),
@@ -110,7 +112,7 @@ function outcomeOf(
   const isLost = node !== null && lost.has(node);
   if (record.state === 'recovery') {
     if (!isLost) return { ...base, fate: 'stays', why: predictionMessages.alreadyInRecovery() };
-    if (isSupposedToRun(resource) === false)
+    if (isExpectedToRun(resource) === false)
       return { ...base, fate: 'stays', why: predictionMessages.stoppedNotReassigned() };
     return { ...base, fate: 'stuck', why: explainNoEligibleNode(snapshot, sid, round) };
   }

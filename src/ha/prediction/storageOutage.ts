@@ -48,14 +48,14 @@ export function createOutagePredictor({
     const lost = new Set([...offline, ...stopped]);
     const verdicts = used.map((storage) => ({ storage, ...cephIoOf(ceph).afterFailure(storage, lost) }));
     const blocked = verdicts.filter(({ io }) => io === 'blocks').map(({ storage }) => storage);
-    const remains = (guest: Guest): boolean =>
+    const isRemaining = (guest: Guest): boolean =>
       isRunning(guest) && (!lost.has(guest.node ?? '') || migrated?.has(sidOf(guest)) === true);
-    const uncertain = blocked.some(({ holdsDisks }) => holdsDisks) ? unloaded.filter(remains).length : 0;
+    const uncertain = blocked.some(({ holdsDisks }) => holdsDisks) ? unloaded.filter(isRemaining).length : 0;
     const likely = verdicts
       .filter((verdict) => verdict.io !== 'blocks' && isBlockExpected(verdict))
       .map(({ storage }) => storage);
     const frozenBy = (storages: readonly CephStorage[]): FrozenGuest[] =>
-      storages.length === 0 ? [] : frozenGuests(relevant.filter(remains), storages);
+      storages.length === 0 ? [] : frozenGuests(relevant.filter(isRemaining), storages);
     return {
       ceph: {
         io: worstVerdict(verdicts).io,

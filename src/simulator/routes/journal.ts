@@ -2,6 +2,8 @@ import type { ClusterView } from '../world/clusterView.ts';
 import type { SimNode } from '../world/model.ts';
 import { get, integerParameter, pathNode, type Route, reply } from './route.ts';
 
+/** The route for a node's system journal. */
+
 interface Entry {
   readonly timeS: number;
   /** The identifier and the message. */
@@ -49,7 +51,7 @@ function entriesOf({ cluster, nowMs, nodes }: ClusterView, node: SimNode): Entry
           },
     ),
     ...cluster.tasks
-      .ofNode(node.name)
+      .listByNode(node.name)
       .flatMap(({ upid, pid, user, starttime, endtime, status }) => [
         { timeS: starttime, text: `pvedaemon[${pid}]: <${user}> starting task ${upid}` },
         ...(endtime === undefined

@@ -10,6 +10,8 @@ import {
   reply,
 } from './route.ts';
 
+/** Routes for task lists, task status and task logs. */
+
 const tasksPerNode = 25;
 /** Syslog priorities. */
 const [errorPriority, infoPriority] = [3, 6];
@@ -19,10 +21,10 @@ export const taskRoutes: readonly Route[] = [
   get('/cluster/tasks', null, (context) => {
     const { view } = context;
     const rows = view.nodes
-      .filter((node) => view.hasStatsOf(node))
+      .filter((node) => view.hasStatsFor(node))
       .flatMap((node) =>
         view.cluster.tasks
-          .ofNode(node.name)
+          .listByNode(node.name)
           // Proxmox compares without the token's name here, so a token does not see even its own tasks.
           .filter(
             (task) => task.user.split('!')[0] === context.user || context.hasPrivilege('/', 'Sys.Audit'),
@@ -59,7 +61,7 @@ export const taskRoutes: readonly Route[] = [
     if (vmid !== null) integerParameter(query, 'vmid', 0, 100);
     const type = query.get('typefilter');
     const onlyErrors = query.get('errors') === '1';
-    const matching = view.cluster.tasks.ofNode(pathNode(context).name).filter((task) => {
+    const matching = view.cluster.tasks.listByNode(pathNode(context).name).filter((task) => {
       if (!canView(context, task, `/nodes/${task.node}`)) return false;
       if (source !== 'all' && (task.endtime === undefined) !== (source === 'active')) return false;
       if (vmid !== null && task.id !== vmid) return false;

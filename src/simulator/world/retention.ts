@@ -2,6 +2,8 @@ import type { SimCluster, SimGuest } from './model.ts';
 import { parseOptions } from './propertyString.ts';
 import type { Volume } from './volumes.ts';
 
+/** Applies Proxmox's backup retention rules. */
+
 const dayS = 86_400;
 const datePrefix = (length: number) => (ctime: number) =>
   new Date(ctime * 1000).toISOString().slice(0, length);
@@ -39,7 +41,7 @@ export function backupLimit(retention: Retention): number {
 /** Returns the backups of a guest on one storage, newest first. */
 export function backupsOf({ volumes }: SimCluster, guest: SimGuest, node: string, storage: string): Volume[] {
   return volumes
-    .ofStorage(node, storage)
+    .listByStorage(node, storage)
     .filter(({ vmid, backup }) => vmid === guest.vmid && backup?.type === guest.type)
     .sort((a, b) => b.ctime - a.ctime);
 }

@@ -1,5 +1,7 @@
 import type { Random } from './random.ts';
 
+/** Stores the tasks of a simulated cluster and their logs. */
+
 /** One worker task; times in seconds since the epoch. */
 export interface Task {
   readonly upid: string;
@@ -63,7 +65,7 @@ export class TaskStore {
   }
 
   /** Returns the tasks that a node lists, newest first. */
-  ofNode(node: string): readonly Task[] {
+  listByNode(node: string): readonly Task[] {
     const tasks = this.#byNode.get(node) ?? [];
     return this.#unlisted.size === 0 ? tasks : tasks.filter((task) => !this.#unlisted.has(task));
   }

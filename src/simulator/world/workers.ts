@@ -10,6 +10,8 @@ import type { GuestType } from './guestType.ts';
 import type { SimCluster } from './model.ts';
 import { type Task, warn } from './tasks.ts';
 
+/** Runs the Proxmox tasks that API writes start in the simulator. */
+
 /** A step of a task, which runs once a fraction of the task's duration has passed. An exception fails the task. */
 export interface Stage {
   /** The fraction of the task's duration at which the step runs, from 0 (start) to 1 (end). */
@@ -26,7 +28,7 @@ export interface TaskSpec {
   readonly id: string;
   readonly user: string;
   /** The guests that the task locks. */
-  readonly holds: readonly number[];
+  readonly lockedVmids: readonly number[];
   readonly durationMs: number;
   readonly stages: readonly Stage[];
   /** Whether the task must wait for other tasks before its last step. */
@@ -77,10 +79,10 @@ export class Workers {
    */
   start(job: TaskSpec, nowMs: number): Task {
     const task = this.#cluster.tasks.start(job.node, job.type, job.id, nowMs, job.user);
-    const isBusy = job.holds.some((lockedVmid) => this.holds(lockedVmid));
+    const isBusy = job.lockedVmids.some((lockedVmid) => this.isLocked(lockedVmid));
     if (isBusy) task.log.push('trying to acquire lock...');
     // A clone task's ID is the template, while it locks the new guest.
-    const vmids = [...job.holds, Number(job.id)];
+    const vmids = [...job.lockedVmids, Number(job.id)];
     const slow = this.faults.take('slow', job.type, ...vmids);
     const running: RunningTask = {
       ...job,
@@ -104,11 +106,11 @@ export class Workers {
   }
 
   /** Whether a task holds the guest's lock, or HA is working on the guest. */
-  holds(vmid: number): boolean {
+  isLocked(vmid: number): boolean {
     return (
       this.#isBusyElsewhere(vmid) ||
       [...this.#running.values()].some(
-        ({ holds, lockDeadlineMs }) => lockDeadlineMs === null && holds.includes(vmid),
+        ({ lockedVmids, lockDeadlineMs }) => lockDeadlineMs === null && lockedVmids.includes(vmid),
       )
     );
   }
@@ -116,7 +118,7 @@ export class Workers {
   /** Returns the running tasks of a type for a guest. */
   running(type: string, vmid: number): Task[] {
     return [...this.#running.values()]
-      .filter((job) => job.type === type && job.holds.includes(vmid))
+      .filter((job) => job.type === type && job.lockedVmids.includes(vmid))
       .map(({ task }) => task);
   }
 
@@ -135,7 +137,7 @@ export class Workers {
   /** Tries to acquire the task's guests, and fails the task after the lock timeout. */
   #acquireGuests(job: RunningTask, nowMs: number): boolean {
     if (job.lockDeadlineMs === null) return true;
-    const busy = job.holds.find((lockedVmid) => this.holds(lockedVmid));
+    const busy = job.lockedVmids.find((lockedVmid) => this.isLocked(lockedVmid));
     if (busy === undefined) {
       job.lockDeadlineMs = null;
       job.startedAtMs = nowMs;
@@ -167,7 +169,7 @@ export class Workers {
       // The cluster file system is read-only without quorum.
       if (job.isLocal !== true && (!node.member || !this.#cluster.quorate)) {
         const type = job.type.startsWith('vz') ? 'lxc' : 'qemu';
-        const path = configPath(job.node, type, Number(job.holds[0] ?? job.id));
+        const path = configPath(job.node, type, Number(job.lockedVmids[0] ?? job.id));
         this.#end(job, nowMs, `unable to open file '${path}.tmp.${job.task.pid}' - Permission denied`);
         return;
       }

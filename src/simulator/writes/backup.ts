@@ -13,6 +13,8 @@ import type { Stage } from '../world/workers.ts';
 import { storageId } from './formats.ts';
 import { guestTypeLabel, requirePrivileges, type WriteContext, type WriteRoute } from './writeContext.ts';
 
+/** `POST /nodes/{node}/vzdump`: backs up guests. */
+
 const gib = 1024 ** 3;
 const progressLines = 9;
 /** The compressed size of a backup, relative to the used disk space. */
@@ -85,7 +87,7 @@ function backUp(context: WriteContext): string {
       type: 'vzdump',
       id: localVmids.length === 1 ? String(localVmids[0]) : '',
       user,
-      holds: [],
+      lockedVmids: [],
       durationMs: totalMs,
       undo(_task, nowMs) {
         for (const backup of backups) backup.release(nowMs);
@@ -163,7 +165,7 @@ class GuestBackup {
     this.#storage = storage;
     const { volumes, timings } = context.view.cluster;
     this.#writtenBytes = volumes
-      .ofGuest(vmid)
+      .listByGuest(vmid)
       .filter(({ content }) => content !== 'backup')
       .reduce((sum, { allocatedBytes }) => sum + allocatedBytes, 0);
     this.durationMs = timings.secondMs + (this.#writtenBytes / gib) * timings.copyMsPerGib;

@@ -9,6 +9,8 @@ import { suspendOrResume } from './pauseGuest.ts';
 import { runPowerAction } from './power.ts';
 import { guestTypeLabel, requirePrivileges, type WriteContext, type WriteRoute } from './writeContext.ts';
 
+/** Routes that start, stop or migrate many guests at once. */
+
 type BulkAction = 'start' | 'shutdown' | 'suspend' | 'migrate';
 
 /** The default shutdown timeout, in seconds. */
@@ -88,7 +90,7 @@ function runBulkAction(
       type,
       id: '',
       user,
-      holds: [],
+      lockedVmids: [],
       isLocal: true,
       durationMs: view.cluster.timings.secondMs,
       isWaiting: () => started.some((upid) => view.cluster.tasks.byUpid(upid)?.endtime === undefined),

@@ -37,7 +37,7 @@ function destroyGuest(context: WriteContext): string {
       type: guest.type === 'qemu' ? 'qmdestroy' : 'vzdestroy',
       id: String(guest.vmid),
       user,
-      holds: [guest.vmid],
+      lockedVmids: [guest.vmid],
       durationMs: view.cluster.timings.guestDestroyMs,
       stages: [
         {
@@ -78,12 +78,12 @@ function requireSameGuest(context: WriteContext, guest: SimGuest, task: Task): v
 }
 
 /** Runs Proxmox's checks before a deletion, which it makes at the call and again in the task. */
-function checkRemovable(context: WriteContext, guest: SimGuest, inTask: boolean): void {
+function checkRemovable(context: WriteContext, guest: SimGuest, isInTask: boolean): void {
   const { params, view } = context;
   const name = `${guestTypeLabel(guest.type)} ${guest.vmid}`;
   if (guest.protected) throw new PveError(500, `can't remove ${name} - protection mode enabled\n`);
   // A container's lock fails the call; a VM's lock fails only the task.
-  if (guest.type === 'lxc' || inTask) requireUnlocked(context, guest);
+  if (guest.type === 'lxc' || isInTask) requireUnlocked(context, guest);
   if (params.purge !== '1' && view.cluster.store.resources.has(sidOf(guest)))
     throw new PveError(500, `unable to remove ${name} - used in HA resources and purge parameter not set.\n`);
   if (guest.startedAtMs !== null && params.force !== '1')
@@ -104,7 +104,7 @@ function freeDisks({ params, live }: WriteContext, guest: SimGuest, node: string
     ...unusedVolumes(guest.config).map(([, volid]) => volid),
   ]);
   const volumesToFree = volumes
-    .ofGuest(guest.vmid)
+    .listByGuest(guest.vmid)
     .filter(({ volid }) => referenced.has(volid) || params['destroy-unreferenced-disks'] === '1');
   const base = volumesToFree.find((volume) => volumes.isBaseInUse(volume));
   if (base !== undefined)

@@ -18,6 +18,8 @@ import {
   type WriteContext,
 } from './writeContext.ts';
 
+/** The checks and the task that creating a VM and creating a container share. */
+
 /** Creation parameters for both guest types that are not stored in the configuration. */
 export const creationRules: Rules = {
   vmid: required(vmidRule),
@@ -76,7 +78,7 @@ export function startCreation(context: WriteContext, creation: Creation): string
       type: type === 'qemu' ? 'qmcreate' : 'vzcreate',
       id: String(vmid),
       user,
-      holds: [vmid],
+      lockedVmids: [vmid],
       durationMs,
       undo() {
         freeVolumes(context, volumes);

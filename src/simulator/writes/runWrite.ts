@@ -7,6 +7,8 @@ import { StorageError } from '../world/volumes.ts';
 import type { LiveCluster } from '../world/world.ts';
 import { requirePrivileges, type WriteContext, type WriteRoute } from './writeContext.ts';
 
+/** Authorizes, validates and performs a write call to the simulated API. */
+
 /** A write call as it was received. */
 export interface WriteCall {
   readonly match: RouteMatch<WriteRoute>;
@@ -15,11 +17,11 @@ export interface WriteCall {
   readonly live: LiveCluster;
   readonly identity: Identity;
   /** Form fields or query, unchecked. */
-  readonly given: Params;
+  readonly rawParams: Params;
 }
 
 /** Checks privileges, validates parameters and performs the write, in the API server's order. Returns `data`. */
-export function runWrite({ match, view, live, identity, given: provided }: WriteCall): unknown {
+export function runWrite({ match, view, live, identity, rawParams: provided }: WriteCall): unknown {
   const { route, parameters } = match;
   live.writes.fire({
     method: route.method,

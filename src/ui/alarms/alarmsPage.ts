@@ -17,7 +17,7 @@ import { commonMessages } from '../text/commonMessages.ts';
 import { announceAlarms } from './alarmAnnouncement.ts';
 import { type AlarmFilter, matchesFilter } from './alarmFilter.ts';
 import { AlarmList } from './alarmList.ts';
-import { alarmsIn, isFullyRead } from './alarmScope.ts';
+import { alarmsInScope, isFullyRead } from './alarmScope.ts';
 import { alarmViewMessages as messages } from './alarmViewMessages.ts';
 import { ExpandedRows } from './expandedRows.ts';
 import { historyBlocks } from './historyBlocks.ts';
@@ -85,7 +85,7 @@ class AlarmsPage extends BasePage implements PageController {
     const scope = pageKey === '' ? allClusters : pageKey;
     this.#filter = { ...noFilter, scope };
     this.#showTab('active');
-    const [first] = scope === allClusters ? [] : alarmsIn(this.#services.model, scope);
+    const [first] = scope === allClusters ? [] : alarmsInScope(this.#services.model, scope);
     if (first !== undefined) this.#list.expand(first);
     this.changed.fire();
   }
@@ -93,7 +93,7 @@ class AlarmsPage extends BasePage implements PageController {
   build(nowMs: number): PageContent {
     const { model } = this.#services;
     const { scope } = this.#filter;
-    const alarms = alarmsIn(model, scope);
+    const alarms = alarmsInScope(model, scope);
     const suppressions = suppressionRows(model, model.clusterIdOf(scope) ?? null, nowMs);
     return {
       tab: messages.title(),
@@ -191,7 +191,7 @@ class AlarmsPage extends BasePage implements PageController {
 
   #toolbar(): PageBlock {
     const { model } = this.#services;
-    const { scope, severity, isAcknowledged, text: words } = this.#filter;
+    const { scope, severity, isAcknowledged, text: searchText } = this.#filter;
     const all = { value: '', label: messages.all() };
     const choices: ChoicesBlock[] = [clusterDropdown(model, model.clusterIdOf(scope) ?? scope)];
     if (this.#tab !== 'silences')
@@ -210,7 +210,8 @@ class AlarmsPage extends BasePage implements PageController {
           { value: 'true', label: messages.acknowledged() },
         ]),
       );
-    const isFiltered = scope !== allClusters || severity !== null || isAcknowledged !== null || words !== '';
+    const isFiltered =
+      scope !== allClusters || severity !== null || isAcknowledged !== null || searchText !== '';
     return {
       id: 'filters',
       ...buttons(isFiltered ? pageButton('clear', messages.clearFilters()) : null),
@@ -233,21 +234,21 @@ class AlarmsPage extends BasePage implements PageController {
     const { model } = this.#services;
     const { scope } = this.#filter;
     const matching = alarms.filter((alarm) => matchesFilter(model, alarm, this.#filter));
-    const shown = matching.slice(0, this.#pageCount * rowsPerPage);
+    const visible = matching.slice(0, this.#pageCount * rowsPerPage);
     const blocks: PageBlock[] = [];
     if (!alarms.some(needsAttention) || !isFullyRead(model, scope))
       blocks.push({ id: 'verdict', ...text(noAlarmsLine(model, scope, alarms)) });
-    if (shown.length > 0)
+    if (visible.length > 0)
       blocks.push({
         id: 'alarms',
-        ...this.#list.build(shown, { isCompact: false, isBrief: false }),
+        ...this.#list.build(visible, { isCompact: false, isBrief: false }),
       });
     else if (alarms.length > 0) blocks.push({ id: 'empty', ...text(messages.noMatch()) });
-    if (shown.length > 0 && shown.length < alarms.length) {
-      const count = messages.shownOfTotal({ shown: shown.length, total: alarms.length });
+    if (visible.length > 0 && visible.length < alarms.length) {
+      const count = messages.shownOfTotal({ shown: visible.length, total: alarms.length });
       blocks.push({ id: 'count', ...text([{ quiet: count }]) });
     }
-    if (shown.length < matching.length)
+    if (visible.length < matching.length)
       blocks.push({ id: 'more', ...buttons(pageButton('more', messages.showMore())) });
     return blocks;
   }

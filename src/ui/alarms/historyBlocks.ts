@@ -18,6 +18,8 @@ import { alarmViewMessages as messages } from './alarmViewMessages.ts';
 import type { ExpandedRows } from './expandedRows.ts';
 import type { PastAlarm, ServerHistory } from './readAlarmHistory.ts';
 
+/** Builds the History tab of the Alarms page. */
+
 /** An alarm of the history, with its times on the local clock. */
 interface HistoryEntry extends PastAlarm {
   readonly connection: ModelConnection;
@@ -94,14 +96,14 @@ function entriesOf(
 }
 
 /** Applies the filters that the server does not. */
-function matches(model: FleetModel, entry: HistoryEntry, { scope, text: words }: AlarmFilter): boolean {
+function matches(model: FleetModel, entry: HistoryEntry, { scope, text: searchText }: AlarmFilter): boolean {
   const { source, subject, summary, explanation, kind, guests, active } = entry;
   const name = (model.node(scope) ?? model.storage(scope))?.name;
   const vmid = model.guest(scope)?.vmid;
   return (
     (name === undefined || subject.split(' ').includes(name)) &&
     (vmid === undefined || guests.some((guest) => guest.vmid === vmid)) &&
-    matchesWords(words, () => [
+    matchesWords(searchText, () => [
       source,
       subject,
       summary,

@@ -58,7 +58,7 @@ function nodeRow(
       : messages.notCurrent();
   /** A problem stays visible when its part can no longer be read, but a good result does not. */
   const cellOf = (part: Part, cell: Cell | null): Cell => {
-    const reason = health.unread.find((unread) => unread.part === part)?.reason;
+    const reason = health.unread.find((failure) => failure.part === part)?.reason;
     const problem =
       outdated ?? (reason === undefined ? null : messages.readFailed({ reason: plainText(reason, 200) }));
     if (cell === null) return unknownCell(problem ?? messages.notRead());
@@ -68,7 +68,7 @@ function nodeRow(
   const cells = {
     pools: cellOf('zfsPools', zfsPools && poolsCell(zfsPools)),
     smart: cellOf('disks', disks && smartCell(disks)),
-    life: cellOf('disks', disks && lifeCell(disks)),
+    life: cellOf('disks', disks && ssdLifeCell(disks)),
     cache: cellOf('zfsCache', cacheCell(node.zfsCacheBytes, zfsPools)),
   };
   const tones = Object.values(cells).map(({ tone }) => tone);
@@ -109,7 +109,7 @@ function smartCell({ count, unknownCount: unknown, flagged }: Disks): Cell {
       };
 }
 
-function lifeCell({ minLifeLeftPercent: percent }: Disks): Cell {
+function ssdLifeCell({ minLifeLeftPercent: percent }: Disks): Cell {
   if (percent === null) return unknownCell(messages.lifeNotReported());
   return {
     text: formatPercent(percent / 100),

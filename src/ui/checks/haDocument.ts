@@ -8,6 +8,8 @@ import { sidOf } from '../../ha/prediction/guestIds.ts';
 import { reportedFailback } from '../../ha/prediction/reportedFailback.ts';
 import { haDocumentMessages } from './haDocumentMessages.ts';
 
+/** Renders a cluster's HA configuration as a read-only text document. */
+
 /** Identifies a line of the document that a problem can point to. */
 export type Anchor = 'cluster' | 'votes' | 'stack' | 'unmanaged' | `${'group' | 'rule' | 'sid'}:${string}`;
 
@@ -154,7 +156,7 @@ function nodesText(nodes: HaRule['nodes']): string {
     .join(',');
 }
 
-function sortByName<Named extends { readonly name: string }>(records: readonly Named[]): Named[] {
+function sortByName<Item extends { readonly name: string }>(records: readonly Item[]): Item[] {
   return [...records].sort((a, b) => compareCodeUnits(a.name, b.name));
 }
 

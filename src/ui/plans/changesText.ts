@@ -4,6 +4,8 @@ import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import { changeText } from '../changes/planText.ts';
 import { planPageMessages as messages } from './planPageMessages.ts';
 
+/** Summarizes the settings that one change of a plan sets. */
+
 const maxListedChanges = 6;
 
 /** The label of a new guest already shows these settings. */
@@ -30,13 +32,13 @@ function cloneText(changes: readonly PlanChange[]): string | null {
 
 function tagTexts({ before, after }: PlanChange): string[] {
   const tagsOf = (list: string | null): string[] => (list ?? '').split(/[;, ]+/).filter((tag) => tag !== '');
-  const missingIn = (list: string | null, tags: string | null): string[] =>
+  const findMissingTags = (list: string | null, tags: string | null): string[] =>
     tagsOf(tags)
       .filter((tag) => !tagsOf(list).includes(tag))
       .map((tag) => plainText(tag, 60));
   return [
-    ...missingIn(before, after).map((tag) => messages.addTag({ tag })),
-    ...missingIn(after, before).map((tag) => messages.removeTag({ tag })),
+    ...findMissingTags(before, after).map((tag) => messages.addTag({ tag })),
+    ...findMissingTags(after, before).map((tag) => messages.removeTag({ tag })),
   ];
 }
 

@@ -7,7 +7,7 @@ import { isShortOfMemory } from '../../ha/prediction/memoryShortage.ts';
 import type { BlockedCause } from './blockedCause.ts';
 import { nodeListParams } from './offlineNodeNotes.ts';
 import {
-  countFate,
+  countOutcomes,
   countTile,
   frozenTiles,
   hasNoSpareVote,
@@ -38,7 +38,7 @@ export function failureVerdict(
   cause: BlockedCause | null = null,
 ): Pick<PredictionReport, 'verdict' | 'tiles'> {
   const { quorum, resources, unmanaged, isExact } = prediction;
-  const count = (fate: Parameters<typeof countFate>[1]): number => countFate(resources, fate);
+  const count = (fate: Parameters<typeof countOutcomes>[1]): number => countOutcomes(resources, fate);
   const down: OutcomeCount[] = [
     ...failingFates.map((fate): OutcomeCount => [count(fate), failingFormats[fate]]),
     [unmanaged.length, messages.unmanagedDown],
@@ -54,7 +54,7 @@ export function failureVerdict(
     [count('moves'), messages.resourcesMoveByRule],
   ]);
   const shownCause = tone === 'fail' ? cause : null;
-  const remedy = shownCause?.next ?? (unmanaged.length > 0 ? messages.addToHa() : null);
+  const remedy = shownCause?.nextStep ?? (unmanaged.length > 0 ? messages.addToHa() : null);
   const offline = prediction.alreadyOffline;
   // A cause in quorum or Ceph has its own advice about offline nodes.
   const shouldRestore =
@@ -80,12 +80,12 @@ export function failureVerdict(
       details: [
         ...(shownCause === null
           ? outcomeSentences([[unmanaged.length, messages.guestsUnmanaged]])
-          : [shownCause.why]),
+          : [shownCause.reason]),
         ...(isOnlyUnmanaged ? [messages.onlyUnmanagedDown()] : []),
         ...details,
         isExact ? messages.exact() : messages.approximate(),
       ],
-      ...(next === '' ? {} : { next }),
+      ...(next === '' ? {} : { nextStep: next }),
     },
     tiles: [
       quorumTile(quorum, quorumText(quorum)),
@@ -115,7 +115,7 @@ function worstConsequence(prediction: WhatIf, downCount: number, isComplete: boo
   if (targets.some(isShortOfMemory) || (ceph !== null && ceph.io !== 'continues'))
     return ['warn', messages.survivesWithConcerns()];
   if (!isExact) return ['unknown', messages.probablySurvives()];
-  const count = countFate(resources, 'recovers');
+  const count = countOutcomes(resources, 'recovers');
   return ['ok', count === 0 ? messages.noGuestsDown() : messages.allRestart({ count })];
 }
 

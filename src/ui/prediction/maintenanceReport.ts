@@ -10,7 +10,7 @@ import { drainStatusText } from './drainStatus.ts';
 import { withFrozenGuests } from './frozenGuestRows.ts';
 import { offlineNodeNotes } from './offlineNodeNotes.ts';
 import {
-  countFate,
+  countOutcomes,
   countTile,
   frozenTiles,
   type OutcomeCount,
@@ -30,12 +30,15 @@ import type { GuestOutcome, NodeColumn, PredictionReport } from './predictionRep
  */
 export function maintenanceReport(snapshot: ClusterSnapshot, name: string, node: string): PredictionReport {
   const prediction = maintenanceReadiness(snapshot, node);
-  const staying = remainingGuestRows(prediction);
-  const rows = withFrozenGuests([...prediction.resources.map(outcomeRow), ...staying], prediction.frozen);
+  const remainingGuests = remainingGuestRows(prediction);
+  const rows = withFrozenGuests(
+    [...prediction.resources.map(outcomeRow), ...remainingGuests],
+    prediction.frozen,
+  );
   const cells = cellsByNode(
     snapshot,
     new Map(prediction.resources.map((predicted) => [predicted.sid, predicted])),
-    staying,
+    remainingGuests,
     rows,
   );
   const names = snapshot.nodes.map((member) => member.name).sort(compareNatural);
@@ -61,7 +64,7 @@ export function maintenanceReport(snapshot: ClusterSnapshot, name: string, node:
   };
 }
 
-const answerTones: Readonly<Record<MaintenanceReadiness['answer'], Tone>> = {
+const readinessTones: Readonly<Record<MaintenanceReadiness['answer'], Tone>> = {
   ready: 'ok',
   attention: 'warn',
   blocked: 'fail',
@@ -78,17 +81,17 @@ function maintenanceVerdict(
   if (progress !== null && drain.state === 'poweredOff')
     return { tone: 'held', headline: progress, details: [] };
   if (progress !== null && drain.state === 'lost')
-    return { tone: 'fail', headline: progress, details: [], next: predictionPageMessages.bringBack() };
+    return { tone: 'fail', headline: progress, details: [], nextStep: predictionPageMessages.bringBack() };
   const isBlocked = answer === 'blocked';
   return {
-    tone: answerTones[answer],
+    tone: readinessTones[answer],
     headline: readinessText(prediction),
-    ...(isBlocked && cause !== null ? { next: cause.next } : {}),
+    ...(isBlocked && cause !== null ? { nextStep: cause.nextStep } : {}),
     details: [
-      ...(isBlocked ? [cause?.why ?? plainText(prediction.reasons[0] ?? '', 300)] : []),
+      ...(isBlocked ? [cause?.reason ?? plainText(prediction.reasons[0] ?? '', 300)] : []),
       ...(progress === null ? [] : [progress]),
       ...outcomeSentences([
-        [countFate(resources, 'unknown'), predictionPageMessages.resourcesUnknown],
+        [countOutcomes(resources, 'unknown'), predictionPageMessages.resourcesUnknown],
         [isBlocked ? 0 : countRestarts(prediction), predictionPageMessages.containersRestart],
       ]),
       ...(answer === 'unknown' || isExact ? [] : [predictionPageMessages.targetsApproximate()]),
@@ -100,8 +103,8 @@ function maintenanceVerdict(
 }
 
 /** Counts the containers that HA or a drain will migrate. */
-function countRestarts({ resources, staying }: MaintenanceReadiness): number {
-  return [...resources.filter(({ fate }) => fate === 'moves'), ...staying].filter(({ sid }) =>
+function countRestarts({ resources, staying: remainingGuests }: MaintenanceReadiness): number {
+  return [...resources.filter(({ fate }) => fate === 'moves'), ...remainingGuests].filter(({ sid }) =>
     isContainer(sid),
   ).length;
 }
@@ -128,27 +131,27 @@ function readinessText({ answer, node, drain }: MaintenanceReadiness): string {
 }
 
 function maintenanceTiles(prediction: MaintenanceReadiness): PredictionReport['tiles'] {
-  const { resources, staying, quorum } = prediction;
+  const { resources, staying: remainingGuests, quorum } = prediction;
   const messages = predictionPageMessages;
-  const isComplete = countFate(resources, 'unknown') === 0;
+  const isComplete = countOutcomes(resources, 'unknown') === 0;
   const stuck: OutcomeCount[] = [
-    [countFate(resources, 'stuck'), messages.resourcesStuck],
-    [countFate(resources, 'fails'), messages.resourcesFail],
-    [countFate(resources, 'waits'), messages.resourcesCannotMove],
+    [countOutcomes(resources, 'stuck'), messages.resourcesStuck],
+    [countOutcomes(resources, 'fails'), messages.resourcesFail],
+    [countOutcomes(resources, 'waits'), messages.resourcesCannotMove],
   ];
   return [
     quorumTile(quorum, votesText(prediction)),
     countTile(
       messages.movedTile(),
       'busy',
-      [[countFate(resources, 'moves'), messages.resourcesMove]],
+      [[countOutcomes(resources, 'moves'), messages.resourcesMove]],
       isComplete,
     ),
     // A zero would seem to contradict the guests that HA leaves to the drain.
     ...(isComplete && totalOf(stuck) === 0
       ? []
       : [countTile(messages.stuckTile(), 'fail', stuck, isComplete)]),
-    countTile(messages.shutDownTile(), 'warn', [[staying.length, messages.guestsShutDown]]),
+    countTile(messages.shutDownTile(), 'warn', [[remainingGuests.length, messages.guestsShutDown]]),
     ...frozenTiles(prediction),
   ];
 }
@@ -225,10 +228,10 @@ function maintenanceNodeState({ state }: DrainProgress): StateView {
 }
 
 /** Returns the rows for running guests that HA will not move. They stop with the node unless a drain migrates them. */
-function remainingGuestRows({ staying, node }: MaintenanceReadiness): GuestOutcome[] {
-  return staying.map(({ sid, name, why }) => {
+function remainingGuestRows({ staying: remainingGuests, node }: MaintenanceReadiness): GuestOutcome[] {
+  return remainingGuests.map(({ sid, name, why: haReason }) => {
     const reason = joinSentences(
-      plainText(why ?? '', 200),
+      plainText(haReason ?? '', 200),
       isContainer(sid) ? predictionPageMessages.containerMigrationRestarts() : null,
     );
     return {

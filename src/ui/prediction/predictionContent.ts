@@ -74,7 +74,7 @@ export function predictionContent(
   context: PredictionContext,
 ): PageContent {
   const { mode } = scenario;
-  const { tone, headline, details, next = null } = verdict;
+  const { tone, headline, details, nextStep = null } = verdict;
   const result = mode === 'failure' ? withCondition(headline, scenario.nodes, offlineNodes) : headline;
   const list = (id: string, title: string, sentences: readonly string[], isNumbered = false) =>
     sentences.length === 0 ? [] : [section(id, title, lines(sentences, isNumbered))];
@@ -87,10 +87,12 @@ export function predictionContent(
     choices: [nodeChoices(scenario, columns, offlineNodes)],
     buttons: [...context.buttons, pageButton('copy', messages.copyAsText())],
     banners: [],
-    summary: joinSentences(headline, ...details, next),
+    summary: joinSentences(headline, ...details, nextStep),
     blocks: [
-      bannerBlock(verdictBanner('verdict', { tone, icon: toneIcons[tone] }, result, details.join(' '), next)),
-      tiles('figures', ...(isCurrent(context) ? figures : figures.map(withoutAllClear))),
+      bannerBlock(
+        verdictBanner('verdict', { tone, icon: toneIcons[tone] }, result, details.join(' '), nextStep),
+      ),
+      tiles('figures', ...(isCurrent(context) ? figures : figures.map(withoutOkTone))),
       ...list('reasons', messages.concerns(), reasons),
       ...list('notes', messages.notes(), notes),
       section('fates', messages.affectedGuests(), guestList(outcomes, context)),
@@ -103,7 +105,7 @@ export function predictionContent(
           columns: columns.map(({ node, isOffline, state, before, after }) => ({
             title: node,
             state,
-            isGone: isOffline,
+            isOffline,
             before,
             after,
           })),
@@ -160,7 +162,7 @@ function isCurrent({ freshness }: PredictionContext): boolean {
 }
 
 /** A good result that is based on stale data is not shown in green. */
-function withoutAllClear(tile: Tile): Tile {
+function withoutOkTone(tile: Tile): Tile {
   if (typeof tile.value === 'string') return tile;
   const stale = { icon: 'history', tone: 'unknown', label: messages.basedOnStaleData() } as const;
   const isAllClear = (span: Span): boolean =>

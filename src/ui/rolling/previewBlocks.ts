@@ -69,11 +69,11 @@ export function previewBlocks(
 
 function verdict(preview: RollingPreview): Banner {
   const { nodes, warnings } = preview;
-  const what = previewVerdict(preview);
+  const summary = previewVerdict(preview);
   if (!preview.can_start) {
-    const { why, next } = summarizeBlockers(preview.blockers);
+    const { reason, nextStep } = summarizeBlockers(preview.blockers);
     return {
-      ...verdictBanner('verdict', { tone: 'fail', icon: 'error' }, what, why, next),
+      ...verdictBanner('verdict', { tone: 'fail', icon: 'error' }, summary, reason, nextStep),
       buttons: preview.active_run_uuid === null ? [] : [pageButton('progress', messages.showProgress())],
     };
   }
@@ -82,7 +82,7 @@ function verdict(preview: RollingPreview): Banner {
   const isClear =
     warnings.length + guestsWithDowntime(preview).length === 0 &&
     nodes.every(({ quorum, ceph }) => quorum.holds === true && (ceph === 'holds' || ceph === 'not_used'));
-  const why = joinSentences(
+  const reason = joinSentences(
     messages.scope({ count: nodes.length }),
     manualSteps.length === 0 ? null : messages.manualSteps({ count: manualSteps.length, steps }),
     warnings.length === 0 ? null : messages.reviewWarnings({ count: warnings.length }),
@@ -90,8 +90,8 @@ function verdict(preview: RollingPreview): Banner {
   return verdictBanner(
     'verdict',
     isClear ? { tone: 'ok', icon: 'pass' } : { tone: 'warn', icon: 'warning' },
-    what,
-    why,
+    summary,
+    reason,
   );
 }
 
@@ -124,7 +124,7 @@ function nodeList(scope: PageScope, { nodes, mode }: RollingPreview): ListBlock 
           count === 0
             ? commonMessages.none()
             : [{ toned: commonMessages.guestCount({ count }), tone: 'warn' }],
-          holdsLine(node.quorum.holds, quorumText(node.quorum)),
+          statusLine(node.quorum.holds, quorumText(node.quorum)),
           ...(hasCeph ? [cephLine(node)] : []),
           ...(hasUpdates ? [updatesLine(node)] : []),
         ],
@@ -133,13 +133,13 @@ function nodeList(scope: PageScope, { nodes, mode }: RollingPreview): ListBlock 
   };
 }
 
-function holdsLine(holds: boolean | null, label: string): Line {
+function statusLine(holds: boolean | null, label: string): Line {
   if (holds === null) return [{ toned: label, tone: 'unknown' }];
   return holds ? label : [{ toned: label, tone: 'fail' }];
 }
 
 function cephLine({ ceph }: PlannedNode): Line {
-  return holdsLine(ceph === 'unknown' ? null : ceph !== 'blocked', cephLabels[ceph]());
+  return statusLine(ceph === 'unknown' ? null : ceph !== 'blocked', cephLabels[ceph]());
 }
 
 function updatesLine({ pending_updates: count, needs_reboot: needsReboot }: PlannedNode): Line {

@@ -24,7 +24,7 @@ import { guestList, messageLines, nodeExpander, type PageScope, recordLink } fro
 import { rollingPageMessages as messages } from './rollingPageMessages.ts';
 import { currentStepText, progressState, rollingUpdateState, stepKey } from './rollingStates.ts';
 
-/** The content of a run: its state, the manual step, what is not back to normal, and each node and step. */
+/** Builds the progress page of a rolling update: its state, the manual step, the leftovers, and each node and step. */
 
 export interface ProgressScope extends PageScope {
   /** Added to the aggregator's times to get local times. */
@@ -68,7 +68,7 @@ function statusBanner(scope: ProgressScope, run: RollingUpdate): Banner {
   const state = rollingUpdateState(run);
   const count = leftovers.length;
   const result = count > 0 ? messages.leftoverCount({ count }) : rollingLabelMessages.nothingLeft();
-  const why =
+  const detail =
     run.ended_at !== null
       ? result
       : joinSentences(
@@ -76,7 +76,12 @@ function statusBanner(scope: ProgressScope, run: RollingUpdate): Banner {
           run.state === 'running' ? null : state.explanation,
         );
   return {
-    ...verdictBanner('status', state, currentStepText(run) ?? state.explanation, why === '' ? null : why),
+    ...verdictBanner(
+      'status',
+      state,
+      currentStepText(run) ?? state.explanation,
+      detail === '' ? null : detail,
+    ),
     buttons:
       current?.can_skip === true && run.state !== 'running'
         ? [stepButton(scope, 'skip', messages.skip(), current)]

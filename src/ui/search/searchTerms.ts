@@ -18,11 +18,11 @@ export interface SearchTerm {
 export function parseQuery(query: string): readonly SearchTerm[] {
   const terms: SearchTerm[] = [];
   for (const match of query.matchAll(/(!?)(?:([a-z]+):)?(?:"([^"]*)"?|(\S+))/giu)) {
-    const [, bang = '', rawKey, quoted, plain] = match;
+    const [, negation = '', rawKey, quoted, plain] = match;
     const key = knownKeys.find((candidate) => candidate === rawKey?.toLowerCase()) ?? null;
     const text = (quoted ?? plain ?? '').toLowerCase();
     const value = key === null && rawKey !== undefined ? `${rawKey.toLowerCase()}:${text}` : text;
-    if (value !== '') terms.push({ key, value, negated: bang === '!' });
+    if (value !== '') terms.push({ key, value, negated: negation === '!' });
   }
   return terms;
 }
@@ -39,12 +39,12 @@ export interface Facets {
 }
 
 /** An object that a query can test. */
-export interface Searchable extends Facets {
+export interface SearchableRecord extends Facets {
   readonly searchText: string;
 }
 
 /** Whether an object meets all conditions of a query. */
-export function matchesTerms(candidate: Searchable, terms: readonly SearchTerm[]): boolean {
+export function matchesTerms(candidate: SearchableRecord, terms: readonly SearchTerm[]): boolean {
   for (const { key, value, negated } of terms) {
     const isMatch = key === null ? candidate.searchText.includes(value) : matchesFacet(candidate, key, value);
     if (isMatch === negated) return false;

@@ -10,6 +10,8 @@ import { PagePoller } from '../pages/pagePoller.ts';
 import { requestErrorText, warningNotice } from '../pages/readNotice.ts';
 import { updateMessages as messages } from './updateMessages.ts';
 
+/** Polls the update status of clusters while a page shows it. */
+
 const intervalMs = 30_000;
 const loadingIntervalMs = 1_000;
 
@@ -17,7 +19,7 @@ const loadingIntervalMs = 1_000;
 const maxAgesS = { refreshed: 0, shown: 60, polled: 600 };
 
 /** The status of one cluster as a page shows it. */
-export interface ClusterReading {
+export interface ClusterUpdateResult {
   readonly status: ClusterUpdates;
   readonly serverTimeMs: number;
   /** Whether the last request failed. */
@@ -47,7 +49,7 @@ export class UpdateStatusPoller implements Disposable {
   }
 
   /** Returns `null` until the cluster's server has responded. */
-  reading({ connection, record }: ClusterEntry): ClusterReading | null {
+  reading({ connection, record }: ClusterEntry): ClusterUpdateResult | null {
     const poller = this.#servers.get(connection.id)?.poller;
     const status = poller?.value?.clusters.find(({ cluster }) => cluster === record.key);
     return poller?.value == null || status === undefined
@@ -73,18 +75,21 @@ export class UpdateStatusPoller implements Disposable {
 
   /** Starts and stops requests to match the clusters. Call it when they may have changed. */
   update(): void {
-    const wanted = new Map<string, { readonly entry: ClusterEntry; readonly cluster: string | null }>();
+    const requestedClusters = new Map<
+      string,
+      { readonly entry: ClusterEntry; readonly cluster: string | null }
+    >();
     for (const entry of this.#clusters())
-      wanted.set(entry.connection.id, {
+      requestedClusters.set(entry.connection.id, {
         entry,
-        cluster: wanted.has(entry.connection.id) ? null : entry.record.key,
+        cluster: requestedClusters.has(entry.connection.id) ? null : entry.record.key,
       });
     for (const [id, { cluster, poller }] of this.#servers) {
-      if (wanted.get(id)?.cluster === cluster) continue;
+      if (requestedClusters.get(id)?.cluster === cluster) continue;
       poller.dispose();
       this.#servers.delete(id);
     }
-    for (const [id, { entry, cluster }] of wanted) {
+    for (const [id, { entry, cluster }] of requestedClusters) {
       const server = this.#servers.get(id) ?? this.#open(entry, cluster);
       this.#servers.set(id, server);
       server.poller.setVisible(this.#isVisible);

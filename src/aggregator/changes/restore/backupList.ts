@@ -32,7 +32,7 @@ export function usableLocations({ nodes, storages }: ClusterFacts, name: string)
 }
 
 /** Reads the backups on one storage of one node. Rejects with `HttpFailure`. */
-export async function readBackupsOn(
+export async function readLocationBackups(
   api: ClusterApi,
   { node, storage, shared }: StorageFacts,
   vmid?: number,
@@ -86,7 +86,7 @@ export async function listBackups(api: ClusterApi, query: BackupQuery): Promise<
   const lists: ListedBackup[][] = [];
   await forEachBounded(locations, maxConcurrentReads, async (location) => {
     try {
-      lists.push(await readBackupsOn(api, location, query.vmid));
+      lists.push(await readLocationBackups(api, location, query.vmid));
     } catch (error) {
       if (!(error instanceof HttpFailure)) throw error;
       const { storage, node } = location;
@@ -105,7 +105,7 @@ export async function listBackups(api: ClusterApi, query: BackupQuery): Promise<
 export function newestOfEachGuest(backups: readonly ListedBackup[], limit: number): ListedBackup[] {
   const byAge = (a: ListedBackup, b: ListedBackup): number => (b.taken_at ?? 0) - (a.taken_at ?? 0);
   return [...groupBy(backups.toSorted(byAge), ({ vmid }) => vmid).values()]
-    .flatMap((ofGuest) => ofGuest.map((backup, rank) => ({ backup, rank })))
+    .flatMap((guestBackups) => guestBackups.map((backup, rank) => ({ backup, rank })))
     .sort((a, b) => a.rank - b.rank)
     .slice(0, limit)
     .map(({ backup }) => backup)

@@ -74,16 +74,16 @@ export class RunWorker {
     this.#work = work;
     this.#options = options;
     const { runs } = options.store;
-    const asOwner = async (write: () => Promise<boolean>): Promise<void> => {
+    const writeAsOwner = async (write: () => Promise<boolean>): Promise<void> => {
       if (!(await this.#withStore(write))) throw new RunOwnershipLostError(run.run_uuid);
     };
     this.#control = {
       withStoreRetry: options.withStoreRetry,
       isStopped: options.isStopped,
       isCancelled: async () => (await this.#readRun())?.cancel_requested === 1,
-      assertOwnership: () => asOwner(() => renewLease(run, { runs, clock: options.clock })),
+      assertOwnership: () => writeAsOwner(() => renewLease(run, { runs, clock: options.clock })),
       save: async (item) => {
-        await asOwner(() => runs.saveItem(run, item, progressEvent(item)));
+        await writeAsOwner(() => runs.saveItem(run, item, progressEvent(item)));
         options.onDidChangeRun(run.run_uuid);
       },
     };
@@ -122,8 +122,8 @@ export class RunWorker {
     const { store, journal, clock, onDidChangeRun } = this.#options;
     const run = this.#run;
     const { isComplete = true, remaining_json = null } = (await this.#work.conclude?.()) ?? {};
-    const itemsOverall = overallResultOf(items);
-    const overall = !isComplete && itemsOverall === 'succeeded' ? 'partial' : itemsOverall;
+    const itemsResult = overallResultOf(items);
+    const overall = !isComplete && itemsResult === 'succeeded' ? 'partial' : itemsResult;
     const { audit_entry_id: entry } = run;
     const note = this.#work.recoverItem === undefined ? {} : { message: runEngineMessages.takenOver() };
     if (entry !== null)

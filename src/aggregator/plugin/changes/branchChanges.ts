@@ -1,7 +1,9 @@
 import * as z from 'zod';
 import { deepEqual } from '../../../base/deepEqual.ts';
-import { ifAvailable, listRows, optionalNumber, optionalText } from '../../netbox/listRows.ts';
+import { listRows, nullIfUnavailable, optionalNumber, optionalText } from '../../netbox/listRows.ts';
 import type { NetBoxClient } from '../../netbox/netboxClient.ts';
+
+/** Reads the changes and apply jobs of a netbox-branching branch. */
 
 const choice = z.union([z.string(), z.object({ value: z.string() }).transform(({ value }) => value)]);
 const snapshot = z.record(z.string(), z.unknown()).nullable().catch(null);
@@ -72,7 +74,7 @@ export class BranchChanges {
   }
 
   /** Returns the changed objects of one kind that belong to a VM. */
-  ofVm(kind: ObjectKind, vmId: number): { readonly id: number; readonly action: string }[] {
+  listByVm(kind: ObjectKind, vmId: number): { readonly id: number; readonly action: string }[] {
     return this.#rows
       .filter((row) => row.object_type === objectTypes[kind] && ownerOf(row) === vmId)
       .map((row) => ({ id: row.object_id, action: row.action }));
@@ -93,7 +95,7 @@ export async function readBranchChanges(
   client: NetBoxClient,
   branchId: number,
 ): Promise<BranchChanges | null> {
-  const rows = await ifAvailable(
+  const rows = await nullIfUnavailable(
     listRows(client, '/plugins/branching/changes/', changeSchema, [['branch_id', branchId]]),
   );
   return rows === null ? null : new BranchChanges(rows.filter(({ branch }) => branch.id === branchId));
@@ -112,7 +114,7 @@ export async function readApplyJobs(
   field: 'run_uuid' | 'branch_id',
   value: string | number,
 ): Promise<ApplyJob[] | null> {
-  const rows = await ifAvailable(
+  const rows = await nullIfUnavailable(
     listRows(client, '/plugins/proxbox/apply-jobs/', applyJobSchema, [[field, value]]),
   );
   return rows?.filter((row) => row[field] === value) ?? null;

@@ -1,9 +1,11 @@
 import * as z from 'zod';
 import { ChangeRejectedError } from '../../changes/changeRejectedError.ts';
-import { ifAvailable, listRows, optionalText, relationId, statusOf } from '../../netbox/listRows.ts';
+import { listRows, nullIfUnavailable, optionalText, relationId, statusOf } from '../../netbox/listRows.ts';
 import type { NetBoxClient } from '../../netbox/netboxClient.ts';
 import { branchChangeMessages } from './branchChangeMessages.ts';
 import type { NetBoxVm } from './netboxVms.ts';
+
+/** Maps NetBox VMs to the aggregator's clusters through the plugin's endpoints. */
 
 /** A Proxmox endpoint that the plugin registered with the aggregator. */
 export interface EndpointRegistration {
@@ -48,7 +50,7 @@ export class ClusterLinks {
         if (statusOf(error) === 403) return null;
         throw error;
       }),
-      ifAvailable(listRows(client, '/plugins/proxbox/proxmox-clusters/', linkSchema)),
+      nullIfUnavailable(listRows(client, '/plugins/proxbox/proxmox-clusters/', linkSchema)),
     ]);
     return new ClusterLinks(registrations, endpoints, links ?? []);
   }

@@ -12,6 +12,8 @@ import type { NetBoxVm } from './netboxVms.ts';
 import type { Payload } from './pluginPayload.ts';
 import type { NetBoxDisk, VmParts } from './vmParts.ts';
 
+/** Limits the NetBox plugin's update of a guest to what the branch changed, and adds its disks. */
+
 export interface UpdateContext {
   readonly vm: NetBoxVm;
   readonly kind: GuestKind;
@@ -50,7 +52,7 @@ export function completeUpdate(
   if (changes !== null) {
     for (const [field, name] of Object.entries(payloadFields))
       if (!changes.isChanged('vm', vm.id, field)) delete payload[name];
-    if (changes.ofVm('intent', vm.id).length === 0) delete payload.cloud_init;
+    if (changes.listByVm('intent', vm.id).length === 0) delete payload.cloud_init;
     if (parts.disks.length === 0 && changes.isChanged('vm', vm.id, 'disk')) payload.disk_gb = vm.disk;
   }
   const disks = parts.disks.flatMap((disk) => changedDisk(disk, context) ?? []);
@@ -59,7 +61,7 @@ export function completeUpdate(
   const title = payload.description === undefined ? '' : sent.text;
   return {
     payload: hasBlock ? { ...payload, description: null } : payload,
-    notes: hasBlock ? notesWith(live.description ?? null, title, sent.metadata) : null,
+    notes: hasBlock ? buildNotes(live.description ?? null, title, sent.metadata) : null,
     warnings: changes === null ? [] : unappliedChanges(context, changes),
   };
 }
@@ -99,7 +101,7 @@ function changedDisk(
 }
 
 /** Returns the notes with a new first line, where one is given, and exactly one metadata block at the end. */
-function notesWith(notes: string | null, title: string, metadata: string | null): string | null {
+function buildNotes(notes: string | null, title: string, metadata: string | null): string | null {
   const now = splitNotes(notes);
   const keepsTitle = title === '' || isPlaceholderDescription(title) || title === notesOf(notes).title;
   const block = metadata ?? now.metadata;
@@ -110,14 +112,14 @@ function notesWith(notes: string | null, title: string, metadata: string | null)
 
 function unappliedChanges({ vm }: UpdateContext, changes: BranchChanges): string[] {
   const moved = changes
-    .ofVm('intent', vm.id)
+    .listByVm('intent', vm.id)
     .some(({ id }) => changes.isChanged('intent', id, 'target_node'));
   const findings: readonly [boolean, string][] = [
     [
-      changes.ofVm('disk', vm.id).some(({ action }) => action === 'delete'),
+      changes.listByVm('disk', vm.id).some(({ action }) => action === 'delete'),
       branchChangeMessages.disksNotDeleted(),
     ],
-    [changes.ofVm('interface', vm.id).length > 0, branchChangeMessages.interfacesNotApplied()],
+    [changes.listByVm('interface', vm.id).length > 0, branchChangeMessages.interfacesNotApplied()],
     [changes.isChanged('vm', vm.id, 'status'), branchChangeMessages.statusNotApplied()],
     [moved || changes.isChanged('vm', vm.id, 'device'), branchChangeMessages.notMigrated()],
   ];

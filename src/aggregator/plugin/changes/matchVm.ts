@@ -4,14 +4,16 @@ import { ChangeRejectedError } from '../../changes/changeRejectedError.ts';
 import { branchChangeMessages } from './branchChangeMessages.ts';
 import { type NetBoxVm, vmidOf } from './netboxVms.ts';
 
+/** Finds the NetBox VM from which the plugin built a change. */
+
 /** Returns the name that a change carries. */
-export function nameIn({ name, payload }: IntentDiff): string | null {
+export function getDiffName({ name, payload }: IntentDiff): string | null {
   const provided = payload?.name ?? payload?.hostname ?? name;
   return typeof provided === 'string' ? provided : null;
 }
 
 /** Returns the VMID that a change carries. */
-export function vmidIn({ desired_vmid: desired, payload }: IntentDiff): number | null {
+export function getDiffVmid({ desired_vmid: desired, payload }: IntentDiff): number | null {
   const provided = payload?.vmid ?? desired;
   return typeof provided === 'number' ? provided : null;
 }
@@ -23,16 +25,20 @@ export function vmidIn({ desired_vmid: desired, payload }: IntentDiff): number |
  * @throws ChangeRejectedError when several VMs fit equally
  */
 export function matchVm(diff: IntentDiff, vms: readonly NetBoxVm[]): NetBoxVm | null {
-  const vmid = vmidIn(diff);
-  const named = vms.filter((vm) => vm.name === nameIn(diff) && (vmid === null || vmidOf(vm) === vmid));
-  if (named.length <= 1) return named[0] ?? null;
-  const [only, other] = named.filter((vm) => hasSameValues(diff, vm));
+  const vmid = getDiffVmid(diff);
+  const vmsWithName = vms.filter(
+    (vm) => vm.name === getDiffName(diff) && (vmid === null || vmidOf(vm) === vmid),
+  );
+  if (vmsWithName.length <= 1) return vmsWithName[0] ?? null;
+  const [only, other] = vmsWithName.filter((vm) => hasSameValues(diff, vm));
   if (only !== undefined && other === undefined) return only;
-  const clusters = named.map(({ cluster }) => cluster?.name ?? branchChangeMessages.noCluster()).join(', ');
+  const clusters = vmsWithName
+    .map(({ cluster }) => cluster?.name ?? branchChangeMessages.noCluster())
+    .join(', ');
   throw new ChangeRejectedError(
     409,
     'guest_ambiguous',
-    branchChangeMessages.severalVmsMatch({ vm: String(nameIn(diff)), clusters }),
+    branchChangeMessages.severalVmsMatch({ vm: String(getDiffName(diff)), clusters }),
   );
 }
 

@@ -4,6 +4,8 @@ import type { Disposable } from '../../../base/lifecycle.ts';
 import type { Logger } from '../../../base/logger.ts';
 import type { ApplyJob } from './branchChanges.ts';
 
+/** Creates approval requests for the VMs that a merged NetBox branch deleted. */
+
 /** A deletion that was planned for a branch. */
 export interface PlannedDeletion {
   /** Name of the VM, under which the plugin's apply job lists its result. */
@@ -18,7 +20,7 @@ export interface MergeWatcherOptions {
   readonly readJobs: (branchId: number) => Promise<readonly ApplyJob[]>;
 }
 
-interface Watch {
+interface BranchWatch {
   readonly deletions: readonly PlannedDeletion[];
   /** Jobs up to this ID belong to earlier merges of the branch. */
   readonly afterJobId: number;
@@ -33,7 +35,7 @@ const mergeWaitMs = 10 * 60_000;
 const jobWaitMs = 90 * 60_000;
 
 /** The result of a deletion that passed the plugin's own checks (branch intent, user's permission) and then hit its bug. */
-const lostDeletionSchema = z.object({
+const failedDeletionSchema = z.object({
   op: z.literal('delete'),
   status: z.literal('failed'),
   message: z.string().startsWith('Deleted VM ChangeDiff does not contain'),
@@ -46,7 +48,7 @@ const lostDeletionSchema = z.object({
  */
 export class MergeWatcher implements Disposable {
   readonly #options: MergeWatcherOptions;
-  readonly #watches = new Map<number, Watch>();
+  readonly #watches = new Map<number, BranchWatch>();
 
   constructor(options: MergeWatcherOptions) {
     this.#options = options;
@@ -70,11 +72,11 @@ export class MergeWatcher implements Disposable {
     this.#watches.clear();
   }
 
-  #schedule(branchId: number, watch: Watch): void {
+  #schedule(branchId: number, watch: BranchWatch): void {
     watch.timer = this.#options.clock.setTimeout(() => void this.#poll(branchId, watch), pollMs);
   }
 
-  async #poll(branchId: number, watch: Watch): Promise<void> {
+  async #poll(branchId: number, watch: BranchWatch): Promise<void> {
     const { clock, logger, readJobs } = this.#options;
     const jobs = await readJobs(branchId).catch(() => null);
     if (this.#watches.get(branchId) !== watch) return;
@@ -95,7 +97,7 @@ export class MergeWatcher implements Disposable {
     }
     this.#watches.delete(branchId);
     for (const { name, file } of watch.deletions)
-      if (lostDeletionSchema.safeParse(job.per_vm_results[name]).success)
+      if (failedDeletionSchema.safeParse(job.per_vm_results[name]).success)
         await file(job).catch((error: unknown) =>
           logger.warn('could not create a deletion request for a NetBox branch', { branchId, name, error }),
         );

@@ -3,27 +3,32 @@ import type { GuestKind } from '../../../contract/intent/guestPayload.ts';
 import { sourceInfoOf } from '../../../netbox/actual.ts';
 import { recordedOwnership } from '../../../netbox/ownership.ts';
 import {
-  ifAvailable,
   listRows,
   listRowsByIds,
+  nullIfUnavailable,
   optionalNumber,
   optionalText,
   relationId,
 } from '../../netbox/listRows.ts';
 import type { NetBoxClient } from '../../netbox/netboxClient.ts';
 
+/** Reads virtual machines and their links to Proxmox guests from NetBox. */
+
 const vmsPath = '/virtualization/virtual-machines/';
 export const syncStatesPath = '/plugins/proxbox/sync-state/virtual-machines/';
 
-const named = z.object({ id: z.number(), name: optionalText, slug: optionalText }).nullable().catch(null);
+const namedObjectSchema = z
+  .object({ id: z.number(), name: optionalText, slug: optionalText })
+  .nullable()
+  .catch(null);
 
 const vmSchema = z.object({
   id: z.number(),
   name: z.string(),
-  cluster: named,
-  device: named,
-  role: named,
-  virtual_machine_type: named,
+  cluster: namedObjectSchema,
+  device: namedObjectSchema,
+  role: namedObjectSchema,
+  virtual_machine_type: namedObjectSchema,
   vcpus: optionalNumber,
   memory: optionalNumber,
   disk: optionalNumber,
@@ -100,7 +105,7 @@ export async function readDeletedVm(
   requestId: number | null,
 ): Promise<{ readonly name: string | null; readonly synced: SyncedGuest | null } | null> {
   const filter = requestId === null ? (['vmid', vmid] as const) : (['id', requestId] as const);
-  const rows = await ifAvailable(
+  const rows = await nullIfUnavailable(
     listRows(client, '/plugins/proxbox/deletion-requests/', deletionRequestSchema, [filter]),
   );
   const row = rows?.findLast(
@@ -116,7 +121,7 @@ async function withLinks(
   rows: readonly z.infer<typeof vmSchema>[],
 ): Promise<NetBoxVm[]> {
   const ids = rows.map(({ id }) => id);
-  const states = await ifAvailable(
+  const states = await nullIfUnavailable(
     listRowsByIds(client, syncStatesPath, syncStateSchema, 'virtual_machine_id', ids),
   );
   return rows.map((row) => ({

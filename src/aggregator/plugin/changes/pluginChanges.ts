@@ -18,9 +18,16 @@ import { branchChangeMessages } from './branchChangeMessages.ts';
 import { type ApplyJob, readApplyJobs } from './branchChanges.ts';
 import { combinePlans, combineRuns, rejectedRun, verdictForPlugin, verdictOf } from './combinedReplies.ts';
 import { type CompletedChange, completeChanges } from './completeChanges.ts';
-import { type ChangeOrigin, type GuestResolver, orRejection, type ResolvedChange } from './guestResolver.ts';
+import {
+  type ChangeOrigin,
+  catchRejection,
+  type GuestResolver,
+  type ResolvedChange,
+} from './guestResolver.ts';
 import { MergeWatcher, type PlannedDeletion } from './mergeWatcher.ts';
 import { linkCreatedGuest } from './newVmids.ts';
+
+/** Plans and applies the guest changes that the NetBox plugin sends. */
 
 export interface PluginChangesOptions {
   readonly intent: IntentService;
@@ -85,7 +92,7 @@ export class PluginChanges implements Disposable {
           if (diff.op === 'delete' && verdict.verdict !== 'blocked' && 'vm' in source)
             deletions.push({
               name: source.vm.name,
-              file: (job) => this.#fileDeletion(cluster, diff, job, actor),
+              file: (job) => this.#requestDeletion(cluster, diff, job, actor),
             });
         }
         return plan;
@@ -97,8 +104,8 @@ export class PluginChanges implements Disposable {
       if (!plan.permitted || branchId === null || deletions.length === 0) return plan;
       const jobs = await readApplyJobs(await resolver.main(), 'branch_id', branchId).catch(() => null);
       if (jobs !== null) this.#merges.watch(branchId, deletions, jobs);
-      const unwatched = branchChangeMessages.applyJobsForbidden();
-      return jobs === null ? { ...plan, summary: `${plan.summary} ${unwatched}` } : plan;
+      const warning = branchChangeMessages.applyJobsForbidden();
+      return jobs === null ? { ...plan, summary: `${plan.summary} ${warning}` } : plan;
     });
   }
 
@@ -107,7 +114,7 @@ export class PluginChanges implements Disposable {
    *
    * @throws ChangeRejectedError before anything is changed, if a change cannot be resolved or the only cluster rejects it
    */
-  apply(request: ApplyRequest, waits: boolean, actor: IntentActor): Promise<IntentRun> {
+  apply(request: ApplyRequest, shouldWait: boolean, actor: IntentActor): Promise<IntentRun> {
     return this.#withResolver(async (resolver) => {
       const origin = { branchId: request.branch_id ?? null, runUuid: request.run_uuid };
       const { byCluster, rejected } = await resolveAll(resolver, request.diffs, origin);
@@ -117,8 +124,8 @@ export class PluginChanges implements Disposable {
           const diffs = changes.map(({ diff }) => diff);
           // The plugin sends the changes of a branch one by one, all under the ID of its job.
           const runUuid = `${request.run_uuid}.${diffsHash(cluster.key, diffs).slice(0, 12)}`;
-          const command = { runUuid, planHash: request.plan_hash ?? null, waits };
-          const result = await orRejection(this.#applyTo(cluster, changes, command, actor, resolver));
+          const command = { runUuid, planHash: request.plan_hash ?? null, shouldWait };
+          const result = await catchRejection(this.#applyTo(cluster, changes, command, actor, resolver));
           if (result instanceof ChangeRejectedError && byCluster.size === 1) throw result;
           const run = result instanceof ChangeRejectedError ? rejectedRun(runUuid, diffs, result) : result;
           const results = run.results.map((item) => ({
@@ -152,8 +159,8 @@ export class PluginChanges implements Disposable {
     {
       runUuid,
       planHash,
-      waits,
-    }: { readonly runUuid: string; readonly planHash: string | null; readonly waits: boolean },
+      shouldWait,
+    }: { readonly runUuid: string; readonly planHash: string | null; readonly shouldWait: boolean },
     actor: IntentActor,
     resolver: GuestResolver,
   ): Promise<IntentRun> {
@@ -174,7 +181,7 @@ export class PluginChanges implements Disposable {
         results === null && earlier !== null
           ? earlier
           : await intent.apply.start(cluster, actor, { runUuid, diffs, planHash });
-      if (waits) await intent.runs.settledWithin(runUuid, applyWaitMs);
+      if (shouldWait) await intent.runs.waitUntilSettled(runUuid, applyWaitMs);
       const run = toWireRun((await intent.store.runs.find(runUuid)) ?? started);
       const items: RunItem[] = [];
       for (const item of run.results) {
@@ -207,7 +214,7 @@ export class PluginChanges implements Disposable {
    * Applies a deletion, which files an approval request. The fixed run ID prevents two aggregators from filing it
    * twice.
    */
-  async #fileDeletion(
+  async #requestDeletion(
     cluster: IntentCluster,
     diff: IntentDiff,
     job: ApplyJob,

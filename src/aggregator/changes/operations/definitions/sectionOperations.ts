@@ -13,7 +13,7 @@ export interface DigestOption {
   readonly digest?: string | null | undefined;
 }
 
-interface Commented {
+interface WithComment {
   readonly comment?: string | null | undefined;
 }
 
@@ -40,7 +40,7 @@ export interface SectionOperations<Entry, Options> {
 }
 
 /** Builds the create, change and delete operations for one type of HA section. */
-export function sectionOperations<Entry extends Commented, Options extends DigestOption & Commented>(
+export function sectionOperations<Entry extends WithComment, Options extends DigestOption & WithComment>(
   definition: SectionDefinition<Entry, Options>,
 ): SectionOperations<Entry, Options> {
   const { sectionType, subjectKind, path } = definition;
@@ -66,7 +66,7 @@ export function sectionOperations<Entry extends Commented, Options extends Diges
     entry !== null &&
     definition.isSame(entry, options) &&
     hasComment(entry.comment, options.comment ?? '', sent);
-  const isGone = ({ entry, isSupported }: Section): boolean => isSupported && entry === null;
+  const isDeleted = ({ entry, isSupported }: Section): boolean => isSupported && entry === null;
   const common = {
     subjectKind: subjectKind,
     taskTypes: [],
@@ -123,8 +123,8 @@ export function sectionOperations<Entry extends Commented, Options extends Diges
       successMessage: () => haStepMessages.sectionDeleted(),
       noOpMessage: () => haStepMessages.sectionAlreadyDeleted({ section: sectionType }),
       isIdempotent: true,
-      isInDesiredState: isGone,
-      isRecorded: isGone,
+      isInDesiredState: isDeleted,
+      isRecorded: isDeleted,
       blocker: (section, options) =>
         availabilityBlocker(section) ??
         staleDigestBlocker(section, options) ??
