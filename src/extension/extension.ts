@@ -1,8 +1,8 @@
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../base/lifecycle.ts';
 import { ChangesFeature } from './changes/changesFeature.ts';
+import { CommandFeature } from './commands/commandFeature.ts';
 import { trackPaletteContext } from './commands/paletteContextKeys.ts';
-import { registerCommands } from './commands/registerCommands.ts';
 import { restoreGuestGrouping } from './commands/view/groupGuests.ts';
 import { restoreClusterOrder } from './commands/view/sortClusters.ts';
 import { modelConnections } from './connections/modelConnections.ts';
@@ -31,6 +31,7 @@ export interface TestAccess {
   readonly intent: IntentFeature;
   readonly changes: ChangesFeature;
   readonly netbox: NetBoxFeature;
+  readonly commands: CommandFeature;
   readonly secretStorage: vscode.SecretStorage;
   readonly logUri: vscode.Uri;
   readonly globalStorageUri: vscode.Uri;
@@ -66,7 +67,9 @@ export function activate(context: vscode.ExtensionContext): TestAccess | undefin
   disposables.add(new FailureToleranceFeature(services));
   disposables.add(new NotificationFeature(services));
   disposables.add(new FindingsFeature(services));
-  disposables.add(registerCommands(services, { pages, treeView, intent, changes, netbox }));
+  const commands = disposables.add(
+    new CommandFeature(services, { pages, treeView, intent, changes, netbox }, context.extension.packageJSON),
+  );
   const problems = new SettingProblemReporter(services.logger);
   const apply = (): void => {
     applyConnections(services);
@@ -88,6 +91,7 @@ export function activate(context: vscode.ExtensionContext): TestAccess | undefin
         intent,
         changes,
         netbox,
+        commands,
         secretStorage: context.secrets,
         logUri: context.logUri,
         globalStorageUri: context.globalStorageUri,

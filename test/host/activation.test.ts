@@ -20,6 +20,8 @@ describe('the extension in a real extension host', () => {
       .filter((command) => command.startsWith('proxbox.') && !ofViews.test(command))
       .sort();
     assert.deepEqual(registered, contributed);
+    const handlers = await (await access()).commands.load();
+    assert.deepEqual([...handlers.keys()].sort(), contributed);
   });
 
   it('hides the status bar item while there is no connection', async () => {

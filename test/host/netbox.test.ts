@@ -131,7 +131,7 @@ describe('NetBox in a real extension host', () => {
       ['web-1'],
     );
     assert.match(
-      parts.services.tree.tooltip(guest).markdown,
+      (await parts.services.tree.tooltip(guest)).markdown,
       inOrder(`${netboxFactMessages.site()}: Proxmox Default Site`),
     );
   });

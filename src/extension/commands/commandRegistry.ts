@@ -138,6 +138,8 @@ export type CommandId =
   | 'proxbox.demo.switchIdentity'
   | (typeof operationLabels)[keyof typeof operationLabels]['command'];
 
+export type CommandHandler = (argument: unknown, selection: unknown) => Promise<void> | void;
+
 /** An error whose message can be shown to the user as is: it says what failed, why, and what to do. */
 export class UserFacingError extends Error {}
 
@@ -145,11 +147,7 @@ export class UserFacingError extends Error {}
  * Registers a command, and shows any error that it throws with a link to the log. Arguments can come from menus,
  * links and other extensions, so handlers receive them as `unknown` and must validate them.
  */
-export function registerCommand(
-  id: CommandId,
-  logger: Logger,
-  handler: (argument: unknown, selection: unknown) => Promise<void> | void,
-): Disposable {
+export function registerCommand(id: string, logger: Logger, handler: CommandHandler): Disposable {
   const registration = vscode.commands.registerCommand(id, async (argument: unknown, selection: unknown) => {
     try {
       await handler(argument, selection);

@@ -54,8 +54,9 @@ export class FleetTreeProvider implements vscode.TreeDataProvider<RowElement>, D
     return row === undefined ? new vscode.TreeItem('') : toTreeItem(row);
   }
 
-  resolveTreeItem(item: vscode.TreeItem, element: RowElement): vscode.TreeItem {
-    item.tooltip = new vscode.MarkdownString(this.#tree.tooltip(element.id).markdown, true);
+  async resolveTreeItem(item: vscode.TreeItem, element: RowElement): Promise<vscode.TreeItem> {
+    const { markdown } = await this.#tree.tooltip(element.id);
+    item.tooltip = new vscode.MarkdownString(markdown, true);
     return item;
   }
 

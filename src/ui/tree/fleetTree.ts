@@ -15,7 +15,6 @@ import { categoriesAffectedBy, TreeMembers } from './treeMembers.ts';
 import { TreeRenderer } from './treeRenderer.ts';
 import type { FleetTree, RowTooltip, TreeChange, TreeFilter, TreeRow } from './treeRow.ts';
 import type { RenderedRow } from './treeRowParts.ts';
-import { rowTooltip } from './treeTooltips.ts';
 
 /**
  * Creates the Clusters tree for a fleet model. It caches the rows and child lists that were requested. After a model
@@ -90,7 +89,8 @@ class ModelTree implements FleetTree {
     this.#emitChanges([this.parent(id)], []);
   }
 
-  tooltip(id: string): RowTooltip {
+  async tooltip(id: string): Promise<RowTooltip> {
+    const { rowTooltip } = await import('./treeTooltips.ts');
     return rowTooltip(this.#model, id, this.row(id), this.#clock.now());
   }
 

@@ -63,7 +63,8 @@ export interface FleetTree extends Disposable {
   parent(id: string): string | null;
   /** Includes a row in its truncated branch so that it can be revealed. Replaces the previously included row. */
   include(id: string): void;
-  tooltip(id: string): RowTooltip;
+  /** Loads its code on first use, because activation does not need it. */
+  tooltip(id: string): Promise<RowTooltip>;
   /** Fires once per batch of changes, with only the rows whose content or children differ. */
   readonly onDidChange: Event<TreeChange>;
   filter: TreeFilter;

@@ -8,16 +8,14 @@ import { notesScheme } from '../../documentSchemes.ts';
 import type { IntentFeature } from '../../intent/intentFeature.ts';
 import type { Services } from '../../services.ts';
 import { guestIdFor, pickGuest } from '../chooseGuests.ts';
-import type { CommandId } from '../commandRegistry.ts';
-
-type Handler = (argument: unknown, selection: unknown) => Promise<void>;
+import type { CommandHandler, CommandId } from '../commandRegistry.ts';
 
 /** Returns the handlers of the commands that create and edit guests. Their modules are loaded on first use. */
 export function draftCommands(
   services: Services,
   { changes, intent }: { readonly changes: ChangesFeature; readonly intent: IntentFeature },
   disposables: DisposableStore,
-): (readonly [CommandId, Handler])[] {
+): (readonly [CommandId, CommandHandler])[] {
   const load = () => Promise.all([changes.load(), intent.load()]);
   const loadNotesEditor = loadOnce(async () =>
     disposables.add(new (await import('./notesEditor.ts')).NotesEditor(await intent.load())),
@@ -25,10 +23,10 @@ export function draftCommands(
   const chooseGuest = async (argument: unknown): Promise<string | undefined> =>
     guestIdFor(services, argument) ?? pickGuest(services, 'is:guest', editMessages.selectGuest());
   const create =
-    (kind: 'qemu' | 'lxc'): Handler =>
+    (kind: 'qemu' | 'lxc'): CommandHandler =>
     async (argument) =>
       (await import('./createGuest.ts')).createGuest(...(await load()), kind, argument);
-  const editTags: Handler = async (argument, selection) => {
+  const editTags: CommandHandler = async (argument, selection) => {
     const selected = (Array.isArray(selection) ? selection : []).flatMap(
       (row) => guestIdFor(services, row) ?? [],
     );
@@ -36,7 +34,7 @@ export function draftCommands(
     await (await import('./editTags.ts')).editTags(...(await load()), [...new Set(ids)]);
   };
   // The document of the notes runs the same command with its URI.
-  const editNotes: Handler = async (argument) => {
+  const editNotes: CommandHandler = async (argument) => {
     if (argument instanceof vscode.Uri && argument.scheme === notesScheme)
       return (await loadNotesEditor()).apply(argument);
     const id = await chooseGuest(argument);
@@ -47,7 +45,7 @@ export function draftCommands(
     ['proxbox.guest.createContainer', create('lxc')],
     [guestEdits.tags.command, editTags],
     [guestEdits.notes.command, editNotes],
-    ...(['name', 'onboot', 'cpu', 'memory', 'disk'] as const).map((setting): [CommandId, Handler] => [
+    ...(['name', 'onboot', 'cpu', 'memory', 'disk'] as const).map((setting): [CommandId, CommandHandler] => [
       guestEdits[setting].command,
       async (argument) => {
         const id = await chooseGuest(argument);

@@ -131,7 +131,7 @@ describe('the failover countdown of an offline node', () => {
 });
 
 describe('failover countdowns in the UI', () => {
-  it("appear as times in the tooltip of the node's row", () => {
+  it("appear as times in the tooltip of the node's row", async () => {
     const fixture = openLoss();
     const tree = createFleetTree(fixture.model, fixture.clock);
     assertStartsWith(tree.row(nodeId)?.description, nodeStateMessages.offline());
@@ -139,7 +139,7 @@ describe('failover countdowns in the UI', () => {
     const dueAt = (delayMs: number): string =>
       escapeMarkdown(treeTooltipMessages.aboutTime({ time: formatTimeWithSeconds(builtAtMs + delayMs) }));
     assertIncludes(
-      tree.tooltip(nodeId).markdown,
+      (await tree.tooltip(nodeId)).markdown,
       `\n- ${treeTooltipMessages.fencing()}: ${dueAt(60_000)}\n- ${treeTooltipMessages.earliestRecovery()}: ${dueAt(120_000)}\n`,
     );
   });

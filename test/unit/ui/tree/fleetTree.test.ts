@@ -136,7 +136,10 @@ describe('clusters tree', () => {
       [row().tone, row().badgeLetter, row().description],
       ['fail', 'E', facts(label, guestCount(1))],
     );
-    assertIncludes(fixture.tree.tooltip(row().id).markdown, escapeMarkdown(headline(condition, { subject })));
+    assertIncludes(
+      (await fixture.tree.tooltip(row().id)).markdown,
+      escapeMarkdown(headline(condition, { subject })),
+    );
     const impact = upkeepAlarmMessages.certificateRejected();
     assertStartsWith(
       row().accessibleLabel,
@@ -172,7 +175,7 @@ describe('clusters tree', () => {
     await fixture.clock.advance(300);
     assertStartsWith(rows()[2], `nas | ${storageStateMessages.unavailableOn({ nodes: 'pve2' })} ·`);
     assertIncludes(
-      fixture.tree.tooltip('storage:demo.prod/local-lvm@pve3').markdown,
+      (await fixture.tree.tooltip('storage:demo.prod/local-lvm@pve3')).markdown,
       escapeMarkdown(storageStateMessages.nodesOffline({ count: 1 })),
     );
   });
@@ -245,7 +248,7 @@ describe('clusters tree', () => {
       facts(nodeStateMessages.offline(), guestCount(1)),
     );
     assertIncludes(
-      tree.tooltip('cluster:demo.prod').markdown,
+      (await tree.tooltip('cluster:demo.prod')).markdown,
       escapeMarkdown(recoveryMessages.calculating({ count: 1 })),
     );
     for (const id of ['ha:demo.prod/vm:102', 'guest:demo.prod/102']) {
@@ -336,9 +339,9 @@ describe('clusters tree', () => {
     ];
     const { tree } = await openTree({ demo: { ...buildFleet('prod'), nodes } });
     expandAll(tree);
-    const hoverOf = (node: string) => JSON.stringify(tree.tooltip(`node:demo.prod/${node}`));
-    assert.match(hoverOf('pve1'), /active, watchdog active(?!,)/);
-    assert.match(hoverOf('pve2'), messagePattern(haFieldMessages.lrm));
+    const hoverOf = async (node: string) => JSON.stringify(await tree.tooltip(`node:demo.prod/${node}`));
+    assert.match(await hoverOf('pve1'), /active, watchdog active(?!,)/);
+    assert.match(await hoverOf('pve2'), messagePattern(haFieldMessages.lrm));
   });
 
   it('shows a returning node as rejoining HA in every row and tooltip', async () => {
@@ -369,10 +372,10 @@ describe('clusters tree', () => {
     assert.deepEqual([row?.tone, row?.badgeLetter, row?.contextValue], ['warn', 'W', 'node']);
     assert.equal(rows[0]?.description, headline(nodeAlarmMessages.rejoining(), { subject: 'pve2' }));
     assert.equal(fixture.tree.row('cat:demo.prod/nodes')?.description, `2 · 1 ${rollUpMessages.rejoining()}`);
-    assertStartsWith(fixture.tree.tooltip('node:demo.prod/pve2').markdown, `**pve2**: ${rejoining}`);
+    assertStartsWith((await fixture.tree.tooltip('node:demo.prod/pve2')).markdown, `**pve2**: ${rejoining}`);
     // The timestamp is omitted because it is in the node's time zone.
     assertIncludes(
-      fixture.tree.tooltip('node:demo.prod/pve2').markdown,
+      (await fixture.tree.tooltip('node:demo.prod/pve2')).markdown,
       `- ${haFieldMessages.lrm()}: active, watchdog active\n`,
     );
     onlyConnection(fixture).change({ nodes: [buildNode('pve2')] });
@@ -560,7 +563,7 @@ describe('clusters tree', () => {
       }),
     });
     assertIncludes(
-      fixture.tree.tooltip('connection:dr-site').markdown,
+      (await fixture.tree.tooltip('connection:dr-site')).markdown,
       escapeMarkdown(connectionErrorMessages.keyRejected()),
     );
   });
@@ -588,7 +591,7 @@ describe('clusters tree', () => {
       ['dr-site', lockedOut, treeMessages.connection(), commonMessages.toneWarning()].join(', '),
     );
     assertIncludes(
-      fixture.tree.tooltip('connection:dr-site').markdown,
+      (await fixture.tree.tooltip('connection:dr-site')).markdown,
       `\n${escapeMarkdown(connectionErrorMessages.lockedOut())}`,
     );
   });
@@ -649,10 +652,10 @@ describe('clusters tree', () => {
     const row = rows.find(({ id }) => id === 'ha:demo.prod/vm:101');
     assert.ok([...(row?.label ?? '')].length <= 'vm:101 '.length + 60);
     for (const { id } of rows) {
-      const { markdown } = fixture.tree.tooltip(id);
+      const { markdown } = await fixture.tree.tooltip(id);
       assert.doesNotMatch(markdown, /\]\(command|<img|\$\(zap\)|https:\/\/evil/, id);
     }
-    assert.match(fixture.tree.tooltip('ha:demo.prod/vm:101').markdown, /&#36;\\\(zap\\\)/);
+    assert.match((await fixture.tree.tooltip('ha:demo.prod/vm:101')).markdown, /&#36;\\\(zap\\\)/);
   });
 
   it('gives every row an accessible label', async () => {
@@ -685,7 +688,7 @@ describe('clusters tree', () => {
         resources: [buildResource(105, { state: 'error', maxRestart: 0, maxRelocate: null })],
       },
     });
-    const { markdown } = tree.tooltip('ha:demo.prod/vm:105');
+    const { markdown } = await tree.tooltip('ha:demo.prod/vm:105');
     const time = formatTimeWithSeconds(builtAtMs);
     for (const part of [
       escapeMarkdown(haResourceStateMessages.errorExplanation()),
@@ -716,7 +719,7 @@ describe('clusters tree', () => {
       facts(placementStateMessages.onlyOrPreferNodes({ nodes: order }), treeMessages.failbackNotReported()),
     );
     assertIncludes(
-      tree.tooltip('group:demo.prod/db').markdown,
+      (await tree.tooltip('group:demo.prod/db')).markdown,
       [
         `- ${commonMessages.nodes()}: pve1\\:2, pve2\\:${treeTooltipMessages.invalidPriority()}`,
         `- ${haFieldMessages.restricted()}: ${commonMessages.notReported()}`,

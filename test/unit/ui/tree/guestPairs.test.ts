@@ -92,10 +92,10 @@ describe('a guest with HA in the tree', () => {
     assert.deepEqual(tree.children(branch), ['ha:demo.prod/vm:2150']);
   });
 
-  it('is found by its guest id and shows both records in its tooltip and JSON', () => {
+  it('is found by its guest id and shows both records in its tooltip and JSON', async () => {
     const { tree, model } = openTree({ guests: [buildGuest(101, { pool: 'web' })] });
     assert.equal(tree.rowOf('guest:demo.prod/101'), 'guest:demo.prod/101');
-    const { markdown } = tree.tooltip('guest:demo.prod/101');
+    const { markdown } = await tree.tooltip('guest:demo.prod/101');
     tree.guestGrouping = 'none';
     assert.equal(tree.rowOf('guest:demo.prod/101'), withHa);
     for (const line of [

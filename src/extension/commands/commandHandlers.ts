@@ -1,4 +1,4 @@
-import { type Disposable, DisposableStore } from '../../base/lifecycle.ts';
+import type { DisposableStore } from '../../base/lifecycle.ts';
 import { allClusters } from '../../domain/fleet/clusterNames.ts';
 import { operationLabels } from '../../domain/text/operationLabels.ts';
 import { type GuestGrouping, parseGuestGrouping } from '../../ui/tree/guestGrouping.ts';
@@ -10,7 +10,7 @@ import type { Services } from '../services.ts';
 import type { FleetTreeView } from '../trees/fleetTreeView.ts';
 import type { PageManager } from '../webviews/pageManager.ts';
 import { chooseGuests, guestIdFor, pickGuest } from './chooseGuests.ts';
-import { type CommandId, registerCommand, rowIdOf, UserFacingError } from './commandRegistry.ts';
+import { type CommandHandler, type CommandId, rowIdOf, UserFacingError } from './commandRegistry.ts';
 import { draftCommands } from './drafts/draftCommands.ts';
 import { knownRecordId } from './knownRecord.ts';
 import { pickerMessages } from './pickerMessages.ts';
@@ -28,22 +28,16 @@ export interface CommandTargets {
   readonly netbox: NetBoxFeature;
 }
 
-/** Registers all commands, in the order of package.json. Each handler's module is loaded on first use. */
-export function registerCommands(services: Services, targets: CommandTargets): Disposable {
+/** Returns the handlers in the order of package.json. Each handler's module is loaded on first use. */
+export function commandHandlers(
+  services: Services,
+  targets: CommandTargets,
+  disposables: DisposableStore,
+): ReadonlyMap<string, CommandHandler> {
   const { model } = services;
   const { pages, treeView, intent, changes, netbox } = targets;
-  const disposables = new DisposableStore();
-  const register = (
-    id: CommandId,
-    handler: (argument: unknown, selection: unknown) => Promise<void> | void,
-  ): void => {
-    disposables.add(
-      registerCommand(id, services.logger, async (argument, selection) => {
-        await services.registry.ready;
-        await handler(argument, selection);
-      }),
-    );
-  };
+  const handlers = new Map<CommandId, CommandHandler>();
+  const register = (id: CommandId, handler: CommandHandler): void => void handlers.set(id, handler);
   register('proxbox.showOverview', async () => void (await pages.open('proxbox.overview', '')));
   register('proxbox.showAlarms', async (argument) => {
     await pages.open('proxbox.alarms', knownRecordId(model, argument) ?? allClusters);
@@ -392,7 +386,7 @@ export function registerCommands(services: Services, targets: CommandTargets): D
   register('proxbox.demo.switchIdentity', async () =>
     (await import('./demo/switchIdentity.ts')).switchIdentity(services, await changes.load()),
   );
-  return disposables;
+  return handlers;
 }
 
 /** Each grouping has two menu commands: a plain one, and one with a check mark that is shown while it is selected. */
