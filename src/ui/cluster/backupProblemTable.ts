@@ -4,8 +4,6 @@ import type { Cluster } from '../../contract/model/cluster.ts';
 import { maxSteps } from '../../contract/operate/operateRoutes.ts';
 import type { ActionButton, PageAction, TableModel, TableRow } from '../../contract/panels.ts';
 import { alarmMessages } from '../../domain/alarms/alarmMessages.ts';
-import { backupAlarmMessages } from '../../domain/alarms/backupAlarmMessages.ts';
-import { upkeepAlarmMessages } from '../../domain/alarms/upkeepAlarmMessages.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { operationButton } from '../../domain/text/operationButtons.ts';
@@ -13,12 +11,12 @@ import { alarmViewMessages } from '../alarms/alarmViewMessages.ts';
 import { changeLabel } from '../changes/planText.ts';
 import { checkAvailability } from '../operations/availability.ts';
 import { menuTags } from '../operations/hiddenOperations.ts';
-import { backupStepMessages } from '../text/backupStepMessages.ts';
+import { type BackupRemedy, backupRemedies } from '../text/backupRemedies.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { clusterPageMessages as messages } from './clusterPageMessages.ts';
 
 /** A backup problem of one guest, or of a task whose guests are unknown. */
-interface BackupProblem {
+interface BackupProblem extends BackupRemedy {
   /** Distinguishes the problems of one guest. */
   readonly key: string;
   readonly label: string;
@@ -28,9 +26,6 @@ interface BackupProblem {
   /** On the server's clock. */
   readonly atMs?: number | null;
   readonly details?: string;
-  readonly nextStep: string;
-  /** Whether a new backup of the guest solves the problem. */
-  readonly needsBackup: boolean;
 }
 
 /** Whether the result of every backup job is known and current. */
@@ -70,10 +65,14 @@ export function problemsOf({ failedBackups, backups }: Cluster): BackupProblem[]
   return [
     ...(failedBackups ?? []).flatMap(({ upid, node, vmid, endMs, status, hasFailed, warnings, guests }) => {
       const label = hasFailed ? messages.backupFailed() : messages.backupWarnings();
-      const nextStep = hasFailed
-        ? upkeepAlarmMessages.backupNextStep()
-        : upkeepAlarmMessages.backupWarnedNextStep();
-      const task = { key: upid, label, node, upid, atMs: endMs, nextStep, needsBackup: hasFailed };
+      const task = {
+        key: upid,
+        label,
+        node,
+        upid,
+        atMs: endMs,
+        ...backupRemedies[hasFailed ? 'failed' : 'warnings'],
+      };
       return guests === null || guests.length === 0
         ? [{ ...task, vmid, details: warnings?.[0] ?? status ?? '' }]
         : guests.map((guest) => ({ ...task, vmid: guest.vmid, details: guest.reason }));
@@ -85,8 +84,7 @@ export function problemsOf({ failedBackups, backups }: Cluster): BackupProblem[]
       node,
       upid,
       atMs: startMs,
-      nextStep: backupAlarmMessages.hangingNextStep(),
-      needsBackup: false,
+      ...backupRemedies.hanging,
     })),
     ...(backups?.jobs ?? []).flatMap(({ id, comment, missedVmids, missedAtMs }) =>
       missedVmids.map((vmid) => ({
@@ -95,8 +93,7 @@ export function problemsOf({ failedBackups, backups }: Cluster): BackupProblem[]
         vmid,
         atMs: missedAtMs,
         details: messages.job({ job: nameText(comment || id) }),
-        nextStep: backupStepMessages.missed(),
-        needsBackup: true,
+        ...backupRemedies.missed,
       })),
     ),
     ...(backups?.jobs ?? []).flatMap(({ id, comment, missingVmids }) =>
@@ -105,16 +102,14 @@ export function problemsOf({ failedBackups, backups }: Cluster): BackupProblem[]
         label: messages.backupMissing(),
         vmid,
         details: messages.job({ job: nameText(comment || id) }),
-        nextStep: backupStepMessages.missing(),
-        needsBackup: true,
+        ...backupRemedies.missing,
       })),
     ),
     ...(backups?.tooOldVmids ?? []).map((vmid) => ({
       key: 'tooOld',
       label: messages.backupTooOld(),
       vmid,
-      nextStep: backupStepMessages.tooOld(),
-      needsBackup: true,
+      ...backupRemedies.tooOld,
     })),
   ];
 }

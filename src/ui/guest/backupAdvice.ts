@@ -2,22 +2,17 @@ import type { GuestCoverage } from '../../contract/model/backupCoverage.ts';
 import type { GuestBackups } from '../../contract/model/guestFacts.ts';
 import type { ActionButton } from '../../contract/panels.ts';
 import { alarmMessages } from '../../domain/alarms/alarmMessages.ts';
-import { backupAlarmMessages } from '../../domain/alarms/backupAlarmMessages.ts';
-import { upkeepAlarmMessages } from '../../domain/alarms/upkeepAlarmMessages.ts';
 import { backupStateMessages } from '../../domain/states/backupStateMessages.ts';
 import { backupJobState } from '../../domain/states/backupStates.ts';
-import { backupStepMessages as steps } from '../text/backupStepMessages.ts';
+import { type BackupRemedy, backupRemedies } from '../text/backupRemedies.ts';
 import type { GuestPageInput } from './guestPageInput.ts';
 import { guestPageMessages as messages } from './guestPageMessages.ts';
 
 /** Why a guest lacks a current backup, and what to do about it. */
-export interface BackupAdvice {
+export interface BackupAdvice extends BackupRemedy {
   readonly cause: string;
-  readonly nextStep: string;
   /** Opens the log of the task that failed or hangs. */
   readonly taskLog: ActionButton | null;
-  /** False while a hanging task blocks all backups on the node. */
-  readonly needsBackup: boolean;
 }
 
 /** Returns the advice for a guest's most urgent backup problem; `null` if none is known. */
@@ -34,9 +29,8 @@ export function backupAdvice(
   if (hanging !== undefined)
     return {
       cause: backupStateMessages.hangingExplanation(),
-      nextStep: backupAlarmMessages.hangingNextStep(),
+      ...backupRemedies.hanging,
       taskLog: logOf(hanging.upid),
-      needsBackup: false,
     };
   const coverage = backups?.coverage ?? null;
   const failed = entry.record.failedBackups?.find(({ hasFailed, guests, vmid, node }) => {
@@ -49,26 +43,25 @@ export function backupAdvice(
     const reason = failed.guests?.find(({ vmid }) => vmid === guest.vmid)?.reason ?? failed.status;
     return {
       cause: backupJobState({ state: 'failed', reason }).explanation,
-      nextStep: upkeepAlarmMessages.backupNextStep(),
+      ...backupRemedies.failed,
       taskLog: logOf(failed.upid),
-      needsBackup: true,
     };
   }
   const hasNoBackup = backups?.hasAllBackups === true && backups.backups?.length === 0;
   const advice = jobAdvice(coverage?.state) ?? (hasNoBackup ? missingBackupAdvice(coverage?.state) : null);
-  return advice === null ? null : { ...advice, taskLog: null, needsBackup: true };
+  return advice === null ? null : { ...advice, taskLog: null };
 }
 
-type Explanation = Pick<BackupAdvice, 'cause' | 'nextStep'>;
+type Explanation = Omit<BackupAdvice, 'taskLog'>;
 
 function jobAdvice(state: GuestCoverage['state'] | undefined): Explanation | null {
   switch (state) {
     case 'missed':
-      return { cause: backupStateMessages.missedExplanation(), nextStep: steps.missed() };
+      return { cause: backupStateMessages.missedExplanation(), ...backupRemedies.missed };
     case 'missing':
-      return { cause: backupStateMessages.missingExplanation(), nextStep: steps.missing() };
+      return { cause: backupStateMessages.missingExplanation(), ...backupRemedies.missing };
     case 'tooOld':
-      return { cause: messages.tooOldCause(), nextStep: steps.tooOld() };
+      return { cause: messages.tooOldCause(), ...backupRemedies.tooOld };
     default:
       return null;
   }
@@ -79,10 +72,10 @@ function missingBackupAdvice(state: GuestCoverage['state'] | undefined): Explana
     case 'ok':
       return jobAdvice('missing');
     case 'noJob':
-      return { cause: messages.noJobCause(), nextStep: steps.noJob() };
+      return { cause: messages.noJobCause(), ...backupRemedies.noJob };
     case 'notRun':
-      return { cause: messages.notRunCause(), nextStep: steps.backUp() };
+      return { cause: messages.notRunCause(), ...backupRemedies.noBackup };
     default:
-      return { cause: messages.noBackupExplanation(), nextStep: steps.backUp() };
+      return { cause: messages.noBackupExplanation(), ...backupRemedies.noBackup };
   }
 }

@@ -1,0 +1,22 @@
+import { backupAlarmMessages } from '../../domain/alarms/backupAlarmMessages.ts';
+import { upkeepAlarmMessages } from '../../domain/alarms/upkeepAlarmMessages.ts';
+import { backupStepMessages as steps } from './backupStepMessages.ts';
+
+/** What to do about a backup problem. */
+export interface BackupRemedy {
+  readonly nextStep: string;
+  /** Whether a new backup of the guest solves the problem. A hanging task blocks all backups on its node. */
+  readonly needsBackup: boolean;
+}
+
+/** The remedy for each backup problem. */
+export const backupRemedies = {
+  hanging: { nextStep: backupAlarmMessages.hangingNextStep(), needsBackup: false },
+  failed: { nextStep: upkeepAlarmMessages.backupNextStep(), needsBackup: true },
+  warnings: { nextStep: upkeepAlarmMessages.backupWarnedNextStep(), needsBackup: false },
+  missed: { nextStep: steps.missed(), needsBackup: true },
+  missing: { nextStep: steps.missing(), needsBackup: true },
+  tooOld: { nextStep: steps.tooOld(), needsBackup: true },
+  noJob: { nextStep: steps.noJob(), needsBackup: true },
+  noBackup: { nextStep: steps.backUp(), needsBackup: true },
+} as const satisfies Record<string, BackupRemedy>;
