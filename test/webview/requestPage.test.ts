@@ -27,6 +27,7 @@ describe('page of a deletion request in a browser', () => {
           kind: 'read',
           comparison: requestComparisonSchema.parse({
             live: 'changed',
+            last_backup: { state: 'found', storage: 'pbs' },
             message: 'Changed since.',
             changes: [{ key: 'name', when_asked: 'db-01', now: hostile }],
           }),

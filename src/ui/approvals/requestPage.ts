@@ -18,6 +18,7 @@ import { actionMessagesOf } from '../changes/requestActions.ts';
 import { requestGuestLabel, withClusterDisplayName } from '../changes/requestGuestLabel.ts';
 import { runStateMessages } from '../changes/runStateMessages.ts';
 import { taskOfRequest } from '../changes/taskLogText.ts';
+import { checkAvailability } from '../operations/availability.ts';
 import { BasePage } from '../pages/basePage.ts';
 import {
   bannerBlock,
@@ -105,7 +106,7 @@ class RequestPage extends BasePage implements PageController {
     });
   }
 
-  #guestLinks(): Pick<RequestPageInput, 'runningGuest' | 'breadcrumb'> {
+  #guestLinks(): Pick<RequestPageInput, 'guest' | 'runningGuest' | 'breadcrumb'> {
     const { model } = this.#services;
     const entry = model
       .clusters()
@@ -117,6 +118,9 @@ class RequestPage extends BasePage implements PageController {
     const id = model.guestId(entry.id, this.#request.vmid);
     const guest = model.guest(id);
     return {
+      ...(guest === undefined
+        ? {}
+        : { guest: { id, backupDisabledReason: checkAvailability(model, 'backup', [id])?.text ?? null } }),
       runningGuest: guest?.status === 'running' ? id : null,
       breadcrumb: [
         { label: clusterDisplayName(model, entry), action: { kind: 'open', id: entry.id } },
@@ -210,6 +214,8 @@ export interface RequestPageInput {
   /** Add this to a server time to get the local time. */
   readonly clockOffsetMs: number;
   readonly nowMs: number;
+  /** The guest, if it still exists. */
+  readonly guest?: { readonly id: string; readonly backupDisabledReason: string | null };
   /** The guest's record ID if it is running. A guest must be stopped before it is destroyed or overwritten. */
   readonly runningGuest?: string | null;
   /** Links to the cluster and the guest, as far as they exist. */
@@ -256,7 +262,10 @@ export function requestContent(input: RequestPageInput): PageContent {
     blocks: [
       ...verdictBanners(request, comparison, serverNowMs).map(bannerBlock),
       { id: 'asked', ...text(requestLine(request, serverNowMs, input.clockOffsetMs)) },
-      { id: 'buttons', ...buttons(...decisionButtons(request), shutDownButton(input)) },
+      {
+        id: 'buttons',
+        ...buttons(backUpButton(input), ...decisionButtons(request, comparison), shutDownButton(input)),
+      },
       columns(
         'details',
         section(
@@ -318,14 +327,22 @@ function requestLine(request: ApprovalRequest, serverNowMs: number, clockOffsetM
   return [`${summary} `, { quiet: `${deadline} ` }, { untilMs: expiresAtS * 1000 + clockOffsetMs }];
 }
 
-/** Returns the buttons for a request. Those that the user may not use are disabled with the reason. */
-function decisionButtons(request: ApprovalRequest): (ActionButton | null)[] {
+/**
+ * Returns the buttons for a request. Those that the user may not use are disabled with the reason. Approve is the
+ * primary button only once a backup has been found.
+ */
+function decisionButtons(request: ApprovalRequest, comparison: ComparisonResult): (ActionButton | null)[] {
   const isPending = request.state === 'pending';
   const isOpen = isPending || request.state === 'approved';
   const button = (name: 'approve' | 'reject' | 'execute', label: string): ActionButton =>
     pageButton(name, label, disabledReason(permissionFor(request, name)));
   return [
-    isPending ? { ...button('approve', requestPageMessages.approve()), isPrimary: true } : null,
+    isPending
+      ? {
+          ...button('approve', requestPageMessages.approve()),
+          isPrimary: backupStateOf(comparison) === 'found',
+        }
+      : null,
     isOpen ? button('reject', requestPageMessages.reject()) : null,
     pageButton('compare', requestPageMessages.compare()),
     isOpen
@@ -340,6 +357,21 @@ function decisionButtons(request: ApprovalRequest): (ActionButton | null)[] {
         }
       : null,
   ];
+}
+
+/** Offers the safe way forward for a guest without a backup. */
+function backUpButton({ request, comparison, guest }: RequestPageInput): ActionButton | null {
+  const isOpen = request?.state === 'pending' || request?.state === 'approved';
+  if (!isOpen || guest === undefined || backupStateOf(comparison) !== 'none_visible') return null;
+  return {
+    ...operationButton('backup', [guest.id], guest.backupDisabledReason),
+    label: requestPageMessages.backUpFirst(),
+    isPrimary: guest.backupDisabledReason === null,
+  };
+}
+
+function backupStateOf(result: ComparisonResult) {
+  return result.kind === 'read' ? result.comparison.last_backup?.state : undefined;
 }
 
 function shutDownButton({ request, runningGuest }: RequestPageInput): ActionButton | null {

@@ -147,6 +147,25 @@ describe('the page of an approval request', () => {
     assert.deepEqual(withBackup({ state: 'found', storage: 'pbs' }, 'replaced'), []);
   });
 
+  it('highlights Approve only if a backup was found, and offers a backup if there is none', () => {
+    const id = 'guest:demo.prod/105';
+    const primary = (
+      comparison: RequestPageInput['comparison'],
+      backupDisabledReason: string | null = null,
+    ) =>
+      page({ comparison, guest: { id, backupDisabledReason } })
+        .blocks.flatMap((block) => (block.kind === 'buttons' ? block.buttons : []))
+        .flatMap((button) => ('action' in button && button.isPrimary === true ? [button.action] : []));
+    const read = (state: string) =>
+      ({ kind: 'read', comparison: compared({ live: 'same', last_backup: { state } }) }) as const;
+    assert.deepEqual(primary(read('found')), [{ kind: 'input', name: 'approve', value: '' }]);
+    assert.deepEqual(primary(read('none_visible')), [{ kind: 'operate', verb: 'backup', ids: [id] }]);
+    assert.deepEqual(primary(read('none_visible'), 'Not permitted.'), []);
+    assert.deepEqual(primary(read('unknown')), []);
+    assert.deepEqual(primary({ kind: 'reading' }), []);
+    assert.deepEqual(primary({ kind: 'failed', message: 'timeout' }), []);
+  });
+
   it('explains why the request is not loaded, and offers no decision', () => {
     const content = page({ request: null, failure: 'prod-api: no answer.' });
     assert.deepEqual(decisions(content), {});
