@@ -2,7 +2,6 @@ import { formatBytes, formatPercent } from '../../base/format.ts';
 import { capitalized } from '../../base/text.ts';
 import type { Line, Span, Tile } from '../../contract/page.ts';
 import { type Tone, toneRank } from '../../contract/stateView.ts';
-import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
 import { clusterCapacity, ratioOf, type Usage } from '../../domain/fleet/clusterCapacity.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { unknownToleranceBadge } from '../../domain/states/failureTolerance.ts';
@@ -15,11 +14,13 @@ import { memoryTone, usageFigure, usageTone } from '../pages/usageSpans.ts';
 import { minorityNodes } from '../quorum/minorityNodes.ts';
 import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { hasLostQuorum } from '../text/quorumLoss.ts';
+import { downGuests } from '../text/downGuests.ts';
+import { hasLostQuorum, outageCounts, outagesWithoutQuorum } from '../text/quorumLoss.ts';
 import { shownTally } from '../text/shownState.ts';
 import { isToleranceUncertain } from '../text/uncertainTolerance.ts';
 import { clusterPageMessages as messages } from './clusterPageMessages.ts';
 import type { ClusterView } from './clusterTabView.ts';
+import { countRunStates, countUnprotected } from './guestTotals.ts';
 
 /** Builds the summary strip of the cluster page. A figure that is not current is never shown as if it were. */
 export function clusterTiles(model: FleetModel, view: ClusterView): Tile[] {
@@ -138,14 +139,7 @@ function toleranceTile(model: FleetModel, { entry, context }: ClusterView): Tile
 
 /** The tolerance ignores the guests that HA does not restart, whereas What If counts them as down. */
 function toleranceScope(model: FleetModel, clusterId: string): Line {
-  const count = [...model.index(clusterId).ids.guest].filter((id) => {
-    const guest = model.guest(id);
-    if (guest?.status !== 'running' || model.isOffline(clusterId, guest.node)) return false;
-    return (
-      guest.haManaged === 'notManaged' ||
-      model.resource(model.resourceIdOf(id) ?? '')?.requestState === 'ignored'
-    );
-  }).length;
+  const count = countUnprotected(model, clusterId);
   const scope = count === 0 ? messages.anyOnlineNode() : messages.exceptUnmanaged({ count });
   return [{ toned: scope, tone: 'neutral', hint: messages.toleranceScope() }];
 }
@@ -153,23 +147,16 @@ function toleranceScope(model: FleetModel, clusterId: string): Line {
 function guestsTile(model: FleetModel, { entry }: ClusterView, isCurrent: boolean): Tile {
   const label = messages.guestsRunning();
   const { ids, guestCounts } = model.index(entry.id);
-  if (!isCurrent)
-    return { label, value: unknown, detail: listedCount(ids.guest.size - guestCounts.templates) };
-  const down = new Set(
-    model.alarms
-      .forCluster(entry.id)
-      .flatMap(({ kind, guests }) =>
-        alarmKind(kind).hasGuestsDown === true ? guests.map(({ id }) => id) : [],
-      ),
-  );
-  const counts = { running: 0, stopped: 0, unknown: 0, paused: 0 };
-  for (const id of ids.guest) {
-    const guest = model.guest(id);
-    if (guest === undefined || guest.template || down.has(id)) continue;
-    if (guest.status === 'stopped') counts.stopped += 1;
-    else if (model.isOffline(entry.id, guest.node)) counts.unknown += 1;
-    else counts[guest.status === 'running' || guest.status === 'paused' ? guest.status : 'unknown'] += 1;
+  if (!isCurrent) {
+    const outages = outageCounts([...outagesWithoutQuorum(model, entry.id).values()]);
+    const detail =
+      outages.length === 0
+        ? listedCount(ids.guest.size - guestCounts.templates)
+        : commaSeparated(outages.map(({ text, tone }) => toned(text, tone)));
+    return { label, value: unknown, detail };
   }
+  const down = downGuests(model, entry.id);
+  const counts = countRunStates(model, entry.id);
   const isPartial =
     explainHiddenData(entry.record, 'guests') !== null || entry.record.sections.resources.droppedRows > 0;
   const partialValue = counts.running === 0 ? unknown : haFieldMessages.atLeast({ count: counts.running });

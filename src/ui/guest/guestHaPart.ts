@@ -16,11 +16,9 @@ import { nameText } from '../../domain/text/labels.ts';
 import { resourceConfigCells } from '../haStatus/resourceConfigCells.ts';
 import { failoverPredictionText } from '../prediction/failoverPredictionText.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { downGuests } from '../text/downGuests.ts';
-import { downResourceState } from '../text/downResourceState.ts';
 import { withHealthyTone } from '../text/healthyState.ts';
-import { stateWithoutQuorum } from '../text/quorumLoss.ts';
-import { shownState } from '../text/shownState.ts';
+import { outagesWithoutQuorum } from '../text/quorumLoss.ts';
+import { shownResourceState, shownState } from '../text/shownState.ts';
 import { notListedText, proxmoxErrorContext } from './guestDetailParts.ts';
 import type { GuestPageModel } from './guestModel.ts';
 import type { GuestPageInput } from './guestPageInput.ts';
@@ -63,16 +61,19 @@ export function guestHaPart(
     const management = (isStale ? guestPageMessages.wasManagedBy : guestPageMessages.managedBy)({
       cluster: clusterName,
     });
-    const outage = clusterId === null ? null : stateWithoutQuorum(model, clusterId, resource);
+    const outage =
+      clusterId === null || resource.vmid === null
+        ? undefined
+        : outagesWithoutQuorum(model, clusterId).get(model.guestId(clusterId, resource.vmid));
     const failover =
-      outage === null
+      outage === undefined
         ? failoverFact(model, clusterId, resource)
         : { label: guestPageMessages.failover(), value: outage.explanation };
     return {
       managed: 'yes',
       summary: joinSentences(management, failover.value),
       failover: failover.value,
-      ...resourceFacts(facts, resource, isStale, failover, outage),
+      ...resourceFacts(facts, resource, isStale, failover),
       clusterPage,
     };
   }
@@ -186,7 +187,6 @@ function resourceFacts(
   resource: HaResource,
   isStale: boolean,
   failover: Fact,
-  outage: StateView | null,
 ): Pick<HaPart, 'facts' | 'keyFacts'> {
   const { model, entry, nowMs } = facts;
   const clockOffsetMs = entry === undefined ? 0 : model.clockOffsetMs(entry.connection.id);
@@ -204,15 +204,7 @@ function resourceFacts(
       inactiveStatus,
     }),
   );
-  const downTone =
-    entry === undefined || resource.vmid === null
-      ? undefined
-      : downGuests(model, entry.id).get(model.guestId(entry.id, resource.vmid));
-  const state =
-    outage ??
-    (entry === undefined || downTone === undefined
-      ? reported
-      : downResourceState(model, entry.id, resource.sid, reported, downTone));
+  const state = entry === undefined ? reported : shownResourceState(model, entry.id, resource, reported);
   const crm = markStale(crmState(resource, { nowMs }));
   const {
     requestState,

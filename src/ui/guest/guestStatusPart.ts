@@ -7,9 +7,8 @@ import { nameText } from '../../domain/text/labels.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
 import { netboxFacts } from '../netbox/netboxFacts.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { downGuests, downState } from '../text/downGuests.ts';
 import { withHealthyTone } from '../text/healthyState.ts';
-import { stateWithoutQuorum } from '../text/quorumLoss.ts';
+import { shownGuestState } from '../text/shownState.ts';
 import { cachedAt } from './guestDetailParts.ts';
 import { unavailableFact } from './guestFactsPart.ts';
 import type { GuestPageModel } from './guestModel.ts';
@@ -69,12 +68,8 @@ export function guestStatusPart(input: GuestPageInput): GuestPageModel['guest'] 
   const disk = current?.maxDiskBytes ?? guest.maxDiskBytes;
   const isLastKnown = isStale || isNodeOffline;
   const reported = isStale ? lastKnownState(powerState) : withHealthyTone(powerState);
-  const downTone = entry === undefined || id === null ? undefined : downGuests(model, entry.id).get(id);
-  const resource = model.resource(model.resourceIdOf(id ?? '') ?? '');
-  const withoutQuorum = entry === undefined ? null : stateWithoutQuorum(model, entry.id, resource);
   return {
-    state:
-      withoutQuorum ?? (downTone === undefined ? reported : downState(reported, downTone, isNodeOffline)),
+    state: entry === undefined || id === null ? reported : shownGuestState(model, entry.id, id, reported),
     isLastKnown,
     isStopped: guest.status === 'stopped' && !isLastKnown,
     uptime:

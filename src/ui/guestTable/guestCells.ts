@@ -44,7 +44,7 @@ function warning(text: string): Span[] {
 
 /** Replaces the labels that do not fit into a cell, by state code. */
 const shortLabels = new Map([
-  [stateMessages.lastKnown.code, messages.staleState()],
+  [stateMessages.lastKnown.code, commonMessages.unknown()],
   [stateMessages.lastSeen.code, commonMessages.unknown()],
   [guestStateMessages.unknown.code, commonMessages.unknown()],
   [guestStateMessages.haUnknown.code, commonMessages.unknown()],

@@ -4,6 +4,7 @@ import type { ClusterEntry, FleetModel, ModelChange } from '../../domain/fleet/f
 import { staleRecordsOf } from '../../domain/model/missingSections.ts';
 import { clusterTerms } from '../search/search.ts';
 import { downGuests } from '../text/downGuests.ts';
+import { changedOutages, outagesWithoutQuorum } from '../text/quorumLoss.ts';
 import { pairedIds } from '../tree/guestPairs.ts';
 import type { GuestDetails } from './guestDetails.ts';
 import { ClusterColumns, GuestFilter } from './guestFilter.ts';
@@ -123,6 +124,7 @@ export class GuestIndex {
       name: clusterDisplayName(model, entry),
       terms: clusterTerms(entry),
       down: downGuests(model, id),
+      outages: outagesWithoutQuorum(model, id),
       backupSummaries: this.#details.backupSummaries.get(id)?.value,
       addresses: this.#details.addresses.get(id)?.value,
       signature: [
@@ -146,6 +148,7 @@ export class GuestIndex {
       known.addresses !== next.addresses;
     for (const guestId of [...cluster.down.keys(), ...next.down.keys()])
       if (cluster.down.get(guestId) !== next.down.get(guestId)) cluster.dirty.add(guestId);
+    for (const guestId of changedOutages(cluster.outages, next.outages)) cluster.dirty.add(guestId);
     Object.assign(cluster, next);
     if (isOutdated) cluster.isAllDirty = true;
     return cluster;

@@ -6,9 +6,8 @@ import { isProblemTone, notReportedState } from '../../domain/states/states.ts';
 import { sidOf } from '../../ha/prediction/guestIds.ts';
 import type { Facets } from '../search/searchTerms.ts';
 import { naturalKey } from '../table/sortedRows.ts';
-import { downState } from '../text/downGuests.ts';
-import { downResourceState } from '../text/downResourceState.ts';
-import { stateWithoutQuorum } from '../text/quorumLoss.ts';
+import type { GuestOutages } from '../text/quorumLoss.ts';
+import { shownGuestState, shownResourceState } from '../text/shownState.ts';
 import type { BackupSummary } from './backupSummary.ts';
 import type { AddressList } from './guestAddresses.ts';
 
@@ -25,6 +24,7 @@ export interface RowCluster {
   terms: readonly string[];
   /** The guests that should be running but are not, each with the tone of its outage. */
   down: ReadonlyMap<string, Tone>;
+  outages: GuestOutages;
   /** `undefined` until the server has responded, and `null` if that failed. */
   backupSummaries: ReadonlyMap<number, BackupSummary> | null | undefined;
   addresses: ReadonlyMap<number, AddressList> | null | undefined;
@@ -73,20 +73,14 @@ export class GuestRowFactory {
     const reportedHaState =
       (resourceId === undefined ? undefined : model.state(resourceId)) ??
       cached(this.#haStates, guest.haManaged, () => haManagedState(guest));
-    const downTone = owner.down.get(id);
+    const resource = resourceId === undefined ? undefined : model.resource(resourceId);
+    // Without quorum, the status column already shows the outage.
     const haState =
-      downTone === undefined
+      resource === undefined || owner.outages.has(id)
         ? reportedHaState
-        : downResourceState(model, entry.id, sidOf(guest), reportedHaState, downTone);
-    const withoutQuorum =
-      resourceId === undefined || reported.tone !== 'unknown'
-        ? null
-        : stateWithoutQuorum(model, entry.id, model.resource(resourceId));
-    const state =
-      downTone === undefined
-        ? (withoutQuorum ?? (guest.template ? base : reported))
-        : downState(reported, downTone, model.isOffline(entry.id, guest.node));
-    const isDown = downTone !== undefined || withoutQuorum?.tone === 'fail';
+        : shownResourceState(model, entry.id, resource, reportedHaState);
+    const state = guest.template ? base : shownGuestState(model, entry.id, id, reported);
+    const isDown = owner.down.has(id);
     const backupSummary = owner.backupSummaries?.get(guest.vmid);
     const addresses = owner.addresses?.get(guest.vmid);
     // Proxmox reports templates as stopped, but they should not match `is:stopped`.
@@ -95,7 +89,7 @@ export class GuestRowFactory {
     const isCurrent = reported.tone !== 'unknown';
     const downFlag = isDown ? ' down' : isCurrent || guest.template ? '' : ' state-unknown';
     const flags = `${guestFlags(guest)}${downFlag}${isProblem ? ' problem' : ''}${backupFlags(guest, backupSummary, nowMs)}${addresses === undefined ? ' address-unknown' : ''}`;
-    const states = `${state.label}\n${base.label}\n${status}\n${resourceId === undefined ? '' : `${haState.label}\n${model.resource(resourceId)?.state ?? ''}`}`;
+    const states = `${state.label}\n${base.label}\n${status}\n${resourceId === undefined ? '' : `${haState.label}\n${resource?.state ?? ''}`}`;
     const tags = guest.tags.join('\n');
     const { name, node, pool } = guest;
     return {

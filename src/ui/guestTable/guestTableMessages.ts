@@ -68,7 +68,6 @@ export const guestTableMessages = defineMessages('guestTable', {
   backupsFailed: 'Backups and snapshots could not be updated. {error}',
   addressesFailed: 'Addresses could not be updated. {error}',
 
-  staleState: 'Stale',
   notRunningState: 'Not running',
   lockedState: 'Locked',
   fencingState: 'Fencing',

@@ -16,9 +16,9 @@ import { netboxFacts } from '../netbox/netboxFacts.ts';
 import { minorityNodes } from '../quorum/minorityNodes.ts';
 import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { hasLostQuorum, stateWithoutQuorum } from '../text/quorumLoss.ts';
+import { hasLostQuorum, outageCounts } from '../text/quorumLoss.ts';
 import { quorumLossMessages } from '../text/quorumLossMessages.ts';
-import { shownTally } from '../text/shownState.ts';
+import { shownState, shownTally } from '../text/shownState.ts';
 import { isToleranceUncertain } from '../text/uncertainTolerance.ts';
 import { haFieldMessages } from './haFieldMessages.ts';
 import { haStatusMessages } from './haStatusMessages.ts';
@@ -242,21 +242,11 @@ function haStackCard(model: FleetModel, entry: ClusterEntry, context: ClusterCon
 
 /** Counts the HA guests of a cluster without quorum: "7 (2 down, 4 may be down)". Returns `null` if none is affected. */
 function outageText(model: FleetModel, clusterId: string): string | null {
-  const tones = [...model.index(clusterId).ids.ha].map(
-    (id) => stateWithoutQuorum(model, clusterId, model.resource(id))?.tone,
-  );
-  const states = (
-    [
-      ['fail', quorumLossMessages.downCount],
-      ['warn', quorumLossMessages.mayBeDownCount],
-    ] as const
-  ).flatMap(([tone, format]) => {
-    const count = tones.filter((other) => other === tone).length;
-    return count === 0 ? [] : format({ count });
-  });
+  const resources = [...model.index(clusterId).ids.ha].flatMap((id) => shownState(model, id) ?? []);
+  const states = outageCounts(resources).map(({ text }) => text);
   return states.length === 0
     ? null
-    : haStatusMessages.totalWithStates({ total: tones.length, states: states.join(', ') });
+    : haStatusMessages.totalWithStates({ total: resources.length, states: states.join(', ') });
 }
 
 /** Formats the node count: "5 (1 offline)". Without quorum, it reflects what the connected node can reach. */

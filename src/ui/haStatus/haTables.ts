@@ -7,9 +7,7 @@ import { nameText } from '../../domain/text/labels.ts';
 import { menuTags } from '../operations/hiddenOperations.ts';
 import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { downResourceState } from '../text/downResourceState.ts';
-import { stateWithoutQuorum } from '../text/quorumLoss.ts';
-import { withRelatedProblems } from '../text/shownState.ts';
+import { shownResourceState, shownState } from '../text/shownState.ts';
 import { haFieldMessages } from './haFieldMessages.ts';
 import { haStatusMessages } from './haStatusMessages.ts';
 import { cellsOf } from './haTableCells.ts';
@@ -113,15 +111,11 @@ export function tableRow(
   };
 }
 
-/** Returns the state of a row. For a resource that is down with its node, it adds what HA will do. */
 function rowState(model: FleetModel, id: string, entry: ClusterEntry): StateView | undefined {
-  const own = model.state(id);
-  if (own === undefined) return undefined;
-  const withoutQuorum = stateWithoutQuorum(model, entry.id, model.resource(id));
-  if (withoutQuorum !== null) return withoutQuorum;
-  const state = withRelatedProblems(model, id, own);
-  const resource = state === own ? undefined : model.resource(id);
-  return resource === undefined ? state : downResourceState(model, entry.id, resource.sid, own, state.tone);
+  const [own, resource] = [model.state(id), model.resource(id)];
+  return own === undefined || resource === undefined
+    ? shownState(model, id)
+    : shownResourceState(model, entry.id, resource, own);
 }
 
 function openAction(

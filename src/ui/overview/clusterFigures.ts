@@ -1,9 +1,8 @@
 import { compareNatural } from '../../base/text.ts';
 import type { ClusterStorage } from '../../contract/model/storage.ts';
 import type { Square } from '../../contract/page.ts';
-import type { StateView } from '../../contract/stateView.ts';
+import type { StateView, Tone } from '../../contract/stateView.ts';
 import type { Alarm } from '../../domain/alarms/alarm.ts';
-import { guestsDownByCluster } from '../../domain/alarms/alarmOrder.ts';
 import { clusterCapacity, type Usage } from '../../domain/fleet/clusterCapacity.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
@@ -17,7 +16,7 @@ import { nameText } from '../../domain/text/labels.ts';
 import { missingPrivilegeFor } from '../../ha/checks/missingPrivileges.ts';
 import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
 import { clusterState } from '../quorum/clusterState.ts';
-import { guestsDownWithoutQuorum } from '../text/quorumLoss.ts';
+import { downGuests } from '../text/downGuests.ts';
 import { shownState } from '../text/shownState.ts';
 import { overviewMessages as messages } from './overviewMessages.ts';
 
@@ -73,10 +72,7 @@ export function clusterFigures(
   const isCurrent = context.lastKnown === null;
   const hasResources = isCurrent && record.sections.resources.state === 'read';
   const alarms = model.alarms.forCluster(id);
-  const down = new Set([
-    ...(guestsDownByCluster(alarms).get(id) ?? []),
-    ...guestsDownWithoutQuorum(model, id),
-  ]);
+  const down = downGuests(model, id);
   const guests =
     hasResources && missingPrivilegeFor(record, 'guests') === null ? guestCounts(model, id, down) : null;
   const isNoneDown =
@@ -143,11 +139,11 @@ function nodeCounts(model: FleetModel, clusterId: string): NodeCounts {
   return counts;
 }
 
-function guestCounts(model: FleetModel, clusterId: string, down: ReadonlySet<string>): GuestCounts {
+function guestCounts(model: FleetModel, clusterId: string, down: ReadonlyMap<string, Tone>): GuestCounts {
   const index = model.index(clusterId);
   const countWithout = (runState: string): number =>
     index.tallies.guest.countRunState(runState) -
-    [...down].filter((id) => index.health(id)?.runState === runState).length;
+    [...down.keys()].filter((id) => index.health(id)?.runState === runState).length;
   return {
     total: index.tallies.guest.total - index.guestCounts.templates,
     running: countWithout(guestStateMessages.running()),
@@ -155,7 +151,7 @@ function guestCounts(model: FleetModel, clusterId: string, down: ReadonlySet<str
   };
 }
 
-function countUnknownGuests(index: ClusterIndex, down: ReadonlySet<string>): number {
+function countUnknownGuests(index: ClusterIndex, down: ReadonlyMap<string, Tone>): number {
   return [...index.unusualGuests].filter(
     (id) =>
       index.health(id)?.state.tone === 'unknown' && !down.has(id) && index.fields(id)?.template === false,

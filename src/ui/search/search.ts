@@ -1,5 +1,4 @@
 import { type StateView, toneRank } from '../../contract/stateView.ts';
-import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { type MemberKind, memberKinds } from '../../domain/model/health.ts';
@@ -8,6 +7,7 @@ import { sidOf } from '../../ha/prediction/guestIds.ts';
 import type { OperationRejection } from '../operations/operationChecks.ts';
 import { clusterState } from '../quorum/clusterState.ts';
 import { commonMessages } from '../text/commonMessages.ts';
+import { downGuests } from '../text/downGuests.ts';
 import { escapeIcons } from '../text/markdown.ts';
 import { problemIds } from '../text/problemIds.ts';
 import { shownState, withRelatedProblems } from '../text/shownState.ts';
@@ -80,14 +80,14 @@ export function* searchInSteps(
         severity: clusterCandidate.severity,
       });
     const index = model.index(entry.id);
-    const down = filtersByDown ? downGuestIds(model, entry.id) : new Set<string>();
+    const down = filtersByDown ? downGuests(model, entry.id) : null;
     const problems = isEmptyQuery ? problemIds(model, entry.id) : null;
     for (const kind of memberKinds) {
       for (const id of problems ?? index.ids[kind]) {
         if (!id.startsWith(`${kind}:`)) continue;
         const candidate = memberToCandidate(model, entry, kind, id, {
           address: addresses.get(id),
-          isDown: down.has(id),
+          isDown: down?.has(id) === true,
         });
         if (candidate === undefined || !matchesTerms(candidate, terms)) continue;
         const rejection = rejectionFor(id);
@@ -159,14 +159,6 @@ function withoutDuplicates(model: FleetModel, found: readonly Match[]): Match[] 
 /** Returns the severity of a problem, or 0 if the state is not a problem. */
 function severityOf({ tone }: StateView): number {
   return Math.max(0, toneRank[tone] - toneRank.warn + 1);
-}
-
-/** Returns the ids of a cluster's guests that should be running but are not. */
-function downGuestIds(model: FleetModel, clusterId: string): ReadonlySet<string> {
-  const alarms = model.alarms
-    .forCluster(clusterId)
-    .filter(({ kind }) => alarmKind(kind).hasGuestsDown === true);
-  return new Set(alarms.flatMap(({ guests }) => guests.map(({ id }) => id)));
 }
 
 /** Returns a final line for truncated or empty results. An empty list alone would look like a search in progress. */

@@ -5,11 +5,12 @@ import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { isProblemTone, stateView } from '../../domain/states/states.ts';
 import { downGuestMessages as messages } from './downGuestMessages.ts';
+import { outagesWithoutQuorum } from './quorumLoss.ts';
 
 /** Every row of a guest looks itself up, and a cluster's list of alarms is replaced when it changes. */
 const downByAlarms = new WeakMap<readonly Alarm[], Map<string, Tone>>();
 
-/** Returns the guests that a cluster's alarms report as down. A planned outage is only a warning. */
+/** Returns the guests that are down according to a cluster's alarms. A planned outage is only a warning. */
 export function downGuests(model: FleetModel, clusterId: string): ReadonlyMap<string, Tone> {
   const alarms = model.alarms.forCluster(clusterId);
   const cached = downByAlarms.get(alarms);
@@ -20,6 +21,8 @@ export function downGuests(model: FleetModel, clusterId: string): ReadonlyMap<st
     if (hasGuestsDown !== true) continue;
     for (const { id } of guests) down.set(id, isInformational === true ? (down.get(id) ?? 'warn') : 'fail');
   }
+  for (const [id, { tone }] of outagesWithoutQuorum(model, clusterId))
+    if (tone === 'fail') down.set(id, tone);
   downByAlarms.set(alarms, down);
   return down;
 }

@@ -1,11 +1,20 @@
-import type { HaResource } from '../../contract/model/placement.ts';
 import type { StateView } from '../../contract/stateView.ts';
+import type { Alarm } from '../../domain/alarms/alarm.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { guestState } from '../../domain/states/guestStates.ts';
 import { isRecoverable } from '../../domain/states/haResourceStates.ts';
-import { stateView } from '../../domain/states/states.ts';
+import { lastKnownState, stateView } from '../../domain/states/states.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { downGuestMessages } from './downGuestMessages.ts';
 import { quorumLossMessages as messages } from './quorumLossMessages.ts';
+
+/** The states of guests, by guest id. */
+export type GuestOutages = ReadonlyMap<string, StateView>;
+
+const noOutages: GuestOutages = new Map();
+
+/** Every row of a guest looks itself up, and a cluster's list of alarms is replaced when any of its records changes. */
+const outagesByAlarms = new WeakMap<readonly Alarm[], GuestOutages>();
 
 /** Whether a cluster currently reports that it has no quorum, and no partition with quorum is known. */
 export function hasLostQuorum(model: FleetModel, clusterId: string): boolean {
@@ -13,37 +22,78 @@ export function hasLostQuorum(model: FleetModel, clusterId: string): boolean {
 }
 
 /**
- * Returns the state of an HA guest that is down or may be down in a cluster without quorum; `null` for any other. The
- * HA status is frozen then, but the nodes that respond still report their own guests.
+ * Returns the guests that are down (`fail`) or may be down (`warn`) in a cluster without quorum. The HA status is
+ * frozen then, but the nodes that respond still report their own guests.
  */
-export function stateWithoutQuorum(
-  model: FleetModel,
-  clusterId: string,
-  resource: HaResource | undefined,
-): StateView | null {
-  if (resource?.vmid == null || !isRecoverable(resource) || !hasLostQuorum(model, clusterId)) return null;
-  const guest = model.guest(model.guestId(clusterId, resource.vmid));
-  const name = guest?.node ?? resource.node;
-  const cluster = model.cluster(clusterId);
-  if (name === null || cluster === undefined) return null;
-  const node = nameText(name);
-  if (model.isOffline(clusterId, name))
-    return stateView(messages.mayBeDown, 'warn', 'warning', messages.mayBeDownExplanation({ node }));
-  if (guest?.status !== 'stopped' || cluster.sections.resources.state !== 'read') return null;
-  const { votes, expectedVotes, neededVotes } = cluster.quorum;
-  const mayOthersBeQuorate =
-    votes === null || expectedVotes === null || neededVotes === null || expectedVotes - votes >= neededVotes;
-  return mayOthersBeQuorate
-    ? stateView(messages.downOnNode.message({ node }), 'fail', 'error', messages.restartUnseen({ node }))
-    : stateView(downGuestMessages.down, 'fail', 'error', messages.downExplanation({ node }));
+export function outagesWithoutQuorum(model: FleetModel, clusterId: string): GuestOutages {
+  if (!hasLostQuorum(model, clusterId)) return noOutages;
+  const alarms = model.alarms.forCluster(clusterId);
+  const cached = outagesByAlarms.get(alarms);
+  if (cached !== undefined) return cached;
+  const outages = new Map<string, StateView>();
+  const statesByNode = new Map<string, ReturnType<typeof statesOnNode>>();
+  const isListCurrent = model.cluster(clusterId)?.sections.resources.state === 'read';
+  // The alarm names the guests that should be running.
+  for (const { id } of alarms.find(({ kind }) => kind === 'quorumLost')?.guests ?? []) {
+    const guest = model.guest(id);
+    // The resource may be listed without its guest.
+    const vmid = id.slice(id.lastIndexOf('/') + 1);
+    const resource = ['vm', 'ct']
+      .map((kind) => model.resource(model.resourceId(clusterId, `${kind}:${vmid}`)))
+      .find((found) => found !== undefined);
+    const node = guest?.node ?? resource?.node ?? null;
+    // A failed resource was down before, and needs more than quorum to start.
+    if (node === null || resource?.state === 'error') continue;
+    const states = statesByNode.get(node) ?? statesOnNode(model, clusterId, nameText(node));
+    statesByNode.set(node, states);
+    if (model.isOffline(clusterId, node)) outages.set(id, states.mayBeDown);
+    else if (isListCurrent && guest?.status === 'stopped')
+      outages.set(id, resource !== undefined && isRecoverable(resource) ? states.downWithHa : states.down);
+  }
+  outagesByAlarms.set(alarms, outages);
+  return outages;
 }
 
-/** Returns the ids of the guests that {@link stateWithoutQuorum} reports as down. No alarm lists them as such. */
-export function guestsDownWithoutQuorum(model: FleetModel, clusterId: string): string[] {
-  if (!hasLostQuorum(model, clusterId)) return [];
-  return [...model.index(clusterId).ids.ha].flatMap((id) => {
-    const resource = model.resource(id);
-    const isDown = stateWithoutQuorum(model, clusterId, resource)?.tone === 'fail';
-    return isDown && resource?.vmid != null ? model.guestId(clusterId, resource.vmid) : [];
+function statesOnNode(model: FleetModel, clusterId: string, node: string) {
+  const { votes, expectedVotes, neededVotes } = model.cluster(clusterId)?.quorum ?? {};
+  const mayOthersBeQuorate =
+    votes == null || expectedVotes == null || neededVotes == null || expectedVotes - votes >= neededVotes;
+  const down = stateView(downGuestMessages.down, 'fail', 'error', messages.downExplanation({ node }));
+  return {
+    mayBeDown: stateView(messages.mayBeDown, 'warn', 'warning', messages.mayBeDownExplanation({ node })),
+    down,
+    downWithHa: mayOthersBeQuorate
+      ? stateView(messages.downOnNode.message({ node }), 'fail', 'error', messages.restartUnseen({ node }))
+      : down,
+  };
+}
+
+/**
+ * Returns the state of a template, or of a guest that was stopped on purpose, in a cluster without quorum; `undefined`
+ * for any other guest. It is the same on all nodes, although Proxmox reports no status for those that are unreachable.
+ */
+export function idleStateWithoutQuorum(model: FleetModel, id: string): StateView | undefined {
+  const guest = model.guest(id);
+  if (guest?.template === true) return model.health(id)?.state;
+  if (guest === undefined || !model.isOffline(model.clusterIdOf(id) ?? '', guest.node)) return undefined;
+  return model.transitionOf(id)?.status === 'stopped'
+    ? lastKnownState(guestState({ ...guest, status: 'stopped' }, { isNodeOffline: false }))
+    : undefined;
+}
+
+/** Returns the ids of the guests whose state differs between two results of {@link outagesWithoutQuorum}. */
+export function changedOutages(before: GuestOutages | undefined, after: GuestOutages): string[] {
+  if (before === after) return [];
+  return [...new Set([...(before?.keys() ?? []), ...after.keys()])].filter(
+    (id) => before?.get(id)?.explanation !== after.get(id)?.explanation,
+  );
+}
+
+/** Counts outages, most severe first: "2 down", "4 may be down". */
+export function outageCounts(outages: readonly StateView[]): { text: string; tone: 'fail' | 'warn' }[] {
+  return (['fail', 'warn'] as const).flatMap((tone) => {
+    const count = outages.filter((state) => state.tone === tone).length;
+    const format = tone === 'fail' ? messages.downCount : messages.mayBeDownCount;
+    return count === 0 ? [] : { text: format({ count }), tone };
   });
 }

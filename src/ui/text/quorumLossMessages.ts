@@ -3,10 +3,10 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 /** The state of HA and its guests in a cluster without quorum. */
 export const quorumLossMessages = defineMessages('quorumLoss', {
   downExplanation:
-    'This guest should be running on {node} but is not. HA cannot start it until quorum is restored.',
+    'This guest should be running on {node} but is not. It cannot be started until quorum is restored.',
   mayBeDown: 'May be down',
   mayBeDownExplanation:
-    'This guest may be down, because {node} is unreachable. HA cannot restart it until quorum is restored.',
+    'This guest may be down, because {node} is unreachable. Check that node, and restore quorum.',
   downOnNode: 'Not running on {node}',
   restartUnseen:
     'The unreachable nodes may have quorum among themselves and may have restarted this guest. Check them before you force quorum on {node}, which could start a second copy.',

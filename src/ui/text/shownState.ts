@@ -1,3 +1,4 @@
+import type { HaResource } from '../../contract/model/placement.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { type Health, type MemberKind, Tally } from '../../domain/model/health.ts';
@@ -5,29 +6,77 @@ import { rollUpMessages } from '../../domain/states/rollUpMessages.ts';
 import { stateMessages } from '../../domain/states/stateMessages.ts';
 import { withCephHealth } from './cephStorageState.ts';
 import { downGuests, downState } from './downGuests.ts';
+import { downResourceState } from './downResourceState.ts';
 import { withNodeProblems } from './nodeAlarmState.ts';
+import { hasLostQuorum, idleStateWithoutQuorum, outagesWithoutQuorum } from './quorumLoss.ts';
+import { quorumLossMessages } from './quorumLossMessages.ts';
 import { shownStateMessages as messages } from './shownStateMessages.ts';
 
 /*
  * The model evaluates a record from its own data, and the alarms build on that. Views show more: a node's alarms, a
- * storage's Ceph, and the outage of a guest's node. They read states here, and not from the model.
+ * storage's Ceph, the outage of a guest's node, and a loss of quorum. They read states here, and not from the model.
  */
 
 /** Adds the problems that a record's own state does not reflect. Returns `own` itself if there are none. */
 export function withRelatedProblems(model: FleetModel, id: string, own: StateView): StateView {
   if (id.startsWith('node:')) return withNodeProblems(model, id, own);
   if (id.startsWith('storage:')) return withCephHealth(model, id, own);
-  if (own.code !== stateMessages.lastSeen.code) return own;
   const clusterId = model.clusterIdOf(id) ?? '';
+  if (own.code !== stateMessages.lastSeen.code && !hasLostQuorum(model, clusterId)) return own;
   const vmid = model.resource(id)?.vmid;
-  const tone = downGuests(model, clusterId).get(vmid == null ? id : model.guestId(clusterId, vmid));
-  return tone === undefined ? own : downState(own, tone, true);
+  const guestId = vmid == null ? id : model.guestId(clusterId, vmid);
+  const tone =
+    own.code === stateMessages.lastSeen.code ? downGuests(model, clusterId).get(guestId) : undefined;
+  return (
+    outagesWithoutQuorum(model, clusterId).get(guestId) ??
+    (tone === undefined ? own : downState(own, tone, true))
+  );
+}
+
+/** Returns the state of a guest that is down, may be down or is idle in a cluster without quorum. */
+function stateWithoutQuorum(model: FleetModel, clusterId: string, id: string): StateView | undefined {
+  if (!hasLostQuorum(model, clusterId)) return undefined;
+  return outagesWithoutQuorum(model, clusterId).get(id) ?? idleStateWithoutQuorum(model, id);
+}
+
+/** Returns the state of a guest on a page that shows no HA state next to it, and so must say that it is down. */
+export function shownGuestState(
+  model: FleetModel,
+  clusterId: string,
+  id: string,
+  reported: StateView,
+): StateView {
+  const tone = downGuests(model, clusterId).get(id);
+  return (
+    stateWithoutQuorum(model, clusterId, id) ??
+    (tone === undefined
+      ? reported
+      : downState(reported, tone, model.isOffline(clusterId, model.guest(id)?.node ?? null)))
+  );
+}
+
+/** Returns the state of an HA resource on a page. If its guest is down with its node, it says what HA will do. */
+export function shownResourceState(
+  model: FleetModel,
+  clusterId: string,
+  { sid, vmid }: HaResource,
+  reported: StateView,
+): StateView {
+  if (vmid === null) return reported;
+  const guestId = model.guestId(clusterId, vmid);
+  const tone = downGuests(model, clusterId).get(guestId);
+  return (
+    outagesWithoutQuorum(model, clusterId).get(guestId) ??
+    (tone === undefined ? reported : downResourceState(model, clusterId, sid, reported, tone))
+  );
 }
 
 /** Returns the state to show for a record; `undefined` if it does not exist. */
 export function shownState(model: FleetModel, id: string): StateView | undefined {
   const own = model.state(id);
-  return own && withRelatedProblems(model, id, own);
+  return (
+    own && (stateWithoutQuorum(model, model.clusterIdOf(id) ?? '', id) ?? withRelatedProblems(model, id, own))
+  );
 }
 
 /** Returns the health by which a record is counted, filtered and ranked. It ignores the age of the data. */
@@ -37,7 +86,8 @@ export function shownHealth(model: FleetModel, id: string, own = model.health(id
   return state === own.state ? own : { ...own, state, category: categoryOf(id, own, state) };
 }
 
-function categoryOf(id: string, own: Health, { tone }: StateView): string {
+function categoryOf(id: string, own: Health, { tone, code }: StateView): string {
+  if (code === quorumLossMessages.mayBeDown.code) return messages.mayBeDown();
   if (id.startsWith('node:')) return own.category ?? messages.withAlarms();
   if (!id.startsWith('storage:')) return messages.down();
   return tone === 'unknown' ? rollUpMessages.unknown() : messages.onUnhealthyCeph();
@@ -47,7 +97,8 @@ function categoryOf(id: string, own: Health, { tone }: StateView): string {
 export function shownTally(model: FleetModel, clusterId: string, kind: MemberKind): Tally {
   const { ids, tallies } = model.index(clusterId);
   // Lists of guests and HA resources are long, and differ from the model's counts only during an outage.
-  if (kind !== 'node' && kind !== 'storage' && downGuests(model, clusterId).size === 0) return tallies[kind];
+  const hasOutage = hasLostQuorum(model, clusterId) || downGuests(model, clusterId).size > 0;
+  if (kind !== 'node' && kind !== 'storage' && !hasOutage) return tallies[kind];
   const tally = new Tally();
   for (const id of ids[kind]) {
     const health = shownHealth(model, id);

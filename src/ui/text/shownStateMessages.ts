@@ -6,4 +6,5 @@ export const shownStateMessages = defineMessages('shownState', {
   withAlarms: 'with alarms',
   onUnhealthyCeph: 'on unhealthy Ceph',
   down: 'down',
+  mayBeDown: 'may be down',
 });

@@ -3,6 +3,12 @@ import { Emitter } from '../../base/event.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
 import type { FleetModel, ModelChange } from '../../domain/fleet/fleetModel.ts';
+import {
+  changedOutages,
+  type GuestOutages,
+  hasLostQuorum,
+  outagesWithoutQuorum,
+} from '../text/quorumLoss.ts';
 import type { ClusterOrder } from './clusterOrder.ts';
 import type { GuestGrouping } from './guestGrouping.ts';
 import { pairedIds } from './guestPairs.ts';
@@ -33,6 +39,7 @@ class ModelTree implements FleetTree {
   readonly #children = new Map<string | null, readonly string[]>();
   readonly #timedRows = new Set<string>();
   readonly #alarmSubjects = new Map<string, readonly string[]>();
+  readonly #outages = new Map<string, GuestOutages>();
   readonly #rowsByCluster = new Map<string, Set<string>>();
   readonly #matches: TreeMatches;
   readonly #members: TreeMembers;
@@ -50,7 +57,10 @@ class ModelTree implements FleetTree {
     this.#lists = new TreeLists(model, clock, this.#matches, this.#members);
     this.#renderer = new TreeRenderer(model, clock, this.#lists, this.#members);
     this.#headline = this.#currentHeadline();
-    for (const { id } of model.clusters()) this.#invalidateAlarmSubjects(id, new Set());
+    for (const { id } of model.clusters()) {
+      this.#invalidateAlarmSubjects(id, new Set());
+      if (hasLostQuorum(model, id)) this.#outages.set(id, outagesWithoutQuorum(model, id));
+    }
     this.#subscription = model.onDidChange((change) => this.#modelChanged(change));
   }
 
@@ -151,6 +161,8 @@ class ModelTree implements FleetTree {
     const categoriesByCluster = new Map<string, Set<CategoryName>>();
     for (const id of change.removed) this.#invalidate(id, true, rows, parents, groups, categoriesByCluster);
     for (const id of change.changed) this.#invalidate(id, false, rows, parents, groups, categoriesByCluster);
+    for (const id of this.#changedOutages(change))
+      this.#invalidate(id, false, rows, parents, groups, categoriesByCluster);
     for (const [clusterId, names] of categoriesByCluster) {
       // Nodes count their guests even if no group leads to their rows.
       if (this.#members.hasCombinedGuestList)
@@ -167,6 +179,23 @@ class ModelTree implements FleetTree {
     }
     for (const id of [...rows]) if (id.startsWith('cluster:')) this.#invalidateAlarmSubjects(id, rows);
     this.#emitChanges(parents, rows);
+  }
+
+  /** Returns the guests and HA resources whose state has changed with their cluster's quorum, and not with their record. */
+  #changedOutages({ changed, removed, contexts }: ModelChange): string[] {
+    const model = this.#model;
+    for (const id of removed) this.#outages.delete(id);
+    const clusterIds = new Set([...this.#outages.keys(), ...contexts]);
+    for (const id of changed) if (id.startsWith('cluster:')) clusterIds.add(id);
+    return [...clusterIds]
+      .flatMap((clusterId) => {
+        const [before, after] = [this.#outages.get(clusterId), outagesWithoutQuorum(model, clusterId)];
+        if (hasLostQuorum(model, clusterId)) this.#outages.set(clusterId, after);
+        else this.#outages.delete(clusterId);
+        return changedOutages(before, after);
+      })
+      .flatMap((id) => [id, ...pairedIds(id)])
+      .filter((id) => model.record(id) !== undefined);
   }
 
   /** Invalidates the rows that show an alarm or the Ceph health of a cluster, or that did so until now. */

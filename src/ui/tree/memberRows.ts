@@ -19,6 +19,7 @@ import {
 } from '../operations/hiddenOperations.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { downGuestMessages } from '../text/downGuestMessages.ts';
+import { quorumLossMessages } from '../text/quorumLossMessages.ts';
 import { guestKindLabel } from '../text/rowFormatting.ts';
 import { shownState } from '../text/shownState.ts';
 import { additionalGuestState, guestInRow, primaryRecord } from './guestPairs.ts';
@@ -61,6 +62,14 @@ const runningCodes: ReadonlySet<string> = new Set([
   guestStateMessages.running.code,
   haResourceStateMessages.started.code,
   nodeStateMessages.online.code,
+]);
+
+/** The states that describe the guest, although its HA resource shows them too. */
+const outageCodes: ReadonlySet<string> = new Set([
+  downGuestMessages.nodeOffline.code,
+  downGuestMessages.down.code,
+  quorumLossMessages.downOnNode.code,
+  quorumLossMessages.mayBeDown.code,
 ]);
 
 /** Returns the tone of a row's icon, which is green for a running guest and an online node. */
@@ -130,7 +139,7 @@ function resourceRow(
     rowTone(guestState) === 'ok' &&
     base.parts.tone === 'ok' &&
     additionalLabel === null;
-  const isDown = asGuest !== undefined && state.code === downGuestMessages.nodeOffline.code;
+  const isDown = asGuest !== undefined && outageCodes.has(state.code);
   const haFacts = isDown ? [state.label, treeMessages.haManaged()] : [ha];
   const stateFacts = primary === id ? [...haFacts, additionalLabel] : [additionalLabel, ...haFacts];
   return {

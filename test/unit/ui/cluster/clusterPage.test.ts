@@ -9,6 +9,7 @@ import { stateMessages } from '../../../../src/domain/states/stateMessages.ts';
 import { openClusterPage } from '../../../../src/ui/cluster/clusterPage.ts';
 import { type ClusterTab, clusterPageKey, clusterTabs } from '../../../../src/ui/cluster/clusterPageKey.ts';
 import { clusterPageMessages as messages } from '../../../../src/ui/cluster/clusterPageMessages.ts';
+import { countRunStates, countUnprotected } from '../../../../src/ui/cluster/guestTotals.ts';
 import { haFieldMessages } from '../../../../src/ui/haStatus/haFieldMessages.ts';
 import type { PageContent, PageServices } from '../../../../src/ui/pages/pageController.ts';
 import { pageText } from '../../../../src/ui/pages/pageText.ts';
@@ -21,6 +22,7 @@ import {
   buildGuest,
   buildNode,
   buildOfflineNode,
+  buildResource,
   buildStorage,
   builtAtMs,
   joinFleets,
@@ -225,6 +227,23 @@ describe('the summary strip of the cluster page', () => {
     );
     fixture.model.failureTolerance = () => tolerance;
     assertIncludes(strip(), messages.exceptUnmanaged({ count: 1 }));
+    onlyConnection(fixture).change({ resources: [buildResource(101, { requestState: 'ignored' })] });
+    assertIncludes(strip(), messages.exceptUnmanaged({ count: 2 }));
+    onlyConnection(fixture).change({ guests: [buildGuest(2, unmanaged)] });
+    assertIncludes(strip(), messages.exceptUnmanaged({ count: 3 }));
+  });
+
+  it('does not visit the guests again if only their load has changed', () => {
+    const guests = Array.from({ length: 500 }, (_unused, vmid) =>
+      buildGuest(vmid + 1_000, { haManaged: 'notManaged' }),
+    );
+    const { fixture } = setUp({ ...buildFleet(), guests });
+    const counts = () => [countUnprotected(fixture.model, prod), countRunStates(fixture.model, prod).running];
+    assert.deepEqual(counts(), [500, 500]);
+    onlyConnection(fixture).change({ guests: guests.map((guest) => ({ ...guest, cpuRatio: 0.77 })) });
+    fixture.model.alarms.forCluster(prod);
+    fixture.model.index(prod).ids.guest[Symbol.iterator] = () => assert.fail('The guests were visited.');
+    assert.deepEqual(counts(), [500, 500]);
   });
 
   it('does not count templates', () => {

@@ -1,13 +1,17 @@
 import assert from 'node:assert/strict';
 import { globSync, readFileSync } from 'node:fs';
 import { toFleetStatus } from '../../../../src/aggregator/cli/status/fleetStatus.ts';
+import { Emitter } from '../../../../src/base/event.ts';
 import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
 import type { ClusterNode } from '../../../../src/contract/model/node.ts';
 import type { StateView, Tone } from '../../../../src/contract/stateView.ts';
 import { toFleetAlarm } from '../../../../src/domain/alarms/fleetAlarms.ts';
 import { cephStateMessages } from '../../../../src/domain/states/cephStateMessages.ts';
+import { guestStateMessages } from '../../../../src/domain/states/guestStateMessages.ts';
+import { stateMessages } from '../../../../src/domain/states/stateMessages.ts';
 import { storageTable } from '../../../../src/ui/capacity/capacityTables.ts';
 import { openStoragePage } from '../../../../src/ui/capacity/storagePage.ts';
+import { openGuestPage } from '../../../../src/ui/guest/guestPage.ts';
 import { nodesText } from '../../../../src/ui/haStatus/haCards.ts';
 import { tableRow } from '../../../../src/ui/haStatus/haTables.ts';
 import { nodeSquares } from '../../../../src/ui/overview/clusterFigures.ts';
@@ -16,6 +20,7 @@ import { searchFleet } from '../../../../src/ui/search/search.ts';
 import { cephStorageMessages } from '../../../../src/ui/text/cephStorageMessages.ts';
 import { downGuestMessages } from '../../../../src/ui/text/downGuestMessages.ts';
 import { escapeCopiedMarkdown, escapeMarkdown } from '../../../../src/ui/text/markdown.ts';
+import { quorumLossMessages } from '../../../../src/ui/text/quorumLossMessages.ts';
 import { shownState } from '../../../../src/ui/text/shownState.ts';
 import { shownStateMessages } from '../../../../src/ui/text/shownStateMessages.ts';
 import { clusterSummary, copyId, copyMarkdown } from '../../../../src/ui/tree/copyText.ts';
@@ -39,6 +44,8 @@ import { openGuestFixture } from '../../../support/guestPageFixture.ts';
 import { HaStatusHarness } from '../../../support/haStatusHarness.ts';
 import { showNodePage } from '../../../support/nodePageHarness.ts';
 import { assertIncludes } from '../expectedTexts.ts';
+import { TableFixture } from '../guestTable/support.ts';
+import { onlyConnection, openModel } from '../support.ts';
 
 const clusterId = 'cluster:demo.prod';
 const nodeId = 'node:demo.prod/pve1';
@@ -252,6 +259,104 @@ describe('the HA resources of a node that has just gone offline', () => {
   });
 });
 
+describe('every view of a guest in a cluster without quorum', () => {
+  const unmanaged = { haManaged: 'notManaged' } as const;
+  const guests = [
+    buildGuest(101),
+    buildGuest(102, { node: 'pve2' }),
+    buildGuest(103, { ...unmanaged, node: 'pve2' }),
+    buildGuest(104, unmanaged),
+    buildGuest(105, { ...unmanaged, status: 'stopped' }),
+    buildGuest(106, { ...unmanaged, node: 'pve2', status: 'stopped' }),
+    buildGuest(107, { ...unmanaged, node: 'pve2', status: 'stopped', template: true }),
+  ];
+  const resources = [buildResource(101), buildResource(102, { node: 'pve2' })];
+  const guestId = (vmid: number) => `guest:demo.prod/${vmid}`;
+  const offline = ['pve2', 'pve3'].map((name) => buildOfflineNode(name, builtAtMs));
+  const quorumLoss = {
+    clusters: [buildCluster('prod', { quorum: { state: 'notQuorate', votes: 1, margin: -1 } })],
+    nodes: offline,
+    guests: [
+      buildGuest(101, { status: 'stopped' }),
+      ...guests.filter(({ node }) => node === 'pve2').map((guest) => ({ ...guest, status: 'unknown' })),
+    ],
+  };
+
+  async function loseQuorum() {
+    const fixture = openModel({ demo: { ...buildFleet(), guests, resources } });
+    const tree = createFleetTree(fixture.model, fixture.clock);
+    for (const { vmid } of guests) tree.row(guestId(vmid));
+    const table = await new TableFixture(fixture).settle();
+    const change = async (records: Partial<FleetRecords>) => {
+      onlyConnection(fixture).change(records);
+      await table.settle();
+    };
+    await change(quorumLoss);
+    return { ...fixture, tree, table, change };
+  }
+
+  const cases: [title: string, vmid: number, code: string, Tone][] = [
+    ['a stopped HA guest as not running there', 101, quorumLossMessages.downOnNode.code, 'fail'],
+    ['an HA guest of an unreachable node as possibly down', 102, quorumLossMessages.mayBeDown.code, 'warn'],
+    ['another guest of that node as possibly down', 103, quorumLossMessages.mayBeDown.code, 'warn'],
+    ['a running guest as last known', 104, stateMessages.lastKnown.code, 'unknown'],
+    ['a guest that was stopped on purpose as last known', 105, stateMessages.lastKnown.code, 'unknown'],
+    ['such a guest of an unreachable node as last known', 106, stateMessages.lastKnown.code, 'unknown'],
+    ['a template as a template', 107, guestStateMessages.template.code, 'off'],
+  ];
+  for (const [title, vmid, code, tone] of cases)
+    it(`shows ${title}`, async () => {
+      const { model, clock, tree, table } = await loseQuorum();
+      const id = guestId(vmid);
+      const run = async () => undefined;
+      const changes = { snapshot: () => undefined, onDidChange: new Emitter<void>().event };
+      const page = openGuestPage(id, { model, clock, run, copy: run }, changes) ?? assert.fail();
+      const haRow = tableRow(
+        model,
+        'resources',
+        model.resourceIdOf(id) ?? '',
+        model.clusters()[0] ?? assert.fail(),
+      );
+      const states = [
+        statesIn(page.build(clock.now()).state)[0],
+        statesIn(JSON.parse(table.cell(vmid, 'status')))[0],
+        searchFleet(model, `${vmid}`, clock.now()).hits[0]?.state,
+      ];
+      page.dispose();
+      assert.deepEqual(
+        states.map((state) => [state?.code, state?.tone]),
+        Array(3).fill([code, tone]),
+      );
+      assert.deepEqual([tree.row(id)?.tone, haRow?.tone ?? tone], [tone, tone]);
+      assertIncludes(tree.row(id)?.description ?? '', shownState(model, id)?.label ?? assert.fail());
+    });
+
+  it('finds the same guests as down in the search and in the table', async () => {
+    const { model, clock, table } = await loseQuorum();
+    await table.send('preset', 'down');
+    assert.deepEqual(table.vmids, [101]);
+    assert.deepEqual(
+      searchFleet(model, 'is:down', clock.now()).hits.map(({ id }) => id),
+      [guestId(101)],
+    );
+  });
+
+  it('follows the quorum in the tree and the table, although the record of the guest does not change', async () => {
+    const { tree, table, change } = await loseQuorum();
+    const shown = () => [
+      tree.children('node:demo.prod/pve1').includes(guestId(104)),
+      tree.children('node:demo.prod/pve2').includes(guestId(103)),
+      statesIn(JSON.parse(table.cell(104, 'status')))[0]?.tone,
+    ];
+    tree.filter = { ...emptyFilter, problemsOnly: true };
+    assert.deepEqual(shown(), [false, true, 'unknown']);
+    await change({ nodes: [buildOfflineNode('pve1', builtAtMs)] });
+    assert.deepEqual(shown(), [true, true, 'warn']);
+    await change({ ...buildFleet(), guests, resources });
+    assert.deepEqual(shown(), [false, false, 'ok']);
+  });
+});
+
 describe('a view', () => {
   /** These files read guests only, count by membership, or add the related problems themselves. */
   const exceptions = [
@@ -261,6 +366,7 @@ describe('a view', () => {
     'src/ui/overview/clusterFigures.ts',
     'src/ui/quorum/minorityNodes.ts',
     'src/ui/search/search.ts',
+    'src/ui/text/quorumLoss.ts',
     'src/ui/text/shownState.ts',
     'src/ui/tree/branchRows.ts',
     'src/ui/tree/guestPairs.ts',

@@ -1,0 +1,76 @@
+import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import type { ClusterIndex } from '../../domain/model/clusterIndex.ts';
+import { RevisionCache } from '../../domain/model/revisionCache.ts';
+import { downGuests } from '../text/downGuests.ts';
+
+/** The guest counts of the cluster page. They visit all guests only after one has changed in more than its load. */
+
+type RunState = 'running' | 'stopped' | 'paused' | 'unknown';
+
+/** The guests of one node, without templates. */
+interface NodeGuests extends Record<RunState, number> {
+  /** Running guests without an HA resource. */
+  unmanaged: number;
+  /** The HA resources of running guests that may be ignored. Their requested state is not indexed. */
+  readonly inactiveResources: string[];
+}
+
+const cache = new RevisionCache<ReadonlyMap<string | null, NodeGuests>>();
+
+/** Counts a cluster's guests by run state, without templates and the guests that are down. */
+export function countRunStates(model: FleetModel, clusterId: string): Record<RunState, number> {
+  const counts = { running: 0, stopped: 0, paused: 0, unknown: 0 };
+  const add = (node: string | null, state: RunState, count: number): void => {
+    counts[state !== 'stopped' && model.isOffline(clusterId, node) ? 'unknown' : state] += count;
+  };
+  for (const [node, guests] of guestsByNode(model, clusterId))
+    for (const state of ['running', 'stopped', 'paused', 'unknown'] as const) add(node, state, guests[state]);
+  for (const id of downGuests(model, clusterId).keys()) {
+    const fields = model.index(clusterId).fields(id);
+    if (fields?.template === false) add(fields.node, toRunState(fields.status), -1);
+  }
+  return counts;
+}
+
+/** Counts the running guests that HA would not restart, because it does not manage them or ignores them. */
+export function countUnprotected(model: FleetModel, clusterId: string): number {
+  let count = 0;
+  for (const [node, { unmanaged, inactiveResources }] of guestsByNode(model, clusterId))
+    if (!model.isOffline(clusterId, node))
+      count +=
+        unmanaged + inactiveResources.filter((id) => model.resource(id)?.requestState === 'ignored').length;
+  return count;
+}
+
+function guestsByNode(model: FleetModel, clusterId: string): ReadonlyMap<string | null, NodeGuests> {
+  const index = model.index(clusterId);
+  return cache.get(index, '', () => groupByNode(model, index));
+}
+
+function groupByNode(model: FleetModel, index: ClusterIndex): Map<string | null, NodeGuests> {
+  const byNode = new Map<string | null, NodeGuests>();
+  for (const id of index.ids.guest) {
+    const fields = index.fields(id);
+    if (fields === undefined || fields.template) continue;
+    const guests = byNode.get(fields.node) ?? {
+      running: 0,
+      stopped: 0,
+      paused: 0,
+      unknown: 0,
+      unmanaged: 0,
+      inactiveResources: [],
+    };
+    byNode.set(fields.node, guests);
+    guests[toRunState(fields.status)] += 1;
+    if (fields.status !== 'running') continue;
+    const resourceId = model.resourceIdOf(id);
+    if (fields.haManaged === 'notManaged') guests.unmanaged += 1;
+    else if (resourceId !== undefined && index.fields(resourceId)?.isBusy === false)
+      guests.inactiveResources.push(resourceId);
+  }
+  return byNode;
+}
+
+function toRunState(status: string | null): RunState {
+  return status === 'running' || status === 'stopped' || status === 'paused' ? status : 'unknown';
+}
