@@ -21,7 +21,8 @@ function renderButton(
   { label, disabledReason = null, isPrimary, isDanger, isExpanded, action }: ActionButton,
   isReasonShownElsewhere: boolean,
 ): TemplateResult {
-  return html`<span class="action" title=${disabledReason ?? nothing}><vscode-button class=${isDanger === true ? 'danger' : nothing} appearance=${isPrimary === true || isDanger === true ? 'primary' : 'secondary'} ?disabled=${disabledReason !== null}
+  const isHighlighted = (isPrimary === true || isDanger === true) && disabledReason === null;
+  return html`<span class="action" title=${disabledReason ?? nothing}><vscode-button class=${isDanger === true ? 'danger' : nothing} appearance=${isHighlighted ? 'primary' : 'secondary'} ?disabled=${disabledReason !== null}
     aria-expanded=${isExpanded ?? nothing} aria-label=${disabledReason === null ? label : webviewMessages.disabledButton({ label, reason: disabledReason })} @click=${({
       detail: clicks,
     }: MouseEvent) => {

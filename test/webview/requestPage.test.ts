@@ -50,19 +50,23 @@ describe('page of a deletion request in a browser', () => {
     assert.deepEqual(await last(), { type: 'action', action: { kind: 'input', name: 'compare', value: '' } });
   });
 
-  it('shows Destroy in a different color than Approve', async () => {
-    await post();
+  it('shows Destroy in a different color than Approve, unless it is disabled', async () => {
     const colorOf = (label: string | RegExp) =>
       shown.page
         .locator('vscode-button', { hasText: label })
         .evaluate((button) => getComputedStyle(button).backgroundColor);
-    assert.deepEqual(
-      [
-        await colorOf(requestPageMessages.approve()),
-        await colorOf(messagePattern(destroyRequestMessages.command)),
-      ],
-      ['rgb(0, 120, 212)', 'rgb(199, 46, 15)'],
-    );
+    const destroy = messagePattern(destroyRequestMessages.command);
+    await post();
+    assert.equal(await colorOf(requestPageMessages.approve()), 'rgb(0, 120, 212)');
+    assert.equal(await colorOf(destroy), await colorOf(requestPageMessages.compare()));
+    const allowed = { allowed: true, code: null, message: null };
+    await post({
+      request: requestWith({
+        state: 'approved',
+        may: { approve: allowed, reject: allowed, execute: allowed },
+      }),
+    });
+    assert.equal(await colorOf(destroy), 'rgb(199, 46, 15)');
   });
 
   it('shows the reason next to a disabled button, which sends nothing', async () => {
