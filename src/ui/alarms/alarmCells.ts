@@ -36,7 +36,7 @@ export function recordLink(model: FleetModel, id: string | null, label: string):
   return id !== null && model.record(id) !== undefined ? linkTo(id, label) : label;
 }
 
-/** Returns the explanation, the guests and the next step of an alarm. Empty parts are omitted. */
+/** Returns the next step, the explanation and the guests of an alarm. Empty parts are omitted. */
 export function alarmFacts(
   model: FleetModel,
   alarm: {
@@ -53,9 +53,9 @@ export function alarmFacts(
     ...(more > 0 ? [' ', commonMessages.andMore({ count: more })] : []),
   ];
   const facts: LineFact[] = [
+    { label: messages.nextStep(), line: nextStep === '' ? '' : [{ strong: nextStep }] },
     { label: messages.details(), line: explanation },
     { label: commonMessages.guests(), line: guestLine },
-    { label: messages.nextStep(), line: nextStep === '' ? '' : [{ strong: nextStep }] },
   ];
   return facts.filter(({ line }) => line.length > 0);
 }

@@ -46,8 +46,13 @@ export function isFullyRead(model: FleetModel, scope: string): boolean {
   return (
     clusters.length > 0 &&
     connections.every(({ connection }) => connection.state.kind === 'live') &&
-    clusters.every(
-      ({ id, record }) => model.lastKnown(id) === null && describeMissingSections(record).length === 0,
-    )
+    incompleteClusters(model, scope).length === 0
+  );
+}
+
+/** Returns the clusters of a scope whose data is not current or not complete. */
+export function incompleteClusters(model: FleetModel, scope: string): ClusterEntry[] {
+  return selectedClusters(model, model.clusterIdOf(scope) ?? scope).filter(
+    ({ id, record }) => model.lastKnown(id) !== null || describeMissingSections(record).length > 0,
   );
 }

@@ -39,12 +39,15 @@ export const alarmViewMessages = defineMessages('alarmView', {
   allClear: 'No active alarms.',
   onlyInformation: 'No critical alarms or warnings.',
   incomplete: 'Alarms may be missing because not all clusters have been read completely.',
+  incompleteClusters: 'Alarms may be missing because the data of {clusters} is incomplete or not current.',
   noMatch: 'No alarms match the filters.',
 
   ended: 'Ended',
   duration: 'Duration',
   ongoing: 'Ongoing',
   ongoingHint: 'The alarm is active.',
+  endedAfter: 'Ended after {duration}',
+  cephUnresolved: 'Ceph is still not healthy. Another alarm covers the cause.',
   unresolved: 'Unresolved',
   unresolvedHint:
     'The alarm is no longer active, but its end has not been confirmed. Another alarm covers it, or its data is unavailable.',

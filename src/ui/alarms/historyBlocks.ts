@@ -1,5 +1,5 @@
 import { formatDuration } from '../../base/format.ts';
-import { plainText } from '../../base/text.ts';
+import { joinSentences, plainText } from '../../base/text.ts';
 import type { LineFact, ListRow, PageBlock } from '../../contract/page.ts';
 import { type Alarm, severityOf } from '../../domain/alarms/alarm.ts';
 import { staticHeadline } from '../../domain/alarms/alarmText.ts';
@@ -7,6 +7,8 @@ import { namesOf } from '../../domain/alarms/guestNames.ts';
 import { reportedAlarmId } from '../../domain/alarms/reportedAlarms.ts';
 import { clusterNameByKey } from '../../domain/fleet/clusterNames.ts';
 import { type FleetModel, type ModelConnection, toFleetId } from '../../domain/fleet/fleetModel.ts';
+import { cephState } from '../../domain/states/cephStates.ts';
+import { isProblemTone } from '../../domain/states/states.ts';
 import { explainFleetError } from '../../domain/text/errorText.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { buttons, pageButton, text } from '../pages/blocks.ts';
@@ -126,11 +128,26 @@ function historyRow(model: FleetModel, entry: HistoryEntry, expanded: ExpandedRo
       [severitySpan(active === undefined ? severity : severityOf(active))],
       [recordLink(model, clusterId, source)],
       [recordLink(model, clusterId === null ? null : model.nodeId(clusterId, subject), nameText(subject))],
-      endedMs === null && active === undefined ? [summary, { note: messages.unresolvedHint() }] : summary,
+      endedMs === null && active === undefined
+        ? [summary, { note: unresolvedNote(model, entry, clusterId) }]
+        : summary,
       [{ atMs: sinceMs }],
-      endedMs === null ? [{ ...openState(entry), tone: 'neutral' }] : formatDuration(endedMs - sinceMs),
+      endedMs === null
+        ? [{ ...openState(entry), tone: 'neutral' }]
+        : messages.endedAfter({ duration: formatDuration(endedMs - sinceMs) }),
     ],
   };
+}
+
+/** Explains why an alarm is neither active nor ended. The alarm of an offline node replaces that of its degraded Ceph. */
+function unresolvedNote(model: FleetModel, { kind }: HistoryEntry, clusterId: string | null): string {
+  const id = clusterId ?? '';
+  const ceph = kind === 'cephDegraded' && model.lastKnown(id) === null ? model.cluster(id)?.ceph : null;
+  const offline = model.offlineNodes(id);
+  const state = ceph == null || offline.length === 0 ? null : cephState(ceph, offline);
+  return state !== null && isProblemTone(state.tone)
+    ? joinSentences(messages.cephUnresolved(), state.nextStep)
+    : messages.unresolvedHint();
 }
 
 /** Describes an alarm that has not ended. */

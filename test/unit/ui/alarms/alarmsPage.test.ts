@@ -9,6 +9,7 @@ import { bannerMessages } from '../../../../src/ui/banners/bannerMessages.ts';
 import { lineText } from '../../../../src/ui/pages/pageText.ts';
 import { suppressionRows } from '../../../../src/ui/silences/suppressionRows.ts';
 import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
+import { readCeph } from '../../../support/fakeCeph.ts';
 import { settle } from '../../../support/fakeClock.ts';
 import { buildError, builtAtMs, joinFleets } from '../../../support/fleetBuilders.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
@@ -144,7 +145,10 @@ describe('the history on the Alarms page', () => {
     await view.input('more');
     await settle();
     assert.deepEqual(view.column(messages.summary()).slice(1), ['older']);
-    assert.deepEqual(view.column(messages.duration()), [messages.ongoing(), '7m']);
+    assert.deepEqual(view.column(messages.duration()), [
+      messages.ongoing(),
+      messages.endedAfter({ duration: '7m' }),
+    ]);
     await view.input('tab', 'active');
     queries.length = 0;
     await view.clock.advance(60_000);
@@ -173,6 +177,29 @@ describe('the history on the Alarms page', () => {
   it('shows an inactive alarm without a confirmed end as neither ongoing nor ended', async () => {
     const view = await openHistory({ ...pastAlarm('degraded', 0), id: 'cephDegraded cluster:prod' });
     assert.deepEqual(view.column(messages.duration()), [messages.unresolved()]);
+  });
+
+  it('says that Ceph is still unhealthy while the alarm of an offline node covers it', async () => {
+    const view = await openHistory({
+      ...pastAlarm('degraded', 0),
+      id: 'cephDegraded cluster:prod',
+      kind: 'cephDegraded',
+    });
+    const isUnhealthy = () => view.text().includes(messages.cephUnresolved());
+    assert.equal(isUnhealthy(), false);
+    const nodes = ['pve1', 'pve2', 'pve3', 'pve4', 'pve5'];
+    const osds = nodes.map((node) => `rack ${node} ssd`);
+    const ceph = await readCeph({
+      nodes,
+      monitors: nodes,
+      osds,
+      pools: [{ name: 'vms', size: 4 }],
+      down: [1],
+    });
+    onlyConnection(view).change({
+      clusters: buildSite('prod', { nodeCount: 5, hasOfflineNode: true, cluster: { ceph } }).clusters,
+    });
+    assert.equal(isUnhealthy(), true);
   });
 
   it('names the servers that lack it or fail, and does not claim that there were no alarms', async () => {
