@@ -120,7 +120,13 @@ class RequestPage extends BasePage implements PageController {
     return {
       ...(guest === undefined
         ? {}
-        : { guest: { id, backupDisabledReason: checkAvailability(model, 'backup', [id])?.text ?? null } }),
+        : {
+            guest: {
+              id,
+              haComment: model.resource(model.resourceIdOf(id) ?? '')?.comment ?? null,
+              backupDisabledReason: checkAvailability(model, 'backup', [id])?.text ?? null,
+            },
+          }),
       runningGuest: guest?.status === 'running' ? id : null,
       breadcrumb: [
         { label: clusterDisplayName(model, entry), action: { kind: 'open', id: entry.id } },
@@ -177,9 +183,11 @@ class RequestPage extends BasePage implements PageController {
   #setRequest(request: ApprovalRequest): void {
     this.#request = request;
     const version = `${request.state}/${request.updated_at}`;
-    const isOpen = request.state === 'pending' || request.state === 'approved';
     const nowMs = this.#services.clock.now();
-    if (version === this.#comparedVersion && !(isOpen && nowMs - this.#comparedAtMs >= comparisonTtlMs))
+    if (
+      version === this.#comparedVersion &&
+      !(isOpen(request) && nowMs - this.#comparedAtMs >= comparisonTtlMs)
+    )
       return;
     this.#comparedVersion = version;
     this.#comparedAtMs = nowMs;
@@ -215,7 +223,11 @@ export interface RequestPageInput {
   readonly clockOffsetMs: number;
   readonly nowMs: number;
   /** The guest, if it still exists. */
-  readonly guest?: { readonly id: string; readonly backupDisabledReason: string | null };
+  readonly guest?: {
+    readonly id: string;
+    readonly haComment: string | null;
+    readonly backupDisabledReason: string | null;
+  };
   /** The guest's record ID if it is running. A guest must be stopped before it is destroyed or overwritten. */
   readonly runningGuest?: string | null;
   /** Links to the cluster and the guest, as far as they exist. */
@@ -274,7 +286,7 @@ export function requestContent(input: RequestPageInput): PageContent {
           lines([...dataLossLines(request, serverNowMs), ...sideEffectLines(comparison)]),
         ),
         ...(request.action === 'destroy'
-          ? [section('ha', haTitle(request), lines(haImpactLines(request)))]
+          ? [section('ha', haTitle(request), lines([...haImpactLines(request), ...haCommentLines(input)]))]
           : []),
         comparisonSection(comparison, request),
         section(
@@ -297,6 +309,17 @@ export function requestContent(input: RequestPageInput): PageContent {
       ),
     ],
   };
+}
+
+/** The comment may say why the guest is kept. */
+function haCommentLines({ request, guest }: RequestPageInput): string[] {
+  return isOpen(request) && guest?.haComment
+    ? [requestPageMessages.haComment({ comment: plainText(guest.haComment, 255) })]
+    : [];
+}
+
+function isOpen(request: ApprovalRequest | null): boolean {
+  return request?.state === 'pending' || request?.state === 'approved';
 }
 
 /** The impact is recorded with the request, in the future tense. */
@@ -333,7 +356,6 @@ function requestLine(request: ApprovalRequest, serverNowMs: number, clockOffsetM
  */
 function decisionButtons(request: ApprovalRequest, comparison: ComparisonResult): (ActionButton | null)[] {
   const isPending = request.state === 'pending';
-  const isOpen = isPending || request.state === 'approved';
   const button = (name: 'approve' | 'reject' | 'execute', label: string): ActionButton =>
     pageButton(name, label, disabledReason(permissionFor(request, name)));
   return [
@@ -343,9 +365,9 @@ function decisionButtons(request: ApprovalRequest, comparison: ComparisonResult)
           isPrimary: backupStateOf(comparison) === 'found',
         }
       : null,
-    isOpen ? button('reject', requestPageMessages.reject()) : null,
+    isOpen(request) ? button('reject', requestPageMessages.reject()) : null,
     pageButton('compare', requestPageMessages.compare()),
-    isOpen
+    isOpen(request)
       ? {
           ...button(
             'execute',
@@ -361,8 +383,7 @@ function decisionButtons(request: ApprovalRequest, comparison: ComparisonResult)
 
 /** Offers the safe way forward for a guest without a backup. */
 function backUpButton({ request, comparison, guest }: RequestPageInput): ActionButton | null {
-  const isOpen = request?.state === 'pending' || request?.state === 'approved';
-  if (!isOpen || guest === undefined || backupStateOf(comparison) !== 'none_visible') return null;
+  if (!isOpen(request) || guest === undefined || backupStateOf(comparison) !== 'none_visible') return null;
   return {
     ...operationButton('backup', [guest.id], guest.backupDisabledReason),
     label: requestPageMessages.backUpFirst(),
@@ -375,8 +396,9 @@ function backupStateOf(result: ComparisonResult) {
 }
 
 function shutDownButton({ request, runningGuest }: RequestPageInput): ActionButton | null {
-  const isOpen = request?.state === 'pending' || request?.state === 'approved';
-  return isOpen && ['destroy', 'restore'].includes(request.action) && runningGuest != null
+  return isOpen(request) &&
+    (request?.action === 'destroy' || request?.action === 'restore') &&
+    runningGuest != null
     ? operationButton('shutdown', [runningGuest])
     : null;
 }

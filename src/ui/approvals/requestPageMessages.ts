@@ -47,6 +47,7 @@ export const requestPageMessages = defineMessages('requestPage', {
   snapshotDescription: 'Description: {description}',
   backupNotReported: 'Backup status unknown',
   noBackup: 'No backup found',
+  haComment: 'Comment of the HA resource: "{comment}"',
   backUpFirst: 'Back Up First…',
   noBackupRisk: 'The deleted data cannot be restored unless a backup exists elsewhere.',
   backupUnknownRisk: 'The guest might have no backup. Check before you continue.',

@@ -26,9 +26,10 @@ export function planVerdict({ plan, run, status, blockers }: PlanViewInput): Ban
   const [blocker] = blockers;
   if (blocker?.code === 'noChanges') return verdict('off', 'pass', blocker.label, blocker.text);
   if (blocker !== undefined) return null;
+  const deletions = counts.delete === 0 ? null : planPageMessages.verdictDeletions({ count: counts.delete });
   return counts.warnings === 0
-    ? verdict('ok', 'pass', planPageMessages.verdictReady())
-    : verdict('warn', 'warning', planPageMessages.verdictWarnings({ count: counts.warnings }));
+    ? verdict('ok', 'pass', planPageMessages.verdictReady(), deletions)
+    : verdict('warn', 'warning', planPageMessages.verdictWarnings({ count: counts.warnings }), deletions);
 }
 
 /** Blockers that are already evident from the page and need no banner. */

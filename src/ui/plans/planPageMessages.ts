@@ -11,6 +11,7 @@ export const planPageMessages = defineMessages('planPage', {
   openHaStatus: 'Open HA Status',
   noCluster: 'no cluster',
   expiresIn: 'Expires in',
+  verdictDeletions: 'It will request the deletion of {count} {count:guest|guests}.',
   verdictReady: 'This plan is ready to apply.',
   verdictWarnings: 'This plan can be applied, but it has {count} {count:warning|warnings}.',
   verdictBlocked: 'This plan cannot be applied, because {count} {count:change is|changes are} blocked.',

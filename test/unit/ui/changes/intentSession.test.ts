@@ -101,6 +101,12 @@ describe('IntentSession', () => {
     assert.deepEqual([row?.summary, row?.changes], ['At its next start.', 'memory 2 GiB → 4 GiB']);
   });
 
+  it('names a deletion in the verdict', async () => {
+    opened.port.planReply = buildPlan({ verdicts: [wireVerdict(2, 'delete', 105, { verdict: 'warning' })] });
+    await opened.session.createPlan();
+    assert.equal(page().verdict?.why, planPageMessages.verdictDeletions({ count: 1 }));
+  });
+
   it('lists blocked changes first and disables Apply', async () => {
     opened.port.planReply = buildPlan({
       permitted: false,

@@ -153,7 +153,7 @@ describe('the page of an approval request', () => {
       comparison: RequestPageInput['comparison'],
       backupDisabledReason: string | null = null,
     ) =>
-      page({ comparison, guest: { id, backupDisabledReason } })
+      page({ comparison, guest: { id, haComment: null, backupDisabledReason } })
         .blocks.flatMap((block) => (block.kind === 'buttons' ? block.buttons : []))
         .flatMap((button) => ('action' in button && button.isPrimary === true ? [button.action] : []));
     const read = (state: string) =>
@@ -164,6 +164,15 @@ describe('the page of an approval request', () => {
     assert.deepEqual(primary(read('unknown')), []);
     assert.deepEqual(primary({ kind: 'reading' }), []);
     assert.deepEqual(primary({ kind: 'failed', message: 'timeout' }), []);
+  });
+
+  it('shows the comment of the HA resource that would be removed', () => {
+    const guest = {
+      id: 'guest:demo.prod/105',
+      haComment: 'kept for the auditors',
+      backupDisabledReason: null,
+    };
+    assert.ok(pageText(page({ guest })).includes(guest.haComment));
   });
 
   it('explains why the request is not loaded, and offers no decision', () => {
