@@ -28,6 +28,10 @@ export function clusterTiles(model: FleetModel, view: ClusterView): Tile[] {
   const { cpu, memory, storage } = clusterCapacity(model, id);
   const isCurrent = view.context.lastKnown === null && record.sections.resources.state === 'read';
   const ofSize = ({ max }: Usage): string => messages.ofSize({ size: formatBytes(max) });
+  const staleDetail =
+    hasLostQuorum(model, id) && record.sections.resources.state === 'read'
+      ? messages.reachableNodesOnly()
+      : messages.lastKnown();
   const usageTile = (
     label: string,
     usage: Usage | null,
@@ -37,7 +41,7 @@ export function clusterTiles(model: FleetModel, view: ClusterView): Tile[] {
     const ratio = usage === null ? null : ratioOf(usage);
     if (usage === null || ratio === null)
       return { label, value: unknown, detail: commonMessages.notReported() };
-    if (!isCurrent) return { label, value: [{ quiet: formatPercent(ratio) }], detail: messages.lastKnown() };
+    if (!isCurrent) return { label, value: [{ quiet: formatPercent(ratio) }], detail: staleDetail };
     return { label, value: usageFigure(ratio, toneOf(ratio)), detail: total(usage) };
   };
   const storageTile = usageTile(messages.totalStorage(), storage, (ratio) =>

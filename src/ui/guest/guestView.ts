@@ -1,4 +1,5 @@
 import { formatTime } from '../../base/formatTime.ts';
+import { joinSentences } from '../../base/text.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import type { GuestDetail } from '../../contract/model/guestDetail.ts';
@@ -19,6 +20,7 @@ import { PlacementCache } from '../prediction/placementCache.ts';
 import { hasWebInterface } from '../proxmoxUrl.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { withHealthyTone } from '../text/healthyState.ts';
+import { outagesWithoutQuorum } from '../text/quorumLoss.ts';
 import { backupAdvice } from './backupAdvice.ts';
 import { guestConfigPart, guestLoadPart, guestSnapshotsPart, guestTasksPart } from './guestDetailParts.ts';
 import {
@@ -224,9 +226,14 @@ function banners(input: GuestPageInput, failover: string): readonly Banner[] {
   if (entry === undefined) return [];
   const guestId = guest === null ? '' : model.guestId(entry.id, guest.vmid);
   const isNodeOffline = model.isOffline(entry.id, guest?.node ?? null);
-  const list = pageBanners(model, [entry], nowMs, guestId).map((banner) =>
-    banner.isOneLine === true && isNodeOffline ? { ...banner, why: failover, next: null } : banner,
-  );
+  const outage = outagesWithoutQuorum(model, entry.id).get(guestId);
+  // The alarm's own explanation is about all guests of the node or cluster.
+  const list = pageBanners(model, [entry], nowMs, guestId).map((banner) => {
+    if (banner.isOneLine !== true) return banner;
+    if (outage !== undefined)
+      return { ...banner, why: null, next: joinSentences(outage.explanation, banner.next) };
+    return isNodeOffline ? { ...banner, why: failover, next: null } : banner;
+  });
   if (result.state === 'failed') {
     const { tone, icon } = failureState(result.error, null, nowMs);
     // A banner for an unreachable cluster or connection already covers this error.

@@ -120,7 +120,11 @@ export class GuestTable implements Disposable {
 
   #toolbar(): ToolbarBlock {
     const { rows, view, counts } = this.#list;
-    const { buttons, menu } = selectionActions(this.#services.model, rows.selected);
+    const { buttons, menu } = selectionActions(
+      this.#services.model,
+      rows.selected,
+      view.preset === 'noBackup' || view.preset === 'noBackupJob',
+    );
     const links: Span[] = [
       ...(rows.selected.size > 0
         ? [{ link: messages.clearSelection(), action: input('selectAll', 'false') }]

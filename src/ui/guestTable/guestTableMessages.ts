@@ -55,7 +55,7 @@ export const guestTableMessages = defineMessages('guestTable', {
   notCurrent: 'The data is not current.',
   noQuorum: 'The cluster has no quorum, so the states of its guests are not current.',
   moreNotices: '{count} more {count:notice is|notices are} not shown. Select a cluster to see its notices.',
-  statesUnknown: '{count} {count:guest has|guests have} an unknown state and may be down.',
+  statesUnknown: '{count} {count:guest is|guests are} not listed because {count:its|their} state is unknown.',
   backupsUnknown: 'The backups of {count} {count:guest|guests} are unknown or not visible.',
   jobsUnknown: 'The backup jobs of {count} {count:guest|guests} are unknown.',
   snapshotsUnknown: 'The snapshots of {count} {count:guest|guests} are unknown.',

@@ -35,10 +35,15 @@ function createOperationCheck(
   };
 }
 
-/** Returns the operations for the selected guests. Each applies to the guests that allow it, and says so if not all do. */
+/**
+ * Returns the operations for the selected guests. Each applies to the guests that allow it, and says so if not all do.
+ *
+ * @param offersBackup whether the table lists guests that lack a backup.
+ */
 export function selectionActions(
   model: FleetModel,
   selected: ReadonlySet<{ readonly id: string }>,
+  offersBackup: boolean,
 ): { readonly buttons: readonly ActionButton[]; readonly menu: ActionMenu } {
   const isTooMany = selected.size > maxSelectedGuests;
   const guests = isTooMany
@@ -59,6 +64,7 @@ export function selectionActions(
   };
   return {
     buttons: [
+      ...(offersBackup ? [toButton('backup')] : []),
       ...buttonOperations.map(toButton),
       editButton(
         'tags',

@@ -11,6 +11,8 @@ import { cephState } from '../../domain/states/cephStates.ts';
 import { failureToleranceMessages } from '../../domain/states/failureToleranceMessages.ts';
 import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
+import { hasLostQuorum } from '../text/quorumLoss.ts';
+import { quorumLossMessages } from '../text/quorumLossMessages.ts';
 import { isToleranceUncertain } from '../text/uncertainTolerance.ts';
 import type { ClusterFigures } from './clusterFigures.ts';
 import { overviewMessages as messages } from './overviewMessages.ts';
@@ -62,6 +64,8 @@ const toleranceLabels: ReadonlyMap<string, string> = new Map([
 
 /** Returns whether a cluster tolerates the failure of any one node. */
 export function toleranceVerdict(model: FleetModel, { entry, context }: ClusterFigures): Verdict {
+  if (hasLostQuorum(model, entry.id))
+    return { label: commonMessages.no(), tone: 'fail', hint: quorumLossMessages.explanation() };
   if (context.lastKnown !== null) return stale;
   if (entry.record.mode === 'standalone') return notApplicable(messages.standalone());
   const tolerance = model.failureTolerance(entry.id);

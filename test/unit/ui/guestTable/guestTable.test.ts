@@ -149,6 +149,15 @@ describe('the guest table', () => {
     assert.deepEqual([row?.downCount, row?.uncounted.guests], [1, 2]);
   });
 
+  it('offers a backup next to the guests that lack one', async () => {
+    const { shown } = await open();
+    const offersBackup = () =>
+      shown.toolbar.buttons.some(({ action }) => action.kind === 'operate' && action.verb === 'backup');
+    assert.equal(offersBackup(), false);
+    await shown.send('preset', 'noBackup');
+    assert.equal(offersBackup(), true);
+  });
+
   it('holds the order under the pointer, but appends new matches', async () => {
     const { shown, connection } = await open();
     await shown.send('preset', 'topCpu');

@@ -14,6 +14,7 @@ import { clusterLabelMessages } from '../../../../src/ui/text/clusterLabelMessag
 import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
 import {
   buildError,
+  buildFleet,
   buildGuest,
   buildStorage,
   builtAtMs,
@@ -143,12 +144,17 @@ describe('the Overview', () => {
     assert.equal(view.tile(messages.clusters())[1], messages.criticalCount({ count: 1 }));
   });
 
+  it('says that a cluster without quorum tolerates no failure', () => {
+    const view = openOverview(buildFleet('prod', { quorum: { state: 'notQuorate', votes: 1, margin: -1 } }));
+    assert.deepEqual(view.column(messages.tolerance()), [commonMessages.no()]);
+  });
+
   it('does not count guests that a missing privilege hides as zero', () => {
     const missingRights = [{ part: 'guests', extent: 'all', privilege: 'VM.Audit', path: '/vms' } as const];
     const view = openOverview(buildSite('a', { guestCount: 0, cluster: { missingRights } }));
     assert.match(view.column(messages.running())[0] ?? '', /VM\.Audit/);
     assert.equal(view.tile(messages.guestsRunning())[0], commonMessages.unknown());
-    assert.ok(view.text().includes(alarmViewMessages.incomplete()));
+    assert.ok(view.text().includes(alarmViewMessages.incompleteClusters({ clusters: 'a' })));
     assert.ok(view.text().includes(bannerMessages.hiddenByPrivileges()));
   });
 

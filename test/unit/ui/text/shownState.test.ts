@@ -11,10 +11,12 @@ import { guestStateMessages } from '../../../../src/domain/states/guestStateMess
 import { stateMessages } from '../../../../src/domain/states/stateMessages.ts';
 import { storageTable } from '../../../../src/ui/capacity/capacityTables.ts';
 import { openStoragePage } from '../../../../src/ui/capacity/storagePage.ts';
+import { openClusterPage } from '../../../../src/ui/cluster/clusterPage.ts';
 import { openGuestPage } from '../../../../src/ui/guest/guestPage.ts';
 import { nodesText } from '../../../../src/ui/haStatus/haCards.ts';
 import { tableRow } from '../../../../src/ui/haStatus/haTables.ts';
 import { nodeSquares } from '../../../../src/ui/overview/clusterFigures.ts';
+import type { PageController } from '../../../../src/ui/pages/pageController.ts';
 import { openPredictionPage, predictionPageKey } from '../../../../src/ui/prediction/predictionPage.ts';
 import { searchFleet } from '../../../../src/ui/search/search.ts';
 import { cephStorageMessages } from '../../../../src/ui/text/cephStorageMessages.ts';
@@ -292,7 +294,17 @@ describe('every view of a guest in a cluster without quorum', () => {
       await table.settle();
     };
     await change(quorumLoss);
-    return { ...fixture, tree, table, change };
+    const run = async () => undefined;
+    const services = { model: fixture.model, clock: fixture.clock, run, copy: run };
+    const contentOf = (page: PageController | null) => {
+      const content = page?.build(fixture.clock.now()) ?? assert.fail();
+      page?.dispose();
+      return content;
+    };
+    const changes = { snapshot: () => undefined, onDidChange: new Emitter<void>().event };
+    const guestPage = (id: string) => contentOf(openGuestPage(id, services, changes));
+    const clusterPage = () => contentOf(openClusterPage(clusterId, services));
+    return { ...fixture, tree, table, change, guestPage, clusterPage };
   }
 
   const cases: [title: string, vmid: number, code: string, Tone][] = [
@@ -306,11 +318,8 @@ describe('every view of a guest in a cluster without quorum', () => {
   ];
   for (const [title, vmid, code, tone] of cases)
     it(`shows ${title}`, async () => {
-      const { model, clock, tree, table } = await loseQuorum();
+      const { model, clock, tree, table, guestPage } = await loseQuorum();
       const id = guestId(vmid);
-      const run = async () => undefined;
-      const changes = { snapshot: () => undefined, onDidChange: new Emitter<void>().event };
-      const page = openGuestPage(id, { model, clock, run, copy: run }, changes) ?? assert.fail();
       const haRow = tableRow(
         model,
         'resources',
@@ -318,11 +327,10 @@ describe('every view of a guest in a cluster without quorum', () => {
         model.clusters()[0] ?? assert.fail(),
       );
       const states = [
-        statesIn(page.build(clock.now()).state)[0],
+        statesIn(guestPage(id).state)[0],
         statesIn(JSON.parse(table.cell(vmid, 'status')))[0],
         searchFleet(model, `${vmid}`, clock.now()).hits[0]?.state,
       ];
-      page.dispose();
       assert.deepEqual(
         states.map((state) => [state?.code, state?.tone]),
         Array(3).fill([code, tone]),
@@ -330,6 +338,24 @@ describe('every view of a guest in a cluster without quorum', () => {
       assert.deepEqual([tree.row(id)?.tone, haRow?.tone ?? tone], [tone, tone]);
       assertIncludes(tree.row(id)?.description ?? '', shownState(model, id)?.label ?? assert.fail());
     });
+
+  it('warns at the top of its page that a stopped HA guest may be running elsewhere', async () => {
+    const { guestPage } = await loseQuorum();
+    assertIncludes(
+      guestPage(guestId(101)).banners[0]?.next ?? '',
+      quorumLossMessages.restartUnseen({ node: 'pve1' }),
+    );
+  });
+
+  it('counts the affected guests on the cluster page, and marks their tab', async () => {
+    const { tabs, tiles } = (await loseQuorum()).clusterPage();
+    assert.deepEqual(
+      tabs?.options.flatMap(({ value, tone }) => (tone === 'fail' ? value : [])),
+      ['nodes', 'guests', 'ha'],
+    );
+    assertIncludes(JSON.stringify(tiles), quorumLossMessages.downCount({ count: 1 }));
+    assertIncludes(JSON.stringify(tiles), quorumLossMessages.mayBeDownCount({ count: 2 }));
+  });
 
   it('finds the same guests as down in the search and in the table', async () => {
     const { model, clock, table } = await loseQuorum();
