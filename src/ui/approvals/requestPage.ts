@@ -18,6 +18,7 @@ import { actionMessagesOf } from '../changes/requestActions.ts';
 import { requestGuestLabel, withClusterDisplayName } from '../changes/requestGuestLabel.ts';
 import { runStateMessages } from '../changes/runStateMessages.ts';
 import { taskOfRequest } from '../changes/taskLogText.ts';
+import { checkAvailability } from '../operations/availability.ts';
 import { BasePage } from '../pages/basePage.ts';
 import {
   bannerBlock,
@@ -105,7 +106,7 @@ class RequestPage extends BasePage implements PageController {
     });
   }
 
-  #guestLinks(): Pick<RequestPageInput, 'runningGuest' | 'breadcrumb'> {
+  #guestLinks(): Pick<RequestPageInput, 'guest' | 'runningGuest' | 'breadcrumb'> {
     const { model } = this.#services;
     const entry = model
       .clusters()
@@ -117,6 +118,15 @@ class RequestPage extends BasePage implements PageController {
     const id = model.guestId(entry.id, this.#request.vmid);
     const guest = model.guest(id);
     return {
+      ...(guest === undefined
+        ? {}
+        : {
+            guest: {
+              id,
+              haComment: model.resource(model.resourceIdOf(id) ?? '')?.comment ?? null,
+              backupDisabledReason: checkAvailability(model, 'backup', [id])?.text ?? null,
+            },
+          }),
       runningGuest: guest?.status === 'running' ? id : null,
       breadcrumb: [
         { label: clusterDisplayName(model, entry), action: { kind: 'open', id: entry.id } },
@@ -173,9 +183,11 @@ class RequestPage extends BasePage implements PageController {
   #setRequest(request: ApprovalRequest): void {
     this.#request = request;
     const version = `${request.state}/${request.updated_at}`;
-    const isOpen = request.state === 'pending' || request.state === 'approved';
     const nowMs = this.#services.clock.now();
-    if (version === this.#comparedVersion && !(isOpen && nowMs - this.#comparedAtMs >= comparisonTtlMs))
+    if (
+      version === this.#comparedVersion &&
+      !(isOpen(request) && nowMs - this.#comparedAtMs >= comparisonTtlMs)
+    )
       return;
     this.#comparedVersion = version;
     this.#comparedAtMs = nowMs;
@@ -210,6 +222,12 @@ export interface RequestPageInput {
   /** Add this to a server time to get the local time. */
   readonly clockOffsetMs: number;
   readonly nowMs: number;
+  /** The guest, if it still exists. */
+  readonly guest?: {
+    readonly id: string;
+    readonly haComment: string | null;
+    readonly backupDisabledReason: string | null;
+  };
   /** The guest's record ID if it is running. A guest must be stopped before it is destroyed or overwritten. */
   readonly runningGuest?: string | null;
   /** Links to the cluster and the guest, as far as they exist. */
@@ -256,7 +274,10 @@ export function requestContent(input: RequestPageInput): PageContent {
     blocks: [
       ...verdictBanners(request, comparison, serverNowMs).map(bannerBlock),
       { id: 'asked', ...text(requestLine(request, serverNowMs, input.clockOffsetMs)) },
-      { id: 'buttons', ...buttons(...decisionButtons(request), shutDownButton(input)) },
+      {
+        id: 'buttons',
+        ...buttons(backUpButton(input), ...decisionButtons(request, comparison), shutDownButton(input)),
+      },
       columns(
         'details',
         section(
@@ -265,7 +286,7 @@ export function requestContent(input: RequestPageInput): PageContent {
           lines([...dataLossLines(request, serverNowMs), ...sideEffectLines(comparison)]),
         ),
         ...(request.action === 'destroy'
-          ? [section('ha', haTitle(request), lines(haImpactLines(request)))]
+          ? [section('ha', haTitle(request), lines([...haImpactLines(request), ...haCommentLines(input)]))]
           : []),
         comparisonSection(comparison, request),
         section(
@@ -288,6 +309,17 @@ export function requestContent(input: RequestPageInput): PageContent {
       ),
     ],
   };
+}
+
+/** The comment may say why the guest is kept. */
+function haCommentLines({ request, guest }: RequestPageInput): string[] {
+  return isOpen(request) && guest?.haComment
+    ? [requestPageMessages.haComment({ comment: plainText(guest.haComment, 255) })]
+    : [];
+}
+
+function isOpen(request: ApprovalRequest | null): boolean {
+  return request?.state === 'pending' || request?.state === 'approved';
 }
 
 /** The impact is recorded with the request, in the future tense. */
@@ -318,17 +350,24 @@ function requestLine(request: ApprovalRequest, serverNowMs: number, clockOffsetM
   return [`${summary} `, { quiet: `${deadline} ` }, { untilMs: expiresAtS * 1000 + clockOffsetMs }];
 }
 
-/** Returns the buttons for a request. Those that the user may not use are disabled with the reason. */
-function decisionButtons(request: ApprovalRequest): (ActionButton | null)[] {
+/**
+ * Returns the buttons for a request. Those that the user may not use are disabled with the reason. Approve is the
+ * primary button only once a backup has been found.
+ */
+function decisionButtons(request: ApprovalRequest, comparison: ComparisonResult): (ActionButton | null)[] {
   const isPending = request.state === 'pending';
-  const isOpen = isPending || request.state === 'approved';
   const button = (name: 'approve' | 'reject' | 'execute', label: string): ActionButton =>
     pageButton(name, label, disabledReason(permissionFor(request, name)));
   return [
-    isPending ? { ...button('approve', requestPageMessages.approve()), isPrimary: true } : null,
-    isOpen ? button('reject', requestPageMessages.reject()) : null,
+    isPending
+      ? {
+          ...button('approve', requestPageMessages.approve()),
+          isPrimary: backupStateOf(comparison) === 'found',
+        }
+      : null,
+    isOpen(request) ? button('reject', requestPageMessages.reject()) : null,
     pageButton('compare', requestPageMessages.compare()),
-    isOpen
+    isOpen(request)
       ? {
           ...button(
             'execute',
@@ -342,9 +381,24 @@ function decisionButtons(request: ApprovalRequest): (ActionButton | null)[] {
   ];
 }
 
+/** Offers the safe way forward for a guest without a backup. */
+function backUpButton({ request, comparison, guest }: RequestPageInput): ActionButton | null {
+  if (!isOpen(request) || guest === undefined || backupStateOf(comparison) !== 'none_visible') return null;
+  return {
+    ...operationButton('backup', [guest.id], guest.backupDisabledReason),
+    label: requestPageMessages.backUpFirst(),
+    isPrimary: guest.backupDisabledReason === null,
+  };
+}
+
+function backupStateOf(result: ComparisonResult) {
+  return result.kind === 'read' ? result.comparison.last_backup?.state : undefined;
+}
+
 function shutDownButton({ request, runningGuest }: RequestPageInput): ActionButton | null {
-  const isOpen = request?.state === 'pending' || request?.state === 'approved';
-  return isOpen && ['destroy', 'restore'].includes(request.action) && runningGuest != null
+  return isOpen(request) &&
+    (request?.action === 'destroy' || request?.action === 'restore') &&
+    runningGuest != null
     ? operationButton('shutdown', [runningGuest])
     : null;
 }
