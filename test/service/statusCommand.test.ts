@@ -51,6 +51,14 @@ describe('the status command', function () {
   });
 
   it('respects a node that the store marks as intentionally off', async () => {
+    // Proxmox lists the node's guests as running for five more minutes, and a mark never hides guests that are down.
+    await eventually(
+      async () => {
+        await service.opened.collector.refresh('zebra');
+        return service.unmanagedVms('zebra').filter((guest) => guest.node === node);
+      },
+      (guests) => guests.every(({ status }) => status === 'unknown'),
+    );
     const marked = await service.ask(serviceKey, 'POST', '/fleet/clusters/zebra/intentionally-off', {
       type: 'node',
       name: node,

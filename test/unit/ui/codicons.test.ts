@@ -12,7 +12,10 @@ const mapping = createRequire(import.meta.url)('@vscode/codicons/src/template/ma
 
 /** Finds the icon ids in a source file: the argument after a state's tone, and `icon` properties. */
 function iconsIn(source: string): string[] {
-  const states = source.matchAll(/'(?:fail|unknown|warn|held|busy|ok|neutral|off)',\s*'([a-z~-]+)'/g);
+  // A list that is iterated, such as `(['fail', 'warn'] as const).map`, holds only tones.
+  const states = source.matchAll(
+    /'(?:fail|unknown|warn|held|busy|ok|neutral|off)',\s*'([a-z~-]+)'(?!\] as const\)\.)/g,
+  );
   const properties = source.matchAll(/\bicon: '([a-z~-]+)'/g);
   return [...states, ...properties].flatMap((match) => match[1] ?? []);
 }
