@@ -196,7 +196,7 @@ function initializeHa(cluster: SimCluster, master: string, random: Random, nowMs
     store.lrmStatus.set(node.name, {
       state: busyNodes.has(node.name) ? 'active' : 'wait_for_agent_lock',
       mode: 'active',
-      timestamp: seconds - (node.nodeId % 8),
+      timestamp: seconds - Math.floor(((node.nodeId % 8) * cluster.timings.secondMs) / 1000),
       results: results.get(node.name) ?? new Map(),
     });
   }

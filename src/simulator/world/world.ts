@@ -46,6 +46,9 @@ export interface WorldOptions {
   readonly calm: boolean;
 }
 
+/** How late a step may be before a request runs it. */
+const maxStepDelayMs = 250;
+
 /** All clusters of a simulation, advanced by a clock. */
 export class World implements Disposable {
   readonly clusters: ReadonlyMap<string, LiveCluster>;
@@ -54,6 +57,7 @@ export class World implements Disposable {
   readonly #clock: Clock;
   readonly #stepMs: number;
   #timer: Disposable | null = null;
+  #steppedAtMs: number;
   /** Called after every step and every command. */
   onDidChange: (() => void) | null = null;
 
@@ -86,6 +90,7 @@ export class World implements Disposable {
     }
     this.clusters = clusters;
     this.#stepMs = [...clusters.values()][0]?.world.timings.stepMs ?? 1000;
+    this.#steppedAtMs = nowMs;
     this.#schedule();
   }
 
@@ -104,6 +109,8 @@ export class World implements Disposable {
     const { world } = this.cluster(name);
     const simNode = world.nodes.get(node);
     if (simNode === undefined) throw new Error(`There is no node '${node}' in ${name}.`);
+    // A request can be served before an overdue timer. It would then see the status of every daemon as outdated.
+    if (this.#timer !== null && this.nowMs - this.#steppedAtMs > this.#stepMs + maxStepDelayMs) this.#step();
     return new ClusterView(world, simNode, this.#clock.now());
   }
 
@@ -121,14 +128,19 @@ export class World implements Disposable {
 
   #schedule(): void {
     this.#timer = this.#clock.setTimeout(() => {
-      const nowMs = this.#clock.now();
-      for (const { behavior, workers, consoles } of this.clusters.values()) {
-        behavior.step(nowMs);
-        workers.step(nowMs);
-        consoles.step(nowMs);
-      }
-      this.onDidChange?.();
+      this.#step();
       this.#schedule();
     }, this.#stepMs);
+  }
+
+  #step(): void {
+    const nowMs = this.#clock.now();
+    for (const { behavior, workers, consoles } of this.clusters.values()) {
+      behavior.step(nowMs);
+      workers.step(nowMs);
+      consoles.step(nowMs);
+    }
+    this.#steppedAtMs = this.#clock.now();
+    this.onDidChange?.();
   }
 }

@@ -9,13 +9,17 @@ export type Row = Record<string, unknown>;
 /** The default world without random activity, on a fake clock and queried without sockets. */
 export class WorldProbe {
   readonly clock = new FakeClock();
-  readonly world = new World({
-    specs: defaultClusterSpecs(false),
-    clock: this.clock,
-    seed: 1,
-    speed: 1,
-    calm: true,
-  });
+  readonly world: World;
+
+  constructor(speed = 1) {
+    this.world = new World({
+      specs: defaultClusterSpecs(false),
+      clock: this.clock,
+      seed: 1,
+      speed,
+      calm: true,
+    });
+  }
 
   /** Returns the data of a GET request to one node. */
   get(cluster: string, node: string, path: string): unknown {
