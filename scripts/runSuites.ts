@@ -68,6 +68,13 @@ async function createNetBoxTables(): Promise<void> {
 }
 let createdNetBoxTables: Promise<void> | undefined;
 
+/** Keeps the start of a failure report, the expected values that were missing and the places in the tests. */
+function shorten(report: string): string {
+  const lines = report.split('\n');
+  const details = lines.slice(8).filter((line) => /^\s+(- |at .*\btest[\\/])/.test(line));
+  return [...lines.slice(0, 8), ...details.slice(0, 4), ...details.slice(4).slice(-4)].join('\n');
+}
+
 /** With fewer cores, parallel suites slow each other down enough to cause timeouts. */
 const minCoresForTwoLanes = 4;
 
@@ -98,7 +105,7 @@ async function runLanes(preparationProblem: string | undefined): Promise<void> {
           mochaArgs,
           listsTests: names.length === 1,
           print,
-          onFailure: (report) => failures.push(`${name}:${report.split('\n').slice(0, 8).join('\n')}`),
+          onFailure: (report) => failures.push(`${name}:${shorten(report)}`),
           signal: interruption.signal,
         });
       }
