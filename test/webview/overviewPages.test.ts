@@ -69,6 +69,15 @@ describe('the Overview and the Alarms page in a browser', () => {
     assert.equal(await shown.page.locator('img').count(), 0);
   });
 
+  it('keep the long names of critical clusters within the header at 600 px', async () => {
+    const sites = Array.from({ length: 12 }, (_, index) =>
+      buildSite(`site-${index}`, { hasOfflineNode: true, cluster: { name: `${index} ${longName}` } }),
+    );
+    await shown.page.setViewportSize({ width: 600, height: 790 });
+    await show(openListPage(openOverviewPage, openModel({ c0: joinFleets(...sites) })));
+    assert.equal(await fitsWidth(), true);
+  });
+
   it('show every column in the editor area of a 1280 px window', async () => {
     await shown.page.setViewportSize({ width: 920, height: 790 });
     await show(openListPage(openOverviewPage, fixture));

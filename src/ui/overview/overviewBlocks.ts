@@ -1,4 +1,4 @@
-import { joinSentences } from '../../base/text.ts';
+import { compareNatural, joinSentences } from '../../base/text.ts';
 import type { Line, PageBlock, Span } from '../../contract/page.ts';
 import type { Banner } from '../../contract/panels.ts';
 import type { Alarm } from '../../domain/alarms/alarm.ts';
@@ -13,6 +13,7 @@ import { noAlarmsLine } from '../alarms/noAlarmsLine.ts';
 import { buttons, pageButton, section, text } from '../pages/blocks.ts';
 import { severityCountsText } from '../text/alarmStatus.ts';
 import { toneLabels } from '../text/rowFormatting.ts';
+import type { ClusterOrder, ClusterTableRow } from './clusterTable.ts';
 import { overviewMessages as messages } from './overviewMessages.ts';
 
 /** The sections of the Overview other than its totals and its cluster table. */
@@ -22,6 +23,36 @@ const maxAlarmRows = 5;
 
 /** With more alarms and clusters, the explanations are left to the expanded rows. */
 const maxRowsWithExplanations = 10;
+
+/** With more clusters, the last rows can be below the screen. */
+const maxClustersOnScreen = 10;
+
+/** More names would wrap the header. */
+const maxCriticalNames = 6;
+
+/**
+ * Names the critical clusters of a large fleet for the page's header. The table keeps its order during an incident, so
+ * their rows can be below the screen.
+ */
+export function criticalClusterSpans(rows: readonly ClusterTableRow[], order: ClusterOrder): Span[] {
+  if (rows.length <= maxClustersOnScreen) return [];
+  const critical = rows.filter(({ tone }) => tone === 'fail').sort((a, b) => compareNatural(a.name, b.name));
+  if (critical.length === 0) return [];
+  const more = critical.length - maxCriticalNames;
+  const isBySeverity = order.column === 'alarms' && order.isDescending;
+  const spans: Span[] = [
+    { toned: messages.criticalClusters(), tone: 'fail' },
+    ...critical
+      .slice(0, maxCriticalNames)
+      .map(({ id, name }): Span => ({ badge: name, tone: 'fail', action: { kind: 'open', id } })),
+    ...(more > 0 ? [{ quiet: messages.moreClusters({ count: more }) }] : []),
+    {
+      link: isBySeverity ? messages.sortByName() : messages.sortBySeverity(),
+      action: { kind: 'input', name: 'sort', value: isBySeverity ? 'cluster' : 'alarms' },
+    },
+  ];
+  return spans.flatMap((span) => [span, ' ']);
+}
 
 /** Returns the content for a user who has no connection. */
 export function welcomeSection(): PageBlock {

@@ -6,6 +6,10 @@ export const overviewMessages = defineMessages('overview', {
   filter: 'Filter clusters',
   stageFailure: 'Simulate Failure',
   notCurrent: 'Stale data from {count} {count:cluster|clusters}',
+  criticalClusters: 'Critical:',
+  moreClusters: 'and {count} more',
+  sortBySeverity: 'Sort by Severity',
+  sortByName: 'Sort by Name',
 
   welcome: 'No cluster is connected.',
   welcomeDetail:
@@ -37,7 +41,7 @@ export const overviewMessages = defineMessages('overview', {
   ofTotal: 'of {total}',
   inBackupJob: 'Guests in a backup job',
   backupProblems: '{count} {count:cluster|clusters} with problems',
-  backupsUnknownCount: 'Last run unknown in {count} {count:cluster|clusters}',
+  backupsUnknownCount: '{count} {count:cluster|clusters} with an unknown result',
   ofGuests: 'of {count} {count:guest|guests}',
   withoutJob: '{count} without a job',
   partial: 'No data from {count} {count:cluster|clusters}',

@@ -16,7 +16,13 @@ import { type ClusterRow, guestInputs } from './clusterRow.ts';
 import { ClusterRowCache } from './clusterRowCache.ts';
 import { type ClusterOrder, clusterTable, columnIds, defaultOrder, nextOrder } from './clusterTable.ts';
 import { fleetTotals } from './fleetTotals.ts';
-import { alarmSection, emptyConnectionLine, noticeSection, welcomeSection } from './overviewBlocks.ts';
+import {
+  alarmSection,
+  criticalClusterSpans,
+  emptyConnectionLine,
+  noticeSection,
+  welcomeSection,
+} from './overviewBlocks.ts';
 import { overviewMessages as messages } from './overviewMessages.ts';
 
 const orderSchema = z.object({ column: z.enum(columnIds), isDescending: z.boolean() });
@@ -102,7 +108,7 @@ class OverviewPage extends BasePage implements PageController {
     );
     return {
       ...head,
-      state: headState(rows, notices),
+      state: [...headState(rows, notices), ...criticalClusterSpans(rows, this.#order)],
       banners: notices.filter(({ badge }) => badge !== undefined),
       filter: { name: 'filter', label: messages.filter(), value: this.#filter },
       buttons: hasDemo ? [{ ...pageButton('stageFailure', messages.stageFailure()), isPrimary: true }] : [],

@@ -97,6 +97,21 @@ describe('the Overview', () => {
     assert.ok(!view.text().includes(alarmViewMessages.allClear()));
   });
 
+  it('links to the critical clusters of a large fleet in its header, and sorts them first on request', async () => {
+    const view = openOverview(...Array.from({ length: 26 }, (_, n) => buildSite(`site-${n}`)));
+    const actions = () => actionsIn(view.content().state);
+    assert.deepEqual(actions(), []);
+    onlyConnection(view).change(buildSite('site-25', { hasOfflineNode: true }));
+    assert.equal(view.order()?.at(-1), 'site-25');
+    assert.deepEqual(actions(), [
+      { kind: 'open', id: 'cluster:c0.site-25' },
+      { kind: 'input', name: 'sort', value: 'alarms' },
+    ]);
+    await view.input('sort', 'alarms');
+    assert.equal(view.order()?.[0], 'site-25');
+    assert.deepEqual(actions().at(-1), { kind: 'input', name: 'sort', value: 'cluster' });
+  });
+
   it('sorts by a column with unknown values last, and restores that order', async () => {
     const view = openOverview(
       buildSite('a', { cluster: stale }),
