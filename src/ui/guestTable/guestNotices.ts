@@ -75,6 +75,7 @@ const unknownBackupFlags = new Map([
 const unknownFlags = new Map([
   ...unknownBackupFlags,
   ['down', { flag: 'state-unknown', message: messages.statesUnknown }],
+  ['outage', { flag: 'outage-unknown', message: messages.statesUnknown }],
 ]);
 
 /** Whether a view filters by backups or snapshots. */

@@ -87,8 +87,9 @@ export class GuestRowFactory {
     const status = guest.template ? '' : (guest.status ?? '');
     const isProblem = isProblemTone(base.tone) || isProblemTone(haState.tone) || isProblemTone(state.tone);
     const isCurrent = reported.tone !== 'unknown';
-    const downFlag = isDown ? ' down' : isCurrent || guest.template ? '' : ' state-unknown';
-    const flags = `${guestFlags(guest)}${downFlag}${isProblem ? ' problem' : ''}${backupFlags(guest, backupSummary, nowMs)}${addresses === undefined ? ' address-unknown' : ''}`;
+    const unknownFlags = owner.outages.has(id) ? ' state-unknown outage' : ' state-unknown outage-unknown';
+    const downFlags = isDown ? ' down outage' : isCurrent || guest.template ? '' : unknownFlags;
+    const flags = `${guestFlags(guest)}${downFlags}${isProblem ? ' problem' : ''}${backupFlags(guest, backupSummary, nowMs)}${addresses === undefined ? ' address-unknown' : ''}`;
     const states = `${state.label}\n${base.label}\n${status}\n${resourceId === undefined ? '' : `${haState.label}\n${resource?.state ?? ''}`}`;
     const tags = guest.tags.join('\n');
     const { name, node, pool } = guest;

@@ -137,7 +137,7 @@ export class GuestTable implements Disposable {
         label: presetLabel(preset, counts.byFlag),
         hint: guestPresets[preset].hint,
         isSelected: preset === view.preset,
-        isAlert: preset === 'down' && counts.byFlag.has('down'),
+        isAlert: preset === 'down' && counts.byFlag.has('outage'),
         action: input('preset', preset),
       })),
       filter: { name: `${name}.filter`, label: messages.filter(), value: view.query },

@@ -43,9 +43,9 @@ export const guestPresets: Readonly<Record<GuestView['preset'], GuestPreset>> = 
   down: {
     label: messages.presetDown(),
     hint: messages.presetDownHint(),
-    query: 'is:down',
+    query: 'is:outage',
     counted: ['down', 'state-unknown'],
-    sort: null,
+    sort: { column: 'status', isDescending: false },
     empty: messages.noneDown(),
   },
   topCpu: {
@@ -85,6 +85,12 @@ export const guestPresets: Readonly<Record<GuestView['preset'], GuestPreset>> = 
 export function presetLabel(preset: GuestView['preset'], byFlag: ReadonlyMap<string, number>): string {
   const { label, counted: [matching = '', unknown = ''] = [] } = guestPresets[preset];
   const count = byFlag.get(matching);
+  const uncertain = preset === 'down' ? (byFlag.get('outage') ?? 0) - (count ?? 0) : 0;
+  if (uncertain > 0)
+    return messages.presetDownOrUncertain({
+      down: formatCount(count ?? 0),
+      uncertain: formatCount(uncertain),
+    });
   if (count === undefined) return label;
   const format = byFlag.has(unknown) ? messages.presetMinimumCount : messages.presetCount;
   return format({ label, count: formatCount(count) });

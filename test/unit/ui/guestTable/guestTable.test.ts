@@ -143,6 +143,10 @@ describe('the guest table', () => {
     });
     const shown = await new TableFixture(fixture).settle();
     await shown.send('preset', 'down');
+    assert.deepEqual(shown.vmids, [101, 102]);
+    assert.equal(shown.grid.notices[0]?.[0], messages.statesUnknown({ count: 1 }));
+    await shown.send('preset', 'all');
+    await shown.send('filter', 'is:down');
     assert.deepEqual(shown.vmids, [101]);
     assert.equal(shown.grid.notices[0]?.[0], messages.statesUnknown({ count: 2 }));
     const [row] = new ClusterRowCache(fixture.model, fixture.clock).rows();

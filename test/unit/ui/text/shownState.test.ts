@@ -357,9 +357,15 @@ describe('every view of a guest in a cluster without quorum', () => {
     assertIncludes(JSON.stringify(tiles), quorumLossMessages.mayBeDownCount({ count: 2 }));
   });
 
+  it('lists the guests that are down, and then those that may be, under the Down preset', async () => {
+    const { table } = await loseQuorum();
+    await table.send('preset', 'down');
+    assert.deepEqual(table.vmids, [101, 102, 103]);
+  });
+
   it('finds the same guests as down in the search and in the table', async () => {
     const { model, clock, table } = await loseQuorum();
-    await table.send('preset', 'down');
+    await table.send('filter', 'is:down');
     assert.deepEqual(table.vmids, [101]);
     assert.deepEqual(
       searchFleet(model, 'is:down', clock.now()).hits.map(({ id }) => id),
