@@ -157,11 +157,14 @@ class ModelTree implements FleetTree {
       parents.add(clusterId);
       parents.add(null);
     }
+    const regrouped = this.#members.groups
+      .updateShownStates()
+      .filter((id) => this.#model.guest(id) !== undefined);
     const groups = new Set<string>();
     const categoriesByCluster = new Map<string, Set<CategoryName>>();
     for (const id of change.removed) this.#invalidate(id, true, rows, parents, groups, categoriesByCluster);
     for (const id of change.changed) this.#invalidate(id, false, rows, parents, groups, categoriesByCluster);
-    for (const id of this.#changedOutages(change))
+    for (const id of [...this.#changedOutages(change), ...regrouped])
       this.#invalidate(id, false, rows, parents, groups, categoriesByCluster);
     for (const [clusterId, names] of categoriesByCluster) {
       // Nodes count their guests even if no group leads to their rows.

@@ -2,6 +2,7 @@ import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { GuestGroupKind } from '../../domain/model/guestGroupKinds.ts';
 import { sortMemberIds } from '../../domain/model/memberOrder.ts';
 import { compareGroupKeys, type GuestGrouping, groupKindOf } from './guestGrouping.ts';
+import { shownStateGroups } from './shownStateGroups.ts';
 import { guestGroupId } from './treeIds.ts';
 
 /** The data from which the tree's guest groups are built. */
@@ -17,6 +18,8 @@ interface CachedGroup {
   readonly rowIds: readonly string[];
 }
 
+const noShownStates: ReadonlyMap<string, string> = new Map();
+
 /**
  * Groups the guests of each cluster. A group's list is cached until a guest is added, removed or moved, so that a
  * state change only affects that guest's groups.
@@ -25,6 +28,8 @@ export class GuestGroups {
   readonly #source: GuestGroupsSource;
   /** The groups that were listed, by cluster id and row id. */
   readonly #clusters = new Map<string, Map<string, CachedGroup>>();
+  /** The result of {@link shownStateGroups} that the listed groups are based on, by cluster id. */
+  readonly #shownStates = new Map<string, ReadonlyMap<string, string>>();
   #grouping: GuestGrouping = 'automatic';
 
   constructor(source: GuestGroupsSource) {
@@ -38,6 +43,7 @@ export class GuestGroups {
   set grouping(grouping: GuestGrouping) {
     this.#grouping = grouping;
     this.#clusters.clear();
+    this.#shownStates.clear();
   }
 
   /** The property by which guests are grouped, or `null` for a flat list. */
@@ -47,7 +53,8 @@ export class GuestGroups {
 
   /** Returns the row ids of a cluster's groups that have visible guests. */
   groups(clusterId: string, kind: GuestGroupKind): readonly string[] {
-    return [...this.#source.model.index(clusterId).guestGroups(kind)]
+    const reported = this.#source.model.index(clusterId).guestGroups(kind);
+    return [...new Set([...reported, ...this.#shownStatesOf(clusterId, kind).values()])]
       .sort(compareGroupKeys)
       .filter((key) => this.guests(clusterId, kind, key).length > 0)
       .map((key) => guestGroupId(clusterId, kind, key));
@@ -59,7 +66,10 @@ export class GuestGroups {
     const groups = this.#clusters.get(clusterId) ?? new Map<string, CachedGroup>();
     const cached = groups.get(id);
     if (cached !== undefined) return cached.rowIds;
-    const inGroup = this.#source.model.index(clusterId).guestsIn(kind, key);
+    const inGroup = new Set(this.#source.model.index(clusterId).guestsIn(kind, key));
+    for (const [guestId, shown] of this.#shownStatesOf(clusterId, kind))
+      if (shown === key) inGroup.add(guestId);
+      else inGroup.delete(guestId);
     const all = this.#source.guests(clusterId);
     // For a large group, filter the sorted list of all guests. A small group is cheaper to sort.
     const guests =
@@ -67,7 +77,7 @@ export class GuestGroups {
         ? [...all.keys()].filter((guestId) => inGroup.has(guestId))
         : sortMemberIds(inGroup, 'guest');
     const rowIds = guests.flatMap((guestId) => all.get(guestId) ?? []);
-    this.#clusters.set(clusterId, groups.set(id, { guestIds: new Set(inGroup), rowIds }));
+    this.#clusters.set(clusterId, groups.set(id, { guestIds: inGroup, rowIds }));
     return rowIds;
   }
 
@@ -75,7 +85,29 @@ export class GuestGroups {
   groupOf(clusterId: string, guestId: string): string | null {
     const { kind } = this;
     const key = kind === null ? null : this.#source.model.index(clusterId).guestGroupKey(kind, guestId);
-    return kind === null || key === null ? null : guestGroupId(clusterId, kind, key);
+    if (kind === null || key === null) return null;
+    return guestGroupId(clusterId, kind, this.#shownStatesOf(clusterId, kind).get(guestId) ?? key);
+  }
+
+  #shownStatesOf(clusterId: string, kind: GuestGroupKind): ReadonlyMap<string, string> {
+    if (kind !== 'state') return noShownStates;
+    const states = this.#shownStates.get(clusterId) ?? shownStateGroups(this.#source.model, clusterId);
+    this.#shownStates.set(clusterId, states);
+    return states;
+  }
+
+  /**
+   * Reevaluates the shown states, which can change while a guest's record does not. Returns the guests that the caller
+   * must invalidate.
+   */
+  updateShownStates(): string[] {
+    return [...this.#shownStates].flatMap(([clusterId, before]) => {
+      const after = shownStateGroups(this.#source.model, clusterId);
+      this.#shownStates.set(clusterId, after);
+      return [...new Set([...before.keys(), ...after.keys()])].filter(
+        (id) => before.get(id) !== after.get(id),
+      );
+    });
   }
 
   /** Updates the cache for a guest that was changed, added or removed. Returns the row ids of the affected groups. */
@@ -96,6 +128,7 @@ export class GuestGroups {
   /** Clears the groups of a removed cluster. */
   evictCluster(clusterId: string): void {
     this.#clusters.delete(clusterId);
+    this.#shownStates.delete(clusterId);
   }
 
   /** Clears all cached lists. Call this when the set of visible guests changes. */

@@ -363,6 +363,13 @@ describe('every view of a guest in a cluster without quorum', () => {
     assert.deepEqual(table.vmids, [101, 102, 103]);
   });
 
+  it('groups the guests in the tree by the state that their rows show', async () => {
+    const { model, tree } = await loseQuorum();
+    tree.guestGrouping = 'state';
+    for (const id of [101, 102, 103, 106].map(guestId))
+      assert.equal(tree.row(tree.parent(tree.rowOf(id)) ?? '')?.label, shownState(model, id)?.label);
+  });
+
   it('finds the same guests as down in the search and in the table', async () => {
     const { model, clock, table } = await loseQuorum();
     await table.send('filter', 'is:down');
@@ -403,6 +410,7 @@ describe('a view', () => {
     'src/ui/tree/branchRows.ts',
     'src/ui/tree/guestPairs.ts',
     'src/ui/tree/nodeRow.ts',
+    'src/ui/tree/shownStateGroups.ts',
   ];
 
   it('reads the state of a record through shownState.ts', () => {

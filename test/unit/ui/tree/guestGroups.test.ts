@@ -163,6 +163,22 @@ describe('guest groups in the tree', () => {
     });
   });
 
+  it('list a guest that is down with its node under the state that its row shows, until the node returns', async () => {
+    const fixture = openTree();
+    fixture.tree.guestGrouping = 'state';
+    const before = fixture.groups();
+    onlyConnection(fixture).change({ nodes: [buildOfflineNode('pve1', builtAtMs)] });
+    await fixture.clock.advance(300);
+    assert.deepEqual(fixture.groups(), {
+      [downGuestMessages.nodeOffline()]: ['101', '103'],
+      [notReported]: ['104'],
+      [stopped]: ['102'],
+    });
+    onlyConnection(fixture).change({ nodes: [buildNode('pve1')] });
+    await fixture.clock.advance(300);
+    assert.deepEqual(fixture.groups(), before);
+  });
+
   it('show a guest that is down with its node as the guest table does', async () => {
     const fixture = openTree();
     fixture.groups();
