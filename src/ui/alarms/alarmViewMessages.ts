@@ -44,10 +44,10 @@ export const alarmViewMessages = defineMessages('alarmView', {
 
   ended: 'Ended',
   duration: 'Duration',
-  ongoing: 'Ongoing',
+  ongoing: 'Active',
   ongoingHint: 'The alarm is active.',
-  endedAfter: 'Ended after {duration}',
-  cephUnresolved: 'Ceph is still not healthy. Another alarm covers the cause.',
+  covered: 'Part of node outage',
+  cephUnresolved: 'Ceph is still not healthy. The Active tab lists the offline node that causes this.',
   unresolved: 'Unresolved',
   unresolvedHint:
     'The alarm is no longer active, but its end has not been confirmed. Another alarm covers it, or its data is unavailable.',

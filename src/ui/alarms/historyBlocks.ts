@@ -1,7 +1,8 @@
 import { formatDuration } from '../../base/format.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
-import type { LineFact, ListRow, PageBlock } from '../../contract/page.ts';
+import type { Line, LineFact, ListRow, PageBlock } from '../../contract/page.ts';
 import { type Alarm, severityOf } from '../../domain/alarms/alarm.ts';
+import { needsAttention, toneOfAlarm } from '../../domain/alarms/alarmProminence.ts';
 import { staticHeadline } from '../../domain/alarms/alarmText.ts';
 import { namesOf } from '../../domain/alarms/guestNames.ts';
 import { reportedAlarmId } from '../../domain/alarms/reportedAlarms.ts';
@@ -58,6 +59,7 @@ export function historyBlocks(
       isDense: true,
       columns: [
         ...Object.values(alarmColumns),
+        { title: commonMessages.state() },
         { title: messages.started(), isTitleRequired: true },
         { title: messages.duration(), align: 'end', priority: 2 },
       ],
@@ -121,8 +123,10 @@ function historyRow(model: FleetModel, entry: HistoryEntry, expanded: ExpandedRo
   const { id, connection, cluster, source, severity, subject, sinceMs, endedMs, active } = entry;
   const clusterId = cluster === null ? null : toFleetId(connection.id, `cluster:${cluster}`);
   const summary = plainText(active === undefined ? entry.summary : staticHeadline(active));
+  const { state, note } = outcomeOf(model, entry, clusterId);
   return {
     id,
+    ...(active !== undefined && needsAttention(active) ? { tone: toneOfAlarm(active) } : {}),
     expander: expanded.expander(id, summary, () => [
       { kind: 'facts', facts: historyFacts(model, entry, clusterId) },
     ]),
@@ -130,33 +134,36 @@ function historyRow(model: FleetModel, entry: HistoryEntry, expanded: ExpandedRo
       [severitySpan(active === undefined ? severity : severityOf(active))],
       [recordLink(model, clusterId, source)],
       [recordLink(model, clusterId === null ? null : model.nodeId(clusterId, subject), nameText(subject))],
-      endedMs === null && active === undefined
-        ? [summary, { note: unresolvedNote(model, entry, clusterId) }]
-        : summary,
+      note === null ? summary : [summary, { note }],
+      state,
       [{ atMs: sinceMs }],
-      endedMs === null
-        ? [{ ...openState(entry), tone: 'neutral' }]
-        : messages.endedAfter({ duration: formatDuration(endedMs - sinceMs) }),
+      endedMs === null ? [{ sinceMs }] : formatDuration(endedMs - sinceMs),
     ],
   };
 }
 
-/** Explains why an alarm is neither active nor ended. The alarm of an offline node replaces that of its degraded Ceph. */
-function unresolvedNote(model: FleetModel, { kind }: HistoryEntry, clusterId: string | null): string {
+/** Returns the state of an alarm, and a note that says what to do if it has not ended. */
+function outcomeOf(
+  model: FleetModel,
+  { kind, endedMs, active }: HistoryEntry,
+  clusterId: string | null,
+): { readonly state: Line; readonly note: string | null } {
+  if (endedMs !== null) return { state: [{ quiet: messages.ended() }], note: null };
+  if (active !== undefined) {
+    const step = needsAttention(active) ? active.nextStep : '';
+    return {
+      state: [{ strong: messages.ongoing() }],
+      note: step === '' ? null : messages.nextStepLine({ step }),
+    };
+  }
+  // The alarm of an offline node replaces that of its degraded Ceph.
   const id = clusterId ?? '';
   const ceph = kind === 'cephDegraded' && model.lastKnown(id) === null ? model.cluster(id)?.ceph : null;
   const offline = model.offlineNodes(id);
   const state = ceph == null || offline.length === 0 ? null : cephState(ceph, offline);
   return state !== null && isProblemTone(state.tone)
-    ? joinSentences(messages.cephUnresolved(), state.nextStep)
-    : messages.unresolvedHint();
-}
-
-/** Describes an alarm that has not ended. */
-function openState({ active }: HistoryEntry): { readonly toned: string; readonly hint: string } {
-  return active === undefined
-    ? { toned: messages.unresolved(), hint: messages.unresolvedHint() }
-    : { toned: messages.ongoing(), hint: messages.ongoingHint() };
+    ? { state: messages.covered(), note: joinSentences(messages.cephUnresolved(), state.nextStep) }
+    : { state: messages.unresolved(), note: messages.unresolvedHint() };
 }
 
 function historyFacts(model: FleetModel, entry: HistoryEntry, clusterId: string | null): LineFact[] {
@@ -170,11 +177,12 @@ function historyFacts(model: FleetModel, entry: HistoryEntry, clusterId: string 
   });
   const { summary, explanation, endedMs, active } = entry;
   const current = active === undefined ? summary : staticHeadline(active);
+  const notEnded = active === undefined ? messages.unresolvedHint() : messages.ongoingHint();
   return [
     { label: messages.summary(), line: plainText(current) },
     ...(current === summary ? [] : [{ label: messages.worstSummary(), line: plainText(summary) }]),
     ...alarmFacts(model, active ?? { explanation, nextStep: '', guests }),
-    { label: messages.ended(), line: endedMs === null ? openState(entry).hint : [{ atMs: endedMs }] },
+    { label: messages.ended(), line: endedMs === null ? notEnded : [{ atMs: endedMs }] },
   ];
 }
 

@@ -145,10 +145,8 @@ describe('the history on the Alarms page', () => {
     await view.input('more');
     await settle();
     assert.deepEqual(view.column(messages.summary()).slice(1), ['older']);
-    assert.deepEqual(view.column(messages.duration()), [
-      messages.ongoing(),
-      messages.endedAfter({ duration: '7m' }),
-    ]);
+    assert.deepEqual(view.column(commonMessages.state()), [messages.ongoing(), messages.ended()]);
+    assert.equal(view.column(messages.duration())[1], '7m');
     await view.input('tab', 'active');
     queries.length = 0;
     await view.clock.advance(60_000);
@@ -167,7 +165,10 @@ describe('the history on the Alarms page', () => {
     const view = await openHistory(pastAlarm('worst', 0));
     const active = view.model.alarms.all().find(({ kind }) => kind === 'nodeLost');
     assert.ok(active);
-    assert.deepEqual(view.column(messages.summary()), [staticHeadline(active)]);
+    assert.deepEqual(view.lists()[0]?.rows[0]?.cells[3], [
+      staticHeadline(active),
+      { note: messages.nextStepLine({ step: active.nextStep }) },
+    ]);
     await view.click(view.lists()[0]?.rows[0]?.expander?.action);
     const [details] = view.lists()[0]?.rows[0]?.expander?.details ?? [];
     assert.ok(details?.kind === 'facts');
@@ -176,7 +177,7 @@ describe('the history on the Alarms page', () => {
 
   it('shows an inactive alarm without a confirmed end as neither ongoing nor ended', async () => {
     const view = await openHistory({ ...pastAlarm('degraded', 0), id: 'cephDegraded cluster:prod' });
-    assert.deepEqual(view.column(messages.duration()), [messages.unresolved()]);
+    assert.deepEqual(view.column(commonMessages.state()), [messages.unresolved()]);
   });
 
   it('says that Ceph is still unhealthy while the alarm of an offline node covers it', async () => {
