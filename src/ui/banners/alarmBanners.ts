@@ -13,8 +13,8 @@ import { alarmViewMessages } from '../alarms/alarmViewMessages.ts';
 import { bannerMessages } from './bannerMessages.ts';
 
 /**
- * Returns at most one banner for the top of a page: the most severe alarm and the number of other critical ones, or
- * the all-clear, with a link to the Alarms page.
+ * Returns at most one banner for the top of a page: the most severe alarm and the number of other critical ones (or
+ * warnings, if none is critical), or the all-clear, with a link to the Alarms page.
  *
  * @param clusters one cluster, or all of them.
  * @param recordId for the page of a node, guest or storage: limits the line to alarms that affect it, and omits the
@@ -80,13 +80,17 @@ function alarmLine(
   const alarm = leadingAlarm(alarms, tabKinds);
   if (alarm === undefined) return [];
   const { id, icon, sinceMs, explanation, nextStep, subject } = alarm;
-  const count = alarms.filter((other) => other !== alarm && severityOf(other) === 'critical').length;
+  const others = alarms.filter((other) => other !== alarm).map(severityOf);
+  const count = others.filter((severity) => severity === 'critical').length;
+  const warnings =
+    severityOf(alarm) === 'warning' ? others.filter((severity) => severity === 'warning').length : 0;
   const addContext = (text: string): string => {
     const headline =
       scope === allClusters || subject === null ? headlineWithCluster(model, alarm, text) : text;
     const format =
       severityOf(alarm) === 'critical' ? bannerMessages.withMoreCritical : bannerMessages.withCritical;
-    return count === 0 ? headline : format({ headline, count });
+    if (count > 0) return format({ headline, count });
+    return warnings === 0 ? headline : bannerMessages.withMoreWarnings({ headline, count: warnings });
   };
   return [
     {

@@ -4,6 +4,7 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 export const bannerMessages = defineMessages('banner', {
   showAlarms: 'Show {count} {count:Alarm|Alarms}',
   withCritical: '{headline} (and {count} critical {count:alarm|alarms})',
+  withMoreWarnings: '{headline} (and {count} more {count:warning|warnings})',
   withMoreCritical: '{headline} (and {count} more critical {count:alarm|alarms})',
 
   fallbackUnavailable: 'The fallback address {endpoint} is unavailable: {error}',

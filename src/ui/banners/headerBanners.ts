@@ -7,7 +7,8 @@ import { alarmBanners } from './alarmBanners.ts';
 import { emptyConnectionBanners } from './pageBanners.ts';
 
 /**
- * Returns the alarm line for a page with a cluster selector, such as Capacity or Timeline.
+ * Returns the alarm line for a page with a cluster selector, such as Capacity or Timeline. It omits the
+ * explanation, because these pages have other subjects.
  *
  * @param selected the id of the cluster, or {@link allClusters}.
  * @param vmid the guest that the page is limited to; alarms of other guests are then omitted.
@@ -18,7 +19,8 @@ export function headerBanners(model: FleetModel, selected: string, vmid: number 
     vmid === null
       ? alarmBanners(model, clusters, null, selected === allClusters)
       : clusters.flatMap((entry) => alarmBanners(model, [entry], model.guestId(entry.id, vmid)));
-  return selected === allClusters ? [...alarms, ...emptyConnectionBanners(model)] : alarms;
+  const lines = alarms.map((banner) => ({ ...banner, why: null }));
+  return selected === allClusters ? [...lines, ...emptyConnectionBanners(model)] : lines;
 }
 
 /** Calls back when the banners change. Used by pages that are too expensive to rebuild on every model change. */

@@ -1,12 +1,14 @@
 import assert from 'node:assert/strict';
 import { failureStateMessages } from '../../../src/domain/states/failureStateMessages.ts';
 import { alarmViewMessages } from '../../../src/ui/alarms/alarmViewMessages.ts';
+import { bannerMessages } from '../../../src/ui/banners/bannerMessages.ts';
 import { headerBanners } from '../../../src/ui/banners/headerBanners.ts';
 import { openCapacityPage } from '../../../src/ui/capacity/capacityPage.ts';
 import type { PageController, PageServices } from '../../../src/ui/pages/pageController.ts';
 import { failedTasksPageKey, openTasksPage } from '../../../src/ui/tasks/tasksPage.ts';
 import { openTimelinePage, timelinePageKey } from '../../../src/ui/timeline/timelinePage.ts';
 import { buildError, buildFleet, buildStorage, builtAtMs, joinFleets } from '../../support/fleetBuilders.ts';
+import { buildSite } from '../../support/overviewFleet.ts';
 import { assertIncludes, assertStartsWith, fullStorageHeadline, headline } from './expectedTexts.ts';
 import { type ModelFixture, openModel } from './support.ts';
 
@@ -60,6 +62,15 @@ for (const [name, open] of Object.entries(pages))
       page.dispose();
     });
   });
+
+describe('the alarm line of a page with a cluster selector', () => {
+  it('counts the other warnings, and leaves the explanation to the Alarms page', () => {
+    const sites = ['a', 'b', 'c'].map((name) => buildSite(name, { storageRatio: 0.93 }));
+    const [line] = headerBanners(openModel({ demo: joinFleets(...sites) }).model, 'all');
+    assertIncludes(line?.what, bannerMessages.withMoreWarnings({ headline: '', count: 2 }));
+    assert.equal(line?.why, null);
+  });
+});
 
 describe('a page while another server is failing', () => {
   it('shows the all-clear for one cluster, but not for all clusters', () => {
