@@ -62,7 +62,7 @@ export const checkMessages = defineMessages('haCheck', {
   apartOnTooFewNodesStep: 'Add nodes to the node affinity rules, or separate fewer resources.',
   rulesIgnored: 'HA ignores {count:this rule|these rules}.',
   proxmoxReports: 'Proxmox reported: "{text}"',
-  ruleRejectedTitle: 'Rule {rule} is infeasible and is not applied',
+  ruleRejectedTitle: 'HA rule {rule} is ignored because it cannot be satisfied',
   ruleRejectedStep: 'Review the conflict that Proxmox reports and change one of the rules involved.',
 
   unknownNodeTitle: '{rule} lists {count:an unknown node|unknown nodes}: {nodes}',
