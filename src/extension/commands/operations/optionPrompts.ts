@@ -1,11 +1,13 @@
+import * as vscode from 'vscode';
 import { systemClock } from '../../../base/clock.ts';
 import type { Guest } from '../../../contract/model/guest.ts';
 import { declarationOf, type GuestOperation } from '../../../contract/operate/guest/guestOperations.ts';
+import { snapshot } from '../../../contract/operate/guest/snapshots.ts';
 import { type OptionDeclaration, validateText } from '../../../contract/operate/optionDeclarations.ts';
 import { changeLabel } from '../../../ui/changes/planText.ts';
 import { type OptionRow, optionRows } from '../../../ui/operations/optionRows.ts';
 import type { ActiveConnection } from '../../connections/connectionRegistry.ts';
-import { promptForText } from '../../dialogs.ts';
+import { promptForText, promptForTextWithVariant } from '../../dialogs.ts';
 import { pickName, showMultiQuickPick, showQuickPick } from '../../quickPick.ts';
 import { UserFacingError } from '../commandRegistry.ts';
 import { operationCommandMessages } from './operationCommandMessages.ts';
@@ -32,11 +34,17 @@ export function createOptionsPrompt(
     const initial: Readonly<Record<string, unknown>> = {
       ...defaultOptions?.(first, new Date(systemClock.now())),
     };
+    const fullTitle = `${title}: ${guests.length === 1 ? changeLabel(first) : operationCommandMessages.guestCount({ count: guests.length })}`;
+    if (
+      operation === 'snapshot' &&
+      guests.every(({ kind, status }) => kind === 'qemu' && status === 'running')
+    )
+      return promptForLiveSnapshot(fullTitle, String(initial.name ?? ''));
     const values: Record<string, unknown> = {};
     for (const [name, option] of Object.entries(options)) {
       if (option.isOptional === true) continue;
       const value = await promptForOption(option, {
-        title: `${title}: ${guests.length === 1 ? changeLabel(first) : operationCommandMessages.guestCount({ count: guests.length })}`,
+        title: fullTitle,
         initial: String(initial[name] ?? ''),
         list: () => fetchChoices(active, first, { operation, option: name, values }),
       });
@@ -45,6 +53,18 @@ export function createOptionsPrompt(
     }
     return values;
   };
+}
+
+/** Offers the RAM of running VMs as a button, so that a snapshot without it takes no additional step. */
+async function promptForLiveSnapshot(title: string, name: string): ReturnType<UntypedOptionsPrompt> {
+  const answer = await promptForTextWithVariant({
+    title,
+    prompt: operationCommandMessages.liveSnapshotPrompt(),
+    value: name,
+    button: { iconPath: new vscode.ThemeIcon('chip'), tooltip: operationCommandMessages.snapshotWithRam() },
+    validate: (text) => validateText(snapshot.options.name, text),
+  });
+  return answer && { name: answer.text, ...(answer.isVariant ? { with_memory: true } : {}) };
 }
 
 interface OptionPromptOptions {
