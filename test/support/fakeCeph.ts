@@ -57,7 +57,8 @@ export function httpError(httpStatus: number, message: string): HttpFailure {
   });
 }
 
-function responsesOf(layout: FakeLayout): Record<string, unknown> {
+/** Returns Proxmox's responses for a layout, by the end of their paths. */
+export function responsesOf(layout: FakeLayout): Record<string, unknown> {
   const { nodes = threeNodes, monitors = threeNodes, down = [], out = [], checks = {} } = layout;
   const { osds = nodes.map((node) => `rack1 ${node} ssd`), pools = [{ name: 'vms' }] } = layout;
   const rows = osds.map((text, id) => {

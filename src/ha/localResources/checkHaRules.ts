@@ -2,7 +2,12 @@ import { localResourceMessages as messages } from './localResourceMessages.ts';
 import { finding, type PlacementFinding, type PlacementQuery } from './placementQuery.ts';
 
 /** Checks that HA would accept a target that the user chooses, and would leave the guest there. */
-export function checkHaRules({ ha, source, target, nodes }: PlacementQuery): PlacementFinding[] {
+export function checkHaRules({
+  ha,
+  source,
+  target,
+  nodes,
+}: Pick<PlacementQuery, 'ha' | 'source' | 'target' | 'nodes'>): PlacementFinding[] {
   if (ha == null) return [];
   const { label: rule, priorities, hasFailback, apart } = ha;
   const node = target.name;

@@ -15,6 +15,14 @@ export class Reservations {
     return this.#space.get(spaceKey(node, storage)) ?? 0;
   }
 
+  /** Returns an independent copy, for trying out several placements together. */
+  copy(): Reservations {
+    const copy = new Reservations();
+    for (const [key, bytes] of this.#memory) copy.#memory.set(key, bytes);
+    for (const [key, bytes] of this.#space) copy.#space.set(key, bytes);
+    return copy;
+  }
+
   addMemory(node: string, bytes: number): void {
     this.#memory.set(node, this.memory(node) + bytes);
   }

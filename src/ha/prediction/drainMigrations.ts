@@ -1,8 +1,11 @@
 import { joinSentences } from '../../base/text.ts';
 import type { ResourceOutcome } from '../../contract/model/whatIf.ts';
+import { checkHaRules } from '../localResources/checkHaRules.ts';
 import type { LocalResourceChecker } from '../localResources/localResourceChecker.ts';
+import type { PlacementNode } from '../localResources/placementQuery.ts';
 import { Reservations } from '../localResources/reservations.ts';
-import { findCandidates } from './evaluateNodes.ts';
+import type { ClusterSnapshot } from './clusterSnapshot.ts';
+import { isInMaintenance } from './maintenanceState.ts';
 import { predictMigration } from './predictMigration.ts';
 import { readinessMessages } from './readinessMessages.ts';
 import type { SimulatedRound } from './simulatedRound.ts';
@@ -15,9 +18,15 @@ export class DrainMigrations {
   readonly redirectable = new Set<string>();
   readonly #checker: LocalResourceChecker;
   readonly #reserved = new Reservations();
+  readonly #nodes: readonly PlacementNode[];
 
-  constructor(checker: LocalResourceChecker) {
+  constructor(checker: LocalResourceChecker, { nodes }: Pick<ClusterSnapshot, 'nodes'>) {
     this.#checker = checker;
+    this.#nodes = nodes.map((node) => ({
+      name: node.name,
+      isOnline: node.online,
+      isInMaintenance: isInMaintenance(node),
+    }));
   }
 
   /**
@@ -36,20 +45,64 @@ export class DrainMigrations {
       if (topic === 'cpu') this.risks.push(readinessMessages.migrationRisk({ sid, risk: text }));
     const predicted = predictMigration(outcome, to, verdict, blocked);
     const hasProblem = verdict.can !== true || verdict.warnings.length > 0;
-    if (!hasProblem || blocked === 'stays') return predicted;
-    const others = (findCandidates(round, sid)?.candidates ?? []).filter((node) => {
-      const { can, warnings } = this.#checker.move(sid, node);
-      return node !== to && can === true && warnings.length === 0;
+    return !hasProblem || blocked === 'stays' ? predicted : this.withOtherNodes(predicted, round, to);
+  }
+
+  /**
+   * Adds the nodes to which the user can migrate a resource to its outcome.
+   *
+   * @param selected the node that HA selects, if there is one.
+   */
+  withOtherNodes(outcome: ResourceOutcome, round: SimulatedRound, selected?: string): ResourceOutcome {
+    const { sid, fate, why: reason } = outcome;
+    const others = round.usable.filter((node) => node !== selected && this.#canMigrate(sid, node, round));
+    if (others.length === 0) return outcome;
+    if (fate === 'stuck') this.redirectable.add(sid);
+    const hint = readinessMessages.otherNodesPossible({ nodes: others.join(', ') });
+    return { ...outcome, why: joinSentences(reason, hint) };
+  }
+
+  /** Returns whether no other node meets the requirements of a guest, so that a drain shuts it down. */
+  isImmovable(sid: string): boolean {
+    const source = this.#checker.guestOf(sid)?.node;
+    return this.#nodes.every(
+      ({ name, isOnline, isInMaintenance: isOut }) =>
+        name === source ||
+        isOnline === false ||
+        isOut === true ||
+        this.#checker.move(sid, name).can === false,
+    );
+  }
+
+  /** Returns whether the user can migrate a resource without risk, along with those that HA keeps together with it. */
+  #canMigrate(sid: string, node: string, round: SimulatedRound): boolean {
+    const reserved = new Reservations();
+    return [sid, ...(round.rules.together.get(sid) ?? [])].every((member) => {
+      if (member !== sid && this.#runningOn(member, node) === null) return true;
+      const { can, warnings } = this.#checker.move(member, node, reserved);
+      return can === true && warnings.length === 0 && this.#isAllowedByRules(member, node, round);
     });
-    if (predicted.fate === 'stuck' && others.length > 0) this.redirectable.add(sid);
-    return others.length === 0
-      ? predicted
-      : {
-          ...predicted,
-          why: joinSentences(
-            predicted.why,
-            readinessMessages.otherNodesPossible({ nodes: others.join(', ') }),
-          ),
-        };
+  }
+
+  /** Unlike HA's own choice, a requested target may have a lower priority, as long as HA leaves the resource there. */
+  #isAllowedByRules(sid: string, node: string, { rules, configs }: SimulatedRound): boolean {
+    const apart = [...(rules.apart.get(sid) ?? [])].flatMap((other) => {
+      const host = this.#runningOn(other);
+      return host === null ? [] : [[other, host] as const];
+    });
+    const ha = {
+      label: '',
+      priorities: rules.nodes.get(sid) ?? null,
+      hasFailback: configs[sid]?.failback ?? true,
+      apart: new Map(apart),
+    };
+    const source = this.#nodes.find(({ name }) => name === this.#checker.guestOf(sid)?.node) ?? null;
+    return checkHaRules({ ha, source, target: { name: node }, nodes: this.#nodes }).length === 0;
+  }
+
+  /** Returns the node of a guest, or `null` if it is stopped or already on the node `except`. */
+  #runningOn(sid: string, except?: string): string | null {
+    const guest = this.#checker.guestOf(sid);
+    return guest === undefined || guest.status === 'stopped' || guest.node === except ? null : guest.node;
   }
 }

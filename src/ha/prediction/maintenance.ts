@@ -38,7 +38,7 @@ export function maintenanceReadiness(reported: ClusterSnapshot, node: string): M
     ...guestCaveats(snapshot.guests.filter((guest) => guest.node === node)),
   ];
   const localResources = new LocalResourceChecker(snapshot);
-  const migrations = new DrainMigrations(localResources);
+  const migrations = new DrainMigrations(localResources, snapshot);
   const { outcomes, isStable, ignoredRules } = outcomesOf(snapshot, node, migrations);
   if (!isStable) gaps.push(predictionMessages.endlessMoves());
   const quorum = quorumAfter(snapshot, new Set([node]));
@@ -47,7 +47,7 @@ export function maintenanceReadiness(reported: ClusterSnapshot, node: string): M
   // A drain also migrates the guests that HA leaves behind.
   const leaving = [
     ...outcomes.filter(({ sid, fate }) => fate === 'moves' || migrations.redirectable.has(sid)),
-    ...remainingGuests,
+    ...remainingGuests.filter(({ sid }) => !migrations.isImmovable(sid)),
   ];
   const migrated = new Set(drainBlocker(snapshot, node) === null ? leaving.map(({ sid }) => sid) : []);
   const outage = createOutagePredictor(snapshot)([node], migrated);
@@ -129,7 +129,10 @@ function outcomesOf(
       const to = round.records[sid]?.node ?? null;
       if (to === from || to === null)
         return isOnNode && round.records[sid]?.state === 'started' && isRequestedToRun(resource)
-          ? { ...base, fate: 'stuck', why: explainNoEligibleNode(snapshot, sid, round) }
+          ? migrations.withOtherNodes(
+              { ...base, fate: 'stuck', why: explainNoEligibleNode(snapshot, sid, round) },
+              round,
+            )
           : { ...base, fate: 'stays', why: isOnNode ? explainNotMoved(resource) : null };
       if (!isOnNode && round.reported.failbackUnreported.has(sid))
         return { ...base, fate: 'unknown', why: predictionMessages.failbackMissing() };

@@ -2,7 +2,11 @@ import { joinSentences } from '../../../base/text.ts';
 import type { DrainStep } from '../../../contract/operate/drain.ts';
 import { freeMemoryAfter } from '../../../ha/localResources/checkMemory.ts';
 import { checkPlacement, summarize } from '../../../ha/localResources/checkPlacement.ts';
-import type { PlacementFinding, PlacementQuery } from '../../../ha/localResources/placementQuery.ts';
+import {
+  finding,
+  type PlacementFinding,
+  type PlacementQuery,
+} from '../../../ha/localResources/placementQuery.ts';
 import { Reservations } from '../../../ha/localResources/reservations.ts';
 import { reserveTarget } from '../../../ha/localResources/reserveTarget.ts';
 import type { ClusterSnapshot } from '../../../ha/prediction/clusterSnapshot.ts';
@@ -20,28 +24,45 @@ export type DrainDecision = Pick<DrainStep, 'verb' | 'target' | 'reason' | 'poss
 
 interface Candidate extends CheckedTarget {
   readonly query: PlacementQuery;
+  /** The guests that HA migrates to the node along with this one, by ID. */
+  readonly partners: ReadonlyMap<string, PlacementQuery>;
 }
+
+/** The running guests of the drained node with their possible targets, by ID. */
+type AssessedGuests = ReadonlyMap<
+  string,
+  { readonly vmid: number; readonly targets: readonly MigrationTarget[] }
+>;
 
 /**
  * Decides what happens to each guest of a drained node, and tracks what earlier guests occupy on their targets. A guest
- * is shut down only if facts rule out every node. An estimate or a risk leaves the decision to the user.
+ * is shut down only if facts rule out every node. An estimate or a risk leaves the decision to the user. Guests that HA
+ * keeps together are checked as a group, because the migration of one moves them all.
  */
 export class DrainAssignment {
   readonly #rules: LiveHaRules;
   readonly #snapshot: ClusterSnapshot | null;
   readonly #node: string;
+  readonly #guests: AssessedGuests;
+  /** The decisions for guests that move along with an earlier one. */
+  readonly #followers = new Map<string, DrainDecision>();
   readonly #reserved = new Reservations();
   readonly #nodeBySid = new Map<string, string>();
   #simulation: ReturnType<typeof simulateDrain> | undefined;
 
   /** @param snapshot the cluster's records, for the node that HA would select. */
-  constructor(rules: LiveHaRules, node: string, snapshot: ClusterSnapshot | null) {
+  constructor(rules: LiveHaRules, node: string, snapshot: ClusterSnapshot | null, guests: AssessedGuests) {
+    this.#guests = guests;
     this.#rules = rules;
     this.#node = node;
     this.#snapshot = snapshot;
   }
 
-  decide(sid: string, targets: readonly MigrationTarget[]): DrainDecision {
+  /** Returns what happens to a guest, and reserves what it occupies on its target. */
+  decide(sid: string): DrainDecision {
+    const followed = this.#followers.get(sid);
+    if (followed !== undefined) return followed;
+    const targets = this.#guests.get(sid)?.targets ?? [];
     const candidates = rankTargets(targets.map((target) => this.#check(sid, target)));
     const [best] = candidates;
     if (best === undefined) return { verb: 'shutdown', target: null, reason: messages.noOtherNode() };
@@ -69,21 +90,44 @@ export class DrainAssignment {
       ha: this.#rules.constraints(sid, this.#nodeBySid),
     };
     const node = query.target.name;
+    const own = findingsOf(target, query);
+    const { partners, findings } = this.#checkPartners(sid, query);
+    const isReported = own.some(({ topic }) => topic === 'haPartner');
     return {
-      node,
-      query,
-      findings: findingsOf(target, query),
+      ...{ node, query, partners },
+      findings: isReported ? own : [...own, ...findings],
       freeMemoryBytes: freeMemoryAfter(query),
-      hasPartner: this.#rules.together(sid).some((partner) => this.#nodeBySid.get(partner) === node),
     };
   }
 
-  #migrate(sid: string, { node, query, findings }: Candidate): DrainDecision {
+  /** Checks whether the guests that HA keeps together with this one fit on its target as well. */
+  #checkPartners(sid: string, first: PlacementQuery): Pick<Candidate, 'partners' | 'findings'> {
+    const partners = new Map<string, PlacementQuery>();
+    const findings: PlacementFinding[] = [];
+    const together = this.#rules.together(sid);
+    if (together.length === 0) return { partners, findings };
+    const reserved = this.#reserved.copy();
+    reserveTarget(reserved, first);
+    for (const partner of together) {
+      const guest = this.#guests.get(partner);
+      const target = guest?.targets.find(({ query }) => query.target.name === first.target.name);
+      if (guest === undefined || target === undefined) continue;
+      const ha = this.#rules.constraints(partner, this.#nodeBySid);
+      const found = findingsOf(target, { reserved, ha }).filter(({ topic }) => topic !== 'haPartner');
+      findings.push(...found.flatMap((each) => asPartnerFinding(guest.vmid, each)));
+      reserveTarget(reserved, target.query);
+      partners.set(partner, target.query);
+    }
+    return { partners, findings };
+  }
+
+  #migrate(sid: string, candidate: Candidate): DrainDecision {
+    const { node, findings } = candidate;
     const risks = findings.filter(isRisk);
     if (risks.length > 0)
       return { verb: 'undecided', target: null, possible_target: node, reason: summarize(risks) };
-    this.#assign(sid, query);
-    return { verb: 'migrate', target: node, reason: summarize(findings.filter(isRiskOrUnknown)) || null };
+    const reason = summarize(findings.filter(isRiskOrUnknown)) || null;
+    return this.#assign(sid, candidate, { verb: 'migrate', target: node, reason });
   }
 
   /** HA selects one node and never tries another, so only that node counts. */
@@ -95,10 +139,8 @@ export class DrainAssignment {
   ): DrainDecision {
     const node = this.#haTarget(sid);
     const selected = possible.find((candidate) => candidate.node === node);
-    if (selected !== undefined && !selected.findings.some(isRisk)) {
-      this.#assign(sid, selected.query);
-      return { verb: 'maintenance', target: null, reason };
-    }
+    if (selected !== undefined && !selected.findings.some(isRisk))
+      return this.#assign(sid, selected, { verb: 'maintenance', target: null, reason });
     const problems = (all.find((candidate) => candidate.node === node)?.findings ?? []).filter(
       (found) => found.topic !== 'haFailback' && (found.level === 'blocker' || isRisk(found)),
     );
@@ -118,15 +160,33 @@ export class DrainAssignment {
     return this.#simulation.round.records[sid]?.node ?? null;
   }
 
-  #assign(sid: string, query: PlacementQuery): void {
-    reserveTarget(this.#reserved, query);
-    this.#nodeBySid.set(sid, query.target.name);
+  #assign(sid: string, { node, query, partners }: Candidate, decision: DrainDecision): DrainDecision {
+    for (const [member, placement] of [[sid, query] as const, ...partners]) {
+      reserveTarget(this.#reserved, placement);
+      this.#nodeBySid.set(member, node);
+    }
+    for (const partner of partners.keys())
+      this.#followers.set(partner, {
+        ...decision,
+        reason: decision.reason && messages.movesWith({ sid, reason: decision.reason }),
+      });
+    return decision;
   }
 }
 
-/** Returns whether a blocker depends on other guests, so that it is no reason to shut this one down. */
+/** Restates a finding about a guest for another guest that HA keeps together with it. */
+function asPartnerFinding(vmid: number, found: PlacementFinding): PlacementFinding[] {
+  const { level, topic, text: reason } = found;
+  if (level === 'note' || topic === 'nodeState') return [];
+  // The topic decides whether missing information is a risk, and whether maintenance mode lifts a blocker.
+  return level === 'blocker' && topic !== 'haFailback'
+    ? [finding(level, 'haPartner', messages.partnerBlocked({ vmid, reason }))]
+    : [{ ...found, text: messages.partnerAtRisk({ vmid, reason }) }];
+}
+
+/** Returns whether a blocker depends on other guests or ends in maintenance mode, and so justifies no shutdown. */
 function isAvoidable({ topic }: PlacementFinding): boolean {
-  return topic === 'haPartner' || topic === 'storageSpace';
+  return topic === 'haPartner' || topic === 'storageSpace' || topic === 'haFailback';
 }
 
 /** Returns whether HA could move a VM to a node by restarting it, because only its live migration is blocked. */

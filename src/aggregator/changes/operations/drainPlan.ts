@@ -66,7 +66,15 @@ export async function assessDrain(
     .sort((a, b) => (b.memoryBytes ?? 0) - (a.memoryBytes ?? 0) || a.vmid - b.vmid);
   const rules = new LiveHaRules(facts);
   const migrations = await readMigrations(api, node, running, { probe, rules }, clock);
-  const assignment = new DrainAssignment(rules, node, snapshot);
+  const assessed = new Map(
+    running.flatMap(({ kind, vmid }) => {
+      const found = migrations.get(vmid);
+      return typeof found === 'object'
+        ? [[haSid(kind, vmid), { vmid, targets: found.targets }] as const]
+        : [];
+    }),
+  );
+  const assignment = new DrainAssignment(rules, node, snapshot, assessed);
   const steps = running.map((guest): DrainStep => {
     const { vmid, name, kind } = guest;
     const found = migrations.get(vmid);
@@ -91,7 +99,7 @@ export async function assessDrain(
         reason: guestBlocker(vmid, found)?.message ?? null,
       };
     }
-    return { vmid, name, kind, ...assignment.decide(haSid(kind, vmid), found.targets) };
+    return { vmid, name, kind, ...assignment.decide(haSid(kind, vmid)) };
   });
   const migrated = steps.filter(({ verb }) => verb !== 'shutdown').map(sidOf);
   const plan = {

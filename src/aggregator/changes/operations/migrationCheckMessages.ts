@@ -12,6 +12,8 @@ export const migrationCheckMessages = defineMessages('migrationCheck', {
   leftStopped: 'It was running before. Fix the cause, then start it.',
 
   partnerBlocked: 'HA would also migrate guest {vmid}, which cannot move there. {reason}',
+  partnerAtRisk: 'HA would also migrate guest {vmid}. {reason}',
+  movesWith: 'HA will migrate it along with {sid}. {reason}',
   localDrive: 'A local ISO image or host drive is attached to {drives}. Eject it first.',
   mappedDevices: 'It cannot be live-migrated because of the mapped device in {devices}. Shut it down first.',
   targetLacksMappedDevice: '{node} has no mapped device for {devices}.',

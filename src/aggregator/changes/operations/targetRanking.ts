@@ -8,8 +8,6 @@ export interface CheckedTarget {
   readonly findings: readonly PlacementFinding[];
   /** Negative when the guest does not fit, and `null` when not reported. */
   readonly freeMemoryBytes: number | null;
-  /** Whether a guest that HA keeps together with this one is planned for the node. */
-  readonly hasPartner?: boolean;
 }
 
 /** Missing information on these topics can leave a guest stopped on the target, or harm the guests there. */
@@ -36,10 +34,9 @@ export function rankTargets<Target extends CheckedTarget>(targets: readonly Targ
   return ranked.map(({ target }) => target);
 }
 
-function penaltiesOf({ findings, freeMemoryBytes, hasPartner }: CheckedTarget): number[] {
+function penaltiesOf({ findings, freeMemoryBytes }: CheckedTarget): number[] {
   return [
     findings.some(({ level }) => level === 'blocker'),
-    hasPartner !== true,
     findings.some(isRisk),
     findings.some(isRiskOrUnknown),
     !findings.some(({ level, topic }) => level === 'note' && topic === 'replica'),

@@ -2,6 +2,7 @@ import { planDrain } from '../../../../src/aggregator/changes/operations/drainPl
 import { toClusterSnapshot } from '../../../../src/aggregator/model/toClusterSnapshot.ts';
 import type { DrainPlan } from '../../../../src/contract/operate/drain.ts';
 import type { ClusterSnapshot } from '../../../../src/ha/prediction/clusterSnapshot.ts';
+import { type FakeLayout, responsesOf } from '../../../support/fakeCeph.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 import { CollectedCluster, FakeProxmox, failure, healthyLists, rowsOf } from '../collect/harness.ts';
 
@@ -16,7 +17,7 @@ export interface NodeDescription {
   readonly usedGib?: number;
   readonly cacheGib?: number;
   readonly bridges?: readonly string[];
-  /** Default: `nas` (NFS), `tank` (ZFS) and `thin` (LVM-thin). */
+  /** Default: `nas` (NFS), `tank` (ZFS) and `thin` (LVM-thin). `ceph` is on the cluster's Ceph. */
   readonly storages?: readonly string[];
   readonly unreachable?: readonly string[];
   readonly freeGib?: number;
@@ -26,11 +27,15 @@ export interface NodeDescription {
   readonly mappings?: readonly string[];
 }
 
-/** A running guest on the first node. */
+/** A running guest. */
 export interface GuestDescription {
   readonly vmid: number;
   readonly kind?: 'qemu' | 'lxc';
+  /** Default: the first node. */
+  readonly node?: string;
   readonly isHa?: boolean;
+  /** Default: true. */
+  readonly hasFailback?: boolean;
   readonly memoryGib?: number;
   readonly config: Readonly<Record<string, string | number>>;
   /** The age of the replica in seconds by target, or `null` if it never completed. */
@@ -40,10 +45,16 @@ export interface GuestDescription {
 export interface ClusterDescription {
   readonly nodes: readonly NodeDescription[];
   readonly guests: readonly GuestDescription[];
-  readonly rules?: readonly object[];
+  readonly rules?: readonly Readonly<Record<string, string | number>>[];
+  readonly ceph?: FakeLayout;
 }
 
-const storageTypes: Readonly<Record<string, string>> = { nas: 'nfs', tank: 'zfspool', thin: 'lvmthin' };
+const storageTypes: Readonly<Record<string, string>> = {
+  nas: 'nfs',
+  tank: 'zfspool',
+  thin: 'lvmthin',
+  ceph: 'rbd',
+};
 const nowS = Math.floor(new FakeClock().now() / 1000);
 
 export const sidOf = ({ kind, vmid }: GuestDescription): string => `${kind === 'lxc' ? 'ct' : 'vm'}:${vmid}`;
@@ -62,7 +73,7 @@ function nodeResponses(node: NodeDescription): Record<string, unknown> {
 }
 
 function nodeRows(node: NodeDescription): object[] {
-  const { name, cpus = 16, usedGib = 8, storages = Object.keys(storageTypes), freeGib = 500 } = node;
+  const { name, cpus = 16, usedGib = 8, storages = ['nas', 'tank', 'thin'], freeGib = 500 } = node;
   return [
     {
       type: 'node',
@@ -82,7 +93,7 @@ function nodeRows(node: NodeDescription): object[] {
         plugintype: storageTypes[storage],
         content: 'images,rootdir',
       },
-      shared: Number(storage === 'nas'),
+      shared: Number(storage === 'nas' || storage === 'ceph'),
       ...(node.unreachable?.includes(storage)
         ? { status: 'unknown' }
         : { status: 'available', disk: (1_000 - freeGib) * gib, maxdisk: 1_000 * gib }),
@@ -90,14 +101,28 @@ function nodeRows(node: NodeDescription): object[] {
   ];
 }
 
-/** Like Proxmox, the migration check reports only the devices of a VM. */
-function migrationCheck({ config }: GuestDescription, nodes: readonly NodeDescription[]): object {
-  const device = String(config.hostpci0 ?? '');
+/** Returns the other resources of a guest's resource affinity rules of one kind. */
+export function partnersOf(
+  guest: GuestDescription,
+  affinity: 'positive' | 'negative',
+  { rules = [] }: ClusterDescription,
+): string[] {
+  return rules
+    .filter((rule) => rule.type === 'resource-affinity' && rule.affinity === affinity)
+    .map(({ resources }) => String(resources).split(','))
+    .flatMap((sids) => (sids.includes(sidOf(guest)) ? sids.filter((sid) => sid !== sidOf(guest)) : []));
+}
+
+/** Like Proxmox, the migration check reports the devices of a VM and the guests that HA migrates with it. */
+function migrationCheck(guest: GuestDescription, cluster: ClusterDescription): object {
+  const { nodes } = cluster;
+  const device = String(guest.config.hostpci0 ?? '');
   const mapping = /^mapping=(\w+)/.exec(device)?.[1];
   const lacking = nodes.filter(({ mappings = [] }) => mapping !== undefined && !mappings.includes(mapping));
   return {
     local_resources: device === '' || mapping === 'vgpu' ? [] : ['hostpci0'],
     'mapped-resources': mapping === undefined ? [] : ['hostpci0'],
+    'dependent-ha-resources': partnersOf(guest, 'positive', cluster),
     not_allowed_nodes: Object.fromEntries(
       lacking.map(({ name }) => [name, { 'unavailable-resources': ['hostpci0'] }]),
     ),
@@ -105,38 +130,50 @@ function migrationCheck({ config }: GuestDescription, nodes: readonly NodeDescri
 }
 
 /** Returns a fake Proxmox for a description. */
-export function describedProxmox({ nodes, guests, rules = [] }: ClusterDescription): FakeProxmox {
+export function describedProxmox(cluster: ClusterDescription): FakeProxmox {
+  const { nodes, guests, rules = [], ceph } = cluster;
   const lists = healthyLists(
     'c1',
     nodes.map(({ name }) => name),
   );
   const node = nodes[0]?.name ?? '';
-  const managed = guests.filter(({ isHa }) => isHa === true).map(sidOf);
+  const managed = guests.filter(({ isHa }) => isHa === true);
   const jobs = guests.flatMap(({ vmid, replicas = {} }) =>
     Object.entries(replicas).map(([target, ageS], index) => ({
       ...{ id: `${vmid}-${index}`, guest: vmid, target, fail_count: 0 },
       last_sync: ageS === null ? 0 : nowS - ageS,
     })),
   );
-  const service = { type: 'service', node, state: 'started', crm_state: 'started', request_state: 'started' };
-  const limits = { max_restart: 1, max_relocate: 1, failback: 1 };
+  const service = { type: 'service', state: 'started', crm_state: 'started', request_state: 'started' };
+  const resourceOf = (guest: GuestDescription): object => ({
+    ...{ sid: sidOf(guest), max_restart: 1, max_relocate: 1 },
+    failback: Number(guest.hasFailback ?? true),
+  });
   const responses: Record<string, unknown> = {
     ...lists,
     ...Object.assign({}, ...nodes.map(nodeResponses)),
     '/cluster/resources': [
       ...nodes.flatMap(nodeRows),
-      ...guests.map(({ vmid, kind = 'qemu', isHa, memoryGib = 2 }) => ({
-        ...{ type: kind, vmid, node, name: `guest-${vmid}`, status: 'running', cpu: 0, maxcpu: 1 },
+      ...guests.map(({ vmid, kind = 'qemu', isHa, memoryGib = 2, node: host = node }) => ({
+        ...{ type: kind, vmid, node: host, name: `guest-${vmid}`, status: 'running', cpu: 0, maxcpu: 1 },
         ...{ mem: gib, maxmem: memoryGib * gib, ...(isHa === true ? { hastate: 'started' } : {}) },
       })),
     ],
     '/cluster/ha/status/current': [
       ...rowsOf(lists['/cluster/ha/status/current']).filter(({ type }) => type !== 'service'),
-      ...managed.map((sid) => ({ id: `service:${sid}`, sid, ...service, ...limits })),
+      ...managed.map((guest) => ({
+        id: `service:${sidOf(guest)}`,
+        node: guest.node ?? node,
+        ...service,
+        ...resourceOf(guest),
+      })),
     ],
-    '/cluster/ha/resources': managed.map((sid) => ({ sid, state: 'started', ...limits })),
+    '/cluster/ha/resources': managed.map((guest) => ({ state: 'started', ...resourceOf(guest) })),
     '/cluster/ha/rules': rules,
-    '/storage': [{ storage: 'tank', type: 'zfspool', pool: 'data/guests' }],
+    '/storage': [
+      { storage: 'tank', type: 'zfspool', pool: 'data/guests' },
+      ...(ceph === undefined ? [] : [{ storage: 'ceph', type: 'rbd', pool: 'vms' }]),
+    ],
     '/cluster/replication': jobs,
     [`/nodes/${node}/replication`]: jobs,
     '/cluster/mapping/pci': ['gpu', 'vgpu'].map((id) => ({
@@ -147,11 +184,13 @@ export function describedProxmox({ nodes, guests, rules = [] }: ClusterDescripti
       'live-migration-capable': Number(id === 'vgpu'),
     })),
   };
+  for (const [path, response] of Object.entries(ceph === undefined ? {} : responsesOf(ceph)))
+    for (const prefix of ['/cluster', `/nodes/${node}`]) responses[`${prefix}${path}`] = response;
   for (const guest of guests) {
-    const path = `/nodes/${node}/${guest.kind ?? 'qemu'}/${guest.vmid}`;
+    const path = `/nodes/${guest.node ?? node}/${guest.kind ?? 'qemu'}/${guest.vmid}`;
     responses[`${path}/config`] = { digest: 'd', ...guest.config };
     responses[`${path}/config?current=1`] = responses[`${path}/config`];
-    responses[`${path}/migrate`] = migrationCheck(guest, nodes);
+    responses[`${path}/migrate`] = migrationCheck(guest, cluster);
   }
   return new FakeProxmox(responses as FakeProxmox['lists']);
 }
@@ -165,6 +204,7 @@ export async function examine(
   for (const path of forbidden) Object.assign(proxmox.lists, { [path]: failure('forbidden', 'denied', 403) });
   const { collector, clock } = new CollectedCluster(proxmox);
   await collector.round();
+  await collector.ceph.poll();
   await collector.ensureLocalResources(
     description.guests.map(({ vmid }) => vmid),
     1_000,
