@@ -9,6 +9,7 @@ export const quorumAlarmMessages = defineMessages('quorumAlarm', {
   noQuorumExplanation: '{node} has no quorum, so no changes can be made and no guests can be started.',
   noQuorumUnnamedExplanation:
     'The connected node has no quorum, so no changes can be made and no guests can be started.',
+  reachableGuests: '{count} of the {total} guests at risk {count:is|are} on {nodes}.',
   unreachableNodes: '{nodes} {count:is|are} unreachable.',
   restoreNodes: 'Restore network or power to {nodes}.',
   unreachableGuests: '{count} {count:guest|guests} there may already be down.',

@@ -98,9 +98,13 @@ function noQuorumAlarm(input: AlarmContext): Alarm {
     .flatMap((id) => source.node(id)?.name ?? [])
     .filter((name) => !offline.includes(name));
   // The status of every guest is uncertain, and none can be restarted if it stops.
-  const atRisk = [...haGuests(source, entry.id), ...expectedGuests(input)];
-  const guests = [...new Map(atRisk.map((guest) => [guest.id, guest])).values()].sort(byVmid);
-  const unreachableGuestCount = expectedGuests(input, offline).length;
+  const guests = guestsAtRisk(input).sort(byVmid);
+  const unreachableGuestCount = guestsAtRisk(input, offline).length;
+  const share = {
+    count: guests.length - unreachableGuestCount,
+    total: guests.length,
+    nodes: nodesText(online),
+  };
   const node = quorum.answeringNode;
   const rejected = describeRejectedNodes(quorum);
   return clusterAlarm(entry, {
@@ -115,6 +119,7 @@ function noQuorumAlarm(input: AlarmContext): Alarm {
       node === null
         ? messages.noQuorumUnnamedExplanation()
         : messages.noQuorumExplanation({ node: nameText(node) }),
+      ...(share.count === 0 || unreachableGuestCount === 0 ? [] : [messages.reachableGuests(share)]),
       ...(offline.length === 0
         ? []
         : [messages.unreachableNodes({ nodes: nodesText(offline), count: offline.length })]),
@@ -226,13 +231,23 @@ function wakeButton(ids: readonly string[]): ActionButton {
   };
 }
 
-/** Returns the HA resources that should be running. Without quorum, their nodes self-fence and HA cannot recover them. */
-function haGuests(source: AlarmContext['source'], clusterId: string): AlarmGuest[] {
-  return [...source.index(clusterId).ids.ha].flatMap((id) => {
+/**
+ * Returns the guests and HA resources that should be running. Without quorum, none can be restarted.
+ *
+ * @param nodes the names of the nodes to consider. Default: all.
+ */
+function guestsAtRisk(input: AlarmContext, nodes?: readonly string[]): AlarmGuest[] {
+  const { source, entry } = input;
+  const managed = [...source.index(entry.id).ids.ha].flatMap((id) => {
     const resource = source.resource(id);
     if (resource === undefined || resource.vmid === null || !isRecoverable(resource)) return [];
-    return [{ id: source.guestId(clusterId, resource.vmid), ...resourceNames(resource) }];
+    const guestId = source.guestId(entry.id, resource.vmid);
+    const node = source.guest(guestId)?.node ?? resource.node;
+    return nodes?.includes(node ?? '') === false ? [] : [{ id: guestId, ...resourceNames(resource) }];
   });
+  return [
+    ...new Map([...managed, ...expectedGuests(input, nodes)].map((guest) => [guest.id, guest])).values(),
+  ];
 }
 
 /** Returns alarms for votes that are missing while the cluster still has quorum. */
