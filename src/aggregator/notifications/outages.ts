@@ -45,6 +45,7 @@ const sideEffectKinds = kinds(
   'replicationStale',
   'replicationIncomplete',
   'cephDegraded',
+  'cephNoSpare',
   'cephWarning',
   'cephNotice',
 );

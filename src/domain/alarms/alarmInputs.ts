@@ -1,7 +1,7 @@
 import type { Cluster, SectionName } from '../../contract/model/cluster.ts';
 import type { DiskHealth } from '../../contract/model/diskHealth.ts';
 import { mayBeTransient } from '../model/guestTransitions.ts';
-import { degradedState } from '../states/cephStates.ts';
+import { blockedState, degradedState } from '../states/cephStates.ts';
 import { isProblemTone } from '../states/states.ts';
 import { type AlarmKind, alarmKind, isAlarmKind } from './alarmKinds.ts';
 import type { AlarmSource } from './alarmSource.ts';
@@ -72,6 +72,17 @@ const cephDegradedInputs: AlarmInputs = {
     const isOffOnPurpose = (host: string | null): boolean =>
       host !== null && source.isOffline(clusterId, host) && !failed.includes(host);
     return isCephKnown(context) && (hosts === undefined || (hosts.length > 0 && hosts.every(isOffOnPurpose)));
+  },
+};
+/** The layout is judged only while Ceph is intact, and the rule needs the disks of the HA guests. */
+const cephNoSpareInputs: AlarmInputs = {
+  sections: guestSections,
+  isKnown: (context) => {
+    const { ceph, configProgress } = context.cluster;
+    if (ceph === null) return true;
+    if (!isCephKnown(context) || configProgress !== undefined) return false;
+    const isLayoutRead = ceph.gaps.length === 0 && ceph.osds !== null && ceph.pools !== null;
+    return isLayoutRead && degradedState(ceph, []) === null && blockedState(ceph, []) === null;
   },
 };
 const cephStatusInputs: AlarmInputs = {
@@ -150,6 +161,7 @@ const inputsByKind: Partial<Record<AlarmKind, AlarmInputs>> = {
   cephBlocked: cephInputs,
   cephError: cephInputs,
   cephDegraded: cephDegradedInputs,
+  cephNoSpare: cephNoSpareInputs,
   cephWarning: cephInputs,
   cephUnknown: cephStatusInputs,
   cephNotice: cephStatusInputs,
@@ -167,6 +179,8 @@ const inputsByKind: Partial<Record<AlarmKind, AlarmInputs>> = {
       if (isPredictionPending || !isNextFailureRelevant(source, clusterId)) return false;
       if (cluster.fencing.state === 'disarmed' || cluster.fencing.state === 'disarming') return false;
       const tolerance = source.failureTolerance(clusterId);
+      // A warning about Ceph may have replaced the alarm.
+      if (tolerance?.cause === 'ceph') return false;
       return tolerance === undefined ? cluster.mode === 'standalone' : tolerance.tone !== 'unknown';
     },
   },

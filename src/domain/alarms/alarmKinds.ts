@@ -124,6 +124,8 @@ const definitions = {
   cephError: { notification: { kind: 'capacity', settleMs: 15_000 } },
   // OSDs or monitors are down, or recovery has not finished.
   cephDegraded: { isRisk: true, isUrgentWarning: true, notification: { kind: 'capacity', settleMs: 30_000 } },
+  // Ceph has all its daemons, but the failure of one node would freeze HA guests on all nodes.
+  cephNoSpare: { isRisk: true, channelSettleMs: 60_000 },
   cephWarning: { isRisk: true, channelSettleMs: 60_000 },
   // Ceph does not respond, or has no manager.
   cephUnknown: { notification: { kind: 'reading', settleMs: 60_000 } },

@@ -3,6 +3,7 @@ import type { Ceph, CephStorage } from '../../contract/model/ceph.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { cephIoOf } from '../../ha/ceph/cephIo.ts';
+import { isBlockExpected } from '../../ha/ceph/ioVerdict.ts';
 import { countPgs } from '../../ha/ceph/pgStates.ts';
 import { formatNames } from '../../ha/checks/formatNames.ts';
 import { isStarting } from '../model/nodeReturn.ts';
@@ -18,6 +19,7 @@ import {
 } from '../states/cephStates.ts';
 import { inactiveStatusOf } from '../states/guestStates.ts';
 import { isMaintenanceRequested } from '../states/nodeStates.ts';
+import { stateView } from '../states/states.ts';
 import {
   type Alarm,
   type AlarmDetails,
@@ -42,6 +44,7 @@ export function cephAlarms(input: AlarmContext): Alarm[] {
   return [
     ...(blocked === null ? [] : [blockedAlarm(input, ceph, blocked.state, blocked.storages)]),
     ...degradedAlarms(input, ceph),
+    ...(blocked === null ? noSpareAlarms(input, ceph) : []),
     ...checkAlarms(input, ceph, blocked !== null),
     ...unknownAlarms(input, ceph),
     ...ceph.storages
@@ -126,6 +129,47 @@ function degradedAlarms(input: AlarmContext, ceph: Ceph): Alarm[] {
       actions: [{ label: alarmMessages.whatIf(), action: { kind: 'whatIf', id: entry.id } }],
     }),
   ];
+}
+
+/**
+ * Returns a warning if the layout of Ceph lets one node freeze HA guests, which Ceph itself reports as healthy. While
+ * Ceph is degraded, that alarm names the nodes instead.
+ */
+function noSpareAlarms(input: AlarmContext, ceph: Ceph): Alarm[] {
+  const { source, entry } = input;
+  const io = cephIoOf(ceph);
+  const nodes = [...source.index(entry.id).ids.node]
+    .flatMap((id) => source.node(id)?.name ?? [])
+    .filter((name) => io.isIndispensable([name]))
+    .sort();
+  if (nodes.length === 0 || degradedState(ceph, []) !== null) return [];
+  const blocks = ownStorages(ceph).flatMap((storage) => {
+    const verdict = nodes.map((name) => io.afterFailure(storage, new Set([name]))).find(isBlockExpected);
+    return verdict === undefined ? [] : { storage, reason: verdict.why };
+  });
+  const risk = atRisk(
+    input,
+    blocks.map(({ storage }) => storage),
+  );
+  // A pool without redundancy may be intended for guests that HA does not protect.
+  if (!risk.guests.some(({ id }) => source.guest(id)?.haManaged === 'managed')) return [];
+  const explanation = joinSentences(
+    messages.indispensable({ nodes: formatNames(nodes, 'or') }),
+    blocks[0]?.reason ?? null,
+  );
+  const state = stateView(messages.noSpare, 'warn', 'database', explanation, messages.noSpareNextStep());
+  return [
+    cephAlarm(input, 'cephNoSpare', state, null, {
+      ...risk,
+      actions: [{ label: alarmMessages.whatIf(), action: { kind: 'whatIf', id: entry.id } }],
+    }),
+  ];
+}
+
+/** Returns the sentence for the alarm about an offline node that leaves Ceph degraded, or `null` if it does not. */
+export function describeCephWithout({ entry: { record } }: AlarmContext, node: string): string | null {
+  const hosts = record.ceph === null ? undefined : degradedState(record.ceph, [])?.hosts;
+  return hosts?.includes(node) === true ? messages.degradedByNode() : null;
 }
 
 /** A node stops its Ceph daemons while it is still a member of the cluster. */

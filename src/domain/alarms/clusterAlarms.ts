@@ -64,7 +64,15 @@ export function clusterAlarms(source: AlarmSource, clusterId: string, nowMs: num
       : rules.flatMap(
           (rule, index) => source.errors.attempt(clusterId, `rule ${index}`, () => rule(input)) ?? [],
         );
-  return [...alarms, ...evaluationAlarms(source, entry)];
+  return [...withoutRepeatedRisk(source, clusterId, alarms), ...evaluationAlarms(source, entry)];
+}
+
+/** Drops the note that Ceph would block after a node failure if a warning about Ceph already says so. */
+function withoutRepeatedRisk(source: AlarmSource, clusterId: string, alarms: Alarm[]): Alarm[] {
+  const isRepeated =
+    alarms.some(({ kind }) => kind === 'cephNoSpare' || kind === 'cephDegraded') &&
+    source.failureTolerance(clusterId)?.cause === 'ceph';
+  return isRepeated ? alarms.filter(({ kind }) => kind !== 'noSpare') : alarms;
 }
 
 /** Evaluates only the rules about unreachable clusters and servers, and reports this client's evaluation errors. */

@@ -1,4 +1,5 @@
 import { formatCoarseDuration } from '../../base/format.ts';
+import { joinSentences } from '../../base/text.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import { timedText } from '../../contract/timedText.ts';
 import { fenceS } from '../../ha/prediction/haTimings.ts';
@@ -11,6 +12,7 @@ import { drainButton, operationButton } from '../text/operationButtons.ts';
 import { type Alarm, type AlarmDetails, clusterAlarm } from './alarm.ts';
 import type { AlarmContext } from './alarmContext.ts';
 import { alarmMessages } from './alarmMessages.ts';
+import { describeCephWithout } from './cephAlarms.ts';
 import { expectedGuests } from './expectedGuests.ts';
 import { nodeAlarmMessages as messages } from './nodeAlarmMessages.ts';
 import {
@@ -72,7 +74,7 @@ function offlineNodeAlarm(input: AlarmContext, id: string, node: ClusterNode, ou
       mayBeRunning && down.length > 0
         ? messages.guestsUnreachable.message({ count: down.length })
         : describeGuestsDown(input, affected),
-    explanation: describeRecovery(affected, nowMs),
+    explanation: joinSentences(describeRecovery(affected, nowMs), describeCephWithout(input, node.name)),
     nextStep: frozen.length === 0 ? stateMessages.checkPowerAndNetwork() : messages.frozenNextStep(),
     guests: affectedGuests(affected),
     isRecoveryFinished:

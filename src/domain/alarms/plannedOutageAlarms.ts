@@ -1,4 +1,5 @@
 import { formatNameList } from '../../base/format.ts';
+import { joinSentences } from '../../base/text.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import { timedText } from '../../contract/timedText.ts';
 import {
@@ -16,6 +17,7 @@ import { operationButton } from '../text/operationButtons.ts';
 import { type Alarm, type AlarmDetails, type AlarmGuest, clusterAlarm } from './alarm.ts';
 import type { AlarmContext } from './alarmContext.ts';
 import { alarmMessages } from './alarmMessages.ts';
+import { describeCephWithout } from './cephAlarms.ts';
 import { toAlarmGuests } from './guestNames.ts';
 import { nodeAlarmMessages as messages } from './nodeAlarmMessages.ts';
 import {
@@ -134,9 +136,12 @@ function offlineDetails(
     timedCondition: timedText((age) => messages.plannedOfflineWithAge({ age })),
     sinceMs: source.health(id)?.state.sinceMs ?? outage.seenMs,
     impact: describeGuestsDown(input, affected),
-    explanation: isFrozen
-      ? messages.frozenGuests({ count: down.length, names: namesText(down) })
-      : describeRecovery(affected, nowMs),
+    explanation: joinSentences(
+      isFrozen
+        ? messages.frozenGuests({ count: down.length, names: namesText(down) })
+        : describeRecovery(affected, nowMs),
+      describeCephWithout(input, node.name),
+    ),
     nextStep: nextStep ?? '',
     guests: affectedGuests(affected),
     namesAllGuests: down.length <= maxNames && unknown.length + moved.starting === 0 && outcomes !== null,

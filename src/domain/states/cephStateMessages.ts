@@ -25,6 +25,11 @@ export const cephStateMessages = defineMessages('cephState', {
   nodesOfflineNextStep: 'Bring {nodes} back online.',
   recoveringNextStep: 'Wait for recovery to finish.',
   keepNodesRunning: 'Do not stop another node until Ceph has recovered.',
+  degradedByNode: 'Ceph is degraded, because its daemons on this node are down.',
+
+  noSpare: 'cannot tolerate a node failure',
+  noSpareNextStep:
+    'Keep these nodes running until Ceph has at least three monitors, and each pool has a "size" above its "min_size" with one copy per host.',
 
   check: '{code}: {message}',
   checkExplanation: 'Ceph reports {code}: {message}.',

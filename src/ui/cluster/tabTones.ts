@@ -34,6 +34,7 @@ const clusterTabKinds: Readonly<Record<ClusterTab, readonly AlarmKind[]>> = {
     'cephBlocked',
     'cephError',
     'cephDegraded',
+    'cephNoSpare',
     'cephWarning',
     'replicationFailed',
     'replicationHanging',

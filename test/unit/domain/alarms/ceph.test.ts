@@ -72,6 +72,12 @@ describe('Ceph alarms', () => {
       ['critical cephBlocked 101'],
     ],
     ['damaged data', { checks: { PG_DAMAGED: { severity: 'HEALTH_ERR' } } }, ['critical cephError 101 104']],
+    [
+      'a pool that needs every copy',
+      { pools: [{ name: 'vms', size: 2 }, { name: 'bulk' }] },
+      ['warning cephNoSpare 101'],
+    ],
+    ['two monitors', { monitors: ['pve1', 'pve2'] }, ['warning cephNoSpare 101 104']],
     ['a stopped OSD', { down: [2] }, ['warning cephDegraded 101 104']],
     ['a stopped monitor', { quorum: ['pve1', 'pve2'] }, ['warning cephDegraded 101 104']],
     ['no manager', { hasManager: false }, ['warning cephUnknown 101 104']],
@@ -106,6 +112,39 @@ describe('Ceph alarms', () => {
     it(`${title}: ${alarms.join(', ') || 'none'}`, async () => {
       assert.deepEqual((await alarmsFor(await readCeph({ ...twoPools, ...layout }))).sort(), alarms);
     });
+
+  it('warn about a layout without redundancy only if HA guests depend on it', async () => {
+    await alarmsFor(await readCeph({ ...twoPools, pools: [{ name: 'vms', size: 2 }, { name: 'bulk' }] }));
+    const { model, clusterId } = fixture;
+    const risks = async () => {
+      await fixture.clock.advance(3_000);
+      return [
+        fixture.kinds().filter((kind) => /nospare/i.test(kind)),
+        model.failureTolerance(clusterId)?.cause,
+      ];
+    };
+    assert.deepEqual(await risks(), [['cephNoSpare'], 'ceph']);
+    const guest = model.guest(model.guestId(clusterId, 101));
+    await fixture.change(
+      { ceph: model.cluster(clusterId)?.ceph ?? null },
+      { guests: [buildGuest(101, { ties: guest?.ties ?? null, haManaged: 'notManaged', haState: null })] },
+    );
+    assert.deepEqual(await risks(), [['noSpare'], 'ceph']);
+  });
+
+  it('are replaced by the alarm about an offline node, which says that Ceph is degraded', async () => {
+    const nodes = ['pve1', 'pve2', 'pve3', 'pve4', 'pve5'];
+    const layout = { nodes, monitors: nodes, pools: [{ name: 'vms', size: 4 }] };
+    const isMentioned = () =>
+      fixture
+        .alarms()
+        .find(({ kind }) => kind === 'nodeLost')
+        ?.explanation.includes(cephStateMessages.degradedByNode());
+    await alarmsFor(await readCeph(layout), ['pve3']);
+    assert.equal(isMentioned(), false);
+    assert.deepEqual(await alarmsFor(await readCeph({ ...layout, down: [2] }), ['pve3']), []);
+    assert.equal(isMentioned(), true);
+  });
 
   it('keep a block raised while Ceph does not respond', async () => {
     const ceph = new FakeCeph({ ...twoPools, ...inactive('1.0') });
