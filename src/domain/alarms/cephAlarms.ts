@@ -2,12 +2,12 @@ import { joinSentences } from '../../base/text.ts';
 import type { Ceph, CephStorage } from '../../contract/model/ceph.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import type { StateView } from '../../contract/stateView.ts';
+import { categoryOf } from '../../ha/ceph/cephChecks.ts';
 import { cephIoOf } from '../../ha/ceph/cephIo.ts';
 import { isBlockExpected } from '../../ha/ceph/ioVerdict.ts';
 import { countPgs } from '../../ha/ceph/pgStates.ts';
 import { formatNames } from '../../ha/checks/formatNames.ts';
 import { isStarting } from '../model/nodeReturn.ts';
-import { categoryOf } from '../states/cephChecks.ts';
 import { cephStateMessages as messages } from '../states/cephStateMessages.ts';
 import {
   blockedState,

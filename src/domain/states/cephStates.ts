@@ -2,12 +2,12 @@ import { joinSentences } from '../../base/text.ts';
 import type { Ceph, CephCheck, CephStatus, CephStorage } from '../../contract/model/ceph.ts';
 import type { Cluster } from '../../contract/model/cluster.ts';
 import type { StateView } from '../../contract/stateView.ts';
+import { categoryOf } from '../../ha/ceph/cephChecks.ts';
 import { cephIoOf } from '../../ha/ceph/cephIo.ts';
 import { cephMessages } from '../../ha/ceph/cephMessages.ts';
 import { explainMissingStatus } from '../../ha/ceph/ioVerdict.ts';
 import { countPgs } from '../../ha/ceph/pgStates.ts';
 import { formatNames, sanitizeName } from '../../ha/checks/formatNames.ts';
-import { categoryOf } from './cephChecks.ts';
 import { cephStateMessages as messages } from './cephStateMessages.ts';
 import { stateView, worstState } from './states.ts';
 

@@ -1,5 +1,6 @@
 import type { Ceph, CephPool, CephStorage } from '../../contract/model/ceph.ts';
 import { sanitizeName } from '../checks/formatNames.ts';
+import { categoryOf } from './cephChecks.ts';
 import { cephMessages } from './cephMessages.ts';
 import {
   blocks,
@@ -71,9 +72,13 @@ export class CephIo {
     const hasUnknownHost = [monitors, osds, metadataServers].some((daemons) =>
       daemons?.some(({ node }) => node === null),
     );
-    if (best.io !== 'continues' || !hasUnknownHost) return best;
-    const worst = this.#without(storage, (node) => node === null || lost.has(node));
-    return worst.io === 'continues' ? best : unknown(cephMessages.hostsUnknown());
+    if (best.io !== 'continues') return best;
+    if (
+      hasUnknownHost &&
+      this.#without(storage, (node) => node === null || lost.has(node)).io !== 'continues'
+    )
+      return unknown(cephMessages.hostsUnknown());
+    return { io: 'continues', why: healthCaveat(this.#ceph) };
   }
 
   /** Returns whether guest disks would block or be unsafe without these nodes. */
@@ -179,6 +184,14 @@ export class CephIo {
       ? blocks(cephMessages.noStandbyMetadataServer())
       : continues;
   }
+}
+
+/** Returns a caveat if Ceph reports a problem that this version cannot interpret, and otherwise `null`. */
+function healthCaveat({ status }: Ceph): string | null {
+  if (status === null || status.health === 'ok') return null;
+  if (status.checks.length === 0) return cephMessages.unexplainedHealth();
+  const check = status.checks.find((candidate) => !candidate.isMuted && categoryOf(candidate) === 'unknown');
+  return check === undefined ? null : cephMessages.unknownCheck({ code: sanitizeName(check.code) });
 }
 
 function externalCaveat({ name }: CephStorage): string {

@@ -332,6 +332,16 @@ describe('Ceph in predictions', () => {
     );
   });
 
+  it('is not exact while Ceph reports a check whose effect is unknown', async () => {
+    const unknowns = async (code: string) => {
+      const snapshot = await snapshotOf({ checks: { [code]: {} } });
+      assert.equal(fateOf(snapshot, 'pve1'), 'recovers');
+      return whatIf(snapshot, ['pve1']).unknowns;
+    };
+    assert.deepEqual(await unknowns('NEW_CHECK'), [cephMessages.unknownCheck({ code: 'NEW_CHECK' })]);
+    assert.deepEqual(await unknowns('RECENT_CRASH'), []);
+  });
+
   it('assumes that an external cluster keeps working, and says so', async () => {
     const snapshot = await snapshotOf({
       ...twoCopies,
