@@ -152,7 +152,7 @@ function noSpareAlarms(input: AlarmContext, ceph: Ceph): Alarm[] {
     blocks.map(({ storage }) => storage),
   );
   // A pool without redundancy may be intended for guests that HA does not protect.
-  if (!risk.guests.some(({ id }) => source.guest(id)?.haManaged === 'managed')) return [];
+  if (!risk.guests?.some(({ id }) => source.guest(id)?.haManaged === 'managed')) return [];
   const explanation = joinSentences(
     messages.indispensable({ nodes: formatNames(nodes, 'or') }),
     blocks[0]?.reason ?? null,

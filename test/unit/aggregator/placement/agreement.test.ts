@@ -113,7 +113,11 @@ function checkCluster({
         ? 'blocks'
         : 'continues';
   see(`ceph ${io}`, `answer ${readiness.answer}`);
-  expect('Ceph', failure.ceph?.io === io && readiness.ceph?.io === io);
+  // A guest whose configuration is not loaded might be on Ceph, so there can be a verdict although no guest is.
+  expect(
+    'Ceph',
+    failure.ceph?.io === readiness.ceph?.io && [io, io ?? 'continues'].includes(failure.ceph?.io),
+  );
   expect('Ceph warning', plan.warnings.length > 0 === (io === 'blocks'));
   if (io === 'blocks') {
     expect(

@@ -3,7 +3,12 @@ import { localResourceMessages as messages } from '../../../../src/ha/localResou
 import { maintenanceReadiness } from '../../../../src/ha/prediction/maintenance.ts';
 import { whatIf } from '../../../../src/ha/prediction/whatIf.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
-import { examine, type GuestDescription, type NodeDescription } from './describedCluster.ts';
+import {
+  type ClusterDescription,
+  examine,
+  type GuestDescription,
+  type NodeDescription,
+} from './describedCluster.ts';
 
 type NodeChange = Omit<NodeDescription, 'name'>;
 const onNas = { scsi0: 'nas:vm-100-disk-0,size=8G' };
@@ -13,7 +18,7 @@ const onTank = { scsi0: 'tank:vm-100-disk-0,size=8G' };
 async function outcomesOf(
   guest: Omit<GuestDescription, 'vmid'>,
   [n1, n2, n3]: readonly NodeChange[] = [],
-  { forbidden = [] as string[], rules = [] as object[] } = {},
+  { forbidden = [] as string[], rules = [] as NonNullable<ClusterDescription['rules']> } = {},
 ) {
   const nodes = [
     { name: 'n1', ...n1 },
