@@ -48,6 +48,8 @@ export function registerFullUpdate(registrar: RouteRegistrar, options: StageRout
   registrar.route(fullUpdateRoutes.fullUpdateStream, async ({ query }, request, reply) => {
     const requests = await stageRequests(options, query, request);
     reply.hijack();
+    // The key was revoked or the client has left, so nothing would abort the sync.
+    if (reply.raw.destroyed) return;
     // The scheduler treats the first `error` event as a failure and closes the connection, which would abort the
     // sync.
     const stream = new StageStream(reply.raw, 'full-update', options.clock, 'step');

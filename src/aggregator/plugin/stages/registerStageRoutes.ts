@@ -68,6 +68,8 @@ async function streamStage(
 ): Promise<void> {
   const targets = await stageTargets(plugin, query);
   reply.hijack();
+  // The key was revoked or the client has left, so nothing would abort the stage.
+  if (reply.raw.destroyed) return;
   const stream = new StageStream(reply.raw, stageSelection.stage, clock);
   const abortController = new AbortController();
   reply.raw.once('close', () => abortController.abort());

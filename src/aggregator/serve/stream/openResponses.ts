@@ -12,11 +12,13 @@ export class OpenResponses {
   }
 
   /**
-   * Aborts the responses that a key is receiving, which also stops the work behind them. A response that has not started
-   * is left alone, because it may confirm the revocation itself.
+   * Aborts the responses that a key is receiving, which also stops the work behind them. That includes reads that have not
+   * started, because they may become streams. A write that has not responded may be the revocation itself.
    */
   abortResponsesOfKey(keyId: string): void {
-    for (const [response, owner] of this.#keyIds)
-      if (owner === keyId && response.headersSent && !response.writableEnded) response.destroy();
+    for (const [response, owner] of this.#keyIds) {
+      if (owner !== keyId || response.writableEnded) continue;
+      if (response.headersSent || response.req.method === 'GET') response.destroy();
+    }
   }
 }

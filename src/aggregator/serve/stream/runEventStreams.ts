@@ -40,6 +40,8 @@ export class RunEventStreams implements Disposable {
 
   /** Streams the events after `afterSeq`, and ends the response after the `done` event. */
   open(reply: ServerResponse, keyId: string, uuid: string, afterSeq: number): void {
+    // The response may have been closed while the run was looked up, and would never report that again.
+    if (reply.destroyed) return;
     const stream = new RunStream(reply, keyId, uuid, afterSeq, this.#options, () =>
       this.#open.delete(stream),
     );
@@ -49,6 +51,7 @@ export class RunEventStreams implements Disposable {
 
   /** Streams the progress of a migration until it ends. */
   openMigration(reply: ServerResponse, keyId: string, migration: StreamedMigration): void {
+    if (reply.destroyed) return;
     this.#migrations.set(reply, keyId);
     reply.on('close', () => this.#migrations.delete(reply));
     streamMigration(reply, this.#options.intent, migration);
