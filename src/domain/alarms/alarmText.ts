@@ -45,6 +45,16 @@ export function leadingAlarms(alarms: readonly Alarm[]): readonly Alarm[] {
   return alarms.filter(({ kind, clusterId }) => kind === first.kind && clusterId === first.clusterId);
 }
 
+/** Adds up the guests of several offline nodes; `null` if they have none. They are down unless all may still be running. */
+export function combinedImpact(alarms: readonly Alarm[]): Alarm['impactMessage'] {
+  const affected = alarms.filter(({ guests }) => guests.length > 0);
+  if (affected.length === 0) return null;
+  const { guestsUnreachable } = nodeAlarmMessages;
+  const mayBeRunning = affected.every(({ impactMessage }) => impactMessage?.code === guestsUnreachable.code);
+  const count = affected.reduce((sum, { guests }) => sum + guests.length, 0);
+  return (mayBeRunning ? guestsUnreachable : alarmMessages.guestsDown).message({ count });
+}
+
 /** Merges the leading alarms into one whose headline names all of their nodes, and returns how many were merged. */
 export function mergeLeadingAlarms(
   alarms: readonly Alarm[],
@@ -56,8 +66,7 @@ export function mergeLeadingAlarms(
   const names = related.flatMap(({ subject }) => subject ?? []);
   const since = related.flatMap(({ sinceMs }) => sinceMs ?? []);
   const guests = related.flatMap((alarm) => alarm.guests);
-  const impact =
-    guests.length === 0 ? first.impactMessage : alarmMessages.guestsDown.message({ count: guests.length });
+  const impact = combinedImpact(related) ?? first.impactMessage;
   const { timedCondition: _timedCondition, mayBeOlder: _mayBeOlder, ...common } = first;
   return {
     alarm: {

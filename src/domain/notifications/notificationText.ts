@@ -3,7 +3,7 @@ import type { PageAction } from '../../contract/panels.ts';
 import type { Alarm, AlarmGuest } from '../alarms/alarm.ts';
 import { severityOf } from '../alarms/alarm.ts';
 import { alarmMessages } from '../alarms/alarmMessages.ts';
-import { headlineWithAge, staticHeadline } from '../alarms/alarmText.ts';
+import { combinedImpact, headlineWithAge, staticHeadline } from '../alarms/alarmText.ts';
 import { allClusters, clusterDisplayName } from '../fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../fleet/fleetModel.ts';
 import { taskAddressOf } from '../model/taskAddress.ts';
@@ -71,12 +71,11 @@ function buildText(transition: TransitionName, subject: NotificationContent): st
       headline: listText(transitions.map((item) => listItem(item.alarm))),
       details: nextStep,
     });
-  const count =
-    alarm.kind !== 'nodeLost' ? 0 : transitions.reduce((sum, item) => sum + item.alarm.guests.length, 0);
+  const impact = alarm.kind === 'nodeLost' ? combinedImpact(transitions.map((item) => item.alarm)) : null;
   const headline = staticHeadline({
     ...alarm,
     subject: subjects === '' ? null : subjects,
-    impact: count === 0 ? null : alarmMessages.guestsDown({ count }),
+    impact: impact?.text ?? null,
   });
   return messages.alarm({ cluster, headline, details: `${joinExplanations(transitions)} ${nextStep}` });
 }
