@@ -12,6 +12,10 @@ export const quorumAlarmMessages = defineMessages('quorumAlarm', {
   unreachableNodes: '{nodes} {count:is|are} unreachable.',
   restoreNodes: 'Restore network or power to {nodes}.',
   unreachableGuests: '{count} {count:guest|guests} there may already be down.',
+  othersMayHaveQuorum:
+    'If the network is partitioned, {nodes} may still have quorum and be running {count:its|their} guests.',
+  checkOthersFirst:
+    'Run "pvecm status" on {nodes} before you force quorum or move guests. Then restore network or power.',
   selfFencing: 'Nodes with HA guests self-fence after about 60s without quorum.',
   watchdogReset:
     'After about 60s, the watchdog will reset {nodes}, which will stop {count} {count:guest|guests}.',

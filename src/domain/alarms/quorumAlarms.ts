@@ -103,9 +103,12 @@ function noQuorumAlarm(input: AlarmContext): Alarm {
   const unreachableGuestCount = expectedGuests(input, offline).length;
   const node = quorum.answeringNode;
   const rejected = describeRejectedNodes(quorum);
+  const others = rejected === null ? possibleMajority(input, offline, online) : [];
+  const majority = others.length === 0 ? null : { nodes: nodesText(others), count: others.length };
   return clusterAlarm(entry, {
     ...fieldsFromState(context.quorum),
     ...(offline.length === 0 ? {} : { nextStep: messages.restoreNodes({ nodes: nodesText(offline) }) }),
+    ...(majority === null ? {} : { nextStep: messages.checkOthersFirst(majority) }),
     ...(rejected === null ? {} : { nextStep: rejected.nextStep }),
     kind: 'quorumLost',
     ...noQuorumCondition(quorum),
@@ -119,12 +122,34 @@ function noQuorumAlarm(input: AlarmContext): Alarm {
         ? []
         : [messages.unreachableNodes({ nodes: nodesText(offline), count: offline.length })]),
       ...(unreachableGuestCount === 0 ? [] : [messages.unreachableGuests({ count: unreachableGuestCount })]),
+      ...(majority === null ? [] : [messages.othersMayHaveQuorum(majority)]),
       ...describeSelfFencing(input, online),
       ...(rejected === null ? [] : [rejected.caveat]),
     ].join(' '),
     guests,
     actions: offline.length === 0 ? [] : [wakeButton(offline.map((name) => source.nodeId(entry.id, name)))],
   });
+}
+
+/**
+ * Returns the unreachable nodes that could form a partition with quorum, or none if they have too few votes. A node that
+ * reports no quorum itself is not part of it.
+ */
+function possibleMajority(
+  { source, entry }: AlarmContext,
+  offline: readonly string[],
+  online: readonly string[],
+): string[] {
+  const { views, device, neededVotes } = entry.record.quorum;
+  const votesOf = (names: readonly string[]): number =>
+    names.reduce((sum, name) => sum + (source.node(source.nodeId(entry.id, name))?.votes ?? 1), 0);
+  const candidates = offline.filter(
+    (name) => !views.some(({ node, quorate }) => node === name && quorate === false),
+  );
+  // A device can be connected to both partitions, and vote for the other one. An unknown device may exist.
+  const deviceVotes = device.votes ?? 1;
+  const needed = neededVotes ?? Math.floor((votesOf([...offline, ...online]) + deviceVotes) / 2) + 1;
+  return votesOf(candidates) + deviceVotes >= needed ? candidates : [];
 }
 
 function noQuorumCondition(quorum: Quorum): Pick<AlarmDetails, 'condition' | 'timedCondition'> {

@@ -76,6 +76,28 @@ describe('alarms in a simulated incident', () => {
     assert.ok(explanation.includes(quorumAlarmMessages.bootedGuests({ count })));
   });
 
+  for (const [nodes, lost, mayHaveQuorum] of [
+    [3, ['sim-n02', 'sim-n03'], true],
+    [4, ['sim-n03', 'sim-n04'], false],
+  ] as const)
+    it(`say whether two unreachable nodes of ${nodes} may have quorum among themselves`, async () => {
+      await open({ nodes, addressing: 'firstNode' });
+      for (const name of lost) setPower(name, false);
+      await cluster.run(30_000);
+      const [{ explanation, nextStep } = assert.fail()] = cluster.alarms('quorumLost');
+      const others = { nodes: lost.join(', '), count: 2 };
+      assert.equal(explanation.includes(quorumAlarmMessages.othersMayHaveQuorum(others)), mayHaveQuorum);
+      assert.equal(nextStep === quorumAlarmMessages.checkOthersFirst(others), mayHaveQuorum);
+    });
+
+  it('do not suggest quorum for nodes that report that they have none', async () => {
+    await open({ ha: 0 });
+    for (const name of ['sim-n02', node]) setIsolated(name, true);
+    await cluster.run(45_000);
+    assert.notEqual(explanationOf('quorumLost'), '');
+    assert.doesNotMatch(explanationOf('quorumLost'), messagePattern(quorumAlarmMessages.othersMayHaveQuorum));
+  });
+
   it('stop predicting the reset of an isolated node once its watchdog has expired', async () => {
     await open();
     const prediction = messagePattern(quorumAlarmMessages.watchdogReset);
@@ -171,10 +193,10 @@ describe('alarms in a simulated incident', () => {
   it('call the guests of an isolated node unreachable until it is fenced', async () => {
     await open();
     setIsolated(node, true);
-    await cluster.run(20_000);
+    await runUntil(() => cluster.alarms('nodeLost').length > 0);
     const summary = (): string => cluster.alarms('nodeLost')[0]?.summary ?? '';
     assert.match(summary(), messagePattern(nodeAlarmMessages.guestsUnreachable, { count: 3 }));
-    await cluster.run(minute);
+    await cluster.run(80_000);
     assert.doesNotMatch(summary(), messagePattern(nodeAlarmMessages.guestsUnreachable));
   });
 
@@ -258,6 +280,13 @@ describe('alarms in a simulated incident', () => {
     const [alarm] = cluster.alarms('nodeLost');
     assert.match(alarm?.explanation ?? '', messagePattern(recoveryMessages.frozen, { count: 3 }));
     assert.equal(alarm?.nextStep, nodeAlarmMessages.frozenNextStep());
+    // Arming HA does not help, so the alarm must not change.
+    cluster.command((world, now) => world.arm(now));
+    await cluster.run(5 * minute);
+    assert.partialDeepStrictEqual(cluster.alarms('nodeLost'), [
+      { explanation: alarm?.explanation, nextStep: alarm?.nextStep },
+    ]);
+    assert.deepEqual(shown('nodeLost'), [['critical', nodeGuests]]);
   });
 
   for (const [task, path, params] of [
