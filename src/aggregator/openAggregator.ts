@@ -166,6 +166,8 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
         : config.history,
   });
   const alarms = alarmService.engine;
+  alarms.setOwnAcknowledgements(suppressions.forCluster(null).acknowledgements);
+  suppressions.onDidPublishOwn((acknowledgements) => alarms.setOwnAcknowledgements(acknowledgements));
   const cleaner =
     store === null
       ? null
@@ -321,13 +323,14 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
       runSubscription?.dispose();
       configuredSync?.dispose();
       registeredSync?.dispose();
+      // Closing the channels clears their alarms, which must not end the acknowledgements.
+      cleaner?.dispose();
       await Promise.all([notifications.dispose(), aggregator.dispose()]);
       await rolling?.dispose();
       await writeServices?.intent.dispose();
       writeServices?.keyRing.dispose();
       writeServices?.bootstrapSecret?.dispose();
       await history.dispose();
-      cleaner?.dispose();
       await cleaner?.settled();
       suppressions.dispose();
       await alarmService.dispose();

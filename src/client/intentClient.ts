@@ -88,10 +88,13 @@ export interface Page<T> {
 export interface IntentClient {
   readonly rolling: RollingClient;
   me(): Promise<Me>;
-  /** Acknowledges an alarm for all users of this server. */
-  acknowledge(cluster: string, request: AcknowledgeRequest): Promise<SharedAcknowledgement>;
+  /** Acknowledges an alarm for all users of this server. `cluster` is `null` for an alarm about the aggregator. */
+  acknowledge(cluster: string | null, request: AcknowledgeRequest): Promise<SharedAcknowledgement>;
   /** Removes the acknowledgment made at `atMs`. */
-  endAcknowledgement(cluster: string, ended: Pick<SharedAcknowledgement, 'alarm' | 'atMs'>): Promise<void>;
+  endAcknowledgement(
+    cluster: string | null,
+    ended: Pick<SharedAcknowledgement, 'alarm' | 'atMs'>,
+  ): Promise<void>;
   silence(cluster: string, request: SilenceRequest): Promise<Silence>;
   endSilence(cluster: string, id: string): Promise<void>;
   /** Marks a node or a storage as intentionally off. */
@@ -177,9 +180,13 @@ export function createIntentClient(client: () => Promise<HttpClient>): IntentCli
   return {
     rolling: createRollingClient(client),
     me: () => call(identityRoutes.me),
-    acknowledge: (cluster, body) => call(acknowledgementRoutes.acknowledge, { params: { cluster }, body }),
+    acknowledge: (cluster, body) =>
+      cluster === null
+        ? call(acknowledgementRoutes.acknowledgeAggregatorAlarm, { body })
+        : call(acknowledgementRoutes.acknowledge, { params: { cluster }, body }),
     async endAcknowledgement(cluster, body) {
-      await call(acknowledgementRoutes.endAcknowledgement, { params: { cluster }, body });
+      if (cluster === null) await call(acknowledgementRoutes.endAggregatorAcknowledgement, { body });
+      else await call(acknowledgementRoutes.endAcknowledgement, { params: { cluster }, body });
     },
     silence: (cluster, body) => call(acknowledgementRoutes.silence, { params: { cluster }, body }),
     async endSilence(cluster, id) {

@@ -7,7 +7,7 @@ import {
   sharedAcknowledgementSchema,
   silenceSchema,
 } from './model/acknowledgement.ts';
-import { noQuery, route, segment, vmid } from './routes.ts';
+import { noParams, noQuery, route, segment, vmid } from './routes.ts';
 
 /**
  * Routes for acknowledgments, silences and "intentionally off" marks. They change nothing in Proxmox. An
@@ -40,6 +40,10 @@ const clusterRouteDefaults = {
   params: z.strictObject({ cluster: segment }),
   query: noQuery,
 } as const;
+/** Alarms about the aggregator belong to no cluster, so keys that are limited to clusters do not see them. */
+const aggregatorRouteDefaults = { keyless: false, scope: 'fleet', params: noParams, query: noQuery } as const;
+const acknowledgementList = z.object({ acknowledgements: lenientRows(sharedAcknowledgementSchema) });
+const endAcknowledgementRequestSchema = z.strictObject({ alarm, atMs: z.number().int().min(0).optional() });
 
 const acknowledgeRequestSchema = z.strictObject({
   /** The `id` from `GET /fleet/alarms`. */
@@ -70,7 +74,7 @@ export const acknowledgementRoutes = {
     method: 'GET',
     path: '/fleet/clusters/{cluster}/acknowledgements',
     summary: 'Lists the acknowledgments of a cluster',
-    reply: z.object({ acknowledgements: lenientRows(sharedAcknowledgementSchema) }),
+    reply: acknowledgementList,
   }),
   acknowledge: route({
     ...clusterRouteDefaults,
@@ -85,7 +89,30 @@ export const acknowledgementRoutes = {
     method: 'POST',
     path: '/fleet/clusters/{cluster}/acknowledgements/end',
     summary: 'Removes the acknowledgment of an alarm; with atMs, only if it was made at that time',
-    body: z.strictObject({ alarm, atMs: z.number().int().min(0).optional() }),
+    body: endAcknowledgementRequestSchema,
+    reply: ended,
+  }),
+  listAggregatorAcknowledgements: route({
+    ...aggregatorRouteDefaults,
+    method: 'GET',
+    path: '/fleet/acknowledgements',
+    summary: 'Lists the acknowledgments of alarms about the aggregator',
+    reply: acknowledgementList,
+  }),
+  acknowledgeAggregatorAlarm: route({
+    ...aggregatorRouteDefaults,
+    method: 'POST',
+    path: '/fleet/acknowledgements',
+    summary: 'Stops the notifications of an alarm about the aggregator until it ends or gets worse',
+    body: acknowledgeRequestSchema,
+    reply: sharedAcknowledgementSchema,
+  }),
+  endAggregatorAcknowledgement: route({
+    ...aggregatorRouteDefaults,
+    method: 'POST',
+    path: '/fleet/acknowledgements/end',
+    summary: 'Removes the acknowledgment of an alarm about the aggregator',
+    body: endAcknowledgementRequestSchema,
     reply: ended,
   }),
   listSilences: route({

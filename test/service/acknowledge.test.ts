@@ -1,12 +1,15 @@
 import assert from 'node:assert/strict';
 import { waitUntil } from '../../scripts/lib/processes.ts';
+import { channelAlarm } from '../../src/aggregator/notifications/ownAlarms.ts';
 import { systemClock } from '../../src/base/clock.ts';
 import { nullLogger } from '../../src/base/logger.ts';
 import { createFleetConnection } from '../../src/client/fleetConnection.ts';
 import { createHttpTransport } from '../../src/client/httpTransport.ts';
 import { createIntentClient } from '../../src/client/intentClient.ts';
 import type { Alarm } from '../../src/domain/alarms/alarm.ts';
+import { toSharedAlarm } from '../../src/domain/alarms/sharedAcknowledgements.ts';
 import { FleetModel } from '../../src/domain/fleet/fleetModel.ts';
+import { suppressionRows } from '../../src/ui/silences/suppressionRows.ts';
 import { type IntentService, type Person, people, startIntentService } from './intentHarness.ts';
 
 const waitMs = 30_000;
@@ -35,6 +38,8 @@ function openConsole({ urls: [baseUrl = ''] }: IntentService, person: Person) {
   return {
     intent,
     lost: (): Alarm | undefined => model.alarms.all().find(({ kind }) => kind === 'nodeLost'),
+    own: (): Alarm | undefined => model.alarms.all().find(({ kind }) => kind === 'aggregator'),
+    suppressions: () => suppressionRows(model, null, systemClock.now()),
     acknowledgements: () => model.clusters()[0]?.record.acknowledgements,
     close(): void {
       subscription.dispose();
@@ -85,6 +90,29 @@ describe('an acknowledged alarm', () => {
         () => tom.acknowledgements()?.length === 0,
         waitMs,
       );
+    } finally {
+      mira.close();
+      tom.close();
+      await service.stop();
+    }
+  });
+
+  it('about the aggregator is shown to other users, who can remove the acknowledgement', async () => {
+    const service = await startIntentService();
+    const mira = openConsole(service, 'mira');
+    const tom = openConsole(service, 'tom');
+    try {
+      service.opened[0]?.alarms.setOwnAlarms('test', [channelAlarm('chat', { sinceMs: 1, reason: 'down' })]);
+      const alarm = await waitUntil('mira to see the alarm', mira.own, waitMs);
+      await mira.intent.acknowledge(null, { ...toSharedAlarm(alarm), comment: 'Chat is being moved' });
+      await waitUntil('tom to see it', () => tom.own()?.acknowledged?.by === 'mira', waitMs);
+      assert.partialDeepStrictEqual((await service.request('tom', 'GET', '/fleet/alarms')).body, {
+        alarms: [{ cluster: null, acknowledgement: { by: 'mira', comment: 'Chat is being moved' } }],
+      });
+      const target = tom.suppressions()[0]?.target;
+      assert.ok(target?.type === 'aggregator');
+      await tom.intent.endAcknowledgement(null, target.item);
+      await waitUntil('mira to see the removal', () => mira.own()?.acknowledged === null, waitMs);
     } finally {
       mira.close();
       tom.close();

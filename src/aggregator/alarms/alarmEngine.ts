@@ -1,10 +1,9 @@
 import type { Clock } from '../../base/clock.ts';
-import { deepEqual } from '../../base/deepEqual.ts';
 import { Emitter, type Event } from '../../base/event.ts';
-import { utcOffsetMinutes } from '../../base/formatTime.ts';
 import { type Disposable, DisposableStore } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/logger.ts';
 import { waitWithTimeout } from '../../base/waitWithTimeout.ts';
+import type { SharedAcknowledgement } from '../../contract/model/acknowledgement.ts';
 import { alarmSeverities } from '../../contract/model/alarmSeverity.ts';
 import type { AlarmUpdate } from '../../contract/model/alarmUpdate.ts';
 import type { FleetAlarm } from '../../contract/model/fleetAlarm.ts';
@@ -18,6 +17,7 @@ import type { AlarmFeed, AlarmReference, AlarmUpdates } from './alarmFeed.ts';
 import { ClusterAlarmState } from './clusterAlarmState.ts';
 import { CollectorSource, ownConnectionId } from './collectorSource.ts';
 import { notReadAlarm, pendingPart } from './notReadAlarm.ts';
+import { OwnAlarmState } from './ownAlarmState.ts';
 import { PollingSession } from './pollingSession.ts';
 
 export interface AlarmEngineOptions {
@@ -57,8 +57,7 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
   readonly #clusters = new Map<string, ClusterAlarmState>();
   /** Every evaluation looks up all clusters, and building an id costs more than that lookup. */
   readonly #clusterIds = new Map<string, string>();
-  readonly #ownAlarms = new Map<string, readonly FleetAlarm[]>();
-  #ownUpdate: AlarmUpdate | null = null;
+  readonly #own = new OwnAlarmState();
   #storedStarts: ReadonlyMap<string, number> = new Map();
   #all: readonly FleetAlarm[] | null = null;
   /** `null` while the collector is idle. */
@@ -98,13 +97,13 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
   all(): readonly FleetAlarm[] {
     this.#all ??= sortBySeverity([
       ...[...this.#clusters.values()].flatMap(({ alarms }) => alarms),
-      ...[...this.#ownAlarms.values()].flat(),
+      ...this.#own.alarms,
     ]);
     return this.#all;
   }
 
   updates(): AlarmUpdate[] {
-    return [...[...this.#clusters.values()].map(({ update }) => update), this.#ownUpdate].filter(
+    return [...[...this.#clusters.values()].map(({ update }) => update), this.#own.update].filter(
       (update) => update !== null,
     );
   }
@@ -123,16 +122,14 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
   }
 
   setOwnAlarms(component: string, alarms: readonly FleetAlarm[]): void {
-    if (deepEqual(this.#ownAlarms.get(component) ?? [], alarms)) return;
-    this.#ownAlarms.set(component, alarms);
-    this.#all = null;
-    this.#ownUpdate = {
-      cluster: null,
-      utcOffsetMinutes: utcOffsetMinutes(this.#options.clock.now()),
-      alarms: [...this.#ownAlarms.values()].flat().map((alarm) => ({ ...alarm, display: null })),
-    };
-    this.#updated.fire(this.#ownUpdate);
-    this.#changed.fire();
+    this.#own.raised.set(component, alarms);
+    this.#evaluateOwn();
+  }
+
+  /** Replaces the acknowledgements of the alarms about the aggregator. */
+  setOwnAcknowledgements(acknowledgements: readonly SharedAcknowledgement[]): void {
+    this.#own.acknowledgements = acknowledgements;
+    this.#evaluateOwn();
   }
 
   /** Sets the start times of the alarms that are open in the store, by alarm id. An alarm never starts later than these. */
@@ -267,6 +264,14 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
       if (!keys.has(key) && this.#clusters.delete(key)) this.#all = null;
     if (updates.length > 0) this.#all = null;
     for (const update of updates) this.#updated.fire(update);
+    this.#changed.fire();
+  }
+
+  #evaluateOwn(): void {
+    const update = this.#own.evaluate(this.#options.clock.now());
+    if (update === null) return;
+    this.#all = null;
+    this.#updated.fire(update);
     this.#changed.fire();
   }
 

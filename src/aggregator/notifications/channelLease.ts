@@ -111,6 +111,8 @@ export class ChannelLease {
     const { store, channel, owner, logger } = this.#options;
     if (await ledger.save((changes) => store.save(channel, owner, changes))) return;
     this.#ledger = null;
+    // The failure has not ended just because another process sends now.
+    this.#sendersFailure = ledger.failure;
     logger.info('another process has taken over a channel', { channel });
   }
 }

@@ -1,3 +1,4 @@
+import type { FastifyRequest } from 'fastify';
 import { type AcknowledgeRequest, acknowledgementRoutes } from '../../contract/acknowledgementRoutes.ts';
 import type { SharedAcknowledgement } from '../../contract/model/acknowledgement.ts';
 import { baseAlarmId } from '../../contract/model/suppressionScope.ts';
@@ -21,49 +22,80 @@ export function registerAcknowledgementRoutes(
   registrar: RouteRegistrar,
   options: SuppressionRoutesOptions,
 ): void {
+  const routes = acknowledgementRoutes;
+  const list = async (cluster: string | null) => ({
+    acknowledgements: (await readSuppressions(options, cluster)).acknowledgements,
+  });
+  registrar.route(routes.listAcknowledgements, ({ params }) => list(params.cluster));
+  registrar.route(routes.acknowledge, ({ params, body }, request) =>
+    acknowledge(options, request, params.cluster, body),
+  );
+  registrar.route(routes.endAcknowledgement, ({ params, body }, request) =>
+    endAcknowledgement(options, request, params.cluster, body),
+  );
+  registrar.route(routes.listAggregatorAcknowledgements, () => list(null));
+  registrar.route(routes.acknowledgeAggregatorAlarm, ({ body }, request) =>
+    acknowledge(options, request, null, body),
+  );
+  registrar.route(routes.endAggregatorAcknowledgement, ({ body }, request) =>
+    endAcknowledgement(options, request, null, body),
+  );
+}
+
+async function acknowledge(
+  options: SuppressionRoutesOptions,
+  request: FastifyRequest,
+  cluster: string | null,
+  body: AcknowledgeRequest,
+): Promise<SharedAcknowledgement> {
   const { clock } = options;
   const repository = options.store.acknowledgements;
-
-  registrar.route(acknowledgementRoutes.listAcknowledgements, async ({ params: { cluster } }) => ({
-    acknowledgements: (await readSuppressions(options, cluster)).acknowledgements,
-  }));
-
-  registrar.route(acknowledgementRoutes.acknowledge, async ({ params: { cluster }, body }, request) => {
-    const current = (await readSuppressions(options, cluster)).acknowledgements;
-    const note = readNote(body, clock.now());
-    const { alarm } = body;
-    const extent = await extentOf(options, cluster, body);
-    const acknowledgement = { alarm, by: auditActorOf(request).actor, atMs: clock.now(), ...extent, ...note };
-    const replaced = current.filter((existing) => baseAlarmId(existing.alarm) === baseAlarmId(alarm));
-    const all = [...current.filter((existing) => !replaced.includes(existing)), acknowledgement];
-    if (withinLimits(all).length < all.length) throw limitReached(cluster);
-    const details = { guests: extent.guests.length, comment: note.comment, expires_at_ms: note.expiresAtMs };
-    const action = { action: 'alarm_acknowledge', cluster, target: alarm, details };
-    await applyJournaled(options, request, action, async () => {
-      await repository.deleteBefore(clock.now() - retentionMs);
-      await repository.save(cluster, acknowledgement);
-      for (const old of replaced) if (old.alarm !== alarm) await repository.end(cluster, old.alarm, old.atMs);
-      return true;
-    });
-    return acknowledgement;
+  const current = (await readSuppressions(options, cluster)).acknowledgements;
+  const note = readNote(body, clock.now());
+  const { alarm } = body;
+  const extent = cluster === null ? ownExtentOf(options, alarm) : await extentOf(options, cluster, body);
+  const acknowledgement = { alarm, by: auditActorOf(request).actor, atMs: clock.now(), ...extent, ...note };
+  const replaced = current.filter((existing) => baseAlarmId(existing.alarm) === baseAlarmId(alarm));
+  const all = [...current.filter((existing) => !replaced.includes(existing)), acknowledgement];
+  // The aggregator has only a few alarms of its own, and each must exist to be acknowledged.
+  if (cluster !== null && withinLimits(all).length < all.length) throw limitReached(cluster);
+  const details = { guests: extent.guests.length, comment: note.comment, expires_at_ms: note.expiresAtMs };
+  const action = { action: 'alarm_acknowledge', cluster, target: alarm, details };
+  await applyJournaled(options, request, action, async () => {
+    await repository.deleteBefore(clock.now() - retentionMs);
+    await repository.save(cluster, acknowledgement);
+    for (const old of replaced) if (old.alarm !== alarm) await repository.end(cluster, old.alarm, old.atMs);
+    return true;
   });
+  return acknowledgement;
+}
 
-  registrar.route(
-    acknowledgementRoutes.endAcknowledgement,
-    async ({ params: { cluster }, body }, request) => {
-      // Every older client reports the end of an alarm, but only the first report is journaled.
-      const found = (await readSuppressions(options, cluster)).acknowledgements.find(
-        ({ alarm, atMs }) => baseAlarmId(alarm) === baseAlarmId(body.alarm) && atMs === (body.atMs ?? atMs),
-      );
-      if (found === undefined) return { ended: false };
-      const { alarm, atMs, by } = found;
-      const details = { acknowledged_by: by };
-      const action = { action: 'alarm_acknowledgement_end', cluster, target: alarm, details };
-      return {
-        ended: await applyJournaled(options, request, action, () => repository.end(cluster, alarm, atMs)),
-      };
-    },
+async function endAcknowledgement(
+  options: SuppressionRoutesOptions,
+  request: FastifyRequest,
+  cluster: string | null,
+  body: { readonly alarm: string; readonly atMs?: number | undefined },
+): Promise<{ ended: boolean }> {
+  // Every older client reports the end of an alarm, but only the first report is journaled.
+  const found = (await readSuppressions(options, cluster)).acknowledgements.find(
+    ({ alarm, atMs }) => baseAlarmId(alarm) === baseAlarmId(body.alarm) && atMs === (body.atMs ?? atMs),
   );
+  if (found === undefined) return { ended: false };
+  const { alarm, atMs, by } = found;
+  const details = { acknowledged_by: by };
+  const action = { action: 'alarm_acknowledgement_end', cluster, target: alarm, details };
+  const end = (): Promise<boolean> => options.store.acknowledgements.end(cluster, alarm, atMs);
+  return { ended: await applyJournaled(options, request, action, end) };
+}
+
+type Extent = Pick<SharedAcknowledgement, 'severity' | 'guests'>;
+
+/** Returns what the acknowledgement of an alarm about the aggregator covers. No client evaluates such alarms. */
+function ownExtentOf({ alarms }: SuppressionRoutesOptions, id: string): Extent {
+  const alarm = alarms.all().find((candidate) => candidate.id === id && candidate.cluster === null);
+  if (alarm === undefined)
+    throw ReplyError.rejection(404, 'unknown_alarm', silenceMessages.unknownOwnAlarm());
+  return { severity: alarm.severity, guests: alarm.guests.map(({ vmid }) => vmid) };
 }
 
 /**
@@ -74,7 +106,7 @@ async function extentOf(
   { alarms, collector }: SuppressionRoutesOptions,
   cluster: string,
   { alarm: id, guests }: AcknowledgeRequest,
-): Promise<Pick<SharedAcknowledgement, 'severity' | 'guests'>> {
+): Promise<Extent> {
   const alarm = (guests === undefined ? await alarms.read(cluster) : alarms.all()).find(
     (candidate) => candidate.id === id && candidate.cluster === cluster,
   );

@@ -4,6 +4,8 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 export const silenceMessages = defineMessages('silenceApi', {
   unknownAlarm:
     'The alarm was not acknowledged because {cluster} has no alarm with this ID. It may have ended. Use an ID from GET /fleet/alarms.',
+  unknownOwnAlarm:
+    'The alarm was not acknowledged because the aggregator has no alarm about itself with this ID. It may have ended. For an alarm of a cluster, use /fleet/clusters/CLUSTER/acknowledgements.',
   expiryNotInFuture:
     'The request was rejected because expiresAtMs is not in the future. Send a time in milliseconds since 1970, or omit the field.',
   expiryBeforeStart:

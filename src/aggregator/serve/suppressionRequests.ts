@@ -24,12 +24,12 @@ export interface SuppressionRoutesOptions {
 export const recordsMaxAgeMs = 60_000;
 export const recordsTimeoutMs = 2_000;
 
-/** Returns a cluster's entries, including those that other aggregators have just stored. */
+/** Returns the entries of a cluster, or with `null` of the aggregator, including those that others have just stored. */
 export async function readSuppressions(
   { collector, publisher }: SuppressionRoutesOptions,
-  cluster: string,
+  cluster: string | null,
 ): Promise<Suppressions> {
-  if (!collector.readers.some(({ key }) => key === cluster)) throw unknownCluster();
+  if (cluster !== null && !collector.readers.some(({ key }) => key === cluster)) throw unknownCluster();
   await publisher.reload();
   return publisher.forCluster(cluster);
 }

@@ -30,6 +30,8 @@ type EndReason = 'alarm_ended' | 'alarm_worsened' | 'expired';
  * risk, which disappears while it is recalculated.
  */
 const absenceGraceMs = 30_000;
+/** After a restart, an alarm about the aggregator returns only when several attempts have timed out again. */
+const ownAbsenceGraceMs = 120_000;
 const retryDelayMs = 5_000;
 
 /** What this process has observed about an acknowledged alarm. */
@@ -68,7 +70,7 @@ export class AcknowledgementCleaner implements Disposable {
     this.#observations = new Map();
     if (publisher.storedAcknowledgements.size === 0) return;
     const current = new Map(
-      alarms.all().map((alarm) => [`${alarm.cluster} ${baseAlarmId(alarm.id)}`, alarm]),
+      alarms.all().map((alarm) => [`${alarm.cluster ?? ''} ${baseAlarmId(alarm.id)}`, alarm]),
     );
     for (const [cluster, acknowledgements] of publisher.storedAcknowledgements)
       for (const acknowledgement of acknowledgements) {
@@ -80,7 +82,7 @@ export class AcknowledgementCleaner implements Disposable {
           nextAttemptMs: Number.NEGATIVE_INFINITY,
         };
         this.#observations.set(key, observation);
-        const alarm = current.get(`${cluster} ${baseAlarmId(acknowledgement.alarm)}`);
+        const alarm = current.get(`${cluster ?? ''} ${baseAlarmId(acknowledgement.alarm)}`);
         observation.endReason ??= this.#observe(cluster, acknowledgement, alarm, observation);
         if (observation.endReason === null || clock.monotonicMs() < observation.nextAttemptMs) continue;
         observation.nextAttemptMs = clock.monotonicMs() + retryDelayMs;
@@ -92,7 +94,7 @@ export class AcknowledgementCleaner implements Disposable {
 
   /** Updates the observation, and returns why the acknowledgement has ended; `null` if it has not. */
   #observe(
-    cluster: string,
+    cluster: string | null,
     acknowledgement: SharedAcknowledgement,
     alarm: FleetAlarm | undefined,
     observation: Observation,
@@ -110,19 +112,25 @@ export class AcknowledgementCleaner implements Disposable {
     }
     // A client of another version may have alarms that this server does not evaluate.
     const kind = alarmKinds.find((known) => id.startsWith(`${known} `));
-    if (kind === undefined || !alarms.canConfirmEnd({ id, kind, cluster, sinceMs: acknowledgement.atMs })) {
+    const hasEnded =
+      cluster === null ||
+      (kind !== undefined && alarms.canConfirmEnd({ id, kind, cluster, sinceMs: acknowledgement.atMs }));
+    if (!hasEnded) {
       observation.absentSinceMs = null;
       return null;
     }
     observation.absentSinceMs ??= clock.monotonicMs();
-    const isCertain = observation.wasCovered && alarmKind(kind).isRisk !== true;
-    return isCertain || clock.monotonicMs() - observation.absentSinceMs >= absenceGraceMs
-      ? 'alarm_ended'
-      : null;
+    const isCertain = observation.wasCovered && (kind === undefined || alarmKind(kind).isRisk !== true);
+    const graceMs = cluster === null ? ownAbsenceGraceMs : absenceGraceMs;
+    return isCertain || clock.monotonicMs() - observation.absentSinceMs >= graceMs ? 'alarm_ended' : null;
   }
 
   /** Never rejects. Of several aggregators, only the one that deletes the row writes the journal entry. */
-  async #delete(cluster: string, acknowledgement: SharedAcknowledgement, reason: EndReason): Promise<void> {
+  async #delete(
+    cluster: string | null,
+    acknowledgement: SharedAcknowledgement,
+    reason: EndReason,
+  ): Promise<void> {
     const { publisher, store, logger } = this.#options;
     const { alarm, atMs, by } = acknowledgement;
     try {

@@ -1,4 +1,5 @@
 import type { Clock } from '../../base/clock.ts';
+import { Emitter } from '../../base/event.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { IntentionallyOffConfig } from '../../contract/aggregatorConfig.ts';
@@ -38,12 +39,15 @@ const reloadIntervalMs = 2_000;
 
 /** Publishes acknowledgements, silences and marks in the cluster records, where the alarm rules and clients read them. */
 export class SuppressionPublisher implements Disposable {
+  readonly #published = new Emitter<readonly SharedAcknowledgement[]>();
+  /** Fires with the acknowledgements of the alarms about the aggregator, which belong to no cluster record. */
+  readonly onDidPublishOwn = this.#published.event;
   readonly #options: SuppressionPublisherOptions;
   readonly #subscription: Disposable;
   #configured: readonly ConfiguredCluster[];
-  #acknowledgements: ReadonlyMap<string, readonly SharedAcknowledgement[]> = new Map();
-  #silences: ReadonlyMap<string, readonly Silence[]> = new Map();
-  #marks: ReadonlyMap<string, readonly IntentionallyOffMark[]> = new Map();
+  #acknowledgements: ReadonlyMap<string | null, readonly SharedAcknowledgement[]> = new Map();
+  #silences: ReadonlyMap<string | null, readonly Silence[]> = new Map();
+  #marks: ReadonlyMap<string | null, readonly IntentionallyOffMark[]> = new Map();
   /** The acknowledgements that have ended but may still be stored, as `<cluster> <time> <alarm>`. */
   readonly #withdrawn = new Set<string>();
   #reloadedMs = Number.NEGATIVE_INFINITY;
@@ -58,8 +62,8 @@ export class SuppressionPublisher implements Disposable {
     this.#subscription = options.collector.onDidChange(() => this.#reloadIfDue());
   }
 
-  /** Returns what applies to a cluster now, as of the last reload. */
-  forCluster(cluster: string): Suppressions {
+  /** Returns what applies to a cluster now, as of the last reload. `null` selects the aggregator itself. */
+  forCluster(cluster: string | null): Suppressions {
     const nowMs = this.#options.clock.now();
     const current = <Item extends Pick<Silence, 'expiresAtMs'>>(items: readonly Item[] = []): Item[] =>
       items.filter((item) => !hasExpired(item, nowMs));
@@ -100,19 +104,20 @@ export class SuppressionPublisher implements Disposable {
   }
 
   /** Stops publishing an acknowledgement at once, so that it covers no new alarm while it is being deleted. */
-  withdraw(cluster: string, acknowledgement: SharedAcknowledgement): void {
+  withdraw(cluster: string | null, acknowledgement: SharedAcknowledgement): void {
     this.#withdrawn.add(keyOf(cluster, acknowledgement));
-    this.#options.collector.setSuppressions(cluster, this.forCluster(cluster));
+    this.#publishFor(cluster);
   }
 
   /** Returns the stored acknowledgements of all clusters, including withdrawn and expired ones. */
-  get storedAcknowledgements(): ReadonlyMap<string, readonly SharedAcknowledgement[]> {
+  get storedAcknowledgements(): ReadonlyMap<string | null, readonly SharedAcknowledgement[]> {
     return this.#acknowledgements;
   }
 
   dispose(): void {
     this.#isDisposed = true;
     this.#subscription.dispose();
+    this.#published.dispose();
   }
 
   async #read(): Promise<void> {
@@ -129,8 +134,14 @@ export class SuppressionPublisher implements Disposable {
 
   #publish(): void {
     if (this.#isDisposed) return;
-    const { collector } = this.#options;
-    for (const { key } of collector.readers) collector.setSuppressions(key, this.forCluster(key));
+    for (const { key } of this.#options.collector.readers) this.#publishFor(key);
+    this.#publishFor(null);
+  }
+
+  #publishFor(cluster: string | null): void {
+    const suppressions = this.forCluster(cluster);
+    if (cluster === null) this.#published.fire(suppressions.acknowledgements);
+    else this.#options.collector.setSuppressions(cluster, suppressions);
   }
 
   #reloadIfDue(): void {
@@ -141,8 +152,8 @@ export class SuppressionPublisher implements Disposable {
 }
 
 /** Identifies an acknowledgement among those of all clusters and all times. */
-export function keyOf(cluster: string, { alarm, atMs }: SharedAcknowledgement): string {
-  return `${cluster} ${atMs} ${alarm}`;
+export function keyOf(cluster: string | null, { alarm, atMs }: SharedAcknowledgement): string {
+  return `${cluster ?? ''} ${atMs} ${alarm}`;
 }
 
 function configuredMarks(cluster: ConfiguredCluster | undefined): IntentionallyOffMark[] {

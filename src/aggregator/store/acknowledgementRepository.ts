@@ -3,18 +3,20 @@ import type { SharedAcknowledgement } from '../../contract/model/acknowledgement
 import { alarmSeverities } from '../../contract/model/alarmSeverity.ts';
 import type { StoreSchema } from '../database/schema.ts';
 
-/** Stores the latest acknowledgement of each alarm. */
+/** Stores the latest acknowledgement of each alarm. The cluster is `null` for an alarm about the aggregator. */
 export interface AcknowledgementRepository {
   /** Returns the acknowledgements that were made or expire after a time, by cluster key, oldest first. */
-  list(sinceMs: number): Promise<ReadonlyMap<string, readonly SharedAcknowledgement[]>>;
-  save(cluster: string, acknowledgement: SharedAcknowledgement): Promise<void>;
+  list(sinceMs: number): Promise<ReadonlyMap<string | null, readonly SharedAcknowledgement[]>>;
+  save(cluster: string | null, acknowledgement: SharedAcknowledgement): Promise<void>;
   /** Deletes an acknowledgement unless the alarm was acknowledged again since. Returns whether it existed. */
-  end(cluster: string, alarm: string, atMs: number): Promise<boolean>;
+  end(cluster: string | null, alarm: string, atMs: number): Promise<boolean>;
   /** Deletes acknowledgements before a time, but keeps the newest 1,000 in case the clock is wrong. */
   deleteBefore(ms: number): Promise<void>;
 }
 
 const minRetained = 1_000;
+/** The column is part of the primary key, so it cannot be null. No cluster has an empty key. */
+const noCluster = '';
 
 /** Creates the repository for a database. */
 export function acknowledgementRepository(db: Kysely<StoreSchema>): AcknowledgementRepository {
@@ -26,8 +28,9 @@ export function acknowledgementRepository(db: Kysely<StoreSchema>): Acknowledgem
         .where((eb) => eb('at_ms', '>=', sinceMs).or('expires_at_ms', '>=', sinceMs))
         .orderBy('at_ms')
         .execute();
-      const byCluster = new Map<string, SharedAcknowledgement[]>();
-      for (const { cluster, alarm, actor, at_ms: atMs, guests_json: guests, ...row } of rows) {
+      const byCluster = new Map<string | null, SharedAcknowledgement[]>();
+      for (const { alarm, actor, at_ms: atMs, guests_json: guests, ...row } of rows) {
+        const cluster = row.cluster === noCluster ? null : row.cluster;
         const list = byCluster.get(cluster) ?? [];
         byCluster.set(cluster, list);
         list.push({
@@ -53,14 +56,14 @@ export function acknowledgementRepository(db: Kysely<StoreSchema>): Acknowledgem
       };
       await db
         .insertInto('acknowledgements')
-        .values({ cluster, alarm, ...columns })
+        .values({ cluster: cluster ?? noCluster, alarm, ...columns })
         .onConflict((conflict) => conflict.columns(['cluster', 'alarm']).doUpdateSet(columns))
         .execute();
     },
     async end(cluster, alarm, atMs) {
       const { numDeletedRows } = await db
         .deleteFrom('acknowledgements')
-        .where('cluster', '=', cluster)
+        .where('cluster', '=', cluster ?? noCluster)
         .where('alarm', '=', alarm)
         .where('at_ms', '=', atMs)
         .executeTakeFirst();

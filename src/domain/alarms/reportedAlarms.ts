@@ -53,7 +53,17 @@ export function reportedAlarmId(
   connectionId: string,
   { id, cluster }: Pick<StreamedAlarm, 'id' | 'cluster'>,
 ): string {
-  return cluster === null ? `aggregator connection:${connectionId} ${id}` : toFleetId(connectionId, id);
+  return cluster === null ? `${ownAlarmPrefix(connectionId)}${id}` : toFleetId(connectionId, id);
+}
+
+/** Returns the server's id of an alarm about that server, or `null` for any other alarm. */
+export function serverAlarmId({ id, connectionId }: Pick<Alarm, 'id' | 'connectionId'>): string | null {
+  const prefix = ownAlarmPrefix(connectionId);
+  return id.startsWith(prefix) ? id.slice(prefix.length) : null;
+}
+
+function ownAlarmPrefix(connectionId: string): string {
+  return `aggregator connection:${connectionId} `;
 }
 
 function toAlarm(

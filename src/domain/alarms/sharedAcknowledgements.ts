@@ -4,6 +4,7 @@ import { toFleetId } from '../model/fleetIds.ts';
 import { actorName } from '../text/actorName.ts';
 import type { StoredAcknowledgement } from './acknowledgements.ts';
 import type { Alarm } from './alarm.ts';
+import { serverAlarmId } from './reportedAlarms.ts';
 
 /** Returns the acknowledgements stored on a cluster's server, converted to local ids and the local clock. */
 export function sharedAcknowledgements(
@@ -29,5 +30,6 @@ export function toSharedAlarm({
   guests,
 }: Pick<Alarm, 'id' | 'connectionId' | 'guests'>): Pick<SharedAcknowledgement, 'alarm' | 'guests'> {
   const vmids = guests.flatMap((guest) => Number(/\/(?:[a-z]+:)?(\d+)$/.exec(guest.id)?.[1] ?? Number.NaN));
-  return { alarm: id.replace(`:${connectionId}.`, ':'), guests: vmids.filter(Number.isInteger) };
+  const alarm = serverAlarmId({ id, connectionId }) ?? id.replace(`:${connectionId}.`, ':');
+  return { alarm, guests: vmids.filter(Number.isInteger) };
 }

@@ -5,11 +5,13 @@ import type {
   Silence,
 } from '../../contract/model/acknowledgement.ts';
 import { baseAlarmId } from '../../contract/model/suppressionScope.ts';
+import type { Acknowledgement } from '../../domain/alarms/acknowledgement.ts';
 import type { Alarm } from '../../domain/alarms/alarm.ts';
 import { staticHeadline } from '../../domain/alarms/alarmText.ts';
 import { toSharedAlarm } from '../../domain/alarms/sharedAcknowledgements.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
+import type { ModelConnection } from '../../domain/model/connectedRecords.ts';
 import { headlineWithCluster } from '../../domain/notifications/clusterHeadline.ts';
 import { actorName } from '../../domain/text/actorName.ts';
 import { nameText } from '../../domain/text/labels.ts';
@@ -26,6 +28,11 @@ export type SilenceCriteria = Partial<Pick<Silence, 'node' | 'vmid' | 'storage' 
 export type SuppressionTarget =
   | { readonly type: 'local'; readonly alarm: Alarm }
   | { readonly type: 'acknowledgement'; readonly entry: ClusterEntry; readonly item: SharedAcknowledgement }
+  | {
+      readonly type: 'aggregator';
+      readonly connection: ModelConnection;
+      readonly item: Pick<SharedAcknowledgement, 'alarm' | 'atMs'>;
+    }
   | { readonly type: 'silence'; readonly entry: ClusterEntry; readonly item: Silence }
   | { readonly type: 'mark'; readonly entry: ClusterEntry; readonly item: IntentionallyOffMark };
 
@@ -78,18 +85,42 @@ export function suppressionRows(
       ];
     },
   );
-  return [...local, ...entries.flatMap((entry) => clusterRows(model, entry, nowMs))];
+  const own = clusterId === null ? model.connections.flatMap((item) => aggregatorRows(model, item)) : [];
+  return [...local, ...own, ...entries.flatMap((entry) => clusterRows(model, entry, nowMs))];
+}
+
+/** Lists the acknowledgements of the alarms that a server has raised about itself. */
+function aggregatorRows(model: FleetModel, connection: ModelConnection): SuppressionRow[] {
+  const alarms = connection.connection.store.alarmsOf(null)?.alarms ?? [];
+  return alarms.flatMap(({ id: alarm, summary, acknowledgement }) =>
+    acknowledgement === null
+      ? []
+      : {
+          id: `acknowledgement ${connection.id} ${alarm}`,
+          label: messages.scope({ cluster: nameText(connection.name), criteria: plainText(summary, 100) }),
+          description: messages.acknowledgementType(),
+          detail: acknowledgementText(localNote(model, connection, acknowledgement)),
+          target: { type: 'aggregator', connection, item: { alarm, atMs: acknowledgement.atMs } },
+        },
+  );
+}
+
+function localNote(
+  model: FleetModel,
+  { id }: ModelConnection,
+  { by, atMs, comment, expiresAtMs }: Acknowledgement,
+): Acknowledgement {
+  return {
+    by: actorName(by),
+    atMs: model.toLocalTime(id, atMs),
+    comment,
+    expiresAtMs: expiresAtMs === null ? null : model.toLocalTime(id, expiresAtMs),
+  };
 }
 
 function clusterRows(model: FleetModel, entry: ClusterEntry, nowMs: number): SuppressionRow[] {
   const { record, connection } = entry;
   const toLocal = (ms: number): number => model.toLocalTime(connection.id, ms);
-  const noteOf = ({ by, atMs, comment, expiresAtMs }: SharedAcknowledgement | Silence) => ({
-    by: actorName(by),
-    atMs: toLocal(atMs),
-    comment,
-    expiresAtMs: expiresAtMs === null ? null : toLocal(expiresAtMs),
-  });
   const acknowledgements = record.acknowledgements.map((item): SuppressionRow => {
     const alarm = model.alarms
       .forCluster(entry.id)
@@ -99,7 +130,7 @@ function clusterRows(model: FleetModel, entry: ClusterEntry, nowMs: number): Sup
       id: `acknowledgement ${connection.id} ${item.alarm}`,
       label: messages.scope({ cluster: clusterDisplayName(model, entry), criteria }),
       description: messages.acknowledgementType(),
-      detail: acknowledgementText(noteOf(item)),
+      detail: acknowledgementText(localNote(model, connection, item)),
       target: { type: 'acknowledgement', entry, item },
     };
   });
@@ -111,7 +142,7 @@ function clusterRows(model: FleetModel, entry: ClusterEntry, nowMs: number): Sup
         item.startsAtMs > item.atMs && toLocal(item.startsAtMs) > nowMs
           ? messages.scheduledSilenceType({ time: formatDayAndTime(toLocal(item.startsAtMs)) })
           : messages.silenceType(),
-      detail: acknowledgementText({ ...noteOf(item), silenceId: item.id }),
+      detail: acknowledgementText({ ...localNote(model, connection, item), silenceId: item.id }),
       target: { type: 'silence', entry, item },
     }),
   );

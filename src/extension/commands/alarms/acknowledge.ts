@@ -4,6 +4,7 @@ import { isWithinAcknowledged } from '../../../domain/alarms/acknowledgement.ts'
 import { type Alarm, severityOf } from '../../../domain/alarms/alarm.ts';
 import { toneOfAlarm } from '../../../domain/alarms/alarmProminence.ts';
 import { staticHeadline } from '../../../domain/alarms/alarmText.ts';
+import { serverAlarmId } from '../../../domain/alarms/reportedAlarms.ts';
 import { toSharedAlarm } from '../../../domain/alarms/sharedAcknowledgements.ts';
 import type { FleetModel } from '../../../domain/fleet/fleetModel.ts';
 import { headlineWithCluster } from '../../../domain/notifications/clusterHeadline.ts';
@@ -103,12 +104,12 @@ async function saveAcknowledgement(
 /** Returns `false` if the server does not store acknowledgments or the request fails. */
 async function tryShareAcknowledgement(services: Services, alarm: Alarm, note: Note): Promise<boolean> {
   const { model, registry, logger } = services;
-  const cluster = alarm.clusterId === null ? undefined : model.cluster(alarm.clusterId);
+  const cluster = serverAlarmId(alarm) === null ? model.cluster(alarm.clusterId ?? '')?.key : null;
   const server = registry.active.get(alarm.connectionId);
   if (cluster === undefined || server?.connection.state.kind !== 'live') return false;
   try {
     const fields = noteFields(services, alarm.connectionId, note);
-    await server.intent.acknowledge(cluster.key, { ...toSharedAlarm(alarm), ...fields });
+    await server.intent.acknowledge(cluster, { ...toSharedAlarm(alarm), ...fields });
     return true;
   } catch (error) {
     if (!isUnsupportedRoute(error)) {

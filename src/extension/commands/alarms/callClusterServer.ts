@@ -16,7 +16,7 @@ import type { Note } from './promptForNote.ts';
  */
 export async function callClusterServer(
   { registry }: Services,
-  { connection: { id, name } }: ClusterEntry,
+  { connection: { id, name } }: Pick<ClusterEntry, 'connection'>,
   send: (client: IntentClient) => Promise<unknown>,
 ): Promise<void> {
   const server = registry.active.get(id);

@@ -68,6 +68,8 @@ async function pickRow(
 
 async function remove(services: Services, target: SuppressionTarget): Promise<void> {
   if (target.type === 'local') return services.model.alarms.acknowledgements.remove(target.alarm.id);
+  if (target.type === 'aggregator')
+    return callClusterServer(services, target, (client) => client.endAcknowledgement(null, target.item));
   if (target.type === 'mark' && target.item.by === null) throw new UserFacingError(messages.configuredMark());
   const cluster = target.entry.record.key;
   await callClusterServer(services, target.entry, (client) => {
