@@ -7,8 +7,9 @@ import { type OptionDeclaration, validateText } from '../../../contract/operate/
 import { changeLabel } from '../../../ui/changes/planText.ts';
 import { type OptionRow, optionRows } from '../../../ui/operations/optionRows.ts';
 import type { ActiveConnection } from '../../connections/connectionRegistry.ts';
-import { promptForText, promptForTextWithVariant } from '../../dialogs.ts';
+import { promptForText } from '../../dialogs.ts';
 import { pickName, showMultiQuickPick, showQuickPick } from '../../quickPick.ts';
+import { promptForTextWithVariant } from '../../variantPrompt.ts';
 import { UserFacingError } from '../commandRegistry.ts';
 import { operationCommandMessages } from './operationCommandMessages.ts';
 

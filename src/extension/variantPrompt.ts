@@ -1,0 +1,43 @@
+import * as vscode from 'vscode';
+import { setInputBoxText } from './dialogs.ts';
+
+/** An input box with a button that accepts the text like Enter does, but for a variant of the action. */
+export interface VariantPrompt {
+  readonly title: string;
+  readonly prompt: string;
+  readonly value: string;
+  readonly button: vscode.QuickInputButton;
+  /** Returns why a text is invalid, or `null`. */
+  readonly validate: (text: string) => string | null;
+}
+
+/** Prompts for a trimmed text, and reports whether the button accepted it. Resolves to `undefined` on cancel. */
+export function promptForTextWithVariant(
+  options: VariantPrompt,
+): Promise<{ readonly text: string; readonly isVariant: boolean } | undefined> {
+  const box = vscode.window.createInputBox();
+  setInputBoxText(box, options);
+  box.value = options.value;
+  box.ignoreFocusOut = true;
+  box.buttons = [options.button];
+  const validate = (): boolean => {
+    const problem = options.validate(box.value.trim());
+    setInputBoxText(box, { validationMessage: problem ?? '' });
+    return problem === null;
+  };
+  return new Promise((resolve) => {
+    const accept = (isVariant: boolean): void => {
+      if (!validate()) return;
+      resolve({ text: box.value.trim(), isVariant });
+      box.hide();
+    };
+    box.onDidChangeValue(validate);
+    box.onDidAccept(() => accept(false));
+    box.onDidTriggerButton(() => accept(true));
+    box.onDidHide(() => {
+      resolve(undefined);
+      box.dispose();
+    });
+    box.show();
+  });
+}
