@@ -132,8 +132,9 @@ export function cephOutageWaitReason(
       .map(({ name }) => name),
   };
   const lost = new Set([node, ...offNodes]);
+  // The health gate asks the user about unknown checks, and an accepted one must not stop the run here.
   const { io, why, blockChance } = worstVerdict(
-    [allPools, ...ceph.storages].map((storage) => cephIoOf(ceph).afterFailure(storage, lost)),
+    [allPools, ...ceph.storages].map((storage) => cephIoOf(ceph).redundancyAfterFailure(storage, lost)),
   );
   if (io === 'continues') return null;
   const params = { node, reason: why ?? '' };

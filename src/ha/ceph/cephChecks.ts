@@ -50,8 +50,45 @@ const blockingCodes: ReadonlySet<string> = new Set([
 ]);
 
 /** The other checks that need attention. */
-const knownPattern =
-  /^(MDS_\w+|DEVICE_HEALTH\w*|MGR_MODULE_\w+|MON_DISK_\w+|(OSD|POOL)_(NEAR_?|BACKFILL)FULL|OSD(MAP)?_FLAGS|OSD_SCRUB_ERRORS|OSD_SLOW_PING_TIME_\w+|OSD_TOO_MANY_REPAIRS|OSD_UNREACHABLE|PG_(BACKFILL|RECOVERY)_FULL|PG_DAMAGED|POOL_NO_REDUNDANCY|TOO_FEW_OSDS)$/;
+const problemCodes: ReadonlySet<string> = new Set([
+  'AUTH_BAD_CAPS',
+  'BLUEFS_AVAILABLE_SPACE',
+  'BLUEFS_LOW_SPACE',
+  'BLUESTORE_FRAGMENTATION',
+  'BLUESTORE_NO_COMPRESSION',
+  'BLUESTORE_SPURIOUS_READ_ERRORS',
+  'CACHE_POOL_NEAR_FULL',
+  'CACHE_POOL_NO_HIT_SET',
+  'DASHBOARD_DEBUG',
+  'OLD_CRUSH_STRAW_CALC_VERSION',
+  'OLD_CRUSH_TUNABLES',
+  'OSDMAP_FLAGS',
+  'OSD_BACKFILLFULL',
+  'OSD_FILESTORE',
+  'OSD_FLAGS',
+  'OSD_NEARFULL',
+  'OSD_NO_DOWN_OUT_INTERVAL',
+  'OSD_ORPHAN',
+  'OSD_OUT_OF_ORDER_FULL',
+  'OSD_SCRUB_ERRORS',
+  'OSD_TOO_MANY_REPAIRS',
+  'OSD_UNREACHABLE',
+  'OSD_UPGRADE_FINISHED',
+  'PG_BACKFILL_FULL',
+  'PG_DAMAGED',
+  'PG_RECOVERY_FULL',
+  'PG_SLOW_SNAP_TRIMMING',
+  'POOL_BACKFILLFULL',
+  'POOL_HAS_TARGET_SIZE_BYTES_AND_RATIO',
+  'POOL_NEARFULL',
+  'POOL_NEAR_FULL',
+  'POOL_NO_REDUNDANCY',
+  'POOL_TARGET_SIZE_BYTES_OVERCOMMITTED',
+  'SMALLER_PGP_NUM',
+  'TOO_FEW_OSDS',
+]);
+const problemPattern =
+  /^(MDS_|DEVICE_HEALTH|MGR_MODULE_|MON_DISK_|OSD_SLOW_PING_TIME_)|_DEVICE_STALLED_READ_ALERT$/;
 
 /** `manager`: the states of the placement groups are outdated. `unknown`: this version does not know the code. */
 export type CheckCategory = 'harmless' | 'redundancy' | 'blocking' | 'manager' | 'problem' | 'unknown';
@@ -63,5 +100,5 @@ export function categoryOf({ code, severity, flags }: CephCheck): CheckCategory 
   if (code === 'MGR_DOWN') return 'manager';
   const hasHarmlessFlags = flags.length > 0 && flags.every((flag) => harmlessFlags.has(flag));
   if (harmlessCodes.has(code) || hasHarmlessFlags) return severity === 'warning' ? 'harmless' : 'problem';
-  return knownPattern.test(code) ? 'problem' : 'unknown';
+  return problemCodes.has(code) || problemPattern.test(code) ? 'problem' : 'unknown';
 }

@@ -66,6 +66,14 @@ export class CephIo {
 
   /** Returns whether a storage serves I/O without these nodes. Pass the nodes that are already offline too. */
   afterFailure(storage: CephStorage, lost: ReadonlySet<string>): IoVerdict {
+    const verdict = this.redundancyAfterFailure(storage, lost);
+    const isOwnAndSafe = verdict.io === 'continues' && storage.isExternal !== true;
+    const reason = isOwnAndSafe ? explainUnknownProblem(this.#ceph) : null;
+    return reason === null ? verdict : unknown(reason);
+  }
+
+  /** Like {@link afterFailure}, but ignores health checks that this version cannot interpret. */
+  redundancyAfterFailure(storage: CephStorage, lost: ReadonlySet<string>): IoVerdict {
     if (storage.isExternal === true) return { io: 'continues', why: externalCaveat(storage) };
     const best = this.#without(storage, (node) => node !== null && lost.has(node));
     const { monitors, osds, metadataServers } = this.#ceph;
@@ -78,7 +86,7 @@ export class CephIo {
       this.#without(storage, (node) => node === null || lost.has(node)).io !== 'continues'
     )
       return unknown(cephMessages.hostsUnknown());
-    return { io: 'continues', why: healthCaveat(this.#ceph) };
+    return continues;
   }
 
   /** Returns whether guest disks would block or be unsafe without these nodes. */
@@ -186,8 +194,8 @@ export class CephIo {
   }
 }
 
-/** Returns a caveat if Ceph reports a problem that this version cannot interpret, and otherwise `null`. */
-function healthCaveat({ status }: Ceph): string | null {
+/** Describes a problem that Ceph reports and this version cannot interpret. Returns `null` if there is none. */
+function explainUnknownProblem({ status }: Ceph): string | null {
   if (status === null || status.health === 'ok') return null;
   if (status.checks.length === 0) return cephMessages.unexplainedHealth();
   const check = status.checks.find((candidate) => !candidate.isMuted && categoryOf(candidate) === 'unknown');

@@ -25,7 +25,8 @@ export const cephMessages = defineMessages('haCeph', {
   filesystemDown: 'CephFS has no active metadata server.',
   noStandbyMetadataServer: 'CephFS will have no standby metadata server to take over.',
 
-  unknownCheck: 'Ceph reports the health check {code}, whose effect on I/O is unknown.',
+  unknownCheck:
+    'Ceph reports the health check {code}, whose effect on I/O is unknown. Resolve or mute the check to get a prediction.',
   unexplainedHealth: 'Ceph does not report HEALTH_OK, and the reason is unknown.',
   external: 'Storage {storage} is on an external Ceph cluster, whose health is not available.',
   notLoaded: 'The Ceph status has not been loaded yet.',

@@ -150,6 +150,16 @@ describe('a rolling update', () => {
     );
   });
 
+  it('pauses for an unknown Ceph check, and continues once a user has accepted it', async () => {
+    const rig = await RollingRig.start({ hasCeph: true });
+    await rig.begin({ mode: 'update', nodes: ['n2'] });
+    await rig.until(needsUser);
+    rig.ceph.checks = [{ code: 'NEW_CHECK', severity: 'HEALTH_WARN', message: 'something new' }];
+    assert.deepEqual(outcomeOf(await rig.finish()), ['paused', gateMessages.cephWarning.code, ['ceph_flag']]);
+    await rig.control({ action: 'resume' });
+    assert.deepEqual([outcomeOf(await rig.finish()), rig.reboots], [cleanSuccess, ['n2']]);
+  });
+
   it('pauses and notifies when the health of Ceph is unknown, and resuming does not override that', async () => {
     const rig = await RollingRig.start({ hasCeph: true });
     await rig.cluster.startNotifying();

@@ -332,15 +332,31 @@ describe('Ceph in predictions', () => {
     );
   });
 
-  it('is not exact while Ceph reports a check whose effect is unknown', async () => {
-    const unknowns = async (code: string) => {
-      const snapshot = await snapshotOf({ checks: { [code]: {} } });
-      assert.equal(fateOf(snapshot, 'pve1'), 'recovers');
-      return whatIf(snapshot, ['pve1']).unknowns;
-    };
-    assert.deepEqual(await unknowns('NEW_CHECK'), [cephMessages.unknownCheck({ code: 'NEW_CHECK' })]);
-    assert.deepEqual(await unknowns('RECENT_CRASH'), []);
+  it('is unknown for only the guests on Ceph while it reports an unknown check', async () => {
+    const snapshot = await snapshotOf({ checks: { NEW_CHECK: {} } });
+    assert.deepEqual([fateOf(snapshot, 'pve1'), fateOf(snapshot, 'pve3')], ['unknown', 'recovers']);
+    assert.deepEqual(whatIf(snapshot, ['pve3']).unknowns, [cephMessages.unknownCheck({ code: 'NEW_CHECK' })]);
+    assert.deepEqual(
+      [toleranceOf(snapshot).tone, maintenanceReadiness(snapshot, 'pve3').answer],
+      ['unknown', 'unknown'],
+    );
   });
+
+  it('still predicts a block while Ceph reports an unknown check', async () => {
+    const snapshot = await snapshotOf({ ...twoCopies, checks: { NEW_CHECK: {} } });
+    assert.equal(fateOf(snapshot, 'pve1'), 'fails');
+  });
+
+  for (const [title, checks] of [
+    ['a harmless check', { RECENT_CRASH: {} }],
+    ['a documented warning', { OSD_UPGRADE_FINISHED: {}, DB_DEVICE_STALLED_READ_ALERT: {} }],
+    ['an unknown check that is muted', { NEW_CHECK: { muted: true } }],
+  ] as const)
+    it(`is exact despite ${title}`, async () => {
+      const snapshot = await snapshotOf({ checks });
+      assert.equal(fateOf(snapshot, 'pve1'), 'recovers');
+      assert.deepEqual(whatIf(snapshot, ['pve1']).unknowns, []);
+    });
 
   it('assumes that an external cluster keeps working, and says so', async () => {
     const snapshot = await snapshotOf({
