@@ -52,7 +52,17 @@ export function lateReplication(state: ReplicationState, nowMs: number): LateRep
   const dueMs = toSyncMs(next_sync);
   const isOverdue =
     (dueMs !== null && nowMs - dueMs > graceMs) || hasSkippedSync(state.schedule, lastSyncMs, nowMs);
-  return runningSinceMs === null && isOverdue ? { ...job, problem: 'stale' } : null;
+  if (runningSinceMs !== null) return null;
+  if (isOverdue) return { ...job, problem: 'stale' };
+  return dueMs === null && !isScheduledAfter(state.schedule, lastSyncMs)
+    ? { ...job, problem: 'unknown' }
+    : null;
+}
+
+/** Returns whether a schedule can be parsed and triggers after this time. */
+function isScheduledAfter(schedule: string | null, afterMs: number): boolean {
+  const event = parseCalendarEvent(schedule ?? defaultSchedule);
+  return event !== null && nextOccurrence(event, 'UTC', afterMs) !== null;
 }
 
 /**

@@ -73,7 +73,7 @@ export const backupMetrics: readonly Metric<ScrapedCluster>[] = [
   },
   {
     name: 'proxbox_replication_problems',
-    help: 'Number of replication jobs by problem: failed, stale, hanging or neverCompleted.',
+    help: 'Number of replication jobs by problem: failed, stale, hanging, neverCompleted or unknown.',
     samples: onlyIfCurrent(
       ({ cluster: { failedReplications: failed, lateReplications: late, replicationError } }) =>
         failed === null && late === null
@@ -83,7 +83,7 @@ export const backupMetrics: readonly Metric<ScrapedCluster>[] = [
               [...(failed ?? []).map(() => 'failed'), ...(late ?? []).map(({ problem }) => problem)],
               failed === null || late === null || replicationError !== null
                 ? []
-                : ['failed', 'stale', 'hanging', 'neverCompleted'],
+                : ['failed', 'stale', 'hanging', 'neverCompleted', 'unknown'],
             ),
     ),
   },

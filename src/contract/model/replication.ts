@@ -42,7 +42,7 @@ export const lateReplicationSchema = z.object({
   target: z.string(),
   /**
    * `stale`: a sync is overdue. `hanging`: a sync has been running for too long. `neverCompleted`: there is no copy
-   * yet.
+   * yet. `unknown`: neither Proxmox nor the schedule gives a time for the next sync.
    */
   problem: openEnum(['stale', 'hanging', 'neverCompleted']),
   /** When the last completed sync started, in epoch milliseconds. */

@@ -132,6 +132,7 @@ const inputsByKind: Partial<Record<AlarmKind, AlarmInputs>> = {
   noBackupJob: { sections: ['resources'], isKnown: ({ cluster }) => cluster.backups?.uncoveredCount != null },
   replicationHanging: lateReplicationInputs,
   replicationStale: lateReplicationInputs,
+  replicationUnknown: lateReplicationInputs,
   replicationIncomplete: lateReplicationInputs,
   replicationDisabled: { ...lateReplicationInputs, sections: guestSections },
   zfsPoolUnhealthy: diskInputs(({ zfsPools }) => zfsPools !== null),

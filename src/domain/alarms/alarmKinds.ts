@@ -156,6 +156,8 @@ const definitions = {
   backupTooOld: copyProblem,
   replicationHanging: copyProblem,
   replicationStale: copyProblem,
+  // Neither Proxmox nor the schedule of a replication job gives a time for the next sync.
+  replicationUnknown: copyProblem,
   // The replication job of an HA guest is disabled. Jobs are often disabled briefly for maintenance.
   replicationDisabled: {
     isRisk: true,

@@ -61,6 +61,13 @@ export function replicationAlarms(input: AlarmContext): Alarm[] {
       cause: messages.syncOverdue(),
       nextStep: messages.schedulerNextStep(),
     })),
+    ...alarmsByTarget(input, late('unknown'), (jobs) => ({
+      kind: 'replicationUnknown',
+      risk: describeRisk(input, jobs),
+      condition: messages.replicationUnknown,
+      cause: messages.noNextSync(),
+      nextStep: messages.noNextSyncNextStep(),
+    })),
     ...alarmsByTarget(input, late('neverCompleted'), (jobs) => {
       const isRunning = jobs.some(({ runningSinceMs }) => runningSinceMs !== null);
       return {

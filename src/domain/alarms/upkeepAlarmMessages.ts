@@ -33,6 +33,10 @@ export const upkeepAlarmMessages = defineMessages('upkeepAlarm', {
     'A replication job has been running since {time} and is blocking the other jobs on its node.',
   replicationHangingNextStep:
     'Check the log of the job, the connection between the nodes, and "zpool status" on both.',
+  replicationUnknown: 'has no known next sync',
+  noNextSync:
+    "Proxmox reports no next sync, and the job's schedule either cannot be interpreted or never triggers again.",
+  noNextSyncNextStep: 'Check the schedule in Proxmox (Datacenter > Replication).',
   replicationDisabled: 'disabled',
   disabledRisk:
     "If a guest's node fails, HA may restart it from the outdated replica, and all data written since the last sync will be lost.",

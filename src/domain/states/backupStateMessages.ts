@@ -9,7 +9,7 @@ export const backupStateMessages = defineMessages('backupState', {
   notRun: 'No run yet',
   notRunExplanation: 'No backup by this job is on record, and none is known to have been missed.',
   disabled: 'Disabled',
-  disabledExplanation: 'The job is disabled.',
+  disabledExplanation: 'The job is disabled, or its schedule never triggers again.',
   failed: 'Failed',
   failedExplanation: 'A backup failed and has not succeeded since.',
   failedWithError: 'The backup failed with "{error}".',

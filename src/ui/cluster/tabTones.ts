@@ -39,6 +39,7 @@ const clusterTabKinds: Readonly<Record<ClusterTab, readonly AlarmKind[]>> = {
     'replicationFailed',
     'replicationHanging',
     'replicationStale',
+    'replicationUnknown',
     'replicationIncomplete',
     'replicationDisabled',
   ],

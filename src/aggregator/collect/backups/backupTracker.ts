@@ -241,8 +241,11 @@ export class BackupTracker implements Disposable {
   }
 
   async #readJobs(): Promise<readonly ScheduledJob[] | null> {
-    const jobs = readBackupJobs(await this.#options.get('/cluster/backup'))?.map(toScheduledJob) ?? null;
-    if (jobs !== null) this.#observations = observeJobs(this.#observations, jobs, this.#options.clock.now());
+    const records = readBackupJobs(await this.#options.get('/cluster/backup'));
+    if (records === null) return null;
+    const nowMs = this.#options.clock.now();
+    const jobs = records.map((record) => toScheduledJob(record, nowMs));
+    this.#observations = observeJobs(this.#observations, jobs, nowMs);
     return jobs;
   }
 

@@ -18,6 +18,9 @@ const maxStartDelayMs = 5 * minuteMs;
 const minGraceMs = 10 * minuteMs;
 const maxGraceMs = 60 * minuteMs;
 
+/** A job stays active for this long after its final run was due, so that a missed run is reported in any time zone. */
+const finalRunMarginMs = 48 * 60 * minuteMs;
+
 /** How many of a node's latest tasks are searched for a job's last run, and how many older ones that started on schedule. */
 export const maxSearchedRuns = 50;
 const maxOlderRuns = 30;
@@ -33,15 +36,18 @@ export interface BackupCandidate {
 /** A backup job with its parsed schedule. */
 export interface ScheduledJob
   extends Pick<BackupJobRecord, 'id' | 'schedule' | 'storage' | 'node' | 'comment'> {
+  /** False if the job is disabled, or if its schedule never triggers again. */
   readonly isEnabled: boolean;
   readonly selection: BackupSelection;
   /** `null` if the schedule cannot be parsed. */
   readonly event: CalendarEvent | null;
 }
 
-export function toScheduledJob(record: BackupJobRecord): ScheduledJob {
+/** Parses the schedule and the selection of a job. */
+export function toScheduledJob(record: BackupJobRecord, nowMs: number): ScheduledJob {
   const { id, schedule, storage, node, comment, enabled } = record;
   const event = parseCalendarEvent(schedule ?? '');
+  const hasEnded = event !== null && nextOccurrence(event, 'UTC', nowMs - finalRunMarginMs) === null;
   return {
     id,
     schedule,
@@ -49,7 +55,7 @@ export function toScheduledJob(record: BackupJobRecord): ScheduledJob {
     node,
     comment,
     event,
-    isEnabled: enabled !== false,
+    isEnabled: enabled !== false && !hasEnded,
     selection: selectionOfJob(record),
   };
 }

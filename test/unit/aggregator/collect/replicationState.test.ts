@@ -17,7 +17,18 @@ describe('late replication jobs', () => {
     ['a job that is a few minutes late', { last_sync: hoursAgo(0.5), next_sync: hoursAgo(0.25) }, null],
     ['a disabled job', { disable: 1, last_sync: hoursAgo(200), next_sync: hoursAgo(199) }, null],
     ['a failing job, which has its own alarm', { fail_count: 2, last_sync: 0 }, null],
-    ['an unknown schedule without a due time', { schedule: 'often', last_sync: hoursAgo(200) }, null],
+    ['an unknown schedule without a due time', { schedule: 'often', last_sync: hoursAgo(200) }, 'unknown'],
+    [
+      'a schedule that has ended',
+      { schedule: '2026-01-01', last_sync: hoursAgo(200), next_sync: 0 },
+      'unknown',
+    ],
+    ['a date that does not exist', { schedule: '02-30', last_sync: hoursAgo(0.1), next_sync: 0 }, 'unknown'],
+    [
+      'an unknown schedule with a due time',
+      { schedule: 'often', last_sync: hoursAgo(3), next_sync: hoursAgo(-1) },
+      null,
+    ],
     [
       'an overdue job with an unknown schedule',
       { schedule: 'often', last_sync: hoursAgo(3), next_sync: hoursAgo(2) },

@@ -96,6 +96,23 @@ describe('upkeep alarms', () => {
     fixture.close();
   });
 
+  it('report a replication job without a known next sync', async () => {
+    const fixture = await openAlarmFixture();
+    const job = {
+      id: '102-0',
+      vmid: 102,
+      target: 'pve2',
+      lastSyncMs: fixture.clock.now(),
+      runningSinceMs: null,
+    };
+    await fixture.change({ lateReplications: [{ ...job, problem: 'unknown' }] });
+    assert.deepEqual(
+      fixture.alarms().map(({ kind, guests }) => [kind, guests.map(({ id }) => id)]),
+      [['replicationUnknown', ['guest:c0.prod/102']]],
+    );
+    fixture.close();
+  });
+
   it('report each guest that did not start at boot once', async () => {
     const fixture = await openAlarmFixture();
     const sinceMs = fixture.clock.now();

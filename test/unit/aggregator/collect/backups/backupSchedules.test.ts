@@ -34,6 +34,24 @@ describe('backup schedules', () => {
     assert.deepEqual(await cluster.states(), ['ok', 'ok', 'ok', 'unknown']);
   });
 
+  for (const schedule of ['02-30 02:00', '2026-01-01 02:00'])
+    it(`cover no guest if they never trigger again, like "${schedule}"`, async () => {
+      cluster.jobs = [{ ...nightly, schedule }];
+      cluster.addRun(10);
+      assert.deepEqual(await cluster.states(), all('noJob'));
+      const { jobs, uncoveredCount } = await cluster.read();
+      assert.deepEqual([jobs?.[0]?.state, uncoveredCount], ['disabled', 4]);
+    });
+
+  it('report a missed final run before the job counts as disabled', async () => {
+    cluster.jobs = [{ ...nightly, schedule: '2026-06-11 02:00' }];
+    assert.deepEqual(await cluster.states(), all('notRun'));
+    await cluster.clock.advance(16 * hourMs);
+    assert.deepEqual(await cluster.states(), all('missed'));
+    await cluster.clock.advance(48 * hourMs);
+    assert.deepEqual(await cluster.states(), all('noJob'));
+  });
+
   it("apply in the node's time zone", async () => {
     // The last run was on Friday at 23:00 UTC, which is Saturday in Tokyo.
     cluster.jobs = [{ ...nightly, schedule: 'sat 08:00' }];
