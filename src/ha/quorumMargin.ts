@@ -1,3 +1,8 @@
+/** Returns the votes that quorum requires: more than half of the expected votes. */
+export function votesForQuorum(expectedVotes: number): number {
+  return Math.floor(expectedVotes / 2) + 1;
+}
+
 /**
  * Returns how many voters can fail in the worst case, counting those with the most votes first. If quorum is already
  * lost, returns the number of missing votes, negated.

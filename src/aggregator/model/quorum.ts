@@ -1,5 +1,5 @@
 import type { Quorum, QuorumView } from '../../contract/model/cluster.ts';
-import { quorumMargin } from '../../ha/quorumMargin.ts';
+import { quorumMargin, votesForQuorum } from '../../ha/quorumMargin.ts';
 
 /** Computes the quorum state, votes and margin of a cluster. */
 
@@ -104,7 +104,7 @@ function countVotes(input: QuorumInput, device: Quorum['device']): Votes {
   const counted = members.flatMap(({ votes, online }) => (votes === 'unreadable' ? [] : [{ votes, online }]));
   if (counted.length < members.length) return unknownVotes;
   const expectedVotes = counted.reduce((sum, member) => sum + member.votes, 0) + device.votes;
-  const neededVotes = Math.floor(expectedVotes / 2) + 1;
+  const neededVotes = votesForQuorum(expectedVotes);
   if (counted.some((member) => member.online === null))
     return { ...unknownVotes, expectedVotes, neededVotes };
   const present = counted.flatMap(({ votes, online }) => (online === true ? [votes] : []));

@@ -4,6 +4,7 @@ import type { Quorum } from '../../contract/model/cluster.ts';
 import type { ActionButton } from '../../contract/panels.ts';
 import { timedText } from '../../contract/timedText.ts';
 import { fenceS } from '../../ha/prediction/haTimings.ts';
+import { votesForQuorum } from '../../ha/quorumMargin.ts';
 import { isRecoverable } from '../states/haResourceStates.ts';
 import { marginMessage, votesText } from '../states/quorumStates.ts';
 import { isProblemTone } from '../states/states.ts';
@@ -153,7 +154,7 @@ function possibleMajority(
   );
   // A device can be connected to both partitions, and vote for the other one. An unknown device may exist.
   const deviceVotes = device.votes ?? 1;
-  const needed = neededVotes ?? Math.floor((votesOf([...offline, ...online]) + deviceVotes) / 2) + 1;
+  const needed = neededVotes ?? votesForQuorum(votesOf([...offline, ...online]) + deviceVotes);
   return votesOf(candidates) + deviceVotes >= needed ? candidates : [];
 }
 
