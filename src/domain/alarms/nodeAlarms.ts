@@ -54,11 +54,12 @@ function offlineNodeAlarm(input: AlarmContext, id: string, node: ClusterNode, ou
   const sinceMs =
     node.lostSinceMs === null ? outage.seenMs : source.toLocalTime(entry.connection.id, node.lostSinceMs);
   const isOverdue = outage.plannedUntilMs !== null;
-  const mayBeRunning =
-    !isOverdue &&
-    node.haState !== 'fence' &&
-    nowMs - sinceMs < fenceS * 1000 &&
-    isLinkSuspect(input, id, node);
+  const isBeforeFencing = node.haState !== 'fence' && nowMs - sinceMs < fenceS * 1000;
+  const mayBeRunning = !isOverdue && isBeforeFencing && isLinkSuspect(input, id, node);
+  // An isolated node without HA resources has no active watchdog, so it keeps running.
+  const willBeFenced = affected.managed.size + moved.all > 0 || outage.wasMaster;
+  const isUnverified =
+    !isOverdue && down.length > 0 && (isBeforeFencing || !willBeFenced) && !hasEndpoint(input, node);
   // The outage was expected, but the node was switched off with non-HA guests still running.
   const isInMaintenanceWindow =
     !isOverdue && isMaintenanceRequested(node) && outage.wasDrained && nowMs - sinceMs < plannedOutageMs;
@@ -74,7 +75,11 @@ function offlineNodeAlarm(input: AlarmContext, id: string, node: ClusterNode, ou
       mayBeRunning && down.length > 0
         ? messages.guestsUnreachable.message({ count: down.length })
         : describeGuestsDown(input, affected),
-    explanation: joinSentences(describeRecovery(affected, nowMs), describeCephWithout(input, node.name)),
+    explanation: joinSentences(
+      describeRecovery(affected, nowMs),
+      describeCephWithout(input, node.name),
+      isUnverified ? messages.mayOnlyBeIsolated() : null,
+    ),
     nextStep: frozen.length === 0 ? stateMessages.checkPowerAndNetwork() : messages.frozenNextStep(),
     guests: affectedGuests(affected),
     isRecoveryFinished:
@@ -108,6 +113,11 @@ function isLinkSuspect({ source, entry }: AlarmContext, id: string, { name }: Cl
     (source.departuresOf(id)?.count ?? 0) > 1 ||
     entry.record.quorum.views.some(({ node, quorate }) => node === name && quorate === false)
   );
+}
+
+/** Whether a node is queried at its own address. From the other nodes, a broken Corosync link looks like a power failure. */
+function hasEndpoint({ entry }: AlarmContext, { name }: ClusterNode): boolean {
+  return entry.record.quorum.views.some(({ node }) => node === name);
 }
 
 /** Returns a warning for each node that keeps leaving its cluster. That often ends with the node being fenced. */

@@ -200,6 +200,22 @@ describe('alarms in a simulated incident', () => {
     assert.doesNotMatch(summary(), messagePattern(nodeAlarmMessages.guestsUnreachable));
   });
 
+  for (const [title, options, expected] of [
+    ['without an endpoint until it is fenced', { addressing: 'firstNode' }, [true, false]],
+    ['without an endpoint or HA resources', { addressing: 'firstNode', ha: 0 }, [true, true]],
+    ['only if it has no endpoint', { addressing: 'everyNode' }, [false, false]],
+  ] as const)
+    it(`say that guests may still be running on an offline node ${title}`, async () => {
+      await open(options);
+      cluster.command((behavior, nowMs) => behavior.setNodePower(node, false, nowMs));
+      await runUntil(() => cluster.alarms('nodeLost').length > 0);
+      const hasCaveat = (): boolean | undefined =>
+        cluster.alarms('nodeLost')[0]?.explanation.includes(nodeAlarmMessages.mayOnlyBeIsolated());
+      const atFirst = hasCaveat();
+      await cluster.run(80_000);
+      assert.deepEqual([atFirst, hasCaveat()], expected);
+    });
+
   it('report a guest list that has failed for a minute, even if the error changes', async () => {
     await open();
     cluster.faults.set({ kind: '500', path: '/cluster/resources' });
