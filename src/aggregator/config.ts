@@ -201,7 +201,7 @@ export function resolveConfig(
     if (value === undefined || value === '') {
       problems.push(
         value === undefined
-          ? configFileMessages.variableNotSet({ path, name })
+          ? describeUnsetVariable(name, path)
           : configFileMessages.variableEmpty({ path, name }),
       );
       return '';
@@ -282,6 +282,18 @@ export function resolveConfig(
     callDeadlineMs: config.callDeadlineMs,
     rateLimitPerMinute: config.rateLimitPerMinute,
   };
+}
+
+/**
+ * Quotes the name only if it looks like that of a variable. Otherwise it may be the secret itself, entered in the `…Env`
+ * setting by mistake.
+ */
+function describeUnsetVariable(name: string, path: string): string {
+  const isConventional = /^(?:[A-Z_][A-Z0-9_]*|[a-z_]+)$/.test(name);
+  const hasLongWord = /[^_]{24}/.test(name);
+  return isConventional && !hasLongWord
+    ? configFileMessages.variableNotSet({ path, name })
+    : configFileMessages.notVariableName({ path });
 }
 
 function resolvePluginKey(

@@ -37,8 +37,11 @@ export const configFileMessages = defineMessages('configFile', {
     'clusters: Missing or empty. List at least one cluster with a name and an address, or use [] for none.',
   secretsUnreadable:
     'secretsFile: Cannot read {file} ({code}). Check that it exists and that this user may read it.',
+  caFileUnusable: '{path}: {file} cannot be read or contains no certificate.',
   invalidSecretLine: 'secretsFile: Line {line} is not in the format NAME=value.',
   variableNotSet: '{path}: Environment variable {name} is not set.',
+  notVariableName:
+    '{path}: No environment variable has this name. This setting takes the name of a variable, not the secret itself.',
   variableEmpty: '{path}: Environment variable {name} is empty.',
   variableNotToken: '{path}: Environment variable {name} must have the format user@realm!tokenid=secret.',
   variableNotUrl: '{path}: Environment variable {name} must be a URL that starts with http:// or https://.',

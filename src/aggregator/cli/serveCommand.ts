@@ -7,6 +7,7 @@ import { type ResolvedConfig, secretsOf } from '../config.ts';
 import { openAggregator } from '../openAggregator.ts';
 import { createHostPolicy, type HostPolicy } from '../serve/access/sameSite.ts';
 import { type LogLevel, logLevels } from '../serve/jsonLogger.ts';
+import { requireCaFiles } from './caFiles.ts';
 import { cliMessages } from './cliMessages.ts';
 import { CommandError, codeOf, UsageError } from './commandLine.ts';
 import { loadConfig, readConfigFile } from './configFile.ts';
@@ -46,7 +47,11 @@ function optionsFromFile(flags: ServeOptions): StartOptions {
   const readConfig = (): ResolvedConfig => loadConfig(file, withHostNames(readConfigFile(file), flags));
   return {
     config: readConfig(),
-    readConfig,
+    readConfig: () => {
+      const config = readConfig();
+      requireCaFiles(config);
+      return config;
+    },
     host: flags.host ?? defaultHost,
     port: readPort(flags.port),
     logLevel: readLogLevel(flags),

@@ -5,6 +5,7 @@ import { scrubText } from '../../audit/scrub.ts';
 import { type ResolvedConfig, secretsOf } from '../../config.ts';
 import { openNetBox, readRelease } from '../../netbox/openNetBox.ts';
 import type { ResolvedNetBox } from '../../netbox/resolveNetBox.ts';
+import { requireCaFiles } from '../caFiles.ts';
 import { cliHelpMessages } from '../cliHelpMessages.ts';
 import { cliMessages } from '../cliMessages.ts';
 import { createCommand, parseOptions, print, UsageError } from '../commandLine.ts';
@@ -40,6 +41,7 @@ export async function runCheckCommand(args: readonly string[]): Promise<number> 
   let config: ResolvedConfig;
   try {
     config = loadConfig(options.config);
+    requireCaFiles(config);
   } catch (error) {
     const problems = describeError(error).lines.map((line) => line.replace(/^config: /, ''));
     report(

@@ -38,6 +38,8 @@ describe('the configuration of notification channels', () => {
     ['another scheme', [{ ...hook, url: 'ftp://chat.invalid/s3cret' }], '[0].url'],
     ['a variable that is not a URL', [{ name: 'chat', type: 'webhook', urlEnv: 'NOT_A_URL' }], '[0].urlEnv'],
     ['an unset variable', [{ name: 'chat', type: 'webhook', urlEnv: 'UNSET' }], '[0].urlEnv'],
+    ['a URL as the name of a variable', [{ name: 'chat', type: 'webhook', urlEnv: hook.url }], '[0].urlEnv'],
+    ['a token as the name of a variable', [{ ...hook, tokenEnv: 'tk_s3cret' }], '[0].tokenEnv'],
     ['an unknown severity', [{ ...hook, minSeverity: 'error' }], '[0].minSeverity'],
     ['an unknown cluster', [{ ...hook, clusters: ['prod', 'prd'] }], '[0].clusters[1]'],
     ['a duplicate name', [hook, hook], '[1].name'],
