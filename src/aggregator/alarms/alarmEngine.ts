@@ -121,6 +121,10 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
     return this.#clusters.get(cluster)?.statusReadAtMs ?? null;
   }
 
+  isIncomplete(cluster: string): boolean {
+    return this.#clusters.get(cluster)?.isIncomplete === true;
+  }
+
   setOwnAlarms(component: string, alarms: readonly FleetAlarm[]): void {
     this.#own.raised.set(component, alarms);
     this.#evaluateOwn();
@@ -281,7 +285,10 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
     const state = this.#clusters.get(entry.record.key) ?? new ClusterAlarmState();
     this.#clusters.set(entry.record.key, state);
     // The first message about an offline node must already say what HA will do.
-    if (!state.isBasedOn(this.model.alarms.cached(entry.id))) this.#predictions.ensureRecovery(entry.id);
+    if (!state.isBasedOn(this.model.alarms.cached(entry.id))) {
+      if (state.isIncomplete) this.#predictions.updateRecovery(entry.id);
+      else this.#predictions.ensureRecovery(entry.id);
+    }
     const hasChanged = state.apply({
       entry,
       found: this.model.alarms.forCluster(entry.id),

@@ -20,6 +20,8 @@ export interface AlarmFeed {
    * have not been.
    */
   statusReadAtMs(cluster: string): number | null;
+  /** Returns whether a cluster's alarms were evaluated before its guests, HA, votes and Ceph were first loaded. */
+  isIncomplete(cluster: string): boolean;
   /** Replaces the alarms that a component of the aggregator raises about itself. */
   setOwnAlarms(component: string, alarms: readonly FleetAlarm[]): void;
   /** Fires when an alarm starts, changes or ends, and when `canConfirmEnd` may have changed. */

@@ -1,11 +1,14 @@
 import { deepEqual } from '../../base/deepEqual.ts';
 import { utcOffsetMinutes } from '../../base/formatTime.ts';
 import type { AlarmUpdate } from '../../contract/model/alarmUpdate.ts';
+import type { Cluster } from '../../contract/model/cluster.ts';
 import type { FleetAlarm } from '../../contract/model/fleetAlarm.ts';
 import type { Alarm } from '../../domain/alarms/alarm.ts';
 import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
 import { toAlarmDisplay, toFleetAlarm, withoutConnection } from '../../domain/alarms/fleetAlarms.ts';
 import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
+import { isLoadingCeph } from '../../domain/prediction/predictionMonitor.ts';
+import { ownStorages } from '../../domain/states/cephStates.ts';
 
 export interface ClusterEvaluation {
   readonly entry: ClusterEntry;
@@ -18,10 +21,22 @@ export interface ClusterEvaluation {
   readonly nowMs: number;
 }
 
+/** Whether the data that determines which guests an outage affects, and what HA will do, is still on its first load. */
+function isLoadingImpactData({ sections, mode, ceph }: Cluster): boolean {
+  const { resources, haResources, haRules, haGroups, configNodes, qdevice } = sections;
+  const votes = mode === 'cluster' ? [configNodes, qdevice] : [];
+  return (
+    [resources, haResources, haRules, haGroups, ...votes].some(({ state }) => state === 'never') ||
+    (ceph !== null && ownStorages(ceph).length > 0 && isLoadingCeph(ceph))
+  );
+}
+
 /** Holds the alarms of one cluster in the wire format, and keeps their start times for as long as they have not ended. */
 export class ClusterAlarmState {
   /** When the cluster status of the last evaluation was read, in epoch milliseconds. */
   statusReadAtMs: number | null = null;
+  /** Whether guests, HA, votes or Ceph had not been loaded yet at the last evaluation. */
+  isIncomplete = false;
   #alarms: readonly FleetAlarm[] = [];
   #update: AlarmUpdate | null = null;
   #inputs: Pick<ClusterEvaluation, 'found' | 'storedStarts'> | null = null;
@@ -46,6 +61,7 @@ export class ClusterAlarmState {
   /** Applies an evaluation, and returns whether the alarms changed. */
   apply({ entry, found, storedStarts, hasEnded, nowMs }: ClusterEvaluation): boolean {
     this.statusReadAtMs = entry.record.sections.status.readAtMs;
+    this.isIncomplete = isLoadingImpactData(entry.record);
     const before = this.#inputs;
     this.#inputs = { found, storedStarts };
     if (found === before?.found && this.#haveSameStarts(before.storedStarts, storedStarts)) return false;

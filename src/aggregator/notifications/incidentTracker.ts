@@ -17,6 +17,8 @@ export interface AlarmView {
   canConfirmEnd(alarm: FleetAlarm): boolean;
   /** Returns when a cluster's quorum and membership were read, in epoch milliseconds. */
   statusReadAtMs(cluster: string): number | null;
+  /** Whether a cluster's alarms were evaluated before its guests, HA, votes and Ceph were first loaded. */
+  isIncomplete(cluster: string): boolean;
   /** Whether the cluster is still configured. */
   hasCluster(key: string): boolean;
   /** In milliseconds. */
@@ -31,6 +33,8 @@ const improvementSettleMs = 5 * 60_000;
 const reminderSettleMs = 2_000;
 /** How long an unconfirmed partition waits, in addition to two polls. By then, the collector has recognized a loss of quorum. */
 const partitionSettleMs = 6_000;
+/** How long a message waits for the first load of its cluster. Nothing corrects it once it is sent. */
+const maxLoadWaitMs = 10_000;
 
 /** Returns how long an alarm must be absent before it is resolved, which covers two polls. */
 export function endSettleMs(view: AlarmView): number {
@@ -136,6 +140,8 @@ export class IncidentTracker {
 
   #isDue(alarm: FleetAlarm, state: Pending, sinceMs: number, nowMs: number): boolean {
     if (state === 'reminder') return nowMs - sinceMs >= reminderSettleMs;
+    if (alarm.cluster !== null && this.#view.isIncomplete(alarm.cluster) && nowMs - sinceMs < maxLoadWaitMs)
+      return false;
     if (this.#outages.revealsCrash(alarm)) return true;
     if (this.#outages.isFlap(alarm) || this.#outages.explains(alarm, sinceMs, nowMs)) return false;
     if (this.#outages.isUnconfirmed(alarm))
@@ -172,13 +178,19 @@ export class IncidentTracker {
     this.#ledger.setIncident(incident.key, null);
     const remaining = (isPartOfOutage(incident.alarm) ? alarms : [])
       .filter((alarm) => alarm.cluster === incident.alarm.cluster)
-      .filter((alarm) => alarm.severity === 'critical' || isOutage(alarm) || isFlappingWarning(alarm))
+      .filter(precludesAllClear)
       .map((alarm) => ({
         summary: alarm.summary,
         isAnnounced: this.#pending.get(incidentKey(alarm))?.state !== 'started',
       }));
     return { change: 'resolved', atMs: this.#clock.now(), incident, replaces: null, remaining };
   }
+}
+
+/** Whether the message about the end of an outage must name an alarm that remains in its cluster. */
+function precludesAllClear(alarm: FleetAlarm): boolean {
+  const { severity, kind } = alarm;
+  return severity === 'critical' || kind === 'guestsStarting' || isOutage(alarm) || isFlappingWarning(alarm);
 }
 
 function baselineOf(alarm: FleetAlarm): Incident['baseline'] {

@@ -66,6 +66,7 @@ export class NotificationService {
           ? this.#running?.approvals.isCurrent === true
           : alarms.canConfirmEnd(alarm),
       statusReadAtMs: (key) => alarms.statusReadAtMs(key),
+      isIncomplete: (key) => alarms.isIncomplete(key),
       hasCluster: (key) => polling.hasCluster(key),
       pollIntervalMs: () => polling.pollIntervalMs(),
     };

@@ -46,8 +46,8 @@ function isLoadingLargeCluster({ cluster, resources }: ClusterSnapshot): boolean
   return resources.length > largeClusterSize && (isLoading || cluster.configProgress !== undefined);
 }
 
-/** The OSDs are read last. A part that could not be read is listed as a gap. */
-function isLoadingCeph({ state, status, osds, gaps }: Ceph): boolean {
+/** Whether Ceph is being loaded for the first time. The OSDs are read last. A part that could not be read is listed as a gap. */
+export function isLoadingCeph({ state, status, osds, gaps }: Ceph): boolean {
   if (status === null) return state === 'never' || state === 'pending';
   return state === 'read' && osds === null && gaps.length === 0;
 }
@@ -107,8 +107,13 @@ export class PredictionMonitor implements Disposable {
 
   /** Computes the recovery prediction for a cluster's offline nodes now, if it is missing. */
   ensureRecovery(clusterId: string): void {
+    if (this.#model.recoveryPrediction(clusterId) === undefined) this.updateRecovery(clusterId);
+  }
+
+  /** Computes the recovery prediction for a cluster's offline nodes now, and replaces an earlier one. */
+  updateRecovery(clusterId: string): void {
     const offlineNodes = this.#model.offlineNodes(clusterId);
-    if (offlineNodes.length === 0 || this.#model.recoveryPrediction(clusterId) !== undefined) return;
+    if (offlineNodes.length === 0) return;
     const snapshot = clusterSnapshotOf(this.#model, clusterId);
     if (snapshot === null || this.#model.errors.firstOf(clusterId) !== null) return;
     this.#model.attempt(clusterId, 'prediction', () =>

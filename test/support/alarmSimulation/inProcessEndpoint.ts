@@ -11,6 +11,8 @@ export interface InProcessEndpointOptions {
   readonly route: () => NodeApi | undefined;
   readonly token: string;
   readonly faults: FaultRegistry;
+  /** Delays a response for the fault `slow`. */
+  readonly wait?: (delayMs: number) => Promise<void>;
   readonly onRequest?: (path: string) => void;
 }
 
@@ -53,6 +55,7 @@ export class InProcessEndpoint implements PveEndpoint {
     if (api === undefined || fault?.kind === 'down')
       throw new HttpFailure('connectionRefused', this.endpoint, 'refused');
     if (fault?.kind === 'hang') throw new HttpFailure('timeout', this.endpoint, 'timeout');
+    if (fault?.kind === 'slow') await this.#options.wait?.(fault.delayMs ?? 0);
     const headers = { authorization: `PVEAPIToken=${token}`, 'content-type': 'application/json' };
     const stream = method === 'GET' ? {} : Readable.from([Buffer.from(JSON.stringify(params))]);
     const request = Object.assign(stream, { headers }) as unknown as IncomingMessage;

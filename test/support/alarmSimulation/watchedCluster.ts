@@ -12,6 +12,7 @@ import { fleetPolling } from '../../../src/aggregator/notifications/fleetPolling
 import type { Notification } from '../../../src/aggregator/notifications/incident.ts';
 import { NotificationService } from '../../../src/aggregator/notifications/notificationService.ts';
 import { transientOutboxStore } from '../../../src/aggregator/notifications/outboxStore.ts';
+import { delay } from '../../../src/base/clock.ts';
 import { type Logger, nullLogger } from '../../../src/base/logger.ts';
 import type { FleetAlarm } from '../../../src/contract/model/fleetAlarm.ts';
 import type { PveParams } from '../../../src/pve/pveClient.ts';
@@ -43,6 +44,8 @@ export interface WatchedClusterOptions {
   readonly speed?: number;
   /** The privileges of the aggregator's token. Default: all. */
   readonly permissions?: readonly TokenPermission[];
+  /** Leaves the cluster unread until {@link WatchedCluster.startNotifying}, as if the aggregator were stopped. */
+  readonly startsIdle?: boolean;
   /** Changes the generated cluster before it is built. */
   readonly customize?: (spec: ClusterSpec) => ClusterSpec;
 }
@@ -117,6 +120,7 @@ export class WatchedCluster {
         route: () => routing.shuffle(backends).find(({ node }) => node.power === 'on'),
         token,
         faults,
+        wait: (delayMs) => delay(clock, delayMs),
         onRequest: (path) => this.requests.push(path),
       });
     const backends = {
@@ -147,13 +151,13 @@ export class WatchedCluster {
       collector,
       clusters: [{ key: clusterKey, readTasks }],
       store: createMemoryHistory(10_000, clock),
-      config: { retentionDays: 30, maxRows: 10_000, readAlways: true },
+      config: { retentionDays: 30, maxRows: 10_000, readAlways: options.startsIdle !== true },
       clock,
       readClusterTime: async () => null,
       logger,
     });
     this.engine = new AlarmEngine({ collector, clock, logger, maxAgeMs: 5_000, waitMs: 1_000 });
-    collector.watch({ guestConfigs: true });
+    if (options.startsIdle !== true) collector.watch({ guestConfigs: true });
   }
 
   /** Adds a notification channel with the default settings. */

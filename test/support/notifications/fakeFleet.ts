@@ -84,6 +84,7 @@ export class FakeFleet {
     };
     const alarms: AlarmFeed = {
       all: () => [...(stalled?.alarms ?? this.#alarms), ...ownAlarms],
+      isIncomplete: () => false,
       statusReadAtMs: () => stalled?.atMs ?? clock.now(),
       canConfirmEnd: ({ cluster }) => cluster === null || this.isReadable,
       setOwnAlarms: (_, own) => {

@@ -68,6 +68,17 @@ describe('the messages about an incident', () => {
     assert.deepEqual(channel.lines.slice(1), ['resolved nodeLost pve3', 'started guestOff prod']);
   });
 
+  it('name the guests that have not started when their node is back', async () => {
+    await start();
+    await show(30, nodeAlarm('pve3', { guests: guests(101) }));
+    const starting = nodeAlarm('pve3', { kind: 'guestsStarting', severity: 'info', guests: guests(101) });
+    await show(10, starting);
+    assert.deepEqual(
+      channel.messages[1]?.events[0].remaining.map(({ summary }) => summary),
+      [starting.summary],
+    );
+  });
+
   for (const [title, other] of [
     ['a guest that HA fails to restart', clusterWideAlarm('resourceError')],
     ['a guest of another node', clusterWideAlarm('guestHalted', { guests: guests(300) })],

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { notificationText } from '../../../../src/aggregator/notifications/notificationText.ts';
+import type { Fault } from '../../../../src/simulator/faults/fault.ts';
 import { type Addressing, WatchedCluster } from '../../../support/alarmSimulation/watchedCluster.ts';
 import { notifyCluster } from '../../../support/notifications/notifyCluster.ts';
 import type { RecordingChannel } from '../../../support/notifications/recordingChannel.ts';
@@ -42,6 +43,42 @@ describe('the notifications about a simulated power failure', () => {
         assert.ok(body.includes(part), part);
       assert.deepEqual(cluster.errors, []);
     });
+});
+
+describe('the first notification of an aggregator that starts during an outage', () => {
+  async function firstAlarms(fault: Fault) {
+    const cluster = new WatchedCluster({ guests: 12, ha: 6, startsIdle: true });
+    cluster.command((behavior, nowMs) => behavior.setNodePower('sim-n03', false, nowMs));
+    await cluster.run(20_000);
+    cluster.faults.set(fault);
+    await cluster.startNotifying();
+    await cluster.run(15_000);
+    await cluster.dispose();
+    return cluster.notifications
+      .flatMap(({ events }) => events.map(({ incident }) => incident.alarm))
+      .map(({ kind, summary, explanation, guests }) => ({ kind, summary, explanation, guests }));
+  }
+
+  for (const path of [
+    '/cluster/resources',
+    '/cluster/ha/resources',
+    '/cluster/ha/rules',
+    '/cluster/config',
+    '/ceph',
+  ])
+    it(`has the same guests and prediction if ${path} is slow`, async () => {
+      const expected = await firstAlarms({ kind: 'slow', path, delayMs: 1 });
+      assert.equal(expected.length, 1);
+      assert.deepEqual(await firstAlarms({ kind: 'slow', path, delayMs: 2_000 }), expected);
+    });
+
+  it('is sent even if a list does not arrive', async () => {
+    const alarms = await firstAlarms({ kind: 'slow', path: '/cluster/resources', delayMs: 600_000 });
+    assert.deepEqual(
+      alarms.map(({ kind }) => kind),
+      ['nodeLost'],
+    );
+  });
 });
 
 describe('the notifications about a simulated node that is flapping', () => {
