@@ -7,6 +7,7 @@ import { alarmMessages } from '../../../../src/domain/alarms/alarmMessages.ts';
 import { connectivityAlarmMessages } from '../../../../src/domain/alarms/connectivityAlarmMessages.ts';
 import { haAlarmMessages } from '../../../../src/domain/alarms/haAlarmMessages.ts';
 import { quorumAlarmMessages } from '../../../../src/domain/alarms/quorumAlarmMessages.ts';
+import { nodeAlarmMessages } from '../../../../src/domain/alarms/nodeAlarmMessages.ts';
 import { recoveryMessages } from '../../../../src/domain/alarms/recoveryMessages.ts';
 import type { ModelConnection } from '../../../../src/domain/fleet/fleetModel.ts';
 import { withUnknownBadge } from '../../../../src/domain/states/failureTolerance.ts';
@@ -167,7 +168,7 @@ describe('the HA tab', () => {
     assert.equal(banner(model, 'nodeLost')?.sinceMs, builtAtMs - 42_000);
     assert.equal(
       bannerText(banner(model, 'nodeLost')).trim(),
-      `${offlineHeadline('pve2', 1)} ${recoveryMessages.calculating({ count: 1 })} ${stateMessages.checkPowerAndNetwork()}`,
+      `${offlineHeadline('pve2', 1)} ${recoveryMessages.calculating({ count: 1 })} ${nodeAlarmMessages.mayOnlyBeIsolated()} ${stateMessages.checkPowerAndNetwork()}`,
     );
     assert.equal(model.header.announcement, `${offlineHeadline('pve2', 1, { cluster: 'prod' })}.`);
   });
