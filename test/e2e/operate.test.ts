@@ -155,7 +155,7 @@ describe('everyday jobs, started from a row of the tree', function () {
   it('takes a snapshot of a running VM with its RAM', async () => {
     await menu('103 db-01', 'Snapshots > Take Snapshot…');
     steps += 1;
-    await workbench.quickInput().getByLabel(operationCommandMessages.snapshotWithRam()).click();
+    await workbench.quickInput().getByLabel(guestOperationMessages.snapshotWithRam()).click();
     await waitUntil(
       'the snapshot with RAM',
       () => [...guest(103).snapshots.values()].some(({ withMemory }) => withMemory),

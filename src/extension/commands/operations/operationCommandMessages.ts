@@ -5,9 +5,6 @@ export const operationCommandMessages = defineMessages('operationCommand', {
   guestCount: '{count} guests',
   nodeCount: '{count} nodes',
   nodeLabel: 'node {node}',
-  liveSnapshotPrompt:
-    'Name of the snapshot. To include the RAM, click the chip icon above instead of pressing Enter.',
-  snapshotWithRam: 'Take Snapshot with RAM',
   yes: 'Yes',
   no: 'No',
   selectGuest: '{operation}: Select a guest',

@@ -2,8 +2,12 @@ import * as vscode from 'vscode';
 import { systemClock } from '../../../base/clock.ts';
 import type { Guest } from '../../../contract/model/guest.ts';
 import { declarationOf, type GuestOperation } from '../../../contract/operate/guest/guestOperations.ts';
-import { snapshot } from '../../../contract/operate/guest/snapshots.ts';
-import { type OptionDeclaration, validateText } from '../../../contract/operate/optionDeclarations.ts';
+import {
+  type FlagButton,
+  type OptionDeclaration,
+  type TextOption,
+  validateText,
+} from '../../../contract/operate/optionDeclarations.ts';
 import { changeLabel } from '../../../ui/changes/planText.ts';
 import { type OptionRow, optionRows } from '../../../ui/operations/optionRows.ts';
 import type { ActiveConnection } from '../../connections/connectionRegistry.ts';
@@ -36,39 +40,47 @@ export function createOptionsPrompt(
       ...defaultOptions?.(first, new Date(systemClock.now())),
     };
     const fullTitle = `${title}: ${guests.length === 1 ? changeLabel(first) : operationCommandMessages.guestCount({ count: guests.length })}`;
-    if (
-      operation === 'snapshot' &&
-      guests.every(({ kind, status }) => kind === 'qemu' && status === 'running')
-    )
-      return promptForLiveSnapshot(fullTitle, String(initial.name ?? ''));
     const values: Record<string, unknown> = {};
     for (const [name, option] of Object.entries(options)) {
       if (option.isOptional === true) continue;
-      const value = await promptForOption(option, {
+      const context: PromptContext = {
         title: fullTitle,
         initial: String(initial[name] ?? ''),
         list: () => fetchChoices(active, first, { operation, option: name, values }),
-      });
-      if (value === undefined) return undefined;
-      values[name] = value;
+      };
+      if (
+        option.type === 'text' &&
+        option.flagButton !== undefined &&
+        guests.every(option.flagButton.appliesTo)
+      ) {
+        const answer = await promptWithFlagButton(option, option.flagButton, context);
+        if (answer === undefined) return undefined;
+        values[name] = answer.text;
+        if (answer.isVariant) values[option.flagButton.flag] = true;
+      } else {
+        values[name] = await promptForOption(option, context);
+        if (values[name] === undefined) return undefined;
+      }
     }
     return values;
   };
 }
 
-/** Offers the RAM of running VMs as a button, so that a snapshot without it takes no additional step. */
-async function promptForLiveSnapshot(title: string, name: string): ReturnType<UntypedOptionsPrompt> {
-  const answer = await promptForTextWithVariant({
+function promptWithFlagButton(
+  option: TextOption,
+  { prompt, icon, tooltip }: FlagButton,
+  { title, initial }: PromptContext,
+): ReturnType<typeof promptForTextWithVariant> {
+  return promptForTextWithVariant({
     title,
-    prompt: operationCommandMessages.liveSnapshotPrompt(),
-    value: name,
-    button: { iconPath: new vscode.ThemeIcon('chip'), tooltip: operationCommandMessages.snapshotWithRam() },
-    validate: (text) => validateText(snapshot.options.name, text),
+    prompt,
+    value: initial,
+    button: { iconPath: new vscode.ThemeIcon(icon), tooltip },
+    validate: (text) => validateText(option, text),
   });
-  return answer && { name: answer.text, ...(answer.isVariant ? { with_memory: true } : {}) };
 }
 
-interface OptionPromptOptions {
+interface PromptContext {
   readonly title: string;
   /** The prefilled text. */
   readonly initial: string;
@@ -78,7 +90,7 @@ interface OptionPromptOptions {
 
 async function promptForOption(
   option: OptionDeclaration,
-  { title, initial, list }: OptionPromptOptions,
+  { title, initial, list }: PromptContext,
 ): Promise<unknown> {
   const pickOptions = { title, placeHolder: option.description };
   switch (option.type) {
