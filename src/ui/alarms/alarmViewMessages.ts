@@ -44,8 +44,8 @@ export const alarmViewMessages = defineMessages('alarmView', {
 
   ended: 'Ended',
   duration: 'Duration',
-  ongoing: 'Active',
-  ongoingHint: 'The alarm is active.',
+  stateActive: 'Active',
+  stateActiveHint: 'The alarm is active.',
   covered: 'Part of node outage',
   cephUnresolved: 'Ceph is still not healthy. The Active tab lists the offline node that causes this.',
   unresolved: 'Unresolved',

@@ -152,7 +152,7 @@ function outcomeOf(
   if (active !== undefined) {
     const step = needsAttention(active) ? active.nextStep : '';
     return {
-      state: [{ strong: messages.ongoing() }],
+      state: [{ strong: messages.stateActive() }],
       note: step === '' ? null : messages.nextStepLine({ step }),
     };
   }
@@ -177,7 +177,7 @@ function historyFacts(model: FleetModel, entry: HistoryEntry, clusterId: string 
   });
   const { summary, explanation, endedMs, active } = entry;
   const current = active === undefined ? summary : staticHeadline(active);
-  const notEnded = active === undefined ? messages.unresolvedHint() : messages.ongoingHint();
+  const notEnded = active === undefined ? messages.unresolvedHint() : messages.stateActiveHint();
   return [
     { label: messages.summary(), line: plainText(current) },
     ...(current === summary ? [] : [{ label: messages.worstSummary(), line: plainText(summary) }]),

@@ -145,7 +145,7 @@ describe('the history on the Alarms page', () => {
     await view.input('more');
     await settle();
     assert.deepEqual(view.column(messages.summary()).slice(1), ['older']);
-    assert.deepEqual(view.column(commonMessages.state()), [messages.ongoing(), messages.ended()]);
+    assert.deepEqual(view.column(commonMessages.state()), [messages.stateActive(), messages.ended()]);
     assert.equal(view.column(messages.duration())[1], '7m');
     await view.input('tab', 'active');
     queries.length = 0;
@@ -175,7 +175,7 @@ describe('the history on the Alarms page', () => {
     assert.deepEqual(details.facts[1], { label: messages.worstSummary(), line: 'worst' });
   });
 
-  it('shows an inactive alarm without a confirmed end as neither ongoing nor ended', async () => {
+  it('shows an inactive alarm without a confirmed end as neither active nor ended', async () => {
     const view = await openHistory({ ...pastAlarm('degraded', 0), id: 'cephDegraded cluster:prod' });
     assert.deepEqual(view.column(commonMessages.state()), [messages.unresolved()]);
   });
