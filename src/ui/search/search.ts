@@ -10,6 +10,7 @@ import { commonMessages } from '../text/commonMessages.ts';
 import { downGuests } from '../text/downGuests.ts';
 import { escapeIcons } from '../text/markdown.ts';
 import { problemIds } from '../text/problemIds.ts';
+import { outagesWithoutQuorum } from '../text/quorumLoss.ts';
 import { shownState, withRelatedProblems } from '../text/shownState.ts';
 import { searchTextOf } from '../tree/treeFilter.ts';
 import { treeMessages } from '../tree/treeMessages.ts';
@@ -63,7 +64,9 @@ export function* searchInSteps(
   rejectionFor: (id: string) => OperationRejection | null = () => null,
 ): SearchSteps {
   const terms = parseQuery(query);
-  const filtersByDown = terms.some(({ key, value }) => key === 'is' && value === 'down');
+  const filtersByDown = terms.some(
+    ({ key, value }) => key === 'is' && (value === 'down' || value === 'outage'),
+  );
   const words = terms.filter(({ key, negated }) => key === null && !negated).map(({ value }) => value);
   const isEmptyQuery = terms.length === 0;
   let best: Match[] = [];
@@ -81,6 +84,7 @@ export function* searchInSteps(
       });
     const index = model.index(entry.id);
     const down = filtersByDown ? downGuests(model, entry.id) : null;
+    const outages = filtersByDown ? outagesWithoutQuorum(model, entry.id) : null;
     const problems = isEmptyQuery ? problemIds(model, entry.id) : null;
     for (const kind of memberKinds) {
       for (const id of problems ?? index.ids[kind]) {
@@ -88,6 +92,7 @@ export function* searchInSteps(
         const candidate = memberToCandidate(model, entry, kind, id, {
           address: addresses.get(id),
           isDown: down?.has(id) === true,
+          mayBeDown: outages?.has(id) === true,
         });
         if (candidate === undefined || !matchesTerms(candidate, terms)) continue;
         const rejection = rejectionFor(id);
@@ -200,7 +205,11 @@ function memberToCandidate(
   entry: ClusterEntry,
   kind: MemberKind,
   id: string,
-  { address, isDown }: { readonly address: string | undefined; readonly isDown: boolean },
+  {
+    address,
+    isDown,
+    mayBeDown,
+  }: { readonly address: string | undefined; readonly isDown: boolean; readonly mayBeDown: boolean },
 ): Candidate | undefined {
   const own = model.health(id)?.state;
   if (own === undefined) return undefined;
@@ -214,6 +223,7 @@ function memberToCandidate(
   const flags = new Set<string>([kind]);
   if (severity > 0) flags.add('problem');
   if (isDown) flags.add('down');
+  if (isDown || mayBeDown) flags.add('outage');
   if (kind === 'ha' || guest?.haManaged === 'managed') flags.add('ha');
   if (guest?.template === true) flags.add('template');
   if (kind === 'node' || guest?.template === false) flags.add('console');

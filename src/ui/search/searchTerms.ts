@@ -12,8 +12,8 @@ export interface SearchTerm {
 
 /**
  * Parses a query: words, "quoted phrases", `state:error`, `cluster:lab`, `node:pve2`, `tag:`, `pool:`, `is:ha`,
- * `is:problem`, `is:down`, `is:running` and `is:stopped`, each optionally negated with `!`. Any other colon is part
- * of the word, so `vm:105` searches for that id.
+ * `is:problem`, `is:down`, `is:outage`, `is:running` and `is:stopped`, each optionally negated with `!`. Any other
+ * colon is part of the word, so `vm:105` searches for that id.
  */
 export function parseQuery(query: string): readonly SearchTerm[] {
   const terms: SearchTerm[] = [];
