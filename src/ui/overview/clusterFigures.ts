@@ -17,6 +17,7 @@ import { missingPrivilegeFor } from '../../ha/checks/missingPrivileges.ts';
 import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
 import { clusterState } from '../quorum/clusterState.ts';
 import { downGuests } from '../text/downGuests.ts';
+import { outagesWithoutQuorum } from '../text/quorumLoss.ts';
 import { shownState } from '../text/shownState.ts';
 import { overviewMessages as messages } from './overviewMessages.ts';
 
@@ -30,6 +31,8 @@ export interface ClusterFigures {
   readonly nodes: NodeCounts | null;
   readonly guests: GuestCounts | null;
   readonly downCount: number | null;
+  /** The guests that should be running on the unreachable nodes of a cluster without quorum. */
+  readonly mayBeDownCount: number;
   /** The last known nodes and guests whose state is not current, and which the counts above omit. */
   readonly uncounted: { readonly nodes: number; readonly guests: number };
   readonly cpu: Usage | null;
@@ -44,6 +47,10 @@ export interface NodeCounts {
   readonly offline: number;
   readonly maintenance: number;
   readonly intentionallyOff: number;
+  /** In a cluster without quorum, the nodes that the responding node cannot reach. They may still be running. */
+  readonly unreachable: number;
+  /** The nodes that are online but have no quorum. */
+  readonly withoutQuorum: number;
 }
 
 /** Templates are not counted. */
@@ -79,7 +86,10 @@ export function clusterFigures(
     guests !== null &&
     record.sections.haStatus.state !== 'failed' &&
     model.index(id).tallies.guest.count('unknown') === 0;
-  const nodes = isCurrent && record.sections.status.state === 'read' ? nodeCounts(model, id) : null;
+  const nodes = record.sections.status.state === 'read' ? nodeCounts(model, id, context) : null;
+  const mayBeDownCount = [...outagesWithoutQuorum(model, id).keys()].filter(
+    (guestId) => !down.has(guestId),
+  ).length;
   const index = model.index(id);
   const { cpu = null, memory = null } = hasResources ? clusterCapacity(model, id) : {};
   return {
@@ -91,11 +101,12 @@ export function clusterFigures(
     nodes,
     guests,
     downCount: down.size > 0 || isNoneDown ? down.size : null,
+    mayBeDownCount,
     uncounted: {
       nodes: nodes === null ? index.ids.node.size : 0,
       guests: hasResources
         ? countUnknownGuests(index, down)
-        : Math.max(0, index.ids.guest.size - index.guestCounts.templates - down.size),
+        : Math.max(0, index.ids.guest.size - index.guestCounts.templates - down.size - mayBeDownCount),
     },
     cpu,
     memory,
@@ -125,15 +136,28 @@ function nodeSquare(model: FleetModel, id: string, name: string): Square {
   };
 }
 
-function nodeCounts(model: FleetModel, clusterId: string): NodeCounts {
-  const counts = { total: 0, online: 0, offline: 0, maintenance: 0, intentionallyOff: 0 };
+/** Returns `null` if the nodes are not current. Without quorum, they are current as the responding node sees them. */
+function nodeCounts(model: FleetModel, clusterId: string, { lastKnown }: ClusterContext): NodeCounts | null {
+  if (lastKnown !== null && lastKnown !== 'noQuorum') return null;
+  const counts = {
+    total: 0,
+    online: 0,
+    offline: 0,
+    maintenance: 0,
+    intentionallyOff: 0,
+    unreachable: 0,
+    withoutQuorum: 0,
+  };
   for (const id of model.index(clusterId).ids.node) {
     const [node, state] = [model.node(id), model.state(id)];
     if (node === undefined || state === undefined) continue;
     counts.total += 1;
-    if (isNodeOffline(node) === false) counts.online += 1;
+    const isOnline = lastKnown === null ? isNodeOffline(node) === false : node.online === true;
+    if (isOnline) counts.online += 1;
     if (isIntentionallyOffState(state)) counts.intentionallyOff += 1;
-    else if (isInMaintenance(node) === true && state.tone !== 'fail') counts.maintenance += 1;
+    else if (lastKnown === 'noQuorum') {
+      if (node.online !== null) counts[isOnline ? 'withoutQuorum' : 'unreachable'] += 1;
+    } else if (isInMaintenance(node) === true && state.tone !== 'fail') counts.maintenance += 1;
     else if (isNodeOffline(node) === true) counts.offline += 1;
   }
   return counts;

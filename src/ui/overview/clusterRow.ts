@@ -78,7 +78,7 @@ function clusterCells(
   { backups, tolerance, ceph }: Readonly<Record<'backups' | 'tolerance' | 'ceph', Verdict>>,
   cpuHistory: readonly (number | null)[],
 ): ClusterRow['cells'] {
-  const { entry, context, cpu, memory, guests, downCount } = figures;
+  const { entry, context, cpu, memory, guests } = figures;
   const { id, record } = entry;
   const unknown = (part: 'guests' | 'load' | 'storages'): SortableCell =>
     unknownCell(
@@ -109,7 +109,7 @@ function clusterCells(
             hint: messages.guestCounts({ ...guests }),
             action: runningAction,
           }),
-    down: downCount === null ? unknownCell(messages.downUnknown()) : downCell(figures, downCount),
+    down: downCell(figures),
     cpu: usage(cpu, (ratio) => usageTone(ratio, record.thresholds.cpu), cpuText(cpu), cpuHistory),
     memory: usage(memory, () => memoryTone(model, entry), freeCapacityText(memory)),
     storage: storageCell(figures) ?? unknown('storages'),
@@ -172,9 +172,17 @@ function nodesCell(model: FleetModel, { entry, nodes, context }: ClusterFigures)
   return { line: [{ squares, label }, ...maintenance], key: squares.length };
 }
 
-function downCell(figures: ClusterFigures, count: number): SortableCell {
-  if (count === 0) return { line: [{ quiet: '0' }], key: 0 };
+function downCell(figures: ClusterFigures): SortableCell {
+  const { downCount: count, mayBeDownCount: uncertain } = figures;
   const action: PageAction = { kind: 'input', name: guestInputs.down, value: figures.entry.id };
+  if (uncertain > 0) {
+    const down = count ?? 0;
+    const toned = messages.downRange({ min: formatCount(down), max: formatCount(down + uncertain) });
+    const hint = messages.downRangeHint({ down, uncertain });
+    return { line: [{ toned, tone: down > 0 ? 'fail' : 'warn', hint, action }], key: down + uncertain };
+  }
+  if (count === null) return unknownCell(messages.downUnknown());
+  if (count === 0) return { line: [{ quiet: '0' }], key: 0 };
   const figure = formatCount(count);
   const toned = figures.guests !== null ? figure : messages.minimumCount({ count: figure });
   return { line: [{ toned, tone: figures.state.tone === 'held' ? 'held' : 'fail', action }], key: count };

@@ -4,6 +4,7 @@ import type { Tone } from '../../contract/stateView.ts';
 import { ratioOf, type Usage } from '../../domain/fleet/clusterCapacity.ts';
 import { usageFigure } from '../pages/usageSpans.ts';
 import { commonMessages } from '../text/commonMessages.ts';
+import { quorumLossMessages } from '../text/quorumLossMessages.ts';
 import { type ClusterRow, healthTone } from './clusterRow.ts';
 import { overviewMessages as messages } from './overviewMessages.ts';
 
@@ -30,24 +31,15 @@ export function fleetTotals(rows: readonly ClusterRow[], missingConnections: num
         }),
         counts(
           [sum('offline'), messages.offlineCount, 'fail'],
+          [sum('unreachable'), messages.unreachableCount, 'fail'],
+          [sum('withoutQuorum'), messages.withoutQuorumCount, 'fail'],
           [uncounted('nodes'), messages.unknownCount, 'unknown'],
           [sum('maintenance'), messages.maintenanceCount],
           [sum('intentionallyOff'), messages.offCount],
         ),
       ],
     ),
-    total(
-      messages.guestsRunning(),
-      rows.map(({ guests }) => guests),
-      (sum) => [
-        formatCount(sum('running')),
-        counts(
-          [rows.reduce((count, { downCount }) => count + (downCount ?? 0), 0), messages.downCount, 'fail'],
-          [uncounted('guests'), messages.unknownCount, 'unknown'],
-          [sum('stopped'), messages.stoppedCount],
-        ),
-      ],
-    ),
+    guestsTile(rows, uncounted('guests')),
     usageTile(
       commonMessages.cpu(),
       rows.map(({ cpu }) => cpu),
@@ -106,6 +98,30 @@ function clustersTile(rows: readonly ClusterRow[], missingConnections: number): 
     value: formatCount(rows.length),
     detail: details.length === 0 ? [{ toned: messages.allHealthy(), tone: 'ok' }] : joined(details),
   };
+}
+
+function guestsTile(rows: readonly ClusterRow[], unknownCount: number): Tile {
+  const outages = counts(
+    [rows.reduce((sum, { downCount }) => sum + (downCount ?? 0), 0), messages.downCount, 'fail'],
+    [
+      rows.reduce((sum, { mayBeDownCount }) => sum + mayBeDownCount, 0),
+      quorumLossMessages.mayBeDownCount,
+      'warn',
+    ],
+  );
+  const tile = total(
+    messages.guestsRunning(),
+    rows.map(({ guests }) => guests),
+    (sum) => [
+      formatCount(sum('running')),
+      [
+        ...outages,
+        ...counts([unknownCount, messages.unknownCount, 'unknown'], [sum('stopped'), messages.stoppedCount]),
+      ],
+    ],
+  );
+  // Outages are known even if no cluster reports how many guests are running.
+  return tile.detail === undefined && outages.length > 0 ? { ...tile, detail: joined(outages) } : tile;
 }
 
 function usageTile(

@@ -30,6 +30,9 @@ const maxClustersOnScreen = 10;
 /** More names would wrap the header. */
 const maxCriticalNames = 6;
 
+/** The total length of the names that fit on one line of a narrow page. */
+const maxCriticalNamesLength = 48;
+
 /**
  * Names the critical clusters of a large fleet for the page's header. The table keeps its order during an incident, so
  * their rows can be below the screen.
@@ -38,13 +41,16 @@ export function criticalClusterSpans(rows: readonly ClusterTableRow[], order: Cl
   if (rows.length <= maxClustersOnScreen) return [];
   const critical = rows.filter(({ tone }) => tone === 'fail').sort((a, b) => compareNatural(a.name, b.name));
   if (critical.length === 0) return [];
-  const more = critical.length - maxCriticalNames;
+  let length = 0;
+  const named = critical.slice(0, maxCriticalNames).filter(({ name }, index) => {
+    length += name.length;
+    return index === 0 || length <= maxCriticalNamesLength;
+  });
+  const more = critical.length - named.length;
   const isBySeverity = order.column === 'alarms' && order.isDescending;
   const spans: Span[] = [
     { toned: messages.criticalClusters(), tone: 'fail' },
-    ...critical
-      .slice(0, maxCriticalNames)
-      .map(({ id, name }): Span => ({ badge: name, tone: 'fail', action: { kind: 'open', id } })),
+    ...named.map(({ id, name }): Span => ({ badge: name, tone: 'fail', action: { kind: 'open', id } })),
     ...(more > 0 ? [{ quiet: messages.moreClusters({ count: more }) }] : []),
     {
       link: isBySeverity ? messages.sortByName() : messages.sortBySeverity(),

@@ -112,6 +112,16 @@ describe('the Overview', () => {
     assert.deepEqual(actions().at(-1), { kind: 'input', name: 'sort', value: 'cluster' });
   });
 
+  it('names fewer critical clusters in its header if their names are long', () => {
+    const name = (n: number) => `datacenter-frankfurt-production-${n}`;
+    const view = openOverview(
+      ...Array.from({ length: 12 }, (_, n) => buildSite(name(n), { hasOfflineNode: n < 6 })),
+    );
+    const { state } = view.content();
+    assert.equal(actionsIn(state).filter(({ kind }) => kind === 'open').length, 1);
+    assert.ok(JSON.stringify(state).includes(messages.moreClusters({ count: 5 })));
+  });
+
   it('sorts by a column with unknown values last, and restores that order', async () => {
     const view = openOverview(
       buildSite('a', { cluster: stale }),

@@ -16,6 +16,9 @@ import { openGuestPage } from '../../../../src/ui/guest/guestPage.ts';
 import { nodesText } from '../../../../src/ui/haStatus/haCards.ts';
 import { tableRow } from '../../../../src/ui/haStatus/haTables.ts';
 import { nodeSquares } from '../../../../src/ui/overview/clusterFigures.ts';
+import { ClusterRowCache } from '../../../../src/ui/overview/clusterRowCache.ts';
+import { fleetTotals } from '../../../../src/ui/overview/fleetTotals.ts';
+import { overviewMessages } from '../../../../src/ui/overview/overviewMessages.ts';
 import type { PageController } from '../../../../src/ui/pages/pageController.ts';
 import { openPredictionPage, predictionPageKey } from '../../../../src/ui/prediction/predictionPage.ts';
 import { searchFleet } from '../../../../src/ui/search/search.ts';
@@ -370,14 +373,27 @@ describe('every view of a guest in a cluster without quorum', () => {
       assert.equal(tree.row(tree.parent(tree.rowOf(id)) ?? '')?.label, shownState(model, id)?.label);
   });
 
-  it('finds the same guests as down in the search and in the table', async () => {
-    const { model, clock, table } = await loseQuorum();
-    await table.send('filter', 'is:down');
-    assert.deepEqual(table.vmids, [101]);
-    assert.deepEqual(
-      searchFleet(model, 'is:down', clock.now()).hits.map(({ id }) => id),
-      [guestId(101)],
-    );
+  for (const [query, vmids] of Object.entries({ 'is:down': [101], 'is:outage': [101, 102, 103] }))
+    it(`finds the same guests for ${query} in the search and in the table`, async () => {
+      const { model, clock, table } = await loseQuorum();
+      await table.send('filter', query);
+      assert.deepEqual(table.vmids, vmids);
+      assert.deepEqual(
+        searchFleet(model, query, clock.now()).hits.map(({ id }) => id),
+        vmids.map(guestId),
+      );
+    });
+
+  it('counts the nodes and guests in the totals of the Overview as the row of the cluster shows them', async () => {
+    const { model, clock } = await loseQuorum();
+    const rows = new ClusterRowCache(model, clock).rows();
+    const [, nodes, guests] = fleetTotals(rows, 0).map((tile) => JSON.stringify(tile));
+    assertIncludes(nodes ?? '', overviewMessages.withoutQuorumCount({ count: 1 }));
+    assertIncludes(nodes ?? '', overviewMessages.unreachableCount({ count: 2 }));
+    assertIncludes(guests ?? '', overviewMessages.downCount({ count: 1 }));
+    assertIncludes(guests ?? '', quorumLossMessages.mayBeDownCount({ count: 2 }));
+    assertIncludes(JSON.stringify(rows[0]?.cells.down), overviewMessages.downRange({ min: 1, max: 3 }));
+    assert.deepEqual(rows[0]?.uncounted, { nodes: 0, guests: 3 });
   });
 
   it('follows the quorum in the tree and the table, although the record of the guest does not change', async () => {
