@@ -118,7 +118,8 @@ function rollUp(
   const tone =
     (droppedRows > 0 || hidden !== null) && toneRank[worstTone] < toneRank.unknown ? 'unknown' : worstTone;
   return {
-    facts: [...total, ...hiddenFacts, ...unsupportedFacts, ...stateCounts],
+    // Several problems need the whole width of the view.
+    facts: [...(stateCounts.length > 1 ? [] : total), ...hiddenFacts, ...unsupportedFacts, ...stateCounts],
     tone,
     icon: isOutdated && tally.total > 0 ? 'history' : rollUpIcon(tone),
   };

@@ -8,6 +8,7 @@ import { haResourceStateMessages } from '../../domain/states/haResourceStateMess
 import { differsFromRequested, requestedStateOf } from '../../domain/states/haResourceStates.ts';
 import { nodeStateMessages } from '../../domain/states/nodeStateMessages.ts';
 import { describeGroup, describeRule } from '../../domain/states/placementStates.ts';
+import { stateMessages } from '../../domain/states/stateMessages.ts';
 import { stateText } from '../../domain/states/states.ts';
 import { formatFreeSpace } from '../../domain/states/storageStates.ts';
 import { guestLabel, nameText, resourceLabel, storageLabel } from '../../domain/text/labels.ts';
@@ -24,7 +25,7 @@ import { guestKindLabel } from '../text/rowFormatting.ts';
 import { shownState } from '../text/shownState.ts';
 import { additionalGuestState, guestInRow, primaryRecord } from './guestPairs.ts';
 import { treeMessages } from './treeMessages.ts';
-import { type RenderedRow, toRow } from './treeRowParts.ts';
+import { type RenderedRow, type RowFact, toRow } from './treeRowParts.ts';
 
 /** Renders the tree rows of HA resources, guests, storages, HA rules and HA groups. */
 
@@ -75,6 +76,15 @@ const outageCodes: ReadonlySet<string> = new Set([
 /** Returns the tone of a row's icon, which is green for a running guest and an online node. */
 function rowTone({ tone, code }: StateView): Tone {
   return tone === 'neutral' && runningCodes.has(code) ? 'ok' : tone;
+}
+
+/** Shortens the state of a guest on an offline node, because a guest's name leaves room for about two words. */
+function outageFact(model: FleetModel, guestId: string, { code, label }: StateView): RowFact {
+  if (code === downGuestMessages.nodeOffline.code)
+    return { text: downGuestMessages.down(), accessibleText: label };
+  if (code === stateMessages.lastSeen.code && model.transitionOf(guestId)?.status === 'stopped')
+    return { text: treeMessages.wasStopped(), accessibleText: label };
+  return null;
 }
 
 /** Returns the parts that all rows have, for a row that shows the state of the given record. */
@@ -140,7 +150,9 @@ function resourceRow(
     base.parts.tone === 'ok' &&
     additionalLabel === null;
   const isDown = asGuest !== undefined && outageCodes.has(state.code);
-  const haFacts = isDown ? [state.label, treeMessages.haManaged()] : [ha];
+  const haFacts = isDown
+    ? [outageFact(model, guestId ?? '', state) ?? state.label, treeMessages.haManaged()]
+    : [ha];
   const stateFacts = primary === id ? [...haFacts, additionalLabel] : [additionalLabel, ...haFacts];
   return {
     isTimed: state.sinceMs !== null,
@@ -176,7 +188,7 @@ function guestRow(model: FleetModel, id: string, location: MemberLocation): Rend
     row: toRow({
       ...base.parts,
       label: guestLabel(guest),
-      facts: [stateText(state, location.nowMs), node, managed],
+      facts: [outageFact(model, id, state) ?? stateText(state, location.nowMs), node, managed],
       contextValue: `guest${tag}${guest.template ? '+template' : ''}${guest.lock === null ? '' : '+locked'}${base.demo}${hiddenTreeTags([...hiddenGuestOperations(guest), ...disabledTags(model, id)])}`,
       kindLabel: guestKindLabel(guest.kind),
       open: { kind: 'guest', guestId: id },

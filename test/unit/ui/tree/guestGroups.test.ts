@@ -188,9 +188,9 @@ describe('guest groups in the tree', () => {
       nodes: ['pve1', 'pve2'].map((name) => buildOfflineNode(name, builtAtMs)),
     });
     await fixture.clock.advance(300);
-    assert.ok(shown(101).description.startsWith(downGuestMessages.nodeOffline()), shown(101).description);
+    assert.ok(shown(101).description.startsWith(downGuestMessages.down()), shown(101).description);
     assert.equal(shown(101).tone, 'fail');
-    assert.ok(shown(102).description.startsWith(stateMessages.lastSeen({ state: stopped })));
+    assert.ok(shown(102).description.startsWith(treeMessages.wasStopped()));
   });
 
   it('contain only guests that match the filter', () => {
