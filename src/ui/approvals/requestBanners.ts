@@ -1,6 +1,7 @@
 import { plainText } from '../../base/text.ts';
 import type { ApprovalRequest } from '../../contract/intent/approvalRequest.ts';
 import type { Banner } from '../../contract/panels.ts';
+import { nameText } from '../../domain/text/labels.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import { actionMessagesOf } from '../changes/requestActions.ts';
 import { requestStateMessages } from '../changes/requestStateMessages.ts';
@@ -12,11 +13,13 @@ import { requestPageMessages } from './requestPageMessages.ts';
  * Returns the banners for the page of an approval request.
  *
  * @param failure the error of the latest poll
+ * @param offlineNode the node of the guest, if it is offline and the request is still open
  */
 export function requestBanners(
   request: ApprovalRequest,
   comparison: ComparisonResult,
   failure: string | null,
+  offlineNode: string | null = null,
 ): Banner[] {
   return [
     ...(failure === null
@@ -25,6 +28,7 @@ export function requestBanners(
           banner('unknown', 'warning', requestPageMessages.stale(), failure, requestPageMessages.willRetry()),
         ]),
     ...outcomeBanners(request),
+    ...(offlineNode === null ? [] : [offlineNodeBanner(nameText(offlineNode))]),
     ...(['succeeded', 'rejected'].includes(request.state) ? [] : comparisonBanners(comparison)),
   ];
 }
@@ -37,6 +41,16 @@ function banner(
   next: string,
 ): Banner {
   return { id: what, tone, icon, what, why: reason, next, buttons: [], sinceMs: null };
+}
+
+function offlineNodeBanner(node: string): Banner {
+  return banner(
+    'warn',
+    'debug-disconnect',
+    requestPageMessages.nodeOffline({ node }),
+    requestPageMessages.nodeOfflineExplanation(),
+    requestPageMessages.nodeOfflineNextStep({ node }),
+  );
 }
 
 /** Returns a banner if the request is blocked, has failed or has completed with warnings. */

@@ -106,7 +106,7 @@ class RequestPage extends BasePage implements PageController {
     });
   }
 
-  #guestLinks(): Pick<RequestPageInput, 'guest' | 'runningGuest' | 'breadcrumb'> {
+  #guestLinks(): Pick<RequestPageInput, 'guest' | 'runningGuest' | 'breadcrumb' | 'offlineNode'> {
     const { model } = this.#services;
     const entry = model
       .clusters()
@@ -117,6 +117,7 @@ class RequestPage extends BasePage implements PageController {
     if (entry === undefined || this.#request === null) return {};
     const id = model.guestId(entry.id, this.#request.vmid);
     const guest = model.guest(id);
+    const node = guest?.node ?? null;
     return {
       ...(guest === undefined
         ? {}
@@ -127,6 +128,7 @@ class RequestPage extends BasePage implements PageController {
               backupDisabledReason: checkAvailability(model, 'backup', [id])?.text ?? null,
             },
           }),
+      offlineNode: model.isOffline(entry.id, node) ? node : null,
       runningGuest: guest?.status === 'running' ? id : null,
       breadcrumb: [
         { label: clusterDisplayName(model, entry), action: { kind: 'open', id: entry.id } },
@@ -230,6 +232,8 @@ export interface RequestPageInput {
   };
   /** The guest's record ID if it is running. A guest must be stopped before it is destroyed or overwritten. */
   readonly runningGuest?: string | null;
+  /** The guest's node if it is offline. */
+  readonly offlineNode?: string | null;
   /** Links to the cluster and the guest, as far as they exist. */
   readonly breadcrumb?: PageHead['breadcrumb'];
 }
@@ -269,7 +273,7 @@ export function requestContent(input: RequestPageInput): PageContent {
         ? requestGuestLabel(request)
         : `${requestGuestLabel(request)}/${plainText(request.node, 60)}`,
     state: [{ state }],
-    banners: requestBanners(request, comparison, failure),
+    banners: requestBanners(request, comparison, failure, isOpen(request) ? input.offlineNode : null),
     summary: state.label,
     blocks: [
       ...verdictBanners(request, comparison, serverNowMs).map(bannerBlock),

@@ -68,6 +68,13 @@ const decisions = (content: PageContent) =>
   );
 
 describe('the page of an approval request', () => {
+  it("warns that the guest's node is offline until the request is closed", () => {
+    const warning = requestPageMessages.nodeOffline({ node: 'pve2' });
+    const warns = (state: 'pending' | 'rejected') =>
+      pageText(page({ request: requestWith({ state }), offlineNode: 'pve2' })).includes(warning);
+    assert.deepEqual([warns('pending'), warns('rejected')], [true, false]);
+  });
+
   it('predicts nothing after the guest was destroyed', () => {
     const content = page({ request: requestWith({ state: 'succeeded' }) });
     assert.equal(
