@@ -12,7 +12,7 @@ import { notReportedState, stateView, unrecognizedState } from '../../domain/sta
 import { storageStateMessages } from '../../domain/states/storageStateMessages.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { storageHealthMessages } from '../capacity/storageHealthMessages.ts';
-import { linkTo, section } from '../pages/blocks.ts';
+import { linkTo, problemRowTone, section } from '../pages/blocks.ts';
 import { warningNotice } from '../pages/readNotice.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { shownState } from '../text/shownState.ts';
@@ -59,6 +59,7 @@ function diskList(disks: readonly NodeDisk[], isOutdated: boolean): Block {
     rows: disks
       .toSorted((a, b) => compareNatural(a.path, b.path))
       .map((disk) => ({
+        ...problemRowTone(smartState(disk)),
         cells: [
           nameText(disk.path),
           stateLine(smartState(disk), isOutdated),
@@ -116,6 +117,7 @@ function poolBlocks({ node, isOutdated }: NodeContext): Block[] {
         { title: commonMessages.storage(), isWide: true },
       ],
       rows: pools.map((pool) => ({
+        ...problemRowTone(poolState(pool)),
         cells: [
           nameText(pool.name),
           stateLine(poolState(pool), isOutdated || reason !== undefined),

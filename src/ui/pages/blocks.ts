@@ -6,6 +6,7 @@ import type {
   ColumnsBlock,
   Line,
   LinesBlock,
+  ListRow,
   PageBlock,
   PageHead,
   SectionBlock,
@@ -16,6 +17,7 @@ import type {
 } from '../../contract/page.ts';
 import type { ActionButton, Banner } from '../../contract/panels.ts';
 import type { StateView, Tone } from '../../contract/stateView.ts';
+import { isProblemTone } from '../../domain/states/states.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import type { LiveTable, TableSource } from './pageController.ts';
 
@@ -141,4 +143,9 @@ export function linkTo(id: string, label: string): Span {
 /** Creates a button that the page handles itself. It is disabled if a reason is given. */
 export function pageButton(name: string, label: string, disabledReason: string | null = null): ActionButton {
   return { label, disabledReason, action: { kind: 'input', name, value: '' } };
+}
+
+/** Returns the tone that highlights a list row if its state is a problem. */
+export function problemRowTone({ tone }: StateView): Pick<ListRow, 'tone'> {
+  return isProblemTone(tone) ? { tone } : {};
 }

@@ -6,7 +6,7 @@ import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts'
 import { nameText } from '../../domain/text/labels.ts';
 import { taskName, taskState } from '../changes/guestTasks.ts';
 import { changeLabel } from '../changes/planText.ts';
-import { linkTo } from '../pages/blocks.ts';
+import { linkTo, problemRowTone } from '../pages/blocks.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { withHealthyTone } from '../text/healthyState.ts';
 import { formatTimestamp } from '../timeline/timeText.ts';
@@ -66,7 +66,11 @@ export function taskList(
     columns: columns.map(({ isShown: _isShown, cell: _cell, ...column }) => column),
     rows: [...new Map(tasks.map((task) => [task.upid, task])).values()]
       .sort((a, b) => (b.startS ?? 0) - (a.startS ?? 0))
-      .map((task) => ({ id: task.upid, cells: columns.map(({ cell }) => cell(task)) })),
+      .map((task) => ({
+        id: task.upid,
+        ...problemRowTone(taskState(task, offsetMs)),
+        cells: columns.map(({ cell }) => cell(task)),
+      })),
   };
 }
 
