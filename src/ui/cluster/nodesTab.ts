@@ -19,6 +19,7 @@ import { Rankings } from '../rankings/rankings.ts';
 import { DiffedTable } from '../table/diffedTable.ts';
 import { ratioCell } from '../table/tableCells.ts';
 import { commonMessages } from '../text/commonMessages.ts';
+import { outageCounts, outagesOnNode } from '../text/quorumLoss.ts';
 import { clusterPageMessages as messages } from './clusterPageMessages.ts';
 import type { ClusterTabView } from './clusterTabView.ts';
 
@@ -108,6 +109,7 @@ function nodeRow(model: FleetModel, entry: ClusterEntry, id: string): TableRow[]
     ...(isNodeOffline(node) === true
       ? { ...downCells(model, entry, id), cpu: none, memory: none, allocated: none, disk: none, uptime: none }
       : onlineCells(model, entry, node)),
+    ...outageCells(model, entry, node),
   };
   const haystack = [node.name, cells.state?.text].join('\n').toLowerCase();
   return [{ ...row, cells, haystack, problem: row.problem || isProblemTone(row.tone) }];
@@ -118,6 +120,13 @@ function downCells(model: FleetModel, entry: ClusterEntry, nodeId: string): Reco
   const alarms = model.alarms.forCluster(entry.id).filter(({ recordId }) => recordId === nodeId);
   const count = guestsDownByCluster(alarms).get(entry.id)?.size ?? 0;
   return count === 0 ? {} : { guests: { text: messages.guestsDown({ count }), sort: count } };
+}
+
+/** Without quorum, the guests that are or may be down matter more than the total. */
+function outageCells(model: FleetModel, entry: ClusterEntry, node: ClusterNode): Record<string, Cell> {
+  const outages = outagesOnNode(model, entry.id, node.name);
+  const [counted] = outageCounts(outages);
+  return counted === undefined ? {} : { guests: { ...counted, sort: outages.length } };
 }
 
 function onlineCells(model: FleetModel, entry: ClusterEntry, node: ClusterNode): Record<string, Cell> {

@@ -18,7 +18,7 @@ export function summaryTab(page: GuestPageModel, actions: GuestActions | null): 
       : section(id, title, { kind: 'facts', facts: facts.filter((fact) => fact !== null) });
   return [
     { id: 'timeframe', ...timeframeDropdown(load.timeframe) },
-    ...riskBlocks([...ha.keyFacts, ...page.dataProtection]),
+    ...riskBlocks([...ha.keyFacts, ...page.dataProtection], guest.state.code),
     ...backupBlocks(page, actions),
     ...noticeBlocks('loadNotice', load.notice),
     chartTiles(page),
@@ -48,10 +48,10 @@ function backupBlocks({ backupAdvice: advice }: GuestPageModel, actions: GuestAc
   return [adviceBlock(advice), { id: 'backupActions', ...buttons(advice.taskLog, ...backUp) }];
 }
 
-/** Repeats the problems among the facts above the charts, where they are seen without scrolling. */
-function riskBlocks(facts: readonly Fact[]): PageBlock[] {
+/** Repeats the problems among the facts above the charts, where they are seen without scrolling, unless the title shows them. */
+function riskBlocks(facts: readonly Fact[], titleStateCode: string): PageBlock[] {
   const risks = facts.flatMap(({ label, state }): Span[] => {
-    if (state === undefined || !isProblemTone(state.tone)) return [];
+    if (state === undefined || !isProblemTone(state.tone) || state.code === titleStateCode) return [];
     const subject = label === commonMessages.state() || label === '' ? messages.haResource() : label;
     return [
       { state: withLabel({ ...state, sinceMs: null }, messages.risk({ subject, state: state.label })) },

@@ -26,7 +26,7 @@ export const haTableMessages = defineMessages('haTable', {
   noRules: 'No HA rules.',
   noGroups: 'No HA groups.',
 
-  staleNoQuorum: '{cluster} has no quorum, so HA is not updating its status. These rows may be out of date.',
+  staleNoQuorum: '{cluster} has no quorum, so these rows may be out of date.',
   staleQuorumUnknown:
     'The quorum of {cluster} is unknown. These rows show the last known state, so their health is unknown.',
   staleData: 'The data from {cluster} is stale. These rows show the last known state.',

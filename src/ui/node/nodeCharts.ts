@@ -11,7 +11,7 @@ import { nodePageMessages as messages } from './nodePageMessages.ts';
 type Values = readonly (number | null)[];
 
 /** Returns the node's CPU, memory and network tiles, each with its current value and its history. */
-export function loadTiles({ model, entry, node, isOutdated, reading }: NodeContext): Tile[] {
+export function loadTiles({ model, entry, node, isLoadOutdated, reading }: NodeContext): Tile[] {
   const { data, problem, readAtMs } = reading('load');
   const points = (data ?? []).toSorted((a, b) => a.timeS - b.timeS);
   const offsetS = model.clockOffsetMs(entry.connection.id) / 1000;
@@ -39,7 +39,7 @@ export function loadTiles({ model, entry, node, isOutdated, reading }: NodeConte
   // Only the history has the traffic. A point of a long time range is an average over hours, not a current value.
   const latest = points.findLast(({ netInBytesPerS }) => netInBytesPerS !== null);
   const isRecent = latest !== undefined && (readAtMs ?? 0) / 1000 - offsetS - latest.timeS < 300;
-  const hasTraffic = isRecent && !isOutdated && problem === null;
+  const hasTraffic = isRecent && !isLoadOutdated && problem === null;
   const rates = (bytesIn: number | null, bytesOut: number | null) =>
     bytesIn === null || bytesOut === null
       ? null
@@ -50,7 +50,7 @@ export function loadTiles({ model, entry, node, isOutdated, reading }: NodeConte
     {
       label: commonMessages.cpu(),
       value:
-        isOutdated || cpuRatio === null || maxCpu === null
+        isLoadOutdated || cpuRatio === null || maxCpu === null
           ? notReported
           : figure(
               messages.cpuUsage({ percent: formatPercent(cpuRatio), count: maxCpu }),
@@ -67,7 +67,7 @@ export function loadTiles({ model, entry, node, isOutdated, reading }: NodeConte
     {
       label: commonMessages.memory(),
       value:
-        isOutdated || memoryBytes === null || !maxMemoryBytes
+        isLoadOutdated || memoryBytes === null || !maxMemoryBytes
           ? notReported
           : figure(
               usageText(memoryBytes, maxMemoryBytes),
@@ -80,7 +80,11 @@ export function loadTiles({ model, entry, node, isOutdated, reading }: NodeConte
     {
       label: messages.traffic(),
       value:
-        current === null ? (peak === null || isOutdated ? notReported : '–') : messages.trafficRates(current),
+        current === null
+          ? peak === null || isLoadOutdated
+            ? notReported
+            : '–'
+          : messages.trafficRates(current),
       ...(peak === null ? {} : { detail: messages.peakRates(peak) }),
       ...chart('bytesPerSecond', [messages.incoming(), incoming], [messages.outgoing(), outgoing]),
     },

@@ -23,6 +23,8 @@ export interface NodeContext {
   readonly isOffline: boolean;
   /** Whether the node is offline or its cluster's data is stale. No state is then shown as healthy. */
   readonly isOutdated: boolean;
+  /** Like `isOutdated`, except that a node without quorum still reports its own load and uptime. */
+  readonly isLoadOutdated: boolean;
   readonly reading: ReadingOf;
 }
 

@@ -202,8 +202,22 @@ class NodePage extends BasePage implements PageController {
     const [entry, node] = [model.entryOf(this.about), model.node(this.about)];
     if (entry === undefined || node === undefined) return null;
     const isOffline = isNodeOffline(node) === true;
-    const isOutdated = isOffline || model.lastKnown(entry.id) !== null;
-    return { model, entry, id: this.about, node, isOffline, isOutdated, reading: this.#reader.reading };
+    const lastKnown = model.lastKnown(entry.id);
+    const isOutdated = isOffline || lastKnown !== null;
+    const isLoadOutdated =
+      lastKnown === 'noQuorum'
+        ? node.online !== true || entry.record.sections.resources.state !== 'read'
+        : isOutdated;
+    return {
+      model,
+      entry,
+      id: this.about,
+      node,
+      isOffline,
+      isOutdated,
+      isLoadOutdated,
+      reading: this.#reader.reading,
+    };
   }
 
   #notFoundContent(nowMs: number): PageContent {
@@ -266,10 +280,10 @@ class NodePage extends BasePage implements PageController {
 }
 
 /** Returns what the header shows after the state: the uptime and the HA role. */
-function stateDetails({ entry, node, isOutdated }: NodeContext): Span[] {
-  if (isOutdated) return [];
+function stateDetails({ entry, node, isOutdated, isLoadOutdated }: NodeContext): Span[] {
+  if (isLoadOutdated) return [];
   const { master } = entry.record;
-  const isMaster = master.node === node.name && master.state === 'active';
+  const isMaster = !isOutdated && master.node === node.name && master.state === 'active';
   // Whole minutes, so that the header does not change with every poll.
   const uptimeMs = Math.floor((node.uptimeS ?? 0) / 60) * 60_000;
   return [

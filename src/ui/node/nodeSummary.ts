@@ -10,6 +10,7 @@ import { alarmDetails } from '../alarms/alarmList.ts';
 import { columns, section, tabInput, tiles, timeframeDropdown } from '../pages/blocks.ts';
 import { drainStatusText } from '../prediction/drainStatus.ts';
 import { commonMessages } from '../text/commonMessages.ts';
+import { outageCounts, outagesOnNode } from '../text/quorumLoss.ts';
 import { loadTiles } from './nodeCharts.ts';
 import {
   type NodeContext,
@@ -88,11 +89,11 @@ function systemFacts({ node, reading }: NodeContext): LineFact[] {
   ];
 }
 
-function usageFacts({ entry, node, isOutdated, reading }: NodeContext): LineFact[] {
+function usageFacts({ entry, node, isLoadOutdated, reading }: NodeContext): LineFact[] {
   const { data, problem } = reading('status');
-  const status = isOutdated || problem !== null ? null : data;
+  const status = isLoadOutdated || problem !== null ? null : data;
   const size = (label: string, bytes: number | null | undefined): LineFact[] =>
-    bytes && !isOutdated ? [fact(label, formatBytes(bytes))] : [];
+    bytes && !isLoadOutdated ? [fact(label, formatBytes(bytes))] : [];
   return [
     fact(
       messages.loadAverage(),
@@ -101,7 +102,11 @@ function usageFacts({ entry, node, isOutdated, reading }: NodeContext): LineFact
     ),
     {
       label: messages.rootDisk(),
-      line: usageLine(isOutdated ? null : node.diskBytes, node.maxDiskBytes, entry.record.thresholds.storage),
+      line: usageLine(
+        isLoadOutdated ? null : node.diskBytes,
+        node.maxDiskBytes,
+        entry.record.thresholds.storage,
+      ),
     },
     {
       label: messages.swap(),
@@ -158,6 +163,10 @@ function guestsLine({ model, entry, node, isOutdated }: NodeContext): Line {
       link: isCurrent ? messages.guestsRunning({ running, count }) : messages.guestsNotCurrent({ count }),
       action: { kind: 'input', name: tabInput, value: 'guests' },
     },
+    ...outageCounts(outagesOnNode(model, entry.id, node.name)).flatMap(({ text, tone }) => [
+      ', ',
+      { toned: text, tone },
+    ]),
     ...(hidden === null ? [] : [{ note: hidden }]),
   ];
 }

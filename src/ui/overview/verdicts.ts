@@ -9,6 +9,7 @@ import { backupStateMessages } from '../../domain/states/backupStateMessages.ts'
 import { cephStateMessages } from '../../domain/states/cephStateMessages.ts';
 import { cephState } from '../../domain/states/cephStates.ts';
 import { failureToleranceMessages } from '../../domain/states/failureToleranceMessages.ts';
+import { isBlockedWithoutQuorum } from '../haStatus/cephCard.ts';
 import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { hasLostQuorum } from '../text/quorumLoss.ts';
@@ -82,14 +83,15 @@ export function toleranceVerdict(model: FleetModel, { entry, context }: ClusterF
 /** Returns the health of a cluster's Ceph. */
 export function cephVerdict(model: FleetModel, { entry, context, storage }: ClusterFigures): Verdict {
   const { ceph } = entry.record;
-  if (context.lastKnown !== null) return stale;
-  if (ceph === null) {
+  const state = ceph && cephState(ceph, model.offlineNodes(entry.id));
+  if (context.lastKnown !== null && !(state && isBlockedWithoutQuorum(model, entry.id, state))) return stale;
+  if (ceph === null || state === null) {
     // Without the list of storages, the cluster may use Ceph too.
     return hasCephStorage(model, entry.id) || storage === null
       ? unknown(messages.valueUnknown())
       : notApplicable(messages.noCeph());
   }
-  const { code, label, tone, explanation: hint } = cephState(ceph, model.offlineNodes(entry.id));
+  const { code, label, tone, explanation: hint } = state;
   if (tone === 'unknown')
     return (ceph.state === 'pending' || ceph.state === 'never' ? checking : unknown)(hint);
   if (tone === 'off') return { label: messages.cephExternal(), tone, hint };

@@ -16,7 +16,8 @@ export function planVerdict({ plan, run, status, blockers }: PlanViewInput): Ban
   const counts = countVerdicts(plan.verdicts);
   const verdict = (tone: Tone, icon: string, summary: string, reason: string | null = null): Banner =>
     verdictBanner('plan/verdict', { tone, icon }, summary, reason);
-  if (counts.blocked > 0)
+  // Without quorum, blocked changes are usually a consequence, and its banner has the next step.
+  if (counts.blocked > 0 && !blockers.some(({ code }) => code === 'noQuorum'))
     return verdict(
       'fail',
       'error',

@@ -1,6 +1,6 @@
 import { formatDuration } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
-import type { WhatIf } from '../../contract/model/whatIf.ts';
+import type { ResourceOutcome, WhatIf } from '../../contract/model/whatIf.ts';
 import { predictFailure } from '../../domain/prediction/predictFailure.ts';
 import { stateView } from '../../domain/states/states.ts';
 import { reasonsFor } from '../../ha/ceph/ioVerdict.ts';
@@ -34,7 +34,7 @@ export function failureReport(
 ): PredictionReport {
   const prediction = predictFailure(snapshot, failedNodes, downVmids);
   const down = unmanagedGuestRows(prediction, snapshot);
-  const rows = withFrozenGuests([...prediction.resources.map(outcomeRow), ...down], prediction.frozen);
+  const rows = withFrozenGuests([...prediction.resources.map(failureOutcomeRow), ...down], prediction.frozen);
   const cells = cellsByNode(
     snapshot,
     new Map(prediction.resources.map((predicted) => [predicted.sid, predicted])),
@@ -152,4 +152,12 @@ function subtitleText(failedNodes: readonly string[], cluster: string): string {
   if (failedNodes.length === 0) return predictionPageMessages.noFailureSubtitle({ cluster });
   const nodes = failedNodes.map((name) => plainText(name, 60)).join(', ');
   return predictionPageMessages.failureSubtitle({ nodes, count: failedNodes.length, cluster });
+}
+
+/** A resource that waits keeps running during maintenance, but is down after a failure. */
+function failureOutcomeRow(predicted: ResourceOutcome): GuestOutcome {
+  const row = outcomeRow(predicted);
+  return predicted.fate === 'waits'
+    ? { ...row, state: stateView(predictionPageMessages.guestDownUntilRecovery, 'fail', 'watch', row.reason) }
+    : row;
 }

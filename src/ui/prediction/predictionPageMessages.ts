@@ -138,6 +138,7 @@ export const predictionPageMessages = defineMessages('predictionPage', {
   guestDown: 'Will stay down',
   guestAlreadyDown: 'Already down',
   guestWaits: 'Will wait',
+  guestDownUntilRecovery: 'Will be down until HA can act',
   migratedByDrain: 'Drain Node will try to migrate it',
   containerMigrationRestarts: 'Migrating a container restarts it.',
   guestStateNotReported: "The guest's state was not reported.",

@@ -150,7 +150,7 @@ describe('the guest table', () => {
     assert.deepEqual(shown.vmids, [101]);
     assert.equal(shown.grid.notices[0]?.[0], messages.statesUnknown({ count: 2 }));
     const [row] = new ClusterRowCache(fixture.model, fixture.clock).rows();
-    assert.deepEqual([row?.downCount, row?.uncounted.guests], [1, 2]);
+    assert.deepEqual([row?.downCount, row?.mayBeDownCount, row?.uncounted.guests], [1, 1, 1]);
   });
 
   it('offers a backup next to the guests that lack one', async () => {

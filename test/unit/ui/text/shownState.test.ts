@@ -2,9 +2,10 @@ import assert from 'node:assert/strict';
 import { globSync, readFileSync } from 'node:fs';
 import { toFleetStatus } from '../../../../src/aggregator/cli/status/fleetStatus.ts';
 import { Emitter } from '../../../../src/base/event.ts';
+import { formatPercent } from '../../../../src/base/format.ts';
 import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
 import type { ClusterNode } from '../../../../src/contract/model/node.ts';
-import type { StateView, Tone } from '../../../../src/contract/stateView.ts';
+import { type StateView, type Tone, toneRank } from '../../../../src/contract/stateView.ts';
 import { toFleetAlarm } from '../../../../src/domain/alarms/fleetAlarms.ts';
 import { cephStateMessages } from '../../../../src/domain/states/cephStateMessages.ts';
 import { guestStateMessages } from '../../../../src/domain/states/guestStateMessages.ts';
@@ -15,6 +16,7 @@ import { openClusterPage } from '../../../../src/ui/cluster/clusterPage.ts';
 import { openGuestPage } from '../../../../src/ui/guest/guestPage.ts';
 import { nodesText } from '../../../../src/ui/haStatus/haCards.ts';
 import { tableRow } from '../../../../src/ui/haStatus/haTables.ts';
+import { nodePageMessages } from '../../../../src/ui/node/nodePageMessages.ts';
 import { nodeSquares } from '../../../../src/ui/overview/clusterFigures.ts';
 import { ClusterRowCache } from '../../../../src/ui/overview/clusterRowCache.ts';
 import { fleetTotals } from '../../../../src/ui/overview/fleetTotals.ts';
@@ -47,6 +49,7 @@ import {
 } from '../../../support/fleetBuilders.ts';
 import { openGuestFixture } from '../../../support/guestPageFixture.ts';
 import { HaStatusHarness } from '../../../support/haStatusHarness.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
 import { showNodePage } from '../../../support/nodePageHarness.ts';
 import { assertIncludes } from '../expectedTexts.ts';
 import { TableFixture } from '../guestTable/support.ts';
@@ -358,6 +361,23 @@ describe('every view of a guest in a cluster without quorum', () => {
     );
     assertIncludes(JSON.stringify(tiles), quorumLossMessages.downCount({ count: 1 }));
     assertIncludes(JSON.stringify(tiles), quorumLossMessages.mayBeDownCount({ count: 2 }));
+  });
+
+  it('shows the load of the responding node on its page, with the guests that are down', async () => {
+    const { connection, clock, text } = await showNodePage({ ...buildFleet(), guests, resources });
+    const percent = formatPercent(0.37);
+    connection.change({ ...quorumLoss, nodes: [buildNode('pve1', { cpuRatio: 0.37 }), ...offline] });
+    await clock.advance(1_000);
+    assert.match(text(), messagePattern(nodePageMessages.cpuUsage, { percent }));
+    assertIncludes(text(), quorumLossMessages.downCount({ count: 1 }));
+  });
+
+  it('shows blocked I/O of Ceph as a current failure', async () => {
+    const { model, clock, change, clusterPage } = await loseQuorum();
+    const ceph = await readCeph({ checks: { OSDMAP_FLAGS: { message: 'pauserd,pausewr flag(s) set' } } });
+    await change({ clusters: quorumLoss.clusters.map((cluster) => ({ ...cluster, ceph })) });
+    assert.equal(clusterPage().tabs?.options.find(({ value }) => value === 'storage')?.tone, 'fail');
+    assert.equal(new ClusterRowCache(model, clock).rows()[0]?.cells.ceph.key, toneRank.fail);
   });
 
   it('lists the guests that are down, and then those that may be, under the Down preset', async () => {
