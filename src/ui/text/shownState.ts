@@ -2,6 +2,7 @@ import type { HaResource } from '../../contract/model/placement.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { type Health, type MemberKind, Tally } from '../../domain/model/health.ts';
+import { guestStateMessages } from '../../domain/states/guestStateMessages.ts';
 import { rollUpMessages } from '../../domain/states/rollUpMessages.ts';
 import { stateMessages } from '../../domain/states/stateMessages.ts';
 import { withCephHealth } from './cephStorageState.ts';
@@ -22,14 +23,23 @@ export function withRelatedProblems(model: FleetModel, id: string, own: StateVie
   if (id.startsWith('node:')) return withNodeProblems(model, id, own);
   if (id.startsWith('storage:')) return withCephHealth(model, id, own);
   const clusterId = model.clusterIdOf(id) ?? '';
-  if (own.code !== stateMessages.lastSeen.code && !hasLostQuorum(model, clusterId)) return own;
+  const isUnreported = isOnOfflineNode(model, id, own);
+  if (!isUnreported && !hasLostQuorum(model, clusterId)) return own;
   const vmid = model.resource(id)?.vmid;
   const guestId = vmid == null ? id : model.guestId(clusterId, vmid);
-  const tone =
-    own.code === stateMessages.lastSeen.code ? downGuests(model, clusterId).get(guestId) : undefined;
+  const tone = isUnreported ? downGuests(model, clusterId).get(guestId) : undefined;
   return (
     outagesWithoutQuorum(model, clusterId).get(guestId) ??
     (tone === undefined ? own : downState(own, tone, true))
+  );
+}
+
+/** Whether a state is unknown because the node is offline. Proxmox drops a guest's last status after a few minutes. */
+export function isOnOfflineNode(model: FleetModel, id: string, { code }: StateView): boolean {
+  if (code === stateMessages.lastSeen.code) return true;
+  return (
+    code === guestStateMessages.unknown.code &&
+    model.isOffline(model.clusterIdOf(id) ?? '', model.guest(id)?.node ?? null)
   );
 }
 

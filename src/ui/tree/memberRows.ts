@@ -8,7 +8,6 @@ import { haResourceStateMessages } from '../../domain/states/haResourceStateMess
 import { differsFromRequested, requestedStateOf } from '../../domain/states/haResourceStates.ts';
 import { nodeStateMessages } from '../../domain/states/nodeStateMessages.ts';
 import { describeGroup, describeRule } from '../../domain/states/placementStates.ts';
-import { stateMessages } from '../../domain/states/stateMessages.ts';
 import { stateText } from '../../domain/states/states.ts';
 import { formatFreeSpace } from '../../domain/states/storageStates.ts';
 import { guestLabel, nameText, resourceLabel, storageLabel } from '../../domain/text/labels.ts';
@@ -22,7 +21,7 @@ import { commonMessages } from '../text/commonMessages.ts';
 import { downGuestMessages } from '../text/downGuestMessages.ts';
 import { quorumLossMessages } from '../text/quorumLossMessages.ts';
 import { guestKindLabel } from '../text/rowFormatting.ts';
-import { shownState } from '../text/shownState.ts';
+import { isOnOfflineNode, shownState } from '../text/shownState.ts';
 import { additionalGuestState, guestInRow, primaryRecord } from './guestPairs.ts';
 import { treeMessages } from './treeMessages.ts';
 import { type RenderedRow, type RowFact, toRow } from './treeRowParts.ts';
@@ -79,10 +78,13 @@ function rowTone({ tone, code }: StateView): Tone {
 }
 
 /** Shortens the state of a guest on an offline node, because a guest's name leaves room for about two words. */
-function outageFact(model: FleetModel, guestId: string, { code, label }: StateView): RowFact {
+function outageFact(model: FleetModel, guestId: string, state: StateView): RowFact {
+  const { code, label } = state;
   if (code === downGuestMessages.nodeOffline.code)
     return { text: downGuestMessages.down(), accessibleText: label };
-  if (code === stateMessages.lastSeen.code && model.transitionOf(guestId)?.status === 'stopped')
+  if (code === quorumLossMessages.downOnNode.code)
+    return { text: treeMessages.notRunning(), accessibleText: label };
+  if (isOnOfflineNode(model, guestId, state) && model.transitionOf(guestId)?.status === 'stopped')
     return { text: treeMessages.wasStopped(), accessibleText: label };
   return null;
 }

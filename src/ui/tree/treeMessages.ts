@@ -48,6 +48,7 @@ export const treeMessages = defineMessages('tree', {
   connection: 'Connection',
 
   master: 'Master',
+  notRunning: 'Not running',
   wasStopped: 'Was stopped',
   haManaged: 'HA',
   haState: 'HA: {state}',

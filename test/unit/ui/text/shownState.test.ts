@@ -342,7 +342,7 @@ describe('every view of a guest in a cluster without quorum', () => {
         Array(3).fill([code, tone]),
       );
       assert.deepEqual([tree.row(id)?.tone, haRow?.tone ?? tone], [tone, tone]);
-      assertIncludes(tree.row(id)?.description ?? '', shownState(model, id)?.label ?? assert.fail());
+      assertIncludes(tree.row(id)?.accessibleLabel ?? '', shownState(model, id)?.label ?? assert.fail());
     });
 
   it('warns at the top of its page that a stopped HA guest may be running elsewhere', async () => {

@@ -193,6 +193,19 @@ describe('guest groups in the tree', () => {
     assert.ok(shown(102).description.startsWith(treeMessages.wasStopped()));
   });
 
+  it('keep a guest down after Proxmox has dropped its last status', async () => {
+    const fixture = openTree();
+    fixture.groups();
+    const connection = onlyConnection(fixture);
+    const id = 'guest:demo.prod/103';
+    connection.change({ nodes: ['pve1', 'pve2'].map((name) => buildOfflineNode(name, builtAtMs)) });
+    await fixture.clock.advance(300);
+    const { node, haManaged } = fixture.model.guest(id) ?? assert.fail();
+    connection.change({ guests: [buildGuest(103, { node, haManaged, status: 'unknown' })] });
+    await fixture.clock.advance(300);
+    assert.equal(fixture.tree.row(id)?.tone, 'fail');
+  });
+
   it('contain only guests that match the filter', () => {
     const { tree, groups } = openTree();
     tree.guestGrouping = 'pool';
