@@ -74,7 +74,7 @@ describe('plan page', () => {
     const apply = shown.page
       .getByTitle(applyBlockerMessages.blockedChanges({ count: 1 }))
       .locator('vscode-button');
-    assert.equal(await apply.innerText(), changeTextMessages.applyButton({ count: 2 }));
+    assert.equal(await apply.innerText(), planPageMessages.blockedApplyButton());
     assert.equal(await apply.getAttribute('disabled'), '');
     await apply.click({ force: true });
     assert.notDeepEqual(await last(), input('apply'));

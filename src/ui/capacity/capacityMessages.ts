@@ -29,6 +29,8 @@ export const capacityMessages = defineMessages('capacity', {
   noClusters: 'No clusters have been loaded yet.',
   staleCluster: '{cluster} (last known)',
   valueNotReported: 'At least one node or storage did not report this value.',
+  storagesNotProvided:
+    'This server does not report storage. Connect to an aggregator or directly to the cluster.',
   noStorages: 'No storage was reported. The token needs Datastore.Audit on /storage.',
   shared: 'Shared',
   available: 'Available',

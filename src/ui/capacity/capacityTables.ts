@@ -137,7 +137,9 @@ export function storageTable(
       { id: 'content', title: commonMessages.content(), priority: 3 },
     ],
     rows,
-    empty: capacityMessages.noStorages(),
+    empty: entries.some(({ connection }) => connection.connection.capabilities?.fleet === false)
+      ? capacityMessages.storagesNotProvided()
+      : capacityMessages.noStorages(),
     notice: hiddenStoragesNotice(entries),
     sortedBy: 'use',
     groupings: [

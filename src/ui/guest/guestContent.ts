@@ -82,7 +82,9 @@ function stateLine({ id, guest, header, readOnly }: GuestPageModel, isEditable: 
     lock === null ? [] : [{ state: lock }],
     ...tags.map((tag): Span[] => [{ badge: tag, tone: 'neutral' }]),
     isEditable ? [tagsLink(id)] : [],
-    freshness.tone === 'neutral' || freshness.tone === 'ok' ? [] : [{ state: freshness }],
+    freshness.tone === 'neutral' || freshness.tone === 'ok' || freshness.code === state.code
+      ? []
+      : [{ state: freshness }],
     readOnly,
   ];
   return parts

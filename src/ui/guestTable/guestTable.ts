@@ -159,6 +159,8 @@ export class GuestTable implements Disposable {
   #status(): string {
     const { rows, counts, isLoading } = this.#list;
     if (isLoading) return messages.loading();
+    // The empty table says whether there are no guests, or whether they could not be read.
+    if (counts.total === 0) return '';
     const guests = countText(rows.all.length, counts.total, counts.byFlag.get('template') ?? 0);
     return rows.selected.size === 0
       ? guests

@@ -49,6 +49,7 @@ export const planPageMessages = defineMessages('planPage', {
   warningExplanation: 'This change can be applied. Review the warning first.',
   blocked: 'Blocked',
   blockedExplanation: 'This change cannot be applied.',
+  blockedApplyButton: 'Apply Plan',
   blockedNextStep: 'Fix the problem and plan again.',
   verdictNotReported: 'The server did not report whether this change can be applied.',
   requestDeletion: 'Request deletion',

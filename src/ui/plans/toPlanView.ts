@@ -41,7 +41,7 @@ export function toPlanView(input: PlanViewInput): PlanView {
     facts: plan === null ? '' : planFacts(plan),
     expiresAtMs: status.kind === 'ready' ? input.expiresAtMs : null,
     planAgain: name === null ? null : planButton(input, run !== null && !isRunFinished),
-    apply: name === null || plan === null || run !== null ? null : applyButton(input, countChanges(counts)),
+    apply: name === null || plan === null || run !== null ? null : applyButton(input, counts),
     groups: run === null ? planGroups(input) : runGroups(input, run),
     empty: emptyText(input),
     run: run === null ? null : runSection(run, input.requests),
@@ -56,9 +56,13 @@ function planButton({ status, plan }: PlanViewInput, isRunning: boolean): PlanBu
   return { label, disabledReason: isRunning ? applyBlockerMessages.runInProgress() : null };
 }
 
-function applyButton({ blockers }: PlanViewInput, changes: number): PlanButton {
+function applyButton({ blockers }: PlanViewInput, counts: ReturnType<typeof countVerdicts>): PlanButton {
   return {
-    label: changeTextMessages.applyButton({ count: changes }),
+    // A count would suggest that the other changes can be applied without the blocked ones.
+    label:
+      counts.blocked > 0
+        ? planPageMessages.blockedApplyButton()
+        : changeTextMessages.applyButton({ count: countChanges(counts) }),
     disabledReason: blockers[0]?.label ?? null,
   };
 }

@@ -1,5 +1,6 @@
+import { formatNameList } from '../../base/format.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
-import { plainText } from '../../base/text.ts';
+import { compareNatural, plainText } from '../../base/text.ts';
 import type { FailedTasks } from '../../contract/model/failedTasks.ts';
 import type { Block, PageBlock, PageInput } from '../../contract/page.ts';
 import { routes } from '../../contract/routes.ts';
@@ -97,15 +98,7 @@ export class RecentTasks implements Disposable {
   ): Block[] {
     // Without this privilege, Proxmox lists only the token's own tasks.
     const hidden = explainHiddenData(entry.record, 'load');
-    const warnings = [
-      ...failedNodes.map(({ node, error }) =>
-        warningNotice(
-          node === null ? null : messages.nodeFailed({ node: nameText(node) }),
-          plainText(error.message),
-        ),
-      ),
-      ...(hidden === null ? [] : [warningNotice(hidden)]),
-    ];
+    const warnings = [...failureNotices(failedNodes), ...(hidden === null ? [] : [warningNotice(hidden)])];
     if (tasks.length === 0)
       return warnings.length > 0
         ? warnings
@@ -141,4 +134,17 @@ export class RecentTasks implements Disposable {
       : await connection.read(routes.tasks, {}, query);
     return { ...reply, readAtMs: clock.now() };
   }
+}
+
+/** Returns one notice per error, because an unreachable cluster has the same error for all of its nodes. */
+function failureNotices(failures: PolledTasks['unread']): Block[] {
+  return [...new Set(failures.map(({ error }) => error.message))].map((message) => {
+    const nodes = failures
+      .flatMap(({ node, error }) => (node === null || error.message !== message ? [] : nameText(node)))
+      .sort(compareNatural);
+    return warningNotice(
+      nodes.length === 0 ? null : messages.nodeFailed({ node: formatNameList(nodes, 5) }),
+      plainText(message),
+    );
+  });
 }
