@@ -21,10 +21,10 @@ import { commonMessages } from '../text/commonMessages.ts';
 import { downGuestMessages } from '../text/downGuestMessages.ts';
 import { quorumLossMessages } from '../text/quorumLossMessages.ts';
 import { guestKindLabel } from '../text/rowFormatting.ts';
-import { shownState } from '../text/shownState.ts';
+import { isOnOfflineNode, shownState } from '../text/shownState.ts';
 import { additionalGuestState, guestInRow, primaryRecord } from './guestPairs.ts';
 import { treeMessages } from './treeMessages.ts';
-import { type RenderedRow, toRow } from './treeRowParts.ts';
+import { type RenderedRow, type RowFact, toRow } from './treeRowParts.ts';
 
 /** Renders the tree rows of HA resources, guests, storages, HA rules and HA groups. */
 
@@ -75,6 +75,18 @@ const outageCodes: ReadonlySet<string> = new Set([
 /** Returns the tone of a row's icon, which is green for a running guest and an online node. */
 function rowTone({ tone, code }: StateView): Tone {
   return tone === 'neutral' && runningCodes.has(code) ? 'ok' : tone;
+}
+
+/** Shortens the state of a guest on an offline node, because a guest's name leaves room for about two words. */
+function outageFact(model: FleetModel, guestId: string, state: StateView): RowFact {
+  const { code, label } = state;
+  if (code === downGuestMessages.nodeOffline.code)
+    return { text: downGuestMessages.down(), accessibleText: label };
+  if (code === quorumLossMessages.downOnNode.code)
+    return { text: treeMessages.notRunning(), accessibleText: label };
+  if (isOnOfflineNode(model, guestId, state) && model.transitionOf(guestId)?.status === 'stopped')
+    return { text: treeMessages.wasStopped(), accessibleText: label };
+  return null;
 }
 
 /** Returns the parts that all rows have, for a row that shows the state of the given record. */
@@ -140,7 +152,9 @@ function resourceRow(
     base.parts.tone === 'ok' &&
     additionalLabel === null;
   const isDown = asGuest !== undefined && outageCodes.has(state.code);
-  const haFacts = isDown ? [state.label, treeMessages.haManaged()] : [ha];
+  const haFacts = isDown
+    ? [outageFact(model, guestId ?? '', state) ?? state.label, treeMessages.haManaged()]
+    : [ha];
   const stateFacts = primary === id ? [...haFacts, additionalLabel] : [additionalLabel, ...haFacts];
   return {
     isTimed: state.sinceMs !== null,
@@ -176,7 +190,7 @@ function guestRow(model: FleetModel, id: string, location: MemberLocation): Rend
     row: toRow({
       ...base.parts,
       label: guestLabel(guest),
-      facts: [stateText(state, location.nowMs), node, managed],
+      facts: [outageFact(model, id, state) ?? stateText(state, location.nowMs), node, managed],
       contextValue: `guest${tag}${guest.template ? '+template' : ''}${guest.lock === null ? '' : '+locked'}${base.demo}${hiddenTreeTags([...hiddenGuestOperations(guest), ...disabledTags(model, id)])}`,
       kindLabel: guestKindLabel(guest.kind),
       open: { kind: 'guest', guestId: id },

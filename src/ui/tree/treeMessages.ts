@@ -48,6 +48,8 @@ export const treeMessages = defineMessages('tree', {
   connection: 'Connection',
 
   master: 'Master',
+  notRunning: 'Not running',
+  wasStopped: 'Was stopped',
   haManaged: 'HA',
   haState: 'HA: {state}',
   requestedState: 'Requested: {state}',

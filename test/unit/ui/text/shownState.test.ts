@@ -2,9 +2,10 @@ import assert from 'node:assert/strict';
 import { globSync, readFileSync } from 'node:fs';
 import { toFleetStatus } from '../../../../src/aggregator/cli/status/fleetStatus.ts';
 import { Emitter } from '../../../../src/base/event.ts';
+import { formatPercent } from '../../../../src/base/format.ts';
 import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
 import type { ClusterNode } from '../../../../src/contract/model/node.ts';
-import type { StateView, Tone } from '../../../../src/contract/stateView.ts';
+import { type StateView, type Tone, toneRank } from '../../../../src/contract/stateView.ts';
 import { toFleetAlarm } from '../../../../src/domain/alarms/fleetAlarms.ts';
 import { cephStateMessages } from '../../../../src/domain/states/cephStateMessages.ts';
 import { guestStateMessages } from '../../../../src/domain/states/guestStateMessages.ts';
@@ -15,7 +16,11 @@ import { openClusterPage } from '../../../../src/ui/cluster/clusterPage.ts';
 import { openGuestPage } from '../../../../src/ui/guest/guestPage.ts';
 import { nodesText } from '../../../../src/ui/haStatus/haCards.ts';
 import { tableRow } from '../../../../src/ui/haStatus/haTables.ts';
+import { nodePageMessages } from '../../../../src/ui/node/nodePageMessages.ts';
 import { nodeSquares } from '../../../../src/ui/overview/clusterFigures.ts';
+import { ClusterRowCache } from '../../../../src/ui/overview/clusterRowCache.ts';
+import { fleetTotals } from '../../../../src/ui/overview/fleetTotals.ts';
+import { overviewMessages } from '../../../../src/ui/overview/overviewMessages.ts';
 import type { PageController } from '../../../../src/ui/pages/pageController.ts';
 import { openPredictionPage, predictionPageKey } from '../../../../src/ui/prediction/predictionPage.ts';
 import { searchFleet } from '../../../../src/ui/search/search.ts';
@@ -44,6 +49,7 @@ import {
 } from '../../../support/fleetBuilders.ts';
 import { openGuestFixture } from '../../../support/guestPageFixture.ts';
 import { HaStatusHarness } from '../../../support/haStatusHarness.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
 import { showNodePage } from '../../../support/nodePageHarness.ts';
 import { assertIncludes } from '../expectedTexts.ts';
 import { TableFixture } from '../guestTable/support.ts';
@@ -336,7 +342,7 @@ describe('every view of a guest in a cluster without quorum', () => {
         Array(3).fill([code, tone]),
       );
       assert.deepEqual([tree.row(id)?.tone, haRow?.tone ?? tone], [tone, tone]);
-      assertIncludes(tree.row(id)?.description ?? '', shownState(model, id)?.label ?? assert.fail());
+      assertIncludes(tree.row(id)?.accessibleLabel ?? '', shownState(model, id)?.label ?? assert.fail());
     });
 
   it('warns at the top of its page that a stopped HA guest may be running elsewhere', async () => {
@@ -357,6 +363,23 @@ describe('every view of a guest in a cluster without quorum', () => {
     assertIncludes(JSON.stringify(tiles), quorumLossMessages.mayBeDownCount({ count: 2 }));
   });
 
+  it('shows the load of the responding node on its page, with the guests that are down', async () => {
+    const { connection, clock, text } = await showNodePage({ ...buildFleet(), guests, resources });
+    const percent = formatPercent(0.37);
+    connection.change({ ...quorumLoss, nodes: [buildNode('pve1', { cpuRatio: 0.37 }), ...offline] });
+    await clock.advance(1_000);
+    assert.match(text(), messagePattern(nodePageMessages.cpuUsage, { percent }));
+    assertIncludes(text(), quorumLossMessages.downCount({ count: 1 }));
+  });
+
+  it('shows blocked I/O of Ceph as a current failure', async () => {
+    const { model, clock, change, clusterPage } = await loseQuorum();
+    const ceph = await readCeph({ checks: { OSDMAP_FLAGS: { message: 'pauserd,pausewr flag(s) set' } } });
+    await change({ clusters: quorumLoss.clusters.map((cluster) => ({ ...cluster, ceph })) });
+    assert.equal(clusterPage().tabs?.options.find(({ value }) => value === 'storage')?.tone, 'fail');
+    assert.equal(new ClusterRowCache(model, clock).rows()[0]?.cells.ceph.key, toneRank.fail);
+  });
+
   it('lists the guests that are down, and then those that may be, under the Down preset', async () => {
     const { table } = await loseQuorum();
     await table.send('preset', 'down');
@@ -370,14 +393,27 @@ describe('every view of a guest in a cluster without quorum', () => {
       assert.equal(tree.row(tree.parent(tree.rowOf(id)) ?? '')?.label, shownState(model, id)?.label);
   });
 
-  it('finds the same guests as down in the search and in the table', async () => {
-    const { model, clock, table } = await loseQuorum();
-    await table.send('filter', 'is:down');
-    assert.deepEqual(table.vmids, [101]);
-    assert.deepEqual(
-      searchFleet(model, 'is:down', clock.now()).hits.map(({ id }) => id),
-      [guestId(101)],
-    );
+  for (const [query, vmids] of Object.entries({ 'is:down': [101], 'is:outage': [101, 102, 103] }))
+    it(`finds the same guests for ${query} in the search and in the table`, async () => {
+      const { model, clock, table } = await loseQuorum();
+      await table.send('filter', query);
+      assert.deepEqual(table.vmids, vmids);
+      assert.deepEqual(
+        searchFleet(model, query, clock.now()).hits.map(({ id }) => id),
+        vmids.map(guestId),
+      );
+    });
+
+  it('counts the nodes and guests in the totals of the Overview as the row of the cluster shows them', async () => {
+    const { model, clock } = await loseQuorum();
+    const rows = new ClusterRowCache(model, clock).rows();
+    const [, nodes, guests] = fleetTotals(rows, 0).map((tile) => JSON.stringify(tile));
+    assertIncludes(nodes ?? '', overviewMessages.withoutQuorumCount({ count: 1 }));
+    assertIncludes(nodes ?? '', overviewMessages.unreachableCount({ count: 2 }));
+    assertIncludes(guests ?? '', overviewMessages.downCount({ count: 1 }));
+    assertIncludes(guests ?? '', quorumLossMessages.mayBeDownCount({ count: 2 }));
+    assertIncludes(JSON.stringify(rows[0]?.cells.down), overviewMessages.downRange({ min: 1, max: 3 }));
+    assert.deepEqual(rows[0]?.uncounted, { nodes: 0, guests: 3 });
   });
 
   it('follows the quorum in the tree and the table, although the record of the guest does not change', async () => {

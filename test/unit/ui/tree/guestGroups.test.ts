@@ -188,9 +188,22 @@ describe('guest groups in the tree', () => {
       nodes: ['pve1', 'pve2'].map((name) => buildOfflineNode(name, builtAtMs)),
     });
     await fixture.clock.advance(300);
-    assert.ok(shown(101).description.startsWith(downGuestMessages.nodeOffline()), shown(101).description);
+    assert.ok(shown(101).description.startsWith(downGuestMessages.down()), shown(101).description);
     assert.equal(shown(101).tone, 'fail');
-    assert.ok(shown(102).description.startsWith(stateMessages.lastSeen({ state: stopped })));
+    assert.ok(shown(102).description.startsWith(treeMessages.wasStopped()));
+  });
+
+  it('keep a guest down after Proxmox has dropped its last status', async () => {
+    const fixture = openTree();
+    fixture.groups();
+    const connection = onlyConnection(fixture);
+    const id = 'guest:demo.prod/103';
+    connection.change({ nodes: ['pve1', 'pve2'].map((name) => buildOfflineNode(name, builtAtMs)) });
+    await fixture.clock.advance(300);
+    const { node, haManaged } = fixture.model.guest(id) ?? assert.fail();
+    connection.change({ guests: [buildGuest(103, { node, haManaged, status: 'unknown' })] });
+    await fixture.clock.advance(300);
+    assert.equal(fixture.tree.row(id)?.tone, 'fail');
   });
 
   it('contain only guests that match the filter', () => {
