@@ -4,6 +4,8 @@ import type { Disposable } from '../base/lifecycle.ts';
 import type { Logger } from '../base/logger.ts';
 import { childServiceMessages } from './childServiceMessages.ts';
 
+/** Starts the extension's child processes: the aggregator, the simulator and the demo host. */
+
 /** A helper process of the extension. It signals that it is ready by writing one line of JSON to standard output. */
 export interface ChildService extends Disposable {
   /** The parsed ready line. The caller must validate it. */

@@ -2,6 +2,8 @@ import { isRecord } from './actual.ts';
 import { netboxFindingMessages } from './netboxFindingMessages.ts';
 import { splitNotes } from './notes.ts';
 
+/** Parses the `netbox-metadata` block in a guest's notes. */
+
 /** The `netbox-metadata` block of a guest's notes. */
 export interface DescriptionMetadata {
   /** NetBox IDs by field of the virtual machine. */

@@ -3,6 +3,8 @@ import { plainText } from '../base/text.ts';
 import { type BackupCommand, parseVzdumpCommand } from './backupSelection.ts';
 import { isRow } from './values.ts';
 
+/** Parses the log of a backup task into its command and the result for each guest. */
+
 /** The command and the results of a backup task. */
 export interface BackupLog {
   /** `null` if the job ended before it started any backup. */

@@ -1,5 +1,7 @@
 import type { BackupJobRecord } from './clusterRecords.ts';
 
+/** Determines which guests a backup job includes. */
+
 /** The guests that a backup job selects on its node. Equal selections are deeply equal. */
 export interface BackupSelection {
   readonly vmids: readonly number[];

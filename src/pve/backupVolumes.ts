@@ -1,6 +1,8 @@
 import { parsePropertyString } from '../base/propertyString.ts';
 import { isRow } from './values.ts';
 
+/** Finds the disks and mount points of a guest that backups omit. */
+
 /** A disk or mount point that `vzdump` omits. */
 export interface ExcludedDisk {
   /** `scsi1`, `mp0`. */

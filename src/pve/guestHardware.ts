@@ -5,6 +5,8 @@ import { parsePropertyString } from '../base/propertyString.ts';
 import { compareNatural } from '../base/text.ts';
 import { pveNumber, pveText } from './values.ts';
 
+/** Parses the hardware in a guest's configuration, and the responses of its guest agent. */
+
 /** The hardware and system settings in a guest's configuration. */
 export interface GuestHardware {
   /** The VM's name or the container's host name. */

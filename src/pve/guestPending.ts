@@ -1,6 +1,8 @@
 import * as z from 'zod';
 import { parsePveRows } from './values.ts';
 
+/** Parses the pending configuration changes of a guest. */
+
 /** A guest's configuration now and after its next start. */
 export interface PendingConfig {
   readonly live: Readonly<Record<string, string>>;

@@ -1,5 +1,7 @@
 import { isRow } from './values.ts';
 
+/** Parses the privileges of a Proxmox user or token, and checks them by path. */
+
 /** Privileges by path. The value indicates whether the privilege propagates to subpaths. */
 export type PvePermissions = ReadonlyMap<string, ReadonlyMap<string, boolean>>;
 

@@ -1,5 +1,7 @@
 import type { PveRows, RawRow } from './values.ts';
 
+/** Types and helpers for representing the rows of long Proxmox lists as arrays of field values. */
+
 /** The values of a row's needed fields, in field order. A missing field is `undefined`. */
 export type RowValues = readonly unknown[];
 

@@ -20,6 +20,8 @@ import { notReadAlarm, pendingPart } from './notReadAlarm.ts';
 import { OwnAlarmState } from './ownAlarmState.ts';
 import { PollingSession } from './pollingSession.ts';
 
+/** Evaluates the alarm rules over the polled clusters, and serves the current alarms. */
+
 export interface AlarmEngineOptions {
   readonly collector: MutableFleetCollector;
   readonly clock: Clock;

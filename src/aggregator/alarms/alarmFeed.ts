@@ -2,6 +2,8 @@ import type { Event } from '../../base/event.ts';
 import type { AlarmUpdate } from '../../contract/model/alarmUpdate.ts';
 import type { FleetAlarm } from '../../contract/model/fleetAlarm.ts';
 
+/** The interfaces through which routes, metrics and notifications read the current alarms. */
+
 /** Identifies an alarm. The optional fields let `canConfirmEnd` check only the data that this alarm depends on. */
 export type AlarmReference = Pick<FleetAlarm, 'cluster' | 'kind'> &
   Partial<Pick<FleetAlarm, 'id' | 'sinceMs' | 'guests'>>;

@@ -8,6 +8,8 @@ import type { AlarmEngine } from './alarmEngine.ts';
 import type { AlarmOccurrence, AlarmStore } from './alarmStore.ts';
 import type { RuleStates } from './ruleStates.ts';
 
+/** Writes the start and end of every alarm to the alarm history. */
+
 export interface AlarmRecorderOptions {
   readonly engine: Pick<
     AlarmEngine,

@@ -7,6 +7,8 @@ import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
 import { toAlarmDisplay, toFleetAlarm, withoutConnection } from '../../domain/alarms/fleetAlarms.ts';
 import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
 
+/** Holds the current alarms of one cluster, with their start times. */
+
 export interface ClusterEvaluation {
   readonly entry: ClusterEntry;
   /** The result of the rules. It keeps its identity until the cluster changes. */

@@ -8,6 +8,8 @@ import type { ConnectionState, FleetSource } from '../../domain/store/fleetSourc
 import { FleetStore } from '../../domain/store/fleetStore.ts';
 import type { FleetCollector } from '../collector.ts';
 
+/** Adapts the collector to the `FleetSource` interface, so that the fleet model can read it. */
+
 /** The connection id in the fleet ids of the aggregator's own model. It never leaves the process. */
 export const ownConnectionId = 'self';
 

@@ -5,6 +5,8 @@ import type { ClusterNode } from '../../contract/model/node.ts';
 import { ownStorages } from '../../domain/states/cephStates.ts';
 import { alarmEngineMessages as messages } from './alarmEngineMessages.ts';
 
+/** Builds the alarm for a cluster whose data has not been loaded yet. */
+
 const texts = {
   cluster: [messages.notRead, messages.notReadExplanation],
   ceph: [messages.cephNotRead, messages.cephNotReadExplanation],

@@ -2,6 +2,8 @@ import type { Clock } from '../../base/clock.ts';
 import type { Cluster } from '../../contract/model/cluster.ts';
 import type { MutableFleetCollector } from '../collect/fleetCollector.ts';
 
+/** Tracks one period of continuous polling, so that data from before it is not mistaken for a failure. */
+
 /** How long a cluster may take to respond after polling has started, before its old data counts as a failure. */
 const startupMs = 30_000;
 /** How long the first request waits for backups, certificates, guest configurations and similar data. */

@@ -7,6 +7,8 @@ import type { MutableFleetCollector } from '../collect/fleetCollector.ts';
 import type { AlarmEngine } from './alarmEngine.ts';
 import type { AlarmStore } from './alarmStore.ts';
 
+/** Saves and restores what the alarm rules have observed, so that it survives a restart. */
+
 const ids = z.array(z.string());
 const vmids = z.array(z.number());
 const optionalTime = z.number().nullable();

@@ -2,6 +2,8 @@ import { ChangeRejectedError } from './changeRejectedError.ts';
 import { changeServiceMessages } from './changeServiceMessages.ts';
 import type { IntentCluster } from './intentCluster.ts';
 
+/** Determines from the write access settings whether a cluster may be changed. */
+
 /** The settings that control write access and approvals. All writes are disabled by default. */
 export interface IntentSettings {
   /** Global write access. Enabling it requires the confirmation phrase. */

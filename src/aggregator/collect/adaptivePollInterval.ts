@@ -1,5 +1,7 @@
 import type { Clock } from '../../base/clock.ts';
 
+/** Lengthens the poll interval while the aggregator is under load. */
+
 export interface AdaptivePollIntervalOptions {
   readonly clock: Clock;
   /** The configured poll interval. */

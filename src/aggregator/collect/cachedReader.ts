@@ -5,6 +5,8 @@ import type { ClusterList, ClusterReader, EndpointAddress, ListResult, ListTimin
 import type { ListReadEvent, PveClusterReader } from './clusterReader.ts';
 import { counterparts, extendedAbsenceTtlMs, VerifiedReader } from './verifiedReader.ts';
 
+/** Serves Proxmox lists from the latest polling round while they are still valid. */
+
 /** The polling schedule of the cluster. */
 export interface PollSchedule {
   /** The interval between two rounds. */

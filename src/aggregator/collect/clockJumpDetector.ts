@@ -1,5 +1,7 @@
 import type { Clock } from '../../base/clock.ts';
 
+/** Detects when the system clock is set back. */
+
 /** Smaller changes are routine clock corrections. */
 const toleranceMs = 1_000;
 

@@ -15,6 +15,8 @@ import { collectMessages } from './collectMessages.ts';
 import { classifyFailure } from './failureCategory.ts';
 import { toFleetError } from './toFleetError.ts';
 
+/** Tracks the health of one address of a cluster, and the quorum that it reports. */
+
 /** The configuration of one cluster address. */
 export interface AddressConfig<Reader extends PveReader> {
   readonly endpointId: number;

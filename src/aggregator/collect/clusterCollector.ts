@@ -27,6 +27,8 @@ import type { LastSync } from './replicationPoller.ts';
 import { toFleetError } from './toFleetError.ts';
 import type { UnexpectedStopDetector } from './unexpectedStopDetector.ts';
 
+/** Maintains the fleet records of one cluster from its polling rounds and background reads. */
+
 /** How long the results of background reads are collected before they are published together. */
 const rebuildDelayMs = 250;
 

@@ -2,6 +2,8 @@ import { isStandalone, type PveClusterStatusRow } from '../../pve/clusterStatus.
 import type { PveRows } from '../../pve/values.ts';
 import { collectMessages } from './collectMessages.ts';
 
+/** Verifies that all addresses of a configured cluster lead to the same Proxmox cluster. */
+
 /** The fields of `/cluster/status` that identify a Proxmox cluster. */
 interface Identity {
   /** The cluster name, or `null` for a standalone node. */

@@ -4,6 +4,8 @@ import type { Disposable } from '../../base/lifecycle.ts';
 import { Poller } from '../../base/poller.ts';
 import { StatusChecker, type StatusCheckerOptions } from './statusChecker.ts';
 
+/** Schedules the polling rounds of one cluster. */
+
 /** The outcome of a polling round. `refused` means that the credential was rejected. */
 export type RoundOutcome = 'good' | 'partial' | 'failed' | 'refused';
 

@@ -13,6 +13,8 @@ import { BackupTracker, type BackupTrackerOptions } from './backups/backupTracke
 import { SlowPoller } from './slowPoller.ts';
 import { UnexpectedStopDetector } from './unexpectedStopDetector.ts';
 
+/** Polls the cluster data that changes slowly, such as the token's privileges and the node certificates. */
+
 /** How often the credential's privileges are read. */
 const privilegesIntervalMs = 3 * 60_000;
 

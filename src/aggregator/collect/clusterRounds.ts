@@ -24,6 +24,8 @@ import { membershipOf, reportedQuorum } from './reportedQuorum.ts';
 import { quorumSections, RoundReads } from './roundReads.ts';
 import { ShutdownDetector } from './shutdownDetector.ts';
 
+/** Reads a cluster's lists in each polling round, and keeps their last known rows. */
+
 /** Lists that rarely change are read once in this many rounds. */
 const fullRoundInterval = 6;
 

@@ -1,5 +1,7 @@
 import { toClusterTasks } from '../history/taskEvents.ts';
 
+/** Detects from a cluster's task list which guest configurations may have changed. */
+
 /** Proxmox task types that can change a guest's configuration. */
 const configChangingTask =
   /^(?:qm|vz)(?:config|create|restore|clone|template|move|rollback|suspend|resume|delsnapshot)$|^(?:resize|move_volume|imgdel|importovf)$/;

@@ -1,6 +1,8 @@
 import type { Clock } from '../../base/clock.ts';
 import { type Disposable, toDisposable } from '../../base/lifecycle.ts';
 
+/** A reference count with a delayed release, which keeps polling active between clients. */
+
 /** The delay between the last release and deactivation, so that a page reload does not stop and restart polling. */
 const releaseDelayMs = 10_000;
 

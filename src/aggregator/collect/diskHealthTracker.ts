@@ -19,6 +19,8 @@ import type { ClusterApiClient } from '../clusterApiClient.ts';
 import type { KnownNodeDisks } from '../model/recordInputs.ts';
 import { KeyedPoller } from './keyedPoller.ts';
 
+/** Polls the ZFS pools, thin pools and physical disks of a cluster's nodes. */
+
 const minuteMs = 60_000;
 
 /** Proxmox runs `smartctl` for each disk, which is slow and can wake a disk from standby. */

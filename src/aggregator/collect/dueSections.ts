@@ -2,6 +2,8 @@ import type { SectionName } from '../../contract/model/cluster.ts';
 import type { FleetRecords } from '../../contract/model/fleet.ts';
 import { type ClusterParts, configVersion } from '../model/clusterParts.ts';
 
+/** Decides which Proxmox lists the next polling round reads. */
+
 /** The state of a cluster before a polling round. */
 export interface RoundContext {
   readonly parts: ClusterParts;

@@ -1,6 +1,8 @@
 import { HttpFailure } from '../../http/httpFailure.ts';
 import { isMigratedToRules, isNotImplemented } from '../../pve/pveClient.ts';
 
+/** Classifies failed Proxmox requests, to decide whether to fail over to another address. */
+
 /**
  * What a failed request implies about the address it was sent to.
  * - `works`: Proxmox responded, although with an error.

@@ -33,6 +33,8 @@ import { DelayedRefCount } from './delayedRefCount.ts';
 import { type FleetThresholds, thresholdsOf } from './fleetThresholds.ts';
 import { readGuestDetail } from './guestDetail.ts';
 
+/** Polls all clusters, and emits the changes to their records as deltas. */
+
 export interface FleetCollectorOptions {
   readonly readers: readonly PveClusterReader[];
   readonly clock: Clock;

@@ -18,6 +18,8 @@ import type { ClusterCollector } from './clusterCollector.ts';
 import { collectMessages } from './collectMessages.ts';
 import { toFleetError } from './toFleetError.ts';
 
+/** Reads the details that the guest page shows from Proxmox, on demand. */
+
 /** How many of a guest's newest tasks are returned. */
 const taskLimit = 25;
 

@@ -3,6 +3,8 @@ import { forEachBounded } from '../../base/forEachBounded.ts';
 import { collectMessages } from './collectMessages.ts';
 import { toFleetError } from './toFleetError.ts';
 
+/** Polls slowly changing data separately for each key, usually a node, so that each can fail on its own. */
+
 /** The result of reading one key. */
 export interface Reading<T> {
   /** The last value that was read. It is kept when a later read fails. */

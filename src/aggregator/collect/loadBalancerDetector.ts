@@ -6,6 +6,8 @@ import type { Guest } from '../../contract/model/guest.ts';
 import { haveSameNames } from '../model/diff.ts';
 import { collectMessages } from './collectMessages.ts';
 
+/** Detects a load balancer that forwards one address to two different clusters. */
+
 /** How long the guests must stay the same before the address is trusted again. */
 const stableAfterMs = 5 * 60_000;
 

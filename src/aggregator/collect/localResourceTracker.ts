@@ -18,6 +18,8 @@ import { CapabilityTracker } from '../placement/capabilityTracker.ts';
 import type { PlacementArchive } from '../placement/placementArchive.ts';
 import { ReplicationPoller } from './replicationPoller.ts';
 
+/** Tracks which storages, devices and networks guests need, and which ones each node offers. */
+
 const refreshAfterMs = 30 * 60_000;
 
 /** How often values are stored while reading continues. Each write visits all guests and waits for the disk. */

@@ -11,6 +11,8 @@ import type { ClusterTask } from '../history/historyStore.ts';
 import { toClusterTasks } from '../history/taskEvents.ts';
 import { collectMessages } from './collectMessages.ts';
 
+/** Detects guests that did not start at boot although `onboot` is set. */
+
 /** How long a node may take to start its guests after booting, including their start delays. */
 const bootGraceS = 10 * 60;
 

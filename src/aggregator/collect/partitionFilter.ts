@@ -3,6 +3,8 @@ import type { QuorumView } from '../../contract/model/cluster.ts';
 import type { RoundResults } from '../model/clusterParts.ts';
 import { reportedQuorum } from './reportedQuorum.ts';
 
+/** Identifies responses from the side without quorum, when a load balancer is in front of a split cluster. */
+
 /** How long a node's report stays valid, at least. Behind a load balancer, each node responds within a few rounds. */
 const minViewTtlMs = 30_000;
 const viewTtlRounds = 6;

@@ -15,6 +15,8 @@ import { collectMessages } from './collectMessages.ts';
 import { isFailing, lateReplication, summarizeTargets, toSyncMs } from './replicationState.ts';
 import { toFleetError } from './toFleetError.ts';
 
+/** Polls the replication jobs of a cluster and their states. */
+
 /** Replication jobs rarely change. */
 const intervalMs = 5 * 60_000;
 const retryMs = 60_000;

@@ -1,6 +1,8 @@
 import type { SectionName } from '../../contract/model/cluster.ts';
 import type { RoundResults, SectionResult } from '../model/clusterParts.ts';
 
+/** Sends the requests of one polling round. */
+
 /** The lists that report quorum. They are the only lists that a round always waits for. */
 export const quorumSections = ['status', 'haStatus'] as const satisfies SectionName[];
 

@@ -1,6 +1,8 @@
 import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 
+/** Sends requests one at a time, so that they share a connection. */
+
 /** The next request waits for this multiple of the previous request's typical duration, up to a cap. */
 const waitFactor = 2;
 const waitCapMs = 600;

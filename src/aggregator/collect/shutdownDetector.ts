@@ -1,6 +1,8 @@
 import type { ClusterTask } from '../history/historyStore.ts';
 import type { ClusterParts } from '../model/clusterParts.ts';
 
+/** Detects clean shutdowns and reboots of nodes in clusters that do not use HA. */
+
 /** How long after it has stopped its guests a node may take to leave the cluster. */
 const afterStopAllMs = 2 * 60_000;
 /** How long after a request a node may take to leave the cluster, unless its `stopall` task is seen. */

@@ -1,6 +1,8 @@
 import type { Clock } from '../../base/clock.ts';
 import { Poller } from '../../base/poller.ts';
 
+/** Polls a value that rarely changes, at long intervals. */
+
 export interface SlowPollerOptions<T> {
   /** Reads the value. Returns `null` if the response is malformed. */
   readonly read: () => Promise<T | null>;

@@ -1,6 +1,8 @@
 import { isStandalone, type PveClusterStatusRow } from '../../pve/clusterStatus.ts';
 import { collectMessages } from './collectMessages.ts';
 
+/** Rejects a cluster status in which a node of a known cluster appears to be standalone. */
+
 /** How many consecutive responses confirm that a node has left its cluster. */
 const requiredConfirmations = 3;
 

@@ -1,6 +1,8 @@
 import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 
+/** Checks a cluster's quorum and membership between polling rounds while the poll interval is lengthened. */
+
 export interface StatusCheckerOptions {
   readonly clock: Clock;
   readonly configuredIntervalMs: number;

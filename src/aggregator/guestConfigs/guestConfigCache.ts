@@ -6,6 +6,8 @@ import { createSharedReadSchedule, GuestConfigView, type SharedReadSchedule } fr
 import type { GuestLocation } from './guestQueue.ts';
 import { GuestReadThrottle } from './guestReadThrottle.ts';
 
+/** Fetches and caches the guest configurations of one cluster. */
+
 export interface GuestConfigCacheOptions {
   /** Sends a GET request and returns `data`. A failure does not trigger endpoint failover. */
   readonly get: (path: string) => Promise<unknown>;

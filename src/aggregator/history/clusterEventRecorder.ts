@@ -9,6 +9,8 @@ import { KnownStates } from './knownStates.ts';
 import { pollingEvents } from './pollingEvents.ts';
 import { TaskRecorder, type TaskRecorderOptions } from './taskRecorder.ts';
 
+/** Records a cluster's timeline by comparing each snapshot with the last known states. */
+
 export interface ClusterEventRecorderOptions extends TaskRecorderOptions {
   readonly store: HistoryStore;
 }

@@ -8,6 +8,8 @@ import type { FleetCollector, ListResult } from '../collector.ts';
 import { ClusterEventRecorder } from './clusterEventRecorder.ts';
 import type { HistoryStore } from './historyStore.ts';
 
+/** Records the timeline of all clusters, and prunes old events. */
+
 export interface HistoryRecorderOptions {
   readonly collector: Pick<FleetCollector, 'snapshot' | 'onDidChange' | 'watch'>;
   /** The current clusters. */

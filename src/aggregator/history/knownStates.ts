@@ -1,6 +1,8 @@
 import { internJson } from '../../base/interner.ts';
 import type { LastState } from './historyStore.ts';
 
+/** Caches the last recorded state of each node, guest and other timeline subject, to detect changes. */
+
 /** The part of a subject's last state that comparisons need. */
 export type KnownState = Pick<LastState, 'state' | 'node'>;
 

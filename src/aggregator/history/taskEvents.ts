@@ -3,6 +3,8 @@ import { pveTaskRow } from '../../pve/tasks.ts';
 import { parsePveRows } from '../../pve/values.ts';
 import { type ClusterTask, eventId } from './historyStore.ts';
 
+/** Converts Proxmox tasks to timeline events. */
+
 /** Several consumers read each response. */
 const parsedTasks = new WeakMap<readonly unknown[], readonly ClusterTask[]>();
 

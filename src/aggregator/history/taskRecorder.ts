@@ -5,6 +5,8 @@ import type { ListResult } from '../collector.ts';
 import type { HistoryStore } from './historyStore.ts';
 import { toClusterTasks } from './taskEvents.ts';
 
+/** Adds a cluster's Proxmox tasks to its timeline. */
+
 export interface TaskRecorderOptions {
   /** The cluster's key. */
   readonly key: string;

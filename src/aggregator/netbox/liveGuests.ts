@@ -3,6 +3,8 @@ import { type PveGuestRow, pveGuestRow } from '../../pve/clusterResources.ts';
 import { isRow } from '../../pve/values.ts';
 import type { ClusterApiClient } from '../clusterApiClient.ts';
 
+/** Reads guests directly from their node, so that the NetBox sync sees changes before the cluster lists them. */
+
 /** A node's own view of its guests, by VMID. */
 export type LiveGuests = ReadonlyMap<number, PveGuestRow>;
 

@@ -2,6 +2,8 @@ import { overwriteParameters, syncModes } from '../../contract/plugin/stageRoute
 import { effectiveSetting } from '../../netbox/pluginFeatures.ts';
 import type { PluginSyncOptions } from '../../netbox/settings.ts';
 
+/** Reads the NetBox plugin's overwrite flags and sync modes for an endpoint. */
+
 type Row = Readonly<Record<string, unknown>>;
 
 const flags = Object.keys(overwriteParameters.shape);

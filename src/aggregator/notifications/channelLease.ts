@@ -6,6 +6,8 @@ import { ChannelLedger } from './channelLedger.ts';
 import type { ChannelFailure } from './incident.ts';
 import { leaseMs, type OutboxStore } from './outboxStore.ts';
 
+/** The lease that lets only one aggregator at a time send a channel's notifications. */
+
 export interface ChannelLeaseOptions {
   readonly channel: string;
   readonly owner: string;

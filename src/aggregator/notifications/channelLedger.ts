@@ -1,6 +1,8 @@
 import type { ChannelFailure, Incident, IncidentEvent, OutboxEntry } from './incident.ts';
 import type { ChannelChanges, ChannelState } from './outboxStore.ts';
 
+/** The in-memory copy of a notification channel's open incidents and unsent events. */
+
 /** Beyond this number of unsent events, the oldest are dropped. */
 const maxOutboxEntries = 10_000;
 

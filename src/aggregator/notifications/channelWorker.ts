@@ -14,6 +14,8 @@ import type { OutboxStore } from './outboxStore.ts';
 import { channelAlarmId } from './ownAlarms.ts';
 import type { ResolvedChannel } from './resolveNotifications.ts';
 
+/** Turns alarms into the notifications of one channel, while this process holds its lease. */
+
 export interface ChannelWorkerOptions {
   readonly view: AlarmView;
   readonly store: OutboxStore;

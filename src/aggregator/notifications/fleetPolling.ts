@@ -2,6 +2,8 @@ import type { Clock } from '../../base/clock.ts';
 import type { FleetCollector } from '../collector.ts';
 import type { FleetPolling } from './notificationService.ts';
 
+/** Reports the state of cluster polling to the notification service. */
+
 /** How long a poll may be overdue. It exceeds the longest backoff for a failing cluster. */
 const maxOverdueMs = 120_000;
 

@@ -6,6 +6,8 @@ import { toDeliveryError } from './channels/channel.ts';
 import type { HttpReceiver } from './channels/httpReceiver.ts';
 import type { ChannelFailure } from './incident.ts';
 
+/** Sends heartbeats to an external dead man's switch while monitoring works. */
+
 export interface HeartbeatOptions {
   readonly receiver: Pick<HttpReceiver, 'request' | 'dispose'>;
   readonly intervalMs: number;

@@ -9,6 +9,8 @@ import { hasSettled, worsensWithGuests } from './notificationRules.ts';
 import { isGuestStillDown, isOutage, isPartOfOutage, Outages } from './outages.ts';
 import type { ChannelFilter } from './resolveNotifications.ts';
 
+/** Compares the current alarms with those that a channel has announced, and decides what to send. */
+
 /** The alarms that are sent, and what is known about the absent ones. */
 export interface AlarmView {
   /** Returns the current alarms. */

@@ -18,6 +18,8 @@ import { channelAlarm, heartbeatAlarm } from './ownAlarms.ts';
 import type { ResolvedChannel, ResolvedHeartbeat, ResolvedNotifications } from './resolveNotifications.ts';
 import { WaitingApprovals, type WaitingRequest } from './waitingApprovals.ts';
 
+/** Sends the aggregator's alarms through the configured notification channels. */
+
 /** What the notification service needs to know about the polling of the clusters. */
 export interface FleetPolling extends Pick<AlarmView, 'hasCluster' | 'pollIntervalMs'> {
   /** Keeps all clusters polled until the handle is disposed. */

@@ -9,6 +9,8 @@ import type { ChannelLedger } from './channelLedger.ts';
 import { type Channel, type DeliveryError, toDeliveryError } from './channels/channel.ts';
 import { assignedMessage, MessageBatcher } from './messageBatcher.ts';
 
+/** Sends the queued messages of one notification channel in order, with retries. */
+
 export interface OutboxSenderOptions {
   readonly name: string;
   readonly channel: Channel;

@@ -1,5 +1,7 @@
 import type { ChannelFailure, Incident, OutboxEntry } from './incident.ts';
 
+/** The interface for storing the incidents and unsent messages of notification channels. */
+
 /** The stored state of one channel. */
 export interface ChannelState {
   readonly incidents: readonly Incident[];

@@ -8,6 +8,8 @@ import { approvalKind } from './notificationRules.ts';
 import { formatTimestamp } from './notificationText.ts';
 import { notificationTextMessages as messages } from './notificationTextMessages.ts';
 
+/** Polls the store for pending approval requests, so that channels can announce them. */
+
 /** The fields of an approval request that its notification shows. */
 export type WaitingRequest = Pick<
   ApprovalRequestRow,

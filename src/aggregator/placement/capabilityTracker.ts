@@ -6,6 +6,8 @@ import type { MappingKind, NodeCapabilities } from '../../contract/model/nodeCap
 import { mayHoldDisks } from '../../contract/model/storageRisk.ts';
 import { type Get, readBridges, readCpu, readMappings, readStorageActive } from './nodeReads.ts';
 
+/** Polls and caches the bridges, CPUs and device mappings of a cluster's nodes. */
+
 const intervalMs = 5 * 60_000;
 /** A CPU changes only while its node is offline, and a node that returns is read again. */
 const cpuIntervalMs = 60 * 60_000;

@@ -9,6 +9,8 @@ import type { ConfiguredLocalResources } from '../../pve/localResources.ts';
 import type { CachedGuestValue } from '../guestConfigs/guestConfigView.ts';
 import type { PlacementRepository, PlacementRow } from './placementRepository.ts';
 
+/** Saves and restores the inputs of a cluster's failure predictions across restarts. */
+
 /** Older rows are not used, because too much may have changed while the aggregator was stopped. */
 const maxAgeMs = 7 * 24 * 3_600_000;
 /** An unchanged value is written again after this long, so that it does not expire. */

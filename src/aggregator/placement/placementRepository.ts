@@ -1,3 +1,5 @@
+/** The interface for storing the last known requirements of guests and capabilities of nodes. */
+
 /** The last known requirements of a guest, or capabilities of a node. */
 export interface PlacementRow {
   /** `guest/<vmid>` or `node/<name>`. */

@@ -6,6 +6,8 @@ import { whatIf } from '../../ha/prediction/whatIf.ts';
 import type { FleetCollector } from '../collector.ts';
 import { toClusterSnapshot } from '../model/toClusterSnapshot.ts';
 
+/** Warms up the JIT compiler for the prediction code, so that the first What If request is fast. */
+
 /**
  * The number of HA resources in the sample, small enough for a few milliseconds per run. Smaller clusters need no
  * warm-up.

@@ -1,6 +1,8 @@
 import * as z from 'zod';
 import { intentValidationMessages } from './intentValidationMessages.ts';
 
+/** The permissions that an API key can have. */
+
 /**
  * Permissions of an API key.
  * - `admin` manages keys and settings. It does not include the other permissions, but an admin can issue any key to

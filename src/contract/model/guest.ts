@@ -2,6 +2,8 @@ import * as z from 'zod';
 import { lenientNumber, lenientText, openEnum } from '../lenient.ts';
 import { guestLocalResourcesSchema } from './guestLocalResources.ts';
 
+/** The schema of the guest record, which describes a VM or a container. */
+
 /** A VM or a container. Load values are rounded, so that idle guests cause no deltas. */
 export const guestSchema = z.object({
   /** `guest:<cluster>/<vmid>`. */

@@ -5,6 +5,8 @@ import { baseAlarmId, hasExpired } from '../../contract/model/suppressionScope.t
 import { type Acknowledgement, isWithinAcknowledged } from './acknowledgement.ts';
 import { type Alarm, severityOf } from './alarm.ts';
 
+/** Tracks which alarms are acknowledged. */
+
 /** An acknowledgement as it is stored between sessions. */
 export interface StoredAcknowledgement extends Acknowledgement {
   readonly alarmId: string;

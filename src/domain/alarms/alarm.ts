@@ -8,6 +8,8 @@ import { type StateLabel, toMessage } from '../states/states.ts';
 import type { Acknowledgement } from './acknowledgement.ts';
 import { type AlarmKind, alarmKind } from './alarmKinds.ts';
 
+/** The `Alarm` type, and helpers for creating alarms. */
+
 /** Whether an alarm describes a risk, which has an impact only if something else fails. */
 export function isRisk({ kind }: Pick<Alarm, 'kind'>): boolean {
   return alarmKind(kind).isRisk === true;

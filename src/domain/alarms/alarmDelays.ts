@@ -1,5 +1,7 @@
 import type { Alarm } from './alarm.ts';
 
+/** Holds back alarms until their condition has lasted long enough. */
+
 interface Condition {
   /** When the condition was first seen, in epoch milliseconds. */
   readonly sinceMs: number;

@@ -4,6 +4,8 @@ import { type Alarm, alarmTextFields } from './alarm.ts';
 import { alarmMessages } from './alarmMessages.ts';
 import { nodeAlarmMessages } from './nodeAlarmMessages.ts';
 
+/** Formats the headlines of alarms. */
+
 const minuteMs = 60_000;
 const hourMs = 3_600_000;
 /** The number of nodes that a headline names. The rest are counted. */

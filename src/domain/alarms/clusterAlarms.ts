@@ -22,6 +22,8 @@ import { rollingUpdateAlarms } from './rollingUpdateAlarms.ts';
 import { stackAlarms, unhealthyNodeAlarms } from './stackAlarms.ts';
 import { backupAlarms, certificateAlarms } from './upkeepAlarms.ts';
 
+/** Runs all alarm rules for one cluster. */
+
 /** The rules that apply only while the cluster's data is current. */
 const currentDataRules = [
   nodeAlarms,

@@ -19,6 +19,8 @@ import { expectedGuests } from './expectedGuests.ts';
 import { briefFailureMs } from './missingDataAlarms.ts';
 import { nodeAlarmMessages } from './nodeAlarmMessages.ts';
 
+/** The alarm rules for clusters and servers that are unreachable or whose data is stale. */
+
 /** How long the first request may take before the server counts as unresponsive. */
 const firstResponseTimeoutMs = 10_000;
 

@@ -6,6 +6,8 @@ import type { AlarmGuest } from './alarm.ts';
 import type { AlarmContext } from './alarmContext.ts';
 import { toAlarmGuests } from './guestNames.ts';
 
+/** Finds the guests that are running or should be running. */
+
 /** The guests of some nodes, without templates. */
 interface Selection {
   readonly guests: readonly AlarmGuest[];

@@ -6,6 +6,8 @@ import { isMaintenanceRequested, isNodeOffline, isOutageStartKnown } from '../st
 import type { AlarmSource } from './alarmSource.ts';
 import { recoveryMessages } from './recoveryMessages.ts';
 
+/** Computes the countdowns until HA fences an offline node and recovers its resources. */
+
 /** The expected timing of HA's response to an offline node. */
 export interface Failover {
   readonly nodeId: string;

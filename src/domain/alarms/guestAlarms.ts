@@ -16,6 +16,8 @@ import { byVmid, namesOf, resourceNames } from './guestNames.ts';
 import { describeGuestStorages } from './guestStorages.ts';
 import { guestsAwaitingStart } from './returnedNodeAlarms.ts';
 
+/** The alarm rules for guests that should be running but are not. */
+
 /** A problem that guests can have. All guests with the same problem share one alarm. */
 interface GuestProblem {
   readonly kind: AlarmKind;

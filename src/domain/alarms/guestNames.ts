@@ -5,6 +5,8 @@ import type { AlarmGuest } from './alarm.ts';
 import type { AlarmContext } from './alarmContext.ts';
 import type { AlarmSource } from './alarmSource.ts';
 
+/** Builds the lists of affected guests that alarms carry. */
+
 /** The names by which an alarm refers to a guest. */
 export interface GuestNames {
   /** The id and name: "105 db-01". */

@@ -9,6 +9,8 @@ import { connectivityAlarmMessages as messages } from './connectivityAlarmMessag
 import { expectedGuests } from './expectedGuests.ts';
 import { toAlarmGuests } from './guestNames.ts';
 
+/** The alarm rules for data that cannot be read although the cluster responds. */
+
 /** How long a list may fail before its data counts as unknown: two polls at the default interval. */
 export const briefFailureMs = 10_000;
 /** How long data may be unavailable before that raises an alarm. */

@@ -18,6 +18,8 @@ import { nodeAlarmMessages as messages } from './nodeAlarmMessages.ts';
 import { recoveryMessages } from './recoveryMessages.ts';
 import type { RecoveryStatus } from './recoveryText.ts';
 
+/** Determines which guests are down because their node is offline. */
+
 /** The guests affected by offline nodes. */
 export interface OfflineNodeGuests extends RecoveryStatus {
   /** The guests that are down, sorted by VMID. */

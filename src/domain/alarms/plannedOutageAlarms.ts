@@ -29,6 +29,8 @@ import {
 import { describeRecovery } from './recoveryText.ts';
 import { guestsAwaitingStart } from './returnedNodeAlarms.ts';
 
+/** The alarm rules for nodes that are shutting down, rebooting or powered off for maintenance. */
+
 const maxNames = 3;
 /** A shutdown that keeps guests down for this long without taking the node offline is stuck. */
 const stuckShutdownMs = 10 * 60_000;

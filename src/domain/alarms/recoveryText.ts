@@ -5,6 +5,8 @@ import type { ResourceOutcome } from '../../contract/model/whatIf.ts';
 import { nameText } from '../text/labels.ts';
 import { recoveryMessages as messages } from './recoveryMessages.ts';
 
+/** Describes what has happened and what will happen to the guests of an offline node. */
+
 /** The status of the guests and HA resources on an offline node. */
 export interface RecoveryStatus {
   /** The predicted outcomes of its HA resources; `null` until the prediction is available. */

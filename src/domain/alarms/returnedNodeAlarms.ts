@@ -9,6 +9,8 @@ import { alarmMessages } from './alarmMessages.ts';
 import { toAlarmGuests } from './guestNames.ts';
 import { nodeAlarmMessages as messages } from './nodeAlarmMessages.ts';
 
+/** The alarm rule for a node that is back online while its guests are still stopped. */
+
 const maxNames = 3;
 /** How long after a boot Proxmox may list a guest's status from before the outage. */
 const staleStatusMs = 60_000;

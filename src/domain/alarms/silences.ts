@@ -6,6 +6,8 @@ import type { Acknowledgement } from './acknowledgement.ts';
 import type { Alarm } from './alarm.ts';
 import { alarmKind } from './alarmKinds.ts';
 
+/** Matches silences against alarms. */
+
 /** What a silence is compared with: an alarm's subject, or one of the guests that the alarm is about. */
 type Target = Pick<Silence, 'node' | 'vmid' | 'storage'>;
 

@@ -18,6 +18,8 @@ import { expectedGuests } from './expectedGuests.ts';
 import { haAlarmMessages } from './haAlarmMessages.ts';
 import { nodeAlarmMessages } from './nodeAlarmMessages.ts';
 
+/** The alarm rules for the HA stack, the HA master and unhealthy online nodes. */
+
 /** How long HA may be on standby before a master takes over, as after it was armed or the master shut down. */
 const takeoverMs = 30_000;
 /** HA can report a failed node before the membership does, which looks like a rejoining node with a current LRM status. */

@@ -11,6 +11,8 @@ import { backupButton } from './backupJobAlarms.ts';
 import { namesOf } from './guestNames.ts';
 import { upkeepAlarmMessages as messages } from './upkeepAlarmMessages.ts';
 
+/** The alarm rules for failed backups and expiring certificates. */
+
 /** A certificate raises an alarm 14 days before it expires. */
 const expiryWarningMs = 14 * 24 * 3_600_000;
 

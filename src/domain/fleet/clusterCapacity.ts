@@ -6,6 +6,8 @@ import { storageStateMessages } from '../states/storageStateMessages.ts';
 import { labelMessages } from '../text/labelMessages.ts';
 import type { FleetModel } from './fleetModel.ts';
 
+/** Sums and formats the capacity and usage of a cluster. */
+
 /** The used and total amount of a resource. */
 export interface Usage {
   readonly used: number;

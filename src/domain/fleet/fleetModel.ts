@@ -19,6 +19,8 @@ import type { WritePermissions } from '../model/writePermissions.ts';
 import type { FailureTolerance } from '../states/failureTolerance.ts';
 import type { StoreChange } from '../store/fleetStore.ts';
 
+/** The fleet model: the records of all connections with their health, alarms and background results. */
+
 export type { ClusterEntry, ConnectionKind, ModelConnection } from '../model/connectedRecords.ts';
 export { parseFleetId, toFleetId } from '../model/fleetIds.ts';
 export type { ModelChange } from '../model/modelChange.ts';

@@ -4,6 +4,8 @@ import { memberKinds } from '../model/health.ts';
 import { differsOnlyInLoad } from '../model/indexedFields.ts';
 import type { FleetModel, ModelChange } from './fleetModel.ts';
 
+/** Detects changes to selected fields of records, ignoring those that change with every poll. */
+
 /** Extracts the relevant fields of a record as plain data. */
 export type FieldSelector = (record: FleetRecord) => unknown;
 

@@ -1,6 +1,8 @@
 import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 
+/** Runs background tasks one at a time, without blocking the event loop. */
+
 interface Task {
   readonly work: () => void;
   readonly isUrgent: boolean;

@@ -3,6 +3,8 @@ import { Emitter, type Event } from '../../base/event.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import { type ModelChange, type MutableChange, merge, newChange } from './modelChange.ts';
 
+/** Emits the change events of the fleet model, both immediately and in batches. */
+
 const batchMs = 250;
 
 /** A batch with this many records is emitted early, to limit the work that views must do at once. */

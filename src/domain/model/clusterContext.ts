@@ -8,6 +8,8 @@ import { isQuorumFailureCurrent, quorumAge } from '../states/quorumAge.ts';
 import { lastQuorumState, quorumDeviceState, quorumState } from '../states/quorumStates.ts';
 import { lastKnownState } from '../states/states.ts';
 
+/** Evaluates the cluster-level states, such as data freshness, on which the health of each record depends. */
+
 /** Why a cluster's data is only its last known state; `null` while the data is current. */
 export type LastKnownReason = 'noQuorum' | 'quorumUnknown' | 'stale' | 'neverRead' | null;
 

@@ -4,6 +4,8 @@ import { isProblemTone } from '../states/states.ts';
 import type { GuestGroupKind } from './guestGroupKinds.ts';
 import { type Health, type MemberKind, Tally } from './health.ts';
 
+/** Maintains the lookup indexes and counts for the records of one cluster. */
+
 /** The indexed fields of one record. Records with equal fields share one object. */
 export interface IndexedFields {
   readonly kind: MemberKind;

@@ -11,6 +11,8 @@ import type { FleetSource } from '../store/fleetSource.ts';
 import { parseFleetId, type RecordKind, toFleetId } from './fleetIds.ts';
 import { listOfKind } from './indexedFields.ts';
 
+/** Looks up the records of all connections by fleet id. */
+
 /** The type of a connection. Every view marks the demo as such. */
 export type ConnectionKind = 'demo' | 'proxmox' | 'aggregator';
 

@@ -1,5 +1,7 @@
 import { Emitter, type Event } from '../../base/event.ts';
 
+/** Catches and records exceptions in the evaluation of a cluster, so that other clusters are not affected. */
+
 /** An exception in the evaluation of one cluster. */
 export interface EvaluationError {
   readonly clusterId: string;

@@ -1,3 +1,5 @@
+/** Builds and parses fleet ids, which identify a record across all connections. */
+
 /** The kinds of fleet records, as they appear in ids. */
 export type RecordKind = 'cluster' | 'node' | 'group' | 'rule' | 'ha' | 'storage' | 'guest';
 

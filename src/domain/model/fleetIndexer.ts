@@ -19,6 +19,8 @@ import { captureNodeState, NodeOutageTracker } from './nodeOutages.ts';
 import { clockOffsetOf, nodeHealth, recordHealth } from './recordHealth.ts';
 import { type RestoredNodeState, restoreNodeState } from './savedNodeState.ts';
 
+/** Updates the cluster indexes and the health of records when the fleet changes. */
+
 /** The part of the fleet model that the indexer reads. */
 interface IndexedModel extends JoinedRecords {
   readonly errors: EvaluationErrors;

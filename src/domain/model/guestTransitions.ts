@@ -1,5 +1,7 @@
 import type { Guest } from '../../contract/model/guest.ts';
 
+/** Tracks since when each guest has not been running, which Proxmox does not report. */
+
 /** The recent history of a guest that is not running. Times are epoch milliseconds on the local clock. */
 export interface GuestTransition {
   readonly status: string;

@@ -37,6 +37,8 @@ import {
   storageState,
 } from '../states/storageStates.ts';
 
+/** Evaluates and counts the health of nodes, guests, storages and HA objects. */
+
 /** The kinds of records that belong to a cluster. */
 export type MemberKind = 'node' | 'group' | 'rule' | 'ha' | 'storage' | 'guest';
 export const memberKinds = [

@@ -10,6 +10,8 @@ import type { IndexedFields } from './clusterIndex.ts';
 import type { RecordKind } from './fleetIds.ts';
 import type { MemberKind } from './health.ts';
 
+/** Extracts the fields of a record that the cluster index uses. */
+
 /** Maps each kind of record to the store list that holds it. */
 export const listOfKind: Readonly<Record<string, FleetListName | undefined>> = {
   cluster: 'clusters',

@@ -7,6 +7,8 @@ import type { GuestTransition } from './guestTransitions.ts';
 import type { NodeReturn } from './nodeReturn.ts';
 import type { RecoveryPrediction } from './recoveryPrediction.ts';
 
+/** The interface through which health evaluation reads records and their relationships. */
+
 /** The part of the fleet model that health evaluation reads: the records and their relationships. */
 export interface JoinedRecords extends ConnectedRecords {
   index(clusterId: string): ClusterIndex;

@@ -3,6 +3,8 @@ import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
 import { explainMissingSection } from '../../ha/checks/notChecked.ts';
 import type { MemberKind } from './health.ts';
 
+/** Describes which parts of a cluster's data failed to load or are incomplete. */
+
 /** The sections that must all be loaded before a cluster can be reported as healthy. */
 export const requiredSections = [
   'status',

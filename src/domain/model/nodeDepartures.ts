@@ -2,6 +2,8 @@ import type { Cluster } from '../../contract/model/cluster.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import { isNodeOffline } from '../states/nodeStates.ts';
 
+/** Detects flapping nodes by counting how often each one leaves its cluster unexpectedly. */
+
 /** The unplanned departures of a node from its cluster. Times are epoch milliseconds on the local clock. */
 export interface NodeDepartures {
   readonly count: number;

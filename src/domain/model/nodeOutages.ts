@@ -9,6 +9,8 @@ import {
 import type { JoinedRecords } from './joinedRecords.ts';
 import { isStarting, type NodeReturn } from './nodeReturn.ts';
 
+/** Tracks the shutdown, outage and return of each node. */
+
 /** The guests and HA resources of a node at the time it went offline. Proxmox stops reporting this later. */
 export interface CapturedNodeState {
   /** Whether it was the HA master. */

@@ -23,6 +23,8 @@ import type { JoinedRecords } from './joinedRecords.ts';
 import type { NodeOutage } from './nodeOutages.ts';
 import { isStarting } from './nodeReturn.ts';
 
+/** Gathers the related records that are needed to evaluate a record's health. */
+
 /** Gathers the related records of a node from the model and evaluates its health. */
 export function nodeHealth(
   model: JoinedRecords,

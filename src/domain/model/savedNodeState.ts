@@ -2,6 +2,8 @@ import type { NodeDepartureTracker, TrackedDepartures } from './nodeDepartures.t
 import { stableAfterMs } from './nodeDepartures.ts';
 import type { NodeOutageTracker, SavedOutageState } from './nodeOutages.ts';
 
+/** Saves and restores what the alarm rules have observed about a node. */
+
 /** What the rules have observed about a node and cannot read again, as plain data. */
 export interface SavedNodeState extends SavedOutageState {
   readonly departures: TrackedDepartures | null;

@@ -3,6 +3,8 @@ import { DebouncedState } from './debouncedState.ts';
 import type { NotifiableCondition } from './notifiableConditions.ts';
 import { cooldownMs, type TransitionName, transitionRule } from './notificationTypes.ts';
 
+/** Debounces the alarm changes of one cluster before they become notifications. */
+
 /** A transition that is ready to be reported. */
 export interface DueTransition {
   readonly transition: TransitionName;

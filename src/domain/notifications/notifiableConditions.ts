@@ -2,6 +2,8 @@ import { type Alarm, severityOf } from '../alarms/alarm.ts';
 import { alarmKind, causesNotification } from '../alarms/alarmKinds.ts';
 import type { NotificationSettings, TransitionName } from './notificationTypes.ts';
 
+/** Selects the alarms of a cluster that can cause a notification in the editor. */
+
 /** An active condition that causes a notification once it has lasted long enough. */
 export interface NotifiableCondition {
   readonly transition: TransitionName;

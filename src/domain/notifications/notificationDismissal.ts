@@ -1,6 +1,8 @@
 import { type Clock, delay } from '../../base/clock.ts';
 import type { Notification } from './notificationTypes.ts';
 
+/** Decides when a notification in the editor closes by itself. */
+
 /** How long the user gets to read a notification about a recovery. */
 const readingTimeMs = 30_000;
 const pollMs = 1_000;

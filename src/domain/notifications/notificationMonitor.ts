@@ -20,6 +20,8 @@ import {
 } from './notificationTypes.ts';
 import { isSameCluster } from './sameCluster.ts';
 
+/** Watches the alarms of all clusters, and emits the notifications that the editor shows. */
+
 export interface NotificationMonitorOptions {
   readonly model: FleetModel;
   readonly clock: Clock;

@@ -13,6 +13,8 @@ import { recoveries } from './notificationDismissal.ts';
 import { notificationMessages as messages } from './notificationMessages.ts';
 import type { Notification, NotificationButton, TransitionName } from './notificationTypes.ts';
 
+/** Formats the text and the buttons of a notification in the editor. */
+
 /** Transitions of one kind that share a notification. */
 export interface NotificationContent {
   readonly model: FleetModel;

@@ -8,6 +8,8 @@ import {
 } from '../alarms/alarmKinds.ts';
 import type { TaskAddress } from '../model/taskAddress.ts';
 
+/** The types of the editor's alarm notifications, and the rule for each alarm transition. */
+
 /** Follow-up notifications for an alarm that has already been reported. */
 const followUps = {
   quorumRegained: { kind: 'quorum', settleMs: 5_000 },

@@ -9,6 +9,8 @@ import { notificationMessages } from './notificationMessages.ts';
 import { escapeLinks } from './notificationText.ts';
 import type { Notification, NotificationSettings } from './notificationTypes.ts';
 
+/** Shows one notification at startup for the critical alarms that already exist. */
+
 /** How long to wait for the first data before showing the summary. */
 const startupDelayMs = 10_000;
 const maxNames = 3;

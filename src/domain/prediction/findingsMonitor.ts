@@ -11,6 +11,8 @@ import { RecordChangeDetector } from '../fleet/recordChangeDetector.ts';
 import { clusterSnapshotOf } from './modelSnapshot.ts';
 import { relevantFields } from './relevantFields.ts';
 
+/** Runs the HA configuration checks of every cluster in the background. */
+
 /** How long changes are collected before a cluster is checked. */
 const debounceMs = 2_000;
 

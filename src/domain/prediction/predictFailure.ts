@@ -4,6 +4,8 @@ import { whatIf } from '../../ha/prediction/whatIf.ts';
 import { guestsDownByCluster } from '../alarms/alarmOrder.ts';
 import type { FleetModel } from '../fleet/fleetModel.ts';
 
+/** Predicts a node failure for What If, including the nodes and guests that are already down. */
+
 /** Returns the VMIDs of the guests that a cluster's alarms report as down. */
 export function downVmids(model: FleetModel, clusterId: string): ReadonlySet<number> {
   const ids = guestsDownByCluster(model.alarms.forCluster(clusterId)).get(clusterId) ?? [];

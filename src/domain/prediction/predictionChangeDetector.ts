@@ -8,6 +8,8 @@ import type { FleetModel, ModelChange } from '../fleet/fleetModel.ts';
 import { RecordChangeDetector } from '../fleet/recordChangeDetector.ts';
 import { localResourceFields } from './relevantFields.ts';
 
+/** Detects the record changes that invalidate a cluster's predictions. */
+
 /** Returns the fields of a guest that determine where it can run. Its load changes constantly and has no effect. */
 export function guestPlacementFields(guest: Guest): unknown[] {
   const { node, status, haManaged, maxCpu, maxMemoryBytes } = guest;

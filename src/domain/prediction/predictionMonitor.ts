@@ -13,6 +13,8 @@ import { drainsOf } from './drains.ts';
 import { clusterSnapshotOf } from './modelSnapshot.ts';
 import { PredictionChangeDetector } from './predictionChangeDetector.ts';
 
+/** Keeps the failure tolerance, drain progress and recovery predictions of every cluster up to date. */
+
 /** How long changes are collected before a cluster is evaluated, so that a burst causes one evaluation. */
 const debounceMs = 2_000;
 /**

@@ -6,6 +6,8 @@ import { failureStateMessages as messages } from './failureStateMessages.ts';
 import { stateMessages } from './stateMessages.ts';
 import { stateView } from './states.ts';
 
+/** Maps connection failures to display states. */
+
 /** How one kind of connection failure is displayed. */
 interface FailureDefinition {
   readonly label: MessageFormat;

@@ -9,6 +9,8 @@ import { failureToleranceMessages as messages } from './failureToleranceMessages
 import { stateMessages } from './stateMessages.ts';
 import { notReportedState, stateView } from './states.ts';
 
+/** Evaluates whether a cluster tolerates the failure of any one node. */
+
 /** Returns the nodes whose failure is simulated: those that are online, sorted by name. */
 export function nodesToSimulate({ nodes }: ClusterSnapshot): string[] {
   return nodes

@@ -11,6 +11,8 @@ import { freshnessStateMessages } from './freshnessStateMessages.ts';
 import { stateMessages } from './stateMessages.ts';
 import { notReportedState, stateView } from './states.ts';
 
+/** Maps the state of a connection and the age of a cluster's data to display states. */
+
 /** The properties of a connection that determine how fresh a cluster's data is. */
 export interface ConnectionStatus {
   readonly state: ConnectionState;

@@ -8,6 +8,8 @@ import { rollUpMessages } from './rollUpMessages.ts';
 import { stateMessages } from './stateMessages.ts';
 import { lastSeenState, notReportedState, stateView, unrecognizedState } from './states.ts';
 
+/** Maps the status and the lock of a guest to display states. */
+
 /** The inputs for a guest's state that its own record does not contain. */
 export interface GuestContext {
   /** Whether its node is offline. Proxmox keeps reporting the last status for several minutes after that. */

@@ -8,6 +8,8 @@ import { rollUpMessages } from './rollUpMessages.ts';
 import { stateMessages } from './stateMessages.ts';
 import { isProblemTone, lastSeenState, notReportedState, stateView, unrecognizedState } from './states.ts';
 
+/** Maps the status of an HA resource to a display state. */
+
 /** The inputs for an HA resource's state that its own record does not contain. */
 export interface ResourceContext {
   readonly nowMs: number;

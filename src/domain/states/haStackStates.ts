@@ -7,6 +7,8 @@ import { haStackStateMessages as messages } from './haStackStateMessages.ts';
 import { stateMessages } from './stateMessages.ts';
 import { notReportedState, stateView } from './states.ts';
 
+/** Maps the status of the HA master, fencing, LRMs and watchdogs to display states. */
+
 /** If HA stays disarmed for longer than this, the operator has probably forgotten to arm it. */
 export const disarmReminderMs = 30 * 60_000;
 

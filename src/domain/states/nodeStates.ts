@@ -11,6 +11,8 @@ import { nodeStateMessages as messages } from './nodeStateMessages.ts';
 import { stateMessages } from './stateMessages.ts';
 import { notReportedState, stateView, unrecognizedState } from './states.ts';
 
+/** Maps the membership and the HA status of a node to a display state. */
+
 /**
  * What HA does with the guests of a node that shuts down or reboots cleanly, as its LRM announced: it restarts them on other
  * nodes (`failover`) or leaves them stopped until the node is back (`freeze`). The shutdown policy decides which.

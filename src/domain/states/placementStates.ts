@@ -7,6 +7,8 @@ import { placementStateMessages as messages } from './placementStateMessages.ts'
 import { stateMessages } from './stateMessages.ts';
 import { stateView } from './states.ts';
 
+/** Describes HA rules and groups, and maps them to display states. */
+
 const maxViolationsShown = 3;
 
 /** Returns the state of an HA rule, given its current violations (see {@link ruleViolations}). */

@@ -7,6 +7,8 @@ import type { StateView } from '../../contract/stateView.ts';
 import { stateView } from './states.ts';
 import { storageStateMessages as messages } from './storageStateMessages.ts';
 
+/** Maps the problems of ZFS pools and thin pools to display states. */
+
 /** Returns the problem of the ZFS pool or thin pool that holds a storage, or `null` if none is known. */
 export function poolState(
   { poolHealth, metadataRatio }: ClusterStorage,

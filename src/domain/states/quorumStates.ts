@@ -5,6 +5,8 @@ import { quorumStateMessages as messages } from './quorumStateMessages.ts';
 import { stateMessages } from './stateMessages.ts';
 import { lastKnownState, stateView } from './states.ts';
 
+/** Maps a cluster's quorum and its quorum device to display states, and formats vote counts. */
+
 /** The part of a cluster that shows whether it has ever been loaded. */
 interface LoadHistory {
   readonly freshness: Pick<Cluster['freshness'], 'lastSuccessMs' | 'consecutiveFailures'>;

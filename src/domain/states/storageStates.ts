@@ -12,6 +12,8 @@ import { poolState } from './poolStates.ts';
 import { notReportedState, stateView } from './states.ts';
 import { storageStateMessages as messages } from './storageStateMessages.ts';
 
+/** Maps the usage and availability of a storage to a display state. */
+
 /** The inputs for a storage's state that its own record does not contain. */
 export interface StorageContext {
   /** Nodes that are offline or report nothing at all. A missing report from them says nothing about the storage. */

@@ -2,6 +2,8 @@ import type { Event } from '../../base/event.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { FleetStore } from './fleetStore.ts';
 
+/** The interface through which the fleet model reads one server's records and connection state. */
+
 /** The state of the connection to one server. The store keeps its data in every state. */
 export type ConnectionState =
   /** No view needs data, so none is requested. */

@@ -14,6 +14,8 @@ import {
 import { type FleetListName, fleetListNames, type MemberListName } from '../../contract/model/fleetLists.ts';
 import { RetainedRecords, wasRead, withRetainedData } from './retainedRecords.ts';
 
+/** Holds the last known records of one server, and applies its snapshots and deltas. */
+
 /** The ids that were added or changed, and those that were removed, in one update of the store. */
 export interface StoreChange {
   readonly changed: ReadonlySet<string>;

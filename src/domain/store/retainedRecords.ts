@@ -1,6 +1,8 @@
 import type { Cluster, SectionName } from '../../contract/model/cluster.ts';
 import type { MemberListName } from '../../contract/model/fleetLists.ts';
 
+/** Keeps a server's records after it restarts, until it has loaded each cluster again. */
+
 /** The section that provides the records of each list. */
 const sectionOf: Readonly<Record<MemberListName, SectionName>> = {
   nodes: 'status',

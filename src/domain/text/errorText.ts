@@ -8,6 +8,8 @@ import type { ActionButton, PageAction } from '../../contract/panels.ts';
 import { minHaRoutesVersion } from '../../contract/version.ts';
 import { connectionErrorMessages as messages } from './connectionErrorMessages.ts';
 
+/** Explains the errors of connections and clusters to the user. */
+
 /** The origin of an error, and what else is known about it. */
 export interface ErrorContext {
   readonly connectionName: string;

@@ -4,6 +4,8 @@ import type { HaResource } from '../../contract/model/placement.ts';
 import type { ClusterStorage } from '../../contract/model/storage.ts';
 import { labelMessages } from './labelMessages.ts';
 
+/** Formats the display names of guests, HA resources and storages. */
+
 /** Longer names are truncated. */
 const nameLength = 60;
 

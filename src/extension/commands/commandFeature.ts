@@ -4,6 +4,8 @@ import type { Services } from '../services.ts';
 import type { CommandTargets } from './commandHandlers.ts';
 import { type CommandHandler, registerCommand } from './commandRegistry.ts';
 
+/** Registers every command that package.json declares. */
+
 /** The part of package.json that declares the commands. */
 export interface CommandManifest {
   readonly contributes: { readonly commands: readonly { readonly command: string }[] };

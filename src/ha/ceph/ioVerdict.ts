@@ -1,6 +1,8 @@
 import type { Ceph, CephPrediction } from '../../contract/model/ceph.ts';
 import { cephMessages } from './cephMessages.ts';
 
+/** The result of predicting whether I/O on a Ceph storage continues, and helpers to build it. */
+
 /** Whether I/O continues. `why` explains any other result. With `continues`, it is a caveat or `null`. */
 export interface IoVerdict {
   readonly io: CephPrediction['io'];

@@ -1,5 +1,7 @@
 import type { CephStatus } from '../../contract/model/ceph.ts';
 
+/** Counts Ceph's placement groups by the conditions that affect I/O. */
+
 /** The number of placement groups in each condition that matters for I/O. */
 export interface PgCounts {
   readonly total: number;

@@ -15,6 +15,8 @@ import {
 import { countPgs, type PgCounts } from './pgStates.ts';
 import { isUsedByAnyRule, isUsedByRule, type OsdTally, survivingCopies } from './survivingCopies.ts';
 
+/** Determines whether a Ceph pool serves I/O, now and after given nodes fail. */
+
 /** Decides whether a daemon on a host has stopped. The host is `null` if it is unknown. */
 export type IsLost = (node: string | null) => boolean;
 

@@ -6,6 +6,8 @@ import type { ClusterStorage } from '../../contract/model/storage.ts';
 import { type ServiceConfig, type ServiceRecord, type ServiceState, serviceStates } from '../haRecords.ts';
 import type { Section } from '../rules/sections.ts';
 
+/** The reported state of one cluster, which is the input of predictions and configuration checks. */
+
 /** All reported data about one cluster. It is the input of every prediction. */
 export interface ClusterSnapshot {
   readonly cluster: Cluster;

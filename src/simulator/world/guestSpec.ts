@@ -9,6 +9,8 @@ import type { Random } from './random.ts';
 import { createSnapshot } from './snapshots.ts';
 import { defaultFormat, fileName, type Volume } from './volumes.ts';
 
+/** Builds a simulated guest from its description. */
+
 const gib = 1024 ** 3;
 const hourMs = 3_600_000;
 

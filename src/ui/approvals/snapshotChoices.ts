@@ -3,6 +3,8 @@ import { plainText } from '../../base/text.ts';
 import type { GuestDetail } from '../../contract/model/guestDetail.ts';
 import { approvalViewMessages } from './approvalViewMessages.ts';
 
+/** Lists the snapshots that a guest can be rolled back to, as quick pick items. */
+
 /** A quick pick item for a snapshot that a guest can be rolled back to. */
 export interface SnapshotChoice {
   readonly label: string;

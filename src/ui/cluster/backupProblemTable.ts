@@ -15,6 +15,8 @@ import { type BackupRemedy, backupRemedies } from '../text/backupRemedies.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { clusterPageMessages as messages } from './clusterPageMessages.ts';
 
+/** Builds the table of failed, hanging, missed, missing and outdated backups. */
+
 /** A backup problem of one guest, or of a task whose guests are unknown. */
 interface BackupProblem extends BackupRemedy {
   /** Distinguishes the problems of one guest. */

@@ -16,6 +16,8 @@ import { clusterPageMessages as messages } from './clusterPageMessages.ts';
 import type { ClusterTabView, ClusterView } from './clusterTabView.ts';
 import { guestLink } from './recordLinks.ts';
 
+/** The Backups tab of the cluster page. */
+
 /** Further guests without a job are listed in the guest table. */
 const maxNamedGuests = 5;
 

@@ -20,6 +20,8 @@ import { guestsTab, tasksTab } from './embeddedTabs.ts';
 import { nodesTab } from './nodesTab.ts';
 import { storageTab } from './storageTab.ts';
 
+/** The cluster page, which hosts the tabs of one cluster. */
+
 /** Provides the permissions that determine whether the user may change HA. */
 type PermissionSource = Pick<ChangesPoller, 'snapshot' | 'onDidChange'>;
 

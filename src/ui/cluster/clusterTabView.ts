@@ -4,6 +4,8 @@ import type { ClusterEntry, ModelChange } from '../../domain/fleet/fleetModel.ts
 import type { ClusterContext } from '../../domain/model/clusterContext.ts';
 import type { ContentBlock } from '../pages/pageController.ts';
 
+/** The interface that each tab of the cluster page implements. */
+
 /** The state of a loaded cluster at one point in time. */
 export interface ClusterView {
   readonly entry: ClusterEntry;

@@ -12,6 +12,8 @@ import { clusterPageMessages as messages } from './clusterPageMessages.ts';
 import type { ClusterView } from './clusterTabView.ts';
 import { guestLink, nodeLink } from './recordLinks.ts';
 
+/** Builds the replication section of the Storage tab. */
+
 const lateLabels: Readonly<Record<LateReplication['problem'], string>> = {
   stale: messages.syncStale(),
   hanging: messages.syncHanging(),

@@ -3,6 +3,8 @@ import type { PageInput } from '../../contract/page.ts';
 import type { ContentBlock, PageController, PageServices } from '../pages/pageController.ts';
 import { openTimelinePage, timelinePageKey } from '../timeline/timelinePage.ts';
 
+/** Embeds the timeline of one guest as a tab of the guest page. */
+
 /** The inputs of the timeline page that do not change its subject. */
 const inputNames = ['range', 'more'];
 

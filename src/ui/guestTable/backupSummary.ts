@@ -4,6 +4,8 @@ import { backupJobState } from '../../domain/states/backupStates.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { guestTableMessages as messages } from './guestTableMessages.ts';
 
+/** Summarizes each guest's backups and snapshots for the guest table. */
+
 /** What the guest table keeps of a guest's backups and snapshots. Times are on the local clock. */
 export interface BackupSummary {
   /** `none` only if every backup storage was listed and has no backup of the guest. */

@@ -4,6 +4,8 @@ import { toFleetError } from '../../client/clientError.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
 
+/** Polls per-cluster data while a page needs it. */
+
 export interface ClusterPollerOptions<T> {
   readonly clock: Clock;
   /** The limit per server. It leaves sockets free for the user's operations. */

@@ -1,5 +1,7 @@
 import type { GuestAddresses } from '../../contract/model/guestAddresses.ts';
 
+/** Converts the addresses that a server reports to one list per guest, for the guest table. */
+
 /** The addresses of one guest. */
 export interface AddressList {
   /** IPv4 before IPv6, and link-local addresses last. */

@@ -7,6 +7,8 @@ import * as cells from './guestCells.ts';
 import type { GuestRow } from './guestRow.ts';
 import { guestTableMessages as messages } from './guestTableMessages.ts';
 
+/** Defines the columns of the guest table. */
+
 export interface GuestColumn extends Omit<GridColumn, 'order'> {
   readonly cell: (row: GuestRow, nowMs: number) => GridCell;
   readonly sortKey: (row: GuestRow) => SortKey;

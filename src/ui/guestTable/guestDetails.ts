@@ -8,6 +8,8 @@ import { type BackupSummary, toBackupSummaries } from './backupSummary.ts';
 import { ClusterPoller } from './clusterPoller.ts';
 import { type AddressList, toAddressLists } from './guestAddresses.ts';
 
+/** Polls the backups, snapshots and addresses that the guest table shows in addition to the fleet records. */
+
 /** The polling interval while the server is still reading guests, and afterward. */
 const loadingIntervalMs = 3_000;
 const settledIntervalMs = 60_000;

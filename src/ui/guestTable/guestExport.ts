@@ -3,6 +3,8 @@ import { csvCell } from '../../base/csv.ts';
 import { usageOf } from './guestCells.ts';
 import type { GuestRow } from './guestRow.ts';
 
+/** Formats the rows of the guest table for export. */
+
 /** The number of rows that are formatted before the event loop gets a turn. */
 const rowsPerTurn = 2_000;
 

@@ -1,6 +1,8 @@
 import { type Facets, matchesFacet, type SearchKey, type SearchTerm } from '../search/searchTerms.ts';
 import type { GuestRow } from './guestRow.ts';
 
+/** Matches the rows of the guest table against the user's filter. */
+
 /**
  * The searchable properties of one cluster's rows, stored by column. Visiting 100,000 row objects would take longer than
  * a keystroke may, because they are scattered in memory.

@@ -10,6 +10,8 @@ import type { GuestDetails } from './guestDetails.ts';
 import { ClusterColumns, GuestFilter } from './guestFilter.ts';
 import { type GuestRow, GuestRowFactory, type RowCluster } from './guestRow.ts';
 
+/** Maintains the unfiltered rows of the guest table as the fleet changes. */
+
 /** The guests that a table covers: those of all clusters, of one cluster, or of one of its nodes. */
 export interface GuestScope {
   readonly clusterId?: string | undefined;

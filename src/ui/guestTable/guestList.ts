@@ -13,6 +13,8 @@ import { filtersByBackupSummary, undecidedNotices } from './guestNotices.ts';
 import type { GuestRow } from './guestRow.ts';
 import { type GuestView, guestViewSchema, sortOf, termsOf } from './guestView.ts';
 
+/** Keeps the rows of the guest table filtered and sorted. */
+
 /** Up to this many rows are rebuilt, sorted and filtered in one turn of the event loop. */
 const maxRowsAtOnce = 3_000;
 

@@ -11,6 +11,8 @@ import { shownGuestState, shownResourceState } from '../text/shownState.ts';
 import type { BackupSummary } from './backupSummary.ts';
 import type { AddressList } from './guestAddresses.ts';
 
+/** Builds the row of one guest in the guest table. */
+
 /** A snapshot counts as old after this many days. */
 export const oldSnapshotDays = 30;
 

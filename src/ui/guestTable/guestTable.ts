@@ -25,6 +25,8 @@ import {
 } from './guestView.ts';
 import { selectionActions } from './selectionActions.ts';
 
+/** The guest table, with its presets, filter and operations. */
+
 /** The prefix of the table's inputs. */
 const name = 'guests';
 const maxNotices = 3;

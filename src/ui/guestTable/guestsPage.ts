@@ -11,6 +11,8 @@ import { commonMessages } from '../text/commonMessages.ts';
 import { GuestTable } from './guestTable.ts';
 import { guestViewSchema } from './guestView.ts';
 
+/** The Guests page. */
+
 /** The key of the Guests page, and the argument of the command that opens it. */
 export const guestsPageSchema = guestViewSchema.extend({
   clusterId: z.string().max(400).default(allClusters),

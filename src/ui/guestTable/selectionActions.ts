@@ -12,6 +12,8 @@ import {
 } from '../operations/operationChecks.ts';
 import { guestTableMessages as messages } from './guestTableMessages.ts';
 
+/** Builds the operation buttons for the guests that are selected in the guest table. */
+
 /** The limit of the `operate` action. */
 export const maxSelectedGuests = 1_000;
 

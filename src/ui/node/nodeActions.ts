@@ -11,6 +11,8 @@ import { commonMessages } from '../text/commonMessages.ts';
 import type { NodeContext } from './nodeContext.ts';
 import { nodePageMessages as messages } from './nodePageMessages.ts';
 
+/** Builds the buttons in the header of the node page. */
+
 /** The commands behind the page's own buttons, by the name of the input. Each takes the node's ID. */
 export const nodeCommands: ReadonlyMap<string, string> = new Map([
   ['overview', 'proxbox.showOverview'],

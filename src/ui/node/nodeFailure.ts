@@ -19,6 +19,8 @@ import { commonMessages } from '../text/commonMessages.ts';
 import { type NodeContext, quietText } from './nodeContext.ts';
 import { nodeFailureMessages as messages } from './nodePageMessages.ts';
 
+/** Builds the section of the node page that predicts the effect of the node's failure. */
+
 /** The number of guests that are named for each outcome. What If lists them all. */
 const maxNames = 3;
 

@@ -6,6 +6,8 @@ import { commonMessages } from '../text/commonMessages.ts';
 import { listContent, type NodeContext, quietText } from './nodeContext.ts';
 import { nodeLogMessages as messages } from './nodeTabMessages.ts';
 
+/** Builds the System Log tab of the node page. */
+
 /** The filter searches all loaded lines, but only this many are drawn. */
 const maxRows = 300;
 

@@ -16,6 +16,8 @@ import { requestErrorText } from '../pages/readNotice.ts';
 import { nodePageMessages as messages } from './nodePageMessages.ts';
 import { type NodeTab, tabReads } from './nodeTabs.ts';
 
+/** Polls the parts of a node's details that the visible tab of the node page needs. */
+
 /** The last data of a part. It is kept when a later read fails. */
 export interface Reading<T> {
   readonly data: T | null;

@@ -9,6 +9,8 @@ import { commonMessages } from '../text/commonMessages.ts';
 import { listContent, type NodeContext, stateLine } from './nodeContext.ts';
 import { nodeServiceMessages as messages } from './nodeTabMessages.ts';
 
+/** Builds the Services tab of the node page. */
+
 /** Services that every node needs. Others may be stopped on purpose, such as the unused one of two time services. */
 const requiredServices = ['pve-cluster', 'pvedaemon', 'pveproxy', 'pvescheduler', 'pvestatd', 'qmeventd'];
 const haServices = ['pve-ha-crm', 'pve-ha-lrm'];

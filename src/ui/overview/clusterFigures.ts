@@ -20,6 +20,8 @@ import { downGuests } from '../text/downGuests.ts';
 import { shownState } from '../text/shownState.ts';
 import { overviewMessages as messages } from './overviewMessages.ts';
 
+/** Computes the counts and usage figures of one cluster for the Overview. */
+
 /** The figures of one cluster. A figure is `null` if it is not reported, hidden by a privilege, or stale. */
 export interface ClusterFigures {
   readonly entry: ClusterEntry;

@@ -20,6 +20,8 @@ import type { ClusterTableRow, SortableCell } from './clusterTable.ts';
 import { overviewMessages as messages } from './overviewMessages.ts';
 import { backupVerdict, cephVerdict, toleranceVerdict, type Verdict, votesVerdict } from './verdicts.ts';
 
+/** Builds the row of one cluster on the Overview. */
+
 /** A cluster's figures and the cells that show them. The cells are built when they are first read. */
 export interface ClusterRow extends ClusterFigures, ClusterTableRow {
   readonly backupTone: Tone;

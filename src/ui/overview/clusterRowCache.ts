@@ -4,6 +4,8 @@ import type { FleetModel, ModelChange } from '../../domain/fleet/fleetModel.ts';
 import { clusterFigures } from './clusterFigures.ts';
 import { type ClusterRow, clusterRow } from './clusterRow.ts';
 
+/** Caches the cluster rows of the Overview, and rebuilds only those that changed. */
+
 /** Five minutes of the model's ticks. */
 const maxCpuSamples = 60;
 

@@ -6,6 +6,8 @@ import { alarmViewMessages } from '../alarms/alarmViewMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { overviewMessages as messages } from './overviewMessages.ts';
 
+/** Builds and sorts the cluster table of the Overview. */
+
 const columns = {
   cluster: { title: commonMessages.cluster(), isWide: true },
   nodes: { title: commonMessages.nodes() },

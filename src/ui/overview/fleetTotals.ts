@@ -7,6 +7,8 @@ import { commonMessages } from '../text/commonMessages.ts';
 import { type ClusterRow, healthTone } from './clusterRow.ts';
 import { overviewMessages as messages } from './overviewMessages.ts';
 
+/** Builds the tiles with the totals of all clusters on the Overview. */
+
 /** A count in the second line of a tile, which is omitted if it is zero. */
 type Detail = readonly [count: number, format: (params: { count: string }) => string, tone?: Tone];
 

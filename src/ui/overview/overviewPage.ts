@@ -25,6 +25,8 @@ import {
 } from './overviewBlocks.ts';
 import { overviewMessages as messages } from './overviewMessages.ts';
 
+/** The Overview page, which summarizes all clusters. */
+
 const orderSchema = z.object({ column: z.enum(columnIds), isDescending: z.boolean() });
 
 /** The commands of the page's buttons, by the name of their input. */

@@ -17,6 +17,8 @@ import { isToleranceUncertain } from '../text/uncertainTolerance.ts';
 import type { ClusterFigures } from './clusterFigures.ts';
 import { overviewMessages as messages } from './overviewMessages.ts';
 
+/** Summarizes a cluster's quorum, failure tolerance, Ceph and backups for the cells of the Overview. */
+
 /** An answer that is short enough for a table cell. */
 export interface Verdict {
   /** `null` if the answer is unknown. */

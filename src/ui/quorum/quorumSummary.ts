@@ -24,6 +24,8 @@ import { commonMessages } from '../text/commonMessages.ts';
 import { type CommandLink, editorCommandLink, escapeIcons, escapeMarkdown } from '../text/markdown.ts';
 import { statusBarMessages } from './statusBarMessages.ts';
 
+/** Summarizes the alarms and the quorum of all connections for the status bar. */
+
 /** The content of the status bar item. */
 export interface QuorumSummary {
   /** The label, with its icon as `$(icon)`. Icon syntax in names is escaped. */

@@ -5,6 +5,8 @@ import { cephState } from '../../domain/states/cephStates.ts';
 import { isProblemTone, type StateLabel, stateView } from '../../domain/states/states.ts';
 import { cephStorageMessages as messages } from './cephStorageMessages.ts';
 
+/** Adds the health of Ceph to the display state of a storage on it. */
+
 /** The label of a storage for each state of Ceph. A health check is labeled by its severity. */
 const labels = new Map<string, StateLabel>([
   [cephStateMessages.blocked.code, messages.blocked],

@@ -7,6 +7,8 @@ import { isProblemTone, stateView } from '../../domain/states/states.ts';
 import { downGuestMessages as messages } from './downGuestMessages.ts';
 import { outagesWithoutQuorum } from './quorumLoss.ts';
 
+/** Finds the guests that a cluster's alarms report as down, and returns their display state. */
+
 /** Every row of a guest looks itself up, and a cluster's list of alarms is replaced when it changes. */
 const downByAlarms = new WeakMap<readonly Alarm[], Map<string, Tone>>();
 

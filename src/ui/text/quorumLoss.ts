@@ -8,6 +8,8 @@ import { nameText } from '../../domain/text/labels.ts';
 import { downGuestMessages } from './downGuestMessages.ts';
 import { quorumLossMessages as messages } from './quorumLossMessages.ts';
 
+/** Determines the display states of the guests in a cluster without quorum. */
+
 /** The states of guests, by guest id. */
 export type GuestOutages = ReadonlyMap<string, StateView>;
 

@@ -12,6 +12,8 @@ import { hasLostQuorum, idleStateWithoutQuorum, outagesWithoutQuorum } from './q
 import { quorumLossMessages } from './quorumLossMessages.ts';
 import { shownStateMessages as messages } from './shownStateMessages.ts';
 
+/** Combines a record's own state with the alarms that affect it into the state that views show. */
+
 /*
  * The model evaluates a record from its own data, and the alarms build on that. Views show more: a node's alarms, a
  * storage's Ceph, the outage of a guest's node, and a loss of quorum. They read states here, and not from the model.

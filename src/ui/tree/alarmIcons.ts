@@ -9,6 +9,8 @@ import { accessibleText, badgeLetter, toneLabels } from '../text/rowFormatting.t
 import { pairedIds } from './guestPairs.ts';
 import type { RenderedRow } from './treeRowParts.ts';
 
+/** Shows the most severe alarm of a record on its row in the Clusters tree. */
+
 /** Returns the most severe alarm that is about the record of a row and needs attention. */
 export function alarmOfRow(model: FleetModel, clusterId: string, rowId: string): Alarm | undefined {
   const records = [rowId, ...pairedIds(rowId)];

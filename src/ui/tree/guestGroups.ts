@@ -5,6 +5,8 @@ import { compareGroupKeys, type GuestGrouping, groupKindOf } from './guestGroupi
 import { shownStateGroups } from './shownStateGroups.ts';
 import { guestGroupId } from './treeIds.ts';
 
+/** Groups the guests of each cluster in the Clusters tree. */
+
 /** The data from which the tree's guest groups are built. */
 export interface GuestGroupsSource {
   readonly model: FleetModel;

@@ -6,6 +6,8 @@ import { recordsInRow } from './guestPairs.ts';
 import { treeMessages } from './treeMessages.ts';
 import type { TreeFilter } from './treeRow.ts';
 
+/** The filter of the Clusters tree. */
+
 /** The tree filter that shows all rows. */
 export const emptyFilter: TreeFilter = { text: '', problemsOnly: false, haOnly: false, showTemplates: true };
 

@@ -3,6 +3,8 @@ import { accessibleText, badgeLetter, rowDescription, toneLabels } from '../text
 import { treeMessages } from './treeMessages.ts';
 import type { RowTarget, TreeRow } from './treeRow.ts';
 
+/** Assembles a row of the Clusters tree from its parts. */
+
 /** A tree row, and whether its text changes as time passes. */
 export interface RenderedRow {
   readonly row: TreeRow;

@@ -2,6 +2,8 @@ import type { Permission } from '../../../contract/intent/permissions.ts';
 import type { OperationConditions } from '../../../contract/operate/preconditions.ts';
 import type { ClusterApi } from '../intentCluster.ts';
 
+/** The interfaces for the guest, node or HA object that an operation acts on (its subject). */
+
 /** The guest, node or HA object that an operation acts on, with its current state. */
 export interface Subject {
   readonly kind: 'qemu' | 'lxc' | null;

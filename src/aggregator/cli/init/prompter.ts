@@ -3,6 +3,8 @@ import { Writable } from 'node:stream';
 import { CommandError } from '../commandLine.ts';
 import { initMessages } from './initMessages.ts';
 
+/** Asks the questions of the `init` command in the terminal. */
+
 /** Asks the user questions. Both methods reject with a CommandError if the user cancels. */
 export interface Prompter {
   ask(question: string): Promise<string>;

@@ -7,6 +7,8 @@ import type { ClusterApiClient } from '../../clusterApiClient.ts';
 import { KeyedPoller } from '../keyedPoller.ts';
 import { backupMessages } from './backupMessages.ts';
 
+/** Lists the backups on the storages of a cluster's backup jobs, to detect removed backups. */
+
 /** Proxmox waits this long for a backup server. */
 const deadlineMs = 120_000;
 

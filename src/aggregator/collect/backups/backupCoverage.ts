@@ -13,6 +13,8 @@ import { backupMessages } from './backupMessages.ts';
 import { type GuestJobState, JobEvaluator, type JobStateInputs } from './guestJobState.ts';
 import { type BackupCandidate, type ScheduledJob, selectsGuest } from './scheduledJob.ts';
 
+/** Evaluates whether each guest is backed up as its jobs schedule it. */
+
 const hourMs = 3_600_000;
 
 /** A task hangs once it has run for this long, and for several times as long as any successful task of its node. */

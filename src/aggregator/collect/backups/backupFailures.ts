@@ -4,6 +4,8 @@ import { type BackupRun, hasSucceeded } from './backupHistory.ts';
 import type { BackupIndex } from './backupIndex.ts';
 import { mayBeSameStorage, storageOfRun } from './scheduledJob.ts';
 
+/** Finds the backups that failed or had warnings in the task history of a cluster. */
+
 /** How many of a node's latest tasks with errors or warnings are considered. */
 const maxProblemsPerNode = 20;
 

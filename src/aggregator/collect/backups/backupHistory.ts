@@ -2,6 +2,8 @@ import type { BackupLog } from '../../../pve/backupLog.ts';
 import type { BackupCommand } from '../../../pve/backupSelection.ts';
 import type { ClusterTask } from '../../history/historyStore.ts';
 
+/** Holds the recent backup tasks of a cluster, and the results in their logs. */
+
 /** How many finished tasks of a node are kept. */
 export const maxRunsPerNode = 500;
 

@@ -7,6 +7,8 @@ import {
   selectsGuest,
 } from './scheduledJob.ts';
 
+/** Indexes a cluster's backup tasks, jobs and guests for one evaluation of the backup rules. */
+
 /** The data that the backup rules read. */
 export interface BackupSources {
   readonly history: BackupHistory;

@@ -7,6 +7,8 @@ import { type BackupRun, hasSucceeded } from './backupHistory.ts';
 import type { BackupIndex } from './backupIndex.ts';
 import { maxSearchedRuns, possibleRuns, selectsGuest, startedOnSchedule } from './scheduledJob.ts';
 
+/** Reads the logs of the backup tasks that determine the state of a backup job. */
+
 /** The delays before a log is requested again. After the last one, it is retried hourly if it is a node's newest. */
 const retryDelaysMs = [30_000, 120_000];
 const newestRetryMs = 3_600_000;

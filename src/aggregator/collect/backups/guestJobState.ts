@@ -14,6 +14,8 @@ import {
   type ScheduledJob,
 } from './scheduledJob.ts';
 
+/** Evaluates the state of one backup job for each of its guests. */
+
 /** What is known about the backup tasks of one node. */
 export interface NodeTaskState {
   /** The time on the node's clock up to which its tasks are known. `null` if they have never been read. */

@@ -1,5 +1,7 @@
 import type { ScheduledJob } from './scheduledJob.ts';
 
+/** Tracks when the schedule of each backup job last changed. */
+
 /** The time at which the aggregator first saw a job's current schedule. */
 export interface JobObservation {
   readonly id: string;

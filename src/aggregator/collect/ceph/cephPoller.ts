@@ -14,6 +14,8 @@ import {
 import { CephReads } from './cephReads.ts';
 import { type CephGet, CephRequests } from './cephRequests.ts';
 
+/** Polls the state of a cluster's Ceph, independently of the polling rounds. */
+
 /** How long a poll may take before its results so far are published. */
 const publishDelayMs = 1_000;
 

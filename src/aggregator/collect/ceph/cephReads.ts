@@ -12,6 +12,8 @@ import { parseCrushRules } from '../../../pve/ceph/crushRules.ts';
 import type { CephFailure, CephPart, CephResult, CephValues } from '../../model/cephRecord.ts';
 import type { CephRequests } from './cephRequests.ts';
 
+/** Caches the result of each Ceph request, and tracks when it is due again. */
+
 const minuteMs = 60_000;
 const statusMaxAgeMs = 45_000;
 

@@ -4,6 +4,8 @@ import { HttpFailure } from '../../../http/httpFailure.ts';
 import type { CephFailure, CephResult } from '../../model/cephRecord.ts';
 import { collectMessages } from '../collectMessages.ts';
 
+/** Sends Ceph requests to a node that has Ceph installed. */
+
 /** Proxmox waits 5s for the monitors and then reports why it gave up, so the deadline must be longer. */
 const deadlineMs = 12_000;
 

@@ -7,6 +7,8 @@ import { guestList } from '../notificationText.ts';
 import type { Channel } from './channel.ts';
 import type { HttpReceiver } from './httpReceiver.ts';
 
+/** The notification channel for Prometheus Alertmanager. */
+
 const alertsPath = '/api/v2/alerts';
 /** How long an alert lasts unless it is repeated. It is long, so that a restart of the aggregator resolves nothing. */
 const alertLifetimeMs = 3_600_000;

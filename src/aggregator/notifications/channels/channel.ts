@@ -2,6 +2,8 @@ import type { Disposable } from '../../../base/lifecycle.ts';
 import { deliveryMessages } from '../deliveryMessages.ts';
 import type { Incident, Notification } from '../incident.ts';
 
+/** The interface that every notification channel implements, and its delivery errors. */
+
 /** The time limit for one attempt to send a message, in milliseconds. */
 export const sendDeadlineMs = 10_000;
 

@@ -8,6 +8,8 @@ import type { MailTarget } from '../resolveNotifications.ts';
 import { type Channel, DeliveryError, sendDeadlineMs } from './channel.ts';
 import { readReceiverCa } from './receiverCa.ts';
 
+/** The notification channel that sends plain-text email over SMTP. */
+
 /** SMTP takes several round trips, and some servers delay their greeting on purpose. */
 const mailDeadlineMs = 3 * sendDeadlineMs;
 

@@ -10,6 +10,8 @@ import type { HttpTarget } from '../resolveNotifications.ts';
 import { DeliveryError, sendDeadlineMs } from './channel.ts';
 import { readReceiverCa } from './receiverCa.ts';
 
+/** The HTTP client that notification channels use to reach their receiver. */
+
 export interface ReceiverRequest {
   readonly method: 'GET' | 'POST';
   readonly headers?: Readonly<Record<string, string>>;

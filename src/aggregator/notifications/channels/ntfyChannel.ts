@@ -2,6 +2,8 @@ import { notificationText } from '../notificationText.ts';
 import type { Channel } from './channel.ts';
 import type { HttpReceiver } from './httpReceiver.ts';
 
+/** The notification channel that publishes to an ntfy topic. */
+
 /** ntfy treats a body of 4,096 bytes or more as an attachment. */
 const maxBodyBytes = 4_000;
 

@@ -3,6 +3,8 @@ import { notificationText } from '../notificationText.ts';
 import type { Channel } from './channel.ts';
 import type { HttpReceiver } from './httpReceiver.ts';
 
+/** The notification channel that posts JSON to a webhook, including those of Slack and Mattermost. */
+
 /** Mattermost rejects longer posts. */
 const maxTextLength = 16_000;
 
