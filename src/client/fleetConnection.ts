@@ -112,7 +112,7 @@ class StreamedConnection implements FleetConnection {
   #isReplaying = false;
   #stream: Disposable | null = null;
   #timer: Disposable | null = null;
-  #linger: Disposable | null = null;
+  #lingerTimer: Disposable | null = null;
   #disposed = false;
 
   constructor(options: FleetConnectionOptions) {
@@ -129,13 +129,13 @@ class StreamedConnection implements FleetConnection {
 
   watch(): Disposable {
     this.#watchers += 1;
-    this.#linger?.dispose();
-    this.#linger = null;
+    this.#lingerTimer?.dispose();
+    this.#lingerTimer = null;
     if (this.#state.kind === 'idle') this.#connect();
     return toDisposable(() => {
       this.#watchers -= 1;
       if (this.#watchers > 0 || this.#disposed) return;
-      this.#linger = this.#options.clock.setTimeout(() => this.#pause(), lingerMs);
+      this.#lingerTimer = this.#options.clock.setTimeout(() => this.#pause(), lingerMs);
     });
   }
 
@@ -196,7 +196,7 @@ class StreamedConnection implements FleetConnection {
   dispose(): void {
     this.#disposed = true;
     this.#stop();
-    this.#linger?.dispose();
+    this.#lingerTimer?.dispose();
     this.#stateChanged.dispose();
   }
 

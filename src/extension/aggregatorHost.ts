@@ -90,7 +90,7 @@ export async function startEmbeddedAggregator(
     url: ready.data.url,
     identities: [primary, ...rest],
     simulatorAdmin: null,
-    ended: child.ended,
+    ended: child.exited,
     dispose: () => child.dispose(),
   };
 }

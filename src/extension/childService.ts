@@ -11,7 +11,7 @@ export interface ChildService extends Disposable {
   /** The parsed ready line. The caller must validate it. */
   readonly ready: unknown;
   /** Resolves when the process exits, for any reason. */
-  readonly ended: Promise<void>;
+  readonly exited: Promise<void>;
 }
 
 export interface ChildServiceOptions {
@@ -45,7 +45,7 @@ export async function startChildService(options: ChildServiceOptions): Promise<C
     // Ctrl+C.
     detached: options.outlivesParent === true && process.platform === 'win32',
   });
-  const ended = new Promise<void>((resolve) => {
+  const exited = new Promise<void>((resolve) => {
     child.once('exit', () => resolve());
     child.once('error', () => resolve());
   });
@@ -56,7 +56,7 @@ export async function startChildService(options: ChildServiceOptions): Promise<C
   if (options.input !== undefined) child.stdin.write(`${JSON.stringify(options.input)}\n`);
   try {
     const ready = await waitForReadyLine(child, options);
-    return { ready, ended, dispose: () => stopChild(child, options) };
+    return { ready, exited, dispose: () => stopChild(child, options) };
   } catch (error) {
     stopChild(child, options);
     throw error;

@@ -271,7 +271,7 @@ export class HttpConnection implements Disposable {
     const reply = new ResponseCollector({
       signal,
       maxBodyBytes,
-      tooLarge: () => bodyTooLarge(maxBodyBytes, this.endpoint),
+      createTooLargeError: () => bodyTooLarge(maxBodyBytes, this.endpoint),
     });
     this.#pool.dispatch(options, reply);
     return reply;

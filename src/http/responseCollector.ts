@@ -16,7 +16,7 @@ export interface ResponseCollectorOptions {
   readonly signal: AbortSignal;
   readonly maxBodyBytes: number;
   /** Creates the error for a body that exceeds the limit. */
-  readonly tooLarge: () => Error;
+  readonly createTooLargeError: () => Error;
 }
 
 /** Collects a response in memory. Wrapping it in a stream would cost more than a short response does. */
@@ -66,7 +66,7 @@ export class ResponseCollector implements Dispatcher.DispatchHandler {
   onResponseData(controller: Dispatcher.DispatchController, chunk: Buffer): void {
     this.#size += chunk.length;
     if (this.#size <= this.#options.maxBodyBytes) this.#chunks.push(chunk);
-    else controller.abort(this.#options.tooLarge());
+    else controller.abort(this.#options.createTooLargeError());
   }
 
   onResponseEnd(): void {

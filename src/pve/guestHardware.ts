@@ -53,7 +53,7 @@ export interface ConfiguredNic {
   /** The VLAN tag. */
   readonly vlan: number | null;
   /** Static addresses with their prefix length. */
-  readonly fixedAddresses: readonly string[];
+  readonly staticAddresses: readonly string[];
 }
 
 /** An interface as the guest itself reports it. */
@@ -186,7 +186,7 @@ function toNic(
     enabled: pairs.get('link_down') !== '1',
     bridge: pairs.get('bridge') ?? null,
     vlan: toVlan(pairs.get('tag')),
-    fixedAddresses: hostAddresses(addresses.get('ip'), addresses.get('ip6')),
+    staticAddresses: hostAddresses(addresses.get('ip'), addresses.get('ip6')),
   };
 }
 

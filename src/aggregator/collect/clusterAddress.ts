@@ -59,7 +59,7 @@ export class ClusterAddress<Reader extends PveReader> {
   /** The number of requests in flight. */
   #inFlight = 0;
   #pendingProbe: Promise<void> | null = null;
-  #wrongCluster: HttpFailure | null = null;
+  #wrongClusterFailure: HttpFailure | null = null;
   /** A path that fails here but works at another address. This address counts as failing until the path works again. */
   #failingPath: string | null = null;
   readonly #caCheck: ClusterCaCheck | null;
@@ -91,7 +91,7 @@ export class ClusterAddress<Reader extends PveReader> {
 
   /** Set while the address leads to another cluster. Only its status is requested then, to detect a change. */
   get wrongClusterError(): HttpFailure | null {
-    return this.#wrongCluster;
+    return this.#wrongClusterFailure;
   }
 
   /** Whether only one path fails, which makes the address usable as a last resort. */
@@ -106,10 +106,10 @@ export class ClusterAddress<Reader extends PveReader> {
 
   /** Sends a GET request for any path except the cluster status. */
   async get(path: string, deadlineMs?: number, scan?: ResponseScanner): Promise<unknown> {
-    if (this.#wrongCluster !== null) throw this.#wrongCluster;
+    if (this.#wrongClusterFailure !== null) throw this.#wrongClusterFailure;
     const data = await this.track(path, this.config.reader.get(path, deadlineMs, scan));
     // A concurrent status request may have detected another cluster.
-    if (this.#wrongCluster !== null) throw this.#wrongCluster;
+    if (this.#wrongClusterFailure !== null) throw this.#wrongClusterFailure;
     return data;
   }
 
@@ -129,9 +129,9 @@ export class ClusterAddress<Reader extends PveReader> {
           collectMessages.malformedResponse({ path: statusPath }),
         );
       const mismatch = this.#identity.verify(this, list.parsed) ?? (await this.#checkCa(list.parsed.rows));
-      this.#wrongCluster =
+      this.#wrongClusterFailure =
         mismatch === null ? null : new HttpFailure('unexpectedShape', reader.endpoint, mismatch);
-      if (this.#wrongCluster !== null) throw this.#wrongCluster;
+      if (this.#wrongClusterFailure !== null) throw this.#wrongClusterFailure;
       return { data, list };
     };
     return this.track(statusPath, request());

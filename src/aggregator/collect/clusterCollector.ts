@@ -100,9 +100,9 @@ export class ClusterCollector {
     this.#rounds = new ClusterRounds(reader, clock, intervalMs, {
       records: () => this.#records,
       readMetadata: () => this.metadata.readDue(),
-      clockSetBack: (backMs) => {
-        this.#records = shiftRecords(this.#records, shiftBy(-backMs));
-        this.metadata.stops.shift(-backMs);
+      onClockSetBack: (jumpMs) => {
+        this.#records = shiftRecords(this.#records, shiftBy(-jumpMs));
+        this.metadata.stops.shift(-jumpMs);
       },
       listsChanged: () => this.#applyLists(),
       lateListApplied: () => {
@@ -121,11 +121,11 @@ export class ClusterCollector {
         : getNow(path, deadlineMs);
     this.guestConfigs = new GuestConfigCache({ get, getNow, clock, random, throttle });
     this.localResources = new LocalResourceTracker(this.guestConfigs, {
-      guestsChanged: () => {
+      onGuestsChanged: () => {
         this.#applyLocalResources();
         events.changed();
       },
-      recordsChanged: () => this.#scheduleRebuild(),
+      onRecordsChanged: () => this.#scheduleRebuild(),
     });
     this.disks = new DiskHealthTracker({ get, clock, changed: () => this.#scheduleRebuild() });
     this.ceph = new CephPoller({

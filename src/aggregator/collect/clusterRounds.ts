@@ -56,7 +56,7 @@ export interface RoundHost {
   /** Reads the metadata that is due, and resolves when the privileges are known. */
   readMetadata(): Promise<void>;
   /** The system clock was set back by this many milliseconds. */
-  clockSetBack(backMs: number): void;
+  onClockSetBack(jumpMs: number): void;
   /** The lists or their freshness have changed, so the records must be rebuilt. */
   listsChanged(): void;
   /** A list has arrived after its round had ended. */
@@ -266,12 +266,12 @@ export class ClusterRounds {
 
   /** Shifts timestamps when the system clock is set back, so that durations stay correct. */
   #compensateClockJump(): void {
-    const backMs = this.#clockJumps.check();
-    if (backMs === 0) return;
-    const shift = shiftBy(-backMs);
+    const jumpMs = this.#clockJumps.check();
+    if (jumpMs === 0) return;
+    const shift = shiftBy(-jumpMs);
     this.#parts = { ...this.#parts, sections: shiftSections(this.#parts.sections, shift) };
-    this.freshness.shift(-backMs);
-    this.#host.clockSetBack(backMs);
+    this.freshness.shift(-jumpMs);
+    this.#host.onClockSetBack(jumpMs);
   }
 
   #applyLateResult(reads: RoundReads, name: SectionName): void {

@@ -239,11 +239,11 @@ function summarizeDisks(rows: readonly DiskRow[]): NonNullable<DiskHealth['disks
     smartFailure: smartVerdict(health) === 'failed' ? health : null,
     lifeLeftPercent: wearout === null ? null : Math.min(100, Math.max(0, wearout)),
   }));
-  const lives = disks.flatMap(({ lifeLeftPercent }) => lifeLeftPercent ?? []);
+  const lifeLeftPercents = disks.flatMap(({ lifeLeftPercent }) => lifeLeftPercent ?? []);
   return {
     count: rows.length,
     unknownCount: rows.filter(({ health }) => smartVerdict(health) === 'unknown').length,
-    minLifeLeftPercent: lives.length === 0 ? null : Math.min(...lives),
+    minLifeLeftPercent: lifeLeftPercents.length === 0 ? null : Math.min(...lifeLeftPercents),
     flagged: disks.filter(
       ({ smartFailure, lifeLeftPercent }) =>
         smartFailure !== null || (lifeLeftPercent ?? 100) <= wornOutPercent,

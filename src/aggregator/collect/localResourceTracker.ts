@@ -36,9 +36,9 @@ const maxGuestsToReread = 64;
 
 export interface LocalResourceEvents {
   /** The local resources of guests have changed. */
-  readonly guestsChanged: () => void;
+  readonly onGuestsChanged: () => void;
   /** Data for the node or cluster records has changed as well. */
-  readonly recordsChanged: () => void;
+  readonly onRecordsChanged: () => void;
 }
 
 /**
@@ -58,7 +58,7 @@ export class LocalResourceTracker implements Disposable {
   #isEnabled = false;
   /** `null` without a store, and until the stored values have been loaded. */
   #archive: PlacementArchive | null = null;
-  #archiveLoaded: Promise<void> = Promise.resolve();
+  #archiveLoad: Promise<void> = Promise.resolve();
   #isRestored = false;
   #hasUnsavedValues = false;
   #saveTimer: Disposable | null = null;
@@ -71,14 +71,14 @@ export class LocalResourceTracker implements Disposable {
     this.capabilities = new CapabilityTracker(cache.get, cache.clock, () => {
       this.#hasUnsavedValues = true;
       this.#saveTimer ??= cache.clock.setTimeout(() => this.#save(), saveDelayMs);
-      events.recordsChanged();
+      events.onRecordsChanged();
     });
     this.#configs = cache.backgroundView({
       refreshAfterMs,
       changed: () => {
         this.#save();
         this.#readCapabilities();
-        events.guestsChanged();
+        events.onGuestsChanged();
       },
       derive: (config, { kind, vmid }) => {
         const resources = parseLocalResources(kind, config);
@@ -113,7 +113,7 @@ export class LocalResourceTracker implements Disposable {
 
   /** Starts from the values in an archive, and keeps it up to date. */
   useArchive(archive: PlacementArchive): void {
-    this.#archiveLoaded = archive.load().then(() => {
+    this.#archiveLoad = archive.load().then(() => {
       this.#archive = archive;
       this.update(this.#records);
     });
@@ -185,7 +185,7 @@ export class LocalResourceTracker implements Disposable {
       readNodes(),
       this.replication.ensure(requestMaxAgeMs),
     ];
-    await waitWithTimeout(Promise.all([...reads, this.#archiveLoaded]), this.#clock, timeoutMs);
+    await waitWithTimeout(Promise.all([...reads, this.#archiveLoad]), this.#clock, timeoutMs);
   }
 
   dispose(): void {
@@ -228,7 +228,7 @@ export class LocalResourceTracker implements Disposable {
     for (const { value } of guests.values()) this.#requireMappings(value);
     for (const [node, capabilities] of nodes) this.capabilities.restore(node, capabilities);
     this.#hasUnsavedValues = hadUnsavedValues;
-    if (guests.size > 0) this.#events.recordsChanged();
+    if (guests.size > 0) this.#events.onRecordsChanged();
   }
 
   #save(): void {

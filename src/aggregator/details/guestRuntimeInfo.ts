@@ -95,7 +95,7 @@ export function allInterfaces({ nics, reported }: GuestRuntimeInfo): GuestNic[] 
 
 /** Matches the guest's interfaces by MAC address, which VLANs and most bridges share with their network device. */
 function withAddresses(
-  { fixedAddresses, ...nic }: ConfiguredNic,
+  { staticAddresses: fixedAddresses, ...nic }: ConfiguredNic,
   reported: readonly ReportedInterface[] | null,
 ): GuestRuntimeInfo['nics'][number] {
   const { mac } = nic;

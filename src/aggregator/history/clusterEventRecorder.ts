@@ -115,7 +115,7 @@ export class ClusterEventRecorder implements Disposable {
   async #load(): Promise<void> {
     try {
       this.#lastStates = new KnownStates(await this.#options.store.lastStates(this.#options.key));
-      this.#lastSuccessMs = this.#lastStates.polling?.seenAtMs ?? this.#lastSuccessMs;
+      this.#lastSuccessMs = this.#lastStates.pollingState?.seenAtMs ?? this.#lastSuccessMs;
     } catch (error) {
       this.#handleFailure(error);
     }
@@ -140,7 +140,7 @@ export class ClusterEventRecorder implements Disposable {
     this.#isDirty = false;
     this.#completenessKey = completenessKey;
     const changes = [
-      ...pollingEvents(lastStates.polling, cluster, this.#lastSuccessMs),
+      ...pollingEvents(lastStates.pollingState, cluster, this.#lastSuccessMs),
       ...compareCluster(lastStates, {
         cluster,
         offlineNodes,
@@ -254,6 +254,6 @@ function toLastState(change: StateChange, known: KnownStates): LastState {
     state: change.state,
     node: change.node ?? known.get(change.subject)?.node ?? null,
     atMs: change.atMs,
-    seenAtMs: change.subject === known.polling?.subject ? known.polling.seenAtMs : null,
+    seenAtMs: change.subject === known.pollingState?.subject ? known.pollingState.seenAtMs : null,
   };
 }

@@ -9,7 +9,7 @@ export type KnownState = Pick<LastState, 'state' | 'node'>;
 /** The last known states of a cluster's subjects. Thousands of subjects are in the same few states, which they share. */
 export class KnownStates {
   /** The complete state of the subject that records whether the cluster is being read. */
-  polling: LastState | undefined;
+  pollingState: LastState | undefined;
   readonly #states = new Map<string, KnownState>();
 
   constructor(lastStates: readonly LastState[]) {
@@ -30,7 +30,7 @@ export class KnownStates {
 
   set(last: LastState): void {
     const { subject, state, node } = last;
-    if (subject === 'reading') this.polling = last;
+    if (subject === 'reading') this.pollingState = last;
     this.#states.set(subject, internJson({ state, node }));
   }
 }

@@ -17,7 +17,7 @@ export function buildCluster(
   previous: Cluster | undefined,
 ): Cluster {
   const statusRows = parts.status ?? [];
-  const statusDropped = parts.sections.status.droppedRows;
+  const droppedStatusRows = parts.sections.status.droppedRows;
   const statusRow = statusRows.find((row) => row.type === 'cluster');
   const quorumRow = haRow(parts, 'quorum');
   const flags = quorumFlags(parts);
@@ -27,8 +27,8 @@ export function buildCluster(
   return {
     id: `cluster:${context.key}`,
     key: context.key,
-    name: clusterNameFromStatus(statusRows, statusDropped) ?? context.key,
-    mode: clusterMode(statusRows, statusDropped),
+    name: clusterNameFromStatus(statusRows, droppedStatusRows) ?? context.key,
+    mode: clusterMode(statusRows, droppedStatusRows),
     pveVersion: context.pveVersion,
     pveMajor: major === null || Number.isNaN(major) ? null : major,
     configVersion: statusRow?.version ?? null,

@@ -151,7 +151,7 @@ function createFailbackResolver({
 /** The inputs of the guest records, in addition to their rows. */
 interface GuestSources extends LocalResourceSources {
   readonly managed: ReadonlySet<number | null>;
-  readonly configRead: boolean;
+  readonly isHaConfigComplete: boolean;
 }
 
 /** The inputs that each list of guests was built from. The rows are in the same order as the guests. */
@@ -175,14 +175,19 @@ export function buildGuests(
   const managed = managedGuests(resources);
   // A dropped row could be the HA resource of any guest.
   const { haResources } = parts.sections;
-  const configRead = haResources.state === 'read' && haResources.droppedRows === 0;
+  const isHaConfigComplete = haResources.state === 'read' && haResources.droppedRows === 0;
   const guests: Guest[] = [];
   const rows = parts.guests ?? [];
-  const sources = { rows, managed, configRead, ...localResourceSources(context.localResources, shared) };
+  const sources = {
+    rows,
+    managed,
+    configRead: isHaConfigComplete,
+    ...localResourceSources(context.localResources, shared),
+  };
   const before = guestSourcesCache.get(previous.guests);
   const rowsBefore = before?.rows ?? [];
   const changedVmids =
-    before?.managed === managed && before.configRead === configRead
+    before?.managed === managed && before.isHaConfigComplete === isHaConfigComplete
       ? changedLocalResources(before, sources)
       : null;
   let isSameList = rows.length === previous.guests.length;
@@ -200,7 +205,11 @@ export function buildGuests(
     }
     const known = guestLookup.find(row.vmid, index);
     const haManaged =
-      managed.has(row.vmid) || row.hastate !== undefined ? 'managed' : configRead ? 'notManaged' : 'unknown';
+      managed.has(row.vmid) || row.hastate !== undefined
+        ? 'managed'
+        : isHaConfigComplete
+          ? 'notManaged'
+          : 'unknown';
     const localResources =
       known !== undefined && changedVmids?.has(row.vmid) === false
         ? known.ties

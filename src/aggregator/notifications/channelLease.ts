@@ -34,7 +34,7 @@ export class ChannelLease {
   readonly #options: ChannelLeaseOptions;
   readonly #poller: Poller;
   #ledger: ChannelLedger | null = null;
-  #sendersFailure: ChannelFailure | null = null;
+  #senderFailure: ChannelFailure | null = null;
   #isStoreFailing = false;
   /** On the monotonic clock. */
   #mayClaimAtMs = Number.NEGATIVE_INFINITY;
@@ -51,7 +51,7 @@ export class ChannelLease {
 
   /** The channel's failure, regardless of which process is the sender. */
   get failure(): ChannelFailure | null {
-    return this.#ledger === null ? this.#sendersFailure : this.#ledger.failure;
+    return this.#ledger === null ? this.#senderFailure : this.#ledger.failure;
   }
 
   /** Whether this process is the sender, or could take over. */
@@ -101,7 +101,7 @@ export class ChannelLease {
     const { store, channel, owner, clock, logger, onAcquired } = this.#options;
     const state = clock.monotonicMs() < this.#mayClaimAtMs ? null : await store.claim(channel, owner);
     if (state === null) {
-      this.#sendersFailure = await store.readFailure(channel);
+      this.#senderFailure = await store.readFailure(channel);
       return;
     }
     this.#ledger = new ChannelLedger(state);
@@ -114,7 +114,7 @@ export class ChannelLease {
     if (await ledger.save((changes) => store.save(channel, owner, changes))) return;
     this.#ledger = null;
     // The failure has not ended just because another process sends now.
-    this.#sendersFailure = ledger.failure;
+    this.#senderFailure = ledger.failure;
     logger.info('another process has taken over a channel', { channel });
   }
 }

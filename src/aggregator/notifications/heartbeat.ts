@@ -45,8 +45,8 @@ export class Heartbeat implements Disposable {
 
   async #beat(): Promise<number> {
     const { receiver, intervalMs, isMonitoring, clock, logger } = this.#options;
-    const soonMs = Math.min(retryMs, intervalMs);
-    if (!isMonitoring()) return soonMs;
+    const retryDelayMs = Math.min(retryMs, intervalMs);
+    if (!isMonitoring()) return retryDelayMs;
     const error = await receiver.request({ method: 'GET' }).then(() => null, toDeliveryError);
     if (error === null || this.#poller.isDisposed) {
       this.#failures = null;
@@ -55,6 +55,6 @@ export class Heartbeat implements Disposable {
     const count = (this.#failures?.count ?? 0) + 1;
     this.#failures = { count, sinceMs: this.#failures?.sinceMs ?? clock.now(), reason: error.message };
     if (count <= maxSilentFailures) logger.warn('cannot send the heartbeat', { cause: error.message });
-    return count < maxSilentFailures ? soonMs : intervalMs;
+    return count < maxSilentFailures ? retryDelayMs : intervalMs;
   }
 }

@@ -13,7 +13,7 @@ const rowsPerStatement = 500;
 /** This many of the newest occurrences are never deleted because of their age, in case the clock is wrong. */
 const minRetained = 1_000;
 /** An end that is further ahead of the data than this was recorded by a wrong clock. */
-const maxLagMs = 5 * 60_000;
+const maxClockSkewMs = 5 * 60_000;
 
 /** Stores alarms in the database. */
 export function alarmRepository(db: Kysely<StoreSchema>): AlarmStore {
@@ -60,7 +60,7 @@ export function alarmRepository(db: Kysely<StoreSchema>): AlarmStore {
           .select('id')
           .where('alarm_hash', '=', hash)
           .where('ended_ms', '>', observedAtMs)
-          .where('ended_ms', '<', observedAtMs + maxLagMs)
+          .where('ended_ms', '<', observedAtMs + maxClockSkewMs)
           .executeTakeFirst();
         if (later !== undefined)
           await tx.deleteFrom('alarm_occurrences').where('id', '=', inserted.id).execute();
@@ -96,7 +96,7 @@ export function alarmRepository(db: Kysely<StoreSchema>): AlarmStore {
     },
 
     async prune(beforeMs, maxRows) {
-      const [lastExpirable, lastOverflowing] = [
+      const [lastExpirable, lastOverLimit] = [
         await findRowAtOffset(minRetained),
         await findRowAtOffset(maxRows),
       ];
@@ -106,7 +106,7 @@ export function alarmRepository(db: Kysely<StoreSchema>): AlarmStore {
         .where((where) =>
           where.or([
             where('id', '<=', lastExpirable).and('seen_ms', '<', beforeMs),
-            where('id', '<=', lastOverflowing).and('ended_ms', 'is not', null),
+            where('id', '<=', lastOverLimit).and('ended_ms', 'is not', null),
           ]),
         )
         .limit(rowsPerStatement);

@@ -28,7 +28,7 @@ export class BackgroundQueue implements Disposable {
   #yieldTimer: Disposable | null = null;
   #budgetTimer: Disposable | null = null;
   /** The time on the monotonic clock by which the budget will have paid for all tasks so far. */
-  #paidMs = Number.NEGATIVE_INFINITY;
+  #budgetUsedUntilMs = Number.NEGATIVE_INFINITY;
 
   constructor(clock: Clock, budget: TimeBudget | null = null) {
     this.#clock = clock;
@@ -67,7 +67,7 @@ export class BackgroundQueue implements Disposable {
     this.#budgetTimer?.dispose();
     const startedMs = this.#clock.monotonicMs();
     const { share = 1, burstMs = Number.POSITIVE_INFINITY } = this.#budget ?? {};
-    const waitMs = this.#paidMs - startedMs - burstMs / share;
+    const waitMs = this.#budgetUsedUntilMs - startedMs - burstMs / share;
     if (waitMs > 0 && !task.isUrgent) {
       this.#budgetTimer = this.#clock.setTimeout(() => this.#runNext(), Math.ceil(waitMs));
       return;
@@ -76,7 +76,8 @@ export class BackgroundQueue implements Disposable {
     try {
       task.work();
     } finally {
-      this.#paidMs = Math.max(this.#paidMs, startedMs) + (this.#clock.monotonicMs() - startedMs) / share;
+      this.#budgetUsedUntilMs =
+        Math.max(this.#budgetUsedUntilMs, startedMs) + (this.#clock.monotonicMs() - startedMs) / share;
       // Yield, so that other immediate timers and pending I/O run before the next task.
       this.#yieldTimer = this.#clock.setTimeout(() => {
         this.#yieldTimer = null;

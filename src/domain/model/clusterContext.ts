@@ -28,7 +28,7 @@ export interface ClusterContext {
   /** When the data was loaded, on the local clock. */
   readonly readAtMs: number | null;
   /** False if the HA manager has never been active. */
-  readonly haUsed: boolean;
+  readonly isHaInUse: boolean;
 }
 
 export interface ContextInputs {
@@ -60,7 +60,7 @@ export function clusterContext(cluster: Cluster, inputs: ContextInputs): Cluster
       ? lastKnownState(quorumDeviceState(cluster.quorum))
       : quorumDeviceState(cluster.quorum),
     readAtMs: lastReadMs(cluster, connection),
-    haUsed: cluster.master.state !== 'never',
+    isHaInUse: cluster.master.state !== 'never',
   };
 }
 
@@ -96,7 +96,7 @@ export function contextSignature(context: ClusterContext): string {
     context.cluster.name,
     context.cluster.master.node,
     context.cluster.placementModel,
-    context.haUsed,
+    context.isHaInUse,
     JSON.stringify(context.cluster.missingRights),
     JSON.stringify(context.cluster.thresholds),
     JSON.stringify(blockedStorageNames(context.cluster)),

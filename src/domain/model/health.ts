@@ -110,7 +110,7 @@ const startingState = stateView(
 );
 
 function worstWithLrm(node: ClusterNode, baseState: StateView, context: NodeHealthContext): StateView {
-  if (node.lrm === null) return context.haUsed && context.isLrmReported ? noLrmStatusState : baseState;
+  if (node.lrm === null) return context.isHaInUse && context.isLrmReported ? noLrmStatusState : baseState;
   return worstState(baseState, lrmState(node.lrm, context));
 }
 
@@ -165,8 +165,8 @@ export function evaluateRule(rule: HaRule, members: readonly PlacedMember[]): He
 }
 
 /** Evaluates the health of an HA group. */
-export function evaluateGroup(group: HaGroup, movedToRule: boolean): Health {
-  return { state: groupState(group, movedToRule), category: null, isTimeDependent: false };
+export function evaluateGroup(group: HaGroup, isMigratedToRule: boolean): Health {
+  return { state: groupState(group, isMigratedToRule), category: null, isTimeDependent: false };
 }
 
 /** Evaluates the health of a storage. */

@@ -75,7 +75,7 @@ const guestShutdownMs = 3 * 60_000;
 /** The time that a stop may precede the first sign of the shutdown, because they are read separately. */
 export const readMarginMs = 15_000;
 /** The records of one polling round arrive within this time. */
-const sameUpdateMs = 2_000;
+const roundToleranceMs = 2_000;
 
 /** Tracks the shutdown, outage and return of each node. */
 export class NodeOutageTracker {
@@ -172,7 +172,7 @@ export class NodeOutageTracker {
     if (uptimeS !== null)
       this.#lastSeen.set(id, { uptimeS, shutdownStartMs: this.#shutdownStartMs(id, observation) });
     if (outage === undefined && (!hasRebooted || isStarting(this.returnOf(id, nowMs), nowMs))) return;
-    const { runningGuests } = outage ?? capture(before?.shutdownStartMs ?? nowMs - sameUpdateMs);
+    const { runningGuests } = outage ?? capture(before?.shutdownStartMs ?? nowMs - roundToleranceMs);
     this.#returns.set(id, {
       atMs: nowMs,
       affectedGuests: runningGuests,
@@ -186,7 +186,7 @@ export class NodeOutageTracker {
     const { node, nowMs, capture } = observation;
     const shutdownStartMs = this.#shutdownStartMs(id, observation);
     // After a gap in polling, the node and its guests are seen down together, and the signs of a shutdown have expired.
-    const captured = capture(shutdownStartMs ?? nowMs - sameUpdateMs);
+    const captured = capture(shutdownStartMs ?? nowMs - roundToleranceMs);
     // Guests that an earlier reboot stopped and that were about to start are down too.
     const runningGuests = new Set([
       ...captured.runningGuests,

@@ -50,7 +50,7 @@ export function nodeHealth(
       outage === undefined ? 0 : model.index(clusterId).unmanagedOn(node.name).filter(wasAffected).length,
     clockOffsetMs: clockOffsetOf(model, id),
     latestReportS: latestReportS(model, clusterId, node),
-    haUsed: cluster?.master.state !== 'never',
+    isHaInUse: cluster?.master.state !== 'never',
     isLrmReported: cluster?.sections.haStatus.state !== 'notOffered',
   });
 }

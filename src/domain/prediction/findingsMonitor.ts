@@ -145,8 +145,8 @@ export class FindingsMonitor implements Disposable {
   #scheduleTimedCheck(clusterId: string, state: CheckState, input: FindingsInput): void {
     state.timedCheck?.dispose();
     state.timedCheck = null;
-    const steadyAtMs = input.stableSinceMs === null ? null : input.stableSinceMs + minStableMs;
-    const pendingCheck = [disarmedDueMs(input), steadyAtMs].filter(
+    const stableAtMs = input.stableSinceMs === null ? null : input.stableSinceMs + minStableMs;
+    const pendingCheck = [disarmedDueMs(input), stableAtMs].filter(
       (atMs) => atMs !== null && atMs > input.nowMs,
     );
     const [first] = pendingCheck.filter((atMs) => atMs !== null).sort((a, b) => a - b);

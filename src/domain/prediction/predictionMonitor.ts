@@ -86,7 +86,7 @@ export class PredictionMonitor implements Disposable {
   /** Clusters that were evaluated at least once. */
   readonly #evaluated = new Set<string>();
   /** How many startup simulations each cluster has left. A cluster that is absent has all of them. */
-  readonly #startupLeft = new Map<string, number>();
+  readonly #remainingStartupSimulations = new Map<string, number>();
   readonly #finished = new Emitter<string>();
 
   /** Fires with the id of a cluster after each evaluation, regardless of the result. */
@@ -159,7 +159,10 @@ export class PredictionMonitor implements Disposable {
   }
 
   #isStarting(clusterId: string): boolean {
-    return this.#startupLeft.get(clusterId) !== 0 && this.#model.clusterIds().length <= smallFleetSize;
+    return (
+      this.#remainingStartupSimulations.get(clusterId) !== 0 &&
+      this.#model.clusterIds().length <= smallFleetSize
+    );
   }
 
   #isStartingLargeCluster(clusterId: string): boolean {
@@ -199,7 +202,7 @@ export class PredictionMonitor implements Disposable {
     );
     const { mode, configProgress = { loaded: 0, total: snapshot.resources.length } } = snapshot.cluster;
     if (mode !== 'cluster') this.#finish(clusterId, () => this.#model.setFailureTolerance(clusterId, null));
-    else if (this.#startupLeft.get(clusterId) !== 0 && isLoadingLargeCluster(snapshot))
+    else if (this.#remainingStartupSimulations.get(clusterId) !== 0 && isLoadingLargeCluster(snapshot))
       this.#finish(clusterId, () =>
         this.#model.setFailureTolerance(clusterId, loadingTolerance(configProgress)),
       );
@@ -224,8 +227,11 @@ export class PredictionMonitor implements Disposable {
           snapshot.cluster.configProgress,
         );
         const backoffMs = state.tone === 'ok' ? 0 : backoffFactor * (this.#clock.monotonicMs() - startedMs);
-        const left = this.#startupLeft.get(clusterId) ?? startupSimulations;
-        this.#startupLeft.set(clusterId, state.tone === 'unknown' ? Math.max(0, left - 1) : 0);
+        const left = this.#remainingStartupSimulations.get(clusterId) ?? startupSimulations;
+        this.#remainingStartupSimulations.set(
+          clusterId,
+          state.tone === 'unknown' ? Math.max(0, left - 1) : 0,
+        );
         this.#delays.set(clusterId, Math.max(debounceMs, backoffMs));
         this.#finish(clusterId, () => this.#model.setFailureTolerance(clusterId, state));
         return;

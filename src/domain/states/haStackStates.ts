@@ -155,7 +155,7 @@ export interface LrmContext {
   /** Whether the node is online. This distinguishes an unresponsive LRM from a node that is powered off. */
   readonly isOnline?: boolean | null;
   /** False if the HA manager has never been active, in which case no LRM status is expected. */
-  readonly haUsed: boolean;
+  readonly isHaInUse: boolean;
 }
 
 /** The age after which Proxmox itself marks a report as old. */
@@ -166,7 +166,7 @@ const noLrmStatus = stateView(messages.lrmNoStatus, 'unknown', 'question', messa
 /** Returns the state of a node's local resource manager (LRM). */
 export function lrmState(lrm: Lrm | null, context: LrmContext): StateView {
   if (lrm === null) {
-    return context.haUsed
+    return context.isHaInUse
       ? noLrmStatus
       : stateView(messages.lrmUnused, 'off', 'circle-large-outline', messages.neverUsedExplanation());
   }

@@ -77,8 +77,8 @@ function violatedRuleState(violations: readonly string[]): StateView {
 }
 
 /** Returns the state of an HA group. */
-export function groupState({ restricted }: HaGroup, movedToRule: boolean): StateView {
-  if (movedToRule)
+export function groupState({ restricted }: HaGroup, isMigratedToRule: boolean): StateView {
+  if (isMigratedToRule)
     return {
       ...stateView(messages.groupMigrated, 'neutral', 'references', messages.groupMigratedExplanation()),
       shortLabel: messages.active(),

@@ -23,7 +23,7 @@ export class DemoHost {
   readonly #services: Promise<DemoServices>;
   readonly #sockets = new Set<Socket>();
   readonly #windows = new Set<Socket>();
-  #linger: Disposable | null = null;
+  #lingerTimer: Disposable | null = null;
   /** The most recently selected user, which a reloaded window continues to use. */
   #actor: string | null = null;
 
@@ -70,7 +70,7 @@ export class DemoHost {
     if (!this.#server.listening) return;
     this.#server.close();
     removeSocketFolder(this.#address);
-    this.#linger?.dispose();
+    this.#lingerTimer?.dispose();
     for (const socket of this.#sockets) socket.destroySoon();
   }
 
@@ -89,7 +89,7 @@ export class DemoHost {
 
   async #join(socket: Socket): Promise<void> {
     this.#windows.add(socket);
-    this.#linger?.dispose();
+    this.#lingerTimer?.dispose();
     try {
       const { access } = await this.#services;
       sendMessage(socket, { kind: 'joined', access, actor: this.#actor ?? access.identities[0].actor });
@@ -105,7 +105,7 @@ export class DemoHost {
   }
 
   #waitForWindow(): void {
-    if (this.#server.listening) this.#linger = this.#clock.setTimeout(() => this.end(), lingerMs);
+    if (this.#server.listening) this.#lingerTimer = this.#clock.setTimeout(() => this.end(), lingerMs);
   }
 
   #log(line: string): void {

@@ -47,7 +47,7 @@ export async function startDemoServices(options: AggregatorHostOptions): Promise
   const folder = mkdtempSync(path.join(tmpdir(), 'proxbox-demo-store-'));
   const stopSimulator = async (): Promise<void> => {
     simulator.dispose();
-    await simulator.ended;
+    await simulator.exited;
     rmSync(folder, { recursive: true, force: true });
   };
   try {
@@ -71,7 +71,7 @@ export async function startDemoServices(options: AggregatorHostOptions): Promise
     );
     return {
       access: { url: aggregator.url, identities: aggregator.identities, simulatorAdmin: ready.data.admin },
-      ended: Promise.race([aggregator.ended, simulator.ended]),
+      ended: Promise.race([aggregator.ended, simulator.exited]),
       async stop() {
         aggregator.dispose();
         await aggregator.ended;

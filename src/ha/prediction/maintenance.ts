@@ -134,7 +134,7 @@ function outcomesOf(
               round,
             )
           : { ...base, fate: 'stays', why: isOnNode ? explainNotMoved(resource) : null };
-      if (!isOnNode && round.reported.failbackUnreported.has(sid))
+      if (!isOnNode && round.reported.sidsWithUnknownFailback.has(sid))
         return { ...base, fate: 'unknown', why: predictionMessages.failbackMissing() };
       const reason = isOnNode ? describeMigration(resource) : readinessMessages.movesForRules();
       const moving: ResourceOutcome = { ...base, fate: 'moves', to, why: reason };

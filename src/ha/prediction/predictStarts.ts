@@ -61,7 +61,7 @@ function predictStart(
     );
     const record = round.records[sid];
     if (isUncertain || record === undefined) return { ...outcome, to, fate: 'unknown', why: reason };
-    if (round.reported.relocationsUnreported.has(sid))
+    if (round.reported.sidsWithUnknownMaxRelocate.has(sid))
       return {
         ...outcome,
         to,

@@ -22,9 +22,9 @@ export interface ReportedServices {
   /** Services that are affected by a node affinity or resource affinity rule. */
   readonly constrained: ReadonlySet<string>;
   /** Services whose failback setting was not reported. Failback is assumed to be enabled. */
-  readonly failbackUnreported: ReadonlySet<string>;
+  readonly sidsWithUnknownFailback: ReadonlySet<string>;
   /** Services whose `max_relocate` setting was not reported. */
-  readonly relocationsUnreported: ReadonlySet<string>;
+  readonly sidsWithUnknownMaxRelocate: ReadonlySet<string>;
   readonly scheduler: ClusterSnapshot['cluster']['master']['scheduler'];
   readonly metrics: LoadMetrics;
 }
@@ -35,13 +35,13 @@ export function reportedServices(snapshot: ClusterSnapshot): ReportedServices {
   const metrics = loadMetrics(snapshot);
   const records: Record<string, ServiceRecord> = {};
   const configs: Record<string, ServiceConfig> = {};
-  const failbackUnreported = new Set<string>();
-  const relocationsUnreported = new Set<string>();
+  const sidsWithUnknownFailback = new Set<string>();
+  const sidsWithUnknownMaxRelocate = new Set<string>();
   for (const resource of snapshot.resources) {
     const { sid } = resource;
     const failback = reportedFailback(resource, snapshot.groups);
-    if (failback === null) failbackUnreported.add(sid);
-    if (resource.maxRelocate === null) relocationsUnreported.add(sid);
+    if (failback === null) sidsWithUnknownFailback.add(sid);
+    if (resource.maxRelocate === null) sidsWithUnknownMaxRelocate.add(sid);
     configs[sid] = { ...configOf(resource), failback: failback ?? true };
     const record = recordOf(resource);
     if (record === null) continue;
@@ -69,8 +69,8 @@ export function reportedServices(snapshot: ClusterSnapshot): ReportedServices {
       all,
     ),
     constrained: new Set([...rules.nodes.keys(), ...rules.together.keys(), ...rules.apart.keys()]),
-    failbackUnreported,
-    relocationsUnreported,
+    sidsWithUnknownFailback,
+    sidsWithUnknownMaxRelocate,
     scheduler,
     metrics,
   };

@@ -129,7 +129,7 @@ function outcomeOf(
   const isOnMaintenanceNode = snapshot.nodes.some(
     ({ name: nodeName, haState }) => nodeName === node && haState === 'maintenance',
   );
-  if (!isOnMaintenanceNode && round.reported.failbackUnreported.has(sid))
+  if (!isOnMaintenanceNode && round.reported.sidsWithUnknownFailback.has(sid))
     return { ...base, fate: 'unknown', why: predictionMessages.failbackMissing() };
   const reason = isOnMaintenanceNode
     ? predictionMessages.leavesMaintenanceNode()

@@ -115,7 +115,7 @@ function predict(prepared: PreparedSnapshot, nodeNames: readonly string[]): What
               : outcomeWhileDisarmed(resource, offline),
         )
   )
-    .map((outcome) => markDownWithNode(outcome, down, prepared))
+    .map((outcome) => applyNodeFailure(outcome, down, prepared))
     .filter(({ fate: outcome }) => outcome !== 'stays')
     .map((outcome) => applyOutage(outcome, localResources.guestOf(outcome.sid), outage));
   const affected = new Set([...outcomes, ...outage.frozen].map(({ sid }) => sid));
@@ -176,7 +176,7 @@ function markUnpredictable(outcome: ResourceOutcome, prepared: PreparedSnapshot)
 }
 
 /** Marks a running resource that HA will not recover as down if its node is down. */
-function markDownWithNode(
+function applyNodeFailure(
   outcome: ResourceOutcome,
   down: ReadonlySet<string>,
   prepared: PreparedSnapshot,

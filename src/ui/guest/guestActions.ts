@@ -10,7 +10,7 @@ import { guestPageMessages as messages } from './guestPageMessages.ts';
 export interface GuestActions {
   readonly guest: Pick<Guest, 'status' | 'template' | 'lock'>;
   /** Why the console cannot be opened; `null` if it can. */
-  readonly consoleOff: string | null;
+  readonly consoleUnavailableReason: string | null;
   readonly operations: readonly ActionButton[];
   readonly ha: readonly ActionButton[];
 }
@@ -38,7 +38,7 @@ export function headActions(
   actions: GuestActions,
   general: readonly ActionButton[],
 ): Pick<PageHead, 'buttons' | 'menus'> {
-  const { guest, consoleOff } = actions;
+  const { guest, consoleUnavailableReason } = actions;
   const [main] = guest.template
     ? buttonsFor(actions, 'clone')
     : guest.status === 'stopped'
@@ -63,7 +63,11 @@ export function headActions(
   const isPrimary = main === undefined;
   return {
     buttons: [
-      { ...pageButton('console', messages.openConsole(), consoleOff), isPrimary, isReasonShown: true },
+      {
+        ...pageButton('console', messages.openConsole(), consoleUnavailableReason),
+        isPrimary,
+        isReasonShown: true,
+      },
       ...buttonsFor(actions, 'migrate'),
       ...(main === undefined ? [] : [{ ...main, isPrimary: true }]),
     ],

@@ -201,7 +201,7 @@ class GuestPage extends BasePage implements PageController {
     const resource = model.resource(model.resourceIdOf(this.about) ?? '');
     return {
       guest,
-      consoleOff: this.#consoleDisabledReason(),
+      consoleUnavailableReason: this.#consoleDisabledReason(),
       operations: guestButtons(this.about, guest, location, serverSnapshot),
       ha: guestHaButtons(this.about, guest, resource, location, serverSnapshot),
     };

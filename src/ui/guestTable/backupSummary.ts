@@ -22,18 +22,18 @@ export interface BackupSummary {
   readonly snapshotCount: number | null;
   readonly oldestSnapshotName: string | null;
   readonly oldestSnapshotMs: number | null;
-  readonly snapshotReason: string | null;
+  readonly snapshotsUnknownReason: string | null;
 }
 
 /**
  * Summarizes the response for one cluster, by VMID.
  *
- * @param storagesHidden why the token may not see every storage; `null` if it does.
+ * @param hiddenStoragesReason why the token may not see every storage; `null` if it does.
  * @param clockOffsetMs converts the server's times to the local clock.
  */
 export function toBackupSummaries(
   { clusters, guests }: FleetBackups,
-  storagesHidden: string | null,
+  hiddenStoragesReason: string | null,
   clockOffsetMs: number,
 ): ReadonlyMap<number, BackupSummary> {
   // A server that has not listed the storages reports none for any guest, as it does for a cluster without backups.
@@ -43,7 +43,7 @@ export function toBackupSummaries(
   const toLocal = (timeMs: number | null): number | null => (timeMs === null ? null : timeMs + clockOffsetMs);
   return new Map(
     guests.map((guest) => {
-      const { backup, backupReason } = backupOf(guest, storagesHidden, problem);
+      const { backup, backupReason } = backupOf(guest, hiddenStoragesReason, problem);
       const oldest = guest.snapshots?.find(({ takenMs }) => takenMs !== null) ?? guest.snapshots?.[0];
       const backupSummary: BackupSummary = {
         backup,
@@ -55,7 +55,7 @@ export function toBackupSummaries(
         snapshotCount: guest.snapshots?.length ?? null,
         oldestSnapshotName: oldest?.name ?? null,
         oldestSnapshotMs: toLocal(oldest?.takenMs ?? null),
-        snapshotReason: guest.detailsReason,
+        snapshotsUnknownReason: guest.detailsReason,
       };
       return [guest.vmid, backupSummary];
     }),
@@ -64,14 +64,16 @@ export function toBackupSummaries(
 
 function backupOf(
   { storages, lastSuccessMs }: GuestCoverage,
-  storagesHidden: string | null,
+  hiddenStoragesReason: string | null,
   problem: string | null,
 ): Pick<BackupSummary, 'backup' | 'backupReason'> {
   const unlisted = storages.find(({ content, count }) => content !== 'listed' || count === null);
   const isEmpty = unlisted === undefined && storages.every(({ count }) => count === 0);
   // The task history still has a backup that was deleted since.
   const wasDeleted =
-    isEmpty && storagesHidden === null && storages.some((storage) => storage.lastSuccessMs === lastSuccessMs);
+    isEmpty &&
+    hiddenStoragesReason === null &&
+    storages.some((storage) => storage.lastSuccessMs === lastSuccessMs);
   if (lastSuccessMs !== null && !wasDeleted) return { backup: 'found', backupReason: null };
   if (storages.some(({ count }) => (count ?? 0) > 0)) return { backup: 'found', backupReason: null };
   if (unlisted !== undefined)
@@ -79,7 +81,7 @@ function backupOf(
       backup: unlisted.content === 'notVisible' ? 'notVisible' : 'unknown',
       backupReason: unlisted.reason ?? messages.backupsUnknownExplanation(),
     };
-  if (storagesHidden !== null) return { backup: 'notVisible', backupReason: storagesHidden };
+  if (hiddenStoragesReason !== null) return { backup: 'notVisible', backupReason: hiddenStoragesReason };
   return { backup: problem === null ? 'none' : 'unknown', backupReason: problem };
 }
 

@@ -188,7 +188,12 @@ export function backupCell({ guest, backupSummary, owner }: GuestRow, nowMs: num
 
 export function snapshotCell({ backupSummary, owner }: GuestRow, nowMs: number): GridCell {
   if (backupSummary === undefined) return missing(owner.backupSummaries);
-  const { snapshotCount: count, oldestSnapshotName, oldestSnapshotMs, snapshotReason } = backupSummary;
+  const {
+    snapshotCount: count,
+    oldestSnapshotName,
+    oldestSnapshotMs,
+    snapshotsUnknownReason: snapshotReason,
+  } = backupSummary;
   if (count === null) return unknown(snapshotReason);
   if (count === 0) return notApplicable(messages.noSnapshots());
   const name = nameText(oldestSnapshotName ?? '');

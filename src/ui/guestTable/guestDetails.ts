@@ -15,14 +15,14 @@ const loadingIntervalMs = 3_000;
 const settledIntervalMs = 60_000;
 
 /** Above this number of guests, both intervals grow proportionally. */
-const guestsPerInterval = 10_000;
+const slowdownThresholdGuests = 10_000;
 
 /** Polls the backups, snapshots and addresses of guests, which are not part of the fleet records. */
 export class GuestDetails implements Disposable {
   readonly backupSummaries: ClusterPoller<ReadonlyMap<number, BackupSummary>>;
   readonly addresses: ClusterPoller<ReadonlyMap<number, AddressList>>;
   readonly #guestCount: (cluster: ClusterEntry) => number;
-  #slowdown = 1;
+  #intervalFactor = 1;
 
   constructor({ model, clock }: PageServices, onDidRead: (clusterId: string) => void) {
     this.#guestCount = ({ id }) => model.index(id).ids.guest.size;
@@ -55,7 +55,7 @@ export class GuestDetails implements Disposable {
   setClusters(forBackupSummaries: readonly ClusterEntry[], forAddresses: readonly ClusterEntry[]): void {
     const polled = [...new Set([...forBackupSummaries, ...forAddresses])];
     const guests = polled.reduce((sum, cluster) => sum + this.#guestCount(cluster), 0);
-    this.#slowdown = Math.max(1, guests / guestsPerInterval);
+    this.#intervalFactor = Math.max(1, guests / slowdownThresholdGuests);
     this.backupSummaries.setClusters(forBackupSummaries);
     this.addresses.setClusters(forAddresses);
   }
@@ -78,8 +78,8 @@ export class GuestDetails implements Disposable {
   /** Some guests cannot be read, such as those on an offline node, so polling slows down when there is no progress. */
   #intervalMs(cluster: ClusterEntry, read: number, readBefore: number | null): number {
     if (read >= this.#guestCount(cluster) && (read > 0 || readBefore !== null))
-      return settledIntervalMs * this.#slowdown;
-    return loadingIntervalMs * (read === readBefore ? 5 : 1) * this.#slowdown;
+      return settledIntervalMs * this.#intervalFactor;
+    return loadingIntervalMs * (read === readBefore ? 5 : 1) * this.#intervalFactor;
   }
 }
 

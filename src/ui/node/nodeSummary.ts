@@ -128,7 +128,7 @@ function roleFacts(context: NodeContext): LineFact[] {
     clockOffsetMs: model.clockOffsetMs(entry.connection.id),
     pendingResources: isInMaintenance(node) === true ? index.pendingResourcesOn(node.name) : null,
     isOnline: node.online,
-    haUsed: master.state !== 'never',
+    isHaInUse: master.state !== 'never',
   });
   const isHaCurrent = sections.haStatus.state === 'read';
   const drain = model.drain(id);

@@ -15,11 +15,11 @@ export interface ApplyConditions {
   readonly plan: PlanReply | null;
   readonly status: PlanStatus;
   /** Whether the workspace is trusted. */
-  readonly trusted: boolean;
+  readonly isTrusted: boolean;
   /** Whether the cluster is connected. */
-  readonly clusterKnown: boolean;
+  readonly isConnected: boolean;
   /** Why the cluster's data is stale, if it is. */
-  readonly lastKnown: LastKnownReason;
+  readonly staleReason: LastKnownReason;
   /** The last polled quorum; `null` if the cluster is not connected. */
   readonly quorum: Quorum | null;
   readonly running: boolean;
@@ -66,7 +66,7 @@ function createBlocker(code: ApplyBlockerCode, label: string, text: string): App
 export function applyBlockers(conditions: ApplyConditions): ApplyBlocker[] {
   const { plan, status } = conditions;
   const candidates = [
-    conditions.trusted
+    conditions.isTrusted
       ? null
       : createBlocker(
           'restrictedMode',
@@ -124,17 +124,17 @@ function verdictBlockers(plan: PlanReply): (ApplyBlocker | null)[] {
 
 function clusterBlockers(
   plan: PlanReply,
-  { clusterKnown, lastKnown, quorum }: ApplyConditions,
+  { isConnected, staleReason, quorum }: ApplyConditions,
 ): ApplyBlocker[] {
   const blockers = plan.blockers.map(serverBlocker);
-  if (plan.quorum.quorate === false || lastKnown === 'noQuorum')
+  if (plan.quorum.quorate === false || staleReason === 'noQuorum')
     blockers.unshift(createBlocker('noQuorum', applyBlockerMessages.noQuorum(), noQuorumText(quorum)));
   const quorumUnknown = createBlocker(
     'quorumUnknown',
     applyBlockerMessages.quorumUnknown(),
     applyBlockerMessages.quorumUnknownText(),
   );
-  if (!clusterKnown)
+  if (!isConnected)
     blockers.push(
       createBlocker(
         'notConnected',
@@ -142,9 +142,9 @@ function clusterBlockers(
         applyBlockerMessages.notConnectedText(),
       ),
     );
-  else if (lastKnown === 'stale' || lastKnown === 'neverRead')
+  else if (staleReason === 'stale' || staleReason === 'neverRead')
     blockers.push(createBlocker('stale', applyBlockerMessages.stale(), applyBlockerMessages.staleText()));
-  else if (lastKnown === 'quorumUnknown') blockers.push(quorumUnknown);
+  else if (staleReason === 'quorumUnknown') blockers.push(quorumUnknown);
   if (plan.quorum.quorate === null && blockers.every(({ code }) => code !== 'noQuorum'))
     blockers.push(quorumUnknown);
   return blockers;

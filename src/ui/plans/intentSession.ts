@@ -211,9 +211,9 @@ export class IntentSession implements Disposable {
     return applyBlockers({
       plan: this.#storedPlan?.plan ?? null,
       status: this.status(),
-      trusted: this.#options.isTrusted(),
-      clusterKnown: clusterId !== undefined && model.cluster(clusterId) !== undefined,
-      lastKnown: clusterId === undefined ? null : model.lastKnown(clusterId),
+      isTrusted: this.#options.isTrusted(),
+      isConnected: clusterId !== undefined && model.cluster(clusterId) !== undefined,
+      staleReason: clusterId === undefined ? null : model.lastKnown(clusterId),
       quorum: clusterId === undefined ? null : (model.cluster(clusterId)?.quorum ?? null),
       running: this.#follower !== null && !this.#follower.isFinished,
     });

@@ -47,7 +47,7 @@ export interface PlanGroup {
   readonly id: 'blocked' | 'delete' | 'create' | 'update' | 'noChange' | 'run';
   readonly title: string;
   /** Whether the group is initially collapsed. */
-  readonly folded: boolean;
+  readonly isCollapsed: boolean;
   readonly rows: readonly PlanRow[];
 }
 

@@ -98,7 +98,7 @@ function planGroups(input: PlanViewInput): PlanGroup[] {
       .map((verdict) => planRow(verdict, input));
     return rows.length === 0
       ? []
-      : [{ id, title: `${groupTitles[id]()} (${rows.length})`, folded: id === 'noChange', rows }];
+      : [{ id, title: `${groupTitles[id]()} (${rows.length})`, isCollapsed: id === 'noChange', rows }];
   });
 }
 
@@ -128,7 +128,7 @@ function runGroups(input: PlanViewInput, run: RunSnapshot): PlanGroup[] {
           });
   return rows.length === 0
     ? []
-    : [{ id: 'run', title: planPageMessages.changeCount({ count: rows.length }), folded: false, rows }];
+    : [{ id: 'run', title: planPageMessages.changeCount({ count: rows.length }), isCollapsed: false, rows }];
 }
 
 function planRow(verdict: PlanVerdict, { lineOf }: PlanViewInput): PlanRow {

@@ -95,7 +95,7 @@ function recordedLrmState(state: string): StateView {
   if (!parsed.success || parsed.data === 'unknown') return unrecognizedState(state);
   const view = lrmState(
     { state: parsed.data, watchdog: null, timestampS: null, rawStatus: null },
-    { haUsed: true, pendingResources: null, latestReportS: null, clockOffsetMs: 0 },
+    { isHaInUse: true, pendingResources: null, latestReportS: null, clockOffsetMs: 0 },
   );
   return withLabel(view, recordedStateMessages.lrm({ state: view.shortLabel }));
 }

@@ -122,7 +122,13 @@ export function clusterList(
       { title: messages.rollingUpdate() },
     ],
     rows: clusters.map((cluster) => {
-      const { total, updates, updatesUnknown, reboots, rebootsUnknown } = countNodes([cluster]);
+      const {
+        total,
+        updates,
+        updatesUnknown: unknownUpdateCount,
+        reboots,
+        rebootsUnknown: unknownRebootCount,
+      } = countNodes([cluster]);
       const figure = (count: number, unknown: number): Line => {
         if (unknown === total) return [{ quiet: commonMessages.unknown() }];
         return unknown === 0
@@ -135,8 +141,8 @@ export function clusterList(
         cells: [
           [linkTo(cluster.entry.id, cluster.name)],
           versionsLine(cluster),
-          figure(updates, updatesUnknown),
-          figure(reboots, rebootsUnknown),
+          figure(updates, unknownUpdateCount),
+          figure(reboots, unknownRebootCount),
           rollingUpdateOf(cluster.entry),
         ],
       };

@@ -68,7 +68,7 @@ describe('guest hardware parsing', () => {
     assert.deepEqual(parts?.disks, [
       { key: 'rootfs', sizeBytes: 8 * 2 ** 30, storage: 'local-zfs', format: null },
     ]);
-    assert.deepEqual(parts?.nics[0]?.fixedAddresses, ['2001:db8::5/64']);
+    assert.deepEqual(parts?.nics[0]?.staticAddresses, ['2001:db8::5/64']);
     assert.equal(parts?.nics[0]?.name, 'eth0');
     assert.equal(parts?.hostName, 'dns.example.net');
   });

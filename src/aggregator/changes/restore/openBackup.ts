@@ -12,7 +12,7 @@ import { parseSavedConfig, type SavedConfig } from './savedConfig.ts';
 /** Finds a backup and reads its configuration. */
 
 /** A backup that exists and shows no sign of damage. Proxmox has no call that tests the data of an archive. */
-export interface OpenedBackup {
+export interface InspectedBackup {
   readonly listed: ListedBackup;
   readonly config: SavedConfig;
 }
@@ -26,12 +26,12 @@ export function backupStorageOf(volume: string): string {
  * Reads a backup through the node that will restore it, or returns why it cannot be restored. Rejects with
  * `HttpFailure` when the cluster does not respond.
  */
-export async function openBackup(
+export async function inspectBackup(
   api: ClusterApi,
   probe: ClusterProbe,
   node: string,
   volume: string,
-): Promise<OpenedBackup | PlanFinding> {
+): Promise<InspectedBackup | PlanFinding> {
   const storage = backupStorageOf(volume);
   const location = usableLocations(await probe.facts(), storage).find((row) => row.node === node);
   if (location === undefined)

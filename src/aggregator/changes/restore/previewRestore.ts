@@ -9,7 +9,7 @@ import type { ClusterFacts } from '../probe/clusterFacts.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { parseBackupName, readLocationBackups, usableLocations } from './backupList.ts';
 import { newGuestFindings } from './newGuestFindings.ts';
-import { backupStorageOf, type OpenedBackup, openBackup } from './openBackup.ts';
+import { backupStorageOf, type InspectedBackup, inspectBackup } from './openBackup.ts';
 import { overwriteFindings } from './overwriteFindings.ts';
 import { targetStorageOf } from './restoreCall.ts';
 import { diskStorages, disksByStorage, spaceFindings } from './restoreFindings.ts';
@@ -47,7 +47,7 @@ export async function previewRestore(
       'backup_unreachable',
       restoreMessages.noNodeCanRead({ storage: backupStorage }),
     );
-  const backup = await openBackup(api, probe, node, request.backup);
+  const backup = await inspectBackup(api, probe, node, request.backup);
   if ('code' in backup) throw new ChangeRejectedError(409, backup.code, backup.message);
 
   const { listed, config } = backup;
@@ -110,7 +110,7 @@ async function suggestVmid(
 
 /** Prefers the storages that the backup names if the disks fit there, and otherwise the one with the most free space. */
 function suggestStorage(
-  backup: OpenedBackup,
+  backup: InspectedBackup,
   facts: ClusterFacts,
   place: { readonly vmid: number; readonly node: string },
 ): string | null {

@@ -2,7 +2,7 @@ import { formatPropertyString, parsePropertyString } from '../../../base/propert
 import type { RestoreOptions } from '../../../contract/operate/restore.ts';
 import { isNicKey } from '../guest/deviceRules.ts';
 import { parseTags, pendingTag } from '../guest/tags.ts';
-import type { OpenedBackup } from './openBackup.ts';
+import type { InspectedBackup } from './openBackup.ts';
 
 /** Builds the Proxmox call that restores a backup. Proxmox rejects it as built here if the VMID is in use. */
 
@@ -23,13 +23,13 @@ export interface RestoreCall {
 export type CopyOptions = Pick<RestoreOptions, 'keep_mac_addresses' | 'disconnect_network'>;
 
 /** Returns the storage that Proxmox is given. A container always gets one, because its default is `local`. */
-export function targetStorageOf({ listed, config }: OpenedBackup, storage: string | null): string | null {
+export function targetStorageOf({ listed, config }: InspectedBackup, storage: string | null): string | null {
   if (storage !== null || listed.kind === 'qemu') return storage;
   return config.disks.find(({ key }) => key === 'rootfs')?.storage ?? null;
 }
 
 /** Returns the call that restores a guest as it was saved, apart from the pending-deletion tag. */
-export function restoreCall(backup: OpenedBackup, target: RestoreTarget): RestoreCall {
+export function restoreCall(backup: InspectedBackup, target: RestoreTarget): RestoreCall {
   const { kind, volume } = backup.listed;
   const { values } = backup.config;
   const storage = targetStorageOf(backup, target.storage);
@@ -48,7 +48,11 @@ export function restoreCall(backup: OpenedBackup, target: RestoreTarget): Restor
 }
 
 /** Returns the call that restores a backup as a new guest, which stays off even when its node reboots. */
-export function newGuestCall(backup: OpenedBackup, target: RestoreTarget, options: CopyOptions): RestoreCall {
+export function newGuestCall(
+  backup: InspectedBackup,
+  target: RestoreTarget,
+  options: CopyOptions,
+): RestoreCall {
   const { path, params } = restoreCall(backup, target);
   const { values } = backup.config;
   const keepsMacs = options.keep_mac_addresses === true;

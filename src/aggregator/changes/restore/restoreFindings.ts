@@ -13,7 +13,7 @@ import {
 } from '../preflight/privilegeFindings.ts';
 import type { ClusterFacts, StorageFacts } from '../probe/clusterFacts.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
-import type { OpenedBackup } from './openBackup.ts';
+import type { InspectedBackup } from './openBackup.ts';
 import { type RestoreCall, type RestoreTarget, targetStorageOf } from './restoreCall.ts';
 import { restoreMessages } from './restoreMessages.ts';
 import { allocatedDisks, type SavedDisk } from './savedConfig.ts';
@@ -22,7 +22,7 @@ import { allocatedDisks, type SavedDisk } from './savedConfig.ts';
 
 /** A restore to check. */
 export interface RestoreCheck {
-  readonly backup: OpenedBackup;
+  readonly backup: InspectedBackup;
   readonly target: RestoreTarget;
   readonly probe: ClusterProbe;
   /** The Proxmox users and tokens that may send the call. */
@@ -41,7 +41,7 @@ export function diskStorages({ storages }: ClusterFacts, node: string, kind: 'qe
 }
 
 /** Groups the disks that a restore allocates by their target storage. */
-export function disksByStorage(backup: OpenedBackup, storage: string | null): Map<string, SavedDisk[]> {
+export function disksByStorage(backup: InspectedBackup, storage: string | null): Map<string, SavedDisk[]> {
   const chosen = targetStorageOf(backup, storage);
   // Proxmox puts a VM disk that was a device of the node on `local`.
   return groupBy(
@@ -56,7 +56,7 @@ export function disksByStorage(backup: OpenedBackup, storage: string | null): Ma
  * @param freedBytes the space that Proxmox frees before it allocates, by storage
  */
 export function spaceFindings(
-  backup: OpenedBackup,
+  backup: InspectedBackup,
   { node, storage: chosen }: RestoreTarget,
   facts: ClusterFacts,
   freedBytes: ReadonlyMap<string, number> = new Map(),
@@ -125,7 +125,7 @@ function isUnmappedDevice(key: string, value: string): boolean {
 }
 
 /** Returns whether a backup is of a privileged container. */
-export function isPrivileged({ listed, config }: OpenedBackup): boolean {
+export function isPrivileged({ listed, config }: InspectedBackup): boolean {
   return listed.kind === 'lxc' && config.values.unprivileged !== '1';
 }
 

@@ -54,10 +54,10 @@ class Fixture {
       throttle,
     });
     this.tracker = new LocalResourceTracker(this.#cache, {
-      guestsChanged: () => {
+      onGuestsChanged: () => {
         this.changes += 1;
       },
-      recordsChanged: () => undefined,
+      onRecordsChanged: () => undefined,
     });
   }
 

@@ -467,8 +467,8 @@ describe('HA stack states', () => {
 
   it('expect no LRM status if HA was never used', () => {
     const missing = { latestReportS: builtAtMs / 1000, clockOffsetMs: 0, pendingResources: 0 };
-    assert.equal(lrmState(null, { ...missing, haUsed: true }).tone, 'unknown');
-    assert.equal(lrmState(null, { ...missing, haUsed: false }).tone, 'off');
+    assert.equal(lrmState(null, { ...missing, isHaInUse: true }).tone, 'unknown');
+    assert.equal(lrmState(null, { ...missing, isHaInUse: false }).tone, 'off');
   });
 });
 

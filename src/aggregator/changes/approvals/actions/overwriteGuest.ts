@@ -13,7 +13,7 @@ import { blocked } from '../../preflight/findings.ts';
 import { ClusterProbe } from '../../probe/clusterProbe.ts';
 import { readSnapshots } from '../../probe/guestSnapshots.ts';
 import { earlierFailureFindings } from '../../restore/earlierFailure.ts';
-import { type OpenedBackup, openBackup } from '../../restore/openBackup.ts';
+import { type InspectedBackup, inspectBackup } from '../../restore/openBackup.ts';
 import { overwriteFindings } from '../../restore/overwriteFindings.ts';
 import { type RestoreCall, restoreCall, targetStorageOf } from '../../restore/restoreCall.ts';
 import { firstBlocker, haStateOf } from '../../restore/restoreFindings.ts';
@@ -30,7 +30,7 @@ import { overwriteMessages } from './overwriteMessages.ts';
 const checkedCalls = new WeakMap<LiveGuest, RestoreCall>();
 
 /** Identifies the content of a backup, because a file can be replaced under the same name. */
-function fingerprintOf({ listed, config }: OpenedBackup): string {
+function fingerprintOf({ listed, config }: InspectedBackup): string {
   const settings = Object.entries(redactedConfig(config.values) ?? {});
   return createHash('sha256')
     .update(JSON.stringify([listed.taken_at, listed.size_bytes, settings]))
@@ -42,10 +42,10 @@ async function inspect(
   { vmid, node, kind, target: requested }: ActionSubject,
   live: LiveGuest,
   { api, users }: IntentCluster,
-): Promise<{ readonly backup: OpenedBackup | null; readonly findings: PlanFinding[] }> {
+): Promise<{ readonly backup: InspectedBackup | null; readonly findings: PlanFinding[] }> {
   const volume = requested?.name ?? '';
   const probe = new ClusterProbe(api);
-  const backup = await openBackup(api, probe, node, volume);
+  const backup = await inspectBackup(api, probe, node, volume);
   if ('code' in backup) return { backup: null, findings: [backup] };
   if (requested?.backup?.fingerprint !== fingerprintOf(backup))
     return {
@@ -69,7 +69,7 @@ export const overwriteGuest: GuardedAction = {
   tagsGuest: false,
 
   async findTarget({ api }, { node, backup: volume = '', storage = null }, live) {
-    const opened = await openBackup(api, new ClusterProbe(api), node, volume);
+    const opened = await inspectBackup(api, new ClusterProbe(api), node, volume);
     if ('code' in opened)
       throw new ChangeRejectedError(
         409,

@@ -3,7 +3,7 @@ import { redactedConfig } from '../../../../pve/guestDetail.ts';
 import { isDiskKey } from '../../guest/deviceRules.ts';
 import { parseTags, pendingTag } from '../../guest/tags.ts';
 import { storageOf, volumesOf } from '../../guest/volumes.ts';
-import type { OpenedBackup } from '../../restore/openBackup.ts';
+import type { InspectedBackup } from '../../restore/openBackup.ts';
 import { disksByStorage } from '../../restore/restoreFindings.ts';
 import { identityOf, type LiveGuest } from '../guestSnapshot.ts';
 import { overwriteMessages } from './overwriteMessages.ts';
@@ -15,7 +15,7 @@ import { settingChanges } from './settingChanges.ts';
  * Returns whether a backup appears to be of an earlier guest with the same VMID, or of a guest in another cluster
  * that shares the storage. A container without network devices is compared by name.
  */
-export function isOfOtherGuest({ listed, config }: OpenedBackup, { snapshot }: LiveGuest): boolean {
+export function isOfOtherGuest({ listed, config }: InspectedBackup, { snapshot }: LiveGuest): boolean {
   const partsOf = (values: Readonly<Record<string, string>>): string[] =>
     (identityOf(listed.kind, values) ?? '')
       .split(' ')
@@ -34,7 +34,7 @@ export function isOfOtherGuest({ listed, config }: OpenedBackup, { snapshot }: L
 
 /** Lists the lost disks, snapshots and settings, the most harmful first. */
 export function overwriteLosses(
-  backup: OpenedBackup,
+  backup: InspectedBackup,
   live: LiveGuest,
   snapshots: readonly { readonly name: string }[],
   targetStorage: string | null,

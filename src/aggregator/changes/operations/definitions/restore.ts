@@ -5,7 +5,7 @@ import { ClusterProbe } from '../../probe/clusterProbe.ts';
 import { isVmidFree } from '../../probe/vmidAvailability.ts';
 import { parseBackupName } from '../../restore/backupList.ts';
 import { newGuestFindings } from '../../restore/newGuestFindings.ts';
-import { openBackup } from '../../restore/openBackup.ts';
+import { inspectBackup } from '../../restore/openBackup.ts';
 import { newGuestCall } from '../../restore/restoreCall.ts';
 import { firstBlocker } from '../../restore/restoreFindings.ts';
 import { restoreMessages } from '../../restore/restoreMessages.ts';
@@ -51,14 +51,14 @@ export const restore: Operation<NewGuestSubject, RestoreOptions> = {
 
   async blocker({ vmid, node }, options, api, users = []) {
     const probe = new ClusterProbe(api);
-    const backup = await openBackup(api, probe, node, options.backup);
+    const backup = await inspectBackup(api, probe, node, options.backup);
     if ('code' in backup) return backup;
     const target = { vmid, node, storage: options.storage ?? null };
     return firstBlocker(await newGuestFindings({ backup, target, probe, users }, options));
   },
 
   async call({ vmid, node }, options, { api }) {
-    const backup = await openBackup(api, new ClusterProbe(api), node, options.backup);
+    const backup = await inspectBackup(api, new ClusterProbe(api), node, options.backup);
     if ('code' in backup) throw new HttpFailure('unexpectedShape', node, backup.message);
     return newGuestCall(backup, { vmid, node, storage: options.storage ?? null }, options);
   },
