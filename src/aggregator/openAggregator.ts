@@ -223,7 +223,10 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
   await plugin?.start();
   const registeredSync =
     netbox === null && plugin !== null && config.pluginEncryptionKey !== null
-      ? new RegisteredSyncService({ registered: () => plugin.netbox.registered(), open: openSyncService })
+      ? new RegisteredSyncService({
+          getRegistered: () => plugin.netbox.getRegistered(),
+          open: openSyncService,
+        })
       : null;
   const syncsNetBox = configuredSync !== null || registeredSync !== null;
   const runSubscription =

@@ -21,7 +21,7 @@ export function compareNatural(a: string, b: string): number {
 let naturalCollator: Intl.Collator | undefined;
 
 /** Returns the text with its first letter in uppercase. */
-export function capitalized(text: string): string {
+export function capitalize(text: string): string {
   return `${text.slice(0, 1).toUpperCase()}${text.slice(1)}`;
 }
 

@@ -6,7 +6,7 @@ import { ignoreForwardedClose } from './forwardedClose.ts';
 import { HttpFailure } from './httpFailure.ts';
 import { httpMessages } from './httpMessages.ts';
 import type { ProxyVariables } from './proxySettings.ts';
-import { bodyTooLarge, decompress } from './responseBody.ts';
+import { bodyTooLargeFailure, decompress } from './responseBody.ts';
 import { type ReceivedReply, ResponseCollector } from './responseCollector.ts';
 import { SocketAges } from './socketAges.ts';
 import { createConnector, type TlsTrust } from './tlsConnect.ts';
@@ -271,7 +271,7 @@ export class HttpConnection implements Disposable {
     const reply = new ResponseCollector({
       signal,
       maxBodyBytes,
-      createTooLargeError: () => bodyTooLarge(maxBodyBytes, this.endpoint),
+      createTooLargeError: () => bodyTooLargeFailure(maxBodyBytes, this.endpoint),
     });
     this.#pool.dispatch(options, reply);
     return reply;

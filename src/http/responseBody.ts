@@ -17,13 +17,13 @@ export async function decompress(
     return await promisify(gunzip)(Buffer.concat(chunks), { maxOutputLength: maxBytes });
   } catch (error) {
     throw error instanceof RangeError
-      ? bodyTooLarge(maxBytes, endpoint)
+      ? bodyTooLargeFailure(maxBytes, endpoint)
       : new HttpFailure('invalidJson', endpoint, httpMessages.invalidGzip());
   }
 }
 
 /** Returns the failure for a response that exceeds the size limit. */
-export function bodyTooLarge(maxBytes: number, endpoint: string): HttpFailure {
+export function bodyTooLargeFailure(maxBytes: number, endpoint: string): HttpFailure {
   const limit = `${Math.round(maxBytes / 1_048_576)} MiB`;
   return new HttpFailure('bodyTooLarge', endpoint, httpMessages.bodyTooLarge({ limit }));
 }

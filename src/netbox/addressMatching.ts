@@ -1,8 +1,8 @@
 import { type ActualObject, type ActualObjects, assigneeOf, fieldOf, textOf } from './actual.ts';
 import { hostOf } from './addressObjects.ts';
-import { type DesiredObject, type DesiredObjects, whileOwned } from './desired.ts';
+import { type DesiredObject, type DesiredObjects, ownedUntilEditedField } from './desired.ts';
 import { isBetween, parseNetwork } from './ipNetworks.ts';
-import { found, type Match, missing } from './match.ts';
+import { type Match, missing, toMatch } from './match.ts';
 import type { MatchResults } from './matchResults.ts';
 import { netboxChangeMessages } from './netboxChangeMessages.ts';
 import { netboxFindingMessages } from './netboxFindingMessages.ts';
@@ -60,7 +60,7 @@ export class AddressMatching {
   }
 
   /** Returns the address with its VRF. A short host name is omitted if NetBox has the fully qualified one. */
-  resolved(address: DesiredObject, object: ActualObject | null): DesiredObject {
+  resolveAddress(address: DesiredObject, object: ActualObject | null): DesiredObject {
     const vrf = this.#selectedVrfs.get(address.key);
     const { dns_name: dnsName, ...fields } = address.fields;
     const isQualified = object !== null && textOf(object, 'dns_name').startsWith(`${dnsName?.value}.`);
@@ -69,7 +69,7 @@ export class AddressMatching {
       fields: {
         ...fields,
         ...(dnsName === undefined || isQualified ? {} : { dns_name: dnsName }),
-        ...(vrf == null ? {} : { vrf: whileOwned(vrf) }),
+        ...(vrf == null ? {} : { vrf: ownedUntilEditedField(vrf) }),
       },
     };
   }
@@ -79,7 +79,7 @@ export class AddressMatching {
    * later, unless that VRF already contains it.
    */
   #matchAssigned(address: DesiredObject, object: ActualObject, existing: readonly ActualObject[]): Match {
-    const vrf = vrfOf(object) === null ? this.#vrfs.configured(address) : undefined;
+    const vrf = vrfOf(object) === null ? this.#vrfs.findConfigured(address) : undefined;
     if (typeof vrf === 'number' && !existing.some((other) => vrfOf(other) === vrf))
       this.#selectedVrfs.set(address.key, vrf);
     return this.#matching.matchExistingPart(address, object);
@@ -153,7 +153,7 @@ export class AddressMatching {
       (origin === 'created' && this.#matching.userData(object).length === 0) ||
       (origin === 'adopted' && isAssigned)
     )
-      return found(object);
+      return toMatch(object);
     const details = [textOf(object, 'status'), textOf(object, 'dns_name'), textOf(object, 'description')];
     const format =
       origin === 'created'

@@ -1,5 +1,11 @@
 import type { OverwriteFlags } from '../contract/netboxConfig.ts';
-import { authoritative, type DesiredObjects, overwritable, type Ref, whileOwned } from './desired.ts';
+import {
+  authoritativeField,
+  type DesiredObjects,
+  overwritableField,
+  ownedUntilEditedField,
+  type Ref,
+} from './desired.ts';
 import type { NetBoxSettings } from './settings.ts';
 import { syncTag } from './sharedObjects.ts';
 
@@ -51,13 +57,13 @@ export function addAddress(
     tags: [syncTag],
     tagUpdatePolicy: overwrite?.ip_tags === true ? 'always' : 'once',
     fields: {
-      address: whileOwned(address.toLowerCase()),
-      assigned_object_type: authoritative(desired.ownerType),
-      assigned_object_id: authoritative(owner),
-      status: overwritable(overwrite?.ip_status === true, 'active'),
+      address: ownedUntilEditedField(address.toLowerCase()),
+      assigned_object_type: authoritativeField(desired.ownerType),
+      assigned_object_id: authoritativeField(owner),
+      status: overwritableField(overwrite?.ip_status === true, 'active'),
       ...(dnsName === null
         ? {}
-        : { dns_name: overwritable(overwrite?.ip_address_dns_name === true, dnsName) }),
+        : { dns_name: overwritableField(overwrite?.ip_address_dns_name === true, dnsName) }),
     },
   });
   return { ref, host, isV6: host.includes(':') };

@@ -2,12 +2,12 @@ import type { Cluster } from '../contract/model/cluster.ts';
 import type { ClusterNode } from '../contract/model/node.ts';
 import { addAddress, configuredVrf } from './addressObjects.ts';
 import {
-  authoritative,
+  authoritativeField,
   type DesiredField,
   type DesiredObjects,
   ifEmpty,
   onCreate,
-  overwritable,
+  overwritableField,
   type Ref,
 } from './desired.ts';
 import { netboxFindingMessages } from './netboxFindingMessages.ts';
@@ -58,13 +58,13 @@ export function addCluster(
       ...(colors.length === 0 ? {} : { colors: Object.fromEntries(colors) }),
     },
     fields: {
-      name: authoritative(cluster.name),
+      name: authoritativeField(cluster.name),
       type: onCreate(shared.clusterType(isStandalone)),
       status: onCreate('active'),
       scope_type: onCreate('dcim.site'),
       scope_id: onCreate(site),
       ...owner,
-      description: overwritable(
+      description: overwritableField(
         overwrite.cluster_description,
         isStandalone ? 'Proxmox node on its own' : 'Proxmox cluster',
       ),
@@ -144,18 +144,18 @@ function addNode(
     sourceInfo: { id, name: node.name, ...(scope.label === null ? {} : { label }) },
     identity: { macs: [], hosts: node.ip === null ? [] : [node.ip] },
     fields: {
-      name: authoritative(label),
+      name: authoritativeField(label),
       ...scope.owner,
-      device_type: overwritable(overwrite.device_type, shared.deviceType()),
-      role: overwritable(overwrite.device_role, shared.nodeRole()),
+      device_type: overwritableField(overwrite.device_type, shared.deviceType()),
+      role: overwritableField(overwrite.device_role, shared.nodeRole()),
       site: onCreate(scope.site),
-      cluster: authoritative(scope.ref),
+      cluster: authoritativeField(scope.ref),
       // An unknown node state leaves the status in NetBox unchanged.
       status:
         node.online === null
           ? onCreate('offline')
-          : overwritable(overwrite.device_status, node.online ? 'active' : 'offline'),
-      description: overwritable(overwrite.device_description, `Proxmox node ${node.name}`),
+          : overwritableField(overwrite.device_status, node.online ? 'active' : 'offline'),
+      description: overwritableField(overwrite.device_description, `Proxmox node ${node.name}`),
       ...(primaryAddress === undefined
         ? {}
         : { [primaryAddress.isV6 ? 'primary_ip6' : 'primary_ip4']: ifEmpty(primaryAddress.ref) }),
@@ -192,10 +192,10 @@ function addInterface(
     tags: [syncTag],
     tagUpdatePolicy: settings.overwrite.node_interface_tags ? 'always' : 'once',
     fields: {
-      device: authoritative({ ref: device }),
-      name: authoritative(nic.name),
+      device: authoritativeField({ ref: device }),
+      name: authoritativeField(nic.name),
       type: onCreate(interfaceTypes[nic.type] ?? 'other'),
-      enabled: authoritative(nic.active),
+      enabled: authoritativeField(nic.active),
       ...vlan,
     },
   });

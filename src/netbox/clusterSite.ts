@@ -1,6 +1,6 @@
 import { type ActualObject, fieldOf } from './actual.ts';
 import {
-  authoritative,
+  authoritativeField,
   type DesiredField,
   type DesiredObject,
   type DesiredObjects,
@@ -112,7 +112,7 @@ function fieldsForMovedVm(
     const cluster = vm.fields.cluster?.value;
     const clusterId = isRef(cluster) ? matching.idOf(cluster.ref) : cluster;
     const isMoved = fieldOf(found, 'cluster') !== clusterId || fieldOf(found, 'device') !== ref;
-    return isMoved ? { site: authoritative(vm.fields.site.value) } : {};
+    return isMoved ? { site: authoritativeField(vm.fields.site.value) } : {};
   }
   const node =
     isRef(ref) && ['found', 'missing'].includes(matching.get(ref.ref).state)
@@ -126,9 +126,9 @@ function fieldsForMovedVm(
   const changesDevice = node !== undefined && fieldOf(found, 'device') !== matching.idOf(node.key);
   return {
     ...((changesCluster || changesDevice) && fieldOf(found, 'site') !== null
-      ? { site: authoritative(site) }
+      ? { site: authoritativeField(site) }
       : {}),
-    ...(changesCluster && node === undefined ? { device: authoritative(null) } : {}),
+    ...(changesCluster && node === undefined ? { device: authoritativeField(null) } : {}),
   };
 }
 

@@ -189,7 +189,7 @@ export class DesiredObjects {
 }
 
 /** Returns a field for which Proxmox is the source of truth. */
-export function authoritative(value: FieldValue): DesiredField {
+export function authoritativeField(value: FieldValue): DesiredField {
   return { value, updatePolicy: 'always', isAuthoritative: true };
 }
 
@@ -199,12 +199,12 @@ export function onCreate(value: FieldValue): DesiredField {
 }
 
 /** Returns a field that is updated if its overwrite flag is on and the sync created the object. */
-export function overwritable(overwrites: boolean, value: FieldValue): DesiredField {
+export function overwritableField(overwrites: boolean, value: FieldValue): DesiredField {
   return { value, updatePolicy: overwrites ? 'always' : 'once', isAuthoritative: false };
 }
 
 /** Returns a field that is updated until a user changes it. It is not set on manually entered objects. */
-export function whileOwned(value: FieldValue): DesiredField {
+export function ownedUntilEditedField(value: FieldValue): DesiredField {
   return { value, updatePolicy: 'ifOurs', isAuthoritative: false };
 }
 

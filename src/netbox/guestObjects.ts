@@ -3,15 +3,15 @@ import type { Guest } from '../contract/model/guest.ts';
 import { addAddress, configuredVrf, dnsNameOf, hostOf } from './addressObjects.ts';
 import type { DesiredCluster } from './clusterObjects.ts';
 import {
-  authoritative,
+  authoritativeField,
   type DesiredField,
   type DesiredObjects,
   type Identity,
   ifEmpty,
   onCreate,
-  overwritable,
+  overwritableField,
+  ownedUntilEditedField,
   type Ref,
-  whileOwned,
 } from './desired.ts';
 import { defaultGuestName } from './nameResolver.ts';
 import { netboxFindingMessages } from './netboxFindingMessages.ts';
@@ -70,17 +70,17 @@ export function addGuest(
     completeKinds:
       knownParts === null ? [] : knownParts.disks === null ? ['vmInterface'] : ['vmInterface', 'disk'],
     fields: {
-      name: authoritative(name),
-      cluster: authoritative(desiredCluster.ref),
+      name: authoritativeField(name),
+      cluster: authoritativeField(desiredCluster.ref),
       ...desiredCluster.owner,
-      ...(device === undefined ? {} : { device: authoritative(device) }),
+      ...(device === undefined ? {} : { device: authoritativeField(device) }),
       status: statusOf(guest),
       ...typeAndRole(kind, role, shared, settings),
       ...positiveField('vcpus', guest.maxCpu),
       ...positiveField('memory', guest.maxMemoryBytes === null ? null : megabytes(guest.maxMemoryBytes)),
       ...(platform === null
         ? {}
-        : { platform: overwritable(overwrite.vm_platform, shared.platform(platform)) }),
+        : { platform: overwritableField(overwrite.vm_platform, shared.platform(platform)) }),
       ...(knownParts === null ? {} : configFields(guest, knownParts, overwrite.vm_description)),
       ...(knownParts === null
         ? {}
@@ -108,21 +108,21 @@ function typeAndRole(
   shared: SharedObjects,
   { overwrite, hasVmTypes }: NetBoxSettings,
 ): Record<string, DesiredField> {
-  if (!hasVmTypes) return { role: overwritable(overwrite.vm_role, role ?? shared.guestRole(kind)) };
+  if (!hasVmTypes) return { role: overwritableField(overwrite.vm_role, role ?? shared.guestRole(kind)) };
   return {
-    virtual_machine_type: overwritable(overwrite.vm_type, shared.vmType(kind)),
-    ...(role === null ? {} : { role: overwrite.vm_role ? whileOwned(role) : onCreate(role) }),
+    virtual_machine_type: overwritableField(overwrite.vm_type, shared.vmType(kind)),
+    ...(role === null ? {} : { role: overwrite.vm_role ? ownedUntilEditedField(role) : onCreate(role) }),
   };
 }
 
 /** Maps a guest's status to `active` or `offline`. An unknown status leaves the value in NetBox unchanged. */
 function statusOf({ status }: Guest): DesiredField {
-  if (status === 'running') return authoritative('active');
-  return status === null || status === 'unknown' ? onCreate('offline') : authoritative('offline');
+  if (status === 'running') return authoritativeField('active');
+  return status === null || status === 'unknown' ? onCreate('offline') : authoritativeField('offline');
 }
 
 function positiveField(name: string, value: number | null): Record<string, DesiredField> {
-  return value === null || value <= 0 ? {} : { [name]: authoritative(value) };
+  return value === null || value <= 0 ? {} : { [name]: authoritativeField(value) };
 }
 
 function megabytes(bytes: number): number {
@@ -132,9 +132,9 @@ function megabytes(bytes: number): number {
 function configFields(guest: Guest, parts: GuestParts, overwrites: boolean): Record<string, DesiredField> {
   const { title, rest } = notesOf(parts.notes);
   return {
-    start_on_boot: authoritative(parts.startsOnBoot ? 'on' : 'off'),
-    description: overwritable(overwrites, title === '' ? descriptionWithoutNotes(guest.node) : title),
-    comments: overwrites || rest === null ? whileOwned(rest ?? '') : onCreate(rest),
+    start_on_boot: authoritativeField(parts.startsOnBoot ? 'on' : 'off'),
+    description: overwritableField(overwrites, title === '' ? descriptionWithoutNotes(guest.node) : title),
+    comments: overwrites || rest === null ? ownedUntilEditedField(rest ?? '') : onCreate(rest),
   };
 }
 
@@ -164,10 +164,10 @@ function addParts(
       key: `disk:${guest.cluster}/${guest.vmid}/${disk.key}`,
       label: `${name} ${disk.key}`,
       fields: {
-        virtual_machine: authoritative({ ref: key }),
+        virtual_machine: authoritativeField({ ref: key }),
         name: onCreate(disk.key),
-        size: authoritative(megabytes(disk.sizeBytes)),
-        description: whileOwned(descriptionOf(disk)),
+        size: authoritativeField(megabytes(disk.sizeBytes)),
+        description: ownedUntilEditedField(descriptionOf(disk)),
       },
     });
   const hostName = parts.hostName === null ? null : dnsNameOf(parts.hostName);
@@ -229,9 +229,9 @@ function addNic(
           tags: [syncTag],
           tagUpdatePolicy: 'once',
           fields: {
-            mac_address: authoritative(nic.mac),
-            assigned_object_type: authoritative('virtualization.vminterface'),
-            assigned_object_id: authoritative(ref),
+            mac_address: authoritativeField(nic.mac),
+            assigned_object_type: authoritativeField('virtualization.vminterface'),
+            assigned_object_id: authoritativeField(ref),
           },
         });
   return objects.add({
@@ -244,11 +244,11 @@ function addNic(
     tags: [syncTag],
     tagUpdatePolicy: overwritesTags ? 'always' : 'once',
     fields: {
-      virtual_machine: authoritative({ ref: key }),
+      virtual_machine: authoritativeField({ ref: key }),
       name: onCreate(nic.name.slice(0, 64)),
-      enabled: authoritative(nic.enabled),
+      enabled: authoritativeField(nic.enabled),
       ...addVlan(nic.vlan, desiredCluster, objects),
-      ...(mac === null ? {} : { primary_mac_address: authoritative(mac) }),
+      ...(mac === null ? {} : { primary_mac_address: authoritativeField(mac) }),
     },
   });
 }

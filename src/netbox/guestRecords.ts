@@ -2,11 +2,11 @@ import type { Guest } from '../contract/model/guest.ts';
 import type { OverwriteFlags } from '../contract/netboxConfig.ts';
 import { hostOf } from './addressObjects.ts';
 import {
-  authoritative,
+  authoritativeField,
   type DesiredObject,
   type DesiredObjects,
   onCreate,
-  overwritable,
+  overwritableField,
   type Ref,
 } from './desired.ts';
 import type { NetBoxKind } from './kinds.ts';
@@ -49,11 +49,11 @@ export class GuestRecords {
     this.#addRecord('cloudInit', '', {
       isOnDemand: cloudInit === null,
       fields: {
-        virtual_machine: authoritative(this.#vm),
-        ciuser: overwritable(overwrites, cloudInit?.user?.trim() ?? ''),
-        sshkeys: overwritable(overwrites, completeKeys),
-        sshkeys_truncated: overwritable(overwrites, isTruncated),
-        ipconfig0: overwritable(overwrites, cloudInit?.ipConfig?.trim() ?? ''),
+        virtual_machine: authoritativeField(this.#vm),
+        ciuser: overwritableField(overwrites, cloudInit?.user?.trim() ?? ''),
+        sshkeys: overwritableField(overwrites, completeKeys),
+        sshkeys_truncated: overwritableField(overwrites, isTruncated),
+        ipconfig0: overwritableField(overwrites, cloudInit?.ipConfig?.trim() ?? ''),
       },
     });
   }
@@ -70,7 +70,7 @@ export class GuestRecords {
       this.#addRecord('diskState', key, {
         parent: disk.ref,
         isOnDemand: record === null,
-        fields: { virtual_disk: authoritative(disk), proxbox_storage: authoritative(record) },
+        fields: { virtual_disk: authoritativeField(disk), proxbox_storage: authoritativeField(record) },
       });
     }
   }
@@ -86,9 +86,9 @@ export class GuestRecords {
         parent: nicRef.ref,
         isOnDemand: bridge === null,
         fields: {
-          vm_interface: authoritative(nicRef),
-          proxbox_bridge: overwritable(overwrites, isListed ? { ref } : null),
-          proxbox_bridge_raw_value: overwritable(overwrites, isListed ? '' : (bridge ?? '')),
+          vm_interface: authoritativeField(nicRef),
+          proxbox_bridge: overwritableField(overwrites, isListed ? { ref } : null),
+          proxbox_bridge_raw_value: overwritableField(overwrites, isListed ? '' : (bridge ?? '')),
         },
       });
     }
@@ -110,10 +110,12 @@ export class GuestRecords {
         parent: linkedNic?.ref ?? this.#vm.ref,
         isOnDemand: nicRef === null && addresses.length === 0,
         fields: {
-          virtual_machine: authoritative(this.#vm),
+          virtual_machine: authoritativeField(this.#vm),
           name: onCreate(name.slice(0, 128).trim()),
-          vm_interface: authoritative(linkedNic),
-          ...(nicRef === null && addresses.length === 0 ? {} : { mac_address: authoritative(mac ?? '') }),
+          vm_interface: authoritativeField(linkedNic),
+          ...(nicRef === null && addresses.length === 0
+            ? {}
+            : { mac_address: authoritativeField(mac ?? '') }),
         },
       });
       // NetBox has only the addresses of virtual NICs.
@@ -123,7 +125,10 @@ export class GuestRecords {
         const address = { ref: `ipAddress:${host}@${nicRef?.ref}` };
         this.#addRecord('guestAddress', `${name}/${host}`, {
           parent: address.ref,
-          fields: { guest_interface: authoritative(agentInterface), ip_address: authoritative(address) },
+          fields: {
+            guest_interface: authoritativeField(agentInterface),
+            ip_address: authoritativeField(address),
+          },
         });
       }
     }

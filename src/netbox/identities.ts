@@ -83,7 +83,7 @@ export class Identities {
   }
 
   /** Returns the cluster or device that a plugin record links to. Users can set these links too. */
-  linked({ kind, sourceInfo }: DesiredObject): ActualObject | undefined {
+  findLinked({ kind, sourceInfo }: DesiredObject): ActualObject | undefined {
     if (kind !== 'cluster' && kind !== 'device') return undefined;
     const id = linkedId(kind, sourceInfo?.id ?? '', this.#desired, this.#actual);
     return id === null ? undefined : this.#actual.get(kind, id);

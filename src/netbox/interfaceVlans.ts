@@ -1,12 +1,12 @@
 import { type ActualObject, type ActualObjects, fieldOf, isRecord, sourceInfoOf, textOf } from './actual.ts';
 import {
-  authoritative,
+  authoritativeField,
   type DesiredObject,
   type DesiredObjects,
   ifEmpty,
   isRef,
+  ownedUntilEditedField,
   type Ref,
-  whileOwned,
 } from './desired.ts';
 import { ownsField, recordedOwnership } from './ownership.ts';
 import type { Ownership } from './ownershipRecord.ts';
@@ -65,7 +65,10 @@ export function vidsToQuery(
  * VLANs.
  */
 export function withVlan(nic: DesiredObject, vlan: Ref): DesiredObject {
-  return { ...nic, fields: { ...nic.fields, mode: ifEmpty('access'), untagged_vlan: authoritative(vlan) } };
+  return {
+    ...nic,
+    fields: { ...nic.fields, mode: ifEmpty('access'), untagged_vlan: authoritativeField(vlan) },
+  };
 }
 
 /** Returns the interface without its VLAN field, which leaves the value in NetBox unchanged. */
@@ -81,5 +84,8 @@ export function withVlanCleared(
   ownership: Ownership,
 ): DesiredObject {
   if (!ownsField(ownership, found, 'untagged_vlan')) return nic;
-  return { ...nic, fields: { ...nic.fields, mode: whileOwned(null), untagged_vlan: whileOwned(null) } };
+  return {
+    ...nic,
+    fields: { ...nic.fields, mode: ownedUntilEditedField(null), untagged_vlan: ownedUntilEditedField(null) },
+  };
 }

@@ -33,7 +33,7 @@ export function linkedIds(
   desired: DesiredObjects,
   actual: ActualObjects,
 ): number[] {
-  return untracked(kind, desired, actual).flatMap(
+  return findUntracked(kind, desired, actual).flatMap(
     ({ sourceInfo }) => linkedId(kind, sourceInfo?.id ?? '', desired, actual) ?? [],
   );
 }
@@ -47,7 +47,7 @@ export function matchedIds(kind: TrackedKind, desired: DesiredObjects, subjects:
 }
 
 /** Returns the desired objects without a tracked match so far. Users may have entered them anywhere, under any name. */
-export function unidentified(
+export function findUnidentified(
   kind: TrackedKind,
   desired: DesiredObjects,
   subjects: SubjectMatching,
@@ -67,7 +67,7 @@ export function inferredOwnerIds(
   actual: ActualObjects,
   subjects: SubjectMatching,
 ): number[] {
-  const owners = unidentified(kind, desired, subjects).flatMap((object) => [
+  const owners = findUnidentified(kind, desired, subjects).flatMap((object) => [
     ...subjects.inferredOwners(object),
     ...subjects.matchIndex.ownersOf(object.identity?.hosts ?? []),
   ]);
@@ -81,7 +81,7 @@ export function inferredOwnerIds(
 }
 
 /** Returns the desired objects that no source info in NetBox refers to. */
-export function untracked(
+export function findUntracked(
   kind: TrackedKind,
   desired: DesiredObjects,
   actual: ActualObjects,
@@ -100,7 +100,9 @@ export function needsReferenceLists(
   subjects: SubjectMatching,
 ): boolean {
   return (
-    (['cluster', 'device', 'vm'] as const).some((kind) => unidentified(kind, desired, subjects).length > 0) ||
+    (['cluster', 'device', 'vm'] as const).some(
+      (kind) => findUnidentified(kind, desired, subjects).length > 0,
+    ) ||
     isListNeeded('deviceType', desired, actual) ||
     desired.listByKind('vm').some(({ fields }) => fields.platform?.updatePolicy === 'always')
   );

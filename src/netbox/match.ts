@@ -29,7 +29,7 @@ export const missing: Match = { state: 'missing' };
 export const deferred: Match = { state: 'deferred' };
 
 /** Returns the match for an object, or {@link missing} if there is none. */
-export function found(object: ActualObject | undefined, isAdopted = false): Match {
+export function toMatch(object: ActualObject | undefined, isAdopted = false): Match {
   return object === undefined ? missing : { state: 'found', object, isAdopted };
 }
 

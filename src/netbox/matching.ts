@@ -3,7 +3,7 @@ import { AddressMatching } from './addressMatching.ts';
 import { deferUndecidedSites } from './clusterSite.ts';
 import { type DesiredObject, type DesiredObjects, isRef } from './desired.ts';
 import { type KindDefinition, kindDefinitions, type NetBoxKind } from './kinds.ts';
-import { deferred, found, isWritable, type Match, type MatchOptions, missing } from './match.ts';
+import { deferred, isWritable, type Match, type MatchOptions, missing, toMatch } from './match.ts';
 import type { MatchResults } from './matchResults.ts';
 import { isCustomFieldInUse } from './nestedObjects.ts';
 import { netboxFindingMessages } from './netboxFindingMessages.ts';
@@ -60,7 +60,7 @@ export class Matching implements MatchResults {
 
   /** Assigns a NetBox object to a desired object that had no match. */
   assign(key: string, object: ActualObject): void {
-    this.#matches.set(key, found(object));
+    this.#matches.set(key, toMatch(object));
     this.#claimedKeys.set(`${object.kind}:${object.id}`, key);
   }
 
@@ -105,7 +105,7 @@ export class Matching implements MatchResults {
    * part unless it is adopted explicitly.
    */
   matchExistingPart({ key }: DesiredObject, part: ActualObject): Match {
-    return found(part, this.ownership(part).origin === 'linked' && this.options.adopts(key, false));
+    return toMatch(part, this.ownership(part).origin === 'linked' && this.options.adopts(key, false));
   }
 
   #search(object: DesiredObject): Match {
@@ -144,7 +144,7 @@ export class Matching implements MatchResults {
     const field = desired.kind === 'deviceType' ? 'model' : 'name';
     const slug = String(desired.fields.slug?.value);
     const name = desired.fields[field]?.value;
-    const match = found(
+    const match = toMatch(
       this.#findByText(desired.kind, 'slug', slug).find((object) => textOf(object, 'slug') === slug) ??
         (typeof name === 'string' ? this.#findByText(desired.kind, field, name)[0] : undefined),
     );
@@ -182,7 +182,7 @@ export class Matching implements MatchResults {
     const values = keyValues.map((value) => (isRef(value) ? this.idOf(value.ref) : value));
     // A record cannot exist before its owner does.
     if (values.includes(null)) return missing;
-    return found(this.#recordsOf(desired.kind, keyFields).get(JSON.stringify(values)));
+    return toMatch(this.#recordsOf(desired.kind, keyFields).get(JSON.stringify(values)));
   }
 
   /**
@@ -211,7 +211,7 @@ export class Matching implements MatchResults {
   #matchCustomField(desired: DesiredObject): Match {
     // No field refers to a custom field by ID, so a placeholder is enough.
     if (!this.#actual.wasRequested('customField') && isCustomFieldInUse(desired, this.#actual))
-      return found({ kind: 'customField', id: 0, row: {} });
+      return toMatch({ kind: 'customField', id: 0, row: {} });
     const { name, type, object_types: types } = desired.fields;
     const object = this.#actual.all('customField').find((field) => textOf(field, 'name') === name?.value);
     if (object === undefined) return missing;
@@ -228,7 +228,7 @@ export class Matching implements MatchResults {
       (objectType) => Array.isArray(actual) && !actual.includes(objectType),
     );
     return missingTypes.length === 0
-      ? found(object)
+      ? toMatch(object)
       : {
           state: 'blocked',
           reason: netboxFindingMessages.customFieldNotAssigned.message({
@@ -253,7 +253,7 @@ export class Matching implements MatchResults {
       assigned_object_type: 'virtualization.vminterface',
       assigned_object_id: owner.object.id,
     };
-    return found({ kind: 'macAddress', id: row.id, row: { ...row, ...assigned } });
+    return toMatch({ kind: 'macAddress', id: row.id, row: { ...row, ...assigned } });
   }
 }
 

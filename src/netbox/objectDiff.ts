@@ -181,7 +181,7 @@ export class ObjectDiff {
         return netboxFindingMessages.valueDifference({
           field: name,
           netboxValue: valueText(before, name, this.#actual),
-          proxmoxValue: String(this.#comparable(name, value)),
+          proxmoxValue: String(this.#toComparable(name, value)),
         });
       });
     if (differences.length > 0)
@@ -196,7 +196,7 @@ export class ObjectDiff {
   }
 
   /** Returns a desired value as it is recorded, or `undefined` for a relation without a natural key. */
-  #comparable(name: string, value: DesiredField['value']): unknown {
+  #toComparable(name: string, value: DesiredField['value']): unknown {
     return isRef(value) ? this.#desired.get(value.ref)?.fields[naturalKeys[name] ?? '']?.value : value;
   }
 
@@ -209,7 +209,7 @@ export class ObjectDiff {
   ): Ownership {
     const fields = { ...before.fields };
     for (const [name, field] of written) {
-      const value = this.#comparable(name, field.value);
+      const value = this.#toComparable(name, field.value);
       if (isBlank(value)) delete fields[name];
       else if (needsFingerprint(before.origin, name, field)) fields[name] = fingerprintOf(value);
     }

@@ -31,16 +31,16 @@ export function findObsoleteAgentRecords(
       desired.get(`vmState:${vm?.sourceInfo?.id}`)?.completeKinds.includes('guestInterface') === true;
     return isComparable && isComplete && vm !== undefined ? { cluster: vm.cluster, subject: key } : undefined;
   };
-  const unmatched = (kind: 'guestInterface' | 'guestAddress'): ActualObject[] =>
+  const findUnmatched = (kind: 'guestInterface' | 'guestAddress'): ActualObject[] =>
     actual.all(kind).filter(({ id }) => matching.keyOf(kind, id) === null);
   const released = releasedAddresses(actual, changes);
   return [
-    ...unmatched('guestAddress').flatMap((link) => {
+    ...findUnmatched('guestAddress').flatMap((link) => {
       const owner =
         released.get(fieldOf(link, 'ip_address')) ?? reportingOwner(guestInterfaceOf(link, actual));
       return owner === undefined ? [] : [removalOf(link, owner, netboxChangeMessages.notReported())];
     }),
-    ...unmatched('guestInterface').flatMap((nic) => {
+    ...findUnmatched('guestInterface').flatMap((nic) => {
       const owner = reportingOwner(nic);
       return owner === undefined ? [] : [removalOf(nic, owner, netboxChangeMessages.notReported())];
     }),

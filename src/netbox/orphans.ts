@@ -90,7 +90,7 @@ export function sweepPlan(orphans: readonly OrphanedVm[], deletes: boolean, plan
     } as const;
     if (guest.isMarked) {
       if (!deleted.includes(guest)) return [];
-      const unassignments = guest.deletion.keeps.map((address) => unassignment(address, common));
+      const unassignments = guest.deletion.keeps.map((address) => unassignAddressChange(address, common));
       return [
         ...unassignments,
         { ...common, action: 'remove', fields: [], requires: unassignments.map(({ key }) => key) },
@@ -136,7 +136,7 @@ export function sweepPlan(orphans: readonly OrphanedVm[], deletes: boolean, plan
   };
 }
 
-function unassignment(
+function unassignAddressChange(
   { id, address }: OrphanedVm['deletion']['keeps'][number],
   { cluster, subject, label }: Pick<Change, 'cluster' | 'subject' | 'label'>,
 ): Change {

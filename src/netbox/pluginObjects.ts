@@ -3,7 +3,7 @@ import type { Guest } from '../contract/model/guest.ts';
 import type { OverwriteFlags } from '../contract/netboxConfig.ts';
 import type { DesiredCluster } from './clusterObjects.ts';
 import {
-  authoritative,
+  authoritativeField,
   type DesiredField,
   type DesiredObjects,
   type FieldValue,
@@ -300,7 +300,7 @@ function toField(name: string, value: FieldValue, overwrite: OverwriteFlags): De
   if (name === 'proxmox_link') return onCreate(value);
   if (optionalGuestFields.includes(name) && !overwrite.vm_custom_fields) return onCreate(value);
   // NetBox trims text, and Proxmox ends descriptions with a line break.
-  return authoritative(typeof value === 'string' ? value.trim() : value);
+  return authoritativeField(typeof value === 'string' ? value.trim() : value);
 }
 
 function labelOf({ vmid, name }: Guest): string {

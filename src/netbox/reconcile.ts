@@ -123,9 +123,9 @@ class Reconciler {
     const match = this.#matching.get(desired.key);
     // VLAN problems are reported on the affected interfaces.
     if (desired.kind === 'vlan' && match.state !== 'missing') return;
-    if (match.state === 'found') this.#update(this.#resolved(desired, match.object), match, diff);
+    if (match.state === 'found') this.#update(this.#resolveObject(desired, match.object), match, diff);
     else if (match.state === 'missing')
-      this.#create(this.#resolved(desired, null), match.rejectionRemark, diff);
+      this.#create(this.#resolveObject(desired, null), match.rejectionRemark, diff);
     else if (match.state === 'blocked') this.#addProblem(desired, match.reason);
     else if (match.state === 'skipped')
       this.#remarks.push({ cluster: desired.cluster, label: desired.label, ...match.reason });
@@ -134,7 +134,7 @@ class Reconciler {
   }
 
   /** Returns the object with the values that depend on NetBox's contents: name, site, tenant, VLAN, VRF and color. */
-  #resolved(desired: DesiredObject, actual: ActualObject | null): DesiredObject {
+  #resolveObject(desired: DesiredObject, actual: ActualObject | null): DesiredObject {
     switch (desired.kind) {
       case 'tag':
         return withSyncedColor(desired, actual, this.#desired, this.#matching);
@@ -157,7 +157,7 @@ class Reconciler {
       case 'vmInterface':
         return this.#withVlan(desired, actual);
       case 'ipAddress':
-        return this.#matching.addresses.resolved(desired, actual);
+        return this.#matching.addresses.resolveAddress(desired, actual);
       default:
         return desired;
     }

@@ -21,12 +21,12 @@ import { type MatchRule, matchRulesFor } from './likelyMatches.ts';
 import {
   createNewMapping,
   deferred,
-  found,
   isWritable,
   type Match,
   type MatchOptions,
   missing,
   nameOfKey,
+  toMatch,
 } from './match.ts';
 import { MatchIndex } from './matchIndex.ts';
 import { MultiMap } from './multiMap.ts';
@@ -184,7 +184,7 @@ export class SubjectMatching {
       };
     for (const previous of tracked)
       this.#displaced.set(previous, { object: previous, desired, isReplaced: true });
-    return found(object, sourceInfoOf(object) === null && !this.matchIndex.wasCreatedBySync(object));
+    return toMatch(object, sourceInfoOf(object) === null && !this.matchIndex.wasCreatedBySync(object));
   }
 
   /** Matches by the object's source info, or by a link in the plugin. */
@@ -195,7 +195,7 @@ export class SubjectMatching {
       clusterId === null
         ? []
         : this.identities.members(kind, clusterId, localName(desired.sourceInfo?.id ?? ''));
-    const others = [...members, this.identities.linked(desired) ?? []]
+    const others = [...members, this.identities.findLinked(desired) ?? []]
       .flat()
       .filter((candidate) => this.#isUnclaimed(candidate));
     const candidates = [
@@ -224,7 +224,7 @@ export class SubjectMatching {
       !this.#compare(desired, object).name
     )
       return deferred;
-    return found(object, sourceInfoOf(object) === null && !hasSyncTag(object));
+    return toMatch(object, sourceInfoOf(object) === null && !hasSyncTag(object));
   }
 
   /** Matches guests that were previously synced under another cluster or VMID. */
@@ -241,7 +241,7 @@ export class SubjectMatching {
       ].find((vm) => isCandidate(vm) && this.#verdictForMovedGuest(guest, vm) === verdict);
     step((guest) => {
       const vm = withVerdict(guest, 'same');
-      return vm === undefined ? null : found(vm);
+      return vm === undefined ? null : toMatch(vm);
     });
     step((guest) => {
       const vm = withVerdict(guest, 'likely');
@@ -319,7 +319,7 @@ export class SubjectMatching {
         netboxChangeMessages.originOtherConfig({ cluster: sourceInfo.id }),
       );
     const hasSameName = isSameName(textOf(object, 'name'), desired.label);
-    if (hasSameName && this.matchIndex.wasCreatedBySync(object)) return found(object);
+    if (hasSameName && this.matchIndex.wasCreatedBySync(object)) return toMatch(object);
     return this.#requestAdoption(
       desired,
       object,

@@ -1,5 +1,5 @@
 import { type ActualObject, sourceInfoOf, textOf } from './actual.ts';
-import { authoritative, type DesiredObject, type DesiredObjects } from './desired.ts';
+import { authoritativeField, type DesiredObject, type DesiredObjects } from './desired.ts';
 import type { Matching } from './matching.ts';
 import { defaultTagColor, tagDescription, tagKey } from './sharedObjects.ts';
 
@@ -29,7 +29,7 @@ export function withSyncedColor(
       const last = match.state === 'found' ? sourceInfoOf(match.object)?.colors?.[name] : undefined;
       return last === textOf(actual, 'color') && sourceInfo?.colors?.[name] === color.value;
     });
-  return isOwned ? { ...tag, fields: { ...tag.fields, color: authoritative(color.value) } } : tag;
+  return isOwned ? { ...tag, fields: { ...tag.fields, color: authoritativeField(color.value) } } : tag;
 }
 
 /**

@@ -1,4 +1,4 @@
-import { authoritative, type DesiredField, type DesiredObjects, onCreate, type Ref } from './desired.ts';
+import { authoritativeField, type DesiredField, type DesiredObjects, onCreate, type Ref } from './desired.ts';
 import { syncTag } from './sharedObjects.ts';
 
 /** Builds the desired NetBox VLANs of interfaces. */
@@ -36,5 +36,5 @@ export function addVlan(
       ...scope.owner,
     },
   });
-  return { untagged_vlan: authoritative(vlan) };
+  return { untagged_vlan: authoritativeField(vlan) };
 }

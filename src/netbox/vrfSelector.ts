@@ -30,7 +30,7 @@ export class VrfSelector {
   }
 
   /** Returns the configured VRF, `undefined` if there is none, or a blocking match if it cannot be resolved. */
-  configured({ vrfName }: DesiredObject): VrfId | Match | undefined {
+  findConfigured({ vrfName }: DesiredObject): VrfId | Match | undefined {
     if (vrfName == null) return vrfName;
     const [vrf, other] = this.#actual
       .all('vrf')
@@ -54,7 +54,7 @@ export class VrfSelector {
    * @param existing address objects for the same host
    */
   choose(address: DesiredObject, nic: ActualObject | null, existing: readonly ActualObject[]): VrfId | Match {
-    const configured = this.configured(address);
+    const configured = this.findConfigured(address);
     if (configured !== undefined) return configured;
     if (nic !== null && vrfOf(nic) !== null) return vrfOf(nic);
     const host = parseNetwork(String(address.fields.address?.value));

@@ -1,7 +1,7 @@
 import { redactText } from '../base/redact.ts';
 import { plainText } from '../base/text.ts';
 import { type BackupCommand, parseVzdumpCommand } from './backupSelection.ts';
-import { isRow } from './values.ts';
+import { isJsonObject } from './values.ts';
 
 /** Parses the log of a backup task into its command and the result for each guest. */
 
@@ -42,7 +42,7 @@ export async function readBackupLog(
     if (!Array.isArray(rows)) return null;
     for (const row of rows) {
       // Most lines report progress, so they are not worth a schema.
-      const line: string = isRow(row) && typeof row.t === 'string' ? row.t : '';
+      const line: string = isJsonObject(row) && typeof row.t === 'string' ? row.t : '';
       if (line.startsWith(jobStartPrefix)) command ??= parseVzdumpCommand(line.slice(jobStartPrefix.length));
       const [, savedVmid] = /^INFO: Finished Backup of VM (\d+)/.exec(line) ?? [];
       if (savedVmid !== undefined) saved.push(Number(savedVmid));

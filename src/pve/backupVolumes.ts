@@ -1,5 +1,5 @@
 import { parsePropertyString } from '../base/propertyString.ts';
-import { isRow } from './values.ts';
+import { isJsonObject } from './values.ts';
 
 /** Finds the disks and mount points of a guest that backups omit. */
 
@@ -18,7 +18,7 @@ const trueValues: ReadonlySet<string> = new Set(['1', 'on', 'yes', 'true']);
  * the data is not a configuration.
  */
 export function parseExcludedDisks(kind: 'qemu' | 'lxc', config: unknown): ExcludedDisk[] | null {
-  if (!isRow(config) || !('digest' in config)) return null;
+  if (!isJsonObject(config) || !('digest' in config)) return null;
   const diskKey = kind === 'qemu' ? /^(?:ide|sata|scsi|virtio)\d+$/ : /^mp\d+$/;
   return Object.entries(config)
     .flatMap(([key, value]) => {

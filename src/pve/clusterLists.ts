@@ -38,7 +38,7 @@ import { redactResponse } from './redactResponse.ts';
 import { reuseRows } from './reuseRows.ts';
 import { RowScanner } from './rowScanner.ts';
 import { type RowCollector, RowList, type RowValues } from './rowValues.ts';
-import { isRow, type PveRows, parsePveRows, pveText, type RawRow } from './values.ts';
+import { isJsonObject, type PveRows, parsePveRows, pveText, type RawRow } from './values.ts';
 
 /** Parses the lists that are polled from a Proxmox cluster. */
 
@@ -212,14 +212,14 @@ export function readPveList<Name extends PveListName>(
 ): PveList<Name> | null {
   if (data instanceof ScannedList) return data;
   const entries: readonly unknown[] | null = singleObjectLists.has(name)
-    ? isRow(data)
+    ? isJsonObject(data)
       ? [data]
       : null
     : Array.isArray(data)
       ? data
       : null;
   if (entries === null) return null;
-  const rows = entries.filter(isRow);
+  const rows = entries.filter(isJsonObject);
   const malformed = entries.length - rows.length;
   return {
     state: 'read',

@@ -1,7 +1,7 @@
 import { roundWithHysteresis } from '../base/hysteresis.ts';
 import { fieldIndexes, type RowCollector, RowList, type RowValues, valuesOf } from './rowValues.ts';
 import {
-  isRow,
+  isJsonObject,
   type PveRows,
   type RawRow,
   readFlag,
@@ -261,6 +261,6 @@ export class ResourceRows implements RowCollector<PveResources> {
 /** Splits the entries of `/cluster/resources` by type. */
 export function parseResources(entries: readonly unknown[]): PveResources {
   const rows = new ResourceRows();
-  for (const entry of entries) rows.add(isRow(entry) ? valuesOf(entry, resourceFields) : []);
+  for (const entry of entries) rows.add(isJsonObject(entry) ? valuesOf(entry, resourceFields) : []);
   return rows.result;
 }

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { parsePropertyString } from '../base/propertyString.ts';
-import { isRow, type RawRow, readNumber, readText } from './values.ts';
+import { isJsonObject, type RawRow, readNumber, readText } from './values.ts';
 
 /** Finds the storages, devices and paths in a guest's configuration that bind it to a node. */
 
@@ -64,7 +64,7 @@ const universalDevices = /^\/(?:proc|sys)(?:\/|$)|^\/dev\/(?:fuse|kvm|net\/tun|n
  * the absence of a local resource.
  */
 export function parseLocalResources(kind: 'qemu' | 'lxc', config: unknown): ConfiguredLocalResources | null {
-  if (!isRow(config)) return null;
+  if (!isJsonObject(config)) return null;
   // Every configuration has a digest, and every container a rootfs. A response without them is incomplete.
   if (!('digest' in config) || (kind === 'lxc' && !('rootfs' in config))) return null;
   const resources = new LocalResourceList();

@@ -52,17 +52,17 @@ export function readZfsPools(data: unknown): readonly ZfsPoolRow[] | null {
 /** Returns the failed devices in the tree of a pool (`/nodes/{node}/disks/zfs/{name}`). Invalid entries are skipped. */
 export function readFailedZfsMembers(data: unknown): FailedZfsMember[] {
   const childrenOf = (rows: readonly unknown[]) => parsePveRows(vdevSchema, rows).rows;
-  const failedIn = ({ children }: z.infer<typeof vdevSchema>): FailedZfsMember[] =>
+  const findFailedMembers = ({ children }: z.infer<typeof vdevSchema>): FailedZfsMember[] =>
     childrenOf(children).flatMap((vdev) => {
       const { name, state, msg } = vdev;
-      if (vdev.children.length > 0) return failedIn(vdev);
+      if (vdev.children.length > 0) return findFailedMembers(vdev);
       // ZFS lists a missing device by its GUID, followed by "was /dev/…".
       return state !== null && failedMemberStates.has(state)
         ? { name: /\bwas (\/\S+)/.exec(msg ?? '')?.[1] ?? name, state }
         : [];
     });
   // The top level has the pool itself and sections such as `logs`, but no devices.
-  return childrenOf(childrenOf([data])[0]?.children ?? []).flatMap(failedIn);
+  return childrenOf(childrenOf([data])[0]?.children ?? []).flatMap(findFailedMembers);
 }
 
 export function readDisks(data: unknown): readonly DiskRow[] | null {

@@ -1,4 +1,4 @@
-import { isRow } from './values.ts';
+import { isJsonObject } from './values.ts';
 
 /** Parses the privileges of a Proxmox user or token, and checks them by path. */
 
@@ -7,10 +7,10 @@ export type PvePermissions = ReadonlyMap<string, ReadonlyMap<string, boolean>>;
 
 /** Parses the caller's privileges from `/access/permissions`. Returns `null` if the data is invalid. */
 export function parsePermissions(data: unknown): PvePermissions | null {
-  if (!isRow(data)) return null;
+  if (!isJsonObject(data)) return null;
   return new Map(
     Object.entries(data).flatMap(([path, privileges]) =>
-      isRow(privileges)
+      isJsonObject(privileges)
         ? [[path, new Map(Object.entries(privileges).map(([name, flag]) => [name, isSet(flag)]))]]
         : [],
     ),

@@ -63,7 +63,7 @@ export function readKeyText(value: unknown): string | null {
 /** An unvalidated row as Proxmox sent it. */
 export type RawRow = Readonly<Record<string, unknown>>;
 
-export function isRow(value: unknown): value is RawRow {
+export function isJsonObject(value: unknown): value is RawRow {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
@@ -84,7 +84,7 @@ export function parsePveRows<T>(parser: z.ZodType<T> | RowReader<T>, rows: reado
   const parsed: T[] = [];
   for (const row of rows) {
     if (typeof parser === 'function') {
-      const read = isRow(row) ? parser(row) : null;
+      const read = isJsonObject(row) ? parser(row) : null;
       if (read !== null) parsed.push(read);
     } else {
       const result = parser.safeParse(row);

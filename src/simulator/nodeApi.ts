@@ -2,7 +2,7 @@ import type { IncomingMessage } from 'node:http';
 import type { Clock } from '../base/clock.ts';
 import { plainText } from '../base/text.ts';
 import type { AccessControl, Identity } from './auth.ts';
-import { htmlPage, wrongTypes } from './faults/corruptResponse.ts';
+import { corruptTypes, htmlPage } from './faults/corruptResponse.ts';
 import type { Fault } from './faults/fault.ts';
 import { checkCall, type Params } from './parameters.ts';
 import { PveError, parameterError } from './pveError.ts';
@@ -123,7 +123,7 @@ export class NodeApi {
         grantedPaths: identity.grantedPaths,
         hasPrivilege: identity.hasPrivilege,
       });
-    if (fault?.kind === 'wrongTypes') return json(200, { data: wrongTypes(compute().data) }, isProxied);
+    if (fault?.kind === 'wrongTypes') return json(200, { data: corruptTypes(compute().data) }, isProxied);
     const key = `${identity.cacheKey} ${target.pathname}${target.search}`;
     const { revision } = view.cluster;
     const cached = this.#cache.get(key);

@@ -10,7 +10,7 @@ import { gzipSync } from 'node:zlib';
 import type { Certificate } from './certificate.ts';
 import { Connections } from './connections.ts';
 import { ConsoleSockets } from './consoles/consoleSockets.ts';
-import { brokenJson } from './faults/corruptResponse.ts';
+import { truncateJson } from './faults/corruptResponse.ts';
 import type { Fault, FaultRegistry } from './faults/fault.ts';
 import { type ApiResponse, type ApiServices, NodeApi } from './nodeApi.ts';
 import type { RequestLog } from './requestLog.ts';
@@ -175,7 +175,7 @@ export class NodeListener {
     const match = path === null ? null : (matchRoute(method, path) ?? matchWrite(method, path));
     const template = match?.route.template ?? path ?? target.pathname;
     requests.count(`${method} ${template}`, this.index);
-    const fault = faults.matching(this.index, path ?? target.pathname);
+    const fault = faults.findMatching(this.index, path ?? target.pathname);
     if (fault?.kind === 'hang') {
       request.resume();
       return;
@@ -217,7 +217,7 @@ export class NodeListener {
     socket.on('error', () => undefined);
     const target = new URL(request.url ?? '/', 'http://node');
     const path = target.pathname.replace(apiPrefix, '');
-    const fault = faults.matching(this.index, path);
+    const fault = faults.findMatching(this.index, path);
     if (fault?.kind === 'hang') return;
     if (fault?.kind === 'refuse' || fault?.kind === 'down') {
       this.#connections.reset(socket);
@@ -229,7 +229,7 @@ export class NodeListener {
   }
 
   #send(request: IncomingMessage, response: ServerResponse, reply: ApiResponse, fault: Fault | null): void {
-    let payload: Buffer = Buffer.from(fault?.kind === 'brokenJson' ? brokenJson(reply.body) : reply.body);
+    let payload: Buffer = Buffer.from(fault?.kind === 'brokenJson' ? truncateJson(reply.body) : reply.body);
     response.setHeader('Server', 'pve-api-daemon/3.0');
     response.setHeader('Cache-Control', 'max-age=0');
     response.setHeader('Pragma', 'no-cache');

@@ -275,7 +275,7 @@ describe('intent documents in a real extension host', () => {
     );
     assert.match(question, messagePattern(changeTextMessages.applyQuestion, { count: 3, cluster: 'lab' }));
     const { follower } = await session();
-    const run = await follower?.ended();
+    const run = await follower?.waitForEnd();
     assert.deepEqual(
       run?.results.map(({ status }) => status),
       ['succeeded', 'succeeded', 'delete-pending-approval'],

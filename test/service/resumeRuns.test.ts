@@ -50,7 +50,7 @@ describe('drains on two aggregators that share a store', () => {
   const blocked = (uuid: string) =>
     once(uuid, ({ results }) => results[1]?.status === 'queued' && results[1].message !== null);
   const takeOver = (): Promise<void> => {
-    writeSideOf(1).store.runs.abandoned = writeSideOf(0).store.runs.abandoned;
+    writeSideOf(1).store.runs.listAbandoned = writeSideOf(0).store.runs.listAbandoned;
     return writeSideOf(1).intent.cleanup.runOnce();
   };
   const tasks = (): number[] =>
@@ -72,7 +72,7 @@ describe('drains on two aggregators that share a store', () => {
     const { runs } = intent.store;
     const { saveItem } = runs;
     // The second aggregator must not take over before the test has prepared the situation.
-    writeSideOf(1).store.runs.abandoned = () => Promise.resolve([]);
+    writeSideOf(1).store.runs.listAbandoned = () => Promise.resolve([]);
     const stopped = new Promise<void>((resolve) => {
       runs.saveItem = (run, item, event) => {
         if (item.upid !== null) resolve(intent.dispose());

@@ -171,9 +171,9 @@ describeOnEngines('the plan, run and approval repositories', (stores) => {
     assert.equal(await two.runs.saveItem(owned('two'), running, event), false);
     assert.equal(await one.runs.saveItem(owned('one'), running, event), true);
     assert.equal(await one.runs.change(owned('one'), { lease_expires_at_ms: 6_000 }), true);
-    assert.deepEqual(await two.runs.abandoned(5_999), []);
+    assert.deepEqual(await two.runs.listAbandoned(5_999), []);
     assert.equal(await two.runs.takeOver('r-1', 'two', 5_999, 9_000), false);
-    assert.deepEqual(await two.runs.abandoned(6_000), ['r-1']);
+    assert.deepEqual(await two.runs.listAbandoned(6_000), ['r-1']);
     const taken = await Promise.all(
       ['two', 'three', 'four'].map((owner) => two.runs.takeOver('r-1', owner, 6_000, 9_000)),
     );
@@ -185,7 +185,7 @@ describeOnEngines('the plan, run and approval repositories', (stores) => {
     assert.equal(await two.runs.change(now, over, done), true);
     const { run: ended } = (await one.runs.find('r-1'))!;
     assert.deepEqual([ended.state, ended.overall, ended.ended_at_ms], ['done', 'failed', 7_000]);
-    assert.deepEqual(await two.runs.abandoned(99_000), []);
+    assert.deepEqual(await two.runs.listAbandoned(99_000), []);
     const events = (await two.runs.events('r-1', 0)).map(({ name }) => name);
     assert.deepEqual(events, ['plan_summary', 'apply_progress', 'done'], 'rejected writes add no events');
   });

@@ -124,7 +124,7 @@ describe('several aggregators with one PostgreSQL database', () => {
       await eventually(read, ({ text }) => text.includes('UPID:'));
       const { cleanup } = service.opened[1]!.writeServices!.intent;
       await cleanup.runOnce();
-      await cleanup.settled();
+      await cleanup.waitUntilSettled();
       const ended = await eventually(read, ({ body: { state } }) => state === 'done');
       assert.equal(ended.body.overall, 'succeeded', ended.text);
     });

@@ -60,7 +60,9 @@ describeOnEngines('timeline', (stores) => {
     assert.deepEqual(await again.reported(), reported);
     await again.see(withPve3(true));
     assert.deepEqual((await again.reported()).slice(1), ['node node:pve3 offline@pve3>online@pve3']);
-    assert.deepEqual(await second.history.recorded(), [{ cluster: 'prod', sinceMs: baseMs + 5_000 }]);
+    assert.deepEqual(await second.history.listRecordedSince(), [
+      { cluster: 'prod', sinceMs: baseMs + 5_000 },
+    ]);
     await again.recorder.dispose();
   });
 
@@ -173,7 +175,7 @@ describeOnEngines('timeline', (stores) => {
     ]);
     await history.prune(baseMs + 5, 1_000);
     assert.equal((await history.page({}, null, 100)).events.length, 15);
-    assert.deepEqual(await history.recorded(), [{ cluster: 'prod', sinceMs: baseMs + 5 }]);
+    assert.deepEqual(await history.listRecordedSince(), [{ cluster: 'prod', sinceMs: baseMs + 5 }]);
     assert.deepEqual((await history.lastStates('prod')).map(({ subject }) => subject).sort(), [
       'began',
       'node:pve1',
@@ -184,7 +186,7 @@ describeOnEngines('timeline', (stores) => {
       events.map(({ atMs }) => atMs - baseMs),
       [19, 18, 17, 16],
     );
-    assert.deepEqual(await history.recorded(), [{ cluster: 'prod', sinceMs: baseMs + 16 }]);
+    assert.deepEqual(await history.listRecordedSince(), [{ cluster: 'prod', sinceMs: baseMs + 16 }]);
     // A pruned task is not restored by the next task list.
     await history.saveTasks('prod', [task(3, { startMs: baseMs + 3 })]);
     assert.equal((await history.page({}, null, 100)).events.length, 4);

@@ -33,7 +33,7 @@ describeOnEngines('the lease of a process that died before the clock was set bac
       );
     await begin('ahead', nowMs + dayMs);
     await begin('alive', nowMs + 30_000);
-    assert.deepEqual(await runs.abandoned(nowMs), ['ahead']);
+    assert.deepEqual(await runs.listAbandoned(nowMs), ['ahead']);
     assert.equal(await runs.takeOver('ahead', 'two', nowMs, nowMs + 30_000), true);
     assert.equal(await runs.takeOver('alive', 'two', nowMs, nowMs + 30_000), false);
     const work = { state: 'executing', lease_owner: 'dead' } as const;

@@ -87,7 +87,7 @@ export class AuditJournal {
    * @throws AuditUnavailableError if the row cannot be written.
    */
   begin(action: AuditAction): Promise<string> {
-    return this.#writeFirst(action, { phase: 'begin', outcome: action.details });
+    return this.#writeFirstRow(action, { phase: 'begin', outcome: action.details });
   }
 
   /**
@@ -141,7 +141,7 @@ export class AuditJournal {
   /** Records a single-row event, such as a rejection. @throws AuditUnavailableError if it cannot be written. */
   async event(action: AuditAction & AuditCompletion): Promise<void> {
     const { details = null, outcome = null, ...event } = action;
-    await this.#writeFirst(action, { ...event, phase: 'event', outcome: { details, outcome } });
+    await this.#writeFirstRow(action, { ...event, phase: 'event', outcome: { details, outcome } });
   }
 
   /** Returns the entries that match the filter, newest first. The default limit is 100. */
@@ -243,7 +243,7 @@ export class AuditJournal {
   }
 
   /** Writes the first row of an entry and returns the entry's ID. */
-  async #writeFirst(
+  async #writeFirstRow(
     { actor, keyId, action, target, cluster, entryId }: AuditAction,
     content: RowContent,
   ): Promise<string> {

@@ -79,7 +79,7 @@ export class CleanupScheduler implements Disposable {
     );
     await this.#processAll(
       'abandoned runs',
-      () => store.runs.abandoned(clock.now()),
+      () => store.runs.listAbandoned(clock.now()),
       (uuid) => `run ${uuid}`,
       (uuid) => recoverRun(uuid, recovery),
     );
@@ -87,11 +87,11 @@ export class CleanupScheduler implements Disposable {
       'incomplete audit log entries',
       () => journal.listOpenBefore(clock.now() - orphanedAfterMs),
       ({ entry_id: id }) => `entry ${id}`,
-      (entry) => this.#completeOrphaned(entry),
+      (entry) => this.#completeOrphanedEntry(entry),
     );
   }
 
-  async #completeOrphaned(entry: AuditRow): Promise<void> {
+  async #completeOrphanedEntry(entry: AuditRow): Promise<void> {
     const { store, journal } = this.#options;
     const result = await orphanedEntryResult(entry, store);
     if (result !== null)
@@ -99,7 +99,7 @@ export class CleanupScheduler implements Disposable {
   }
 
   /** Resolves when all work in progress has finished. */
-  async settled(): Promise<void> {
+  async waitUntilSettled(): Promise<void> {
     await Promise.all(this.#inProgress.values());
   }
 

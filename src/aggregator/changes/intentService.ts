@@ -240,7 +240,7 @@ export class IntentService {
   async dispose(): Promise<void> {
     this.cleanup.dispose();
     await Promise.all([this.runs.dispose(), this.executor.dispose()]);
-    await this.cleanup.settled();
+    await this.cleanup.waitUntilSettled();
     this.#runChanged.dispose();
   }
 }

@@ -1,5 +1,5 @@
 import { Command, CommanderError } from 'commander';
-import { capitalized } from '../../base/text.ts';
+import { capitalize } from '../../base/text.ts';
 import { cliHelpMessages } from './cliHelpMessages.ts';
 import { cliMessages } from './cliMessages.ts';
 
@@ -37,7 +37,7 @@ export function parseOptions<Options extends object>(
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error;
     if (error.exitCode === 0) return null;
-    throw new UsageError(capitalized(error.message.replace(/^error: /, '').replaceAll('\n', ' ')));
+    throw new UsageError(capitalize(error.message.replace(/^error: /, '').replaceAll('\n', ' ')));
   }
   const argument = command.args[command.registeredArguments.length];
   if (argument !== undefined) throw new UsageError(cliMessages.unexpectedArgument({ argument }));

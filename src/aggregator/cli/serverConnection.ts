@@ -6,7 +6,7 @@ import { apiKeyHeader } from '../../contract/routes.ts';
 import { loadCaFile } from '../../http/caFile.ts';
 import { HttpConnection } from '../../http/httpConnection.ts';
 import { HttpFailure } from '../../http/httpFailure.ts';
-import { isRow } from '../../pve/values.ts';
+import { isJsonObject } from '../../pve/values.ts';
 import { parseStoredJson } from '../store/storedJson.ts';
 import { CommandError, UsageError } from './commandLine.ts';
 import { readSecretFile } from './secretsFile.ts';
@@ -90,7 +90,7 @@ export class ServerConnection implements Disposable {
 
   /** Describes an error response. */
   rejectionText({ status, json }: ServerReply): string {
-    const text = isRow(json) ? (json.message ?? json.detail) : null;
+    const text = isJsonObject(json) ? (json.message ?? json.detail) : null;
     const reason = typeof text === 'string' ? plainText(text).replace(/\.$/, '') : messages.noReason();
     return messages.rejected({ server: this.origin, status, reason });
   }

@@ -5,7 +5,7 @@ import type { FleetError } from '../../contract/model/fleetError.ts';
 import { type ParsedCertificate, readCertificate } from '../../http/certificateDetails.ts';
 import { type PveClusterStatusRow, parseClusterStatus } from '../../pve/clusterStatus.ts';
 import { parseNodeCertificates, pveJoinNode } from '../../pve/nodeCertificates.ts';
-import { isRow, parsePveRows } from '../../pve/values.ts';
+import { isJsonObject, parsePveRows } from '../../pve/values.ts';
 import type { EndpointSet } from './endpointSet.ts';
 import { toFleetError } from './toFleetError.ts';
 
@@ -43,7 +43,7 @@ export async function readClusterAddresses(endpoints: EndpointSet, clock: Clock)
   const authority = readCertificate(certificates.find((entry) => entry.authority?.pem)?.authority?.pem ?? '');
   const joinNodes = parsePveRows(
     pveJoinNode,
-    isRow(join) && Array.isArray(join.nodelist) ? join.nodelist : [],
+    isJsonObject(join) && Array.isArray(join.nodelist) ? join.nodelist : [],
   ).rows;
   return {
     nodes: members.map((member, index) => {

@@ -113,13 +113,15 @@ export class ClusterCollector {
       internalError: (error) => this.#recordInternalError(error),
     });
     this.freshness = this.#rounds.freshness;
-    const getNow = (path: string, deadlineMs?: number): Promise<unknown> =>
+    const getImmediately = (path: string, deadlineMs?: number): Promise<unknown> =>
       reader.endpoints.getWithoutFailover(path, deadlineMs);
-    const get: typeof getNow = (path, deadlineMs) =>
+    const get: typeof getImmediately = (path, deadlineMs) =>
       isLargeFleet() && this.#waitingPredictions === 0
-        ? reader.endpoints.backgroundReads.track(reader.queue.runInBackground(() => getNow(path, deadlineMs)))
-        : getNow(path, deadlineMs);
-    this.guestConfigs = new GuestConfigCache({ get, getNow, clock, random, throttle });
+        ? reader.endpoints.backgroundReads.track(
+            reader.queue.runInBackground(() => getImmediately(path, deadlineMs)),
+          )
+        : getImmediately(path, deadlineMs);
+    this.guestConfigs = new GuestConfigCache({ get, getImmediately, clock, random, throttle });
     this.localResources = new LocalResourceTracker(this.guestConfigs, {
       onGuestsChanged: () => {
         this.#applyLocalResources();
@@ -218,7 +220,7 @@ export class ClusterCollector {
   }
 
   /** Resolves when all requests of the rounds so far have completed, including late ones, or after a timeout. */
-  settled(): Promise<void> {
+  waitUntilSettled(): Promise<void> {
     return this.#rounds.settled();
   }
 

@@ -164,7 +164,7 @@ export class ClusterRounds {
     const version =
       isFullRound && (isFirst ? this.#readVersion() : this.#reader.queue.run(() => this.#readVersion()));
     const reads = await quorumRead;
-    const tasks = this.#hasNodeLeftUnannounced(reads.results)
+    const tasks = this.#hasNodeLeftUnexpectedly(reads.results)
       ? waitWithTimeout(this.#reader.read('tasks'), this.#clock, taskListTimeoutMs)
       : null;
     const privileges = this.#host.readMetadata();
@@ -227,7 +227,7 @@ export class ClusterRounds {
   }
 
   /** Whether the status shows a node as offline that was online, with no sign of a shutdown so far. */
-  #hasNodeLeftUnannounced({ status }: RoundResults): boolean {
+  #hasNodeLeftUnexpectedly({ status }: RoundResults): boolean {
     if (status?.state !== 'read') return false;
     return status.parsed.rows.some(
       ({ name, online }) =>

@@ -85,7 +85,7 @@ export class DiskHealthTracker {
     this.#zfsPools = new KeyedPoller<readonly PoolHealth[]>({
       ...common,
       read: async (node) => {
-        const pools = await get(disksPath(node, 'zfs')).then(readZfsPools, noPoolsWithoutZfs);
+        const pools = await get(disksPath(node, 'zfs')).then(readZfsPools, ignoreMissingZfs);
         if (pools === null) return null;
         const before = this.#zfsPools.value(node)?.map(({ name, health }) => ({ name, health }));
         // A pool usually changes its state because a disk has failed or was replaced.
@@ -200,7 +200,7 @@ export class DiskHealthTracker {
 }
 
 /** Proxmox responds with an error if the ZFS tools are not installed, which means that there are no pools. */
-function noPoolsWithoutZfs(error: unknown): [] {
+function ignoreMissingZfs(error: unknown): [] {
   if (error instanceof Error && error.message.includes('zfsutils-linux not installed')) return [];
   throw error;
 }

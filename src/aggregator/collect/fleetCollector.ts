@@ -336,7 +336,7 @@ export function createFleetCollector(options: FleetCollectorOptions): MutableFle
           await waitWithTimeout(member.collector.ceph.poll(), clock, metadataTimeoutMs);
           if (!hasRequestInFlight) return;
           // The round shared a request that was sent before the refresh. If anything failed, try once more.
-          await member.collector.settled();
+          await member.collector.waitUntilSettled();
           if (hasFailedSection(member)) await member.loop.runNow();
         }),
       );

@@ -6,7 +6,7 @@ import { toFleetError } from './toFleetError.ts';
 /** Polls slowly changing data separately for each key, usually a node, so that each can fail on its own. */
 
 /** The result of reading one key. */
-export interface Reading<T> {
+export interface KeyReadResult<T> {
   /** The last value that was read. It is kept when a later read fails. */
   readonly value: T | null;
   /** Why the last read failed, or `null` if it succeeded. */
@@ -36,7 +36,7 @@ interface Schedule {
 /** Polls slowly changing data per key, usually a node. It has no timer: the polling rounds ask it to read what is due. */
 export class KeyedPoller<T> {
   readonly #options: KeyedPollerOptions<T>;
-  readonly #readings = new Map<string, Reading<T>>();
+  readonly #readings = new Map<string, KeyReadResult<T>>();
   readonly #schedules = new Map<string, Schedule>();
   readonly #inFlight = new Map<string, Promise<void>>();
 
@@ -45,7 +45,7 @@ export class KeyedPoller<T> {
   }
 
   /** Returns `undefined` until the first read of this key has ended. */
-  reading(key: string): Reading<T> | undefined {
+  reading(key: string): KeyReadResult<T> | undefined {
     return this.#readings.get(key);
   }
 

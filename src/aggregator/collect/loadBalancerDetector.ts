@@ -66,6 +66,6 @@ export class LoadBalancerDetector {
 /** Ignores guests that have no name in either list, because an isolated node knows only the names of its own guests. */
 function mayBeSameCluster(first: GuestNames, second: GuestNames): boolean {
   const unnamed = new Set([...first, ...second].filter(({ name }) => name === null).map(({ vmid }) => vmid));
-  const named = (guests: GuestNames): GuestNames => guests.filter(({ vmid }) => !unnamed.has(vmid));
-  return haveSameGuests(named(first), named(second));
+  const withoutUnnamed = (guests: GuestNames): GuestNames => guests.filter(({ vmid }) => !unnamed.has(vmid));
+  return haveSameGuests(withoutUnnamed(first), withoutUnnamed(second));
 }

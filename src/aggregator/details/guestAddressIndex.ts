@@ -98,7 +98,7 @@ export class GuestAddressIndex implements Disposable {
     const hardware = parseGuestHardware(kind, config);
     if (hardware === null) return null;
     const isRunning = this.#statuses.get(vmid) === 'running';
-    const runtime = await readGuestRuntimeInfo(kind, path, hardware, isRunning, this.#cache.getNow);
+    const runtime = await readGuestRuntimeInfo(kind, path, hardware, isRunning, this.#cache.getImmediately);
     return {
       disks: sizesByStorage(kind, config),
       addresses: allInterfaces(runtime).flatMap(({ mac, addresses }) => [

@@ -12,7 +12,7 @@ export interface GuestConfigCacheOptions {
   /** Sends a GET request and returns `data`. A failure does not trigger endpoint failover. */
   readonly get: (path: string) => Promise<unknown>;
   /** Like `get`, but the request never waits for others. It is used while a user is waiting. */
-  readonly getNow?: (path: string) => Promise<unknown>;
+  readonly getImmediately?: (path: string) => Promise<unknown>;
   readonly clock: Clock;
   readonly random: () => number;
   /** Limits background reads across all clusters. */
@@ -41,7 +41,7 @@ export interface ViewDefinition<T> {
  */
 export class GuestConfigCache implements Disposable {
   readonly get: GuestConfigCacheOptions['get'];
-  readonly getNow: GuestConfigCacheOptions['get'];
+  readonly getImmediately: GuestConfigCacheOptions['get'];
   readonly clock: Clock;
   readonly #random: () => number;
   readonly #throttle: GuestReadThrottle;
@@ -50,13 +50,13 @@ export class GuestConfigCache implements Disposable {
 
   constructor({
     get,
-    getNow = get,
+    getImmediately = get,
     clock,
     random,
     throttle = new GuestReadThrottle(),
   }: GuestConfigCacheOptions) {
     this.get = get;
-    this.getNow = getNow;
+    this.getImmediately = getImmediately;
     this.clock = clock;
     this.#random = random;
     this.#throttle = throttle;
@@ -71,7 +71,7 @@ export class GuestConfigCache implements Disposable {
 
   /** Creates a view for a waiting user, with its own throttle. The caller enables it and disposes of it. */
   onDemandView<T>(definition: ViewDefinition<T>, throttle: GuestReadThrottle): GuestConfigView<T> {
-    return this.#createView(definition, this.getNow, throttle, createSharedReadSchedule());
+    return this.#createView(definition, this.getImmediately, throttle, createSharedReadSchedule());
   }
 
   /** Starts or stops refreshing the background views. */

@@ -160,12 +160,12 @@ export class ClusterEventRecorder implements Disposable {
     if (this.#retry !== null && this.#pending.length > maxPending) this.#discardPending();
     this.#writing ??= this.#write(isPollSuccessful, changes.length > 0).finally(() => {
       this.#writing = null;
-      if (this.#pending.length > 0 && this.#retry === null && !this.#isDisposed) this.#compareAgain();
+      if (this.#pending.length > 0 && this.#retry === null && !this.#isDisposed) this.#recordPendingChanges();
     });
   }
 
   /** Writes the changes that arrived during the last write. */
-  #compareAgain(): void {
+  #recordPendingChanges(): void {
     if (this.#cluster !== null && this.#lastStates !== null)
       this.#compare(this.#cluster, this.#lastStates, emptyRecords(), []);
   }
@@ -233,7 +233,7 @@ export class ClusterEventRecorder implements Disposable {
     this.#retry = this.#options.clock.setTimeout(() => {
       this.#retry = null;
       if (this.#lastStates === null) this.#startLoading();
-      else this.#compareAgain();
+      else this.#recordPendingChanges();
     }, retryMs);
   }
 

@@ -80,7 +80,7 @@ export function recordHistory(options: HistoryRecorderOptions): HistoryRecorder 
    * cluster is queried unless some events look old enough.
    */
   const pruneOldEvents = async (): Promise<void> => {
-    const recorded = await store.recorded().catch(() => []);
+    const recorded = await store.listRecordedSince().catch(() => []);
     const hasExpiredEvents = recorded.some(({ sinceMs }) => sinceMs < clock.now() - retentionMs);
     const timeMs = hasExpiredEvents && !isDisposed ? await options.readClusterTime() : null;
     if (isDisposed) return;

@@ -104,7 +104,7 @@ export function createMemoryHistory(maxRows: number, clock: Pick<Clock, 'now'> =
 
     page: (filter, before, limit) => Promise.resolve(pageOf(rows, filter, before, limit)),
 
-    recorded: () =>
+    listRecordedSince: () =>
       Promise.resolve(
         [...clusters].flatMap(([cluster, lastStates]) => {
           const started = lastStates.get('began');

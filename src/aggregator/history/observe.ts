@@ -28,14 +28,14 @@ export function observeCluster(cluster: Cluster, completeness: Completeness): Ob
   const { quorum, master, fencing, sections } = cluster;
   const statusRead = completeness.isQuorate !== null;
   const haRead = completeness.isQuorate === true && sections.haStatus.state === 'read';
-  const reported = (state: string, isTrusted: boolean): string =>
+  const stateIfTrusted = (state: string, isTrusted: boolean): string =>
     isTrusted && state !== 'unknown' ? state : '';
   return [
     {
       ...defaults,
       subject: 'quorum',
       kind: 'quorum',
-      state: reported(quorum.state, statusRead),
+      state: stateIfTrusted(quorum.state, statusRead),
       detail:
         quorum.votes === null || quorum.expectedVotes === null
           ? null
@@ -45,21 +45,21 @@ export function observeCluster(cluster: Cluster, completeness: Completeness): Ob
       ...defaults,
       subject: 'quorumDevice',
       kind: 'quorum',
-      state: reported(quorum.device.state, statusRead && sections.qdevice.state === 'read'),
+      state: stateIfTrusted(quorum.device.state, statusRead && sections.qdevice.state === 'read'),
       detail: quorum.device.rawState,
     },
     {
       ...defaults,
       subject: 'master',
       kind: 'master',
-      state: reported(master.state, haRead),
+      state: stateIfTrusted(master.state, haRead),
       node: master.node,
     },
     {
       ...defaults,
       subject: 'arming',
       kind: 'arming',
-      state: fencing.state === 'notOffered' ? '' : reported(fencing.state, haRead),
+      state: fencing.state === 'notOffered' ? '' : stateIfTrusted(fencing.state, haRead),
       detail: fencing.resourceMode,
     },
   ];

@@ -1,6 +1,6 @@
 import type { Guest } from '../../contract/model/guest.ts';
 import { type PveGuestRow, pveGuestRow } from '../../pve/clusterResources.ts';
-import { isRow } from '../../pve/values.ts';
+import { isJsonObject } from '../../pve/values.ts';
 import type { ClusterApiClient } from '../clusterApiClient.ts';
 
 /** Reads guests directly from their node, so that the NetBox sync sees changes before the cluster lists them. */
@@ -27,7 +27,7 @@ export async function readLiveGuests(
     kinds.map(async (type) => {
       const rows = await get(`/nodes/${encodeURIComponent(node)}/${type}`).catch(() => null);
       return Array.isArray(rows)
-        ? rows.map((row) => (isRow(row) ? pveGuestRow({ ...row, type, maxcpu: row.cpus }) : null))
+        ? rows.map((row) => (isJsonObject(row) ? pveGuestRow({ ...row, type, maxcpu: row.cpus }) : null))
         : null;
     }),
   );

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { type ActualObject, fieldOf, sourceInfoOf, textOf } from '../../netbox/actual.ts';
 import {
-  authoritative,
+  authoritativeField,
   type DesiredObject,
   type DesiredObjects,
   isRef,
@@ -67,9 +67,9 @@ export function applyPlacement(
   if (otherCluster === null && !isOtherDevice) return errors;
 
   desired.setFields(vm.key, {
-    ...(otherCluster === null ? {} : { cluster: authoritative(otherCluster.id) }),
-    device: authoritative(device?.id ?? null),
-    site: site === null ? onCreate(impliedSite) : authoritative(site),
+    ...(otherCluster === null ? {} : { cluster: authoritativeField(otherCluster.id) }),
+    device: authoritativeField(device?.id ?? null),
+    site: site === null ? onCreate(impliedSite) : authoritativeField(site),
   });
   if (otherCluster !== null)
     // The VLANs belong to the site of the Proxmox cluster, and NetBox rejects them in another site.

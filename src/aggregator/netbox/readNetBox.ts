@@ -9,14 +9,14 @@ import { namesOf } from '../../netbox/likelyMatches.ts';
 import {
   addressesToQuery,
   clusterIds,
+  findUnidentified,
+  findUntracked,
   inferredOwnerIds,
   linkedIds,
   matchedIds,
   needsReferenceLists,
   ownersOfUnloadedParts,
   recordKindsToQuery,
-  unidentified,
-  untracked,
 } from '../../netbox/lookups.ts';
 import { createNewMapping, type MatchOptions } from '../../netbox/match.ts';
 import { collectNestedObjects, isListNeeded } from '../../netbox/nestedObjects.ts';
@@ -196,7 +196,7 @@ export async function readClusterMembers(
 ): Promise<void> {
   const reader = new ObjectReader(client, actual);
   // The plugin may have linked a cluster of any name.
-  if (desired.listByKind('pluginCluster').length > 0 && untracked('cluster', desired, actual).length > 0)
+  if (desired.listByKind('pluginCluster').length > 0 && findUntracked('cluster', desired, actual).length > 0)
     await readRecords(client, actual, 'pluginCluster');
   const clusters = clusterIds(desired, actual);
   const syncTags = isSyncTagKnown(actual) ? [syncTagSlug] : [];
@@ -251,9 +251,9 @@ export async function readGuests(
   options: MatchOptions,
 ): Promise<void> {
   const reader = new ObjectReader(client, actual);
-  const matched = (kind: TrackedKind): number[] =>
+  const matchedIdsOf = (kind: TrackedKind): number[] =>
     matchedIds(kind, desired, tentativeMatches(desired, actual, options));
-  const clusters = matched('cluster');
+  const clusters = matchedIdsOf('cluster');
   const guests = desired.listByKind('vm');
   const vmids = guests.map(({ customFields }) => Number(customFields[vmidField]));
   await Promise.all([
@@ -261,14 +261,14 @@ export async function readGuests(
     reader.byValues('vm', `cf_${vmidField}`, vmids),
     reader.byValues('vm', 'name__isw', [...new Set(guests.map(({ label }) => label.slice(0, 50)))]),
   ]);
-  if (untracked('vm', desired, actual).length > 0) await reader.byValues('vm', 'cluster_id', clusters);
-  const vmIds = matched('vm');
+  if (findUntracked('vm', desired, actual).length > 0) await reader.byValues('vm', 'cluster_id', clusters);
+  const vmIds = matchedIdsOf('vm');
   await Promise.all([
     reader.byValues('vmInterface', 'virtual_machine_id', vmIds),
     reader.byValues('ipAddress', 'virtual_machine_id', vmIds),
     reader.byValues('disk', 'virtual_machine_id', vmIds),
     reader.byValues('guestAddress', 'virtual_machine', hasRecords ? vmIds : []),
-    reader.byValues('deviceInterface', 'device_id', matched('device')),
+    reader.byValues('deviceInterface', 'device_id', matchedIdsOf('device')),
   ]);
 }
 
@@ -298,7 +298,7 @@ export async function readMatchCandidates(
   const knownClusters = clusterIds(desired, actual);
   collectNestedObjects(actual);
   let subjects = tentativeMatches(desired, actual, options);
-  const unknown = (kind: TrackedKind): DesiredObject[] => unidentified(kind, desired, subjects);
+  const unknown = (kind: TrackedKind): DesiredObject[] => findUnidentified(kind, desired, subjects);
   const hasUnknown = trackedKinds.some((kind) => unknown(kind).length > 0);
   const hosts = addressesToQuery(desired, actual, subjects).map(({ fields }) =>
     hostOf(String(fields.address?.value)),

@@ -30,7 +30,7 @@ export class Heartbeat implements Disposable {
 
   constructor(options: HeartbeatOptions) {
     this.#options = options;
-    this.#poller = new Poller(options.clock, () => this.#beat());
+    this.#poller = new Poller(options.clock, () => this.#sendHeartbeat());
     this.#poller.start();
   }
 
@@ -43,7 +43,7 @@ export class Heartbeat implements Disposable {
     this.#options.receiver.dispose();
   }
 
-  async #beat(): Promise<number> {
+  async #sendHeartbeat(): Promise<number> {
     const { receiver, intervalMs, isMonitoring, clock, logger } = this.#options;
     const retryDelayMs = Math.min(retryMs, intervalMs);
     if (!isMonitoring()) return retryDelayMs;

@@ -66,7 +66,7 @@ export class NetBoxDeletions {
       await approvals.approve(id, approverOf(actor), target);
     }
     if (request.state !== 'executing') await executor.execute(id, actor, target);
-    await executor.settled(id);
+    await executor.waitUntilSettled(id);
     const { state, error, executor_run_uuid: executorRunUuid, upid } = await approvals.find(id);
     if (state === 'succeeded') return { run_uuid: executorRunUuid ?? '', upid };
     throw new ChangeRejectedError(

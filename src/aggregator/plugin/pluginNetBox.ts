@@ -71,7 +71,7 @@ export class PluginNetBoxRegistration {
   }
 
   /** Returns the registered NetBox, or `null` if there is none or it is disabled. */
-  async registered(): Promise<RegisteredNetBox | null> {
+  async getRegistered(): Promise<RegisteredNetBox | null> {
     const record = await this.find();
     if (record === null || record.fields.enabled === false) return null;
     const fields = pluginNetBoxSchema.parse(record.fields);
@@ -97,7 +97,7 @@ export class PluginNetBoxRegistration {
    * @throws RegistrationError if there is none, or its token is unavailable
    */
   async resolve(): Promise<ResolvedNetBox> {
-    const netbox = await this.registered();
+    const netbox = await this.getRegistered();
     if (netbox === null) throw new RegistrationError(pluginBackendMessages.netboxNotRegistered());
     if (netbox.error !== null) throw new RegistrationError(netbox.error);
     return netbox.config;

@@ -7,7 +7,7 @@ import type { RegisteredNetBox } from './pluginNetBox.ts';
 
 export interface RegisteredSyncServiceOptions {
   /** Returns the currently registered NetBox, or `null` if there is none. */
-  readonly registered: () => Promise<RegisteredNetBox | null>;
+  readonly getRegistered: () => Promise<RegisteredNetBox | null>;
   readonly open: (netbox: RegisteredNetBox) => NetBoxSyncService;
 }
 
@@ -26,7 +26,7 @@ export class RegisteredSyncService implements Disposable {
    * token.
    */
   async current(): Promise<NetBoxSyncService | null> {
-    const netbox = await this.#options.registered();
+    const netbox = await this.#options.getRegistered();
     if (this.#isDisposed) return null;
     const current = this.#current;
     if (current !== null && (current.syncService.state.running !== null || deepEqual(current.netbox, netbox)))

@@ -69,7 +69,7 @@ export class RollingService {
     const active = await this.#findActive(cluster);
     const readOnly = writeBlocker(await intent.settings(), cluster);
     const blockers = [
-      ...(active === null ? [] : [alreadyActive(active)]),
+      ...(active === null ? [] : [alreadyActiveMessage(active)]),
       ...(readOnly === null ? [] : [rollingMessages.writesDisabled.message({ reason: readOnly.message })]),
       ...rollingPermissions
         .filter((permission) => !actor.has(permission))
@@ -117,7 +117,7 @@ export class RollingService {
         throw new ChangeRejectedError(409, 'run_uuid_reused', runEngineMessages.uuidReused({ uuid }));
       const active = found ?? (await this.#findActive(cluster));
       if (active !== null && active.run_uuid !== uuid)
-        throw new ChangeRejectedError(409, 'rolling_update_active', alreadyActive(active).text);
+        throw new ChangeRejectedError(409, 'rolling_update_active', alreadyActiveMessage(active).text);
       return active;
     };
     const repeated = await findRepeated();
@@ -254,7 +254,7 @@ function shutdownVmids({ nodes }: RollingPlan): number[] {
   );
 }
 
-function alreadyActive(record: RollingRecord): Message {
+function alreadyActiveMessage(record: RollingRecord): Message {
   return messages.alreadyActive.message({ cluster: record.cluster, actor: parseRunState(record).actor });
 }
 

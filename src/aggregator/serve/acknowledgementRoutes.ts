@@ -9,7 +9,7 @@ import { ReplyError } from './replyError.ts';
 import type { RouteRegistrar } from './routeRegistrar.ts';
 import { silenceMessages } from './silenceMessages.ts';
 import {
-  applyJournaled,
+  applyWithAuditEntry,
   readNote,
   readSuppressions,
   recordsMaxAgeMs,
@@ -61,7 +61,7 @@ async function acknowledge(
   if (cluster !== null && withinLimits(all).length < all.length) throw limitReached(cluster);
   const details = { guests: extent.guests.length, comment: note.comment, expires_at_ms: note.expiresAtMs };
   const action = { action: 'alarm_acknowledge', cluster, target: alarm, details };
-  await applyJournaled(options, request, action, async () => {
+  await applyWithAuditEntry(options, request, action, async () => {
     await repository.deleteBefore(clock.now() - retentionMs);
     await repository.save(cluster, acknowledgement);
     for (const old of replaced) if (old.alarm !== alarm) await repository.end(cluster, old.alarm, old.atMs);
@@ -85,7 +85,7 @@ async function endAcknowledgement(
   const details = { acknowledged_by: by };
   const action = { action: 'alarm_acknowledgement_end', cluster, target: alarm, details };
   const end = (): Promise<boolean> => options.store.acknowledgements.end(cluster, alarm, atMs);
-  return { ended: await applyJournaled(options, request, action, end) };
+  return { ended: await applyWithAuditEntry(options, request, action, end) };
 }
 
 type Extent = Pick<SharedAcknowledgement, 'severity' | 'guests'>;

@@ -49,7 +49,7 @@ export function registerHistoryRoutes(registrar: RouteRegistrar, options: Histor
       kept: store.backend,
       retentionDays: config.retentionDays,
       maxRows: config.maxRows,
-      recorded: (await store.recorded()).filter(
+      recorded: (await store.listRecordedSince()).filter(
         ({ cluster }) =>
           canAccessCluster(identityOf(request), cluster) && (query.cluster ?? cluster) === cluster,
       ),

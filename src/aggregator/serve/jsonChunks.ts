@@ -1,4 +1,4 @@
-import { isRow } from '../../pve/values.ts';
+import { isJsonObject } from '../../pve/values.ts';
 
 /** Serializes large JSON responses in chunks, so that they do not block the event loop. */
 
@@ -29,7 +29,7 @@ export function* jsonChunks(value: unknown): Generator<string, void> {
 
 function* partsOf(value: unknown, depth: number): Generator<string, void> {
   if (Array.isArray(value) && value.length > 0) yield* listParts(value, depth);
-  else if (isRow(value) && depth < maxListDepth && hasList(value)) {
+  else if (isJsonObject(value) && depth < maxListDepth && hasList(value)) {
     let separator = '{';
     for (const [name, field] of Object.entries(value)) {
       if (field === undefined) continue;
@@ -44,7 +44,8 @@ function* partsOf(value: unknown, depth: number): Generator<string, void> {
 function* listParts(list: readonly unknown[], depth: number): Generator<string, void> {
   const [first] = list;
   // Items that contain lists, such as clusters, are few but large, so they are split further.
-  const isFlat = depth >= maxListDepth || list.length > rowsPerBatch || !isRow(first) || !hasList(first);
+  const isFlat =
+    depth >= maxListDepth || list.length > rowsPerBatch || !isJsonObject(first) || !hasList(first);
   for (let index = 0; index < list.length; index += isFlat ? rowsPerBatch : 1) {
     yield index === 0 ? '[' : ',';
     if (isFlat) yield JSON.stringify(list.slice(index, index + rowsPerBatch)).slice(1, -1);

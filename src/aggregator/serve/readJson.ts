@@ -59,7 +59,7 @@ export function readJson(text: string, limits: SizeLimits = defaultLimits): unkn
 /** Checks only brackets and keys. `JSON.parse` rejects invalid syntax afterward. */
 function check(text: string, limits: SizeLimits): void {
   const levels: Level[] = [];
-  const tooBig = (message: string): JsonError =>
+  const tooLargeError = (message: string): JsonError =>
     new JsonError(
       'too_big',
       message,
@@ -76,8 +76,9 @@ function check(text: string, limits: SizeLimits): void {
         if (level?.isKeyNext === true && level.keys !== null) {
           const key = keyOf(text.slice(at, end + 1));
           if (key.length > maxKeyLength)
-            throw tooBig(apiErrorMessages.fieldNameTooLong({ max: maxKeyLength }));
-          if (level.keys.size >= defaultMaxEntries) throw tooBig(tooManyText('fields', defaultMaxEntries));
+            throw tooLargeError(apiErrorMessages.fieldNameTooLong({ max: maxKeyLength }));
+          if (level.keys.size >= defaultMaxEntries)
+            throw tooLargeError(tooManyText('fields', defaultMaxEntries));
           level.at = key;
           level.isKeyNext = false;
           if (level.keys.has(key))
@@ -121,7 +122,8 @@ function check(text: string, limits: SizeLimits): void {
         if (typeof level.at === 'string') level.isKeyNext = true;
         else {
           level.at += 1;
-          if (level.at >= level.limits.maxItems) throw tooBig(tooManyText('items', level.limits.maxItems));
+          if (level.at >= level.limits.maxItems)
+            throw tooLargeError(tooManyText('items', level.limits.maxItems));
         }
         break;
     }

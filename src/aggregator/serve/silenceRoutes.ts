@@ -13,7 +13,7 @@ import { ReplyError } from './replyError.ts';
 import type { RouteRegistrar } from './routeRegistrar.ts';
 import { silenceMessages as messages } from './silenceMessages.ts';
 import {
-  applyJournaled,
+  applyWithAuditEntry,
   readNote,
   readSuppressions,
   recordsMaxAgeMs,
@@ -43,11 +43,16 @@ export function registerSilenceRoutes(registrar: RouteRegistrar, options: Suppre
         'too_many_silences',
         messages.tooManySilences({ cluster, limit: maxSilences }),
       );
-    await applyJournaled(options, request, silenceAction('alarm_silence', cluster, silence), async () => {
-      await store.silences.deleteExpired(clock.now() - retentionMs);
-      await store.silences.addSilence(cluster, silence);
-      return true;
-    });
+    await applyWithAuditEntry(
+      options,
+      request,
+      silenceAction('alarm_silence', cluster, silence),
+      async () => {
+        await store.silences.deleteExpired(clock.now() - retentionMs);
+        await store.silences.addSilence(cluster, silence);
+        return true;
+      },
+    );
     return silence;
   });
 
@@ -57,7 +62,7 @@ export function registerSilenceRoutes(registrar: RouteRegistrar, options: Suppre
     if (silence === undefined) return { ended: false };
     const action = silenceAction('alarm_silence_end', cluster, silence);
     return {
-      ended: await applyJournaled(options, request, action, () =>
+      ended: await applyWithAuditEntry(options, request, action, () =>
         store.silences.deleteSilence(cluster, silence.id),
       ),
     };
@@ -88,11 +93,16 @@ export function registerIntentionallyOffRoutes(
         messages.tooManyMarks({ cluster, limit: maxSilences }),
       );
     await requireObject(options, cluster, body);
-    await applyJournaled(options, request, markAction('mark_intentionally_off', cluster, mark), async () => {
-      await store.silences.deleteExpired(atMs - retentionMs);
-      await store.silences.saveMark(cluster, mark);
-      return true;
-    });
+    await applyWithAuditEntry(
+      options,
+      request,
+      markAction('mark_intentionally_off', cluster, mark),
+      async () => {
+        await store.silences.deleteExpired(atMs - retentionMs);
+        await store.silences.saveMark(cluster, mark);
+        return true;
+      },
+    );
     return mark;
   });
 
@@ -102,7 +112,9 @@ export function registerIntentionallyOffRoutes(
     if (mark === undefined) return { ended: false };
     const action = markAction('unmark_intentionally_off', cluster, mark);
     return {
-      ended: await applyJournaled(options, request, action, () => store.silences.deleteMark(cluster, mark)),
+      ended: await applyWithAuditEntry(options, request, action, () =>
+        store.silences.deleteMark(cluster, mark),
+      ),
     };
   });
 }

@@ -49,7 +49,7 @@ export function readNote(
  *
  * @param write returns `false` if there was nothing to change.
  */
-export async function applyJournaled(
+export async function applyWithAuditEntry(
   { store, publisher }: SuppressionRoutesOptions,
   request: FastifyRequest,
   action: Pick<AuditAction, 'action' | 'cluster' | 'target' | 'details'>,

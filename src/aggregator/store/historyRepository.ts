@@ -135,7 +135,7 @@ export function historyRepository(db: Kysely<StoreSchema>, clock: Pick<Clock, 'n
       };
     },
 
-    async recorded() {
+    async listRecordedSince() {
       const rows = await db
         .selectFrom('timeline_lanes')
         .select(['cluster', 'at_ms'])

@@ -196,7 +196,7 @@ export function runRepository(db: Kysely<StoreSchema>) {
     },
 
     /** Returns the running runs whose lease has expired. */
-    async abandoned(nowMs: number): Promise<string[]> {
+    async listAbandoned(nowMs: number): Promise<string[]> {
       const running = db.selectFrom('intent_runs').select('run_uuid').where('state', '=', 'running');
       return (await running.where(isLeaseExpired(nowMs)).execute()).map(({ run_uuid: uuid }) => uuid);
     },

@@ -104,7 +104,7 @@ export class AlarmRegistry {
   }
 
   /** Returns the alarms for the status bar and the badge. Simulated clusters are excluded unless there are no others. */
-  prominent(): readonly Alarm[] {
+  prominentAlarms(): readonly Alarm[] {
     const alarms = this.all();
     return this.#source.connections.every(({ kind }) => kind === 'demo')
       ? alarms

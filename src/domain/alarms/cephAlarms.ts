@@ -119,7 +119,7 @@ function degradedAlarms(input: AlarmContext, ceph: Ceph): Alarm[] {
   if ((isExplained || isExpected) && hasSpare === true) return [];
   return [
     cephAlarm(input, isExpected ? 'cephNotice' : 'cephDegraded', state, isExpected ? 'degraded' : null, {
-      ...atRisk(input, ownStorages(ceph)),
+      ...guestsAtRiskDetails(input, ownStorages(ceph)),
       explanation: joinSentences(
         state.explanation,
         indispensable.length === 0
@@ -147,7 +147,7 @@ function noSpareAlarms(input: AlarmContext, ceph: Ceph): Alarm[] {
     const verdict = nodes.map((name) => io.afterFailure(storage, new Set([name]))).find(isBlockExpected);
     return verdict === undefined ? [] : { storage, reason: verdict.why };
   });
-  const risk = atRisk(
+  const risk = guestsAtRiskDetails(
     input,
     blocks.map(({ storage }) => storage),
   );
@@ -189,7 +189,7 @@ function checkAlarms(input: AlarmContext, ceph: Ceph, isBlocked: boolean): Alarm
       ({ pools }) => check.pools.length === 0 || (pools?.some((pool) => check.pools.includes(pool)) ?? true),
     );
     const kind = state.tone === 'fail' ? 'cephError' : 'cephWarning';
-    return cephAlarm(input, kind, state, check.code, atRisk(input, affected));
+    return cephAlarm(input, kind, state, check.code, guestsAtRiskDetails(input, affected));
   });
 }
 
@@ -206,7 +206,7 @@ function unknownAlarms(input: AlarmContext, ceph: Ceph): Alarm[] {
   return [cephAlarm(input, 'cephUnknown', state, null, { guests })];
 }
 
-function atRisk(
+function guestsAtRiskDetails(
   input: AlarmContext,
   storages: readonly CephStorage[],
 ): Pick<AlarmDetails, 'guests' | 'impact'> {

@@ -54,7 +54,7 @@ function unreachableAlarm(input: AlarmContext, error: FleetError | null, isServe
   const { readAtMs, freshness } = context;
   const { record, connection } = entry;
   const dataAgeNote = readAtMs === null ? '' : messages.dataFrom({ time: formatTime(readAtMs) });
-  const common = unknownGuests(input);
+  const common = guestsWithUnknownStatus(input);
   if (error === null)
     return clusterAlarm(entry, {
       ...common,
@@ -110,7 +110,7 @@ function quorumUnknownAlarm(input: AlarmContext): Alarm {
     icon: 'question',
     condition: messages.quorumUnknown,
     sinceMs: failedSinceMs(input),
-    ...unknownGuests(input),
+    ...guestsWithUnknownStatus(input),
     explanation: quorum.explanation,
     nextStep: quorum.nextStep ?? '',
     actions: [testButton(input.entry.connection)],
@@ -118,7 +118,7 @@ function quorumUnknownAlarm(input: AlarmContext): Alarm {
 }
 
 /** Returns the guests whose status is unknown, and the impact text that counts them. */
-function unknownGuests(input: AlarmContext): Pick<AlarmDetails, 'guests' | 'impact'> {
+function guestsWithUnknownStatus(input: AlarmContext): Pick<AlarmDetails, 'guests' | 'impact'> {
   const guests = expectedGuests(input);
   const { quorum } = input.entry.record;
   const count = guests.length;
@@ -147,7 +147,7 @@ function plannedUnreachableAlarm(input: AlarmContext, error: FleetError | null):
   if (entry.record.endpoints.some((endpoint) => endpoint.node !== null && endpoint.node !== node.name))
     return null;
   return clusterAlarm(entry, {
-    ...unknownGuests(input),
+    ...guestsWithUnknownStatus(input),
     kind: 'plannedOutage',
     tone: 'warn',
     icon: 'debug-disconnect',

@@ -33,7 +33,7 @@ export function expectedGuests(
     selectGuests(input, nodes),
   );
   const excluded = [...selection.stopped].flatMap(([node, ids]) => {
-    const isStoppedByNode = stoppedByNode(input, node);
+    const isStoppedByNode = createStoppedByNodeTest(input, node);
     return ids.filter((id) => !isExpectedToRun(input, id, isStoppedByNode));
   });
   if (selection.last === null || !deepEqual(excluded, selection.last.excluded)) {
@@ -83,7 +83,7 @@ function isExpectedToRun(
 }
 
 /** Returns a test for whether a node's shutdown or outage has stopped one of its guests. */
-function stoppedByNode(
+function createStoppedByNodeTest(
   { source, entry }: Pick<AlarmContext, 'source' | 'entry'>,
   node: string,
 ): (id: string) => boolean {

@@ -208,9 +208,13 @@ function fencingPhase(
 /** Describes the self-fencing of these nodes, which also stops their non-HA guests. */
 function describeSelfFencing(input: AlarmContext, nodes: readonly string[]): string[] {
   if (input.entry.record.fencing.state === 'disarmed') return [];
-  const inPhase = (phase: ReturnType<typeof fencingPhase>): string[] =>
+  const nodesInPhase = (phase: ReturnType<typeof fencingPhase>): string[] =>
     selfFencingNodes(input, nodes).filter((node) => fencingPhase(input, node) === phase);
-  const [booted, overdue, pending] = [inPhase('booted'), inPhase('overdue'), inPhase('pending')];
+  const [booted, overdue, pending] = [
+    nodesInPhase('booted'),
+    nodesInPhase('overdue'),
+    nodesInPhase('pending'),
+  ];
   const count = expectedGuests(input, pending).length;
   const down = expectedGuests(input, booted).filter(({ id }) => input.source.guest(id)?.status !== 'running');
   const sentences = [

@@ -94,7 +94,7 @@ export class ClusterIndex {
   }
 
   /** Returns the guests on a node that HA does not manage. */
-  unmanagedOn(node: string): string[] {
+  unmanagedGuestsOn(node: string): string[] {
     return [...this.guestsOn(node)].filter((id) => {
       const fields = this.#fields.get(id);
       return fields?.haManaged === 'notManaged' && !fields.template;
@@ -147,14 +147,17 @@ export class ClusterIndex {
     const before = this.#health.get(id);
     if (before !== undefined) this.tallies[fields.kind].remove(before);
     this.tallies[fields.kind].add(health);
-    this.#health.set(id, fields.kind === 'guest' || fields.kind === 'ha' ? this.#shared(health) : health);
+    this.#health.set(
+      id,
+      fields.kind === 'guest' || fields.kind === 'ha' ? this.#internHealth(health) : health,
+    );
     const byState = this.#guestGroups.get('state');
     if (byState !== undefined && fields.kind === 'guest' && before?.runState !== health.runState) {
       removeFrom(byState, groupKey('state', fields, before), id);
       addTo(byState, groupKey('state', fields, health), id);
     }
     toggle(this.problems, id, isProblemTone(health.state.tone));
-    toggle(this.unusualGuests, id, fields.kind === 'guest' && !isOrdinary(health));
+    toggle(this.unusualGuests, id, fields.kind === 'guest' && !isNormalHealth(health));
     toggle(this.timeDependent, id, health.isTimeDependent);
     return before === undefined || !sameState(before, health);
   }
@@ -189,9 +192,9 @@ export class ClusterIndex {
     return known ?? fields;
   }
 
-  #shared(health: Health): Health {
+  #internHealth(health: Health): Health {
     const { icon, explanation, sinceMs } = health.state;
-    if (sinceMs !== null || !isOrdinary(health)) return health;
+    if (sinceMs !== null || !isNormalHealth(health)) return health;
     const key = `${icon} ${explanation}`;
     const known = this.#sharedHealth.get(key);
     if (known !== undefined && deepEqual(known, health)) return known;
@@ -232,7 +235,7 @@ function haveSameFields(a: IndexedFields, b: IndexedFields): boolean {
   );
 }
 
-function isOrdinary({ state: { tone } }: Health): boolean {
+function isNormalHealth({ state: { tone } }: Health): boolean {
   return tone === 'neutral' || tone === 'ok' || tone === 'off';
 }
 

@@ -47,7 +47,9 @@ export function nodeHealth(
     shutdown: model.shutdownOf(clusterId, node.name),
     isStarting: isStarting(model.returnOf(id), nowMs),
     unmanaged:
-      outage === undefined ? 0 : model.index(clusterId).unmanagedOn(node.name).filter(wasAffected).length,
+      outage === undefined
+        ? 0
+        : model.index(clusterId).unmanagedGuestsOn(node.name).filter(wasAffected).length,
     clockOffsetMs: clockOffsetOf(model, id),
     latestReportS: latestReportS(model, clusterId, node),
     isHaInUse: cluster?.master.state !== 'never',

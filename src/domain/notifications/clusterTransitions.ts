@@ -73,7 +73,7 @@ export class ClusterTransitions {
   }
 
   /** Returns the active conditions of one kind that have not been reported yet, even if they are not due. */
-  unreported(name: TransitionName): DueTransition[] {
+  listUnreported(name: TransitionName): DueTransition[] {
     return this.active(name).filter(({ state }) => state.transition === 'rise');
   }
 

@@ -134,12 +134,12 @@ export class NotificationMonitor implements Disposable {
   #notifyPartition(clusterId: string, cluster: ClusterTransitions, elapsedMs: number): void {
     const { model } = this.#options;
     const entry = model.clusterEntry(clusterId);
-    const [split] = cluster.unreported('splitView');
+    const [split] = cluster.listUnreported('splitView');
     const offline = cluster.active('nodeLost');
     // An alarm without an impact does not identify the partitions or the affected guests.
     if (entry === undefined || split === undefined || split.alarm.impact === null || offline.length === 0)
       return;
-    const unreported = cluster.unreported('nodeLost');
+    const unreported = cluster.listUnreported('nodeLost');
     if (unreported.length === 0 && offline.every((node) => this.#findReport(clusterId, node) !== undefined)) {
       split.state.accept();
       return;
@@ -227,7 +227,7 @@ export class NotificationMonitor implements Disposable {
       const entry = model.clusterEntry(id);
       if (entry === undefined || !connections.has(entry.connection.id)) continue;
       const transition =
-        due.find(([clusterId]) => clusterId === id)?.[1] ?? cluster.unreported('unreachable')[0];
+        due.find(([clusterId]) => clusterId === id)?.[1] ?? cluster.listUnreported('unreachable')[0];
       if (transition === undefined) continue;
       if (
         !due.some(([clusterId]) => clusterId === id) &&

@@ -170,7 +170,7 @@ export class PredictionMonitor implements Disposable {
   }
 
   #enqueue(clusterId: string, delayMs: number, step: () => void, isUrgent = false): void {
-    const guarded = (): void => {
+    const runGuarded = (): void => {
       try {
         step();
       } catch (error) {
@@ -180,7 +180,7 @@ export class PredictionMonitor implements Disposable {
         });
       }
     };
-    this.#steps.set(clusterId, this.#model.background.schedule(delayMs, guarded, isUrgent));
+    this.#steps.set(clusterId, this.#model.background.schedule(delayMs, runGuarded, isUrgent));
   }
 
   #evaluate(clusterId: string): void {

@@ -78,7 +78,7 @@ export function rollingTitle(mode: RollingUpdate['mode'], cluster: string): stri
 }
 
 /** Returns the text of a message from the aggregator. */
-export function serverText({ text }: RollingMessage): string {
+export function messageText({ text }: RollingMessage): string {
   return plainText(text, 1_000);
 }
 

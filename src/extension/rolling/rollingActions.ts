@@ -4,7 +4,7 @@ import type { PlannedGuest, RollingPreview } from '../../contract/rolling/rollin
 import type { RollingUpdate } from '../../contract/rolling/rollingUpdate.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import { guestLabel, nameText } from '../../domain/text/labels.ts';
-import { guestsWithDowntime, serverText, stepLabels } from '../../domain/text/rollingLabels.ts';
+import { guestsWithDowntime, messageText, stepLabels } from '../../domain/text/rollingLabels.ts';
 import { formatRollingError } from '../../ui/rolling/rollingErrors.ts';
 import type { RollingPort } from '../../ui/rolling/rollingPort.ts';
 import type { ChangeViews } from '../changes/changeViews.ts';
@@ -62,7 +62,7 @@ async function start(
 
 function consequences(preview: RollingPreview): string[] {
   const affected = guestsWithDowntime(preview);
-  const listed = (guests: readonly PlannedGuest[]) => ({
+  const guestListParams = (guests: readonly PlannedGuest[]) => ({
     count: guests.length,
     guests: formatNameList(guests.map(guestLabel), maxListedNames),
   });
@@ -75,8 +75,8 @@ function consequences(preview: RollingPreview): string[] {
         maxListedNames,
       ),
     }),
-    ...(shutdowns.length === 0 ? [] : [messages.shutdowns(listed(shutdowns))]),
-    ...(restarts.length === 0 ? [] : [messages.restarts(listed(restarts))]),
+    ...(shutdowns.length === 0 ? [] : [messages.shutdowns(guestListParams(shutdowns))]),
+    ...(restarts.length === 0 ? [] : [messages.restarts(guestListParams(restarts))]),
     ...(affected.length === 0 ? [messages.noDowntime()] : []),
   ];
 }
@@ -90,7 +90,7 @@ async function confirmSkip({ current, reason }: RollingUpdate): Promise<boolean>
   if (current === null) return false;
   const button = messages.skipButton();
   const detail = [
-    ...(reason === null ? [] : [serverText(reason)]),
+    ...(reason === null ? [] : [messageText(reason)]),
     messages.skipDetail({ step: stepLabels[current.step]() }),
     ...(current.step === 'update' ? [messages.skipUpdateDetail()] : []),
   ].join('\n');

@@ -38,7 +38,7 @@ function survivorsOf(
   if (wanted <= 0) return [1];
   if (step === undefined)
     return normalize([sum(osds.map(({ dead }) => dead)), sum(osds.map(({ alive }) => alive))]);
-  const buckets = step.type === 'osd' ? osds.flatMap(singleOsds) : groupByBucket(osds, step.type);
+  const buckets = step.type === 'osd' ? osds.flatMap(splitIntoOsds) : groupByBucket(osds, step.type);
   const perBucket = deeper.reduce((product, { count }) => product * Math.max(1, count), 1);
   const copies = Math.min(wanted, perBucket * Math.max(0, Math.min(step.count, buckets.length)));
   const rest = copies % perBucket;
@@ -47,9 +47,9 @@ function survivorsOf(
   const wholeCount = (copies - rest) / perBucket;
   for (const members of buckets) {
     const weight = sum(members.map(({ alive, dead }) => alive + dead));
-    const weighted = (count: number): Distribution =>
+    const weightedDistribution = (count: number): Distribution =>
       survivorsOf(deeper, count, members).map((chance) => chance * weight);
-    const [asWhole, asRest] = [weighted(perBucket), weighted(rest)];
+    const [asWhole, asRest] = [weightedDistribution(perBucket), weightedDistribution(rest)];
     const extend = (chosen: readonly Distribution[]): Distribution[] =>
       Array.from({ length: wholeCount + 1 }, (_, count) =>
         add(chosen[count] ?? [], combine(chosen[count - 1] ?? [], asWhole)),
@@ -60,7 +60,7 @@ function survivorsOf(
   return normalize((rest === 0 ? whole : withRest)[wholeCount] ?? [1]);
 }
 
-function singleOsds({ group, alive, dead }: OsdTally): OsdTally[][] {
+function splitIntoOsds({ group, alive, dead }: OsdTally): OsdTally[][] {
   return Array.from({ length: alive + dead }, (_, index) => [
     index < alive ? { group, alive: 1, dead: 0 } : { group, alive: 0, dead: 1 },
   ]);

@@ -58,10 +58,10 @@ export class PoolIo {
 
   /** Returns whether a pool serves I/O once the OSDs on the lost nodes have stopped. */
   afterFailure(pool: CephPool, isLost: IsLost): IoVerdict {
-    return worstVerdict([this.current(pool), this.#afterLoss(pool, isLost)]);
+    return worstVerdict([this.current(pool), this.#verdictAfterLoss(pool, isLost)]);
   }
 
-  #afterLoss(pool: CephPool, isLost: IsLost): IoVerdict {
+  #verdictAfterLoss(pool: CephPool, isLost: IsLost): IoVerdict {
     const ceph = this.#ceph;
     const { size, minSize, rule } = pool;
     const name = sanitizeName(pool.name);

@@ -45,7 +45,7 @@ export function unknownNodes({ rules, groups, nodes }: ClusterSnapshot): Finding
 }
 
 /** Finds HA resources without a guest, and rules that list guests that do not exist or are not managed by HA. */
-export function unknownGuests({ rules, resources, guests }: ClusterSnapshot): Finding[] {
+export function findUnknownGuests({ rules, resources, guests }: ClusterSnapshot): Finding[] {
   const existing = new Set(
     guests.flatMap(({ kind, vmid }) => [
       ...(kind === 'lxc' ? [] : [`vm:${vmid}`]),

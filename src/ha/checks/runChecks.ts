@@ -1,16 +1,16 @@
 import type { SectionName } from '../../contract/model/cluster.ts';
 import type { HiddenDataKind } from '../../contract/model/missingPrivilege.ts';
 import { affinityViolations } from './affinity.ts';
-import { notOnBestNode } from './bestNode.ts';
+import { findNotOnBestNode } from './bestNode.ts';
 import { checkDisarmedTooLong, checkTwoVotes } from './clusterChecks.ts';
 import type { CheckResult, Finding, FindingSeverity, FindingsInput } from './finding.ts';
 import { infeasibleRules } from './infeasible.ts';
 import { explainHiddenData } from './missingPrivileges.ts';
 import { explainMissingSection, notCheckedFinding, staleReasonMessages } from './notChecked.ts';
-import { unknownGroups, unknownGuests, unknownNodes } from './references.ts';
+import { findUnknownGuests, unknownGroups, unknownNodes } from './references.ts';
 import { classifyResources } from './resourceActivity.ts';
 import { analyzeRules } from './ruleAnalysis.ts';
-import { outsideStrictNodes, singleNodeStrict } from './strictNodes.ts';
+import { findSingleNodeRestrictions, outsideStrictNodes } from './strictNodes.ts';
 import { unmanagedGuests } from './unmanaged.ts';
 
 /** The entry point of the HA configuration checks. */
@@ -63,14 +63,14 @@ function checkGroups(input: FindingsInput): CheckGroup[] {
       find: () => {
         const analysis = analyzeRules(snapshot);
         const activity = classifyResources(snapshot);
-        const bestNodeResult = notOnBestNode(input, analysis, activity);
+        const bestNodeResult = findNotOnBestNode(input, analysis, activity);
         return {
           findings: [
             ...infeasibleRules(snapshot, analysis),
             ...outsideStrictNodes(snapshot, analysis, activity),
             ...affinityViolations(snapshot, analysis, activity),
             ...bestNodeResult.findings,
-            ...singleNodeStrict(snapshot, analysis),
+            ...findSingleNodeRestrictions(snapshot, analysis),
           ],
           unknowns: [...analysis.unknowns, ...activity.unknowns, ...bestNodeResult.unknowns],
         };
@@ -80,7 +80,7 @@ function checkGroups(input: FindingsInput): CheckGroup[] {
     {
       needs: ['resources', 'haResources', 'haStatus', 'haRules'],
       requiresVisible: ['guests'],
-      find: () => toCheckResult(unknownGuests(snapshot)),
+      find: () => toCheckResult(findUnknownGuests(snapshot)),
     },
     { needs: ['haResources', 'haGroups'], find: () => toCheckResult(unknownGroups(snapshot)) },
     { needs: ['status'], find: () => checkTwoVotes(snapshot) },

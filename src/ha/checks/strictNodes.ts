@@ -72,7 +72,10 @@ function adviceForDisallowedNode(
 }
 
 /** Finds strict rules and restricted groups that allow only one node. */
-export function singleNodeStrict(snapshot: ClusterSnapshot, { activeRules }: RuleAnalysis): Finding[] {
+export function findSingleNodeRestrictions(
+  snapshot: ClusterSnapshot,
+  { activeRules }: RuleAnalysis,
+): Finding[] {
   const members = new Set(snapshot.nodes.map(({ name }) => name));
   return activeRules.filter(isStrict).flatMap((rule): Finding[] => {
     const [node, ...others] = [...rule.nodes.keys()].filter((name) => members.has(name));

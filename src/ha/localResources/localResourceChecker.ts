@@ -80,7 +80,7 @@ export class LocalResourceChecker {
         kind: guest?.kind ?? 'unknown',
         isTemplate: guest?.template ?? false,
         memoryBytes: guest === undefined ? null : expectedMemoryBytes(guest),
-        needs: guest?.ties == null ? null : needsOf(guest.ties),
+        needs: guest?.ties == null ? null : toGuestNeeds(guest.ties),
       },
       source: this.#nodeByName.get(guest?.node ?? null) ?? null,
       target: this.#nodeByName.get(node) ?? { name: node, storages: null },
@@ -96,7 +96,7 @@ function check(query: PlacementQuery): PlacementVerdict {
 }
 
 /** An older server reports only the targets of replication jobs, so it is unknown whether their copies are complete. */
-function needsOf(localResources: GuestLocalResources): GuestNeeds {
+function toGuestNeeds(localResources: GuestLocalResources): GuestNeeds {
   if (localResources.replicas !== null || localResources.replicatedTo === null) return localResources;
   const unreported = { jobId: '', isEnabled: true, isReported: false, lastSyncMs: null, failCount: null };
   return {

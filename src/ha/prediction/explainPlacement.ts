@@ -160,7 +160,7 @@ function movementOf(facts: PlacementFacts): Movement {
       return staysInPlace(explanationMessages.frozen(params), explanationMessages.frozenOutlook());
     case 'stopped':
     case 'request_stop':
-      return staysInPlace(explanationMessages.stopped(params), stoppedOutlook(resource));
+      return staysInPlace(explanationMessages.stopped(params), describeStoppedResource(resource));
     case 'fence':
       return {
         answer: explanationMessages.awaitingFence(params),
@@ -203,7 +203,7 @@ function movementOf(facts: PlacementFacts): Movement {
 }
 
 /** Describes how HA treats a stopped resource. A disabled one is not even recovered (ha-manager, option `state`). */
-function stoppedOutlook({ requestState }: HaResource): string {
+function describeStoppedResource({ requestState }: HaResource): string {
   switch (requestState) {
     case 'disabled':
       return explanationMessages.disabledOutlook();

@@ -54,17 +54,17 @@ export function createOutagePredictor({
     const likely = verdicts
       .filter((verdict) => verdict.io !== 'blocks' && isBlockExpected(verdict))
       .map(({ storage }) => storage);
-    const frozenBy = (storages: readonly CephStorage[]): FrozenGuest[] =>
+    const guestsFrozenBy = (storages: readonly CephStorage[]): FrozenGuest[] =>
       storages.length === 0 ? [] : frozenGuests(relevant.filter(isRemaining), storages);
     return {
       ceph: {
         io: worstVerdict(verdicts).io,
         storages: verdicts.map(({ storage, ...verdict }) => ({ name: storage.name, ...verdict })),
       },
-      frozen: frozenBy(blocked),
+      frozen: guestsFrozenBy(blocked),
       unknowns: [
         ...new Set(verdicts.flatMap(({ io, why }) => (io === 'blocks' ? [] : (why ?? [])))),
-        ...describeFrozen(frozenBy(likely), storageOutageMessages.guestsProbablyFreeze),
+        ...describeFrozen(guestsFrozenBy(likely), storageOutageMessages.guestsProbablyFreeze),
         ...(uncertain === 0 ? [] : [storageOutageMessages.guestsMayFreeze({ count: uncertain })]),
       ],
     };

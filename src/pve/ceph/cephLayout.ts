@@ -1,4 +1,4 @@
-import { isRow, readFlag, readKeyText, readNumber, readText } from '../values.ts';
+import { isJsonObject, readFlag, readKeyText, readNumber, readText } from '../values.ts';
 import { parseEveryRow } from './cephStatus.ts';
 
 /** Parsers for the lists below `/nodes/{node}/ceph`. Each returns `null` if the response is malformed. */
@@ -22,7 +22,7 @@ const maxTreeDepth = 16;
 
 /** Parses the tree of `GET /nodes/{node}/ceph/osd`. */
 export function parseOsdTree(data: unknown): PveOsd[] | null {
-  if (!isRow(data) || !isRow(data.root)) return null;
+  if (!isJsonObject(data) || !isJsonObject(data.root)) return null;
   return parseChildren(data.root.children, []);
 }
 
@@ -30,7 +30,7 @@ function parseChildren(children: unknown, buckets: readonly CrushBucket[]): PveO
   if (!Array.isArray(children) || buckets.length > maxTreeDepth) return null;
   const osds: PveOsd[] = [];
   for (const child of children) {
-    if (!isRow(child)) return null;
+    if (!isJsonObject(child)) return null;
     const [id, name, type] = [readNumber(child.id), readKeyText(child.name), readKeyText(child.type)];
     if (id === null || name === null || type === null) return null;
     if (type === 'osd') {
@@ -78,7 +78,9 @@ export function parseCephPools(data: unknown): PveCephPool[] | null {
       size: readNumber(row.size),
       minSize: readNumber(row.min_size),
       pgCount: readNumber(row.pg_num),
-      applications: isRow(row.application_metadata) ? Object.keys(row.application_metadata).sort() : [],
+      applications: isJsonObject(row.application_metadata)
+        ? Object.keys(row.application_metadata).sort()
+        : [],
       ruleName: readKeyText(row.crush_rule_name),
     };
   });
@@ -120,9 +122,9 @@ export function parseCephFilesystems(data: unknown): PveCephFilesystem[] | null 
 
 /** Parses the host name of each OSD, by ID, from `GET /cluster/ceph/metadata`. */
 export function parseOsdHosts(data: unknown): ReadonlyMap<number, string> | null {
-  if (!isRow(data) || !Array.isArray(data.osd)) return null;
+  if (!isJsonObject(data) || !Array.isArray(data.osd)) return null;
   return new Map(
-    data.osd.filter(isRow).flatMap((row) => {
+    data.osd.filter(isJsonObject).flatMap((row) => {
       const [id, host] = [readNumber(row.id), readKeyText(row.hostname)];
       return id === null || host === null ? [] : [[id, host] as const];
     }),
@@ -142,7 +144,7 @@ export interface PveCephStorage {
 /** Parses the Ceph storages of `GET /storage`. */
 export function parseCephStorages(data: unknown): PveCephStorage[] | null {
   if (!Array.isArray(data)) return null;
-  return data.filter(isRow).flatMap((row) => {
+  return data.filter(isJsonObject).flatMap((row) => {
     const name = readKeyText(row.storage);
     if (name === null || (row.type !== 'rbd' && row.type !== 'cephfs')) return [];
     const dataPool = readKeyText(row['data-pool']);

@@ -1,5 +1,5 @@
 import { plainText } from '../../base/text.ts';
-import { isRow, type RawRow, readFlag, readKeyText, readNumber, readText } from '../values.ts';
+import { isJsonObject, type RawRow, readFlag, readKeyText, readNumber, readText } from '../values.ts';
 
 /** Parses `GET /cluster/ceph/status`: Ceph's `status`, with `health detail`, `mon dump` and `mgr dump` merged in. */
 
@@ -38,7 +38,7 @@ const severities: ReadonlyMap<unknown, 'warning' | 'error'> = new Map([
 
 /** Returns the status, or `null` if the response has no health section. */
 export function parseCephStatus(data: unknown): PveCephStatus | null {
-  if (!isRow(data) || !isRow(data.health)) return null;
+  if (!isJsonObject(data) || !isJsonObject(data.health)) return null;
   const checks = Object.entries(rowOf(data.health.checks))
     .map(([code, check]) => parseCheck(code, rowOf(check)))
     .sort((a, b) => (a.code < b.code ? -1 : 1));
@@ -67,21 +67,24 @@ function parseCheck(code: string, check: RawRow): PveCephCheck {
   const details = Array.isArray(check.detail)
     ? check.detail.map((line) => readText(rowOf(line).message) ?? '')
     : [];
-  const named = (pattern: RegExp): string[] => [
+  const extractNames = (pattern: RegExp): string[] => [
     ...new Set(details.flatMap((line) => pattern.exec(line)?.[1] ?? [])),
   ];
   const message = plainText(readText(rowOf(check.summary).message) ?? code, 300);
-  const flagLists = [/^(\S+) flag\(s\) set/.exec(message)?.[1] ?? [], named(/ has flags (\S+)$/)].flat();
+  const flagLists = [
+    /^(\S+) flag\(s\) set/.exec(message)?.[1] ?? [],
+    extractNames(/ has flags (\S+)$/),
+  ].flat();
   return {
     code: plainText(code, 80),
     severity: severities.get(check.severity) ?? 'unknown',
     message,
     flags: [...new Set(flagLists.flatMap((list) => list.split(',')))],
     isMuted: readFlag(check.muted) === true,
-    pgIds: named(/^pg (\d+\.[0-9a-f]+)/),
-    poolNames: named(/^pool '([^']+)'/),
-    filesystemNames: named(/^fs (\S+) /),
-    osdIds: named(/^osd\.(\d+) /).map(Number),
+    pgIds: extractNames(/^pg (\d+\.[0-9a-f]+)/),
+    poolNames: extractNames(/^pool '([^']+)'/),
+    filesystemNames: extractNames(/^fs (\S+) /),
+    osdIds: extractNames(/^osd\.(\d+) /).map(Number),
   };
 }
 
@@ -96,12 +99,12 @@ function parsePgStates(pgmap: RawRow): PveCephStatus['pgs'] {
 }
 
 function rowOf(value: unknown): RawRow {
-  return isRow(value) ? value : {};
+  return isJsonObject(value) ? value : {};
 }
 
 /** Parses a list, or returns `null` if any row is invalid. A prediction from a partial list would be wrong. */
 export function parseEveryRow<T>(data: unknown, parse: (row: RawRow) => T | null): T[] | null {
   if (!Array.isArray(data)) return null;
-  const rows = data.flatMap((row) => (isRow(row) ? (parse(row) ?? []) : []));
+  const rows = data.flatMap((row) => (isJsonObject(row) ? (parse(row) ?? []) : []));
   return rows.length === data.length ? rows : null;
 }

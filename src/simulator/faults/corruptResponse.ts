@@ -1,7 +1,7 @@
 /** Corrupts API responses to test how clients handle invalid data. */
 
 /** Truncates a JSON body so that it is invalid although the HTTP response is complete. */
-export function brokenJson(body: string): string {
+export function truncateJson(body: string): string {
   return `${body.slice(0, Math.max(1, Math.floor(body.length * 0.6)))},,}`;
 }
 
@@ -9,7 +9,7 @@ export function brokenJson(body: string): string {
  * Replaces every value with one of another type: numbers with strings, strings with numbers or arrays, and arrays
  * with objects. The envelope is kept, so a client must validate the values.
  */
-export function wrongTypes(data: unknown): unknown {
+export function corruptTypes(data: unknown): unknown {
   if (Array.isArray(data)) {
     return data.length === 0 ? {} : data.map((row, index) => (index % 5 === 4 ? 'row' : corruptRow(row)));
   }

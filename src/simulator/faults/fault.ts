@@ -52,7 +52,7 @@ export class FaultRegistry {
   }
 
   /** Returns the fault that applies to a request, if any. */
-  matching(endpoint: number, path: string): Fault | null {
+  findMatching(endpoint: number, path: string): Fault | null {
     const fault = this.forEndpoint(endpoint);
     if (fault.kind === 'none' || (fault.path !== undefined && !path.startsWith(fault.path))) return null;
     return fault;

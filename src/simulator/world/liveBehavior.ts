@@ -63,7 +63,7 @@ class LiveBehavior implements WorldBehavior {
       nowMs,
       onReset: (node, atMs) => this.#reset(node, atMs),
       onDown: (node, kind, atMs) =>
-        kind === 'reboot' ? this.#reset(node, atMs) : this.#cutPower(node, atMs),
+        kind === 'reboot' ? this.#reset(node, atMs) : this.#powerOff(node, atMs),
     });
     this.#moves =
       spontaneousMoves && cluster.nodes.size > 1
@@ -94,7 +94,7 @@ class LiveBehavior implements WorldBehavior {
     if (on) {
       if (node.power !== 'off') return;
       this.#powerOn(node, nowMs);
-    } else this.#cutPower(node, nowMs);
+    } else this.#powerOff(node, nowMs);
     this.#cluster.revision += 1;
   }
 
@@ -238,7 +238,7 @@ class LiveBehavior implements WorldBehavior {
     return node;
   }
 
-  #cutPower(node: SimNode, nowMs: number): void {
+  #powerOff(node: SimNode, nowMs: number): void {
     if (node.power === 'off') return;
     node.power = 'off';
     node.lostAtMs ??= nowMs;

@@ -231,25 +231,25 @@ export interface Timings {
 
 /** Timings of a real cluster divided by `speed`. */
 export function timingsFor(speed: number): Timings {
-  const scaled = (ms: number): number => ms / speed;
+  const scale = (ms: number): number => ms / speed;
   return {
-    stepMs: Math.max(20, scaled(1000)),
-    secondMs: scaled(1000),
-    membershipMs: scaled(8000),
-    connectTimeoutMs: scaled(30_000),
-    noRouteMs: scaled(7000),
-    bootMs: scaled(40_000),
-    guestStartMs: scaled(4000),
-    guestStopMs: scaled(5000),
-    migrationMinMs: scaled(15_000),
-    migrationMaxMs: scaled(30_000),
-    guestCreateMs: scaled(3000),
-    guestDestroyMs: scaled(3000),
-    copyMsPerGib: scaled(700),
-    statsMs: scaled(10_000),
+    stepMs: Math.max(20, scale(1000)),
+    secondMs: scale(1000),
+    membershipMs: scale(8000),
+    connectTimeoutMs: scale(30_000),
+    noRouteMs: scale(7000),
+    bootMs: scale(40_000),
+    guestStartMs: scale(4000),
+    guestStopMs: scale(5000),
+    migrationMinMs: scale(15_000),
+    migrationMaxMs: scale(30_000),
+    guestCreateMs: scale(3000),
+    guestDestroyMs: scale(3000),
+    copyMsPerGib: scale(700),
+    statsMs: scale(10_000),
     // Timestamps are whole seconds, so a shorter age cannot be measured.
-    staleMs: Math.max(1500, scaled(30_000)),
-    statsExpiryMs: scaled(300_000),
+    staleMs: Math.max(1500, scale(30_000)),
+    statsExpiryMs: scale(300_000),
   };
 }
 

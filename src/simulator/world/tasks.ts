@@ -52,7 +52,7 @@ export class TaskStore {
   }
 
   /** Leaves a task out of its node's list until it has ended. */
-  unlist(task: Task): void {
+  hideUntilEnded(task: Task): void {
     this.#unlisted.add(task);
   }
 

@@ -96,7 +96,7 @@ export class Workers {
     };
     this.#running.set(task.upid, running);
     const unlisted = this.faults.take('unlisted', job.type, ...vmids);
-    if (unlisted !== null) this.#cluster.tasks.unlist(task);
+    if (unlisted !== null) this.#cluster.tasks.hideUntilEnded(task);
     this.#advance(running, nowMs);
     if (unlisted !== null)
       throw new PveError(500, `${unlisted.error ?? taskListLockError}\n`, {

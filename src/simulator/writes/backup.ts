@@ -172,7 +172,10 @@ class GuestBackup {
   }
 
   stages(): Stage[] {
-    const guarded = (share: number, run: (guest: SimGuest, task: Task, nowMs: number) => void): Stage => ({
+    const guardedStage = (
+      share: number,
+      run: (guest: SimGuest, task: Task, nowMs: number) => void,
+    ): Stage => ({
       share,
       run: (task, nowMs) => {
         const guest = this.#context.view.cluster.guests.get(this.#vmid);
@@ -189,17 +192,17 @@ class GuestBackup {
       },
     });
     return [
-      guarded(0, (guest, task, nowMs) => this.#begin(guest, task, nowMs)),
+      guardedStage(0, (guest, task, nowMs) => this.#begin(guest, task, nowMs)),
       ...Array.from({ length: progressLines }, (_, index) => {
         const share = (index + 1) / (progressLines + 1);
-        return guarded(share, (_guest, task) => {
+        return guardedStage(share, (_guest, task) => {
           const done = ((this.#writtenBytes / gib) * share).toFixed(1);
           task.log.push(
             `INFO: ${String(Math.round(share * 100)).padStart(3)}% (${done} GiB of ${(this.#writtenBytes / gib).toFixed(1)} GiB)`,
           );
         });
       }),
-      guarded(1, (guest, task, nowMs) => this.#finish(guest, task, nowMs)),
+      guardedStage(1, (guest, task, nowMs) => this.#finish(guest, task, nowMs)),
     ];
   }
 

@@ -69,7 +69,7 @@ const size = text({
       ? null
       : `value does not look like a valid disk size: ${value}`,
 });
-const encoded = (maxLength: number): Rule => text({ maxLength, pattern: /^[-%a-zA-Z0-9_.!~*'()]*$/ });
+const urlEncodedRule = (maxLength: number): Rule => text({ maxLength, pattern: /^[-%a-zA-Z0-9_.!~*'()]*$/ });
 
 /** Disk I/O limits. */
 const throttle: Rules = Object.fromEntries(
@@ -95,7 +95,7 @@ const drive: Rules = {
   media: allowedValues('cdrom', 'disk'),
   replicate: flag,
   rerror: allowedValues('ignore', 'report', 'stop'),
-  serial: encoded(60),
+  serial: urlEncodedRule(60),
   shared: flag,
   size,
   snapshot: flag,
@@ -105,7 +105,7 @@ const drive: Rules = {
 const wwn = text({ pattern: /^0x[0-9a-fA-F]{16}/ });
 const driveNames: OptionNames = { first: 'file', alias: { volume: 'file' } };
 
-export const ide = optionsRule({ ...drive, model: encoded(120), ssd: flag, wwn }, driveNames);
+export const ide = optionsRule({ ...drive, model: urlEncodedRule(120), ssd: flag, wwn }, driveNames);
 export const sata = optionsRule({ ...drive, ssd: flag, wwn }, driveNames);
 export const virtio = optionsRule({ ...drive, iothread: flag, ro: flag }, driveNames);
 export const scsi = optionsRule(

@@ -1,7 +1,7 @@
 import { formatAge } from '../../base/format.ts';
 import type { RollingUpdate } from '../../contract/rolling/rollingUpdate.ts';
 import { actorName } from '../../domain/text/actorName.ts';
-import { rollingTitle, serverText } from '../../domain/text/rollingLabels.ts';
+import { messageText, rollingTitle } from '../../domain/text/rollingLabels.ts';
 import type { ChangesSnapshot } from '../changes/changesPoller.ts';
 import type { ListRow } from '../changes/listRow.ts';
 import { runPageKey } from '../rolling/rollingPageKey.ts';
@@ -30,7 +30,7 @@ export function rollingUpdateRow(
     description,
     state,
     accessibleLabel: `${label}, ${description}`,
-    tooltip: run.reason === null ? state.explanation : serverText(run.reason),
+    tooltip: run.reason === null ? state.explanation : messageText(run.reason),
     contextValue: 'rollingUpdate',
     children: [],
     isExpanded: false,

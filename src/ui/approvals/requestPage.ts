@@ -441,7 +441,7 @@ const stepLabels: Readonly<Record<Exclude<ApprovalRequest['state'], 'succeeded'>
 };
 
 /** Names the creator of the user's API key if that is a different user, because the creator could have used the key. */
-function stepWithUser(step: string, actor: string | null, keyCreator: string | null): string {
+function describeStepActor(step: string, actor: string | null, keyCreator: string | null): string {
   if (actor === null) return step;
   const user = actorName(actor);
   return keyCreator === null || keyCreator === actor
@@ -452,7 +452,7 @@ function stepWithUser(step: string, actor: string | null, keyCreator: string | n
 function historyLines(request: ApprovalRequest, clockOffsetMs: number): Line[] {
   return request.history.map(({ at, to_state: state, actor, key_made_by: keyCreator, note }) => {
     const label = state === 'succeeded' ? actionMessagesOf(request).succeeded() : stepLabels[state]();
-    const step = `${stepWithUser(label, actor, keyCreator)}${note === null ? '' : `: ${plainText(note, 255)}`}`;
+    const step = `${describeStepActor(label, actor, keyCreator)}${note === null ? '' : `: ${plainText(note, 255)}`}`;
     return at === null ? step : [{ atMs: at * 1000 + clockOffsetMs }, ` ${step}`];
   });
 }

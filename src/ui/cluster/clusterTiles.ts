@@ -1,5 +1,5 @@
 import { formatBytes, formatPercent } from '../../base/format.ts';
-import { capitalized } from '../../base/text.ts';
+import { capitalize } from '../../base/text.ts';
 import type { Line, Span, Tile } from '../../contract/page.ts';
 import { type Tone, toneRank } from '../../contract/stateView.ts';
 import { clusterCapacity, ratioOf, type Usage } from '../../domain/fleet/clusterCapacity.ts';
@@ -27,7 +27,7 @@ export function clusterTiles(model: FleetModel, view: ClusterView): Tile[] {
   const { id, record } = view.entry;
   const { cpu, memory, storage } = clusterCapacity(model, id);
   const isCurrent = view.context.lastKnown === null && record.sections.resources.state === 'read';
-  const ofSize = ({ max }: Usage): string => messages.ofSize({ size: formatBytes(max) });
+  const totalSizeText = ({ max }: Usage): string => messages.ofSize({ size: formatBytes(max) });
   const staleDetail =
     hasLostQuorum(model, id) && record.sections.resources.state === 'read'
       ? messages.reachableNodesOnly()
@@ -36,7 +36,7 @@ export function clusterTiles(model: FleetModel, view: ClusterView): Tile[] {
     label: string,
     usage: Usage | null,
     toneOf: (ratio: number) => Tone | null,
-    total = ofSize,
+    total = totalSizeText,
   ): Tile => {
     const ratio = usage === null ? null : ratioOf(usage);
     if (usage === null || ratio === null)
@@ -65,7 +65,11 @@ export function clusterTiles(model: FleetModel, view: ClusterView): Tile[] {
       : {
           ...storageTile,
           detail: [
-            toned(messages.cephState({ state: capitalized(ceph.shortLabel) }), ceph.tone, ceph.explanation),
+            tonedSpan(
+              messages.cephState({ state: capitalize(ceph.shortLabel) }),
+              ceph.tone,
+              ceph.explanation,
+            ),
           ],
         },
   ];
@@ -74,7 +78,7 @@ export function clusterTiles(model: FleetModel, view: ClusterView): Tile[] {
 const unknown: Line = [{ quiet: commonMessages.unknown() }];
 
 /** Colors a text if it describes a problem. */
-function toned(text: string, tone: Tone, hint?: string): Span {
+function tonedSpan(text: string, tone: Tone, hint?: string): Span {
   return isProblemTone(tone) ? { toned: text, tone, ...(hint === undefined ? {} : { hint }) } : text;
 }
 
@@ -97,7 +101,7 @@ function nodesTile(model: FleetModel, { entry, context }: ClusterView): Tile {
   const notable = tally.categories
     .filter(({ tone }) => toneRank[tone] >= toneRank.busy)
     .slice(0, 2)
-    .map((group) => toned(`${group.count} ${group.category}`, group.tone));
+    .map((group) => tonedSpan(`${group.count} ${group.category}`, group.tone));
   return {
     label,
     value: messages.fraction({ count, total }),
@@ -113,7 +117,7 @@ function quorumTile({ entry, context }: ClusterView): Tile {
   const hasVotes = state !== 'standalone' && count !== null && total !== null;
   return {
     label,
-    value: [toned(shortLabel, tone, explanation)],
+    value: [tonedSpan(shortLabel, tone, explanation)],
     ...(hasVotes ? { detail: messages.votes({ count, total }) } : {}),
   };
 }
@@ -121,7 +125,7 @@ function quorumTile({ entry, context }: ClusterView): Tile {
 function toleranceTile(model: FleetModel, { entry, context }: ClusterView): Tile {
   const label = messages.toleratesFailure();
   if (hasLostQuorum(model, entry.id))
-    return { label, value: [toned(commonMessages.no(), 'fail')], detail: context.quorum.shortLabel };
+    return { label, value: [tonedSpan(commonMessages.no(), 'fail')], detail: context.quorum.shortLabel };
   const tolerance = model.failureTolerance(entry.id);
   if (tolerance === undefined)
     return {
@@ -134,9 +138,13 @@ function toleranceTile(model: FleetModel, { entry, context }: ClusterView): Tile
   const action = { kind: 'input', name: tabInput, value: 'ha' } as const;
   const detail = [{ link: messages.showReason(), action }];
   if (isToleranceUncertain(model, entry.id))
-    return { label, value: [toned(clusterLabelMessages.toleranceUncertain(), 'warn', explanation)], detail };
+    return {
+      label,
+      value: [tonedSpan(clusterLabelMessages.toleranceUncertain(), 'warn', explanation)],
+      detail,
+    };
   if (tone === 'held') return { label, value: messages.probably(), detail: toleranceScope(model, entry.id) };
-  const value = isProblemTone(tone) ? [toned(commonMessages.no(), tone, explanation)] : unknown;
+  const value = isProblemTone(tone) ? [tonedSpan(commonMessages.no(), tone, explanation)] : unknown;
   if (badge !== unknownToleranceBadge) return { label, value, detail: badge };
   return { label, value: [{ toned: commonMessages.unknown(), tone, hint: explanation }], detail };
 }
@@ -156,7 +164,7 @@ function guestsTile(model: FleetModel, { entry }: ClusterView, isCurrent: boolea
     const detail =
       outages.length === 0
         ? listedCount(ids.guest.size - guestCounts.templates)
-        : commaSeparated(outages.map(({ text, tone }) => toned(text, tone)));
+        : commaSeparated(outages.map(({ text, tone }) => tonedSpan(text, tone)));
     return { label, value: unknown, detail };
   }
   const down = downGuests(model, entry.id);
@@ -168,7 +176,7 @@ function guestsTile(model: FleetModel, { entry }: ClusterView, isCurrent: boolea
     label,
     value: isPartial ? partialValue : String(counts.running),
     detail: commaSeparated([
-      ...(down.size === 0 ? [] : [toned(messages.guestsDown({ count: down.size }), 'fail')]),
+      ...(down.size === 0 ? [] : [tonedSpan(messages.guestsDown({ count: down.size }), 'fail')]),
       isPartial ? messages.guestsHidden() : messages.guestsStopped({ count: counts.stopped }),
       ...(counts.paused === 0 ? [] : [messages.guestsPaused({ count: counts.paused })]),
       ...(counts.unknown === 0 ? [] : [messages.guestsUnknown({ count: counts.unknown })]),

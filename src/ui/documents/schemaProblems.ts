@@ -25,7 +25,7 @@ export function schemaProblems(error: z.ZodError, value: unknown): SchemaProblem
 function problemsOf(issue: z.core.$ZodIssue, parentPath: SourcePath, value: unknown): SchemaProblem[] {
   const path = [...parentPath, ...issue.path.map((step) => (typeof step === 'symbol' ? String(step) : step))];
   const field = fieldName(path);
-  const problem = (message: string, code: string = issue.code): SchemaProblem[] => [
+  const toProblems = (message: string, code: string = issue.code): SchemaProblem[] => [
     { code, message, path, at: 'value' },
   ];
   switch (issue.code) {
@@ -38,16 +38,18 @@ function problemsOf(issue: z.core.$ZodIssue, parentPath: SourcePath, value: unkn
       }));
     case 'invalid_type':
       if (valueAt(value, path) === undefined)
-        return problem(intentEditorMessages.missing({ field }), 'missing');
-      if (valueAt(value, path) === null) return problem(intentEditorMessages.emptyValue({ field }));
-      return problem(
+        return toProblems(intentEditorMessages.missing({ field }), 'missing');
+      if (valueAt(value, path) === null) return toProblems(intentEditorMessages.emptyValue({ field }));
+      return toProblems(
         typeErrors[issue.expected]?.({ field }) ??
           intentEditorMessages.expectedType({ field, type: issue.expected }),
       );
     case 'invalid_value':
       if (valueAt(value, path) === undefined)
-        return problem(intentEditorMessages.missing({ field }), 'missing');
-      return problem(intentEditorMessages.invalidChoice({ field, values: formatAlternatives(issue.values) }));
+        return toProblems(intentEditorMessages.missing({ field }), 'missing');
+      return toProblems(
+        intentEditorMessages.invalidChoice({ field, values: formatAlternatives(issue.values) }),
+      );
     case 'invalid_union': {
       // A guest's `op` selects its schema variant, so report the problem there. Other unions are reported as a whole.
       if ('discriminator' in issue && issue.discriminator === 'op') {
@@ -63,21 +65,21 @@ function problemsOf(issue: z.core.$ZodIssue, parentPath: SourcePath, value: unkn
           },
         ];
       }
-      if (valueAt(value, path) === null) return problem(intentEditorMessages.emptyValue({ field }));
+      if (valueAt(value, path) === null) return toProblems(intentEditorMessages.emptyValue({ field }));
       const nested = issue.errors.find((issues) => issues.some(({ code }) => code !== 'invalid_type'));
       return nested === undefined
-        ? problem(intentEditorMessages.invalid({ field }))
+        ? toProblems(intentEditorMessages.invalid({ field }))
         : nested.flatMap((inner) => problemsOf(inner, path, value));
     }
     case 'too_small':
-      return problem(limitErrors[limitKind(issue.origin)].min({ field, limit: String(issue.minimum) }));
+      return toProblems(limitErrors[limitKind(issue.origin)].min({ field, limit: String(issue.minimum) }));
     case 'too_big': {
       const message = limitErrors[limitKind(issue.origin)].max({ field, limit: String(issue.maximum) });
       const hint = unitHint(path.at(-1), valueAt(value, path));
-      return problem(hint === null ? message : `${message} ${hint}`);
+      return toProblems(hint === null ? message : `${message} ${hint}`);
     }
     default:
-      return problem(intentEditorMessages.invalidWithReason({ field, reason: issue.message }));
+      return toProblems(intentEditorMessages.invalidWithReason({ field, reason: issue.message }));
   }
 }
 

@@ -96,11 +96,15 @@ export function creationSettings(placed: PlacedGuest): CreationSetting[] {
   const onboot = guest.onboot ?? template?.onboot ?? false;
   const tags = (guest.tags ?? template?.tags ?? []).join(' ');
   return [
-    minor(editMessages.name(), guest.name, typed('name', messages.namePrompt(), guest.name, parseName)),
+    minor(
+      editMessages.name(),
+      guest.name,
+      textInputSetting('name', messages.namePrompt(), guest.name, parseName),
+    ),
     minor(
       messages.vmid(),
       String(placed.vmid),
-      typed('vmid', messages.vmidPrompt(), placed.vmid, wholeNumber(100, 999_999_999)),
+      textInputSetting('vmid', messages.vmidPrompt(), placed.vmid, wholeNumber(100, 999_999_999)),
     ),
     ...locationSettings(placed),
     ...sizeSettings(guest),
@@ -115,7 +119,7 @@ export function creationSettings(placed: PlacedGuest): CreationSetting[] {
     optionalSetting(
       messages.tags(),
       tags || undefined,
-      typed('tags', editMessages.tagsPrompt(), tags, parseTagList),
+      textInputSetting('tags', editMessages.tagsPrompt(), tags, parseTagList),
     ),
   ];
 }
@@ -173,17 +177,27 @@ function sizeSettings({ template, cores, memoryMib, diskGib }: NewGuest): Creati
     major(
       (template?.sockets ?? 1) > 1 ? editMessages.coresPerSocket() : editMessages.cores(),
       formatSetting(cores, template?.cores, String),
-      typed('cores', editMessages.coresPrompt(), cores ?? template?.cores, parseCores),
+      textInputSetting('cores', editMessages.coresPrompt(), cores ?? template?.cores, parseCores),
     ),
     major(
       editMessages.memory(),
       formatSetting(memoryMib, template?.memory_mib, formatMib),
-      typed('memoryMib', editMessages.memoryPrompt(), memoryMib ?? template?.memory_mib, parseMemory),
+      textInputSetting(
+        'memoryMib',
+        editMessages.memoryPrompt(),
+        memoryMib ?? template?.memory_mib,
+        parseMemory,
+      ),
     ),
     major(
       messages.diskSize(),
       formatSetting(diskGib, onlyDisk?.size_gib, formatGib),
-      typed('diskGib', messages.diskSizePrompt(), diskGib ?? minDiskGib, wholeNumber(minDiskGib, maxDiskGib)),
+      textInputSetting(
+        'diskGib',
+        messages.diskSizePrompt(),
+        diskGib ?? minDiskGib,
+        wholeNumber(minDiskGib, maxDiskGib),
+      ),
     ),
   ];
 }
@@ -197,7 +211,7 @@ function networkSettings(placed: PlacedGuest): CreationSetting[] {
     optionalSetting(
       messages.vlan(),
       vlan?.toString(),
-      typed('vlan', messages.vlanPrompt(), vlan, optional(wholeNumber(1, 4094))),
+      textInputSetting('vlan', messages.vlanPrompt(), vlan, optional(wholeNumber(1, 4094))),
     ),
   ];
 }
@@ -219,24 +233,29 @@ function loginSettings({ source, template, address, user, sshKey, password }: Ne
     optionalSetting(
       messages.address(),
       addressText,
-      typed('address', messages.addressPrompt(), `${ip ?? 'dhcp'} ${gw ?? ''}`.trim(), parseAddress),
+      textInputSetting(
+        'address',
+        messages.addressPrompt(),
+        `${ip ?? 'dhcp'} ${gw ?? ''}`.trim(),
+        parseAddress,
+      ),
       unset,
     ),
     isContainer
       ? optionalSetting(messages.password(), isSet(password), {
-          ...typed('password', messages.passwordPrompt(), '', optional(parsePassword)),
+          ...textInputSetting('password', messages.passwordPrompt(), '', optional(parsePassword)),
           isSecret: true,
         })
       : optionalSetting(
           messages.user(),
           user,
-          typed('user', messages.userPrompt(), user, optional(parseUser)),
+          textInputSetting('user', messages.userPrompt(), user, optional(parseUser)),
           unset,
         ),
     optionalSetting(
       messages.sshKey(),
       isSet(sshKey),
-      typed('sshKey', messages.sshKeyPrompt(), sshKey, optional(parseSshKey)),
+      textInputSetting('sshKey', messages.sshKeyPrompt(), sshKey, optional(parseSshKey)),
       unset,
     ),
   ];
@@ -259,7 +278,7 @@ function optionalSetting(
   return value === undefined ? minor(label, unset, change) : major(label, plainText(value, 200), change);
 }
 
-function typed<Key extends keyof NewGuest>(
+function textInputSetting<Key extends keyof NewGuest>(
   key: Key,
   prompt: string,
   initial: string | number | null | undefined,

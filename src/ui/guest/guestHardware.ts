@@ -86,7 +86,7 @@ function vmRows(config: Config): HardwareRow[] {
     {
       icon: 'settings',
       device: messages.bios(),
-      value: named(biosNames, config.bios ?? 'seabios'),
+      value: displayNameOf(biosNames, config.bios ?? 'seabios'),
       details: '',
     },
     { icon: 'gear', device: messages.machine(), value: config.machine ?? messages.default(), details: '' },
@@ -99,7 +99,7 @@ function vmRows(config: Config): HardwareRow[] {
     {
       icon: 'type-hierarchy-sub',
       device: messages.scsiController(),
-      value: named(controllerNames, config.scsihw ?? 'lsi'),
+      value: displayNameOf(controllerNames, config.scsihw ?? 'lsi'),
       details: '',
     },
   ];
@@ -240,7 +240,7 @@ function join(...parts: readonly string[]): string {
   return parts.filter((part) => part !== '').join(', ');
 }
 
-function named(names: ReadonlyMap<string, string>, value: string): string {
+function displayNameOf(names: ReadonlyMap<string, string>, value: string): string {
   return names.get(value) ?? value;
 }
 

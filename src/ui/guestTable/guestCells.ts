@@ -22,16 +22,16 @@ import { guestTableMessages as messages } from './guestTableMessages.ts';
 /** From this share of its cores, a guest's CPU usage is highlighted. */
 const highCpuRatio = 0.9;
 
-function quiet(text: string, hint: string | null): GridCell {
+function mutedCell(text: string, hint: string | null): GridCell {
   return { line: [{ quiet: text }], hint: plainText(hint ?? text, 500) };
 }
 
-const notApplicable = (hint: string): GridCell => quiet('–', hint);
-const unknown = (reason: string | null): GridCell => quiet(commonMessages.unknown(), reason);
+const notApplicable = (hint: string): GridCell => mutedCell('–', hint);
+const unknown = (reason: string | null): GridCell => mutedCell(commonMessages.unknown(), reason);
 
 /** Returns the cell of a guest that the server has not reported details for. */
 function missing(response: unknown): GridCell {
-  return response === undefined ? quiet(messages.pending(), null) : unknown(messages.notRead());
+  return response === undefined ? mutedCell(messages.pending(), null) : unknown(messages.notRead());
 }
 
 function warning(text: string): Span[] {

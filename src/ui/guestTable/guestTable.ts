@@ -206,7 +206,7 @@ export class GuestTable implements Disposable {
       }),
       selectedCount: rows.selected.size,
       empty: this.#emptyText(gaps.length > 0),
-      notices: limited(notices),
+      notices: truncateNotices(notices),
     };
   }
 
@@ -237,7 +237,7 @@ function countText(shownCount: number, total: number, templateCount: number): st
     : messages.countOfTotalWithTemplates({ shown, count, templates });
 }
 
-function limited(notices: readonly Line[]): readonly Line[] {
+function truncateNotices(notices: readonly Line[]): readonly Line[] {
   return notices.length <= maxNotices + 1
     ? notices
     : [...notices.slice(0, maxNotices), messages.moreNotices({ count: notices.length - maxNotices })];

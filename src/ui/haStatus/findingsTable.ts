@@ -28,8 +28,8 @@ export class FindingsTable implements TableSource {
     return false;
   }
 
-  full(): TableModel {
-    return this.#table.full();
+  fullTable(): TableModel {
+    return this.#table.fullTable();
   }
 
   patch(): TablePatch | null {

@@ -1,4 +1,4 @@
-import { capitalized } from '../../base/text.ts';
+import { capitalize } from '../../base/text.ts';
 import type { LineFact, SectionBlock } from '../../contract/page.ts';
 import type { Fact } from '../../contract/panels.ts';
 import { type StateView, toneRank } from '../../contract/stateView.ts';
@@ -66,7 +66,7 @@ export function cardSection(heading: string, cards: readonly ClusterCard[]): Sec
   const facts = cards.flatMap(({ title, state, facts: details }): (Fact | LineFact)[] => [
     {
       label: title === heading ? commonMessages.state() : title,
-      line: [{ state: { ...state, label: capitalized(state.label) } }],
+      line: [{ state: { ...state, label: capitalize(state.label) } }],
     },
     ...details,
     ...(state.nextStep === null ? [] : [{ label: haFieldMessages.nextStep(), value: state.nextStep }]),

@@ -41,7 +41,7 @@ export class HaRecordTable implements TableSource {
   }
 
   /** Returns the table with its first rows, most severe first. This becomes the baseline for later patches. */
-  full(): TableModel {
+  fullTable(): TableModel {
     const table = this.id;
     this.#rows.clear();
     this.#pending.clear();

@@ -28,14 +28,14 @@ export interface NodeContext {
 
 export const notReported: readonly Span[] = [{ quiet: commonMessages.notReported() }];
 
-export function quietText(sentence: string): TextBlock {
+export function mutedText(sentence: string): TextBlock {
   return text([{ quiet: sentence }]);
 }
 
 /** Returns why a reading is missing, stale or incomplete. */
 export function readingNotices({ data, readAtMs, problem, omittedRows }: Reading<unknown>): Block[] {
   if (problem !== null) return [warningNotice(problem, staleDataText(readAtMs))];
-  if (data === null) return [quietText(messages.loading())];
+  if (data === null) return [mutedText(messages.loading())];
   return omittedRows > 0 ? [warningNotice(messages.omittedRows({ count: omittedRows }))] : [];
 }
 
@@ -46,7 +46,7 @@ export function listContent<Row>(
   content: (rows: readonly Row[]) => readonly Block[],
 ): Block[] {
   const { data } = reading;
-  const blocks = data === null ? [] : data.length === 0 ? [quietText(emptyText)] : content(data);
+  const blocks = data === null ? [] : data.length === 0 ? [mutedText(emptyText)] : content(data);
   return [...readingNotices(reading), ...blocks];
 }
 

@@ -18,9 +18,9 @@ import { commonMessages } from '../text/commonMessages.ts';
 import { shownState } from '../text/shownState.ts';
 import {
   listContent,
+  mutedText,
   type NodeContext,
   notReported,
-  quietText,
   stateLine,
   usageLine,
 } from './nodeContext.ts';
@@ -62,7 +62,7 @@ function diskList(disks: readonly NodeDisk[], isOutdated: boolean): Block {
         cells: [
           nameText(disk.path),
           stateLine(smartState(disk), isOutdated),
-          lifeLine(disk.lifeLeftPercent),
+          remainingLifeLine(disk.lifeLeftPercent),
           disk.sizeBytes === null ? notReported : formatBytes(disk.sizeBytes),
           disk.type === 'nvme'
             ? 'NVMe'
@@ -87,7 +87,7 @@ function smartState({ smart, smartText }: NodeDisk): StateView {
     : stateView(messages.failed, 'fail', 'error', result, messages.replaceDisk());
 }
 
-function lifeLine(lifeLeftPercent: number | null): Line {
+function remainingLifeLine(lifeLeftPercent: number | null): Line {
   if (lifeLeftPercent === null) return '–';
   const percent = formatPercent(lifeLeftPercent / 100);
   return lifeLeftPercent <= wornOutPercent
@@ -102,8 +102,8 @@ function poolBlocks({ node, isOutdated }: NodeContext): Block[] {
     reason === undefined
       ? []
       : [warningNotice(storageHealthMessages.readFailed({ reason: plainText(reason, 200) }))];
-  if (pools === null) return notices.length > 0 ? notices : [quietText(messages.poolsNotReported())];
-  if (pools.length === 0) return [...notices, quietText(messages.noPools())];
+  if (pools === null) return notices.length > 0 ? notices : [mutedText(messages.poolsNotReported())];
+  if (pools.length === 0) return [...notices, mutedText(messages.noPools())];
   return [
     ...notices,
     {
@@ -149,7 +149,7 @@ function storageList(context: NodeContext): Block {
       return storage?.nodes.includes(node.name) === true ? [{ id, storage }] : [];
     })
     .sort((a, b) => compareNatural(a.storage.name, b.storage.name));
-  if (storages.length === 0) return quietText(messages.noStorage());
+  if (storages.length === 0) return mutedText(messages.noStorage());
   return {
     kind: 'list',
     caption: commonMessages.storage(),

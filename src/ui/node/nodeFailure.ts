@@ -16,7 +16,7 @@ import { warningNotice } from '../pages/readNotice.ts';
 import { nodeListParams } from '../prediction/offlineNodeNotes.ts';
 import { predictionPageMessages } from '../prediction/predictionPageMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { type NodeContext, quietText } from './nodeContext.ts';
+import { mutedText, type NodeContext } from './nodeContext.ts';
 import { nodeFailureMessages as messages } from './nodePageMessages.ts';
 
 /** Builds the section of the node page that predicts the effect of the node's failure. */
@@ -34,7 +34,7 @@ export function predictNodeFailure({ model, entry, node, isOutdated }: NodeConte
 export function failureSection(context: NodeContext, prediction: WhatIf | null): Block {
   const { id, node, isOutdated } = context;
   const title = messages.title({ node: nameText(node.name) });
-  if (prediction === null || isOutdated) return section('failure', title, quietText(messages.unavailable()));
+  if (prediction === null || isOutdated) return section('failure', title, mutedText(messages.unavailable()));
   const concerns = [
     ...reasonsFor(prediction.ceph, 'blocks', 'unsafe').map((reason) => plainText(reason)),
     ...prediction.targets.filter(isShortOfMemory).map((target) => lowMemoryWarning(nameText(target.node))),
@@ -46,9 +46,9 @@ export function failureSection(context: NodeContext, prediction: WhatIf | null):
     'failure',
     title,
     { kind: 'facts', facts: outcomeFacts(context, prediction) },
-    offline.count === 0 ? null : quietText(predictionPageMessages.alreadyOffline(offline)),
+    offline.count === 0 ? null : mutedText(predictionPageMessages.alreadyOffline(offline)),
     ...concerns.map((concern) => warningNotice(concern)),
-    prediction.isExact ? null : quietText(caveat),
+    prediction.isExact ? null : mutedText(caveat),
     text([{ link: messages.details(), action: { kind: 'whatIf', id } }]),
   );
 }
@@ -59,9 +59,9 @@ function outcomeFacts(
 ): LineFact[] {
   const { record } = context.entry;
   const vmidOf = ({ sid }: { readonly sid: string }): number => Number(sid.split(':')[1]);
-  const withFate = (...fates: ResourceOutcome['fate'][]) =>
+  const outcomesWithFate = (...fates: ResourceOutcome['fate'][]) =>
     resources.filter(({ fate }) => fates.includes(fate));
-  const failing = withFate(...failingFates).map(vmidOf);
+  const failing = outcomesWithFate(...failingFates).map(vmidOf);
   const down = [...new Set([...failing, ...unmanaged.map(({ vmid }) => vmid)])];
   // An empty list proves nothing if the lists behind it are incomplete.
   const isComplete =
@@ -79,7 +79,9 @@ function outcomeFacts(
       : [{ label: messages.selfFencing(), line: resets.map(({ node }) => nameText(node)).join(', ') }]),
     {
       label: messages.restarted(),
-      line: targetsLine(context, withFate('recovers')) ?? (withFate('unknown').length === 0 ? none : unknown),
+      line:
+        targetsLine(context, outcomesWithFate('recovers')) ??
+        (outcomesWithFate('unknown').length === 0 ? none : unknown),
     },
   ];
   return [
@@ -89,7 +91,7 @@ function outcomeFacts(
       line: down.length === 0 ? none : guestsLine(context, down, failing.length > 0 ? 'fail' : 'warn'),
     },
     ...optional(messages.frozen(), frozen.map(vmidOf), 'fail'),
-    ...optional(messages.unknown(), withFate('unknown').map(vmidOf), 'unknown'),
+    ...optional(messages.unknown(), outcomesWithFate('unknown').map(vmidOf), 'unknown'),
   ];
 }
 

@@ -3,7 +3,7 @@ import { plainText } from '../../base/text.ts';
 import type { Block, ListRow } from '../../contract/page.ts';
 import { buttons, pageButton } from '../pages/blocks.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { listContent, type NodeContext, quietText } from './nodeContext.ts';
+import { listContent, mutedText, type NodeContext } from './nodeContext.ts';
 import { nodeLogMessages as messages } from './nodeTabMessages.ts';
 
 /** Builds the System Log tab of the node page. */
@@ -33,10 +33,10 @@ export function logBlocks({ reading }: NodeContext, filter: string): Block[] {
       ),
       filter: { name: logInputs.filter, label: messages.filter(), value: filter },
     };
-    if (shown.length === 0) return [controls, quietText(messages.noMatches({ total }))];
+    if (shown.length === 0) return [controls, mutedText(messages.noMatches({ total }))];
     return [
       controls,
-      quietText(messages.scope({ count: shown.length, total, time: formatTime(log.readAtMs ?? 0) })),
+      mutedText(messages.scope({ count: shown.length, total, time: formatTime(log.readAtMs ?? 0) })),
       {
         kind: 'list',
         caption: messages.log(),

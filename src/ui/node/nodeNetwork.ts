@@ -6,7 +6,7 @@ import { notReportedState, stateView } from '../../domain/states/states.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { warningNotice } from '../pages/readNotice.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { listContent, type NodeContext, quietText, stateLine } from './nodeContext.ts';
+import { listContent, mutedText, type NodeContext, stateLine } from './nodeContext.ts';
 import { nodeNetworkMessages as messages } from './nodeTabMessages.ts';
 
 const typeLabels: ReadonlyMap<string | null, string> = new Map([
@@ -52,7 +52,7 @@ export function networkBlocks({ reading, isOutdated }: NodeContext): Block[] {
           ],
         })),
     },
-    quietText(messages.scope()),
+    mutedText(messages.scope()),
   ]);
 }
 

@@ -26,7 +26,7 @@ import { withHealthyTone } from '../text/healthyState.ts';
 import { shownState } from '../text/shownState.ts';
 import { UpdateStatusPoller } from '../updates/updateStatusPoller.ts';
 import { nodeActions, nodeCommands } from './nodeActions.ts';
-import { type NodeContext, quietText } from './nodeContext.ts';
+import { mutedText, type NodeContext } from './nodeContext.ts';
 import { diskBlocks } from './nodeDisks.ts';
 import { failureSection, predictNodeFailure } from './nodeFailure.ts';
 import { logBlocks, logInputs, matchingLines } from './nodeLog.ts';
@@ -223,7 +223,7 @@ class NodePage extends BasePage implements PageController {
       buttons: [],
       banners: entry === undefined ? [] : pageBanners(model, [entry], nowMs, this.about),
       summary: explanation,
-      blocks: [{ id: 'notFound', ...quietText(explanation) }],
+      blocks: [{ id: 'notFound', ...mutedText(explanation) }],
     };
   }
 

@@ -1,5 +1,5 @@
 import type { Disposable } from '../../base/lifecycle.ts';
-import { capitalized, joinSentences, plainText } from '../../base/text.ts';
+import { capitalize, joinSentences, plainText } from '../../base/text.ts';
 import { toFleetError } from '../../client/clientError.ts';
 import type { LoadTimeframe } from '../../contract/model/loadTimeframe.ts';
 import {
@@ -125,5 +125,5 @@ function problemOf(name: NodePartName, part: NodeDetail[NodePartName], isOffline
     return messages.missingPrivilege({ privilege: plainText(part.missingPrivilege, 40) });
   if (isOffline && part.error.code === 'nodeUnreachable') return messages.offline();
   const reason = plainText(part.error.message).replace(/\.?$/, '.');
-  return joinSentences(messages[`${name}Failed`](), capitalized(reason));
+  return joinSentences(messages[`${name}Failed`](), capitalize(reason));
 }

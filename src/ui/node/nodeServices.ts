@@ -1,4 +1,4 @@
-import { capitalized, compareNatural, plainText } from '../../base/text.ts';
+import { capitalize, compareNatural, plainText } from '../../base/text.ts';
 import type { NodeService } from '../../contract/model/nodeDetail.ts';
 import type { Block } from '../../contract/page.ts';
 import type { StateView } from '../../contract/stateView.ts';
@@ -48,7 +48,7 @@ export function serviceBlocks({ model, entry, reading, isOutdated }: NodeContext
           cells: [
             nameText(name),
             stateLine(state, isOutdated || services.problem !== null),
-            unitState === 'not-found' ? '' : capitalized(nameText(unitState ?? '')),
+            unitState === 'not-found' ? '' : capitalize(nameText(unitState ?? '')),
             plainText(description ?? '', 200),
           ],
         })),

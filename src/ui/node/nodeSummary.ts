@@ -12,9 +12,9 @@ import { drainStatusText } from '../prediction/drainStatus.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { loadTiles } from './nodeCharts.ts';
 import {
+  mutedText,
   type NodeContext,
   notReported,
-  quietText,
   readingNotices,
   stateLine,
   usageLine,
@@ -40,7 +40,7 @@ export function summaryBlocks(context: NodeContext, timeframe: LoadTimeframe, fa
 export function offlineSummaryBlocks(context: NodeContext, timeframe: LoadTimeframe): PageBlock[] {
   const { model, entry, id } = context;
   const alarm = model.alarms.forCluster(entry.id).find(({ recordId }) => recordId === id);
-  const details = alarm === undefined ? [quietText(messages.nodeOffline())] : alarmDetails(model, alarm);
+  const details = alarm === undefined ? [mutedText(messages.nodeOffline())] : alarmDetails(model, alarm);
   const known = systemFacts(context).filter(({ line }) => typeof line === 'string');
   return [
     columns('outage', section('outage', messages.outage(), ...details)),
@@ -57,7 +57,7 @@ function loadBlocks(context: NodeContext, timeframe: LoadTimeframe): PageBlock[]
   const load = context.reading('load');
   const figures = loadTiles(context);
   const hasNoHistory = load.data !== null && figures.every(({ chart }) => chart === undefined);
-  const [notice = hasNoHistory ? quietText(messages.noHistory()) : undefined] = readingNotices(load);
+  const [notice = hasNoHistory ? mutedText(messages.noHistory()) : undefined] = readingNotices(load);
   return [
     { id: 'timeframe', ...timeframeDropdown(timeframe) },
     tiles('load', ...figures),

@@ -19,7 +19,7 @@ export function versionBlocks(
   updates: UpdateStatusPoller,
 ): Block[] {
   const [status, packages] = [reading('status'), reading('packages')];
-  const cluster = updates.reading(entry);
+  const cluster = updates.resultOf(entry);
   const own = cluster?.status.nodes.find(({ node: name }) => name === node.name);
   const view = cluster === null || own === undefined ? null : toNodeView(own, cluster);
   const value = (version: string | null | undefined): Line =>

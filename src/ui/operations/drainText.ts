@@ -43,19 +43,19 @@ export function drainLines({ steps, stopped, warnings }: Omit<DrainPlan, 'node'>
 }
 
 function withReasons(steps: readonly DrainStep[]): string[] {
-  return listed(
+  return listSteps(
     steps,
     (step) => `${changeLabel(step)}: ${plainText(step.reason ?? nodeImpactMessages.noReason(), 200)}`,
   );
 }
 
 function withTargets(steps: readonly DrainStep[]): string[] {
-  return listed(steps, (step) =>
+  return listSteps(steps, (step) =>
     nodeImpactMessages.guestToNode({ guest: changeLabel(step), node: plainText(step.target ?? '', 63) }),
   );
 }
 
-function listed(steps: readonly DrainStep[], describe: (step: DrainStep) => string): string[] {
+function listSteps(steps: readonly DrainStep[], describe: (step: DrainStep) => string): string[] {
   const more = steps.length - maxListed;
   return [
     ...steps.slice(0, maxListed).map(describe),

@@ -1,5 +1,5 @@
 import { formatAge } from '../../base/format.ts';
-import { capitalized, joinSentences } from '../../base/text.ts';
+import { capitalize, joinSentences } from '../../base/text.ts';
 import type { Tone } from '../../contract/stateView.ts';
 import type { AlarmKind } from '../../domain/alarms/alarmKinds.ts';
 import { staticHeadline } from '../../domain/alarms/alarmText.ts';
@@ -32,7 +32,7 @@ export interface Verdict {
 }
 
 const unknown = (hint: string): Verdict => ({ label: null, tone: 'unknown', hint });
-const checking = (hint: string): Verdict => ({ label: messages.checking(), tone: 'unknown', hint });
+const checkingVerdict = (hint: string): Verdict => ({ label: messages.checking(), tone: 'unknown', hint });
 const notApplicable = (hint: string): Verdict => ({ label: '–', tone: 'off', hint });
 const stale: Verdict = { ...unknown(messages.valueStale()), isStale: true };
 
@@ -71,13 +71,13 @@ export function toleranceVerdict(model: FleetModel, { entry, context }: ClusterF
   if (context.lastKnown !== null) return stale;
   if (entry.record.mode === 'standalone') return notApplicable(messages.standalone());
   const tolerance = model.failureTolerance(entry.id);
-  if (tolerance === undefined) return checking(messages.calculating());
+  if (tolerance === undefined) return checkingVerdict(messages.calculating());
   const { cause, code, tone, badge, explanation } = tolerance;
   if (isToleranceUncertain(model, entry.id))
     return { label: clusterLabelMessages.toleranceUncertain(), tone: 'warn', hint: explanation };
   const label = cause === undefined ? toleranceLabels.get(code) : causeLabels[cause];
   if (label === undefined)
-    return (entry.record.configProgress === undefined ? unknown : checking)(explanation);
+    return (entry.record.configProgress === undefined ? unknown : checkingVerdict)(explanation);
   return { label, tone: tone === 'warn' ? tone : 'neutral', hint: `${badge}. ${explanation}` };
 }
 
@@ -93,11 +93,11 @@ export function cephVerdict(model: FleetModel, { entry, context, storage }: Clus
   }
   const { code, label, tone, explanation: hint } = cephState(ceph, model.offlineNodes(entry.id));
   if (tone === 'unknown')
-    return (ceph.state === 'pending' || ceph.state === 'never' ? checking : unknown)(hint);
+    return (ceph.state === 'pending' || ceph.state === 'never' ? checkingVerdict : unknown)(hint);
   if (tone === 'off') return { label: messages.cephExternal(), tone, hint };
   if (code === cephStateMessages.check.code)
     return { label: tone === 'fail' ? messages.cephError() : messages.cephWarning(), tone, hint };
-  return { label: capitalized(label), tone: tone === 'ok' ? 'neutral' : tone, hint };
+  return { label: capitalize(label), tone: tone === 'ok' ? 'neutral' : tone, hint };
 }
 
 const backupProblems: Partial<Record<AlarmKind, string>> = {

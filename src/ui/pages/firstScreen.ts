@@ -10,9 +10,9 @@ function isLongList(block: Block | ContentBlock): block is ListBlock {
   return block.kind === 'list' && block.isDense === true && block.rows.length > firstScreenRows;
 }
 
-function shortened<Kind extends Block | ContentBlock>(block: Kind): Kind {
+function truncateBlock<Kind extends Block | ContentBlock>(block: Kind): Kind {
   if (isLongList(block)) return { ...block, rows: block.rows.slice(0, firstScreenRows) };
-  return block.kind === 'section' ? { ...block, blocks: block.blocks.map(shortened) } : block;
+  return block.kind === 'section' ? { ...block, blocks: block.blocks.map(truncateBlock) } : block;
 }
 
 /**
@@ -23,5 +23,5 @@ export function firstScreen(blocks: readonly ContentBlock[]): ContentBlock[] | n
   const index = blocks.findIndex((block) =>
     block.kind === 'section' ? block.blocks.some(isLongList) : isLongList(block),
   );
-  return index < 0 ? null : blocks.slice(0, index + 1).map(shortened);
+  return index < 0 ? null : blocks.slice(0, index + 1).map(truncateBlock);
 }

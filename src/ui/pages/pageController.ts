@@ -13,7 +13,7 @@ export interface TableSource {
   /** Whether {@link patch} has more rows to return. */
   hasMore(): boolean;
   /** Returns the table with its first rows. This becomes the baseline for later patches. */
-  full(): TableModel;
+  fullTable(): TableModel;
   /** Returns the changes since the last call, or `null` if there are none. */
   patch(): TablePatch | null;
 }

@@ -48,7 +48,7 @@ export class PageDiffer {
     }
     const { source, about } = block;
     this.#blocks.set(id, about);
-    if (about !== before) return { kind: 'table', id, table: source.full() };
+    if (about !== before) return { kind: 'table', id, table: source.fullTable() };
     const patch = source.patch();
     return patch === null ? unchanged : ({ kind: 'tableChange', id, patch } satisfies TableChange);
   }

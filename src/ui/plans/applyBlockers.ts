@@ -1,4 +1,4 @@
-import { capitalized, plainText } from '../../base/text.ts';
+import { capitalize, plainText } from '../../base/text.ts';
 import type { PlanReply } from '../../contract/intent/plan.ts';
 import type { Quorum } from '../../contract/model/cluster.ts';
 import type { LastKnownReason } from '../../domain/model/clusterContext.ts';
@@ -162,7 +162,7 @@ function serverBlocker({ code, message }: PlanReply['blockers'][number]): ApplyB
   if (/quor/.test(code)) return createBlocker('noQuorum', applyBlockerMessages.noQuorum(), explanation);
   if (/write/.test(code))
     return createBlocker('writesDisabled', applyBlockerMessages.writesDisabled(), explanation);
-  return createBlocker(`server:${code}`, capitalized(plainText(code.replaceAll('_', ' '), 40)), explanation);
+  return createBlocker(`server:${code}`, capitalize(plainText(code.replaceAll('_', ' '), 40)), explanation);
 }
 
 /** Explains an empty plan. The cluster may still differ from the document while a restart or an approval is pending. */

@@ -70,7 +70,7 @@ export class RunFollower implements Disposable {
   }
 
   /** Resolves with the finished run, or with its last known state if the follower is disposed first. */
-  ended(): Promise<IntentRun | null> {
+  waitForEnd(): Promise<IntentRun | null> {
     if (this.isFinished || this.#disposed) return Promise.resolve(this.#run);
     return new Promise((resolve) => {
       const subscription = this.onDidChange(() => {

@@ -63,7 +63,7 @@ export function summarizeQuorum(
   link: CommandLink = editorCommandLink,
 ): QuorumSummary {
   const alarms = model.alarms.all();
-  const prominent = model.alarms.prominent();
+  const prominent = model.alarms.prominentAlarms();
   const shown = alarmLabel(model, prominent, nowMs) ?? withRisks(healthyLabel(model, nowMs), prominent);
   return {
     ...shown,

@@ -2,7 +2,7 @@ import { formatNameList } from '../../base/format.ts';
 import { joinSentences } from '../../base/text.ts';
 import type { RollingMessage } from '../../contract/rolling/rollingPreview.ts';
 import { nameText } from '../../domain/text/labels.ts';
-import { serverText } from '../../domain/text/rollingLabels.ts';
+import { messageText } from '../../domain/text/rollingLabels.ts';
 import { cephMessages } from '../../ha/ceph/cephMessages.ts';
 import { rollingPageMessages as messages } from './rollingPageMessages.ts';
 
@@ -37,7 +37,7 @@ export function summarizeBlockers(blockers: readonly RollingMessage[]): {
     };
   }
   return {
-    reason: first === null ? null : withCount(serverText(first), rest),
+    reason: first === null ? null : withCount(messageText(first), rest),
     nextStep: nextSteps.get(first?.code ?? '')?.() ?? messages.resolveBlockers({ count: rest.length + 1 }),
     others: rest,
   };

@@ -14,8 +14,8 @@ import { nameText } from '../../domain/text/labels.ts';
 import { rollingLabelMessages } from '../../domain/text/rollingLabelMessages.ts';
 import {
   guestStateLabels,
+  messageText,
   plannedStepText,
-  serverText,
   stepLabels,
 } from '../../domain/text/rollingLabels.ts';
 import { bannerBlock, buttons, pageButton, section, text, verdictBanner } from '../pages/blocks.ts';
@@ -72,7 +72,7 @@ function statusBanner(scope: ProgressScope, run: RollingUpdate): Banner {
     run.ended_at !== null
       ? result
       : joinSentences(
-          reason === null ? null : serverText(reason),
+          reason === null ? null : messageText(reason),
           run.state === 'running' ? null : state.explanation,
         );
   return {
@@ -95,7 +95,7 @@ function manualStepSection(scope: ProgressScope, step: ManualStep): PageBlock {
     ...section(
       'manualStep',
       messages.commandOn({ node: nameText(step.node) }),
-      text(serverText(step.instruction)),
+      text(messageText(step.instruction)),
       text([{ code: command }]),
       buttons(
         scope.hasSsh ? { ...pageButton('ssh', messages.openTerminal()), isPrimary: true } : null,
@@ -113,7 +113,7 @@ function leftoverSection(scope: PageScope, leftovers: readonly Leftover[]): Page
   const caption = rollingLabelMessages.notBackToNormal();
   const hasCommands = leftovers.some(({ command }) => command !== null);
   const rows = leftovers.map(({ message, vmid, command }): ListRow => {
-    const sentence = serverText(message);
+    const sentence = messageText(message);
     const code = plainText(command ?? '', 400);
     const copy: Span = { link: messages.copyCommand(), action: { kind: 'copy', text: code } };
     return {
@@ -210,7 +210,7 @@ function nodeDetails(
         cells: [
           plannedStepText(step),
           [{ state: progressState(step.state, run) }],
-          step.message === null ? '' : serverText(step.message),
+          step.message === null ? '' : messageText(step.message),
           durationLine(scope, step),
         ],
       })),

@@ -1,7 +1,7 @@
 import type { Block, Line, ListBlock, ListColumn, PageBlock, Span } from '../../contract/page.ts';
 import type { PlannedGuest, RollingMessage } from '../../contract/rolling/rollingPreview.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { downtimeLabels, guestActionText, serverText } from '../../domain/text/rollingLabels.ts';
+import { downtimeLabels, guestActionText, messageText } from '../../domain/text/rollingLabels.ts';
 import { changeLabel } from '../changes/planText.ts';
 import { linkTo, text } from '../pages/blocks.ts';
 import { commonMessages } from '../text/commonMessages.ts';
@@ -47,7 +47,7 @@ export function messageLines(kind: 'problem' | 'warning', list: readonly Rolling
       : { icon: 'warning', tone: 'warn', label: messages.warning() };
   return list.map((message, index) => ({
     id: `${kind}.${index}`,
-    ...text([icon, ' ', serverText(message)]),
+    ...text([icon, ' ', messageText(message)]),
   }));
 }
 

@@ -16,7 +16,7 @@ export class DiffedTable implements TableSource {
     return false;
   }
 
-  full(): TableModel {
+  fullTable(): TableModel {
     const table = this.#build();
     this.#saveBaseline(table);
     return table;

@@ -28,12 +28,12 @@ export function taskList(
   { nowMs, showsNode = false, showsGuest = false }: TaskListOptions,
 ): ListBlock {
   const offsetMs = model.clockOffsetMs(entry.connection.id);
-  const started = ({ startS }: ListedTask): string =>
+  const startTimeText = ({ startS }: ListedTask): string =>
     startS === null ? commonMessages.notReported() : formatTimestamp(startS * 1000 + offsetMs, nowMs);
   const logLink = (task: ListedTask): Line => [
     {
       link: taskName(task.type),
-      about: messages.openLog({ task: taskName(task.type), time: started(task) }),
+      about: messages.openLog({ task: taskName(task.type), time: startTimeText(task) }),
       action: { kind: 'taskLog', id: entry.id, upid: task.upid },
     },
   ];
@@ -46,7 +46,7 @@ export function taskList(
   const nodeLink = ({ node }: ListedTask): Line =>
     node === null ? '' : [linkTo(model.nodeId(entry.id, node), nameText(node))];
   const allColumns: readonly (ListColumn & { isShown?: boolean; cell: (task: ListedTask) => Line })[] = [
-    { title: messages.started(), cell: started },
+    { title: messages.started(), cell: startTimeText },
     { title: messages.task(), cell: logLink },
     { title: commonMessages.guest(), isShown: showsGuest, cell: guestLink },
     { title: commonMessages.node(), isShown: showsNode, priority: 2, cell: nodeLink },

@@ -25,7 +25,7 @@ export function formatRecordedState({ kind, subject, state, node }: RecordedStat
       // During recovery the guest is no longer on its old node and not yet on a new one.
       return withNode(resourceStateByName(state, node), state === 'recovery' ? null : node);
     case 'guest':
-      if (state === 'nodeLost') return downWithNode(node);
+      if (state === 'nodeLost') return downWithNodeState(node);
       return withNode(guestState({ status: state, template: false }, { isNodeOffline: false }), node);
     case 'node':
     case 'fencing':
@@ -54,7 +54,7 @@ function withNode(state: StateView, node: string | null): StateView {
   return withLabel(state, recordedStateMessages.onNode({ state: state.label, node: plainText(node, 63) }));
 }
 
-function downWithNode(node: string | null): StateView {
+function downWithNodeState(node: string | null): StateView {
   return stateView(
     node === null
       ? recordedStateMessages.downWithUnknownNode

@@ -1,4 +1,4 @@
-import { capitalized } from '../../base/text.ts';
+import { capitalize } from '../../base/text.ts';
 import { toneRank } from '../../contract/stateView.ts';
 import type { Alarm } from '../../domain/alarms/alarm.ts';
 import { needsAttention, toneOfAlarm } from '../../domain/alarms/alarmProminence.ts';
@@ -22,7 +22,7 @@ export function alarmOfRow(model: FleetModel, clusterId: string, rowId: string):
 /** Returns the headline of an alarm that has no subject besides the row. Others do not fit into a description. */
 export function headlineInRow(alarm: Alarm, label: string): string | null {
   return (alarm.subject ?? label) === label
-    ? capitalized(staticHeadline({ ...alarm, subject: null, impact: null }))
+    ? capitalize(staticHeadline({ ...alarm, subject: null, impact: null }))
     : null;
 }
 

@@ -75,7 +75,7 @@ function reportedByText({ quorum }: ClusterContext['cluster']): string | null {
 }
 
 /** Returns a fact that only screen readers get, because the description has no room for it. */
-function spokenOnly(accessibleText: string | null): RowFact {
+function screenReaderFact(accessibleText: string | null): RowFact {
   return accessibleText === null ? null : { text: '', accessibleText };
 }
 
@@ -123,7 +123,7 @@ function clusterFacts(
     return [
       alarmFact(alarm, lastKnown === 'stale', nowMs),
       moreAlarms,
-      spokenOnly(alarm.kind === 'quorumLost' ? reportedByText(cluster) : quorum.label),
+      screenReaderFact(alarm.kind === 'quorumLost' ? reportedByText(cluster) : quorum.label),
       acknowledgedCountText(alarms),
     ];
   if (lastKnown === 'neverRead') return [freshness.code === quorum.code ? null : freshnessFact];

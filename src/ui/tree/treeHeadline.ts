@@ -20,7 +20,7 @@ const maxNamedAlarms = 4;
 
 /** Returns the view's badge: the number of critical alarms, with the most severe ones in the tooltip. */
 export function treeBadge(model: FleetModel): { readonly count: number; readonly tooltip: string } {
-  const critical = model.alarms.prominent().filter((alarm) => severityOf(alarm) === 'critical');
+  const critical = model.alarms.prominentAlarms().filter((alarm) => severityOf(alarm) === 'critical');
   const named = critical
     .slice(0, maxNamedAlarms)
     .map((alarm) => headlineWithCluster(model, alarm, staticHeadline(alarm)));

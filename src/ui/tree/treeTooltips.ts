@@ -1,6 +1,6 @@
 import { formatBytes, formatPercent } from '../../base/format.ts';
 import { formatTimeWithSeconds } from '../../base/formatTime.ts';
-import { capitalized, joinSentences } from '../../base/text.ts';
+import { capitalize, joinSentences } from '../../base/text.ts';
 import type { CountdownMark } from '../../contract/countdown.ts';
 import type { Cluster } from '../../contract/model/cluster.ts';
 import type { Guest } from '../../contract/model/guest.ts';
@@ -346,7 +346,7 @@ function connectionTooltip(model: FleetModel, row: TreeRow, nowMs: number): stri
   if (state.kind === 'waiting' || state.kind === 'halted') {
     const text = explainFleetError(state.error, { connectionName: connection.name, nowMs });
     lines.push(
-      escapeMarkdown(capitalized(joinSentences(text.summary, text.cause)), 600),
+      escapeMarkdown(capitalize(joinSentences(text.summary, text.cause)), 600),
       nextStepLine(text.nextStep),
     );
   } else if (state.kind === 'live') lines.push(treeTooltipMessages.serverHasNoClusters());

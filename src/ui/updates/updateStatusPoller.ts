@@ -49,7 +49,7 @@ export class UpdateStatusPoller implements Disposable {
   }
 
   /** Returns `null` until the cluster's server has responded. */
-  reading({ connection, record }: ClusterEntry): ClusterUpdateResult | null {
+  resultOf({ connection, record }: ClusterEntry): ClusterUpdateResult | null {
     const poller = this.#servers.get(connection.id)?.poller;
     const status = poller?.value?.clusters.find(({ cluster }) => cluster === record.key);
     return poller?.value == null || status === undefined

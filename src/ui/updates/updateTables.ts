@@ -37,8 +37,12 @@ export interface ClusterView {
 
 /** Evaluates a node. If the last request failed, its states become "last known". */
 export function toNodeView(status: NodeUpdates, { serverTimeMs, isStale }: ClusterUpdateResult): NodeView {
-  const shown = (state: StateView): StateView => (isStale ? lastKnownState(state) : state);
-  return { status, pending: shown(pendingState(status, serverTimeMs)), reboot: shown(rebootState(status)) };
+  const toShownState = (state: StateView): StateView => (isStale ? lastKnownState(state) : state);
+  return {
+    status,
+    pending: toShownState(pendingState(status, serverTimeMs)),
+    reboot: toShownState(rebootState(status)),
+  };
 }
 
 export function toClusterView(

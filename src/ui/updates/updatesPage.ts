@@ -128,7 +128,7 @@ class UpdatesPage extends BasePage implements PageController {
 
   #clusters(): ClusterView[] {
     return this.#entries()
-      .map((entry) => toClusterView(this.#services.model, entry, this.#status.reading(entry)))
+      .map((entry) => toClusterView(this.#services.model, entry, this.#status.resultOf(entry)))
       .sort((a, b) => compareNatural(a.name, b.name));
   }
 

@@ -48,7 +48,7 @@ export class InProcessEndpoint implements PveEndpoint {
     const { route, token, faults } = this.#options;
     const target = new URL(pathAndQuery, 'http://simulator.invalid');
     this.#options.onRequest?.(target.pathname);
-    const fault = faults.matching(0, target.pathname);
+    const fault = faults.findMatching(0, target.pathname);
     const api = route();
     if (api === undefined || fault?.kind === 'down')
       throw new HttpFailure('connectionRefused', this.endpoint, 'refused');

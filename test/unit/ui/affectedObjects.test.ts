@@ -87,7 +87,7 @@ describe('an offline node', () => {
     await clock.advance(1_000);
     const table = content().blocks.at(-1);
     assert.ok(table?.kind === 'liveTable');
-    const row = table.source.full().rows[1];
+    const row = table.source.fullTable().rows[1];
     assert.deepEqual(
       [row?.tone, row?.cells.updates?.tone, row?.cells.reboot?.tone],
       ['fail', 'fail', 'unknown'],

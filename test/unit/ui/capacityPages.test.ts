@@ -44,7 +44,7 @@ const tables = (page: PageController): Record<string, TableModel> =>
   Object.fromEntries(
     page
       .build(builtAtMs)
-      .blocks.flatMap((block) => (block.kind === 'liveTable' ? [[block.id, block.source.full()]] : [])),
+      .blocks.flatMap((block) => (block.kind === 'liveTable' ? [[block.id, block.source.fullTable()]] : [])),
   );
 
 describe('the Capacity page', () => {

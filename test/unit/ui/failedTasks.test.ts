@@ -49,7 +49,7 @@ async function open(scope: string | null, reply: object) {
 function table(page: PageController): TableModel {
   const [block] = page.build(builtAtMs).blocks;
   assert.ok(block?.kind === 'liveTable');
-  return block.source.full();
+  return block.source.fullTable();
 }
 
 describe('failed tasks', () => {

@@ -34,7 +34,7 @@ function open(records: Partial<FleetRecords>) {
   const cells = () => {
     const block = page?.build(clock.now()).blocks[0];
     assert.ok(block?.kind === 'liveTable');
-    return block.source.full().rows[0]?.cells ?? {};
+    return block.source.fullTable().rows[0]?.cells ?? {};
   };
   return { fixture, cells };
 }

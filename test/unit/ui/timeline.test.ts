@@ -65,7 +65,7 @@ function pagePartsOf(input: TimelineInput): PageParts {
   const parts = blocks.flatMap((block) => (block.kind === 'section' ? block.blocks : []));
   return {
     strips: parts.flatMap((block) => (block.kind === 'strips' ? block.strips : [])),
-    table: events.full(),
+    table: events.fullTable(),
     guests: choices.find(({ name }) => name === 'guest')?.options ?? [],
     banners,
   };

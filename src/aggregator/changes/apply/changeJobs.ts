@@ -36,7 +36,7 @@ export function creationJob(api: ClusterApi, diff: ParsedDiff, path: string): Ta
         ? changeResult('all', 'success', applyResultMessages.created())
         : changeResult('all', 'warnings', applyResultMessages.createdWithWarnings({ count: call.warnings }));
     },
-    unverified: (_call, reason) => unknownResult(causeSentence(reason)),
+    unverifiedResult: (_call, reason) => unknownResult(causeSentence(reason)),
   };
 }
 
@@ -66,7 +66,7 @@ export function settingsJob(
           : applyResultMessages.settingsUnchanged({ keys: settingsState.missing.join(', '), seconds }),
       );
     },
-    unverified: (call) =>
+    unverifiedResult: (call) =>
       unknownResult(
         call.state === 'ok' ? applyResultMessages.acceptedButUnreadable() : causeSentence(call.message),
       ),
@@ -101,7 +101,7 @@ export function resizeJob(api: ClusterApi, diff: ParsedDiff, resize: PreparedCal
         applyResultMessages.diskSizeUnchanged({ disk }),
       );
     },
-    unverified: () => unknownResult(applyResultMessages.diskSizeUnreadable({ disk })),
+    unverifiedResult: () => unknownResult(applyResultMessages.diskSizeUnreadable({ disk })),
   };
 }
 

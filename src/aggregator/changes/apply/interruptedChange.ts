@@ -47,7 +47,7 @@ export async function interruptedChangeResult(
             )
           : settingsResult(result, null);
       },
-      unverified: () =>
+      unverifiedResult: () =>
         interruptedUnknownResult(applyResultMessages.guestUnreadable({ vmid: diff.payload.vmid })),
     };
     // The settings may have been sent long after the step began, so the search starts now.
@@ -69,7 +69,7 @@ export async function interruptedChangeResult(
           ? notAppliedResult(applyResultMessages.interruptedNotCreated({ vmid }))
           : interruptedUnknownResult(applyResultMessages.creatorUnknown({ vmid }));
       },
-      unverified: (_call, reason) =>
+      unverifiedResult: (_call, reason) =>
         interruptedUnknownResult(applyResultMessages.existenceUnreadable({ vmid, error: reason })),
     },
     upid === null ? interrupted : { state: 'accepted', upid, isAdopted: false },

@@ -176,7 +176,7 @@ export class RequestExecutor {
       // The reason is stored in the request.
       if (!(error instanceof ChangeRejectedError)) throw error;
     }
-    await this.settled(id);
+    await this.waitUntilSettled(id);
   }
 
   /** Claims a request, records the execution and sends the call. */
@@ -243,11 +243,11 @@ export class RequestExecutor {
           : { state: 'accepted', upid: record.upid, isAdopted: false },
       ),
     );
-    await this.settled(record.id);
+    await this.waitUntilSettled(record.id);
   }
 
   /** Resolves when this process has finished a request, or immediately if it is not working on it. */
-  async settled(id: number): Promise<void> {
+  async waitUntilSettled(id: number): Promise<void> {
     await this.#running.get(id);
   }
 

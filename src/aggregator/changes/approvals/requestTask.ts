@@ -68,7 +68,7 @@ export class RequestTask {
       searchMs: maxStartDelayMs,
       isEffectVisible: () => isVmidFree(cluster.api, vmid),
       verify: (call, waiting) => this.#verify(call, waiting),
-      unverified: () => 'retry',
+      unverifiedResult: () => 'retry',
     };
     this.#context = {
       cluster,

@@ -104,7 +104,7 @@ export class DrainAssignment {
   #checkPartners(sid: string, first: PlacementQuery): Pick<Candidate, 'partners' | 'findings'> {
     const partners = new Map<string, PlacementQuery>();
     const findings: PlacementFinding[] = [];
-    const together = this.#rules.together(sid);
+    const together = this.#rules.colocatedWith(sid);
     if (together.length === 0) return { partners, findings };
     const reserved = this.#reserved.copy();
     reserveTarget(reserved, first);

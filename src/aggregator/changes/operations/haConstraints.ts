@@ -41,7 +41,7 @@ export class LiveHaRules {
   }
 
   /** Returns the resources that HA keeps on the same node as this one. */
-  together(sid: string): string[] {
+  colocatedWith(sid: string): string[] {
     return [...(this.#compiled.together.get(sid) ?? [])];
   }
 
@@ -54,7 +54,7 @@ export class LiveHaRules {
     const resource = this.#resources.get(sid);
     if (resource === undefined) return null;
     const group = this.#facts.ha.groups?.find((candidate) => candidate.group === resource.group);
-    const members = [sid, ...this.together(sid)];
+    const members = [sid, ...this.colocatedWith(sid)];
     const rule = this.#rules.find(
       ({ kind, resources }) => kind === 'node' && members.some((member) => resources.has(member)),
     );

@@ -6,7 +6,7 @@ import {
   type PlacementQuery,
   type PlacementTopic,
 } from '../../../ha/localResources/placementQuery.ts';
-import { isRow, readText } from '../../../pve/values.ts';
+import { isJsonObject, readText } from '../../../pve/values.ts';
 import type { ClusterApi } from '../intentCluster.ts';
 import { haSid } from '../preflight/haConsequences.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
@@ -56,7 +56,7 @@ export async function assessMigration(
   ]);
   if ('lock' in check) return { lock: check.lock, targets: [], hasLocalDisks: false };
   // Before Proxmox VE 9, containers have no check that would report the lock.
-  const lock = guest.kind === 'lxc' && isRow(config) ? readText(config.lock) : null;
+  const lock = guest.kind === 'lxc' && isJsonObject(config) ? readText(config.lock) : null;
   if (lock !== null) return { lock, targets: [], hasLocalDisks: false };
   const names = facts.nodes
     .map(({ name }) => name)
@@ -102,7 +102,7 @@ const guestBlockerCodes: ReadonlyMap<PlacementTopic, string> = new Map([
 
 /** Returns what prevents any migration of a guest, or `null` if nothing does. */
 export function guestBlocker(vmid: number, { lock, targets }: MigrationAssessment): StepBlocker | null {
-  if (lock === 'migrate') return alreadyMigrating(vmid);
+  if (lock === 'migrate') return alreadyMigratingBlocker(vmid);
   if (lock !== null)
     return { code: 'guest_locked', message: blockerMessage({ code: 'guest_locked', lock }, vmid) };
   for (const { topic, text: reason } of targets.flatMap((target) => blockersOf(findingsOf(target)))) {
@@ -113,7 +113,7 @@ export function guestBlocker(vmid: number, { lock, targets }: MigrationAssessmen
 }
 
 /** Returns the blocker for a guest that another migration has locked. */
-export function alreadyMigrating(vmid: number): StepBlocker {
+export function alreadyMigratingBlocker(vmid: number): StepBlocker {
   return { code: 'guest_locked', message: migrationCheckMessages.alreadyMigrating({ vmid }) };
 }
 

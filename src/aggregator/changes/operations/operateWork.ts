@@ -9,7 +9,7 @@ import { finishItem } from '../runs/auditedItem.ts';
 import { migrationTargetOf } from '../runs/runView.ts';
 import type { ItemExecutor, RunWork } from '../runs/runWorker.ts';
 import { migrationCheckMessages } from './migrationCheckMessages.ts';
-import { alreadyMigrating } from './migrationTargets.ts';
+import { alreadyMigratingBlocker } from './migrationTargets.ts';
 import { operationStepMessages } from './operationStepMessages.ts';
 import { readRemainingGuests } from './remainingGuests.ts';
 
@@ -59,7 +59,7 @@ export function createOperationWork(options: OperationWorkOptions): RunWork {
     ...(drainNode === null
       ? {}
       : {
-          async conclude() {
+          async finalize() {
             const remaining = await readRemainingGuests(cluster.api, drainNode);
             return {
               remaining_json: remaining && JSON.stringify(remaining),
@@ -83,7 +83,7 @@ function withMigrationLock(
     if (item.op !== 'migrate' || vmid === null) return executeItem(item, control);
     const holder = await control.withStoreRetry(() => claims.claimMigration(cluster.key, vmid, item));
     if (holder !== null) {
-      const { code, message } = alreadyMigrating(vmid);
+      const { code, message } = alreadyMigratingBlocker(vmid);
       // Waiting must not turn into a second migration that the user did not intend.
       const hasSameTarget = drainNode !== null || migrationTargetOf(holder) === migrationTargetOf(item);
       return canContinue && hasSameTarget

@@ -146,7 +146,7 @@ export class OperationJob<Target extends Subject, Options> implements TaskJob<Ch
     });
   }
 
-  unverified(call: CallResult, reason: string): ChangeResult {
+  unverifiedResult(call: CallResult, reason: string): ChangeResult {
     const cause = 'message' in call ? [operationStepMessages.cause({ reason: call.message })] : [];
     return unknownResult(
       ...cause,

@@ -1,6 +1,6 @@
 import { parsePropertyString } from '../../../base/propertyString.ts';
 import { parsePermissions } from '../../../pve/permissions.ts';
-import { isRow, type RawRow } from '../../../pve/values.ts';
+import { isJsonObject, type RawRow } from '../../../pve/values.ts';
 import { parseTags } from '../guest/tags.ts';
 import type { ClusterApi } from '../intentCluster.ts';
 
@@ -19,9 +19,9 @@ export interface TagRules {
 /** Reads the tag restrictions. Rejects with `HttpFailure`. */
 export async function readTagRules(api: Pick<ClusterApi, 'get'>): Promise<TagRules> {
   const data = await api.get('/cluster/options');
-  const options: RawRow = isRow(data) ? data : {};
+  const options: RawRow = isJsonObject(data) ? data : {};
   const access = options['user-tag-access'];
-  const policy = isRow(access)
+  const policy = isJsonObject(access)
     ? access['user-allow']
     : parsePropertyString(String(access ?? '')).pairs.get('user-allow');
   const allowsAnyTag = policy === undefined || policy === 'free';

@@ -39,7 +39,7 @@ export interface RunWork {
   /** Whether an item that failed before anything was sent waits and is tried again. */
   readonly shouldRetry?: (failed: RunItemRecord, hasTimedOut: boolean) => boolean;
   /** Returns the final result to store for the run, once every item has finished. */
-  readonly conclude?: () => Promise<{ readonly remaining_json: string | null; readonly isComplete: boolean }>;
+  readonly finalize?: () => Promise<{ readonly remaining_json: string | null; readonly isComplete: boolean }>;
 }
 
 export interface RunWorkerOptions {
@@ -121,7 +121,7 @@ export class RunWorker {
   async #finishRun(items: readonly RunItemRecord[]): Promise<void> {
     const { store, journal, clock, onDidChangeRun } = this.#options;
     const run = this.#run;
-    const { isComplete = true, remaining_json = null } = (await this.#work.conclude?.()) ?? {};
+    const { isComplete = true, remaining_json = null } = (await this.#work.finalize?.()) ?? {};
     const itemsResult = overallResultOf(items);
     const overall = !isComplete && itemsResult === 'succeeded' ? 'partial' : itemsResult;
     const { audit_entry_id: entry } = run;

@@ -54,7 +54,7 @@ export interface TaskJob<Result extends object> {
   /** Compares the call's result with the actual state. It is called again after an `HttpFailure`, until the timeout. */
   verify(call: CallResult, waiting: WaitState): Promise<Result | PendingVerification>;
   /** The result when the state could not be read until the timeout. */
-  unverified(call: CallResult, reason: string): Result | PendingVerification;
+  unverifiedResult(call: CallResult, reason: string): Result | PendingVerification;
   /** How long Proxmox may be unreachable, and how long the effect may lag behind the task. Default: that of the runner. */
   readonly timeoutMs?: number | undefined;
   /** How long to look for the task of an unconfirmed call. Default: a few polls if `lost`, `maxStartDelayMs` if `interrupted`. */

@@ -70,7 +70,7 @@ export class TaskRunner {
   /** Sends a call, and returns as soon as Proxmox has accepted or refused it, or the reply is lost. */
   async dispatch(job: Job, call: () => Promise<unknown>, context: TaskContext): Promise<Dispatch> {
     const { task } = job;
-    const reply = await this.#serialized(task, context, () => this.#call(task, call, context));
+    const reply = await this.#runExclusively(task, context, () => this.#call(task, call, context));
     if ('state' in reply) return reply;
     const { failure, sent } = reply;
     const lost: Dispatch = { state: 'lost', reason: failure.message, sent };
@@ -177,7 +177,7 @@ export class TaskRunner {
   }
 
   #adopt(job: Job, task: TaskQuery, sent: SentCall, context: TaskContext): Promise<Adoption> {
-    return this.#serialized(task, context, async () => {
+    return this.#runExclusively(task, context, async () => {
       const search = { ...this.#options, cluster: context.cluster };
       const { upids, uncertainty } = await findTaskCandidates(task, sent, search);
       const [first, ...others] = upids;
@@ -231,7 +231,7 @@ export class TaskRunner {
       const hasTimedOut = elapsedMs >= this.#timeoutOf(job);
       const result = await job.verify(call, { elapsedMs, hasTimedOut }).catch((error: unknown) => {
         if (!(error instanceof HttpFailure)) throw error;
-        return hasTimedOut ? job.unverified(call, error.message) : 'pending';
+        return hasTimedOut ? job.unverifiedResult(call, error.message) : 'pending';
       });
       if (result === 'progressing') sinceMs = clock.monotonicMs();
       else if (result !== 'pending') return result;
@@ -243,7 +243,7 @@ export class TaskRunner {
     return job.timeoutMs ?? this.#options.timeoutMs;
   }
 
-  #serialized<T>(task: TaskQuery | null, { cluster }: TaskContext, work: () => Promise<T>): Promise<T> {
+  #runExclusively<T>(task: TaskQuery | null, { cluster }: TaskContext, work: () => Promise<T>): Promise<T> {
     return this.#queue.run(`${cluster.key}/${task?.vmid ?? ''}`, work);
   }
 

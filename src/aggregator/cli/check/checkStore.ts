@@ -53,12 +53,12 @@ async function evaluateStore(store: ResolvedStore, found: InspectedStore): Promi
     case 'current':
       return {
         ...toCheck('ok', checkMessages.storeWritable({ location }), null),
-        ...(await examine(found.db)),
+        ...(await inspectDatabase(found.db)),
       };
   }
 }
 
-async function examine(db: Store['db']): Promise<Omit<StoreCheck, 'result'>> {
+async function inspectDatabase(db: Store['db']): Promise<Omit<StoreCheck, 'result'>> {
   await writeProbe(db);
   const { netbox_to_proxmox_enabled: isEnabled, endpoints } = await readSettings(db);
   return {

@@ -3,7 +3,7 @@ import { systemClock } from '../../../base/clock.ts';
 import type { FleetError } from '../../../contract/model/fleetError.ts';
 import { clusterNameFromStatus, parseClusterStatus } from '../../../pve/clusterStatus.ts';
 import { type PvePermissions, parsePermissions } from '../../../pve/permissions.ts';
-import { isRow } from '../../../pve/values.ts';
+import { isJsonObject } from '../../../pve/values.ts';
 import type { EndpointSet } from '../../collect/endpointSet.ts';
 import { toFleetError } from '../../collect/toFleetError.ts';
 import type { ResolvedEndpoint } from '../../config.ts';
@@ -45,7 +45,7 @@ export function probeEndpoint(endpoint: ResolvedEndpoint, callDeadlineMs: number
     let permissions: PvePermissions | null = null;
     try {
       const reply = await connection.getWithoutFailover('/version');
-      version = isRow(reply) && typeof reply.version === 'string' ? reply.version : null;
+      version = isJsonObject(reply) && typeof reply.version === 'string' ? reply.version : null;
       permissions = parsePermissions(await connection.getWithoutFailover('/access/permissions'));
       const { rows, dropped } = parseClusterStatus(await connection.getWithoutFailover('/cluster/status'));
       if (rows.length === 0) throw new Error(checkMessages.notProxmox());

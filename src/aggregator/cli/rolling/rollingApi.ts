@@ -1,7 +1,7 @@
 import type * as z from 'zod';
 import { plainText } from '../../../base/text.ts';
 import { type Route, routePath } from '../../../contract/routes.ts';
-import { isRow } from '../../../pve/values.ts';
+import { isJsonObject } from '../../../pve/values.ts';
 import { CommandError } from '../commandLine.ts';
 import { type ServerConnection, ServerUnreachableError } from '../serverConnection.ts';
 import { serverConnectionMessages } from '../serverConnectionMessages.ts';
@@ -41,9 +41,9 @@ export function createRollingApi(connection: ServerConnection): RollingApi {
     const { status, json } = reply;
     if (status >= 500 || status === 429) throw new ServerUnreachableError(connection.rejectionText(reply));
     if (status >= 300) {
-      if (isRow(json) && typeof json.reason === 'string' && typeof json.detail === 'string')
+      if (isJsonObject(json) && typeof json.reason === 'string' && typeof json.detail === 'string')
         throw new CommandError(plainText(json.detail, 1_000));
-      const isMissingRoute = status === 404 && !(isRow(json) && 'message' in json);
+      const isMissingRoute = status === 404 && !(isJsonObject(json) && 'message' in json);
       throw new CommandError(
         isMissingRoute ? messages.notOffered({ server }) : connection.rejectionText(reply),
       );

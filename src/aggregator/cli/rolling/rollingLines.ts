@@ -12,6 +12,7 @@ import {
   downtimeLabels,
   guestActionText,
   guestStateLabels,
+  messageText,
   plannedStepText,
   previewVerdict,
   previewWarnings,
@@ -19,7 +20,6 @@ import {
   quorumText,
   rollingTitle,
   runStateLabels,
-  serverText,
   stepLabels,
 } from '../../../domain/text/rollingLabels.ts';
 import { rollingCliMessages as messages } from './rollingCliMessages.ts';
@@ -29,7 +29,7 @@ import { rollingCliMessages as messages } from './rollingCliMessages.ts';
 const indent = (lines: readonly string[]): string[] => lines.map((line) => `  ${line}`);
 
 function warningLines(warnings: readonly RollingMessage[]): string[] {
-  return warnings.map((warning) => messages.warning({ text: serverText(warning) }));
+  return warnings.map((warning) => messages.warning({ text: messageText(warning) }));
 }
 
 /** Returns the verdict, the problems, and what happens on each node. */
@@ -37,7 +37,7 @@ export function previewLines(preview: RollingPreview): string[] {
   return [
     rollingTitle(preview.mode, nameText(preview.cluster)),
     previewVerdict(preview),
-    ...preview.blockers.map((blocker) => messages.problem({ text: serverText(blocker) })),
+    ...preview.blockers.map((blocker) => messages.problem({ text: messageText(blocker) })),
     ...warningLines(previewWarnings(preview)),
     ...preview.nodes.flatMap((node, index) => [
       '',
@@ -79,7 +79,7 @@ export function stepLine({ node }: RollingNode, { kind, state, message }: Rollin
     step: stepLabels[kind](),
     state: progressLabels[state](),
   });
-  return message === null ? line : joinSentences(`${line}.`, serverText(message));
+  return message === null ? line : joinSentences(`${line}.`, messageText(message));
 }
 
 /** Returns every step of a run, and the guests that are not on their node. */
@@ -112,10 +112,10 @@ export function statusLines(run: RollingUpdate, commandFor: (action: string) => 
   return [
     stateLine(run),
     ...indent([
-      ...(reason === null ? [] : [serverText(reason)]),
+      ...(reason === null ? [] : [messageText(reason)]),
       ...(isManual
         ? [
-            serverText(manual.instruction),
+            messageText(manual.instruction),
             ...suggest(messages.runOnNode({ node: nameText(manual.node) }), plainText(manual.command)),
             ...(manual.needs_confirmation
               ? suggest(messages.thenConfirm(), stepCommand('confirm', manual))
@@ -128,7 +128,7 @@ export function statusLines(run: RollingUpdate, commandFor: (action: string) => 
       ...(leftovers.length === 0 ? [] : [`${rollingLabelMessages.notBackToNormal()}:`]),
       ...indent(
         leftovers.flatMap(({ message, command }) =>
-          command === null ? [serverText(message)] : suggest(serverText(message), plainText(command)),
+          command === null ? [messageText(message)] : suggest(messageText(message), plainText(command)),
         ),
       ),
       ...(run.ended_at !== null && leftovers.length === 0 ? [rollingLabelMessages.nothingLeft()] : []),

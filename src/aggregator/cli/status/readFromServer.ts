@@ -2,7 +2,7 @@ import type * as z from 'zod';
 import { delay, systemClock } from '../../../base/clock.ts';
 import { alarmRoutes } from '../../../contract/alarmRoutes.ts';
 import { routes } from '../../../contract/routes.ts';
-import { isRow } from '../../../pve/values.ts';
+import { isJsonObject } from '../../../pve/values.ts';
 import { CommandError } from '../commandLine.ts';
 import { ServerConnection, type ServerOptions } from '../serverConnection.ts';
 import { serverConnectionMessages } from '../serverConnectionMessages.ts';
@@ -24,7 +24,7 @@ export async function readFromServer(options: ServerOptions, timeoutMs: number):
     const reply = await connection.request('GET', route.path, timeoutMs);
     if (reply.status === 404) throw new CommandError(statusMessages.notOffered({ server }));
     if (reply.status !== 200) throw new CommandError(connection.rejectionText(reply));
-    const rows = isRow(reply.json) ? reply.json[list] : null;
+    const rows = isJsonObject(reply.json) ? reply.json[list] : null;
     const { data } = route.reply.safeParse(reply.json);
     if (data === undefined || !Array.isArray(rows) || rows.length !== data[list].length)
       throw new CommandError(serverConnectionMessages.invalidReply({ server }));

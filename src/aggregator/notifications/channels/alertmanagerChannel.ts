@@ -1,5 +1,5 @@
 import type { Clock } from '../../../base/clock.ts';
-import { capitalized, plainText } from '../../../base/text.ts';
+import { capitalize, plainText } from '../../../base/text.ts';
 import type { FleetAlarm } from '../../../contract/model/fleetAlarm.ts';
 import { type Incident, type IncidentEvent, incidentKey } from '../incident.ts';
 import { testKind } from '../notificationRules.ts';
@@ -79,7 +79,7 @@ function toAlert(alarm: FleetAlarm, startsAtMs: number, endsAtMs: number): Alert
   const { kind, cluster } = alarm;
   return {
     labels: {
-      alertname: `Proxbox${capitalized(kind)}`,
+      alertname: `Proxbox${capitalize(kind)}`,
       alarm: plainText(incidentKey(alarm)),
       kind,
       severity: alarm.severity,

@@ -99,7 +99,7 @@ export class GuestResolver implements Disposable {
     const netbox = await catchReadError(this.#readSources(diffs, origin));
     const results: (ResolvedChange | ChangeRejectedError)[] = [];
     for (const [index, diff] of diffs.entries()) {
-      const resolving = async (): Promise<ResolvedChange> => {
+      const resolveChange = async (): Promise<ResolvedChange> => {
         const source = 'readError' in netbox ? null : (netbox.sources[index] ?? null);
         if (source instanceof ChangeRejectedError) throw source;
         if (source !== null && 'links' in netbox) return this.#resolveViaNetBox(diff, source, netbox.links);
@@ -118,7 +118,7 @@ export class GuestResolver implements Disposable {
         if ('links' in netbox) netbox.links.requireWrites(cluster.key);
         return { diff, cluster, source: { readError } };
       };
-      results.push(await catchRejection(resolving()));
+      results.push(await catchRejection(resolveChange()));
     }
     return results;
   }

@@ -337,7 +337,7 @@ class StreamClient {
     this.keyId = keyId;
     this.acceptsParts = acceptsParts;
     // Defer, so that a fast client cannot monopolize the event loop.
-    response.on('drain', () => setImmediate(() => this.#drained()));
+    response.on('drain', () => setImmediate(() => this.#onDrained()));
     response.on('close', () => this.#close());
     response.on('error', () => this.#close());
   }
@@ -383,7 +383,7 @@ class StreamClient {
     this.#close();
   }
 
-  #drained(): void {
+  #onDrained(): void {
     this.#isCongested = false;
     if (!this.#isClosed) this.onDidDrain();
   }

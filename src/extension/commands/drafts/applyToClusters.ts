@@ -30,7 +30,7 @@ export async function applyToClusters(planned: readonly PlannedDraft[]): Promise
       try {
         const follower = await draft.document.session.apply();
         follower.onDidChange(() => changed.fire());
-        await follower.ended();
+        await follower.waitForEnd();
       } catch (error) {
         rejections.set(draft, messageOf(error));
       }

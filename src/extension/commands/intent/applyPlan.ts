@@ -102,7 +102,7 @@ async function showRunProgress(
     intentCommandMessages.applying({ cluster: plainText(follower.snapshot().cluster, 60) }),
     {
       label: documentLabel(intentDocument),
-      ended: follower.ended(),
+      ended: follower.waitForEnd(),
       task: () => (connectionId === undefined ? null : taskOfRun(connectionId, follower.run)),
       progress: {
         read: () => progressOf(follower),

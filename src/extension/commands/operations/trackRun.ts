@@ -60,7 +60,7 @@ export async function startAndTrackRun(views: ChangeViews, request: RunRequest):
   try {
     const watchResult = await watchWithProgress(`${progressTitle} ${targetLabel}`, {
       label: targetLabel,
-      ended: follower.ended(),
+      ended: follower.waitForEnd(),
       task,
       progress: {
         read: () => progressOf(follower),

@@ -541,7 +541,7 @@ describe('an apply run', () => {
     const other = startProcess('two');
     for (let minuteMs = 0; minuteMs < 5; minuteMs += 1) {
       await clock.advance(60_000);
-      assert.deepEqual(await store.runs.abandoned(clock.now()), []);
+      assert.deepEqual(await store.runs.listAbandoned(clock.now()), []);
       await other.cleanup.runOnce();
     }
     setTaskStatus(createUpid, { status: 'stopped', exitstatus: 'OK' });

@@ -198,7 +198,7 @@ describe('an operation interrupted by a crash', () => {
     void startProcess('second', world).cleanup.runOnce();
     for (let polls = 0; polls < 8; polls += 1) {
       await clock.advance(10_000);
-      assert.deepEqual(await store.runs.abandoned(clock.now()), [], `after ${polls * 10} s`);
+      assert.deepEqual(await store.runs.listAbandoned(clock.now()), [], `after ${polls * 10} s`);
     }
     const item = async () => (await store.runs.find('run-1'))?.items[0];
     assert.deepEqual([(await item())?.status, (await item())?.upid], ['running', start]);

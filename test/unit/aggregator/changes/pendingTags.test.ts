@@ -13,7 +13,7 @@ describe('the pending-deletion tag', () => {
     (harness.cluster.responses.get('/nodes/pve1/qemu/105/config') as { tags: string }).tags;
   const round = async (): Promise<void> => {
     await harness.service.cleanup.runOnce();
-    await harness.service.cleanup.settled();
+    await harness.service.cleanup.waitUntilSettled();
     await settle();
   };
 

@@ -38,7 +38,7 @@ describe('the task runner', () => {
   const job: TaskJob<CallResult> = {
     task: { node: 'pve1', vmid: 105, types: ['qmreset'] },
     verify: async (call) => call,
-    unverified: (call) => call,
+    unverifiedResult: (call) => call,
   };
   const context = () => ({
     cluster,

@@ -70,7 +70,9 @@ describe("a cluster's timeline", () => {
       (await fleet.events()).map(({ kind, subject, from, to, detail }) => [kind, subject, from, to, detail]),
       [['reading', 'reading', null, 'read', 'began']],
     );
-    assert.deepEqual(await fleet.store.recorded(), [{ cluster: 'prod', sinceMs: fleet.clock.now() }]);
+    assert.deepEqual(await fleet.store.listRecordedSince(), [
+      { cluster: 'prod', sinceMs: fleet.clock.now() },
+    ]);
     assert.deepEqual(await eventsAfter(fleetWith(), fleetWith()), []);
   });
 

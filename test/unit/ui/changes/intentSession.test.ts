@@ -311,7 +311,7 @@ describe('IntentSession', () => {
     opened.port.handlers?.onRun(
       buildRun(['succeeded', 'failed', 'delete-pending-approval'], { state: 'done', overall: 'partial' }),
     );
-    const ended = await follower.ended();
+    const ended = await follower.waitForEnd();
     assert.equal(ended?.overall, 'partial');
     const failed = (guest: string) =>
       planPageMessages.itemResult({ guest, state: runStateMessages.failed() });

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { capitalized } from '../../../../src/base/text.ts';
+import { capitalize } from '../../../../src/base/text.ts';
 import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
 import { whatIfSchema } from '../../../../src/contract/model/whatIf.ts';
 import type { TableModel } from '../../../../src/contract/panels.ts';
@@ -65,7 +65,7 @@ function open(records: Partial<FleetRecords>, tab: ClusterTab = 'nodes') {
     table(id: string): TableModel {
       const block = build().blocks.find((candidate) => candidate.id === id);
       assert.ok(block?.kind === 'liveTable', id);
-      return block.source.full();
+      return block.source.fullTable();
     },
   };
 }
@@ -283,7 +283,7 @@ describe('the Storage tab', () => {
   it("shows Ceph's health, OSDs and pools, and failing replication jobs", () => {
     const { text, table } = open(buildTroubledFleet(), 'storage');
     for (const expected of [
-      capitalized(cephStateMessages.degraded()),
+      capitalize(cephStateMessages.degraded()),
       'pve3 · ssd · 1 · 1 · 0',
       'OSD_DOWN',
       `pve2 · ${messages.jobsWithProblems({ count: 1 })}`,

@@ -159,11 +159,11 @@ export const overwriteGuest: GuardedAction = {
       evidence.kind === 'no_task'
         ? approvedActionMessages.responseLost({ error: evidence.message })
         : evidence.message;
-    const partial = (message: string): ActionResult => ({
+    const partialResult = (message: string): ActionResult => ({
       outcome: deriveOutcome('partial', 'error'),
       message,
     });
-    if (live === null) return partial(overwriteMessages.guestRemoved({ error, vmid }));
+    if (live === null) return partialResult(overwriteMessages.guestRemoved({ error, vmid }));
     // Proxmox empties the configuration of a VM before it deletes a disk, and that of a container right after.
     const isIntact = approvalFingerprint(live.snapshot) === record.approved_material;
     if (evidence.kind === 'no_task' && isIntact && live.lock === null)
@@ -173,7 +173,7 @@ export const overwriteGuest: GuardedAction = {
       };
     if (evidence.kind !== 'task_failed') return unknownResult(record, overwriteGuest, error);
     const hasSettings = ['rootfs', 'boot', 'smbios1'].some((key) => key in live.snapshot.config);
-    if (!isIntact && !hasSettings) return partial(overwriteMessages.disksLost({ error, vmid }));
+    if (!isIntact && !hasSettings) return partialResult(overwriteMessages.disksLost({ error, vmid }));
     // A worker that was killed may have been deleting disks, or may have finished.
     if (!isIntact || live.lock !== null || error.startsWith('unexpected status'))
       return unknownResult(record, overwriteGuest, error);

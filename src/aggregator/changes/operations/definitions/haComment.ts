@@ -11,9 +11,9 @@ export function hasComment(
 ): boolean {
   const [actual, requested] = [(stored ?? '').trim(), desired.trim()];
   if (sent === null) return actual === requested;
-  return sent.isConfirmed || asciiOf(actual) === asciiOf(requested);
+  return sent.isConfirmed || keepVisibleAscii(actual) === keepVisibleAscii(requested);
 }
 
-function asciiOf(text: string): string {
+function keepVisibleAscii(text: string): string {
   return text.replace(/[^!-~]/g, '');
 }

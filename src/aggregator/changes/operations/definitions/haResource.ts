@@ -12,7 +12,7 @@ import { findMoveFailure } from '../moveResult.ts';
 import type { Operation, SentOperation, StepBlocker } from '../operation.ts';
 import { hasComment } from './haComment.ts';
 import { migrate } from './migrate.ts';
-import { preservingSecrets } from './preserveSecrets.ts';
+import { withPreservedSecrets } from './preserveSecrets.ts';
 
 /** The operations that add, remove, configure and move HA resources. */
 
@@ -157,7 +157,7 @@ function hasSettings(
   );
 }
 
-export const changeHaResource: Operation<HaResourceSubject, Settings> = preservingSecrets({
+export const changeHaResource: Operation<HaResourceSubject, Settings> = withPreservedSecrets({
   ...resourceOperation,
   successMessage: () => haStepMessages.settingsChanged(),
   noOpMessage: () => haStepMessages.settingsUnchanged(),

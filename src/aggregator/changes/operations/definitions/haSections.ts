@@ -10,7 +10,7 @@ import { type HaSectionSubject, haGroups, haRules } from '../haSectionSubject.ts
 import { haStepMessages } from '../haStepMessages.ts';
 import type { StepBlocker } from '../operation.ts';
 import { operationStepMessages } from '../operationStepMessages.ts';
-import { preservingSecrets } from './preserveSecrets.ts';
+import { withPreservedSecrets } from './preserveSecrets.ts';
 import { type SectionOperations, sectionOperations } from './sectionOperations.ts';
 
 /** The operations on HA groups and rules. */
@@ -136,5 +136,5 @@ const rules: SectionOperations<PveHaRule, HaRuleOptions> = sectionOperations({
   deletionBlocker: () => null,
 });
 
-export const groupOperations: typeof groups = { ...groups, change: preservingSecrets(groups.change) };
-export const ruleOperations: typeof rules = { ...rules, change: preservingSecrets(rules.change) };
+export const groupOperations: typeof groups = { ...groups, change: withPreservedSecrets(groups.change) };
+export const ruleOperations: typeof rules = { ...rules, change: withPreservedSecrets(rules.change) };

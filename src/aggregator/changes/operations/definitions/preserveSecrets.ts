@@ -9,25 +9,25 @@ type WithComment = Subject & { readonly entry: { readonly comment: string | null
  * so the operation gets the comment with its secrets restored. It is blocked if a placeholder would overwrite a
  * secret.
  */
-export function preservingSecrets<
+export function withPreservedSecrets<
   Target extends WithComment,
   Options extends { readonly comment?: string | undefined },
 >(operation: Operation<Target, Options>): Operation<Target, Options> {
   const commentOf = ({ entry }: Target, { comment }: Options): string | null | undefined =>
     comment === undefined ? undefined : restoreRedacted(comment, entry?.comment);
-  const restored = (subject: Target, options: Options): Options => ({
+  const restoreSecrets = (subject: Target, options: Options): Options => ({
     ...options,
     comment: commentOf(subject, options) ?? options.comment,
   });
   return {
     ...operation,
     isInDesiredState: (subject, options, ...rest) =>
-      operation.isInDesiredState(subject, restored(subject, options), ...rest),
+      operation.isInDesiredState(subject, restoreSecrets(subject, options), ...rest),
     isRecorded: (subject, options, ...rest) =>
-      operation.isRecorded?.(subject, restored(subject, options), ...rest) ?? null,
+      operation.isRecorded?.(subject, restoreSecrets(subject, options), ...rest) ?? null,
     blocker: async (subject, options, ...rest) =>
       (await operation.blocker(subject, options, ...rest)) ??
       (commentOf(subject, options) === null ? redactedTextRejection : null),
-    call: (subject, options, ...rest) => operation.call(subject, restored(subject, options), ...rest),
+    call: (subject, options, ...rest) => operation.call(subject, restoreSecrets(subject, options), ...rest),
   };
 }
