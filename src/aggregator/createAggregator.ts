@@ -69,7 +69,7 @@ import { UpdateStatusReader } from './updates/updateStatusReader.ts';
 declare module 'fastify' {
   interface FastifyContextConfig {
     /** True for routes that require no API key. */
-    keyless?: boolean;
+    isPublic?: boolean;
     acceptsBearerToken?: boolean;
     /** The required permission, or `null` if any valid key is accepted. */
     permission?: Permission | null;
@@ -199,7 +199,7 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
     reply.header('x-content-type-options', 'nosniff');
     rejectCrossSiteRequests(request.headers, hostPolicy);
     // Unknown paths also require a key, so 401 takes precedence over 404.
-    if (request.routeOptions.config.keyless === true) return;
+    if (request.routeOptions.config.isPublic === true) return;
     request.identity = await access.check(
       request.socket.remoteAddress ?? 'unknown',
       presentedKey(request.headers, request.routeOptions.config.acceptsBearerToken),
@@ -407,7 +407,7 @@ function allowedMethods(url: string, routes: readonly AnyRoute[]): string[] {
   };
   return routes
     .filter(isMatch)
-    .flatMap(({ method, keyless }) => (method === 'GET' && keyless ? [method, 'HEAD'] : [method]));
+    .flatMap(({ method, isPublic }) => (method === 'GET' && isPublic ? [method, 'HEAD'] : [method]));
 }
 
 function segmentsOf(path: string): string[] {

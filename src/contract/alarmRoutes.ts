@@ -17,7 +17,7 @@ export const alarmRoutes = {
   alarms: route({
     method: 'GET',
     path: '/fleet/alarms',
-    keyless: false,
+    isPublic: false,
     scope: 'filtered',
     summary: 'Lists the current alarms, most severe first',
     params: noParams,
@@ -27,7 +27,7 @@ export const alarmRoutes = {
   alarmHistory: route({
     method: 'GET',
     path: '/fleet/alarms/history',
-    keyless: false,
+    isPublic: false,
     scope: 'filtered',
     summary: 'Lists past and current alarms with their start and end, most recently raised first',
     params: noParams,

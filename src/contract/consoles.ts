@@ -66,7 +66,7 @@ export const consoleRoutes = {
   openConsole: route({
     method: 'POST',
     path: '/consoles',
-    keyless: false,
+    isPublic: false,
     permission: 'open_console',
     scope: 'filtered',
     summary: 'Opens the terminal or screen of a guest, or the shell of a node',
@@ -78,7 +78,7 @@ export const consoleRoutes = {
   console: route({
     method: 'GET',
     path: '/consoles/{console_id}',
-    keyless: false,
+    isPublic: false,
     permission: 'open_console',
     scope: 'filtered',
     summary:

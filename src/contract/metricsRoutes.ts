@@ -6,7 +6,7 @@ export const metricsRoutes = {
   metrics: route({
     method: 'GET',
     path: '/metrics',
-    keyless: false,
+    isPublic: false,
     acceptsBearerToken: true,
     scope: 'filtered',
     summary: 'Returns the health of the fleet and the aggregator in the Prometheus text format',

@@ -48,7 +48,7 @@ export const netboxRoutes = {
   netboxState: route({
     method: 'GET',
     path: '/netbox',
-    keyless: false,
+    isPublic: false,
     summary: 'Returns the state of the running, last and next NetBox sync',
     params: noParams,
     query: noQuery,
@@ -57,7 +57,7 @@ export const netboxRoutes = {
   netboxDifference: route({
     method: 'GET',
     path: '/netbox/difference',
-    keyless: false,
+    isPublic: false,
     summary: 'Compares Proxmox with NetBox and returns the changes that a sync would write',
     params: noParams,
     query: noQuery,
@@ -66,7 +66,7 @@ export const netboxRoutes = {
   netboxObjects: route({
     method: 'GET',
     path: '/netbox/objects',
-    keyless: false,
+    isPublic: false,
     scope: 'filtered',
     summary: 'Lists the synced clusters, nodes and guests with their NetBox page, site, tenant and role',
     params: noParams,
@@ -76,7 +76,7 @@ export const netboxRoutes = {
   updateNetBox: route({
     method: 'POST',
     path: '/netbox/updates',
-    keyless: false,
+    isPublic: false,
     permission: 'update_netbox',
     summary: 'Starts a full or partial NetBox sync',
     params: noParams,

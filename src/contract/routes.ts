@@ -56,7 +56,7 @@ export interface Route<
   readonly method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
   /** Path with `{name}` for parameters. */
   readonly path: string;
-  readonly keyless: boolean;
+  readonly isPublic: boolean;
   /** Whether the key may also be sent as `Authorization: Bearer KEY`. */
   readonly acceptsBearerToken?: boolean;
   /** Defaults to `fleet`, so that a new route is closed to limited keys. */
@@ -130,7 +130,7 @@ export const routes = {
   root: route({
     method: 'GET',
     path: '/',
-    keyless: true,
+    isPublic: true,
     scope: 'none',
     summary: 'Identifies the server',
     params: noParams,
@@ -140,7 +140,7 @@ export const routes = {
   health: route({
     method: 'GET',
     path: '/health',
-    keyless: true,
+    isPublic: true,
     scope: 'none',
     summary: 'Reports whether the server is up and its store accepts writes (always 200)',
     params: noParams,
@@ -154,7 +154,7 @@ export const routes = {
   ready: route({
     method: 'GET',
     path: '/ready',
-    keyless: true,
+    isPublic: true,
     scope: 'none',
     summary: 'Returns 200 if the store accepts writes or none is configured, and otherwise 503',
     params: noParams,
@@ -165,7 +165,7 @@ export const routes = {
   openapi: route({
     method: 'GET',
     path: '/openapi.json',
-    keyless: false,
+    isPublic: false,
     scope: 'none',
     summary: 'Returns the OpenAPI 3.1 document',
     params: noParams,
@@ -178,7 +178,7 @@ export const routes = {
   version: route({
     method: 'GET',
     path: '/version',
-    keyless: false,
+    isPublic: false,
     scope: 'none',
     summary: 'Returns the server version',
     params: noParams,
@@ -188,7 +188,7 @@ export const routes = {
   haStatus: route({
     method: 'GET',
     path: '/proxmox/cluster/ha/status',
-    keyless: false,
+    isPublic: false,
     scope: 'filtered',
     summary: 'Lists the HA status rows of all clusters',
     params: noParams,
@@ -198,7 +198,7 @@ export const routes = {
   haResources: route({
     method: 'GET',
     path: '/proxmox/cluster/ha/resources',
-    keyless: false,
+    isPublic: false,
     scope: 'filtered',
     summary: 'Lists the configured HA resources with their runtime state',
     params: noParams,
@@ -208,7 +208,7 @@ export const routes = {
   haResourceByVm: route({
     method: 'GET',
     path: '/proxmox/cluster/ha/resources/by-vm/{vmid}',
-    keyless: false,
+    isPublic: false,
     scope: 'filtered',
     summary: 'Returns the HA resource of a guest, or null if it is not managed by HA',
     params: z.strictObject({ vmid: anyVmid }),
@@ -218,7 +218,7 @@ export const routes = {
   haGroups: route({
     method: 'GET',
     path: '/proxmox/cluster/ha/groups',
-    keyless: false,
+    isPublic: false,
     scope: 'filtered',
     summary: 'Lists the HA groups of all clusters',
     params: noParams,
@@ -228,7 +228,7 @@ export const routes = {
   haGroup: route({
     method: 'GET',
     path: '/proxmox/cluster/ha/groups/{group}',
-    keyless: false,
+    isPublic: false,
     scope: 'filtered',
     summary: 'Returns an HA group, or null if no cluster has it',
     params: z.strictObject({ group: segment }),
@@ -238,7 +238,7 @@ export const routes = {
   haRules: route({
     method: 'GET',
     path: '/proxmox/cluster/ha/rules',
-    keyless: false,
+    isPublic: false,
     scope: 'filtered',
     summary: 'Lists the HA rules of all clusters',
     params: noParams,
@@ -248,7 +248,7 @@ export const routes = {
   haSummary: route({
     method: 'GET',
     path: '/proxmox/cluster/ha/summary',
-    keyless: false,
+    isPublic: false,
     scope: 'filtered',
     summary: 'Returns the HA status, groups, resources and rules in one response',
     params: noParams,
@@ -258,7 +258,7 @@ export const routes = {
   clusterStatus: route({
     method: 'GET',
     path: '/proxmox/cluster/status',
-    keyless: false,
+    isPublic: false,
     scope: 'filtered',
     summary: 'Returns the mode, quorum and nodes of all clusters',
     params: noParams,
@@ -268,7 +268,7 @@ export const routes = {
   clusterResources: route({
     method: 'GET',
     path: '/proxmox/cluster/resources',
-    keyless: false,
+    isPublic: false,
     scope: 'filtered',
     summary: 'Lists the guests, nodes and storages of all clusters',
     params: noParams,
@@ -278,7 +278,7 @@ export const routes = {
   nodes: route({
     method: 'GET',
     path: '/proxmox/nodes/',
-    keyless: false,
+    isPublic: false,
     scope: 'filtered',
     summary: 'Lists the nodes of all clusters with their load',
     params: noParams,
@@ -288,7 +288,7 @@ export const routes = {
   fleet: route({
     method: 'GET',
     path: '/fleet',
-    keyless: false,
+    isPublic: false,
     scope: 'filtered',
     summary: 'Returns a snapshot of the whole fleet',
     params: noParams,
@@ -298,7 +298,7 @@ export const routes = {
   fleetStream: route({
     method: 'GET',
     path: '/fleet/stream',
-    keyless: false,
+    isPublic: false,
     scope: 'filtered',
     summary: 'Streams a snapshot, then deltas and heartbeats, as server-sent events',
     params: noParams,
@@ -309,7 +309,7 @@ export const routes = {
   fleetRefresh: route({
     method: 'POST',
     path: '/fleet/refresh',
-    keyless: false,
+    isPublic: false,
     scope: 'filtered',
     summary: 'Polls Proxmox now and returns when every cluster has responded or failed',
     params: noParams,
@@ -319,7 +319,7 @@ export const routes = {
   whatIf: route({
     method: 'POST',
     path: '/fleet/what-if',
-    keyless: false,
+    isPublic: false,
     scope: 'cluster',
     summary: 'Predicts the effect of node failures, without changing anything',
     params: noParams,
@@ -330,7 +330,7 @@ export const routes = {
   maintenanceReadiness: route({
     method: 'POST',
     path: '/fleet/maintenance-readiness',
-    keyless: false,
+    isPublic: false,
     scope: 'cluster',
     summary: 'Predicts the effect of draining and powering off a node, without changing anything',
     params: noParams,
@@ -341,7 +341,7 @@ export const routes = {
   fleetEvents: route({
     method: 'GET',
     path: '/fleet/events',
-    keyless: false,
+    isPublic: false,
     scope: 'filtered',
     summary: 'Lists timeline events, newest first',
     params: noParams,
@@ -351,7 +351,7 @@ export const routes = {
   fleetEventsExport: route({
     method: 'GET',
     path: '/fleet/events/export',
-    keyless: false,
+    isPublic: false,
     scope: 'filtered',
     summary: 'Exports timeline events as JSON or CSV, newest first',
     params: noParams,
@@ -362,7 +362,7 @@ export const routes = {
   explainPlacement: route({
     method: 'POST',
     path: '/fleet/placement',
-    keyless: false,
+    isPublic: false,
     scope: 'cluster',
     summary: 'Explains why an HA resource is on its node and whether it will move, without changing anything',
     params: noParams,
@@ -373,7 +373,7 @@ export const routes = {
   guestDetail: route({
     method: 'GET',
     path: '/fleet/clusters/{cluster}/guests/{vmid}',
-    keyless: false,
+    isPublic: false,
     scope: 'cluster',
     summary: "Returns a guest's HA state, configuration, run state, tasks and load history",
     params: z.strictObject({ cluster: segment, vmid }),
@@ -383,7 +383,7 @@ export const routes = {
   guestFacts: route({
     method: 'GET',
     path: '/fleet/clusters/{cluster}/guests/{vmid}/facts',
-    keyless: false,
+    isPublic: false,
     scope: 'cluster',
     summary: "Returns a guest's addresses, guest agent state and replication jobs",
     params: z.strictObject({ cluster: segment, vmid }),
@@ -393,7 +393,7 @@ export const routes = {
   guestBackups: route({
     method: 'GET',
     path: '/fleet/clusters/{cluster}/guests/{vmid}/backups',
-    keyless: false,
+    isPublic: false,
     scope: 'cluster',
     summary: "Lists a guest's latest backups on all storages",
     params: z.strictObject({ cluster: segment, vmid }),
@@ -403,7 +403,7 @@ export const routes = {
   guestSnapshot: route({
     method: 'GET',
     path: '/fleet/clusters/{cluster}/guests/{vmid}/snapshots/{snapshot}',
-    keyless: false,
+    isPublic: false,
     scope: 'cluster',
     summary: 'Returns the guest configuration stored in a snapshot',
     params: z.strictObject({ cluster: segment, vmid, snapshot: segment }),
@@ -413,7 +413,7 @@ export const routes = {
   nodeDetail: route({
     method: 'GET',
     path: '/fleet/clusters/{cluster}/nodes/{node}',
-    keyless: false,
+    isPublic: false,
     scope: 'cluster',
     summary: "Returns a node's status, load history, disks, network, services, packages or system log",
     params: z.strictObject({ cluster: segment, node: segment }),
@@ -423,7 +423,7 @@ export const routes = {
   storageDetail: route({
     method: 'GET',
     path: '/fleet/clusters/{cluster}/storages/{storage}',
-    keyless: false,
+    isPublic: false,
     scope: 'cluster',
     summary: "Returns a storage's usage, thin pool, usage history and the guests with disks on it",
     params: z.strictObject({ cluster: segment, storage: segment }),
@@ -433,7 +433,7 @@ export const routes = {
   guestSearch: route({
     method: 'GET',
     path: '/fleet/guests',
-    keyless: false,
+    isPublic: false,
     scope: 'filtered',
     summary: 'Searches guests by IP or MAC address, indexing them on demand',
     params: noParams,
@@ -443,7 +443,7 @@ export const routes = {
   guestAddresses: route({
     method: 'GET',
     path: '/fleet/clusters/{cluster}/guest-addresses',
-    keyless: false,
+    isPublic: false,
     scope: 'cluster',
     summary: "Lists the IP and MAC addresses of a cluster's guests, indexing them on demand",
     params: z.strictObject({ cluster: segment }),
@@ -453,7 +453,7 @@ export const routes = {
   fleetBackups: route({
     method: 'GET',
     path: '/fleet/backups',
-    keyless: false,
+    isPublic: false,
     scope: 'filtered',
     summary: "Lists each guest's backup jobs, last backups, excluded disks and snapshots",
     params: noParams,
@@ -463,7 +463,7 @@ export const routes = {
   fleetUpdates: route({
     method: 'GET',
     path: '/fleet/updates',
-    keyless: false,
+    isPublic: false,
     scope: 'filtered',
     summary: "Lists each node's versions and pending updates, and whether it needs a reboot",
     params: noParams,
@@ -473,7 +473,7 @@ export const routes = {
   failedTasks: route({
     method: 'GET',
     path: '/fleet/failed-tasks',
-    keyless: false,
+    isPublic: false,
     scope: 'filtered',
     summary: "Lists the tasks in the nodes' history that failed or had warnings",
     params: noParams,
@@ -483,7 +483,7 @@ export const routes = {
   tasks: route({
     method: 'GET',
     path: '/fleet/tasks',
-    keyless: false,
+    isPublic: false,
     scope: 'cluster',
     summary: 'Lists the running and recent tasks of a cluster or node, and who started them',
     params: noParams,
@@ -493,7 +493,7 @@ export const routes = {
   clusterAddresses: route({
     method: 'GET',
     path: '/fleet/clusters/{cluster}/addresses',
-    keyless: false,
+    isPublic: false,
     scope: 'cluster',
     summary: "Returns the addresses and certificates of a cluster's nodes, and the cluster CA",
     params: z.strictObject({ cluster: segment }),

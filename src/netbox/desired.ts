@@ -179,7 +179,7 @@ export class DesiredObjects {
     return null;
   }
 
-  addRemark(cluster: string | null, label: string, message: Message): void {
+  addFinding(cluster: string | null, label: string, message: Message): void {
     this.remarks.push({ cluster, label, ...message });
   }
 

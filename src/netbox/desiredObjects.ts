@@ -38,9 +38,9 @@ export function buildDesiredObjects(source: FleetSource, globalSettings: NetBoxS
         ? null
         : new PluginRecords(scope, endpoint.id, objects, settings.overwrite);
     if (records === null && settings.withRecords && settings.endpoints !== null)
-      objects.addRemark(cluster.key, cluster.name, netboxFindingMessages.noPluginEndpoint.message());
+      objects.addFinding(cluster.key, cluster.name, netboxFindingMessages.noPluginEndpoint.message());
     if (endpoint?.settingsError != null)
-      objects.addRemark(
+      objects.addFinding(
         cluster.key,
         cluster.name,
         netboxFindingMessages.settingsUnreadable.message({ reason: endpoint.settingsError }),

@@ -36,7 +36,7 @@ export function addGuest(
   const configuredName = knownParts?.name ?? guest.name;
   const name = configuredName ?? defaultGuestName(guest.vmid);
   if (kind === 'unknown') {
-    objects.addRemark(guest.cluster, name, netboxFindingMessages.unknownGuestType.message());
+    objects.addFinding(guest.cluster, name, netboxFindingMessages.unknownGuestType.message());
     return null;
   }
   const { overwrite } = settings;
@@ -172,7 +172,7 @@ function addParts(
     });
   const hostName = parts.hostName === null ? null : dnsNameOf(parts.hostName);
   if (parts.hostName !== null && hostName === null)
-    objects.addRemark(
+    objects.addFinding(
       guest.cluster,
       name,
       netboxFindingMessages.invalidHostName.message({ hostName: plainText(parts.hostName, 80) }),

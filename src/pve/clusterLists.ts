@@ -87,12 +87,12 @@ function reuseResources(current: PveResources, previous: PveResources | undefine
   };
 }
 
-type Reuse<Parsed> = (current: Parsed, previous: Parsed | undefined) => Parsed;
+type ReuseRows<Parsed> = (current: Parsed, previous: Parsed | undefined) => Parsed;
 
-const reuseHaStatus: Reuse<ParsedLists['haStatus']> = (current, previous) =>
+const reuseHaStatus: ReuseRows<ParsedLists['haStatus']> = (current, previous) =>
   reuseRows(previous, current, ({ id, sid, node }) => id ?? sid ?? node, reuseHaStatusRow);
 
-const reuseHaResources: Reuse<ParsedLists['haResources']> = (current, previous) =>
+const reuseHaResources: ReuseRows<ParsedLists['haResources']> = (current, previous) =>
   reuseRows(previous, current, ({ sid }) => sid, reuseHaResource);
 
 const parsers: {
@@ -125,7 +125,7 @@ interface LongList<Parsed> {
   /** Index of the comment among the scanned values, if the rows have one. */
   readonly commentIndex?: number;
   readonly createCollector: () => RowCollector<Parsed>;
-  readonly reuse: Reuse<Parsed>;
+  readonly reuse: ReuseRows<Parsed>;
 }
 
 const longLists: { readonly [Name in PveListName]?: LongList<ParsedLists[Name]> } = {

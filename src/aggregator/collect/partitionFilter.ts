@@ -14,7 +14,7 @@ const offlineTtlFactor = 4;
 const minConfirmMs = 5_000;
 const confirmRounds = 1.5;
 
-interface SeenView {
+interface ObservedView {
   readonly view: QuorumView & { readonly node: string };
   /** On the monotonic clock. */
   readonly seenMs: number;
@@ -30,7 +30,7 @@ export class PartitionFilter {
   readonly #clock: Clock;
   readonly #intervalMs: () => number;
   /** The last quorum view of each node, by address and node. */
-  readonly #views = new Map<string, SeenView>();
+  readonly #views = new Map<string, ObservedView>();
   /** The nodes that are offline according to the last status from a node with quorum. */
   #offline: ReadonlySet<string> = new Set();
   /** The node that sent the last accepted status, if it had quorum. */

@@ -11,7 +11,7 @@ const afterRequestMs = 5 * 60_000;
 const uptimeAgeMs = 10_000;
 
 /** A sign that a node is shutting down. Times are epoch milliseconds. */
-interface ShutdownSign {
+interface ShutdownEvidence {
   readonly sinceMs: number;
   /** The sign is discarded if the node is still online at this time. */
   expiresMs: number;
@@ -23,7 +23,7 @@ interface ShutdownSign {
  * runs a `stopall` task as `root@pam` on its way down, even if it has no guests.
  */
 export class ShutdownDetector {
-  readonly #signs = new Map<string, ShutdownSign>();
+  readonly #evidenceByNode = new Map<string, ShutdownEvidence>();
   /** The newest finished `stopall` task of each node. A task counts for one outage only. */
   readonly #finishedTasks = new Map<string, string>();
   /** When each node last booted or returned. Earlier tasks belong to an earlier shutdown. */
@@ -33,12 +33,12 @@ export class ShutdownDetector {
 
   /** Returns when a node started to shut down, or `null`. */
   sinceMs(node: string): number | null {
-    return this.#signs.get(node)?.sinceMs ?? null;
+    return this.#evidenceByNode.get(node)?.sinceMs ?? null;
   }
 
   /** Records that the aggregator has requested a node's reboot or shutdown. */
   recordRequest(node: string, nowMs: number): void {
-    this.#signs.set(node, { sinceMs: nowMs, expiresMs: nowMs + afterRequestMs, hasLeft: false });
+    this.#evidenceByNode.set(node, { sinceMs: nowMs, expiresMs: nowMs + afterRequestMs, hasLeft: false });
   }
 
   /** Processes the cluster's task list. */
@@ -59,8 +59,8 @@ export class ShutdownDetector {
       if (endMs !== null) this.#finishedTasks.set(node, upid);
       const expiresMs = Math.min(endMs ?? nowMs, nowMs) + afterStopAllMs;
       if (expiresMs <= nowMs) continue;
-      const { sinceMs = Math.min(startMs, nowMs), hasLeft = false } = this.#signs.get(node) ?? {};
-      this.#signs.set(node, { sinceMs, expiresMs, hasLeft });
+      const { sinceMs = Math.min(startMs, nowMs), hasLeft = false } = this.#evidenceByNode.get(node) ?? {};
+      this.#evidenceByNode.set(node, { sinceMs, expiresMs, hasLeft });
     }
   }
 
@@ -71,17 +71,19 @@ export class ShutdownDetector {
     for (const { type, name, online } of status ?? []) {
       if (type !== 'node' || name === null) continue;
       const uptimeS = uptimes.get(name) ?? null;
-      const sign = this.#signs.get(name);
+      const evidence = this.#evidenceByNode.get(name);
       const bootMs = online === true && uptimeS !== null ? readAtMs - uptimeS * 1000 - uptimeAgeMs : 0;
       const hasRebooted = online === true && uptimeS !== null && this.#recordUptime(name, uptimeS * 1000);
       // A node can reboot between two rounds, and is then never seen offline.
       const hasReturned =
-        sign !== undefined && (sign.hasLeft || (hasRebooted && bootMs + 2 * uptimeAgeMs > sign.sinceMs));
+        evidence !== undefined &&
+        (evidence.hasLeft || (hasRebooted && bootMs + 2 * uptimeAgeMs > evidence.sinceMs));
       const upSinceMs = online === true && hasReturned ? nowMs : bootMs;
       this.#upSinceMs.set(name, Math.min(nowMs, Math.max(upSinceMs, this.#upSinceMs.get(name) ?? 0)));
-      if (sign === undefined) continue;
-      if (upSinceMs > sign.sinceMs || (!sign.hasLeft && nowMs >= sign.expiresMs)) this.#signs.delete(name);
-      else if (online === false) sign.hasLeft = true;
+      if (evidence === undefined) continue;
+      if (upSinceMs > evidence.sinceMs || (!evidence.hasLeft && nowMs >= evidence.expiresMs))
+        this.#evidenceByNode.delete(name);
+      else if (online === false) evidence.hasLeft = true;
     }
   }
 

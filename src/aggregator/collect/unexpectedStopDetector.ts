@@ -19,7 +19,7 @@ const backupMarginMs = 60_000;
 const statusLagMs = 30_000;
 
 /** A guest that has stopped, and the evidence for deciding whether that was requested. */
-export interface Stop extends UnexpectedStop {
+export interface TrackedStop extends UnexpectedStop {
   readonly node: string | null;
   /** When the guest was last seen running, or `null` if that is unknown. */
   readonly afterMs: number | null;
@@ -41,9 +41,9 @@ export class UnexpectedStopDetector {
    */
   readonly #running = new Map<number, number | null>();
   readonly #runningSince = new Map<number, number>();
-  readonly #stops = new Map<number, Stop>();
+  readonly #stops = new Map<number, TrackedStop>();
   /** Stops that were confirmed before a restart, against a task list that is no longer available. */
-  readonly #restoredStops = new WeakSet<Stop>();
+  readonly #restoredStops = new WeakSet<TrackedStop>();
   #previousGuests: readonly Guest[] = [];
   #offlineNodes: ReadonlySet<string | null> = new Set();
   /** When each listed task was first seen finished, by UPID. This does not depend on the clocks of the nodes. */
@@ -123,7 +123,7 @@ export class UnexpectedStopDetector {
   }
 
   /** Returns the guests that were last seen running, and the stops. */
-  save(): { readonly running: readonly number[]; readonly stops: readonly Stop[] } {
+  save(): { readonly running: readonly number[]; readonly stops: readonly TrackedStop[] } {
     return { running: [...this.#running.keys()], stops: [...this.#stops.values()] };
   }
 
@@ -158,7 +158,10 @@ export class UnexpectedStopDetector {
   }
 
   /** Whether a guest was seen running well after a task had ended, so that the task did not stop it. */
-  #hasRunSince({ upid, type, endMs, status }: ClusterTask, { afterMs, runningSinceMs }: Stop): boolean {
+  #hasRunSince(
+    { upid, type, endMs, status }: ClusterTask,
+    { afterMs, runningSinceMs }: TrackedStop,
+  ): boolean {
     if (endMs === null || afterMs === null) return false;
     if (type === 'vzdump' && endMs + backupMarginMs < afterMs) return true;
     const finishedMs = this.#finishedMs.get(upid) ?? afterMs;
@@ -200,7 +203,10 @@ export class UnexpectedStopDetector {
 }
 
 /** Whether a task from the time of the stop may have dropped out of the task list. */
-function mayHaveLeftTaskList(tasks: readonly ClusterTask[], { node, sinceMs, afterMs }: Stop): boolean {
+function mayHaveLeftTaskList(
+  tasks: readonly ClusterTask[],
+  { node, sinceMs, afterMs }: TrackedStop,
+): boolean {
   if (afterMs === null || sinceMs - afterMs < longGapMs) return false;
   const listed = tasks.filter((task) => task.node === node);
   return listed.length >= listedTasksPerNode && listed.every(({ startMs }) => startMs > afterMs);

@@ -27,7 +27,7 @@ export const extendedAbsenceTtlMs = 5 * 60_000;
 
 type AbsentList = Extract<ListResult, { state: 'notOffered' | 'movedToRules' }>;
 
-interface Absence {
+interface CachedAbsence {
   readonly result: AbsentList;
   readonly source: string;
   readonly atMs: number;
@@ -51,7 +51,7 @@ export class VerifiedReader {
   #verifiedAtMs = Number.NEGATIVE_INFINITY;
   #statusAtMs = Number.NEGATIVE_INFINITY;
   /** Lists that the cluster does not have, with the time this was last confirmed. */
-  readonly #absent = new Map<ClusterList, Absence>();
+  readonly #absent = new Map<ClusterList, CachedAbsence>();
 
   constructor(reader: PveClusterReader, clock: Clock) {
     this.#reader = reader;
@@ -76,7 +76,7 @@ export class VerifiedReader {
     return result;
   }
 
-  async #isStillAbsent(list: ClusterList, { atMs, source }: Absence): Promise<boolean> {
+  async #isStillAbsent(list: ClusterList, { atMs, source }: CachedAbsence): Promise<boolean> {
     const ageMs = this.#clock.monotonicMs() - atMs;
     if (this.#reader.clusterFailure !== null || this.#reader.endpoints.source !== source) return false;
     if (ageMs < absenceTtlMs) return true;

@@ -22,7 +22,7 @@ export interface NodePartOptions {
   readonly lines: number;
 }
 
-interface Parsed<T> {
+interface ParsedPart<T> {
   readonly data: T;
   readonly omittedRows: number;
 }
@@ -33,7 +33,7 @@ export interface NodePart<T> {
   /** What Proxmox requires on `/nodes/{node}`. */
   readonly privilege: string | null;
   /** Returns `null` for a malformed response, which must not look like an empty list. */
-  parse(data: unknown, options: NodePartOptions): Parsed<T> | null;
+  parse(data: unknown, options: NodePartOptions): ParsedPart<T> | null;
 }
 
 const maxLineLength = 1_000;
@@ -53,7 +53,7 @@ function splitWords(...texts: readonly (string | null)[]): string[] {
 function rowsOf<Row, T>(
   schema: z.ZodType<Row>,
   convert: (row: Row) => T,
-): (data: unknown) => Parsed<T[]> | null {
+): (data: unknown) => ParsedPart<T[]> | null {
   return (data) => {
     if (!Array.isArray(data)) return null;
     const { rows } = parsePveRows(schema, data.slice(0, maxNodeRows));

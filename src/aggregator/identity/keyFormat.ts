@@ -5,14 +5,14 @@ import { hash, randomBytes, timingSafeEqual } from 'node:crypto';
 const keyPattern = /^pbx_([0-9a-f]{12})_[\w-]{43}$/;
 
 /** A new key and its public ID. */
-export interface MintedKey {
+export interface GeneratedKey {
   readonly id: string;
   /** Shown to the requester once, and never stored. */
   readonly key: string;
 }
 
 /** Generates a key `pbx_<id>_<secret>` with 256 random bits. A rotated key keeps its ID. */
-export function mintKey(id: string = randomBytes(6).toString('hex')): MintedKey {
+export function generateApiKey(id: string = randomBytes(6).toString('hex')): GeneratedKey {
   return { id, key: `pbx_${id}_${randomBytes(32).toString('base64url')}` };
 }
 

@@ -9,7 +9,7 @@ import { ChangeRejectedError } from '../audit/changeRejectedError.ts';
 import type { Dialect } from '../database/dialect.ts';
 import type { KeyRow, StoreSchema } from '../database/schema.ts';
 import { apiKeyMessages } from './apiKeyMessages.ts';
-import { digestOf, keyIdOf, mintKey } from './keyFormat.ts';
+import { digestOf, generateApiKey, keyIdOf } from './keyFormat.ts';
 
 /** Creates, rotates and revokes the API keys in the store. */
 
@@ -96,7 +96,7 @@ export class KeyRepository {
     spec: NewKey,
     auditActor: AuditActor,
   ): Promise<{ readonly key: string; readonly stored: StoredKey }> {
-    const { id, key } = mintKey();
+    const { id, key } = generateApiKey();
     const action = {
       ...auditActor,
       action: 'key_create',
@@ -120,7 +120,7 @@ export class KeyRepository {
     spec: NewKey,
     auditActor: AuditActor,
   ): Promise<{ readonly key: string; readonly stored: StoredKey }> {
-    const minted = key === null ? mintKey() : { id: keyIdOf(key), key };
+    const minted = key === null ? generateApiKey() : { id: keyIdOf(key), key };
     const action = {
       ...auditActor,
       action: 'key_bootstrap',
@@ -150,7 +150,7 @@ export class KeyRepository {
     return this.#options.audit.change(action, async (db) => {
       await this.#lockKeys(db);
       const before = toStoredKey(requireActive(await find(db, id)));
-      const { key } = mintKey(id);
+      const { key } = generateApiKey(id);
       const row = await db
         .updateTable('keys')
         .set({

@@ -53,10 +53,10 @@ export function reuseIfEqual<T>(known: T | undefined, record: T): T {
   return known !== undefined && deepEqual(known, record) ? known : record;
 }
 
-type Named = Pick<Guest, 'vmid' | 'name'>;
+type NamedGuest = Pick<Guest, 'vmid' | 'name'>;
 
 /** Whether two lists have the same VMIDs and names in the same order. */
-export function haveSameNames(before: readonly Named[], current: readonly Named[]): boolean {
+export function haveSameNames(before: readonly NamedGuest[], current: readonly NamedGuest[]): boolean {
   return (
     before === current ||
     (before.length === current.length &&

@@ -76,7 +76,7 @@ export function applyPlacement(
     for (const { key, parent } of desired.listByKind('vmInterface'))
       if (parent === vm.key) desired.removeField(key, 'untagged_vlan');
   if (otherCluster === null && device !== null && nodeKey !== null)
-    desired.addRemark(
+    desired.addFinding(
       vm.cluster,
       vm.label,
       pluginRuleMessages.deviceDiffers.message({ node: nameOfKey(nodeKey), device: textOf(device, 'name') }),

@@ -50,7 +50,7 @@ export async function applyPluginRules(desired: DesiredObjects, options: PluginR
   for (const warning of new Map(
     warnings.map((message) => [JSON.stringify(message.params), message]),
   ).values())
-    desired.addRemark(null, pluginSettingMessages.label(), warning);
+    desired.addFinding(null, pluginSettingMessages.label(), warning);
   const synced = new Map<string, ActualObject>();
   for (const object of (['cluster', 'device', 'vm'] as const).flatMap((kind) => actual.all(kind)))
     synced.set(`${object.kind}:${sourceInfoOf(object)?.id}`, object);

@@ -40,7 +40,7 @@ export interface ChannelStatus {
 }
 
 /** An outage that was seen while another process held the lease. Times are epoch milliseconds. */
-interface SeenOutage {
+interface ObservedOutage {
   readonly alarm: FleetAlarm;
   readonly lastSeenMs: number;
   readonly readAtMs: number;
@@ -57,7 +57,7 @@ export class ChannelWorker {
   #sender: OutboxSender;
   #tracker: IncidentTracker | null = null;
   /** By alarm id. */
-  readonly #seenOnStandby = new Map<string, SeenOutage>();
+  readonly #seenOnStandby = new Map<string, ObservedOutage>();
   /** The previous sender may have resolved the outages in data that was read before this time. */
   #outdatedBeforeMs = Number.NEGATIVE_INFINITY;
   /** On the monotonic clock. */

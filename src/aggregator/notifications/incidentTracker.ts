@@ -40,7 +40,7 @@ export function endSettleMs(view: AlarmView): number {
 }
 
 /** What an alarm is waiting for. Each of these must last for a while before it has an effect. */
-type Pending = 'started' | 'worsened' | 'reminder' | 'improved' | 'resolved';
+type PendingChange = 'started' | 'worsened' | 'reminder' | 'improved' | 'resolved';
 
 /** Compares the current alarms with the incidents of one channel, and decides what must be sent. */
 export class IncidentTracker {
@@ -50,7 +50,7 @@ export class IncidentTracker {
   readonly #createdAtMs: number;
   readonly #outages = new Outages();
   /** By incident key. Times are monotonic. */
-  #pending = new Map<string, { readonly state: Pending; readonly sinceMs: number }>();
+  #pending = new Map<string, { readonly state: PendingChange; readonly sinceMs: number }>();
 
   constructor(ledger: ChannelLedger, view: AlarmView, clock: Clock) {
     this.#ledger = ledger;
@@ -79,7 +79,7 @@ export class IncidentTracker {
 
     const before = this.#pending;
     this.#pending = new Map();
-    const wait = (key: string, state: Pending): number => {
+    const wait = (key: string, state: PendingChange): number => {
       const known = before.get(key);
       const sinceMs = known?.state === state ? known.sinceMs : nowMs;
       this.#pending.set(key, { state, sinceMs });
@@ -117,7 +117,7 @@ export class IncidentTracker {
     alarm: FleetAlarm,
     incident: Incident | undefined,
     { minSeverity }: ChannelFilter,
-  ): Exclude<Pending, 'resolved'> | null {
+  ): Exclude<PendingChange, 'resolved'> | null {
     if (alarm.acknowledgement !== null) {
       if (incident?.wasAcknowledged === false)
         this.#ledger.setIncident(incident.key, { ...incident, wasAcknowledged: true });
@@ -136,7 +136,7 @@ export class IncidentTracker {
       : null;
   }
 
-  #isDue(alarm: FleetAlarm, state: Pending, sinceMs: number, nowMs: number): boolean {
+  #isDue(alarm: FleetAlarm, state: PendingChange, sinceMs: number, nowMs: number): boolean {
     if (state === 'reminder') return nowMs - sinceMs >= reminderSettleMs;
     if (this.#outages.revealsCrash(alarm)) return true;
     if (this.#outages.isFlap(alarm) || this.#outages.explains(alarm, sinceMs, nowMs)) return false;

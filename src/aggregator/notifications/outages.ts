@@ -8,7 +8,7 @@ import { incidentKey } from './incident.ts';
 /** How long a cluster may take to return to normal after an outage. */
 const recoveryMs = 60_000;
 /** How long after the start of an outage a new warning is attributed to it. */
-const aftermathMs = 15 * 60_000;
+const attributionWindowMs = 15 * 60_000;
 /** How long HA may take to restart guests or to elect a master. A critical alarm that lasts longer is sent. */
 const failoverMs = 180_000;
 /** How long an expected outage explains other alarms. A node that is intentionally off may never return. */
@@ -24,7 +24,7 @@ const nodeOutageKinds = kinds('nodeLost', 'plannedOutage');
 /** Alarms about a node that precede or follow its outage. */
 const nodeKinds = kinds('nodeFailing', 'nodeSilent', 'nodeTrouble');
 /** Alarms that an outage causes briefly. If they outlast the failover, they are problems of their own. */
-const passingEffectKinds = kinds(
+const transientEffectKinds = kinds(
   'partUnread',
   'statusUnavailable',
   'tasksUnavailable',
@@ -194,14 +194,14 @@ function isConsequence(alarm: FleetAlarm, outage: Outage, firstSeenMs: number, n
     if (absentSinceMs === null && alarm.guests.every(({ vmid }) => namesGuest(cause, vmid))) return true;
     return isFailingOver && alarm.guests.every(({ vmid }) => outage.vmids.has(vmid));
   }
-  const isPassing = passingEffectKinds.has(alarm.kind);
-  if (!isPassing && !nodeKinds.has(alarm.kind) && !sideEffectKinds.has(alarm.kind)) return false;
+  const isTransient = transientEffectKinds.has(alarm.kind);
+  if (!isTransient && !nodeKinds.has(alarm.kind) && !sideEffectKinds.has(alarm.kind)) return false;
   if (isAboutNode(alarm, cause)) return true;
   if (nodeKinds.has(alarm.kind) && nodeOutageKinds.has(cause.kind) && alarm.id.includes(' node:'))
     return false;
-  if ((isPassing || alarm.severity === 'critical') && !isFailingOver) return false;
+  if ((isTransient || alarm.severity === 'critical') && !isFailingOver) return false;
   if (cause.severity === 'info' && nowMs - outage.firstSeenMs > maxPlannedMs) return false;
-  return absentSinceMs !== null || alarm.sinceMs <= cause.sinceMs + aftermathMs;
+  return absentSinceMs !== null || alarm.sinceMs <= cause.sinceMs + attributionWindowMs;
 }
 
 /** Whether an outage alarm is another view of an outage that began earlier. */

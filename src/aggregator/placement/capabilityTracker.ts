@@ -4,7 +4,7 @@ import { forEachBounded } from '../../base/forEachBounded.ts';
 import type { FleetRecords } from '../../contract/model/fleet.ts';
 import type { MappingKind, NodeCapabilities } from '../../contract/model/nodeCapabilities.ts';
 import { mayHoldDisks } from '../../contract/model/storageRisk.ts';
-import { type Get, readBridges, readCpu, readMappings, readStorageActive } from './nodeReads.ts';
+import { type GetRequest, readBridges, readCpu, readMappings, readStorageActive } from './nodeReads.ts';
 
 /** Polls and caches the bridges, CPUs and device mappings of a cluster's nodes. */
 
@@ -31,7 +31,7 @@ export const unknownCapabilities: NodeCapabilities = {
   mappings: null,
 };
 
-interface Read {
+interface ScheduledRead {
   readonly key: string;
   readonly intervalMs: number;
   /** Resolves to whether the response was usable. */
@@ -46,7 +46,7 @@ interface Attempt {
 
 /** Caches the bridges, CPUs and mappings of a cluster's nodes. A failed read keeps the previous value. */
 export class CapabilityTracker {
-  readonly #get: Get;
+  readonly #get: GetRequest;
   readonly #clock: Clock;
   readonly #changed: () => void;
   readonly #byNode = new Map<string, NodeCapabilities>();
@@ -55,7 +55,7 @@ export class CapabilityTracker {
   readonly #mappingKinds = new Set<MappingKind>();
   #isDisposed = false;
 
-  constructor(get: Get, clock: Clock, changed: () => void) {
+  constructor(get: GetRequest, clock: Clock, changed: () => void) {
     this.#get = get;
     this.#clock = clock;
     this.#changed = changed;
@@ -108,7 +108,7 @@ export class CapabilityTracker {
     this.#isDisposed = true;
   }
 
-  async #readIfDue(read: Read, maxAgeMs = read.intervalMs): Promise<void> {
+  async #readIfDue(read: ScheduledRead, maxAgeMs = read.intervalMs): Promise<void> {
     const attempt = this.#attempts.get(read.key) ?? {
       atMs: Number.NEGATIVE_INFINITY,
       failures: 0,
@@ -129,10 +129,10 @@ export class CapabilityTracker {
     await attempt.inFlight;
   }
 
-  #nodeReads({ nodes }: FleetRecords): Read[] {
+  #nodeReads({ nodes }: FleetRecords): ScheduledRead[] {
     return nodes
       .filter(({ online }) => online === true)
-      .flatMap(({ name }): Read[] => [
+      .flatMap(({ name }): ScheduledRead[] => [
         {
           key: `bridges ${name}`,
           intervalMs,
@@ -149,7 +149,7 @@ export class CapabilityTracker {
       ]);
   }
 
-  #mappingReads({ nodes }: FleetRecords): Read[] {
+  #mappingReads({ nodes }: FleetRecords): ScheduledRead[] {
     return [...this.#mappingKinds].map((kind) => ({
       key: `mappings ${kind}`,
       intervalMs,
@@ -168,14 +168,14 @@ export class CapabilityTracker {
   }
 
   /** Only the storages for disks that an online node reports no state for are read. */
-  #storageReads({ nodes, storages }: FleetRecords): Read[] {
+  #storageReads({ nodes, storages }: FleetRecords): ScheduledRead[] {
     const reporting = new Set(
       nodes.flatMap(({ name, online, status }) => (online && status === 'online' ? [name] : [])),
     );
     const reads = storages.filter(mayHoldDisks).flatMap(({ name, silentNodes }) =>
       silentNodes
         .filter((node) => reporting.has(node))
-        .map((node): Read => {
+        .map((node): ScheduledRead => {
           const key = `${node}/${name}`;
           const run = async (): Promise<boolean> => {
             const isActive = await readStorageActive(this.#get, node, name);

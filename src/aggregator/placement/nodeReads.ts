@@ -18,7 +18,7 @@ import { parsePveRows, pveFlag, pveText } from '../../pve/values.ts';
  */
 
 /** Sends a GET request and returns `data`. */
-export type Get = (path: string) => Promise<unknown>;
+export type GetRequest = (path: string) => Promise<unknown>;
 
 export type NodeBridges = Pick<NodeCapabilities, 'inactiveBridges'> & { readonly bridges: string[] };
 
@@ -32,7 +32,7 @@ const mappingRow = z.object({
 });
 
 /** Reads a node's bridges and SDN vnets. The list includes changes that have not been applied. */
-export async function readBridges(get: Get, node: string): Promise<NodeBridges | null> {
+export async function readBridges(get: GetRequest, node: string): Promise<NodeBridges | null> {
   const rows = await readRows(get, `${nodePath(node)}/network?type=any_bridge`, bridgeRow);
   if (rows === null) return null;
   // Proxmox omits the flag for an inactive interface.
@@ -43,7 +43,7 @@ export async function readBridges(get: Get, node: string): Promise<NodeBridges |
 }
 
 /** Reads a node's CPU. Proxmox VE 8 reports no vendor, so the model name is used instead. */
-export async function readCpu(get: Get, node: string): Promise<NodeCpu | null> {
+export async function readCpu(get: GetRequest, node: string): Promise<NodeCpu | null> {
   const info = statusResponse.safeParse(await tryGet(get, `${nodePath(node)}/status`)).data?.cpuinfo;
   if (info === undefined) return null;
   const vendor = info.vendor === 'unknown' ? null : info.vendor;
@@ -58,7 +58,11 @@ export async function readCpu(get: Get, node: string): Promise<NodeCpu | null> {
  * Reads whether a storage is active on a node. The resource list shows the same state for an unreachable storage as for
  * one that was not checked recently.
  */
-export async function readStorageActive(get: Get, node: string, storage: string): Promise<boolean | null> {
+export async function readStorageActive(
+  get: GetRequest,
+  node: string,
+  storage: string,
+): Promise<boolean | null> {
   const rows = await readRows(
     get,
     `${nodePath(node)}/storage?storage=${encodeURIComponent(storage)}`,
@@ -68,7 +72,10 @@ export async function readStorageActive(get: Get, node: string, storage: string)
 }
 
 /** Reads the replicas of the guests on a node, by VMID. */
-export async function readReplicaStates(get: Get, node: string): Promise<Map<number, Replica[]> | null> {
+export async function readReplicaStates(
+  get: GetRequest,
+  node: string,
+): Promise<Map<number, Replica[]> | null> {
   const states = readReplicationStates(await tryGet(get, `${nodePath(node)}/replication`));
   if (states === null) return null;
   const byVmid = new Map<number, Replica[]>();
@@ -82,7 +89,10 @@ export async function readReplicaStates(get: Get, node: string): Promise<Map<num
 }
 
 /** Reads the resource mappings of one kind, by the nodes on which they have a device. */
-export async function readMappings(get: Get, kind: MappingKind): Promise<Map<string, NodeMapping[]> | null> {
+export async function readMappings(
+  get: GetRequest,
+  kind: MappingKind,
+): Promise<Map<string, NodeMapping[]> | null> {
   const rows = await readRows(get, `/cluster/mapping/${kind}`, mappingRow);
   if (rows === null) return null;
   const byNode = new Map<string, NodeMapping[]>();
@@ -97,14 +107,14 @@ export async function readMappings(get: Get, kind: MappingKind): Promise<Map<str
 }
 
 /** Rejects the whole list if a row is malformed, because the omitted object would look absent. */
-async function readRows<T>(get: Get, path: string, schema: z.ZodType<T>): Promise<T[] | null> {
+async function readRows<T>(get: GetRequest, path: string, schema: z.ZodType<T>): Promise<T[] | null> {
   const data = await tryGet(get, path);
   if (!Array.isArray(data)) return null;
   const { rows } = parsePveRows(schema, data);
   return rows.length === data.length ? [...rows] : null;
 }
 
-async function tryGet(get: Get, path: string): Promise<unknown> {
+async function tryGet(get: GetRequest, path: string): Promise<unknown> {
   try {
     return await get(path);
   } catch (error) {

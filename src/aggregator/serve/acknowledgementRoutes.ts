@@ -53,7 +53,8 @@ async function acknowledge(
   const current = (await readSuppressions(options, cluster)).acknowledgements;
   const note = readNote(body, clock.now());
   const { alarm } = body;
-  const extent = cluster === null ? ownExtentOf(options, alarm) : await extentOf(options, cluster, body);
+  const extent =
+    cluster === null ? ownAlarmScopeOf(options, alarm) : await acknowledgedScopeOf(options, cluster, body);
   const acknowledgement = { alarm, by: auditActorOf(request).actor, atMs: clock.now(), ...extent, ...note };
   const replaced = current.filter((existing) => baseAlarmId(existing.alarm) === baseAlarmId(alarm));
   const all = [...current.filter((existing) => !replaced.includes(existing)), acknowledgement];
@@ -88,10 +89,10 @@ async function endAcknowledgement(
   return { ended: await applyWithAuditEntry(options, request, action, end) };
 }
 
-type Extent = Pick<SharedAcknowledgement, 'severity' | 'guests'>;
+type AcknowledgedScope = Pick<SharedAcknowledgement, 'severity' | 'guests'>;
 
 /** Returns what the acknowledgement of an alarm about the aggregator covers. No client evaluates such alarms. */
-function ownExtentOf({ alarms }: SuppressionRoutesOptions, id: string): Extent {
+function ownAlarmScopeOf({ alarms }: SuppressionRoutesOptions, id: string): AcknowledgedScope {
   const alarm = alarms.all().find((candidate) => candidate.id === id && candidate.cluster === null);
   if (alarm === undefined)
     throw ReplyError.rejection(404, 'unknown_alarm', silenceMessages.unknownOwnAlarm());
@@ -102,11 +103,11 @@ function ownExtentOf({ alarms }: SuppressionRoutesOptions, id: string): Extent {
  * Returns the severity and the guests that an acknowledgement covers. A request that lists guests may refer to an
  * alarm that only the client has evaluated.
  */
-async function extentOf(
+async function acknowledgedScopeOf(
   { alarms, collector }: SuppressionRoutesOptions,
   cluster: string,
   { alarm: id, guests }: AcknowledgeRequest,
-): Promise<Extent> {
+): Promise<AcknowledgedScope> {
   const alarm = (guests === undefined ? await alarms.read(cluster) : alarms.all()).find(
     (candidate) => candidate.id === id && candidate.cluster === cluster,
   );

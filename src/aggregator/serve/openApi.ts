@@ -75,7 +75,7 @@ function toOperation(route: AnyRoute): JsonSchema {
     description,
     content: { 'application/json': { schema: { type: 'object', additionalProperties: {} } } },
   });
-  const permission = route.keyless || route.permission === null ? null : (route.permission ?? 'view');
+  const permission = route.isPublic || route.permission === null ? null : (route.permission ?? 'view');
   const description = describePermissions(permission, route);
   return {
     summary: route.summary,
@@ -97,7 +97,7 @@ function toOperation(route: AnyRoute): JsonSchema {
         (route.statuses ?? [200]).map((status) => [status, successResponse(status, route)]),
       ),
       422: errorResponse(openApiMessages.validationError()),
-      ...(route.keyless
+      ...(route.isPublic
         ? {}
         : {
             ...(description === '' ? {} : { 403: errorResponse(openApiMessages.forbidden()) }),
@@ -105,7 +105,7 @@ function toOperation(route: AnyRoute): JsonSchema {
             429: errorResponse(openApiMessages.tooManyRequests()),
           }),
     },
-    security: route.keyless
+    security: route.isPublic
       ? []
       : [{ apiKey: [] }, ...(route.acceptsBearerToken === true ? [{ bearer: [] }] : [])],
   };

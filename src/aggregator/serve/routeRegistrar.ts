@@ -160,10 +160,10 @@ export class RouteRegistrar {
     this.#registered.push(route);
     this.#options.app.route({
       // Load balancers use HEAD for health checks.
-      method: route.method === 'GET' && route.keyless ? ['GET', 'HEAD'] : route.method,
+      method: route.method === 'GET' && route.isPublic ? ['GET', 'HEAD'] : route.method,
       url: route.path.replace(/\{(\w+)\}/g, ':$1'),
       config: {
-        keyless: route.keyless,
+        isPublic: route.isPublic,
         acceptsBearerToken: route.acceptsBearerToken === true,
         scope: route.scope ?? 'fleet',
         permission: route.permission === undefined ? 'view' : route.permission,

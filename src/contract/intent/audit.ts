@@ -83,7 +83,7 @@ export const auditRoutes = {
   audit: route({
     method: 'GET',
     path: '/audit',
-    keyless: false,
+    isPublic: false,
     scope: 'filtered',
     summary: 'Lists audit log entries, newest first',
     params: noParams,
@@ -93,7 +93,7 @@ export const auditRoutes = {
   auditVerify: route({
     method: 'GET',
     path: '/audit/verify',
-    keyless: false,
+    isPublic: false,
     scope: 'none',
     summary: 'Verifies the hash chain of the audit log',
     params: noParams,
@@ -103,7 +103,7 @@ export const auditRoutes = {
   auditExport: route({
     method: 'GET',
     path: '/audit/export',
-    keyless: false,
+    isPublic: false,
     scope: 'filtered',
     summary: 'Exports the audit log as JSON or CSV, oldest first',
     params: noParams,

@@ -86,7 +86,7 @@ export const guidedChangeRoutes = {
   creationSources: route({
     method: 'GET',
     path: '/intent/clusters/{cluster}/creation-sources',
-    keyless: false,
+    isPublic: false,
     scope: 'cluster',
     summary: 'Lists the templates, ISO images and container templates that a guest can be created from',
     params: z.strictObject({ cluster }),
@@ -96,7 +96,7 @@ export const guidedChangeRoutes = {
   suggestPlacement: route({
     method: 'POST',
     path: '/intent/clusters/{cluster}/placement',
-    keyless: false,
+    isPublic: false,
     scope: 'cluster',
     summary: 'Suggests a VMID, a node and a storage for a new guest; nothing is changed or reserved',
     params: z.strictObject({ cluster }),
@@ -107,7 +107,7 @@ export const guidedChangeRoutes = {
   guestSettings: route({
     method: 'GET',
     path: '/intent/clusters/{cluster}/guests/{vmid}/settings',
-    keyless: false,
+    isPublic: false,
     scope: 'cluster',
     summary: 'Returns the editable settings of a guest, read from its node',
     params: z.strictObject({ cluster, vmid: z.coerce.number().pipe(vmidSchema) }),

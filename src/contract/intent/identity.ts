@@ -81,7 +81,7 @@ export const identityRoutes = {
   me: route({
     method: 'GET',
     path: '/me',
-    keyless: false,
+    isPublic: false,
     permission: null,
     scope: 'filtered',
     summary: 'Returns the identity and permissions of the calling key',
@@ -92,7 +92,7 @@ export const identityRoutes = {
   bootstrapStatus: route({
     method: 'GET',
     path: '/auth/bootstrap-status',
-    keyless: true,
+    isPublic: true,
     scope: 'none',
     summary: 'Reports whether the first key still has to be registered',
     params: noParams,
@@ -102,7 +102,7 @@ export const identityRoutes = {
   registerKey: route({
     method: 'POST',
     path: '/auth/register-key',
-    keyless: true,
+    isPublic: true,
     scope: 'none',
     summary:
       'Registers the first key. Works once, and requires the bootstrap secret from the file named in the startup log. A client that cannot send a separate secret, such as NetBox, registers the secret itself as its key',
@@ -123,7 +123,7 @@ export const identityRoutes = {
   keys: route({
     method: 'GET',
     path: '/auth/keys',
-    keyless: false,
+    isPublic: false,
     permission: null,
     scope: 'filtered',
     summary:
@@ -136,7 +136,7 @@ export const identityRoutes = {
   createKey: route({
     method: 'POST',
     path: '/auth/keys',
-    keyless: false,
+    isPublic: false,
     permission: 'admin',
     scope: 'filtered',
     summary: 'Creates a key and returns its secret once',
@@ -149,7 +149,7 @@ export const identityRoutes = {
   rotateKey: route({
     method: 'POST',
     path: '/auth/keys/{id}/rotate',
-    keyless: false,
+    isPublic: false,
     permission: 'admin',
     scope: 'filtered',
     summary: 'Replaces the secret of a key; the old secret stops working immediately',
@@ -160,7 +160,7 @@ export const identityRoutes = {
   revokeKey: route({
     method: 'DELETE',
     path: '/auth/keys/{id}',
-    keyless: false,
+    isPublic: false,
     permission: 'admin',
     scope: 'filtered',
     summary: 'Revokes a key permanently',

@@ -46,7 +46,7 @@ export const intentRoutes = {
   plan: route({
     method: 'POST',
     path: '/intent/plan',
-    keyless: false,
+    isPublic: false,
     scope: 'filtered',
     summary: 'Previews a set of changes against the live cluster',
     params: noParams,
@@ -58,7 +58,7 @@ export const intentRoutes = {
   apply: route({
     method: 'POST',
     path: '/intent/apply',
-    keyless: false,
+    isPublic: false,
     scope: 'filtered',
     summary: 'Applies a set of changes; deletions become approval requests',
     params: noParams,
@@ -72,7 +72,7 @@ export const intentRoutes = {
   runs: route({
     method: 'GET',
     path: '/intent/runs',
-    keyless: false,
+    isPublic: false,
     scope: 'filtered',
     summary: 'Lists runs, newest first',
     params: noParams,
@@ -86,7 +86,7 @@ export const intentRoutes = {
   run: route({
     method: 'GET',
     path: '/intent/runs/{run_uuid}',
-    keyless: false,
+    isPublic: false,
     scope: 'filtered',
     summary: 'Returns a run with its items',
     params: runUuid,
@@ -96,7 +96,7 @@ export const intentRoutes = {
   runEvents: route({
     method: 'GET',
     path: '/intent/runs/{run_uuid}/events',
-    keyless: false,
+    isPublic: false,
     scope: 'filtered',
     summary: 'Streams the events of a run as server-sent events; supports Last-Event-ID',
     params: runUuid,
@@ -107,7 +107,7 @@ export const intentRoutes = {
   cancelRun: route({
     method: 'POST',
     path: '/intent/runs/{run_uuid}/cancel',
-    keyless: false,
+    isPublic: false,
     scope: 'filtered',
     summary: 'Cancels the steps of a run that have not started',
     params: runUuid,
@@ -119,7 +119,7 @@ export const intentRoutes = {
   pauseRun: route({
     method: 'POST',
     path: '/intent/runs/{run_uuid}/pause',
-    keyless: false,
+    isPublic: false,
     scope: 'filtered',
     summary: 'Pauses a run; steps in progress continue until they finish',
     params: runUuid,
@@ -131,7 +131,7 @@ export const intentRoutes = {
   resumeRun: route({
     method: 'POST',
     path: '/intent/runs/{run_uuid}/resume',
-    keyless: false,
+    isPublic: false,
     scope: 'filtered',
     summary: 'Resumes a paused run',
     params: runUuid,
@@ -143,7 +143,7 @@ export const intentRoutes = {
   approvalRequests: route({
     method: 'GET',
     path: '/intent/deletion-requests',
-    keyless: false,
+    isPublic: false,
     scope: 'filtered',
     summary: 'Lists approval requests, newest first',
     params: noParams,
@@ -153,7 +153,7 @@ export const intentRoutes = {
   createApprovalRequest: route({
     method: 'POST',
     path: '/intent/deletion-requests',
-    keyless: false,
+    isPublic: false,
     scope: 'filtered',
     summary: 'Requests the deletion or rollback of a guest, or a restore over it; nothing is changed yet',
     params: noParams,
@@ -166,7 +166,7 @@ export const intentRoutes = {
   approvalRequest: route({
     method: 'GET',
     path: '/intent/deletion-requests/{id}',
-    keyless: false,
+    isPublic: false,
     scope: 'filtered',
     summary: 'Returns an approval request',
     params: requestId,
@@ -176,7 +176,7 @@ export const intentRoutes = {
   compareRequest: route({
     method: 'GET',
     path: '/intent/deletion-requests/{id}/comparison',
-    keyless: false,
+    isPublic: false,
     scope: 'filtered',
     summary: 'Compares the current state of the guest with its state at the time of the request',
     params: requestId,
@@ -186,7 +186,7 @@ export const intentRoutes = {
   approveRequest: route({
     method: 'POST',
     path: '/intent/deletion-requests/{id}/approve',
-    keyless: false,
+    isPublic: false,
     scope: 'filtered',
     summary: 'Approves a request without executing it',
     params: requestId,
@@ -198,7 +198,7 @@ export const intentRoutes = {
   rejectRequest: route({
     method: 'POST',
     path: '/intent/deletion-requests/{id}/reject',
-    keyless: false,
+    isPublic: false,
     scope: 'filtered',
     summary: 'Rejects an approval request, with a reason',
     params: requestId,
@@ -211,7 +211,7 @@ export const intentRoutes = {
   executeRequest: route({
     method: 'POST',
     path: '/intent/deletion-requests/{id}/execute',
-    keyless: false,
+    isPublic: false,
     scope: 'filtered',
     summary: 'Starts the deletion, rollback or restore of an approved request',
     params: requestId,
@@ -224,7 +224,7 @@ export const intentRoutes = {
   taskLog: route({
     method: 'GET',
     path: '/intent/clusters/{cluster}/tasks/{upid}/log',
-    keyless: false,
+    isPublic: false,
     scope: 'cluster',
     summary: 'Returns the log of a Proxmox task, with secrets removed',
     params: z.strictObject({ cluster: z.string().min(1).max(63), upid: upidSchema }),

@@ -63,7 +63,7 @@ export const settingsRoutes = {
   intentSettings: route({
     method: 'GET',
     path: '/intent/settings',
-    keyless: false,
+    isPublic: false,
     scope: 'filtered',
     summary: 'Returns the write access and approval settings',
     params: noParams,
@@ -73,7 +73,7 @@ export const settingsRoutes = {
   changeIntentSettings: route({
     method: 'PATCH',
     path: '/intent/settings',
-    keyless: false,
+    isPublic: false,
     permission: 'admin',
     scope: 'filtered',
     summary: 'Changes settings; enabling write access requires the confirmation phrase',

@@ -31,7 +31,7 @@ const routesFor = (kind: 'qemu' | 'lxc') => ({
   verb: route({
     method: 'POST',
     path: `/proxmox/${kind}/{vmid}/{verb}`,
-    keyless: false,
+    isPublic: false,
     scope: 'filtered',
     summary:
       'Runs an operation on a guest and returns once Proxmox has accepted it. Requests with the same Idempotency-Key are deduplicated for 60s',
@@ -49,7 +49,7 @@ const routesFor = (kind: 'qemu' | 'lxc') => ({
   migrationStream: route({
     method: 'GET',
     path: `/proxmox/${kind}/{vmid}/migrate/{upid}/stream`,
-    keyless: false,
+    isPublic: false,
     scope: 'filtered',
     summary: 'Streams the progress of a migration as server-sent events',
     params: z.strictObject({ vmid, upid: z.string().min(1).max(255) }),
@@ -60,7 +60,7 @@ const routesFor = (kind: 'qemu' | 'lxc') => ({
   cancelMigration: route({
     method: 'DELETE',
     path: `/proxmox/${kind}/{vmid}/migrate/{upid}`,
-    keyless: false,
+    isPublic: false,
     scope: 'filtered',
     summary: 'Tries to cancel a migration, leaving the guest on its source node',
     params: z.strictObject({ vmid, upid: z.string().min(1).max(255) }),

@@ -77,7 +77,7 @@ export const operateRoutes = {
   operate: route({
     method: 'POST',
     path: '/operate',
-    keyless: false,
+    isPublic: false,
     scope: 'filtered',
     summary:
       'Runs operations on guests, nodes or HA, such as start, stop and migrate. Returns the run immediately',
@@ -92,7 +92,7 @@ export const operateRoutes = {
   check: route({
     method: 'POST',
     path: '/operate/check',
-    keyless: false,
+    isPublic: false,
     scope: 'cluster',
     summary:
       'Checks the preconditions of steps against the live cluster without changing anything. For a step without `options`, checks that depend on options are skipped',
@@ -109,7 +109,7 @@ export const operateRoutes = {
   optionChoices: route({
     method: 'GET',
     path: '/operate/clusters/{cluster}/guests/{vmid}/choices/{verb}/{option}',
-    keyless: false,
+    isPublic: false,
     scope: 'cluster',
     summary: 'Lists the possible values of an operation option for a guest, and what blocks each value',
     params: z.strictObject({ cluster: segment, vmid, verb: z.enum(guestOperationNames), option: segment }),
@@ -120,7 +120,7 @@ export const operateRoutes = {
   drainPlan: route({
     method: 'GET',
     path: '/operate/clusters/{cluster}/nodes/{node}/drain',
-    keyless: false,
+    isPublic: false,
     scope: 'cluster',
     summary: 'Plans the drain of a node without changing anything',
     params: z.strictObject({ cluster: segment, node: segment }),

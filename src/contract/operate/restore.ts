@@ -100,7 +100,7 @@ export const restoreRoutes = {
   backups: route({
     method: 'GET',
     path: '/operate/clusters/{cluster}/backups',
-    keyless: false,
+    isPublic: false,
     scope: 'cluster',
     summary: 'Lists the backups that can be restored, including those of deleted guests',
     params: z.strictObject({ cluster: segment }),
@@ -110,7 +110,7 @@ export const restoreRoutes = {
   restorePreview: route({
     method: 'POST',
     path: '/operate/restore-preview',
-    keyless: false,
+    isPublic: false,
     scope: 'cluster',
     summary:
       'Suggests a VMID, node and storage for restoring a backup, and checks the restore without changing anything',

@@ -30,7 +30,7 @@ function objectSyncRoute(kind: ObjectKind) {
   return route({
     method: 'GET',
     path: `/sync/individual/${kind}`,
-    keyless: false,
+    isPublic: false,
     permission: 'netbox_plugin',
     summary: `Syncs one object to NetBox (${kind})`,
     params: noParams,

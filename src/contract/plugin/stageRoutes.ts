@@ -136,7 +136,7 @@ export const fullUpdateRoutes = {
   fullUpdate: route({
     method: 'GET',
     path: '/full-update',
-    keyless: false,
+    isPublic: false,
     permission: 'netbox_plugin',
     summary: 'Syncs all registered clusters to NetBox; 502 when a cluster or an object could not be written',
     params: noParams,

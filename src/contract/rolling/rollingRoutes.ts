@@ -68,7 +68,7 @@ export const rollingRoutes = {
   preview: route({
     method: 'POST',
     path: '/rolling-updates/preview',
-    keyless: false,
+    isPublic: false,
     scope: 'cluster',
     summary: 'Predicts each step of a rolling update or reboot, without changing anything',
     params: noParams,
@@ -79,7 +79,7 @@ export const rollingRoutes = {
   start: route({
     method: 'POST',
     path: '/rolling-updates',
-    keyless: false,
+    isPublic: false,
     scope: 'cluster',
     summary: 'Starts the rolling update of a preview and returns immediately',
     params: noParams,
@@ -94,7 +94,7 @@ export const rollingRoutes = {
   list: route({
     method: 'GET',
     path: '/rolling-updates',
-    keyless: false,
+    isPublic: false,
     scope: 'filtered',
     summary: 'Lists rolling updates, newest first',
     params: noParams,
@@ -108,7 +108,7 @@ export const rollingRoutes = {
   get: route({
     method: 'GET',
     path: '/rolling-updates/{run_uuid}',
-    keyless: false,
+    isPublic: false,
     scope: 'filtered',
     summary: 'Returns a rolling update with the state of each node, step and guest',
     params: runParams,

@@ -11,7 +11,7 @@ export interface GuestTransition {
   /** When its lock was released while it had this status. */
   readonly unlockedMs: number | null;
   /** Whether the status is known to be more than a passing one, or may be older than `sinceMs`. */
-  readonly isLasting: boolean;
+  readonly isPersistent: boolean;
 }
 
 /** Tracks since when guests are not running, which Proxmox does not report. */
@@ -49,11 +49,11 @@ export class GuestTransitionTracker {
         sinceMs,
         isLocked,
         unlockedMs: null,
-        isLasting: previous !== 'current',
+        isPersistent: previous !== 'current',
       });
     } else if (known.isLocked !== isLocked) {
-      const isLasting = !mayBeTransient(known, nowMs);
-      this.#transitions.set(id, { ...known, isLocked, unlockedMs: isLocked ? null : nowMs, isLasting });
+      const isPersistent = !mayBeTransient(known, nowMs);
+      this.#transitions.set(id, { ...known, isLocked, unlockedMs: isLocked ? null : nowMs, isPersistent });
     }
   }
 
@@ -69,7 +69,7 @@ const lockedGraceMs = 5 * 60_000;
 
 /** Whether a guest may be stopped or paused only in passing, as during a reboot, a migration, a clone or a rollback. */
 export function mayBeTransient(transition: GuestTransition | undefined, nowMs: number): boolean {
-  if (transition?.sinceMs == null || transition.isLasting) return false;
+  if (transition?.sinceMs == null || transition.isPersistent) return false;
   const { sinceMs, isLocked, unlockedMs } = transition;
   const ageMs = nowMs - sinceMs;
   if (ageMs < 0 || ageMs >= lockedGraceMs) return false;

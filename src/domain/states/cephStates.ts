@@ -144,7 +144,7 @@ function canLoseNode(ceph: Ceph, offline: readonly string[]): boolean {
 /** Returns the state for one health check. A harmless or muted one is neutral. */
 export function checkState(check: CephCheck): StateView {
   const category = categoryOf(check);
-  const isCalm = check.isMuted || category === 'harmless';
+  const isMutedOrHarmless = check.isMuted || category === 'harmless';
   const note = check.isMuted
     ? messages.mutedExplanation()
     : category === 'harmless'
@@ -156,8 +156,8 @@ export function checkState(check: CephCheck): StateView {
   const params = { code: check.code, message: check.message };
   return stateView(
     messages.check.message(params),
-    isCalm ? 'neutral' : tone,
-    isCalm ? 'info' : 'database',
+    isMutedOrHarmless ? 'neutral' : tone,
+    isMutedOrHarmless ? 'info' : 'database',
     joinSentences(messages.checkExplanation(params), note),
     messages.checkNextStep(),
   );

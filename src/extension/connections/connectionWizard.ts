@@ -83,10 +83,10 @@ export async function runConnectionWizard(
   const probe: WizardStep<WizardState> = (current, position) => probeStep(current, position, options);
   const nodes: WizardStep<WizardState> = async (current, position) => {
     const cluster = current.probe?.state === 'reached' ? current.probe.clusters[0] : undefined;
-    if (!position.isBack)
+    if (!position.isGoingBack)
       current.beforeDiscovery =
         cluster === undefined ? null : { cluster, nodes: current.draft.nodes, ca: current.draft.ca };
-    if (current.beforeDiscovery === null) return position.isBack ? 'back' : 'next';
+    if (current.beforeDiscovery === null) return position.isGoingBack ? 'back' : 'next';
     // When the user goes back, start over from the addresses that were entered.
     current.draft.nodes = current.beforeDiscovery.nodes;
     current.draft.ca = current.beforeDiscovery.ca;
@@ -152,7 +152,7 @@ async function probeStep(
   position: StepPosition,
   options: WizardOptions,
 ): Promise<'next' | 'back' | 'cancelled'> {
-  if (position.isBack && isSuccessful(state.probe)) return 'back';
+  if (position.isGoingBack && isSuccessful(state.probe)) return 'back';
   for (;;) {
     const probe = await probeDraft(state.draft, options);
     state.probe = probe;

@@ -28,7 +28,7 @@ export async function nodeTrustStep(
   probe: () => Promise<ProbeResult>,
 ): Promise<'next' | 'back' | 'cancelled'> {
   const { addresses } = cluster;
-  const skipResult = position.isBack ? 'back' : 'next';
+  const skipResult = position.isGoingBack ? 'back' : 'next';
   if (addresses === null) return skipResult;
   const nodes = nodesOfCluster(draft.nodes, cluster.endpoints, addresses);
   const choices = choicesFor(draft, cluster, addresses, nodes);

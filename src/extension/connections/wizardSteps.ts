@@ -14,7 +14,7 @@ export interface StepPosition {
    * Whether the user came here with Back. A step with nothing to prompt for must then go back too, or Back could
    * never pass it.
    */
-  readonly isBack: boolean;
+  readonly isGoingBack: boolean;
 }
 
 export interface PickItem<T> extends vscode.QuickPickItem {
@@ -121,15 +121,15 @@ export async function runWizard<Draft>(
   unnumbered: readonly WizardStep<Draft>[] = [],
 ): Promise<boolean> {
   let index = 0;
-  let isBack = false;
+  let isGoingBack = false;
   for (;;) {
     const currentSteps = steps(draft);
     const step = currentSteps[index];
     if (step === undefined) return true;
     const earlier = currentSteps.slice(0, index).filter((other) => !unnumbered.includes(other));
-    const result = await step(draft, { title, step: earlier.length + 1, isBack });
+    const result = await step(draft, { title, step: earlier.length + 1, isGoingBack });
     if (result === 'cancelled') return false;
-    isBack = result === 'back';
-    index = isBack ? Math.max(0, index - 1) : index + 1;
+    isGoingBack = result === 'back';
+    index = isGoingBack ? Math.max(0, index - 1) : index + 1;
   }
 }

@@ -10,8 +10,8 @@ import { draftMessages as messages } from './draftMessages.ts';
 /** Parses what the user types for a setting. The limits are those of a plan. */
 
 /** A value, or why the text is invalid. */
-export type Parsed<T> = { readonly value: T } | { readonly error: string };
-export type InputParser<T> = (text: string) => Parsed<T>;
+export type ParseResult<T> = { readonly value: T } | { readonly error: string };
+export type InputParser<T> = (text: string) => ParseResult<T>;
 
 const { shape } = guestPayloadSchema;
 const maxTags = 64;
@@ -32,7 +32,7 @@ export function wholeNumber(min: number, max: number): InputParser<number> {
 export const parseCores = wholeNumber(1, 8192);
 
 /** Parses a guest's name, which must be a DNS name. */
-export function parseName(text: string): Parsed<string> {
+export function parseName(text: string): ParseResult<string> {
   const value = text.trim();
   return guestNameSchema.safeParse(value).success ? { value } : { error: messages.invalidName() };
 }
@@ -44,7 +44,7 @@ function toMib(text: string, unit: 'M' | 'G'): number {
 }
 
 /** Parses memory to MiB: `512`, `4 GiB`. */
-export function parseMemory(text: string): Parsed<number> {
+export function parseMemory(text: string): ParseResult<number> {
   const value = toMib(text, 'M');
   return shape.memory_mib.safeParse(value).success ? { value } : { error: messages.invalidMemory() };
 }
@@ -60,7 +60,7 @@ export function diskSize(currentGib: number): InputParser<number> {
 }
 
 /** Parses tags that are separated by spaces, commas or semicolons. */
-export function parseTagList(text: string): Parsed<string[]> {
+export function parseTagList(text: string): ParseResult<string[]> {
   const value = [...new Set(splitWords(text))];
   const invalid = value.find((tag) => !shape.tags.safeParse([tag]).success);
   if (invalid !== undefined) return { error: messages.invalidTag({ tag: plainText(invalid, 40) }) };
@@ -102,7 +102,7 @@ export interface Address {
 }
 
 /** Parses `dhcp`, or an address with its prefix length and an optional gateway. */
-export function parseAddress(text: string): Parsed<Address> {
+export function parseAddress(text: string): ParseResult<Address> {
   if (/^dhcp$/i.test(text.trim())) return { value: { ip: 'dhcp' } };
   const [ip = '', gw, ...rest] = splitWords(text);
   const [, host = '', prefix] = /^(.*)\/(\d{1,2})$/.exec(ip) ?? [];
@@ -116,7 +116,7 @@ function isIpv4(text: string): boolean {
 }
 
 /** Parses one SSH public key. */
-export function parseSshKey(text: string): Parsed<string> {
+export function parseSshKey(text: string): ParseResult<string> {
   const value = text.trim();
   return cloudInitSchema.safeParse({ ssh_keys: [value] }).success
     ? { value }
@@ -124,12 +124,12 @@ export function parseSshKey(text: string): Parsed<string> {
 }
 
 /** Parses the user that cloud-init creates. */
-export function parseUser(text: string): Parsed<string> {
+export function parseUser(text: string): ParseResult<string> {
   return /^[\w.@-]{1,64}$/.test(text.trim()) ? { value: text.trim() } : { error: messages.invalidUser() };
 }
 
 /** Parses a root password. Spaces at its ends are part of it. */
-export function parsePassword(value: string): Parsed<string> {
+export function parsePassword(value: string): ParseResult<string> {
   return shape.password.safeParse(value).success ? { value } : { error: messages.invalidPassword() };
 }
 

@@ -140,10 +140,10 @@ const controllerNames = new Map([
   ['virtio-scsi-single', 'VirtIO SCSI single'],
 ]);
 
-type Describe = (properties: PropertyString, key: string) => HardwareRow;
+type DeviceFormatter = (properties: PropertyString, key: string) => HardwareRow;
 
 /** The kinds of devices in display order, each with the pattern of its configuration keys. */
-const devices: readonly (readonly [RegExp, Describe])[] = [
+const devices: readonly (readonly [RegExp, DeviceFormatter])[] = [
   [/^rootfs$/, (disk) => diskRow(messages.rootDisk(), disk)],
   [/^(scsi|virtio|sata|ide)\d+$/, driveRow],
   [/^mp\d+$/, mountPointRow],
@@ -216,7 +216,7 @@ function networkRow(nic: PropertyString): HardwareRow {
   };
 }
 
-function plainRow(device: () => string): Describe {
+function plainRow(device: () => string): DeviceFormatter {
   return (properties) => ({ icon: 'plug', device: device(), value: otherOptions(properties), details: '' });
 }
 

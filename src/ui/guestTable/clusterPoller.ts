@@ -23,7 +23,7 @@ export interface ClusterReading<T> {
 }
 
 const retryMs = 15_000;
-const notOfferedRetryMs = 300_000;
+const unsupportedRetryMs = 300_000;
 
 /** Polls data for the clusters that a page needs, one request per cluster. A failed read keeps the last result. */
 export class ClusterPoller<T> implements Disposable {
@@ -32,7 +32,7 @@ export class ClusterPoller<T> implements Disposable {
   readonly #dueAtMs = new Map<string, number>();
   /** The connection of each cluster that is being read. */
   readonly #running = new Map<string, string>();
-  #wanted: readonly ClusterEntry[] = [];
+  #requestedClusters: readonly ClusterEntry[] = [];
   #waiting: { readonly clusters: readonly ClusterEntry[]; readonly resolve: () => void }[] = [];
   #timer: Disposable | null = null;
   #isDisposed = false;
@@ -48,7 +48,7 @@ export class ClusterPoller<T> implements Disposable {
 
   /** Sets the clusters to poll, most urgent first. */
   setClusters(clusters: readonly ClusterEntry[]): void {
-    this.#wanted = clusters;
+    this.#requestedClusters = clusters;
     this.#run();
   }
 
@@ -81,7 +81,7 @@ export class ClusterPoller<T> implements Disposable {
     this.#waiting = this.#waiting.filter(({ clusters }) => clusters.some(isUnread));
     const dueAtMs = ({ id }: ClusterEntry): number => this.#dueAtMs.get(id) ?? Number.MIN_SAFE_INTEGER;
     const queue = [
-      ...(this.#isDisposed ? [] : this.#wanted),
+      ...(this.#isDisposed ? [] : this.#requestedClusters),
       ...this.#waiting.flatMap(({ clusters }) => clusters.filter(isUnread)),
     ].sort((a, b) => dueAtMs(a) - dueAtMs(b));
     this.#timer?.dispose();
@@ -106,7 +106,11 @@ export class ClusterPoller<T> implements Disposable {
       (value) => ({ value, error: null, delayMs: intervalMs(value, previous, cluster) }),
       (cause: unknown) => {
         const error = toFleetError(cause);
-        return { value: previous, error, delayMs: error.code === 'notOffered' ? notOfferedRetryMs : retryMs };
+        return {
+          value: previous,
+          error,
+          delayMs: error.code === 'notOffered' ? unsupportedRetryMs : retryMs,
+        };
       },
     );
     this.#running.delete(id);

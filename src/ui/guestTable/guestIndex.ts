@@ -168,10 +168,10 @@ export class GuestIndex {
     const { node } = this.#scope;
     const isInScope = guest !== undefined && (node === undefined || guest.node === node);
     const row = isInScope ? this.#factory.create(id, guest, cluster, nowMs) : undefined;
-    const isMatchedAlike = known?.facets === row?.facets && known?.searchText === row?.searchText;
+    const hasSameSearchFields = known?.facets === row?.facets && known?.searchText === row?.searchText;
     if (row === undefined) cluster.byId.delete(id);
     else cluster.byId.set(id, known === undefined ? row : Object.assign(known, row));
-    if (isMatchedAlike) return;
+    if (hasSameSearchFields) return;
     cluster.columns = null;
     this.#filter = null;
   }

@@ -99,8 +99,8 @@ export function undecidedNotices(filter: GuestFilter, view: GuestView, showInput
     const unknown = unknownFlags.get(value);
     if (unknown === undefined) return [];
     const count = filter.count([flagTerm(unknown.flag), ...others]);
-    const kept = parseQuery(view.query).some(mayBeUndecided) ? '' : view.query;
-    const query = `is:${unknown.flag} ${kept}`.trim().slice(0, 400);
+    const retainedQuery = parseQuery(view.query).some(mayBeUndecided) ? '' : view.query;
+    const query = `is:${unknown.flag} ${retainedQuery}`.trim().slice(0, 400);
     const link = {
       link: messages.showUnknown(),
       action: { kind: 'input', name: showInput, value: query },

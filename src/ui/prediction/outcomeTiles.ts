@@ -61,14 +61,14 @@ export function hasNoSpareVote({ holds, votesAfter, neededVotes }: PredictedQuor
 /** Returns the tile that says whether the cluster will keep quorum. */
 export function quorumTile(quorum: PredictedQuorum, detail: string): Tile {
   const { holds } = quorum;
-  const kept = hasNoSpareVote(quorum)
+  const quorumKeptText = hasNoSpareVote(quorum)
     ? figure(messages.quorumNoSpareValue(), 'warn')
     : figure(messages.quorumKeptValue(), 'ok');
   const value =
     holds === null
       ? figure(commonMessages.unknown(), 'unknown')
       : holds
-        ? kept
+        ? quorumKeptText
         : figure(messages.quorumLostValue(), 'fail');
   return { label: messages.quorumTile(), value, detail };
 }

@@ -45,9 +45,9 @@ export class WindowedRows<Row extends { readonly id: string }> {
       return;
     }
     const shown = new Set(this.#rows);
-    const held = this.#rows.filter(exists).concat(rows.filter((row) => !shown.has(row)));
-    this.#show(held);
-    if (!isSameList(rows, held)) this.#pending = rows;
+    const inPreviousOrder = this.#rows.filter(exists).concat(rows.filter((row) => !shown.has(row)));
+    this.#show(inPreviousOrder);
+    if (!isSameList(rows, inPreviousOrder)) this.#pending = rows;
   }
 
   setHeld(isHeld: boolean): void {

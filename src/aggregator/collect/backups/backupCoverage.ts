@@ -181,7 +181,7 @@ function summarizeJob(
 ): BackupJob {
   const missed = guests.filter(({ missedAtMs }) => missedAtMs !== null);
   // A guest that was added after the last run does not change the state of the job.
-  const judged = guests.filter(({ state }) => state !== 'notRun');
+  const guestsWithResult = guests.filter(({ state }) => state !== 'notRun');
   const presences = new Set(guests.map(({ presence }) => presence));
   const idleState =
     selectionProblem !== null ? 'unknown' : guests.length > 0 && lastRunMs !== null ? 'ok' : 'notRun';
@@ -190,7 +190,7 @@ function summarizeJob(
     comment,
     schedule,
     storage,
-    state: isEnabled ? (worstState(judged) ?? idleState) : 'disabled',
+    state: isEnabled ? (worstState(guestsWithResult) ?? idleState) : 'disabled',
     reason: guests.find(({ state }) => state === 'unknown')?.reason ?? selectionProblem,
     guestCount: guests.length,
     lastRunMs,

@@ -121,9 +121,9 @@ export class JobEvaluator {
     const error = this.#errors.get(vmid) ?? this.#nodeErrors.get(node);
     // Unless it selects all guests, a job starts no task on a node that has none of them. If it has run elsewhere
     // since, the guest was added or moved to this node later.
-    const isNewHere =
+    const isNewOnNode =
       savedMs === null && error === undefined && !job.selection.all && lastRunMs !== this.lastRunMs;
-    const lastMs = latest([isNewHere ? this.lastRunMs : lastRunMs, savedMs]);
+    const lastMs = latest([isNewOnNode ? this.lastRunMs : lastRunMs, savedMs]);
     const key = `${node} ${lastMs}`;
     const timing = this.#verdicts.get(key) ?? this.#timing(node, lastMs);
     this.#verdicts.set(key, timing);

@@ -46,7 +46,7 @@ const retryMs: Readonly<Record<CephFailure['kind'], number>> = {
 };
 
 /** The parts that are read again as soon as the status changes. */
-const partsThatFollowStatus = ['osds', 'pools', 'metadataServers'] as const;
+const statusDependentParts = ['osds', 'pools', 'metadataServers'] as const;
 
 /** Keeps the last result of each Ceph request, and knows when each is due. */
 export class CephReads {
@@ -120,7 +120,7 @@ export class CephReads {
     const { status, pools, crush } = this.values;
     if (name === 'status' && status !== undefined && signatureOf(status) !== this.#statusSignature) {
       this.#statusSignature = signatureOf(status);
-      this.invalidate(...partsThatFollowStatus);
+      this.invalidate(...statusDependentParts);
     }
     if (
       name === 'pools' &&
@@ -133,10 +133,10 @@ export class CephReads {
     const { kind } = failure;
     const hasValue = this.values[name] !== undefined;
     // One lost connection says nothing about Ceph: the node may just have failed.
-    const isExcused = kind === 'connection' && hasValue && !this.#interrupted.has(name);
+    const isFailureTolerated = kind === 'connection' && hasValue && !this.#interrupted.has(name);
     this.#interrupted.add(name);
-    if (!isExcused) this.failures[name] = failure;
-    const minimumMs = name === 'status' || isExcused ? 0 : minuteMs;
+    if (!isFailureTolerated) this.failures[name] = failure;
+    const minimumMs = name === 'status' || isFailureTolerated ? 0 : minuteMs;
     this.#dueAtMs.set(name, this.#clock.monotonicMs() + Math.max(minimumMs, retryMs[kind]));
   }
 }

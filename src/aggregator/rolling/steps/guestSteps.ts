@@ -96,11 +96,11 @@ export const returnGuests: Step = async (context) => {
   const findings = await checkTarget(input, guest, location, node.name);
   if (!Array.isArray(findings)) return findings;
   // The storages of a node that has just booted may not be reported yet.
-  const obstacles = findings.filter(
+  const blockers = findings.filter(
     (found) => found.level === 'blocker' || (isRisk(found) && found.topic === 'storageState'),
   );
-  if (obstacles.length > 0)
-    return concern(messages.cannotReturn.message({ ...params, reason: summarize(obstacles) }));
+  if (blockers.length > 0)
+    return concern(messages.cannotReturn.message({ ...params, reason: summarize(blockers) }));
   return migrate(context, guest, node.name, 'returning');
 };
 

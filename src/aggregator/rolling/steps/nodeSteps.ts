@@ -116,8 +116,8 @@ export const reboot: Step = async (context) => {
   }
   if (isRebooted === null) return waitFor(gateMessages.nodeOffline.message(params));
   const uptimeS = await readUptime(cluster.api, node.name);
-  const obstacle = await findRebootBlocker(context);
-  if (obstacle !== null) return obstacle;
+  const blocker = await findRebootBlocker(context);
+  if (blocker !== null) return blocker;
   if (node.reboot?.status === 'overdue')
     return {
       kind: 'manual',

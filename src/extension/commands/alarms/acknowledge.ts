@@ -39,7 +39,9 @@ export async function acknowledgeAlarm(
   const note = await promptForNote(title, { label: messages.untilAlarmEnds(), isDefault: true });
   if (note === undefined) return;
   // The user must not acknowledge more than the prompts showed.
-  const current = model.alarms.all().find((other) => isWithinAcknowledged(extentOf(alarm), extentOf(other)));
+  const current = model.alarms
+    .all()
+    .find((other) => isWithinAcknowledged(acknowledgedScopeOf(alarm), acknowledgedScopeOf(other)));
   if (current === undefined) return void showWarning(messages.alarmChanged());
   await saveAcknowledgement(services, changes, current, note);
 }
@@ -72,7 +74,7 @@ function labelOf(model: FleetModel, alarm: Alarm): string {
   return headlineWithCluster(model, alarm, staticHeadline(alarm));
 }
 
-function extentOf(alarm: Alarm) {
+function acknowledgedScopeOf(alarm: Alarm) {
   return { id: alarm.id, severity: severityOf(alarm), guests: alarm.guests.map(({ id }) => id) };
 }
 

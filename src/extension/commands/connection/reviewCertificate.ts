@@ -125,7 +125,7 @@ async function offerAuthority(
   );
   if (!isSigned) return 'certificate';
   const answer = await showPickStep(
-    { title: tlsPromptMessages.reviewTitle(), step: 1, isBack: false },
+    { title: tlsPromptMessages.reviewTitle(), step: 1, isGoingBack: false },
     name,
     [
       {

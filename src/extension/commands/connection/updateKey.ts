@@ -70,5 +70,5 @@ async function promptForToken(title: string, knownId: string | null): Promise<Pv
 
 /** Returns the position of a prompt that is not part of a wizard. */
 function singleStep(title: string): StepPosition {
-  return { title, step: 1, isBack: false };
+  return { title, step: 1, isGoingBack: false };
 }

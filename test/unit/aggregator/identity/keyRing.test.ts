@@ -1,11 +1,15 @@
 import assert from 'node:assert/strict';
-import { digestOf, type MintedKey, mintKey } from '../../../../src/aggregator/identity/keyFormat.ts';
+import {
+  digestOf,
+  type GeneratedKey,
+  generateApiKey,
+} from '../../../../src/aggregator/identity/keyFormat.ts';
 import type { StoredKey } from '../../../../src/aggregator/identity/keyRepository.ts';
 import { KeyRing } from '../../../../src/aggregator/identity/keyRing.ts';
 import { nullLogger } from '../../../../src/base/logger.ts';
 import { FakeClock, settle } from '../../../support/fakeClock.ts';
 
-function storedOf({ id, key }: MintedKey): StoredKey {
+function storedOf({ id, key }: GeneratedKey): StoredKey {
   return {
     id,
     actor: 'mira',
@@ -25,7 +29,7 @@ function storedOf({ id, key }: MintedKey): StoredKey {
 }
 
 describe('KeyRing', () => {
-  const mira = mintKey();
+  const mira = generateApiKey();
   let stored: StoredKey[];
   let reads: number;
   let ring: KeyRing;
@@ -65,7 +69,7 @@ describe('KeyRing', () => {
   it('queries the store once for concurrent invalid keys', async () => {
     const wrong = Array.from({ length: 200 }, (_, index) =>
       // Every second key has the ID of an existing key.
-      mintKey(index % 2 === 0 ? mira.id : undefined),
+      generateApiKey(index % 2 === 0 ? mira.id : undefined),
     );
     const results = await Promise.all(wrong.map(({ key }, index) => ring.verify(key, index % 3 === 0)));
     assert.ok(results.every((result) => result === null));
@@ -103,11 +107,11 @@ describe('KeyRing', () => {
   });
 
   it('finds a key that another process created during a reload', async () => {
-    const first = ring.verify(mintKey().key, false);
+    const first = ring.verify(generateApiKey().key, false);
     await Promise.resolve();
     await Promise.resolve();
     assert.equal(reads, 1, 'the first reload is in progress');
-    const created = mintKey();
+    const created = generateApiKey();
     stored = [...stored, storedOf(created)];
     assert.equal((await ring.verify(created.key, false))?.id, created.id);
     assert.equal(await first, null);

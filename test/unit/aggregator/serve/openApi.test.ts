@@ -31,7 +31,7 @@ describe('GET /openapi.json', () => {
     for (const row of Object.values(routes)) {
       const operation = document.paths[row.path]?.[row.method.toLowerCase()];
       assert.ok(operation !== undefined, row.path);
-      assert.deepEqual(operation.security, row.keyless ? [] : [{ apiKey: [] }]);
+      assert.deepEqual(operation.security, row.isPublic ? [] : [{ apiKey: [] }]);
     }
   });
 
