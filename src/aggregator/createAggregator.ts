@@ -76,7 +76,7 @@ declare module 'fastify' {
     scope?: RouteScope;
   }
   interface FastifyRequest {
-    /** The identity of the request's API key. `null` on keyless routes. */
+    /** The identity of the request's API key. `null` on public routes. */
     identity: KeyIdentity | null;
   }
 }

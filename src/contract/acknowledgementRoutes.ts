@@ -35,13 +35,18 @@ const note = {
 const markedObject = { type: z.enum(intentionallyOffTypes), name: objectNameSchema };
 const ended = z.object({ ended: z.boolean() });
 const clusterRouteDefaults = {
-  keyless: false,
+  isPublic: false,
   scope: 'cluster',
   params: z.strictObject({ cluster: segment }),
   query: noQuery,
 } as const;
 /** Alarms about the aggregator belong to no cluster, so keys that are limited to clusters do not see them. */
-const aggregatorRouteDefaults = { keyless: false, scope: 'fleet', params: noParams, query: noQuery } as const;
+const aggregatorRouteDefaults = {
+  isPublic: false,
+  scope: 'fleet',
+  params: noParams,
+  query: noQuery,
+} as const;
 const acknowledgementList = z.object({ acknowledgements: lenientRows(sharedAcknowledgementSchema) });
 const endAcknowledgementRequestSchema = z.strictObject({ alarm, atMs: z.number().int().min(0).optional() });
 

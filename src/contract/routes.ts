@@ -33,7 +33,7 @@ import {
 
 /** The route definition type, and the aggregator's read routes. */
 
-/** Header that carries the key on every route but the keyless ones. */
+/** Header that carries the key on every route except the public ones. */
 export const apiKeyHeader = 'x-proxbox-api-key';
 
 /**

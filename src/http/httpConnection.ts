@@ -1,4 +1,4 @@
-import { setImmediate as nextTurn } from 'node:timers/promises';
+import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import { type Dispatcher, Pool, WebSocket } from 'undici';
 import type { Disposable } from '../base/lifecycle.ts';
 import { CallDeadlines } from './callDeadlines.ts';
@@ -144,8 +144,8 @@ export class HttpConnection implements Disposable {
     );
     // The pool reclaims a connection after one event loop turn, or two if the server closed it. Wait for that, or the
     // caller's next request would open another connection.
-    await nextTurn();
-    await nextTurn();
+    await yieldToEventLoop();
+    await yieldToEventLoop();
     const head = toReplyHead(reply);
     if (head.headers['content-encoding'] !== 'gzip' || chunks.length === 0)
       return new BufferedReply(head, chunks);
@@ -182,7 +182,7 @@ export class HttpConnection implements Disposable {
         if (ended) return;
         await handlers.onText(decoder.decode(chunk as Uint8Array, { stream: true }));
         // Buffered chunks arrive without a pause, which would starve other sockets.
-        await nextTurn();
+        await yieldToEventLoop();
       }
     };
     run().then(

@@ -1,5 +1,5 @@
 import net from 'node:net';
-import { unescape as percentDecoded } from 'node:querystring';
+import { unescape as percentDecode } from 'node:querystring';
 import { httpMessages } from './httpMessages.ts';
 import { whenOpen } from './whenOpen.ts';
 
@@ -51,7 +51,7 @@ async function openTunnel(proxy: URL, target: string, timeoutMs: number): Promis
   const socket = await connectTcp(proxy.hostname.replace(/^\[|\]$/g, ''), Number(proxy.port) || 80);
   const lines = [`CONNECT ${target} HTTP/1.1`, `Host: ${target}`];
   if (proxy.username !== '') {
-    const credential = Buffer.from(`${percentDecoded(proxy.username)}:${percentDecoded(proxy.password)}`);
+    const credential = Buffer.from(`${percentDecode(proxy.username)}:${percentDecode(proxy.password)}`);
     lines.push(`Proxy-Authorization: Basic ${credential.toString('base64')}`);
   }
   socket.write(`${lines.join('\r\n')}\r\n\r\n`);

@@ -1,5 +1,5 @@
 import { isIP } from 'node:net';
-import { unescape as percentDecoded } from 'node:querystring';
+import { unescape as percentDecode } from 'node:querystring';
 import * as z from 'zod';
 import { parsePropertyString } from '../base/propertyString.ts';
 import { compareNatural } from '../base/text.ts';
@@ -103,7 +103,7 @@ function cloudInitOf(values: ReadonlyMap<string, string>): GuestHardware['cloudI
   );
   if (user === null && keys === null && ipConfig === null) return null;
   // Proxmox stores the keys percent-encoded. Malformed sequences are left unchanged.
-  return { user, sshKeys: keys === null ? null : percentDecoded(keys), ipConfig };
+  return { user, sshKeys: keys === null ? null : percentDecode(keys), ipConfig };
 }
 
 /**

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { setImmediate as nextTurn } from 'node:timers/promises';
+import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import { type Kysely, sql, type Transaction } from 'kysely';
 import type { Clock } from '../../base/clock.ts';
 import type { ClusterLimit } from '../../contract/clusterLimit.ts';
@@ -202,7 +202,7 @@ export class AuditJournal {
       yield rows;
       after = last.seq;
       // SQLite is synchronous, so a long journal would otherwise block all other requests.
-      await nextTurn();
+      await yieldToEventLoop();
     }
   }
 

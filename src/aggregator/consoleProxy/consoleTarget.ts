@@ -6,7 +6,7 @@ import type { ConsoleOptions } from '../../pve/pveConsole.ts';
 import { parsePveRows } from '../../pve/values.ts';
 import { ChangeRejectedError } from '../changes/changeRejectedError.ts';
 import { guestPath, type IntentCluster } from '../changes/intentCluster.ts';
-import { findGuest as findRow, readGuestStatus } from '../changes/probe/guestState.ts';
+import { findGuest, readGuestStatus } from '../changes/probe/guestState.ts';
 import { consoleProxyMessages } from './consoleProxyMessages.ts';
 
 /** The guest or node that a console is opened for, resolved against the live cluster. */
@@ -31,7 +31,7 @@ const serialPort = /^serial[0-3]$/;
 export async function findTarget(cluster: IntentCluster, request: Request): Promise<ConsoleTarget> {
   return request.vmid === undefined
     ? findNode(cluster, request.node ?? '')
-    : findGuest(cluster, { ...request, vmid: request.vmid });
+    : findGuestTarget(cluster, { ...request, vmid: request.vmid });
 }
 
 async function findNode({ key, api }: IntentCluster, node: string): Promise<ConsoleTarget> {
@@ -59,11 +59,11 @@ async function findNode({ key, api }: IntentCluster, node: string): Promise<Cons
   };
 }
 
-async function findGuest(
+async function findGuestTarget(
   { key, api }: IntentCluster,
   { vmid, name, display }: Request & { readonly vmid: number },
 ): Promise<ConsoleTarget> {
-  const guest = await findRow(api, vmid);
+  const guest = await findGuest(api, vmid);
   if (guest === null || guest.node === null)
     throw new ChangeRejectedError(
       404,

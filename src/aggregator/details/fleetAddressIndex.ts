@@ -1,4 +1,4 @@
-import { setImmediate as nextTurn } from 'node:timers/promises';
+import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import type { Disposable } from '../../base/lifecycle.ts';
 import type { GuestAddresses } from '../../contract/model/guestAddresses.ts';
 import type { GuestSearch } from '../../contract/model/guestSearch.ts';
@@ -74,7 +74,7 @@ export class FleetAddressIndex implements Disposable {
           : value.addresses.find((candidate) => candidate.startsWith(query));
         if (best !== undefined) hits.push({ cluster, vmid, address: best });
       }
-      if (clusters.length > 1) await nextTurn();
+      if (clusters.length > 1) await yieldToEventLoop();
     }
     const rank = (hit: { readonly address: string }): number => (hit.address === query ? 0 : 1);
     hits.sort((a, b) => rank(a) - rank(b));

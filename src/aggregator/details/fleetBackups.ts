@@ -1,4 +1,4 @@
-import { setImmediate as nextTurn } from 'node:timers/promises';
+import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import { waitWithTimeout } from '../../base/waitWithTimeout.ts';
@@ -73,7 +73,7 @@ export class FleetBackupReader implements Disposable {
       const guests = records.guests.filter(({ vmid }) => query.vmid === undefined || vmid === query.vmid);
       for (const guest of guests.sort((a, b) => a.vmid - b.vmid))
         result.guests.push(this.#describe(guest, coverage, readers, problem));
-      if (keys.length > 1) await nextTurn();
+      if (keys.length > 1) await yieldToEventLoop();
     }
     return result;
   }

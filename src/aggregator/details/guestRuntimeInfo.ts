@@ -12,7 +12,7 @@ import type { ClusterApiClient } from '../clusterApiClient.ts';
 
 /** The network state that a running guest reports, merged with its configuration. */
 export interface GuestRuntimeInfo {
-  readonly nics: readonly (GuestNic & Omit<ConfiguredNic, 'fixedAddresses'>)[];
+  readonly nics: readonly (GuestNic & Omit<ConfiguredNic, 'staticAddresses'>)[];
   readonly agent: GuestFacts['agent'];
   /** All interfaces under the guest's own names. `null` if they were not reported. */
   readonly reported: readonly ReportedInterface[] | null;
@@ -95,12 +95,12 @@ export function allInterfaces({ nics, reported }: GuestRuntimeInfo): GuestNic[] 
 
 /** Matches the guest's interfaces by MAC address, which VLANs and most bridges share with their network device. */
 function withAddresses(
-  { staticAddresses: fixedAddresses, ...nic }: ConfiguredNic,
+  { staticAddresses, ...nic }: ConfiguredNic,
   reported: readonly ReportedInterface[] | null,
 ): GuestRuntimeInfo['nics'][number] {
   const { mac } = nic;
   const live = mac === null ? [] : (reported ?? []).filter((iface) => iface.mac === mac);
   const found = [...new Set(live.flatMap((iface) => iface.addresses))];
-  const addresses = live.length > 0 ? found : fixedAddresses.length > 0 ? [...fixedAddresses] : null;
+  const addresses = live.length > 0 ? found : staticAddresses.length > 0 ? [...staticAddresses] : null;
   return { ...nic, addresses };
 }

@@ -1,4 +1,4 @@
-import { setImmediate as nextTurn } from 'node:timers/promises';
+import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import { csvCell } from '../../base/csv.ts';
 import type { FleetEvent } from '../../contract/model/fleetEvent.ts';
 import type { HistoryFilter, HistoryPosition, HistoryStore } from './historyStore.ts';
@@ -48,7 +48,7 @@ export async function* exportEvents(
     if (next === null) break;
     before = next;
     // SQLite is synchronous, so a long timeline would otherwise block all other requests.
-    await nextTurn();
+    await yieldToEventLoop();
   }
   if (!isCsv) yield '\n]\n';
 }

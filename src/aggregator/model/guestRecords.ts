@@ -181,7 +181,7 @@ export function buildGuests(
   const sources = {
     rows,
     managed,
-    configRead: isHaConfigComplete,
+    isHaConfigComplete,
     ...localResourceSources(context.localResources, shared),
   };
   const before = guestSourcesCache.get(previous.guests);

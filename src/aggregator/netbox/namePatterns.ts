@@ -1,4 +1,4 @@
-import { setImmediate as nextTurn } from 'node:timers/promises';
+import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import { createContext, Script } from 'node:vm';
 
 /** Matches guest names against the NetBox plugin's Python regular expressions, with a timeout. */
@@ -63,7 +63,7 @@ export async function testNames(pattern: RegExp, names: readonly string[]): Prom
         slow += 1;
         spentMs = 0;
       }
-      await nextTurn();
+      await yieldToEventLoop();
     }
   }
   return results;

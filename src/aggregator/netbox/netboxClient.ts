@@ -1,4 +1,4 @@
-import { setTimeout as pause } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Disposable } from '../../base/lifecycle.ts';
 import { redactText } from '../../base/redact.ts';
 import { plainText } from '../../base/text.ts';
@@ -131,7 +131,7 @@ export class NetBoxClient implements Disposable {
     const slot = this.#nextWriteSlot;
     const response = slot.then(call);
     this.#nextWriteSlot = slot.then(() =>
-      Promise.race([response.catch(() => undefined), pause(writeSpacingMs)]),
+      Promise.race([response.catch(() => undefined), sleep(writeSpacingMs)]),
     );
     return response;
   }

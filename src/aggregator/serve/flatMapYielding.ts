@@ -1,4 +1,4 @@
-import { setImmediate as nextTurn } from 'node:timers/promises';
+import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 
 /** A `flatMap` for long lists that does not block the event loop. */
 
@@ -15,7 +15,7 @@ export async function flatMapYielding<Item, Row>(
   for (const item of items) {
     for (const row of toRows(item)) rows.push(row);
     if (performance.now() - startedMs < timeSliceMs) continue;
-    await nextTurn();
+    await yieldToEventLoop();
     startedMs = performance.now();
   }
   return rows;

@@ -25,11 +25,11 @@ export function registerHistoryRoutes(registrar: RouteRegistrar, options: Histor
   const { recorder, clusters, clock } = options;
   const { store, config } = recorder;
 
-  const filterOf = (query: EventsFilter, limit: ClusterLimit): HistoryFilter => {
+  const filterOf = (query: EventsFilter, clusterScope: ClusterLimit): HistoryFilter => {
     if (query.cluster !== undefined && !clusters.some(({ key }) => key === query.cluster))
       throw unknownCluster();
     return {
-      clusters: limit.clusters,
+      clusters: clusterScope.clusters,
       cluster: query.cluster,
       vmid: query.vmid ?? (query.sid === undefined ? undefined : Number(query.sid.slice(3))),
       node: query.node,

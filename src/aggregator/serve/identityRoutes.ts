@@ -168,7 +168,7 @@ function registerKeyRoutes(
   });
 }
 
-/** Returns the identity of a request. Every route that is not keyless has one. */
+/** Returns the identity of a request. Every route that is not public has one. */
 export function identityOf(request: FastifyRequest): NonNullable<FastifyRequest['identity']> {
   if (request.identity === null) throw ReplyError.detail(401, 'API key required in header X-Proxbox-API-Key');
   return request.identity;

@@ -1,5 +1,5 @@
 import { Readable } from 'node:stream';
-import { setImmediate as nextTurn } from 'node:timers/promises';
+import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import { createGzip, gzipSync } from 'node:zlib';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { jsonChunks } from './jsonChunks.ts';
@@ -67,7 +67,7 @@ async function* batchAndYield(chunks: Iterable<string>): AsyncGenerator<string, 
     if (text.length < yieldAfterLength) continue;
     yield text;
     text = '';
-    await nextTurn();
+    await yieldToEventLoop();
   }
   if (text !== '') yield text;
 }

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { setImmediate as nextTurn } from 'node:timers/promises';
+import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import type { Kysely, Selectable } from 'kysely';
 import { type FleetAlarm, fleetAlarmSchema } from '../../contract/model/fleetAlarm.ts';
 import type { AlarmOccurrence, AlarmStore } from '../alarms/alarmStore.ts';
@@ -111,7 +111,7 @@ export function alarmRepository(db: Kysely<StoreSchema>): AlarmStore {
         )
         .limit(rowsPerStatement);
       const deleteBatch = db.deleteFrom('alarm_occurrences').where('id', 'in', obsolete);
-      while ((await deleteBatch.executeTakeFirst()).numDeletedRows > 0n) await nextTurn();
+      while ((await deleteBatch.executeTakeFirst()).numDeletedRows > 0n) await yieldToEventLoop();
       await db.deleteFrom('alarm_rule_states').where('updated_ms', '<', beforeMs).execute();
     },
 

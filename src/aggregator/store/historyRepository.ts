@@ -1,4 +1,4 @@
-import { setImmediate as nextTurn } from 'node:timers/promises';
+import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import type { ExpressionBuilder, Kysely, Transaction } from 'kysely';
 import type { Clock } from '../../base/clock.ts';
 import type { FleetEvent, FleetEventKind } from '../../contract/model/fleetEvent.ts';
@@ -166,7 +166,7 @@ export function historyRepository(db: Kysely<StoreSchema>, clock: Pick<Clock, 'n
           )
           .executeTakeFirst();
         if (removed.numDeletedRows === 0n) break;
-        await nextTurn();
+        await yieldToEventLoop();
       }
       // Subjects that were removed that long ago no longer need a last state.
       await db

@@ -8,7 +8,7 @@ import type { ResolvedStore, Store, StoreOptions } from './store.ts';
  * @throws StoreError with a message for the administrator.
  */
 export async function openStore(config: ResolvedStore, options: StoreOptions): Promise<Store> {
-  const { openDatabase: openTables } = await import('./openDatabase.ts');
-  const opened = await openTables(config, options);
+  const { openDatabase } = await import('./openDatabase.ts');
+  const opened = await openDatabase(config, options);
   return { ...opened, processId: randomUUID() };
 }

@@ -12,7 +12,7 @@ const endpointSelector = z.object({
 
 const pluginRouteDefaults = {
   method: 'GET',
-  keyless: false,
+  isPublic: false,
   permission: 'netbox_plugin',
   query: endpointSelector,
   reply: z.unknown(),

@@ -17,7 +17,7 @@ const anyQuery = z.object({});
 const row = z.strictObject({ id: z.coerce.number().int().min(0) });
 
 /** All of these routes require the NetBox plugin's key. */
-const pluginRouteDefaults = { keyless: false, permission: 'netbox_plugin' } as const;
+const pluginRouteDefaults = { isPublic: false, permission: 'netbox_plugin' } as const;
 
 const setupStatusSchema = z.object({ ok: z.boolean(), detail: z.string() });
 

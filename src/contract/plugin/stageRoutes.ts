@@ -81,7 +81,7 @@ export type StageName = keyof typeof stagePaths;
 
 const streamRouteDefaults = {
   method: 'GET',
-  keyless: false,
+  isPublic: false,
   permission: 'netbox_plugin',
   query: stageQuerySchema,
   reply: z.unknown(),

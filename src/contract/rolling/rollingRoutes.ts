@@ -54,7 +54,7 @@ const control = (action: string, summary: string) =>
   ({
     method: 'POST',
     path: `/rolling-updates/{run_uuid}/${action}`,
-    keyless: false,
+    isPublic: false,
     scope: 'filtered',
     summary,
     params: runParams,

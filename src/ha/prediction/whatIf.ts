@@ -116,7 +116,7 @@ function predict(prepared: PreparedSnapshot, nodeNames: readonly string[]): What
         )
   )
     .map((outcome) => applyNodeFailure(outcome, down, prepared))
-    .filter(({ fate: outcome }) => outcome !== 'stays')
+    .filter(({ fate }) => fate !== 'stays')
     .map((outcome) => applyOutage(outcome, localResources.guestOf(outcome.sid), outage));
   const affected = new Set([...outcomes, ...outage.frozen].map(({ sid }) => sid));
   unknowns.push(...outage.unknowns, ...(placed?.caveats ?? []), ...startCaveats(outcomes, localResources));

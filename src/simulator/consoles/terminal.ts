@@ -14,7 +14,7 @@ export interface TerminalTarget {
   readonly commands?: ReadonlyMap<string, ShellCommand>;
 }
 
-type Mode = 'name' | 'password' | 'shell';
+type Mode = 'username' | 'password' | 'shell';
 
 /** Escape sequences of special keys such as the arrows, which are ignored. */
 const specialKey = /^(?:\[[\d;]*[A-Za-z~]|O.)/;
@@ -38,7 +38,7 @@ export class SimulatedTerminal {
     this.#target = target;
     this.#write = write;
     this.#onEnd = onEnd;
-    this.#mode = target.requiresLogin ? 'name' : 'shell';
+    this.#mode = target.requiresLogin ? 'username' : 'shell';
     if (target.requiresLogin) write('\r\nThis is a simulation: any name and password will do.\r\n\r\n');
     this.#prompt();
   }
@@ -77,7 +77,7 @@ export class SimulatedTerminal {
     const line = this.#line.trim();
     this.#line = '';
     this.#write('\r\n');
-    if (this.#mode === 'name') {
+    if (this.#mode === 'username') {
       if (line !== '') {
         this.#username = line;
         this.#mode = 'password';
@@ -99,7 +99,7 @@ export class SimulatedTerminal {
     const { hostname } = this.#target;
     const promptSign = this.#username === 'root' ? '#' : '$';
     const texts: Readonly<Record<Mode, string>> = {
-      name: `${hostname} login: `,
+      username: `${hostname} login: `,
       password: 'Password: ',
       shell: `${this.#username}@${hostname}:~${promptSign} `,
     };
@@ -112,7 +112,7 @@ export class SimulatedTerminal {
       this.#onEnd();
       return;
     }
-    this.#mode = 'name';
+    this.#mode = 'username';
     this.#username = 'root';
     this.#write('\r\n');
     this.#prompt();

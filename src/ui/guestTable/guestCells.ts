@@ -192,9 +192,9 @@ export function snapshotCell({ backupSummary, owner }: GuestRow, nowMs: number):
     snapshotCount: count,
     oldestSnapshotName,
     oldestSnapshotMs,
-    snapshotsUnknownReason: snapshotReason,
+    snapshotsUnknownReason,
   } = backupSummary;
-  if (count === null) return unknown(snapshotReason);
+  if (count === null) return unknown(snapshotsUnknownReason);
   if (count === 0) return notApplicable(messages.noSnapshots());
   const name = nameText(oldestSnapshotName ?? '');
   const age =

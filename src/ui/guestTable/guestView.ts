@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { formatCount } from '../../base/format.ts';
 import { parseQuery, type SearchTerm } from '../search/searchTerms.ts';
 import { guestColumns } from './guestColumns.ts';
-import { oldSnapshotDays as days } from './guestRow.ts';
+import { oldSnapshotDays } from './guestRow.ts';
 import { guestTableMessages as messages } from './guestTableMessages.ts';
 
 /** The user's choice of rows and their order: a preset, a filter and a sort column. */
@@ -73,11 +73,11 @@ export const guestPresets: Readonly<Record<GuestView['preset'], GuestPreset>> = 
   },
   oldSnapshots: {
     label: messages.presetOldSnapshots(),
-    hint: messages.presetOldSnapshotsHint({ days }),
+    hint: messages.presetOldSnapshotsHint({ days: oldSnapshotDays }),
     query: 'is:old-snapshot',
     counted: ['old-snapshot', 'snapshots-unknown'],
     sort: { column: 'snapshot', isDescending: false },
-    empty: messages.noOldSnapshots({ days }),
+    empty: messages.noOldSnapshots({ days: oldSnapshotDays }),
   },
 };
 

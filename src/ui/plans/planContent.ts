@@ -9,7 +9,7 @@ import type { PlanButton, PlanGroup, PlanRow, PlanView, RunSection } from './pla
 /** Builds the page content for a plan or run: its verdict, followed by one line per change. */
 export function planContent(view: PlanView): PageContent {
   const { header, verdict, run, expiresAtMs, counts, facts, empty, groups } = view;
-  const changes = groups.filter(({ isCollapsed: folded }) => !folded).flatMap(({ rows }) => rows);
+  const changes = groups.filter(({ isCollapsed }) => !isCollapsed).flatMap(({ rows }) => rows);
   const banners = verdict === null ? header.banners : [verdict, ...header.banners];
   return {
     tab: `${header.title}: ${view.subtitle}`,
@@ -34,7 +34,7 @@ export function planContent(view: PlanView): PageContent {
       ...(changes.length === 0
         ? []
         : [{ id: 'changes', ...changeList(planPageMessages.changes(), changes, run !== null) }]),
-      ...groups.filter(({ isCollapsed: folded }) => folded).map(collapsedGroup),
+      ...groups.filter(({ isCollapsed }) => isCollapsed).map(collapsedGroup),
       ...(facts === '' ? [] : [{ id: 'facts', ...text([{ quiet: facts }]) }]),
     ],
   };

@@ -1,6 +1,6 @@
 import { backupAlarmMessages } from '../../domain/alarms/backupAlarmMessages.ts';
 import { upkeepAlarmMessages } from '../../domain/alarms/upkeepAlarmMessages.ts';
-import { backupStepMessages as steps } from './backupStepMessages.ts';
+import { backupStepMessages as messages } from './backupStepMessages.ts';
 
 /** What to do about a backup problem. */
 export interface BackupRemedy {
@@ -14,9 +14,9 @@ export const backupRemedies = {
   hanging: { nextStep: backupAlarmMessages.hangingNextStep(), needsBackup: false },
   failed: { nextStep: upkeepAlarmMessages.backupNextStep(), needsBackup: true },
   warnings: { nextStep: upkeepAlarmMessages.backupWarnedNextStep(), needsBackup: false },
-  missed: { nextStep: steps.missed(), needsBackup: true },
-  missing: { nextStep: steps.missing(), needsBackup: true },
-  tooOld: { nextStep: steps.tooOld(), needsBackup: true },
-  noJob: { nextStep: steps.noJob(), needsBackup: true },
-  noBackup: { nextStep: steps.backUp(), needsBackup: true },
+  missed: { nextStep: messages.missed(), needsBackup: true },
+  missing: { nextStep: messages.missing(), needsBackup: true },
+  tooOld: { nextStep: messages.tooOld(), needsBackup: true },
+  noJob: { nextStep: messages.noJob(), needsBackup: true },
+  noBackup: { nextStep: messages.backUp(), needsBackup: true },
 } as const satisfies Record<string, BackupRemedy>;

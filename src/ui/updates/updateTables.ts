@@ -64,9 +64,9 @@ export function countNodes(clusters: readonly ClusterView[]) {
   return {
     total,
     updates: count(({ status, pending }) => isKnown(pending) && status.pending.length > 0),
-    updatesUnknown: total - count(({ pending }) => isKnown(pending)),
+    unknownUpdateCount: total - count(({ pending }) => isKnown(pending)),
     reboots: count(({ status, reboot }) => isKnown(reboot) && status.reboot === 'needed'),
-    rebootsUnknown: total - count(({ reboot }) => isKnown(reboot)),
+    unknownRebootCount: total - count(({ reboot }) => isKnown(reboot)),
     unknown:
       total -
       count(
@@ -126,13 +126,7 @@ export function clusterList(
       { title: messages.rollingUpdate() },
     ],
     rows: clusters.map((cluster) => {
-      const {
-        total,
-        updates,
-        updatesUnknown: unknownUpdateCount,
-        reboots,
-        rebootsUnknown: unknownRebootCount,
-      } = countNodes([cluster]);
+      const { total, updates, unknownUpdateCount, reboots, unknownRebootCount } = countNodes([cluster]);
       const figure = (count: number, unknown: number): Line => {
         if (unknown === total) return [{ quiet: commonMessages.unknown() }];
         return unknown === 0

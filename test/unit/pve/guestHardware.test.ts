@@ -39,7 +39,7 @@ describe('guest hardware parsing', () => {
         enabled: true,
         bridge: 'vmbr0',
         vlan: 20,
-        fixedAddresses: ['10.0.0.5/24'],
+        staticAddresses: ['10.0.0.5/24'],
       },
       {
         name: 'net1',
@@ -47,7 +47,7 @@ describe('guest hardware parsing', () => {
         enabled: false,
         bridge: null,
         vlan: null,
-        fixedAddresses: [],
+        staticAddresses: [],
       },
     ]);
     assert.equal(parts?.name, 'web');

@@ -2,7 +2,7 @@ import { formatPropertyString, parsePropertyString } from '../../../base/propert
 import type { RestoreOptions } from '../../../contract/operate/restore.ts';
 import { isNicKey } from '../guest/deviceRules.ts';
 import { parseTags, pendingTag } from '../guest/tags.ts';
-import type { InspectedBackup } from './openBackup.ts';
+import type { InspectedBackup } from './inspectBackup.ts';
 
 /** Builds the Proxmox call that restores a backup. Proxmox rejects it as built here if the VMID is in use. */
 

@@ -13,7 +13,7 @@ import {
 } from '../preflight/privilegeFindings.ts';
 import type { ClusterFacts, StorageFacts } from '../probe/clusterFacts.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
-import type { InspectedBackup } from './openBackup.ts';
+import type { InspectedBackup } from './inspectBackup.ts';
 import { type RestoreCall, type RestoreTarget, targetStorageOf } from './restoreCall.ts';
 import { restoreMessages } from './restoreMessages.ts';
 import { allocatedDisks, type SavedDisk } from './savedConfig.ts';

@@ -169,7 +169,7 @@ describe('access', () => {
     assert.equal((await askWith(server, testKey)).status, 200);
   });
 
-  it('limits requests per key in a sliding minute, except on keyless routes', async () => {
+  it('limits requests per key in a sliding minute, except on public routes', async () => {
     const server = startTestServer([], { rateLimitPerMinute: 3 });
     assert.equal((await askWith(server, testKey)).status, 200);
     await server.clock.advance(20_000);

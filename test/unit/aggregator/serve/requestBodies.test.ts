@@ -77,7 +77,7 @@ describe('a request', () => {
     assert.equal(reply.status, 413);
   });
 
-  it('with HEAD works as a health check, but only on keyless routes', async () => {
+  it('with HEAD works as a health check, but only on public routes', async () => {
     const { aggregator } = startTestServer();
     const url = await aggregator.app.listen({ host: '127.0.0.1', port: 0 });
     const reply = await fetch(`${url}/health`, { method: 'HEAD' });

@@ -442,7 +442,12 @@ describe('HA stack states', () => {
   });
 
   it('distinguish a node that was powered off in maintenance mode from a failed one', () => {
-    const lrmFacts = { latestReportS: builtAtMs / 1000, clockOffsetMs: 0, pendingResources: 0, haUsed: true };
+    const lrmFacts = {
+      latestReportS: builtAtMs / 1000,
+      clockOffsetMs: 0,
+      pendingResources: 0,
+      isHaInUse: true,
+    };
     const maintained = (ageS: number) =>
       lrmState(buildLrm({ state: 'maintenance', timestampS: builtAtMs / 1000 - ageS }), lrmFacts);
     assert.equal(maintained(30).code, messages.lrmMaintenance.code);

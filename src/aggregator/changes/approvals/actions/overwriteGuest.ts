@@ -13,7 +13,7 @@ import { blocked } from '../../preflight/findings.ts';
 import { ClusterProbe } from '../../probe/clusterProbe.ts';
 import { readSnapshots } from '../../probe/guestSnapshots.ts';
 import { earlierFailureFindings } from '../../restore/earlierFailure.ts';
-import { type InspectedBackup, inspectBackup } from '../../restore/openBackup.ts';
+import { type InspectedBackup, inspectBackup } from '../../restore/inspectBackup.ts';
 import { overwriteFindings } from '../../restore/overwriteFindings.ts';
 import { type RestoreCall, restoreCall, targetStorageOf } from '../../restore/restoreCall.ts';
 import { firstBlocker, haStateOf } from '../../restore/restoreFindings.ts';

@@ -3,7 +3,7 @@ import { redactedConfig } from '../../../../pve/guestDetail.ts';
 import { isDiskKey } from '../../guest/deviceRules.ts';
 import { parseTags, pendingTag } from '../../guest/tags.ts';
 import { storageOf, volumesOf } from '../../guest/volumes.ts';
-import type { InspectedBackup } from '../../restore/openBackup.ts';
+import type { InspectedBackup } from '../../restore/inspectBackup.ts';
 import { disksByStorage } from '../../restore/restoreFindings.ts';
 import { identityOf, type LiveGuest } from '../guestSnapshot.ts';
 import { overwriteMessages } from './overwriteMessages.ts';

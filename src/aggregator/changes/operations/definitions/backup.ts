@@ -1,4 +1,4 @@
-import { backup as declared } from '../../../../contract/operate/guest/backup.ts';
+import { backup as declaration } from '../../../../contract/operate/guest/backup.ts';
 import { readLogLines } from '../../tasks/taskLog.ts';
 import { applicabilityBlocker, guestOperation } from '../guestOperation.ts';
 import { guestStepMessages } from '../guestStepMessages.ts';
@@ -9,7 +9,7 @@ import { listStorages } from '../storageChoices.ts';
 /** Number of log lines to search for the vzdump command line, which comes first. */
 const headerLineCount = 5;
 
-export const backup = guestOperation(declared, {
+export const backup = guestOperation(declaration, {
   cancelHint: guestStepMessages.backupCanceled(),
 
   async identify(upids, _guest, { storage }, api) {
@@ -24,7 +24,7 @@ export const backup = guestOperation(declared, {
   },
 
   blocker: (guest, { mode }) =>
-    applicabilityBlocker(declared, guest) ??
+    applicabilityBlocker(declaration, guest) ??
     (mode === 'stop' && guest.isManaged === true && guest.status !== 'stopped'
       ? {
           code: 'ha_managed',

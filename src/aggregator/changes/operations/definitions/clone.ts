@@ -1,4 +1,4 @@
-import { clone as declared } from '../../../../contract/operate/guest/clone.ts';
+import { clone as declaration } from '../../../../contract/operate/guest/clone.ts';
 import { HttpFailure } from '../../../../http/httpFailure.ts';
 import { guestPath } from '../../intentCluster.ts';
 import { privilegeFindings } from '../../preflight/privilegeFindings.ts';
@@ -9,7 +9,7 @@ import { applicabilityBlocker, guestOperation } from '../guestOperation.ts';
 import { guestStepMessages } from '../guestStepMessages.ts';
 
 /** The clone operation, with its live checks and its verification. */
-export const clone = guestOperation(declared, {
+export const clone = guestOperation(declaration, {
   cancelHint: guestStepMessages.cloneCanceled(),
 
   async isInDesiredState({ node, kind }, { name }, api, sent) {
@@ -33,7 +33,7 @@ export const clone = guestOperation(declared, {
 
   async blocker(guest, { linked }, api) {
     const { node, kind, vmid } = guest;
-    const inapplicable = applicabilityBlocker(declared, guest);
+    const inapplicable = applicabilityBlocker(declaration, guest);
     if (inapplicable !== null) return inapplicable;
     if (linked === true && !guest.isTemplate)
       return {

@@ -1,5 +1,5 @@
 import { formatBytes } from '../../../../base/format.ts';
-import { migrate as declared } from '../../../../contract/operate/guest/migrate.ts';
+import { migrate as declaration } from '../../../../contract/operate/guest/migrate.ts';
 import { blockerMessage } from '../../../../contract/operate/preconditions.ts';
 import { freeMemoryAfter } from '../../../../ha/localResources/checkMemory.ts';
 import { summarize, toVerdict } from '../../../../ha/localResources/checkPlacement.ts';
@@ -13,7 +13,7 @@ import { operationStepMessages } from '../operationStepMessages.ts';
 import { isRiskOrUnknown, rankTargets } from '../targetRanking.ts';
 
 /** The migrate operation, with its live checks and its list of target nodes. */
-export const migrate = guestOperation(declared, {
+export const migrate = guestOperation(declaration, {
   isIdempotent: true,
   cancelHint: migrationCheckMessages.canceled(),
 
@@ -32,7 +32,8 @@ export const migrate = guestOperation(declared, {
     return failure === null ? null : { ...failure, upid: null };
   },
 
-  recoveryHint: (guest, _options, sent) => lockRecoveryHint(declared, guest) ?? moveRecoveryHint(guest, sent),
+  recoveryHint: (guest, _options, sent) =>
+    lockRecoveryHint(declaration, guest) ?? moveRecoveryHint(guest, sent),
 
   async blocker(guest, { target }, api) {
     const { vmid, lock } = guest;
@@ -41,7 +42,7 @@ export const migrate = guestOperation(declared, {
     const haState = await readHaState(guest, api);
     if (haState === 'migrate' || haState === 'relocate')
       return { code: 'ha_busy', message: migrationCheckMessages.haAlreadyMoving({ vmid }) };
-    const inapplicable = applicabilityBlocker(declared, guest);
+    const inapplicable = applicabilityBlocker(declaration, guest);
     if (inapplicable !== null) return inapplicable;
     const assessment = await assessMigration(api, guest, { target });
     const blocker = guestBlocker(vmid, assessment);

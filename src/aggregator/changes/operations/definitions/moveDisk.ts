@@ -1,7 +1,7 @@
 import { forEachBounded } from '../../../../base/forEachBounded.ts';
 import { formatBytes } from '../../../../base/format.ts';
 import { parsePropertyString } from '../../../../base/propertyString.ts';
-import { moveDisk as declared } from '../../../../contract/operate/guest/moveDisk.ts';
+import { moveDisk as declaration } from '../../../../contract/operate/guest/moveDisk.ts';
 import type { OptionChoices } from '../../../../contract/operate/optionChoices.ts';
 import { parseGuestHardware } from '../../../../pve/guestHardware.ts';
 import { changeServiceMessages } from '../../changeServiceMessages.ts';
@@ -115,7 +115,7 @@ async function isAttachedElsewhere(
   return isAttached;
 }
 
-export const moveDisk = guestOperation(declared, {
+export const moveDisk = guestOperation(declaration, {
   isIdempotent: true,
   cancelHint: guestStepMessages.diskMoveCanceled(),
 
@@ -126,7 +126,7 @@ export const moveDisk = guestOperation(declared, {
     ),
 
   async blocker(guest, { disk: key, storage, keep_original: keepsOriginal }, api) {
-    const stateBlocker = applicabilityBlocker(declared, guest) ?? runningContainerBlocker(guest);
+    const stateBlocker = applicabilityBlocker(declaration, guest) ?? runningContainerBlocker(guest);
     if (stateBlocker !== null) return stateBlocker;
     const disk = (await readDisks(api, guest)).find((candidate) => candidate.key === key);
     if (disk === undefined)

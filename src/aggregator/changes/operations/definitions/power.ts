@@ -1,5 +1,5 @@
 import { parsePropertyString } from '../../../../base/propertyString.ts';
-import * as declared from '../../../../contract/operate/guest/power.ts';
+import * as declarations from '../../../../contract/operate/guest/power.ts';
 import { pveHaResource } from '../../../../pve/haConfig.ts';
 import { parsePveRows } from '../../../../pve/values.ts';
 import { readNodeTimeAgo } from '../../clusterTime.ts';
@@ -82,7 +82,7 @@ async function staysStopped(
   return !/^(?:request_start|starting|started)/.test((await readHaState(guest, api)) ?? '');
 }
 
-export const start = guestOperation(declared.start, {
+export const start = guestOperation(declarations.start, {
   ...haAwareHooks,
   isInDesiredState: async (guest, _options, api, sent) =>
     isRunning(guest) &&
@@ -101,11 +101,11 @@ export const start = guestOperation(declared.start, {
           };
     return guest.status === 'paused'
       ? { code: 'guest_paused', message: guestStepMessages.pausedCannotStart({ vmid: guest.vmid }) }
-      : applicabilityBlocker(declared.start, guest);
+      : applicabilityBlocker(declarations.start, guest);
   },
 });
 
-export const shutdown = guestOperation(declared.shutdown, {
+export const shutdown = guestOperation(declarations.shutdown, {
   ...haAwareHooks,
   isInDesiredState: (guest, _options, api, sent) => staysStopped(guest, api, sent),
   isOverruled: (guest, api) => hasRunningTask(guest, api, 'qmstop', 'vzstop'),
@@ -115,7 +115,7 @@ export const shutdown = guestOperation(declared.shutdown, {
         code: 'guest_paused',
         message: guestStepMessages.pausedCannotShutDown({ vmid: guest.vmid }),
       };
-    return isStopped(guest) ? null : applicabilityBlocker(declared.shutdown, guest);
+    return isStopped(guest) ? null : applicabilityBlocker(declarations.shutdown, guest);
   },
   // HA powers the guest off when the timeout expires, and ignores the guest's own shutdown delay.
   async extraParams({ isManaged, node, kind, vmid }, _options, { api }) {
@@ -127,16 +127,16 @@ export const shutdown = guestOperation(declared.shutdown, {
   },
 });
 
-export const stop = guestOperation(declared.stop, {
+export const stop = guestOperation(declarations.stop, {
   ...haAwareHooks,
   isInDesiredState: (guest, _options, api, sent) => staysStopped(guest, api, sent),
-  blocker: (guest) => (isStopped(guest) ? null : applicabilityBlocker(declared.stop, guest)),
+  blocker: (guest) => (isStopped(guest) ? null : applicabilityBlocker(declarations.stop, guest)),
   // Versions before 8.2 do not support the parameter, and Proxmox rejects it for HA guests.
   extraParams: async (guest, _options, { api }) =>
     guest.isManaged !== true && (await isShuttingDown(guest, api)) ? { 'overrule-shutdown': 1 } : {},
 });
 
-export const reboot = guestOperation(declared.reboot, {
+export const reboot = guestOperation(declarations.reboot, {
   recoveryHint: (guest) => (isStopped(guest) ? guestStepMessages.startAfterFailedReboot() : null),
   isInDesiredState: (guest, _options, _api, sent) =>
     sent !== null && isRunning(guest) && guest.uptimeS !== null && guest.uptimeS <= sent.elapsedS + 1,
@@ -149,9 +149,12 @@ export const reboot = guestOperation(declared.reboot, {
   },
 });
 
-export const suspend = guestOperation(declared.suspend, {
+export const suspend = guestOperation(declarations.suspend, {
   isIdempotent: true,
   isInDesiredState: ({ status }) => status === 'paused',
 });
 
-export const resume = guestOperation(declared.resume, { isIdempotent: true, isInDesiredState: isRunning });
+export const resume = guestOperation(declarations.resume, {
+  isIdempotent: true,
+  isInDesiredState: isRunning,
+});

@@ -1,4 +1,4 @@
-import { revert as declared } from '../../../../contract/operate/guest/revert.ts';
+import { revert as declaration } from '../../../../contract/operate/guest/revert.ts';
 import { pendingKeys } from '../../../../pve/guestPending.ts';
 import { pendingSettings } from '../../../model/pendingSettings.ts';
 import { readGuestState } from '../../probe/guestState.ts';
@@ -25,7 +25,7 @@ function revertDetail(key: string, current: string | null, pending: string | nul
     ? guestStepMessages.revertRemoval({ current })
     : guestStepMessages.revertChange({ current, pending });
 }
-export const revert = guestOperation(declared, {
+export const revert = guestOperation(declaration, {
   async isInDesiredState(guest, { settings }, api, sent) {
     const stillPending = pendingKeys(await readGuestState(api, guest.node, guest.kind, guest.vmid));
     return !settings.some((key) => stillPending.includes(key)) && !hasStarted(guest, sent);

@@ -1,5 +1,5 @@
 import { formatAge } from '../../../../base/format.ts';
-import * as declared from '../../../../contract/operate/guest/snapshots.ts';
+import * as declarations from '../../../../contract/operate/guest/snapshots.ts';
 import { readSnapshots } from '../../probe/guestSnapshots.ts';
 import { supportsFeature } from '../../probe/guestState.ts';
 import { applicabilityBlocker, guestOperation } from '../guestOperation.ts';
@@ -9,7 +9,7 @@ import { guestStepMessages } from '../guestStepMessages.ts';
 
 const reservedNames = { qemu: /^(?:current|pending)$/i, lxc: /^(?:current|vzdump)$/ } as const;
 
-export const snapshot = guestOperation(declared.snapshot, {
+export const snapshot = guestOperation(declarations.snapshot, {
   // Before the call, a snapshot with this name is a conflict, not the result.
   isInDesiredState: async (guest, { name }, api, sent) =>
     sent !== null &&
@@ -19,7 +19,7 @@ export const snapshot = guestOperation(declared.snapshot, {
 
   async blocker(guest, { name, with_memory: withMemory }, api) {
     const { vmid, kind } = guest;
-    const inapplicable = applicabilityBlocker(declared.snapshot, guest);
+    const inapplicable = applicabilityBlocker(declarations.snapshot, guest);
     if (inapplicable !== null) return inapplicable;
     if (reservedNames[kind].test(name))
       return {
@@ -46,7 +46,7 @@ export const snapshot = guestOperation(declared.snapshot, {
   },
 });
 
-export const deleteSnapshot = guestOperation(declared.deleteSnapshot, {
+export const deleteSnapshot = guestOperation(declarations.deleteSnapshot, {
   isInDesiredState: async (guest, { name }, api) =>
     !(await readSnapshots(api, guest)).some((candidate) => candidate.name === name),
   choices: {
