@@ -41,8 +41,8 @@ export async function startChildService(options: ChildServiceOptions): Promise<C
     stdio: ['pipe', 'pipe', 'pipe'],
     env: childEnvironment(),
     windowsHide: true,
-    // Windows terminates children with their parent. On other systems they stay in its process group and receive
-    // Ctrl+C.
+    // Detach only on Windows, which would otherwise kill the child with its parent. Elsewhere, the child stays attached
+    // so that Ctrl+C reaches it.
     detached: options.outlivesParent === true && process.platform === 'win32',
   });
   const exited = new Promise<void>((resolve) => {

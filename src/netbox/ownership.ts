@@ -83,7 +83,10 @@ export function mayWrite(
   }
 }
 
-/** Whether a write must be recorded. Authoritative fields that are always overwritten need no record. */
+/**
+ * Whether to store a fingerprint of a written value, so that later edits by users can be detected. Authoritative fields
+ * that the sync always overwrites need none.
+ */
 export function needsFingerprint(
   origin: Origin,
   name: string,

@@ -28,8 +28,8 @@ export function hasPrivilege(permissions: PvePermissions, path: string, privileg
 }
 
 /**
- * Returns whether Proxmox lists a guest's backups on a storage, or with `null` those of all guests. It silently omits
- * the backups that the caller is not allowed to restore.
+ * Returns whether the caller can see a guest's backups on a storage, or those of all guests if `vmid` is `null`.
+ * Proxmox silently omits the backups that the caller is not allowed to restore.
  */
 export function canSeeBackups(permissions: PvePermissions, storage: string, vmid: number | null): boolean {
   const has = (privilege: string): boolean => hasPrivilege(permissions, `/storage/${storage}`, privilege);

@@ -4,7 +4,7 @@ import { configFileMessages } from '../configFileMessages.ts';
 import { cliMessages } from './cliMessages.ts';
 import { CommandError, codeOf } from './commandLine.ts';
 
-/** Files with secrets. `secretsFile` has one `NAME=value` per line, like systemd's `EnvironmentFile`. */
+/** Parses and formats secrets files, which have one `NAME=value` per line like systemd's `EnvironmentFile`. */
 
 /**
  * Parses a secrets file. A value may be quoted, and `#` starts a comment only at the beginning of a line.

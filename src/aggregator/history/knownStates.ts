@@ -3,12 +3,12 @@ import type { LastState } from './historyStore.ts';
 
 /** Caches the last recorded state of each node, guest and other timeline subject, to detect changes. */
 
-/** The part of a subject's last state that comparisons need. */
+/** The fields of a subject's last recorded state that are compared with a new snapshot. */
 export type KnownState = Pick<LastState, 'state' | 'node'>;
 
-/** The last known states of a cluster's subjects. Thousands of subjects are in the same few states, which they share. */
+/** The last known states of a cluster's subjects. They are interned, because thousands of them are identical. */
 export class KnownStates {
-  /** The complete state of the subject that records whether the cluster is being read. */
+  /** The full record of the special `reading` subject, which tracks whether the cluster is being polled. */
   pollingState: LastState | undefined;
   readonly #states = new Map<string, KnownState>();
 

@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { alarmSeverities } from '../../contract/model/alarmSeverity.ts';
 import { type FleetAlarm, fleetAlarmSchema } from '../../contract/model/fleetAlarm.ts';
 
-/** The records that a channel keeps in the store. */
+/** Schemas of the incidents and unsent events that a notification channel keeps in the store. */
 
 /** An alarm that a channel has announced and not yet resolved. */
 export const incidentSchema = z.object({

@@ -14,7 +14,7 @@ import { toReplyError } from './intentRoutes.ts';
 import { ReplyError } from './replyError.ts';
 import type { RouteRegistrar } from './routeRegistrar.ts';
 
-/** Registers the reads behind the guided flows that create and edit guests. */
+/** Registers the read-only routes for the wizards that create and edit guests. */
 export function registerGuidedChangeRoutes(registrar: RouteRegistrar, intent: IntentService): void {
   const readCluster = async <T>(
     cluster: string,

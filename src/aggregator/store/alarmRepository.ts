@@ -12,13 +12,13 @@ import { parseStoredJson } from './storedJson.ts';
 const rowsPerStatement = 500;
 /** This many of the newest occurrences are never deleted because of their age, in case the clock is wrong. */
 const minRetained = 1_000;
-/** An end that is further ahead of the data than this was recorded by a wrong clock. */
+/** An end time that is more than this far after the observation time is treated as clock skew and ignored. */
 const maxClockSkewMs = 5 * 60_000;
 
 /** Stores alarms in the database. */
 export function alarmRepository(db: Kysely<StoreSchema>): AlarmStore {
   const updateOpen = () => db.updateTable('alarm_occurrences').where('ended_ms', 'is', null);
-  /** Returns the id of the newest row after `count` others; 0 if there are no more than that. */
+  /** Skips the `count` newest rows and returns the next row's id, or 0 if there is none. */
   const findRowAtOffset = async (count: number): Promise<number> => {
     const select = db.selectFrom('alarm_occurrences').select('id').orderBy('id', 'desc');
     return (await select.limit(1).offset(count).executeTakeFirst())?.id ?? 0;
@@ -54,7 +54,7 @@ export function alarmRepository(db: Kysely<StoreSchema>): AlarmStore {
           .returning('id')
           .executeTakeFirst();
         if (inserted === undefined) return;
-        // Checked after the insert, because another aggregator may end the previous occurrence at any time before it.
+        // Undo the insert if another aggregator ended this alarm after it was observed. Checking first would race.
         const later = await tx
           .selectFrom('alarm_occurrences')
           .select('id')

@@ -4,7 +4,7 @@ import { optionChoiceSchema } from '../operate/optionChoices.ts';
 import { noQuery, route } from '../routes.ts';
 import { guestKindSchema, guestPayloadSchema, vmidSchema } from './guestPayload.ts';
 
-/** The reads behind the guided flows that create and edit guests. The changes themselves are ordinary plans. */
+/** Schemas and read-only routes for the wizards that create and edit guests. The wizards submit ordinary plans. */
 
 /** Something that a guest can be created from. */
 export const creationSourceSchema = z.discriminatedUnion('type', [
@@ -27,7 +27,7 @@ export const creationSourcesSchema = z.object({
 });
 export type CreationSources = z.infer<typeof creationSourcesSchema>;
 
-/** Describes a new guest as far as its placement depends on it. */
+/** The properties of a new guest that affect its placement. */
 export const placementRequestSchema = z.strictObject({
   kind: guestKindSchema,
   ...guestPayloadSchema.pick({
@@ -47,7 +47,7 @@ export type PlacementRequest = z.infer<typeof placementRequestSchema>;
 /** A node for a new guest, with what it offers. */
 export const nodeSuggestionSchema = z.object({
   ...optionChoiceSchema.shape,
-  /** The storage that was checked; `null` for the storage of the template, or if the node has none. */
+  /** The storage that was checked; `null` if the template's storage is used, or if the node has no suitable one. */
   storage: lenientText,
   storages: lenientRows(optionChoiceSchema),
   bridges: lenientRows(z.string()),

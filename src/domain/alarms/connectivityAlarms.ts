@@ -143,7 +143,7 @@ function plannedUnreachableAlarm(input: AlarmContext, error: FleetError | null):
   if (id === undefined || node === undefined) return null;
   const isShuttingDown = source.nodeShutdown(id) !== undefined || node.shutdownSinceMs !== null;
   if (!isShuttingDown && !isMaintenanceRequested(node)) return null;
-  // Another configured node that is not expected to be offline should have responded.
+  // If another node is configured as an endpoint, this node's shutdown does not explain the outage.
   if (entry.record.endpoints.some((endpoint) => endpoint.node !== null && endpoint.node !== node.name))
     return null;
   return clusterAlarm(entry, {

@@ -114,7 +114,10 @@ export function guestsWithDowntime({ nodes }: RollingPreview): PlannedGuest[] {
   return [...new Map(guests.map((guest) => [guest.vmid, guest])).values()];
 }
 
-/** Returns the warnings of a preview. Those about what a run would tolerate contradict a preview that is blocked. */
+/**
+ * Returns the warnings of a preview. If the run cannot start, omits those that say it will proceed despite existing
+ * alarms.
+ */
 export function previewWarnings({ can_start: canStart, warnings }: RollingPreview): RollingMessage[] {
   const tolerated = ['rollingPreview.existingAlarm', 'rollingPreview.existingCephWarning'];
   return warnings.filter(({ code }) => canStart || !tolerated.includes(code));

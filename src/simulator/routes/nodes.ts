@@ -5,7 +5,7 @@ import { enumParameter, get, pathNode, type Route, reply } from './route.ts';
 import { nodeSeries, timeframes } from './rrd.ts';
 import { nodeStats, nodeUptime } from './stats.ts';
 
-/** `/nodes`, `/nodes/{node}/status`, `/nodes/{node}/time`, `/storage`, `/cluster/options`. */
+/** Routes for the node list, a node's status, configuration and metrics, the storages and the datacenter options. */
 export const nodeRoutes: readonly Route[] = [
   get('/nodes', null, ({ view, random, hasPrivilege }) =>
     reply(

@@ -52,7 +52,7 @@ export interface GuestSpec {
     readonly description: string;
     readonly hoursAgo: number;
   }[];
-  /** Configuration as HA resource; absent for a guest without HA. */
+  /** HA resource settings; absent for a guest without HA. */
   readonly ha?: Omit<HaResource, 'sid'>;
 }
 
@@ -136,7 +136,7 @@ function addVolume(
 ): Volume {
   const storage = cluster.volumes.storage(storageName);
   if (storage === undefined)
-    throw new Error(`Guest ${guest.vmid} lies on '${storageName}', which is not described.`);
+    throw new Error(`Guest ${guest.vmid} uses the undefined storage '${storageName}'.`);
   const volume: Volume = {
     volid: `${storageName}:${fileName(storage, guest.type, guest.vmid, prefix, suffix)}`,
     storage: storageName,

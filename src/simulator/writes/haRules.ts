@@ -25,7 +25,7 @@ const allowedKeys: Readonly<Record<HaRule['type'], readonly string[]>> = {
   'resource-affinity': ['affinity', 'comment', 'disable', 'resources'],
 };
 
-/** `POST /cluster/ha/rules`, `PUT` and `DELETE /cluster/ha/rules/{rule}` of release 9. */
+/** `POST /cluster/ha/rules`, `PUT` and `DELETE /cluster/ha/rules/{rule}` in Proxmox VE 9. */
 export const haRuleRoutes: readonly WriteRoute[] = [
   {
     method: 'POST',

@@ -22,6 +22,7 @@ export interface BackupSummary {
   readonly snapshotCount: number | null;
   readonly oldestSnapshotName: string | null;
   readonly oldestSnapshotMs: number | null;
+  /** Why the snapshots are unknown. */
   readonly snapshotsUnknownReason: string | null;
 }
 
@@ -36,7 +37,8 @@ export function toBackupSummaries(
   hiddenStoragesReason: string | null,
   clockOffsetMs: number,
 ): ReadonlyMap<number, BackupSummary> {
-  // A server that has not listed the storages reports none for any guest, as it does for a cluster without backups.
+  // If no guest has storage entries, either there are no backups or the server has not listed them. The cluster's
+  // `unknown` list distinguishes the two.
   const [problem = null] = guests.some(({ storages }) => storages.length > 0)
     ? []
     : (clusters[0]?.unknown ?? [messages.backupsUnknownExplanation()]);

@@ -5,7 +5,7 @@ import { guestColumns } from './guestColumns.ts';
 import { oldSnapshotDays } from './guestRow.ts';
 import { guestTableMessages as messages } from './guestTableMessages.ts';
 
-/** The user's choice of rows and their order: a preset, a filter and a sort column. */
+/** The view state of the guest table: a preset, a filter and a sort column. */
 
 export const guestPresetNames = ['all', 'down', 'topCpu', 'noBackup', 'noBackupJob', 'oldSnapshots'] as const;
 

@@ -1,6 +1,6 @@
 import { defineMessages } from '../../base/messageCatalog.ts';
 
-/** The header, the tabs and the summary of the node page. */
+/** Texts of the header, the tabs and the summary of the node page. */
 export const nodePageMessages = defineMessages('nodePage', {
   selectNode: 'Select a node to open',
   tab: '{node} on {cluster}',

@@ -1,6 +1,6 @@
 import { defineMessages } from '../../base/messageCatalog.ts';
 
-/** The Disks tab of the node page. */
+/** Texts of the Disks tab of the node page. */
 export const nodeDiskMessages = defineMessages('nodeDisk', {
   disks: 'Physical disks',
   noDisks: 'Proxmox lists no disks on this node.',

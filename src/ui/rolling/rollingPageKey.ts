@@ -3,7 +3,7 @@ import type { RollingPreviewRequest } from '../../contract/rolling/rollingRoutes
 import { parsePageParams } from '../pages/pageParams.ts';
 import { rollingPageMessages as messages } from './rollingPageMessages.ts';
 
-/** What a rolling update page shows: the preview for a cluster, or a run. */
+/** Builds and parses the key of a rolling update page, which identifies either a preview or a run. */
 
 export const rollingChoiceNames = ['update', 'updateAndReboot', 'reboot'] as const;
 export type RollingChoice = (typeof rollingChoiceNames)[number];

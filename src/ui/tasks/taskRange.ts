@@ -14,8 +14,8 @@ const hourMs = 3_600_000;
 const eveningHour = 18;
 
 /**
- * Returns the start of a range in epoch milliseconds. The night starts yesterday evening, or today's once it is
- * 22:00.
+ * Returns the start of a range in epoch milliseconds. "Last night" starts at 18:00 yesterday, or at 18:00 today if
+ * it is 22:00 or later.
  */
 export function rangeStartMs(range: TaskRange, nowMs: number): number {
   if (range !== 'night') return nowMs - (range === 'day' ? 24 : 7 * 24) * hourMs;

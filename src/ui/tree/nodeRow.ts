@@ -15,8 +15,8 @@ import { treeMessages } from './treeMessages.ts';
 import { type RenderedRow, toRow } from './treeRowParts.ts';
 
 /**
- * Renders a node. The row shows neither load nor elapsed time, because the editor forgets a row's children whenever it
- * redraws the row.
+ * Renders the tree row of a node. The row shows neither load nor elapsed time, because the editor discards a row's
+ * children whenever it redraws the row.
  *
  * @param children the guests that are listed under the node.
  */

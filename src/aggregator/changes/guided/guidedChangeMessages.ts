@@ -1,6 +1,6 @@
 import { defineMessages } from '../../../base/messageCatalog.ts';
 
-/** Texts of the reads behind the guided flows. */
+/** Texts of the read-only routes for the wizards that create and edit guests. */
 export const guidedChangeMessages = defineMessages('guidedChange', {
   freeMemory: '{size} of memory free afterward',
   nodeUnreachable: 'The files on {node} are not listed, because the node is not online.',

@@ -7,7 +7,7 @@ import { disarmStateOf, readHaStatusSnapshot } from './haStatusSnapshot.ts';
 import { operationStepMessages } from './operationStepMessages.ts';
 import type { Subject, SubjectKind } from './subject.ts';
 
-/** A guest as the subject of an operation, with its current state. */
+/** The guest that an operation acts on, with its current state. */
 export interface GuestSubject extends Subject {
   readonly vmid: number;
   readonly kind: 'qemu' | 'lxc';

@@ -9,8 +9,8 @@ import { describeError } from '../describeError.ts';
 import { statusMessages } from './statusMessages.ts';
 
 /**
- * Returns the clusters, with the nodes and storages that the store marks as intentionally off. Without the store, those
- * raise alarms, which errs on the safe side.
+ * Adds the "intentionally off" marks from the database to the configuration of each cluster. If the database cannot be
+ * read, the marked nodes and storages raise alarms, which errs on the safe side.
  */
 export async function withStoredMarks({
   store,
