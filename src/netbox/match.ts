@@ -1,6 +1,8 @@
 import type { Message } from '../base/messageCatalog.ts';
 import type { ActualObject } from './actual.ts';
 
+/** The result of searching NetBox for a desired object, and helpers for inspecting it. */
+
 /** The result of searching NetBox for a desired object. */
 export type Match =
   | {

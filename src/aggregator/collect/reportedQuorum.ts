@@ -1,6 +1,8 @@
 import type { PveClusterStatusRow } from '../../pve/clusterStatus.ts';
 import type { RoundResults } from '../model/clusterParts.ts';
 
+/** Derives the quorum state from the status lists of the node that responded. */
+
 /** The quorum state as the responding node reports it. */
 export interface QuorumReport {
   readonly quorate: boolean | null;

@@ -3,6 +3,8 @@ import { labelMessages } from '../text/labelMessages.ts';
 import { nameText } from '../text/labels.ts';
 import type { ClusterEntry, FleetModel } from './fleetModel.ts';
 
+/** Looks up clusters and their display names. */
+
 /**
  * Returns the display name of a cluster. Clusters with the same name are qualified by their connection, and within
  * one connection by their key. A simulated cluster is marked as such if there are real ones too.

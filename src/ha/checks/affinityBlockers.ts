@@ -2,6 +2,8 @@ import type { ClusterSnapshot } from '../prediction/clusterSnapshot.ts';
 import type { SettledResource } from './resourceActivity.ts';
 import type { RuleAnalysis } from './ruleAnalysis.ts';
 
+/** Determines which nodes are unavailable to an HA resource, because of negative affinity or their state. */
+
 /**
  * Returns the resources that block all of `nodes` for `sid` through negative affinity, or `null` if one of the nodes
  * is free.

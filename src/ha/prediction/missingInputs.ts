@@ -12,6 +12,8 @@ import { nodeChoiceCaveats } from './nodeChoiceCaveats.ts';
 import { uninterpretableRules } from './uninterpretableRules.ts';
 import { unknownNodeCaveats } from './unknownNodeCaveats.ts';
 
+/** Finds the missing, stale or inconsistent inputs that make a prediction approximate. */
+
 /** Returns one sentence for each input that a prediction is missing. The prediction is exact if there are none. */
 export function missingInputs(snapshot: ClusterSnapshot): string[] {
   return [

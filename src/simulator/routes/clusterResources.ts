@@ -5,6 +5,8 @@ import { isOnNode, type SimStorage } from '../world/storage.ts';
 import { enumParameter, get, integerParameter, type Route, type RouteContext, reply } from './route.ts';
 import { hasGuestStats, nodeStats } from './stats.ts';
 
+/** Routes that list the resources of the whole cluster, and its next free VMID. */
+
 type Row = Record<string, unknown>;
 export type GuestRow = Row;
 

@@ -4,6 +4,8 @@ import { allClusters, selectedClusters } from '../../domain/fleet/clusterNames.t
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { describeMissingSections } from '../../domain/model/missingSections.ts';
 
+/** Selects the alarms that concern all clusters, one cluster or one record. */
+
 /**
  * Returns the alarms that concern a scope, most severe first. A link and the Alarms page that it opens both use this
  * list, so their counts agree.

@@ -5,6 +5,8 @@ import type { Acknowledgement } from '../../domain/alarms/acknowledgement.ts';
 import { type Alarm, severityOf } from '../../domain/alarms/alarm.ts';
 import { alarmStatusMessages as messages } from './alarmStatusMessages.ts';
 
+/** Formats alarm counts and acknowledgments. */
+
 /** Formats the number of alarms of each severity that has any: "1 critical, 2 warnings". */
 export function severityCountsText(alarms: readonly Alarm[]): string {
   const counts = countBySeverity(alarms.map(severityOf));

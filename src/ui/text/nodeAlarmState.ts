@@ -8,6 +8,8 @@ import { isProblemTone, withLabel } from '../../domain/states/states.ts';
 import { severityCountsText } from './alarmStatus.ts';
 import { shownStateMessages } from './shownStateMessages.ts';
 
+/** Adds the alarms about a node and its local storages to the node's display state. */
+
 /** Returns the warnings and critical alarms about a node itself and its local storages. */
 function nodeProblems(model: FleetModel, nodeId: string): Alarm[] {
   const [clusterId, node] = [model.clusterIdOf(nodeId), model.node(nodeId)];

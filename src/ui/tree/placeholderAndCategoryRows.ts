@@ -2,6 +2,8 @@ import type { Tone } from '../../contract/stateView.ts';
 import type { RowTarget, TreeRow } from './treeRow.ts';
 import { toRow } from './treeRowParts.ts';
 
+/** Builds the placeholder rows and the category rows of the Clusters tree. */
+
 /** Creates a placeholder row, such as "loading", "empty", "not supported", "failed" or "more". */
 export function placeholderRow(
   id: string,

@@ -5,6 +5,8 @@ import type { WriteOutcome } from '../../netbox/writePlan.ts';
 import type { StageResult } from '../../serve/stream/stageStream.ts';
 import { syncStageMessages } from './syncStageMessages.ts';
 
+/** Builds the result that the NetBox plugin receives for a sync stage. */
+
 /** Converts a write outcome to the stage result for the plugin. */
 export function toStageResult(outcome: WriteOutcome, warnings: readonly string[]): StageResult {
   const count = (action: Change['action']): number =>

@@ -7,6 +7,8 @@ import type { Services } from '../../services.ts';
 import { pickClusterId } from '../pickCluster.ts';
 import { intentCommandMessages } from './intentCommandMessages.ts';
 
+/** The commands that open a new, untitled intent document. */
+
 /** Opens an untitled intent document with an example of each kind of change. */
 export async function newDocument({ model }: Services, { documents }: IntentWorkbench): Promise<void> {
   const clusterId = await pickClusterId(model, undefined, intentCommandMessages.selectClusterForDocument());
