@@ -4,12 +4,14 @@ import type { Disposable } from '../base/lifecycle.ts';
 import type { Logger } from '../base/logger.ts';
 import { childServiceMessages } from './childServiceMessages.ts';
 
+/** Starts the extension's child processes: the aggregator, the simulator and the demo host. */
+
 /** A helper process of the extension. It signals that it is ready by writing one line of JSON to standard output. */
 export interface ChildService extends Disposable {
   /** The parsed ready line. The caller must validate it. */
   readonly ready: unknown;
   /** Resolves when the process exits, for any reason. */
-  readonly ended: Promise<void>;
+  readonly exited: Promise<void>;
 }
 
 export interface ChildServiceOptions {
@@ -39,11 +41,11 @@ export async function startChildService(options: ChildServiceOptions): Promise<C
     stdio: ['pipe', 'pipe', 'pipe'],
     env: childEnvironment(),
     windowsHide: true,
-    // Windows terminates children with their parent. On other systems they stay in its process group and receive
-    // Ctrl+C.
+    // Detach only on Windows, which would otherwise kill the child with its parent. Elsewhere, the child stays attached
+    // so that Ctrl+C reaches it.
     detached: options.outlivesParent === true && process.platform === 'win32',
   });
-  const ended = new Promise<void>((resolve) => {
+  const exited = new Promise<void>((resolve) => {
     child.once('exit', () => resolve());
     child.once('error', () => resolve());
   });
@@ -54,7 +56,7 @@ export async function startChildService(options: ChildServiceOptions): Promise<C
   if (options.input !== undefined) child.stdin.write(`${JSON.stringify(options.input)}\n`);
   try {
     const ready = await waitForReadyLine(child, options);
-    return { ready, ended, dispose: () => stopChild(child, options) };
+    return { ready, exited, dispose: () => stopChild(child, options) };
   } catch (error) {
     stopChild(child, options);
     throw error;

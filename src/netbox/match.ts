@@ -1,6 +1,8 @@
 import type { Message } from '../base/messageCatalog.ts';
 import type { ActualObject } from './actual.ts';
 
+/** The result of searching NetBox for a desired object, and helpers for inspecting it. */
+
 /** The result of searching NetBox for a desired object. */
 export type Match =
   | {
@@ -29,7 +31,7 @@ export const missing: Match = { state: 'missing' };
 export const deferred: Match = { state: 'deferred' };
 
 /** Returns the match for an object, or {@link missing} if there is none. */
-export function found(object: ActualObject | undefined, isAdopted = false): Match {
+export function toMatch(object: ActualObject | undefined, isAdopted = false): Match {
   return object === undefined ? missing : { state: 'found', object, isAdopted };
 }
 

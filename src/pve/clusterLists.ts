@@ -38,7 +38,7 @@ import { redactResponse } from './redactResponse.ts';
 import { reuseRows } from './reuseRows.ts';
 import { RowScanner } from './rowScanner.ts';
 import { type RowCollector, RowList, type RowValues } from './rowValues.ts';
-import { isRow, type PveRows, parsePveRows, pveText, type RawRow } from './values.ts';
+import { isJsonObject, type PveRows, parsePveRows, pveText, type RawRow } from './values.ts';
 
 /** Parses the lists that are polled from a Proxmox cluster. */
 
@@ -87,12 +87,12 @@ function reuseResources(current: PveResources, previous: PveResources | undefine
   };
 }
 
-type Reuse<Parsed> = (current: Parsed, previous: Parsed | undefined) => Parsed;
+type ReuseRows<Parsed> = (current: Parsed, previous: Parsed | undefined) => Parsed;
 
-const reuseHaStatus: Reuse<ParsedLists['haStatus']> = (current, previous) =>
+const reuseHaStatus: ReuseRows<ParsedLists['haStatus']> = (current, previous) =>
   reuseRows(previous, current, ({ id, sid, node }) => id ?? sid ?? node, reuseHaStatusRow);
 
-const reuseHaResources: Reuse<ParsedLists['haResources']> = (current, previous) =>
+const reuseHaResources: ReuseRows<ParsedLists['haResources']> = (current, previous) =>
   reuseRows(previous, current, ({ sid }) => sid, reuseHaResource);
 
 const parsers: {
@@ -125,7 +125,7 @@ interface LongList<Parsed> {
   /** Index of the comment among the scanned values, if the rows have one. */
   readonly commentIndex?: number;
   readonly createCollector: () => RowCollector<Parsed>;
-  readonly reuse: Reuse<Parsed>;
+  readonly reuse: ReuseRows<Parsed>;
 }
 
 const longLists: { readonly [Name in PveListName]?: LongList<ParsedLists[Name]> } = {
@@ -212,14 +212,14 @@ export function readPveList<Name extends PveListName>(
 ): PveList<Name> | null {
   if (data instanceof ScannedList) return data;
   const entries: readonly unknown[] | null = singleObjectLists.has(name)
-    ? isRow(data)
+    ? isJsonObject(data)
       ? [data]
       : null
     : Array.isArray(data)
       ? data
       : null;
   if (entries === null) return null;
-  const rows = entries.filter(isRow);
+  const rows = entries.filter(isJsonObject);
   const malformed = entries.length - rows.length;
   return {
     state: 'read',

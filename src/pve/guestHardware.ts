@@ -1,9 +1,11 @@
 import { isIP } from 'node:net';
-import { unescape as percentDecoded } from 'node:querystring';
+import { unescape as percentDecode } from 'node:querystring';
 import * as z from 'zod';
 import { parsePropertyString } from '../base/propertyString.ts';
 import { compareNatural } from '../base/text.ts';
 import { pveNumber, pveText } from './values.ts';
+
+/** Parses the hardware in a guest's configuration, and the responses of its guest agent. */
 
 /** The hardware and system settings in a guest's configuration. */
 export interface GuestHardware {
@@ -51,7 +53,7 @@ export interface ConfiguredNic {
   /** The VLAN tag. */
   readonly vlan: number | null;
   /** Static addresses with their prefix length. */
-  readonly fixedAddresses: readonly string[];
+  readonly staticAddresses: readonly string[];
 }
 
 /** An interface as the guest itself reports it. */
@@ -101,7 +103,7 @@ function cloudInitOf(values: ReadonlyMap<string, string>): GuestHardware['cloudI
   );
   if (user === null && keys === null && ipConfig === null) return null;
   // Proxmox stores the keys percent-encoded. Malformed sequences are left unchanged.
-  return { user, sshKeys: keys === null ? null : percentDecoded(keys), ipConfig };
+  return { user, sshKeys: keys === null ? null : percentDecode(keys), ipConfig };
 }
 
 /**
@@ -184,7 +186,7 @@ function toNic(
     enabled: pairs.get('link_down') !== '1',
     bridge: pairs.get('bridge') ?? null,
     vlan: toVlan(pairs.get('tag')),
-    fixedAddresses: hostAddresses(addresses.get('ip'), addresses.get('ip6')),
+    staticAddresses: hostAddresses(addresses.get('ip'), addresses.get('ip6')),
   };
 }
 

@@ -1,14 +1,16 @@
-import { isRow } from './values.ts';
+import { isJsonObject } from './values.ts';
+
+/** Parses the privileges of a Proxmox user or token, and checks them by path. */
 
 /** Privileges by path. The value indicates whether the privilege propagates to subpaths. */
 export type PvePermissions = ReadonlyMap<string, ReadonlyMap<string, boolean>>;
 
 /** Parses the caller's privileges from `/access/permissions`. Returns `null` if the data is invalid. */
 export function parsePermissions(data: unknown): PvePermissions | null {
-  if (!isRow(data)) return null;
+  if (!isJsonObject(data)) return null;
   return new Map(
     Object.entries(data).flatMap(([path, privileges]) =>
-      isRow(privileges)
+      isJsonObject(privileges)
         ? [[path, new Map(Object.entries(privileges).map(([name, flag]) => [name, isSet(flag)]))]]
         : [],
     ),
@@ -26,8 +28,8 @@ export function hasPrivilege(permissions: PvePermissions, path: string, privileg
 }
 
 /**
- * Returns whether Proxmox lists a guest's backups on a storage, or with `null` those of all guests. It silently omits
- * the backups that the caller is not allowed to restore.
+ * Returns whether the caller can see a guest's backups on a storage, or those of all guests if `vmid` is `null`.
+ * Proxmox silently omits the backups that the caller is not allowed to restore.
  */
 export function canSeeBackups(permissions: PvePermissions, storage: string, vmid: number | null): boolean {
   const has = (privilege: string): boolean => hasPrivilege(permissions, `/storage/${storage}`, privilege);

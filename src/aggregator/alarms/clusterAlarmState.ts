@@ -10,6 +10,8 @@ import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
 import { isLoadingCeph } from '../../domain/prediction/predictionMonitor.ts';
 import { ownStorages } from '../../domain/states/cephStates.ts';
 
+/** Holds the current alarms of one cluster, with their start times. */
+
 export interface ClusterEvaluation {
   readonly entry: ClusterEntry;
   /** The result of the rules. It keeps its identity until the cluster changes. */

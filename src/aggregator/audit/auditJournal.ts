@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { setImmediate as nextTurn } from 'node:timers/promises';
+import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import { type Kysely, sql, type Transaction } from 'kysely';
 import type { Clock } from '../../base/clock.ts';
 import type { ClusterLimit } from '../../contract/clusterLimit.ts';
@@ -87,7 +87,7 @@ export class AuditJournal {
    * @throws AuditUnavailableError if the row cannot be written.
    */
   begin(action: AuditAction): Promise<string> {
-    return this.#writeFirst(action, { phase: 'begin', outcome: action.details });
+    return this.#writeFirstRow(action, { phase: 'begin', outcome: action.details });
   }
 
   /**
@@ -141,7 +141,7 @@ export class AuditJournal {
   /** Records a single-row event, such as a rejection. @throws AuditUnavailableError if it cannot be written. */
   async event(action: AuditAction & AuditCompletion): Promise<void> {
     const { details = null, outcome = null, ...event } = action;
-    await this.#writeFirst(action, { ...event, phase: 'event', outcome: { details, outcome } });
+    await this.#writeFirstRow(action, { ...event, phase: 'event', outcome: { details, outcome } });
   }
 
   /** Returns the entries that match the filter, newest first. The default limit is 100. */
@@ -202,7 +202,7 @@ export class AuditJournal {
       yield rows;
       after = last.seq;
       // SQLite is synchronous, so a long journal would otherwise block all other requests.
-      await nextTurn();
+      await yieldToEventLoop();
     }
   }
 
@@ -243,7 +243,7 @@ export class AuditJournal {
   }
 
   /** Writes the first row of an entry and returns the entry's ID. */
-  async #writeFirst(
+  async #writeFirstRow(
     { actor, keyId, action, target, cluster, entryId }: AuditAction,
     content: RowContent,
   ): Promise<string> {

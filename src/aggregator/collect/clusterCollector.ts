@@ -27,6 +27,8 @@ import type { LastSync } from './replicationPoller.ts';
 import { toFleetError } from './toFleetError.ts';
 import type { UnexpectedStopDetector } from './unexpectedStopDetector.ts';
 
+/** Maintains the fleet records of one cluster from its polling rounds and background reads. */
+
 /** How long the results of background reads are collected before they are published together. */
 const rebuildDelayMs = 250;
 
@@ -98,9 +100,9 @@ export class ClusterCollector {
     this.#rounds = new ClusterRounds(reader, clock, intervalMs, {
       records: () => this.#records,
       readMetadata: () => this.metadata.readDue(),
-      clockSetBack: (backMs) => {
-        this.#records = shiftRecords(this.#records, shiftBy(-backMs));
-        this.metadata.stops.shift(-backMs);
+      onClockSetBack: (jumpMs) => {
+        this.#records = shiftRecords(this.#records, shiftBy(-jumpMs));
+        this.metadata.stops.shift(-jumpMs);
       },
       listsChanged: () => this.#applyLists(),
       lateListApplied: () => {
@@ -111,19 +113,21 @@ export class ClusterCollector {
       internalError: (error) => this.#recordInternalError(error),
     });
     this.freshness = this.#rounds.freshness;
-    const getNow = (path: string, deadlineMs?: number): Promise<unknown> =>
+    const getImmediately = (path: string, deadlineMs?: number): Promise<unknown> =>
       reader.endpoints.getWithoutFailover(path, deadlineMs);
-    const get: typeof getNow = (path, deadlineMs) =>
+    const get: typeof getImmediately = (path, deadlineMs) =>
       isLargeFleet() && this.#waitingPredictions === 0
-        ? reader.endpoints.backgroundReads.track(reader.queue.runInBackground(() => getNow(path, deadlineMs)))
-        : getNow(path, deadlineMs);
-    this.guestConfigs = new GuestConfigCache({ get, getNow, clock, random, throttle });
+        ? reader.endpoints.backgroundReads.track(
+            reader.queue.runInBackground(() => getImmediately(path, deadlineMs)),
+          )
+        : getImmediately(path, deadlineMs);
+    this.guestConfigs = new GuestConfigCache({ get, getImmediately, clock, random, throttle });
     this.localResources = new LocalResourceTracker(this.guestConfigs, {
-      guestsChanged: () => {
+      onGuestsChanged: () => {
         this.#applyLocalResources();
         events.changed();
       },
-      recordsChanged: () => this.#scheduleRebuild(),
+      onRecordsChanged: () => this.#scheduleRebuild(),
     });
     this.disks = new DiskHealthTracker({ get, clock, changed: () => this.#scheduleRebuild() });
     this.ceph = new CephPoller({
@@ -216,7 +220,7 @@ export class ClusterCollector {
   }
 
   /** Resolves when all requests of the rounds so far have completed, including late ones, or after a timeout. */
-  settled(): Promise<void> {
+  waitUntilSettled(): Promise<void> {
     return this.#rounds.settled();
   }
 

@@ -24,6 +24,8 @@ import { membershipOf, reportedQuorum } from './reportedQuorum.ts';
 import { quorumSections, RoundReads } from './roundReads.ts';
 import { ShutdownDetector } from './shutdownDetector.ts';
 
+/** Reads a cluster's lists in each polling round, and keeps their last known rows. */
+
 /** Lists that rarely change are read once in this many rounds. */
 const fullRoundInterval = 6;
 
@@ -54,7 +56,7 @@ export interface RoundHost {
   /** Reads the metadata that is due, and resolves when the privileges are known. */
   readMetadata(): Promise<void>;
   /** The system clock was set back by this many milliseconds. */
-  clockSetBack(backMs: number): void;
+  onClockSetBack(jumpMs: number): void;
   /** The lists or their freshness have changed, so the records must be rebuilt. */
   listsChanged(): void;
   /** A list has arrived after its round had ended. */
@@ -162,7 +164,7 @@ export class ClusterRounds {
     const version =
       isFullRound && (isFirst ? this.#readVersion() : this.#reader.queue.run(() => this.#readVersion()));
     const reads = await quorumRead;
-    const tasks = this.#hasNodeLeftUnannounced(reads.results)
+    const tasks = this.#hasNodeLeftUnexpectedly(reads.results)
       ? waitWithTimeout(this.#reader.read('tasks'), this.#clock, taskListTimeoutMs)
       : null;
     const privileges = this.#host.readMetadata();
@@ -225,7 +227,7 @@ export class ClusterRounds {
   }
 
   /** Whether the status shows a node as offline that was online, with no sign of a shutdown so far. */
-  #hasNodeLeftUnannounced({ status }: RoundResults): boolean {
+  #hasNodeLeftUnexpectedly({ status }: RoundResults): boolean {
     if (status?.state !== 'read') return false;
     return status.parsed.rows.some(
       ({ name, online }) =>
@@ -264,12 +266,12 @@ export class ClusterRounds {
 
   /** Shifts timestamps when the system clock is set back, so that durations stay correct. */
   #compensateClockJump(): void {
-    const backMs = this.#clockJumps.check();
-    if (backMs === 0) return;
-    const shift = shiftBy(-backMs);
+    const jumpMs = this.#clockJumps.check();
+    if (jumpMs === 0) return;
+    const shift = shiftBy(-jumpMs);
     this.#parts = { ...this.#parts, sections: shiftSections(this.#parts.sections, shift) };
-    this.freshness.shift(-backMs);
-    this.#host.clockSetBack(backMs);
+    this.freshness.shift(-jumpMs);
+    this.#host.onClockSetBack(jumpMs);
   }
 
   #applyLateResult(reads: RoundReads, name: SectionName): void {

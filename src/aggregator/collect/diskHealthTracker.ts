@@ -19,6 +19,8 @@ import type { ClusterApiClient } from '../clusterApiClient.ts';
 import type { KnownNodeDisks } from '../model/recordInputs.ts';
 import { KeyedPoller } from './keyedPoller.ts';
 
+/** Polls the ZFS pools, thin pools and physical disks of a cluster's nodes. */
+
 const minuteMs = 60_000;
 
 /** Proxmox runs `smartctl` for each disk, which is slow and can wake a disk from standby. */
@@ -83,7 +85,7 @@ export class DiskHealthTracker {
     this.#zfsPools = new KeyedPoller<readonly PoolHealth[]>({
       ...common,
       read: async (node) => {
-        const pools = await get(disksPath(node, 'zfs')).then(readZfsPools, noPoolsWithoutZfs);
+        const pools = await get(disksPath(node, 'zfs')).then(readZfsPools, ignoreMissingZfs);
         if (pools === null) return null;
         const before = this.#zfsPools.value(node)?.map(({ name, health }) => ({ name, health }));
         // A pool usually changes its state because a disk has failed or was replaced.
@@ -198,7 +200,7 @@ export class DiskHealthTracker {
 }
 
 /** Proxmox responds with an error if the ZFS tools are not installed, which means that there are no pools. */
-function noPoolsWithoutZfs(error: unknown): [] {
+function ignoreMissingZfs(error: unknown): [] {
   if (error instanceof Error && error.message.includes('zfsutils-linux not installed')) return [];
   throw error;
 }
@@ -237,11 +239,11 @@ function summarizeDisks(rows: readonly DiskRow[]): NonNullable<DiskHealth['disks
     smartFailure: smartVerdict(health) === 'failed' ? health : null,
     lifeLeftPercent: wearout === null ? null : Math.min(100, Math.max(0, wearout)),
   }));
-  const lives = disks.flatMap(({ lifeLeftPercent }) => lifeLeftPercent ?? []);
+  const lifeLeftPercents = disks.flatMap(({ lifeLeftPercent }) => lifeLeftPercent ?? []);
   return {
     count: rows.length,
     unknownCount: rows.filter(({ health }) => smartVerdict(health) === 'unknown').length,
-    minLifeLeftPercent: lives.length === 0 ? null : Math.min(...lives),
+    minLifeLeftPercent: lifeLeftPercents.length === 0 ? null : Math.min(...lifeLeftPercents),
     flagged: disks.filter(
       ({ smartFailure, lifeLeftPercent }) =>
         smartFailure !== null || (lifeLeftPercent ?? 100) <= wornOutPercent,

@@ -33,6 +33,8 @@ import { DelayedRefCount } from './delayedRefCount.ts';
 import { type FleetThresholds, thresholdsOf } from './fleetThresholds.ts';
 import { readGuestDetail } from './guestDetail.ts';
 
+/** Polls all clusters, and emits the changes to their records as deltas. */
+
 export interface FleetCollectorOptions {
   readonly readers: readonly PveClusterReader[];
   readonly clock: Clock;
@@ -334,7 +336,7 @@ export function createFleetCollector(options: FleetCollectorOptions): MutableFle
           await waitWithTimeout(member.collector.ceph.poll(), clock, metadataTimeoutMs);
           if (!hasRequestInFlight) return;
           // The round shared a request that was sent before the refresh. If anything failed, try once more.
-          await member.collector.settled();
+          await member.collector.waitUntilSettled();
           if (hasFailedSection(member)) await member.loop.runNow();
         }),
       );

@@ -6,6 +6,8 @@ import type { Guest } from '../../contract/model/guest.ts';
 import { haveSameNames } from '../model/diff.ts';
 import { collectMessages } from './collectMessages.ts';
 
+/** Detects a load balancer that forwards one address to two different clusters. */
+
 /** How long the guests must stay the same before the address is trusted again. */
 const stableAfterMs = 5 * 60_000;
 
@@ -64,6 +66,6 @@ export class LoadBalancerDetector {
 /** Ignores guests that have no name in either list, because an isolated node knows only the names of its own guests. */
 function mayBeSameCluster(first: GuestNames, second: GuestNames): boolean {
   const unnamed = new Set([...first, ...second].filter(({ name }) => name === null).map(({ vmid }) => vmid));
-  const named = (guests: GuestNames): GuestNames => guests.filter(({ vmid }) => !unnamed.has(vmid));
-  return haveSameGuests(named(first), named(second));
+  const withoutUnnamed = (guests: GuestNames): GuestNames => guests.filter(({ vmid }) => !unnamed.has(vmid));
+  return haveSameGuests(withoutUnnamed(first), withoutUnnamed(second));
 }

@@ -18,6 +18,8 @@ import { CapabilityTracker } from '../placement/capabilityTracker.ts';
 import type { PlacementArchive } from '../placement/placementArchive.ts';
 import { ReplicationPoller } from './replicationPoller.ts';
 
+/** Tracks which storages, devices and networks guests need, and which ones each node offers. */
+
 const refreshAfterMs = 30 * 60_000;
 
 /** How often values are stored while reading continues. Each write visits all guests and waits for the disk. */
@@ -34,9 +36,9 @@ const maxGuestsToReread = 64;
 
 export interface LocalResourceEvents {
   /** The local resources of guests have changed. */
-  readonly guestsChanged: () => void;
+  readonly onGuestsChanged: () => void;
   /** Data for the node or cluster records has changed as well. */
-  readonly recordsChanged: () => void;
+  readonly onRecordsChanged: () => void;
 }
 
 /**
@@ -56,7 +58,7 @@ export class LocalResourceTracker implements Disposable {
   #isEnabled = false;
   /** `null` without a store, and until the stored values have been loaded. */
   #archive: PlacementArchive | null = null;
-  #archiveLoaded: Promise<void> = Promise.resolve();
+  #archiveLoad: Promise<void> = Promise.resolve();
   #isRestored = false;
   #hasUnsavedValues = false;
   #saveTimer: Disposable | null = null;
@@ -69,14 +71,14 @@ export class LocalResourceTracker implements Disposable {
     this.capabilities = new CapabilityTracker(cache.get, cache.clock, () => {
       this.#hasUnsavedValues = true;
       this.#saveTimer ??= cache.clock.setTimeout(() => this.#save(), saveDelayMs);
-      events.recordsChanged();
+      events.onRecordsChanged();
     });
     this.#configs = cache.backgroundView({
       refreshAfterMs,
       changed: () => {
         this.#save();
         this.#readCapabilities();
-        events.guestsChanged();
+        events.onGuestsChanged();
       },
       derive: (config, { kind, vmid }) => {
         const resources = parseLocalResources(kind, config);
@@ -111,7 +113,7 @@ export class LocalResourceTracker implements Disposable {
 
   /** Starts from the values in an archive, and keeps it up to date. */
   useArchive(archive: PlacementArchive): void {
-    this.#archiveLoaded = archive.load().then(() => {
+    this.#archiveLoad = archive.load().then(() => {
       this.#archive = archive;
       this.update(this.#records);
     });
@@ -183,7 +185,7 @@ export class LocalResourceTracker implements Disposable {
       readNodes(),
       this.replication.ensure(requestMaxAgeMs),
     ];
-    await waitWithTimeout(Promise.all([...reads, this.#archiveLoaded]), this.#clock, timeoutMs);
+    await waitWithTimeout(Promise.all([...reads, this.#archiveLoad]), this.#clock, timeoutMs);
   }
 
   dispose(): void {
@@ -226,7 +228,7 @@ export class LocalResourceTracker implements Disposable {
     for (const { value } of guests.values()) this.#requireMappings(value);
     for (const [node, capabilities] of nodes) this.capabilities.restore(node, capabilities);
     this.#hasUnsavedValues = hadUnsavedValues;
-    if (guests.size > 0) this.#events.recordsChanged();
+    if (guests.size > 0) this.#events.onRecordsChanged();
   }
 
   #save(): void {

@@ -9,6 +9,8 @@ import { KnownStates } from './knownStates.ts';
 import { pollingEvents } from './pollingEvents.ts';
 import { TaskRecorder, type TaskRecorderOptions } from './taskRecorder.ts';
 
+/** Records a cluster's timeline by comparing each snapshot with the last known states. */
+
 export interface ClusterEventRecorderOptions extends TaskRecorderOptions {
   readonly store: HistoryStore;
 }
@@ -113,7 +115,7 @@ export class ClusterEventRecorder implements Disposable {
   async #load(): Promise<void> {
     try {
       this.#lastStates = new KnownStates(await this.#options.store.lastStates(this.#options.key));
-      this.#lastSuccessMs = this.#lastStates.polling?.seenAtMs ?? this.#lastSuccessMs;
+      this.#lastSuccessMs = this.#lastStates.pollingState?.seenAtMs ?? this.#lastSuccessMs;
     } catch (error) {
       this.#handleFailure(error);
     }
@@ -138,7 +140,7 @@ export class ClusterEventRecorder implements Disposable {
     this.#isDirty = false;
     this.#completenessKey = completenessKey;
     const changes = [
-      ...pollingEvents(lastStates.polling, cluster, this.#lastSuccessMs),
+      ...pollingEvents(lastStates.pollingState, cluster, this.#lastSuccessMs),
       ...compareCluster(lastStates, {
         cluster,
         offlineNodes,
@@ -158,12 +160,12 @@ export class ClusterEventRecorder implements Disposable {
     if (this.#retry !== null && this.#pending.length > maxPending) this.#discardPending();
     this.#writing ??= this.#write(isPollSuccessful, changes.length > 0).finally(() => {
       this.#writing = null;
-      if (this.#pending.length > 0 && this.#retry === null && !this.#isDisposed) this.#compareAgain();
+      if (this.#pending.length > 0 && this.#retry === null && !this.#isDisposed) this.#recordPendingChanges();
     });
   }
 
   /** Writes the changes that arrived during the last write. */
-  #compareAgain(): void {
+  #recordPendingChanges(): void {
     if (this.#cluster !== null && this.#lastStates !== null)
       this.#compare(this.#cluster, this.#lastStates, emptyRecords(), []);
   }
@@ -231,7 +233,7 @@ export class ClusterEventRecorder implements Disposable {
     this.#retry = this.#options.clock.setTimeout(() => {
       this.#retry = null;
       if (this.#lastStates === null) this.#startLoading();
-      else this.#compareAgain();
+      else this.#recordPendingChanges();
     }, retryMs);
   }
 
@@ -252,6 +254,6 @@ function toLastState(change: StateChange, known: KnownStates): LastState {
     state: change.state,
     node: change.node ?? known.get(change.subject)?.node ?? null,
     atMs: change.atMs,
-    seenAtMs: change.subject === known.polling?.subject ? known.polling.seenAtMs : null,
+    seenAtMs: change.subject === known.pollingState?.subject ? known.pollingState.seenAtMs : null,
   };
 }

@@ -8,6 +8,8 @@ import type { FleetCollector, ListResult } from '../collector.ts';
 import { ClusterEventRecorder } from './clusterEventRecorder.ts';
 import type { HistoryStore } from './historyStore.ts';
 
+/** Records the timeline of all clusters, and prunes old events. */
+
 export interface HistoryRecorderOptions {
   readonly collector: Pick<FleetCollector, 'snapshot' | 'onDidChange' | 'watch'>;
   /** The current clusters. */
@@ -78,7 +80,7 @@ export function recordHistory(options: HistoryRecorderOptions): HistoryRecorder 
    * cluster is queried unless some events look old enough.
    */
   const pruneOldEvents = async (): Promise<void> => {
-    const recorded = await store.recorded().catch(() => []);
+    const recorded = await store.listRecordedSince().catch(() => []);
     const hasExpiredEvents = recorded.some(({ sinceMs }) => sinceMs < clock.now() - retentionMs);
     const timeMs = hasExpiredEvents && !isDisposed ? await options.readClusterTime() : null;
     if (isDisposed) return;

@@ -14,6 +14,8 @@ import type { OutboxStore } from './outboxStore.ts';
 import { channelAlarmId } from './ownAlarms.ts';
 import type { ResolvedChannel } from './resolveNotifications.ts';
 
+/** Turns alarms into the notifications of one channel, while this process holds its lease. */
+
 export interface ChannelWorkerOptions {
   readonly view: AlarmView;
   readonly store: OutboxStore;
@@ -38,7 +40,7 @@ export interface ChannelStatus {
 }
 
 /** An outage that was seen while another process held the lease. Times are epoch milliseconds. */
-interface SeenOutage {
+interface ObservedOutage {
   readonly alarm: FleetAlarm;
   readonly lastSeenMs: number;
   readonly readAtMs: number;
@@ -55,7 +57,7 @@ export class ChannelWorker {
   #sender: OutboxSender;
   #tracker: IncidentTracker | null = null;
   /** By alarm id. */
-  readonly #seenOnStandby = new Map<string, SeenOutage>();
+  readonly #seenOnStandby = new Map<string, ObservedOutage>();
   /** The previous sender may have resolved the outages in data that was read before this time. */
   #outdatedBeforeMs = Number.NEGATIVE_INFINITY;
   /** On the monotonic clock. */

@@ -6,6 +6,8 @@ import { toDeliveryError } from './channels/channel.ts';
 import type { HttpReceiver } from './channels/httpReceiver.ts';
 import type { ChannelFailure } from './incident.ts';
 
+/** Sends heartbeats to an external dead man's switch while monitoring works. */
+
 export interface HeartbeatOptions {
   readonly receiver: Pick<HttpReceiver, 'request' | 'dispose'>;
   readonly intervalMs: number;
@@ -28,7 +30,7 @@ export class Heartbeat implements Disposable {
 
   constructor(options: HeartbeatOptions) {
     this.#options = options;
-    this.#poller = new Poller(options.clock, () => this.#beat());
+    this.#poller = new Poller(options.clock, () => this.#sendHeartbeat());
     this.#poller.start();
   }
 
@@ -41,10 +43,10 @@ export class Heartbeat implements Disposable {
     this.#options.receiver.dispose();
   }
 
-  async #beat(): Promise<number> {
+  async #sendHeartbeat(): Promise<number> {
     const { receiver, intervalMs, isMonitoring, clock, logger } = this.#options;
-    const soonMs = Math.min(retryMs, intervalMs);
-    if (!isMonitoring()) return soonMs;
+    const retryDelayMs = Math.min(retryMs, intervalMs);
+    if (!isMonitoring()) return retryDelayMs;
     const error = await receiver.request({ method: 'GET' }).then(() => null, toDeliveryError);
     if (error === null || this.#poller.isDisposed) {
       this.#failures = null;
@@ -53,6 +55,6 @@ export class Heartbeat implements Disposable {
     const count = (this.#failures?.count ?? 0) + 1;
     this.#failures = { count, sinceMs: this.#failures?.sinceMs ?? clock.now(), reason: error.message };
     if (count <= maxSilentFailures) logger.warn('cannot send the heartbeat', { cause: error.message });
-    return count < maxSilentFailures ? soonMs : intervalMs;
+    return count < maxSilentFailures ? retryDelayMs : intervalMs;
   }
 }

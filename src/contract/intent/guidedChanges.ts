@@ -4,7 +4,7 @@ import { optionChoiceSchema } from '../operate/optionChoices.ts';
 import { noQuery, route } from '../routes.ts';
 import { guestKindSchema, guestPayloadSchema, vmidSchema } from './guestPayload.ts';
 
-/** The reads behind the guided flows that create and edit guests. The changes themselves are ordinary plans. */
+/** Schemas and read-only routes for the wizards that create and edit guests. The wizards submit ordinary plans. */
 
 /** Something that a guest can be created from. */
 export const creationSourceSchema = z.discriminatedUnion('type', [
@@ -27,7 +27,7 @@ export const creationSourcesSchema = z.object({
 });
 export type CreationSources = z.infer<typeof creationSourcesSchema>;
 
-/** Describes a new guest as far as its placement depends on it. */
+/** The properties of a new guest that affect its placement. */
 export const placementRequestSchema = z.strictObject({
   kind: guestKindSchema,
   ...guestPayloadSchema.pick({
@@ -47,7 +47,7 @@ export type PlacementRequest = z.infer<typeof placementRequestSchema>;
 /** A node for a new guest, with what it offers. */
 export const nodeSuggestionSchema = z.object({
   ...optionChoiceSchema.shape,
-  /** The storage that was checked; `null` for the storage of the template, or if the node has none. */
+  /** The storage that was checked; `null` if the template's storage is used, or if the node has no suitable one. */
   storage: lenientText,
   storages: lenientRows(optionChoiceSchema),
   bridges: lenientRows(z.string()),
@@ -86,7 +86,7 @@ export const guidedChangeRoutes = {
   creationSources: route({
     method: 'GET',
     path: '/intent/clusters/{cluster}/creation-sources',
-    keyless: false,
+    isPublic: false,
     scope: 'cluster',
     summary: 'Lists the templates, ISO images and container templates that a guest can be created from',
     params: z.strictObject({ cluster }),
@@ -96,7 +96,7 @@ export const guidedChangeRoutes = {
   suggestPlacement: route({
     method: 'POST',
     path: '/intent/clusters/{cluster}/placement',
-    keyless: false,
+    isPublic: false,
     scope: 'cluster',
     summary: 'Suggests a VMID, a node and a storage for a new guest; nothing is changed or reserved',
     params: z.strictObject({ cluster }),
@@ -107,7 +107,7 @@ export const guidedChangeRoutes = {
   guestSettings: route({
     method: 'GET',
     path: '/intent/clusters/{cluster}/guests/{vmid}/settings',
-    keyless: false,
+    isPublic: false,
     scope: 'cluster',
     summary: 'Returns the editable settings of a guest, read from its node',
     params: z.strictObject({ cluster, vmid: z.coerce.number().pipe(vmidSchema) }),

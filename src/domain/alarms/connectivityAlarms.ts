@@ -19,6 +19,8 @@ import { expectedGuests } from './expectedGuests.ts';
 import { briefFailureMs } from './missingDataAlarms.ts';
 import { nodeAlarmMessages } from './nodeAlarmMessages.ts';
 
+/** The alarm rules for clusters and servers that are unreachable or whose data is stale. */
+
 /** How long the first request may take before the server counts as unresponsive. */
 const firstResponseTimeoutMs = 10_000;
 
@@ -52,7 +54,7 @@ function unreachableAlarm(input: AlarmContext, error: FleetError | null, isServe
   const { readAtMs, freshness } = context;
   const { record, connection } = entry;
   const dataAgeNote = readAtMs === null ? '' : messages.dataFrom({ time: formatTime(readAtMs) });
-  const common = unknownGuests(input);
+  const common = guestsWithUnknownStatus(input);
   if (error === null)
     return clusterAlarm(entry, {
       ...common,
@@ -108,7 +110,7 @@ function quorumUnknownAlarm(input: AlarmContext): Alarm {
     icon: 'question',
     condition: messages.quorumUnknown,
     sinceMs: failedSinceMs(input),
-    ...unknownGuests(input),
+    ...guestsWithUnknownStatus(input),
     explanation: quorum.explanation,
     nextStep: quorum.nextStep ?? '',
     actions: [testButton(input.entry.connection)],
@@ -116,7 +118,7 @@ function quorumUnknownAlarm(input: AlarmContext): Alarm {
 }
 
 /** Returns the guests whose status is unknown, and the impact text that counts them. */
-function unknownGuests(input: AlarmContext): Pick<AlarmDetails, 'guests' | 'impact'> {
+function guestsWithUnknownStatus(input: AlarmContext): Pick<AlarmDetails, 'guests' | 'impact'> {
   const guests = expectedGuests(input);
   const { quorum } = input.entry.record;
   const count = guests.length;
@@ -141,11 +143,11 @@ function plannedUnreachableAlarm(input: AlarmContext, error: FleetError | null):
   if (id === undefined || node === undefined) return null;
   const isShuttingDown = source.nodeShutdown(id) !== undefined || node.shutdownSinceMs !== null;
   if (!isShuttingDown && !isMaintenanceRequested(node)) return null;
-  // Another configured node that is not expected to be offline should have responded.
+  // If another node is configured as an endpoint, this node's shutdown does not explain the outage.
   if (entry.record.endpoints.some((endpoint) => endpoint.node !== null && endpoint.node !== node.name))
     return null;
   return clusterAlarm(entry, {
-    ...unknownGuests(input),
+    ...guestsWithUnknownStatus(input),
     kind: 'plannedOutage',
     tone: 'warn',
     icon: 'debug-disconnect',

@@ -23,6 +23,8 @@ import type { JoinedRecords } from './joinedRecords.ts';
 import type { NodeOutage } from './nodeOutages.ts';
 import { isStarting } from './nodeReturn.ts';
 
+/** Gathers the related records that are needed to evaluate a record's health. */
+
 /** Gathers the related records of a node from the model and evaluates its health. */
 export function nodeHealth(
   model: JoinedRecords,
@@ -45,10 +47,12 @@ export function nodeHealth(
     shutdown: model.shutdownOf(clusterId, node.name),
     isStarting: isStarting(model.returnOf(id), nowMs),
     unmanaged:
-      outage === undefined ? 0 : model.index(clusterId).unmanagedOn(node.name).filter(wasAffected).length,
+      outage === undefined
+        ? 0
+        : model.index(clusterId).unmanagedGuestsOn(node.name).filter(wasAffected).length,
     clockOffsetMs: clockOffsetOf(model, id),
     latestReportS: latestReportS(model, clusterId, node),
-    haUsed: cluster?.master.state !== 'never',
+    isHaInUse: cluster?.master.state !== 'never',
     isLrmReported: cluster?.sections.haStatus.state !== 'notOffered',
   });
 }

@@ -3,6 +3,8 @@ import { DebouncedState } from './debouncedState.ts';
 import type { NotifiableCondition } from './notifiableConditions.ts';
 import { cooldownMs, type TransitionName, transitionRule } from './notificationTypes.ts';
 
+/** Debounces the alarm changes of one cluster before they become notifications. */
+
 /** A transition that is ready to be reported. */
 export interface DueTransition {
   readonly transition: TransitionName;
@@ -71,7 +73,7 @@ export class ClusterTransitions {
   }
 
   /** Returns the active conditions of one kind that have not been reported yet, even if they are not due. */
-  unreported(name: TransitionName): DueTransition[] {
+  listUnreported(name: TransitionName): DueTransition[] {
     return this.active(name).filter(({ state }) => state.transition === 'rise');
   }
 

@@ -7,6 +7,8 @@ import { placementStateMessages as messages } from './placementStateMessages.ts'
 import { stateMessages } from './stateMessages.ts';
 import { stateView } from './states.ts';
 
+/** Describes HA rules and groups, and maps them to display states. */
+
 const maxViolationsShown = 3;
 
 /** Returns the state of an HA rule, given its current violations (see {@link ruleViolations}). */
@@ -75,8 +77,8 @@ function violatedRuleState(violations: readonly string[]): StateView {
 }
 
 /** Returns the state of an HA group. */
-export function groupState({ restricted }: HaGroup, movedToRule: boolean): StateView {
-  if (movedToRule)
+export function groupState({ restricted }: HaGroup, isMigratedToRule: boolean): StateView {
+  if (isMigratedToRule)
     return {
       ...stateView(messages.groupMigrated, 'neutral', 'references', messages.groupMigratedExplanation()),
       shortLabel: messages.active(),

@@ -78,7 +78,7 @@ export function rollingTitle(mode: RollingUpdate['mode'], cluster: string): stri
 }
 
 /** Returns the text of a message from the aggregator. */
-export function serverText({ text }: RollingMessage): string {
+export function messageText({ text }: RollingMessage): string {
   return plainText(text, 1_000);
 }
 
@@ -114,7 +114,10 @@ export function guestsWithDowntime({ nodes }: RollingPreview): PlannedGuest[] {
   return [...new Map(guests.map((guest) => [guest.vmid, guest])).values()];
 }
 
-/** Returns the warnings of a preview. Those about what a run would tolerate contradict a preview that is blocked. */
+/**
+ * Returns the warnings of a preview. If the run cannot start, omits those that say it will proceed despite existing
+ * alarms.
+ */
 export function previewWarnings({ can_start: canStart, warnings }: RollingPreview): RollingMessage[] {
   const tolerated = ['rollingPreview.existingAlarm', 'rollingPreview.existingCephWarning'];
   return warnings.filter(({ code }) => canStart || !tolerated.includes(code));

@@ -9,6 +9,8 @@ import type { Random } from './random.ts';
 import { createSnapshot } from './snapshots.ts';
 import { defaultFormat, fileName, type Volume } from './volumes.ts';
 
+/** Builds a simulated guest from its description. */
+
 const gib = 1024 ** 3;
 const hourMs = 3_600_000;
 
@@ -50,7 +52,7 @@ export interface GuestSpec {
     readonly description: string;
     readonly hoursAgo: number;
   }[];
-  /** Configuration as HA resource; absent for a guest without HA. */
+  /** HA resource settings; absent for a guest without HA. */
   readonly ha?: Omit<HaResource, 'sid'>;
 }
 
@@ -134,7 +136,7 @@ function addVolume(
 ): Volume {
   const storage = cluster.volumes.storage(storageName);
   if (storage === undefined)
-    throw new Error(`Guest ${guest.vmid} lies on '${storageName}', which is not described.`);
+    throw new Error(`Guest ${guest.vmid} uses the undefined storage '${storageName}'.`);
   const volume: Volume = {
     volid: `${storageName}:${fileName(storage, guest.type, guest.vmid, prefix, suffix)}`,
     storage: storageName,

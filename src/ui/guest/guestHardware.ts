@@ -86,7 +86,7 @@ function vmRows(config: Config): HardwareRow[] {
     {
       icon: 'settings',
       device: messages.bios(),
-      value: named(biosNames, config.bios ?? 'seabios'),
+      value: displayNameOf(biosNames, config.bios ?? 'seabios'),
       details: '',
     },
     { icon: 'gear', device: messages.machine(), value: config.machine ?? messages.default(), details: '' },
@@ -99,7 +99,7 @@ function vmRows(config: Config): HardwareRow[] {
     {
       icon: 'type-hierarchy-sub',
       device: messages.scsiController(),
-      value: named(controllerNames, config.scsihw ?? 'lsi'),
+      value: displayNameOf(controllerNames, config.scsihw ?? 'lsi'),
       details: '',
     },
   ];
@@ -140,10 +140,10 @@ const controllerNames = new Map([
   ['virtio-scsi-single', 'VirtIO SCSI single'],
 ]);
 
-type Describe = (properties: PropertyString, key: string) => HardwareRow;
+type DeviceFormatter = (properties: PropertyString, key: string) => HardwareRow;
 
 /** The kinds of devices in display order, each with the pattern of its configuration keys. */
-const devices: readonly (readonly [RegExp, Describe])[] = [
+const devices: readonly (readonly [RegExp, DeviceFormatter])[] = [
   [/^rootfs$/, (disk) => diskRow(messages.rootDisk(), disk)],
   [/^(scsi|virtio|sata|ide)\d+$/, driveRow],
   [/^mp\d+$/, mountPointRow],
@@ -216,7 +216,7 @@ function networkRow(nic: PropertyString): HardwareRow {
   };
 }
 
-function plainRow(device: () => string): Describe {
+function plainRow(device: () => string): DeviceFormatter {
   return (properties) => ({ icon: 'plug', device: device(), value: otherOptions(properties), details: '' });
 }
 
@@ -240,7 +240,7 @@ function join(...parts: readonly string[]): string {
   return parts.filter((part) => part !== '').join(', ');
 }
 
-function named(names: ReadonlyMap<string, string>, value: string): string {
+function displayNameOf(names: ReadonlyMap<string, string>, value: string): string {
   return names.get(value) ?? value;
 }
 

@@ -4,6 +4,8 @@ import { backupJobState } from '../../domain/states/backupStates.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { guestTableMessages as messages } from './guestTableMessages.ts';
 
+/** Summarizes each guest's backups and snapshots for the guest table. */
+
 /** What the guest table keeps of a guest's backups and snapshots. Times are on the local clock. */
 export interface BackupSummary {
   /** `none` only if every backup storage was listed and has no backup of the guest. */
@@ -20,28 +22,30 @@ export interface BackupSummary {
   readonly snapshotCount: number | null;
   readonly oldestSnapshotName: string | null;
   readonly oldestSnapshotMs: number | null;
-  readonly snapshotReason: string | null;
+  /** Why the snapshots are unknown. */
+  readonly snapshotsUnknownReason: string | null;
 }
 
 /**
  * Summarizes the response for one cluster, by VMID.
  *
- * @param storagesHidden why the token may not see every storage; `null` if it does.
+ * @param hiddenStoragesReason why the token may not see every storage; `null` if it does.
  * @param clockOffsetMs converts the server's times to the local clock.
  */
 export function toBackupSummaries(
   { clusters, guests }: FleetBackups,
-  storagesHidden: string | null,
+  hiddenStoragesReason: string | null,
   clockOffsetMs: number,
 ): ReadonlyMap<number, BackupSummary> {
-  // A server that has not listed the storages reports none for any guest, as it does for a cluster without backups.
+  // If no guest has storage entries, either there are no backups or the server has not listed them. The cluster's
+  // `unknown` list distinguishes the two.
   const [problem = null] = guests.some(({ storages }) => storages.length > 0)
     ? []
     : (clusters[0]?.unknown ?? [messages.backupsUnknownExplanation()]);
   const toLocal = (timeMs: number | null): number | null => (timeMs === null ? null : timeMs + clockOffsetMs);
   return new Map(
     guests.map((guest) => {
-      const { backup, backupReason } = backupOf(guest, storagesHidden, problem);
+      const { backup, backupReason } = backupOf(guest, hiddenStoragesReason, problem);
       const oldest = guest.snapshots?.find(({ takenMs }) => takenMs !== null) ?? guest.snapshots?.[0];
       const backupSummary: BackupSummary = {
         backup,
@@ -53,7 +57,7 @@ export function toBackupSummaries(
         snapshotCount: guest.snapshots?.length ?? null,
         oldestSnapshotName: oldest?.name ?? null,
         oldestSnapshotMs: toLocal(oldest?.takenMs ?? null),
-        snapshotReason: guest.detailsReason,
+        snapshotsUnknownReason: guest.detailsReason,
       };
       return [guest.vmid, backupSummary];
     }),
@@ -62,14 +66,16 @@ export function toBackupSummaries(
 
 function backupOf(
   { storages, lastSuccessMs }: GuestCoverage,
-  storagesHidden: string | null,
+  hiddenStoragesReason: string | null,
   problem: string | null,
 ): Pick<BackupSummary, 'backup' | 'backupReason'> {
   const unlisted = storages.find(({ content, count }) => content !== 'listed' || count === null);
   const isEmpty = unlisted === undefined && storages.every(({ count }) => count === 0);
   // The task history still has a backup that was deleted since.
   const wasDeleted =
-    isEmpty && storagesHidden === null && storages.some((storage) => storage.lastSuccessMs === lastSuccessMs);
+    isEmpty &&
+    hiddenStoragesReason === null &&
+    storages.some((storage) => storage.lastSuccessMs === lastSuccessMs);
   if (lastSuccessMs !== null && !wasDeleted) return { backup: 'found', backupReason: null };
   if (storages.some(({ count }) => (count ?? 0) > 0)) return { backup: 'found', backupReason: null };
   if (unlisted !== undefined)
@@ -77,7 +83,7 @@ function backupOf(
       backup: unlisted.content === 'notVisible' ? 'notVisible' : 'unknown',
       backupReason: unlisted.reason ?? messages.backupsUnknownExplanation(),
     };
-  if (storagesHidden !== null) return { backup: 'notVisible', backupReason: storagesHidden };
+  if (hiddenStoragesReason !== null) return { backup: 'notVisible', backupReason: hiddenStoragesReason };
   return { backup: problem === null ? 'none' : 'unknown', backupReason: problem };
 }
 

@@ -25,6 +25,8 @@ import {
 } from './guestView.ts';
 import { selectionActions } from './selectionActions.ts';
 
+/** The guest table, with its presets, filter and operations. */
+
 /** The prefix of the table's inputs. */
 const name = 'guests';
 const maxNotices = 3;
@@ -206,7 +208,7 @@ export class GuestTable implements Disposable {
       }),
       selectedCount: rows.selected.size,
       empty: this.#emptyText(gaps.length > 0),
-      notices: limited(notices),
+      notices: truncateNotices(notices),
     };
   }
 
@@ -237,7 +239,7 @@ function countText(shownCount: number, total: number, templateCount: number): st
     : messages.countOfTotalWithTemplates({ shown, count, templates });
 }
 
-function limited(notices: readonly Line[]): readonly Line[] {
+function truncateNotices(notices: readonly Line[]): readonly Line[] {
   return notices.length <= maxNotices + 1
     ? notices
     : [...notices.slice(0, maxNotices), messages.moreNotices({ count: notices.length - maxNotices })];

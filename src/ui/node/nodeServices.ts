@@ -1,4 +1,4 @@
-import { capitalized, compareNatural, plainText } from '../../base/text.ts';
+import { capitalize, compareNatural, plainText } from '../../base/text.ts';
 import type { NodeService } from '../../contract/model/nodeDetail.ts';
 import type { Block } from '../../contract/page.ts';
 import type { StateView } from '../../contract/stateView.ts';
@@ -8,6 +8,8 @@ import { warningNotice } from '../pages/readNotice.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { listContent, type NodeContext, stateLine } from './nodeContext.ts';
 import { nodeServiceMessages as messages } from './nodeTabMessages.ts';
+
+/** Builds the Services tab of the node page. */
 
 /** Services that every node needs. Others may be stopped on purpose, such as the unused one of two time services. */
 const requiredServices = ['pve-cluster', 'pvedaemon', 'pveproxy', 'pvescheduler', 'pvestatd', 'qmeventd'];
@@ -46,7 +48,7 @@ export function serviceBlocks({ model, entry, reading, isOutdated }: NodeContext
           cells: [
             nameText(name),
             stateLine(state, isOutdated || services.problem !== null),
-            unitState === 'not-found' ? '' : capitalized(nameText(unitState ?? '')),
+            unitState === 'not-found' ? '' : capitalize(nameText(unitState ?? '')),
             plainText(description ?? '', 200),
           ],
         })),

@@ -13,9 +13,9 @@ import { commonMessages } from '../text/commonMessages.ts';
 import { outageCounts, outagesOnNode } from '../text/quorumLoss.ts';
 import { loadTiles } from './nodeCharts.ts';
 import {
+  mutedText,
   type NodeContext,
   notReported,
-  quietText,
   readingNotices,
   stateLine,
   usageLine,
@@ -41,7 +41,7 @@ export function summaryBlocks(context: NodeContext, timeframe: LoadTimeframe, fa
 export function offlineSummaryBlocks(context: NodeContext, timeframe: LoadTimeframe): PageBlock[] {
   const { model, entry, id } = context;
   const alarm = model.alarms.forCluster(entry.id).find(({ recordId }) => recordId === id);
-  const details = alarm === undefined ? [quietText(messages.nodeOffline())] : alarmDetails(model, alarm);
+  const details = alarm === undefined ? [mutedText(messages.nodeOffline())] : alarmDetails(model, alarm);
   const known = systemFacts(context).filter(({ line }) => typeof line === 'string');
   return [
     columns('outage', section('outage', messages.outage(), ...details)),
@@ -58,7 +58,7 @@ function loadBlocks(context: NodeContext, timeframe: LoadTimeframe): PageBlock[]
   const load = context.reading('load');
   const figures = loadTiles(context);
   const hasNoHistory = load.data !== null && figures.every(({ chart }) => chart === undefined);
-  const [notice = hasNoHistory ? quietText(messages.noHistory()) : undefined] = readingNotices(load);
+  const [notice = hasNoHistory ? mutedText(messages.noHistory()) : undefined] = readingNotices(load);
   return [
     { id: 'timeframe', ...timeframeDropdown(timeframe) },
     tiles('load', ...figures),
@@ -133,7 +133,7 @@ function roleFacts(context: NodeContext): LineFact[] {
     clockOffsetMs: model.clockOffsetMs(entry.connection.id),
     pendingResources: isInMaintenance(node) === true ? index.pendingResourcesOn(node.name) : null,
     isOnline: node.online,
-    haUsed: master.state !== 'never',
+    isHaInUse: master.state !== 'never',
   });
   const isHaCurrent = sections.haStatus.state === 'read';
   const drain = model.drain(id);

@@ -37,8 +37,12 @@ export interface ClusterView {
 
 /** Evaluates a node. If the last request failed, its states become "last known". */
 export function toNodeView(status: NodeUpdates, { serverTimeMs, isStale }: ClusterUpdateResult): NodeView {
-  const shown = (state: StateView): StateView => (isStale ? lastKnownState(state) : state);
-  return { status, pending: shown(pendingState(status, serverTimeMs)), reboot: shown(rebootState(status)) };
+  const toShownState = (state: StateView): StateView => (isStale ? lastKnownState(state) : state);
+  return {
+    status,
+    pending: toShownState(pendingState(status, serverTimeMs)),
+    reboot: toShownState(rebootState(status)),
+  };
 }
 
 export function toClusterView(
@@ -60,9 +64,9 @@ export function countNodes(clusters: readonly ClusterView[]) {
   return {
     total,
     updates: count(({ status, pending }) => isKnown(pending) && status.pending.length > 0),
-    updatesUnknown: total - count(({ pending }) => isKnown(pending)),
+    unknownUpdateCount: total - count(({ pending }) => isKnown(pending)),
     reboots: count(({ status, reboot }) => isKnown(reboot) && status.reboot === 'needed'),
-    rebootsUnknown: total - count(({ reboot }) => isKnown(reboot)),
+    unknownRebootCount: total - count(({ reboot }) => isKnown(reboot)),
     unknown:
       total -
       count(
@@ -122,7 +126,7 @@ export function clusterList(
       { title: messages.rollingUpdate() },
     ],
     rows: clusters.map((cluster) => {
-      const { total, updates, updatesUnknown, reboots, rebootsUnknown } = countNodes([cluster]);
+      const { total, updates, unknownUpdateCount, reboots, unknownRebootCount } = countNodes([cluster]);
       const figure = (count: number, unknown: number): Line => {
         if (unknown === total) return [{ quiet: commonMessages.unknown() }];
         return unknown === 0
@@ -135,8 +139,8 @@ export function clusterList(
         cells: [
           [linkTo(cluster.entry.id, cluster.name)],
           versionsLine(cluster),
-          figure(updates, updatesUnknown),
-          figure(reboots, rebootsUnknown),
+          figure(updates, unknownUpdateCount),
+          figure(reboots, unknownRebootCount),
           rollingUpdateOf(cluster.entry),
         ],
       };

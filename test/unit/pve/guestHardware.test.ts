@@ -39,7 +39,7 @@ describe('guest hardware parsing', () => {
         enabled: true,
         bridge: 'vmbr0',
         vlan: 20,
-        fixedAddresses: ['10.0.0.5/24'],
+        staticAddresses: ['10.0.0.5/24'],
       },
       {
         name: 'net1',
@@ -47,7 +47,7 @@ describe('guest hardware parsing', () => {
         enabled: false,
         bridge: null,
         vlan: null,
-        fixedAddresses: [],
+        staticAddresses: [],
       },
     ]);
     assert.equal(parts?.name, 'web');
@@ -68,7 +68,7 @@ describe('guest hardware parsing', () => {
     assert.deepEqual(parts?.disks, [
       { key: 'rootfs', sizeBytes: 8 * 2 ** 30, storage: 'local-zfs', format: null },
     ]);
-    assert.deepEqual(parts?.nics[0]?.fixedAddresses, ['2001:db8::5/64']);
+    assert.deepEqual(parts?.nics[0]?.staticAddresses, ['2001:db8::5/64']);
     assert.equal(parts?.nics[0]?.name, 'eth0');
     assert.equal(parts?.hostName, 'dns.example.net');
   });

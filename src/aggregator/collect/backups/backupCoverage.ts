@@ -13,6 +13,8 @@ import { backupMessages } from './backupMessages.ts';
 import { type GuestJobState, JobEvaluator, type JobStateInputs } from './guestJobState.ts';
 import { type BackupCandidate, type ScheduledJob, selectsGuest } from './scheduledJob.ts';
 
+/** Evaluates whether each guest is backed up as its jobs schedule it. */
+
 const hourMs = 3_600_000;
 
 /** A task hangs once it has run for this long, and for several times as long as any successful task of its node. */
@@ -179,7 +181,7 @@ function summarizeJob(
 ): BackupJob {
   const missed = guests.filter(({ missedAtMs }) => missedAtMs !== null);
   // A guest that was added after the last run does not change the state of the job.
-  const judged = guests.filter(({ state }) => state !== 'notRun');
+  const guestsWithResult = guests.filter(({ state }) => state !== 'notRun');
   const presences = new Set(guests.map(({ presence }) => presence));
   const idleState =
     selectionProblem !== null ? 'unknown' : guests.length > 0 && lastRunMs !== null ? 'ok' : 'notRun';
@@ -188,7 +190,7 @@ function summarizeJob(
     comment,
     schedule,
     storage,
-    state: isEnabled ? (worstState(judged) ?? idleState) : 'disabled',
+    state: isEnabled ? (worstState(guestsWithResult) ?? idleState) : 'disabled',
     reason: guests.find(({ state }) => state === 'unknown')?.reason ?? selectionProblem,
     guestCount: guests.length,
     lastRunMs,

@@ -1,11 +1,13 @@
 import type { Clock } from '../../../base/clock.ts';
-import { capitalized, plainText } from '../../../base/text.ts';
+import { capitalize, plainText } from '../../../base/text.ts';
 import type { FleetAlarm } from '../../../contract/model/fleetAlarm.ts';
 import { type Incident, type IncidentEvent, incidentKey } from '../incident.ts';
 import { testKind } from '../notificationRules.ts';
 import { guestList } from '../notificationText.ts';
 import type { Channel } from './channel.ts';
 import type { HttpReceiver } from './httpReceiver.ts';
+
+/** The notification channel for Prometheus Alertmanager. */
 
 const alertsPath = '/api/v2/alerts';
 /** How long an alert lasts unless it is repeated. It is long, so that a restart of the aggregator resolves nothing. */
@@ -77,7 +79,7 @@ function toAlert(alarm: FleetAlarm, startsAtMs: number, endsAtMs: number): Alert
   const { kind, cluster } = alarm;
   return {
     labels: {
-      alertname: `Proxbox${capitalized(kind)}`,
+      alertname: `Proxbox${capitalize(kind)}`,
       alarm: plainText(incidentKey(alarm)),
       kind,
       severity: alarm.severity,

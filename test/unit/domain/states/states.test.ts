@@ -442,7 +442,12 @@ describe('HA stack states', () => {
   });
 
   it('distinguish a node that was powered off in maintenance mode from a failed one', () => {
-    const lrmFacts = { latestReportS: builtAtMs / 1000, clockOffsetMs: 0, pendingResources: 0, haUsed: true };
+    const lrmFacts = {
+      latestReportS: builtAtMs / 1000,
+      clockOffsetMs: 0,
+      pendingResources: 0,
+      isHaInUse: true,
+    };
     const maintained = (ageS: number) =>
       lrmState(buildLrm({ state: 'maintenance', timestampS: builtAtMs / 1000 - ageS }), lrmFacts);
     assert.equal(maintained(30).code, messages.lrmMaintenance.code);
@@ -467,8 +472,8 @@ describe('HA stack states', () => {
 
   it('expect no LRM status if HA was never used', () => {
     const missing = { latestReportS: builtAtMs / 1000, clockOffsetMs: 0, pendingResources: 0 };
-    assert.equal(lrmState(null, { ...missing, haUsed: true }).tone, 'unknown');
-    assert.equal(lrmState(null, { ...missing, haUsed: false }).tone, 'off');
+    assert.equal(lrmState(null, { ...missing, isHaInUse: true }).tone, 'unknown');
+    assert.equal(lrmState(null, { ...missing, isHaInUse: false }).tone, 'off');
   });
 });
 
