@@ -43,5 +43,5 @@ export const webviewMessages = defineMessages('webview', {
   removed: 'Removed',
   selectAll: 'Select all rows',
   selectRow: 'Select {row}',
-  gridKeys: 'Press Space to select a row, Shift with an arrow key to select several, and Enter to open one.',
+  gridKeys: 'Press Space to select a row, Shift+Arrow to select several, and Enter to open one.',
 });

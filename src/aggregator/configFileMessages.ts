@@ -36,7 +36,7 @@ export const configFileMessages = defineMessages('configFile', {
   missingClusters:
     'clusters: Missing or empty. List at least one cluster with a name and an address, or use [] for none.',
   secretsUnreadable:
-    'secretsFile: Cannot read {file} ({code}). Check that it exists and that this user may read it.',
+    'secretsFile: Cannot read {file} ({code}). Check that it exists and that this user can read it.',
   invalidSecretLine: 'secretsFile: Line {line} is not in the format NAME=value.',
   variableNotSet: '{path}: Environment variable {name} is not set.',
   variableEmpty: '{path}: Environment variable {name} is empty.',

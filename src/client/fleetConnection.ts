@@ -412,7 +412,7 @@ class StreamedConnection implements FleetConnection {
     const failure = withStartTime(isTransient ? asTransient(reported) : reported, this.#state, nowMs);
     this.#failures += 1;
     if (!isTransient && fatalErrorCodes.has(failure.code)) {
-      this.#options.logger.warn('the connection was halted', {
+      this.#options.logger.warn('stopped reconnecting after a fatal error', {
         code: failure.code,
         message: failure.message,
       });

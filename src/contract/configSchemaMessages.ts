@@ -11,7 +11,7 @@ export const configSchemaMessages = defineMessages('configSchema', {
   invalidFingerprint: 'expected a SHA-256 fingerprint (32 hexadecimal pairs)',
   invalidClusterName:
     'use at most 63 letters, digits, dots, hyphens and underscores, starting with a letter or digit',
-  emptyClusterList: 'name at least one cluster, or omit this field to allow all clusters',
+  emptyClusterList: 'list at least one cluster, or omit this field to allow all clusters',
   unknownCluster: 'no cluster has this name',
   duplicateCluster: 'cluster names must be unique, but clusters[{index}] has the same name',
   invalidPercent: 'expected a percentage as a number from 1 to 100, such as 85',

@@ -28,7 +28,7 @@ export const extensionMessages = defineMessages('extension', {
   badgeStale: 'Stale data',
   badgeUnknown: 'Unknown',
   secretsChangedElsewhere:
-    'Another browser tab has stored keys since this tab was loaded. Nothing was saved, because those keys would be lost. Reload this tab and try again.',
+    'Keys were saved in another browser tab after this tab was loaded. To avoid overwriting them, nothing was saved. Reload this tab and try again.',
   secretFormatUnknown: 'The stored secret has a format that this version does not support.',
   keyNotStored: 'No API key is stored for this connection.',
   tokenNotStored: 'No API token is stored for {clusters}.',

@@ -14,7 +14,7 @@ export const netboxChangeMessages = defineMessages('netboxChange', {
   notReported: 'no longer reported by the guest',
   notConfigured: "no longer in the guest's configuration",
   alsoDeletes: 'NetBox also deletes {objects}',
-  addressPreserved: 'has user data and is kept when its VM is deleted',
+  addressPreserved: 'has manually entered data and will be kept when its VM is deleted',
 
   originManual: 'entered manually',
   originManualAs: 'entered manually as "{name}"',
@@ -26,7 +26,7 @@ export const netboxChangeMessages = defineMessages('netboxChange', {
   originAddressEdited: 'edited manually as {address} ({details})',
   originOtherUuid: 'synced from a guest with this VMID and a different UUID',
   originOtherGuest: 'synced from the guest {guest}, which has the same UUID or MAC address',
-  originOtherConfig: 'synced from a cluster that another configuration names "{cluster}"',
+  originOtherConfig: 'synced by another configuration, in which the cluster is named "{cluster}"',
 
   noValue: 'none',
   tagAdded: 'adds {tag}',

@@ -3,14 +3,14 @@ import { defineMessages } from '../base/messageCatalog.ts';
 /** Problems and remarks of a NetBox comparison. Each is shown after the label of its object. */
 export const netboxFindingMessages = defineMessages('netboxFinding', {
   duplicateCluster: 'appears to be the same Proxmox cluster as {cluster}',
-  clusterNotRead: 'not read yet',
+  clusterNotRead: 'not polled yet',
   clusterSkipped: 'The cluster was skipped. {reason}',
   noPluginEndpoint:
     "The plugin has no Proxmox endpoint for this cluster, so the plugin's records were skipped.",
   settingsUnreadable:
     "The plugin's settings cannot be read, so its device name template and default roles were not applied. {reason}",
   siteUndecided:
-    'The cluster was not created because its site is taken from its devices, and some device matches are unconfirmed. Confirm or reject all of them in one sync.',
+    'The cluster was not created because its site is taken from its devices, and some device matches are unconfirmed. Confirm or reject all of the matches in a single sync.',
   allOfKind: 'All {kind} objects',
   kindSkipped: 'These objects were skipped. {reason}',
   nodeInterfacesUnreadable: "The node's interfaces could not be read: {reason}",
@@ -29,7 +29,7 @@ export const netboxFindingMessages = defineMessages('netboxFinding', {
   mappingNotFound:
     'The mapping refers to the {kind} {target}, which was not found in NetBox. Correct the mapping.',
   mappingAmbiguous:
-    'The mapping refers to the {kind} {target}, but several have that name. Use the ID in the mapping.',
+    'The mapping refers to the {kind} {target}, but several objects have that name. Use the ID in the mapping.',
   mappingInUse:
     'The mapping refers to the {kind} {target}, which belongs to another Proxmox object. Correct the mapping.',
   ownerHidden:
@@ -37,17 +37,18 @@ export const netboxFindingMessages = defineMessages('netboxFinding', {
   duplicateObject:
     'NetBox has two records of this object. The {kind} {syncedId} ({syncedName}) is synced, and the {kind} {otherId} ({otherName}) is not. Delete one of them.',
   manualValuesPreserved:
-    'The object was entered manually and keeps its values ({differences}). To sync them, use --adopt {name}.',
+    'The object was entered manually, so its values were kept ({differences}). To sync them, use --adopt {name}.',
   valueDifference: '{field} is {netboxValue} in NetBox and {proxmoxValue} in Proxmox',
   tagRestricted: 'The tag {tag} was not added because NetBox restricts it to other object types.',
   diskNotInProxmox: "This disk does not exist in Proxmox, but NetBox includes it in the VM's disk size.",
   diskMayExist:
-    'The disk was not added because it may be one of the manually entered disks ({disks}). Rename that disk to {disk}, or add this one with --adopt {name}.',
+    'The disk was not added because it may be the same as one of the manually entered disks ({disks}). Rename that disk to {disk}, or add this one with --adopt {name}.',
   preservedForUserData:
-    'The object no longer exists in Proxmox. It was kept because it has user data ({userData}).',
-  sharedAddress: 'NetBox lists this as a shared address, so it was not changed.',
-  addressAssigned: 'The address was not added because NetBox has it assigned to {owner}.',
-  addressAssignedElsewhere: 'The address was not added because NetBox has it assigned to another object.',
+    'The object no longer exists in Proxmox. It was kept because it has manually entered data ({userData}).',
+  sharedAddress: 'This address is marked as shared in NetBox, so it was not changed.',
+  addressAssigned: 'The address was not added because it is already assigned to {owner} in NetBox.',
+  addressAssignedElsewhere:
+    'The address was not added because it is already assigned to another object in NetBox.',
   addressInPopulatedRange:
     'The address was not added because it is in the IP range starting at {start}, which is marked as populated.',
   vrfNotFound:
@@ -57,10 +58,10 @@ export const netboxFindingMessages = defineMessages('netboxFinding', {
   vrfsUnreadable:
     'The address was skipped because the configured VRF "{vrf}" could not be looked up. {reason}',
   vrfUndetermined:
-    'The address was skipped because its VRF is ambiguous. NetBox has the address or its prefix in: {tables}. Set netbox.vrfs, or set the VRF of its interface.',
+    'The address was skipped because its VRF is ambiguous. The address or its prefix exists in these VRFs: {tables}. Set netbox.vrfs, or set the VRF of its interface.',
   globalTable: 'global table',
   vlanAmbiguous:
-    'No VLAN was assigned because NetBox has several with the ID {vid}. Assign the correct one in NetBox, and the sync will keep it.',
+    'No VLAN was assigned because NetBox has several VLANs with the ID {vid}. Assign the correct one in NetBox, and the sync will keep it.',
   vlanScopeUnknown:
     'No VLAN was assigned because VLAN {vid} is in a group that may belong to another site. Assign the correct one in NetBox, and the sync will keep it.',
   nodeRemoved:

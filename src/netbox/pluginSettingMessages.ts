@@ -7,7 +7,8 @@ export const pluginSettingMessages = defineMessages('pluginSetting', {
   bootstrapOnly: '{name} is set to bootstrap_only, which is not supported. These objects are always synced.',
   interfaceNames: 'Interfaces keep their Proxmox names.',
   linkLocal: 'Link-local addresses are always skipped.',
-  primaryIp: "Both primary addresses are set, and NetBox's PREFER_IPV4 selects between them.",
+  primaryIp:
+    "Both primary addresses are set, and NetBox's PREFER_IPV4 setting determines which one is preferred.",
   missingObjects: 'Missing roles, types, tags and custom fields are always created.',
   sdn: 'SDN is not synced.',
   deviceState: 'The sync state of devices is always updated.',
@@ -15,5 +16,5 @@ export const pluginSettingMessages = defineMessages('pluginSetting', {
   interfaceState: 'Hardware discovery always updates the sync state of interfaces.',
   firewall: "Use a firewall to limit the aggregator's connections.",
   cloud: 'Cloud provisioning is not available.',
-  tuning: 'It applies only to proxbox-api and has no effect on the aggregator.',
+  tuning: 'This setting applies only to proxbox-api and has no effect on the aggregator.',
 });

@@ -3,13 +3,13 @@ import { defineMessages } from '../base/messageCatalog.ts';
 /** Help texts and errors of the simulator's command line. */
 export const simulatorCliMessages = defineMessages('simulatorCli', {
   description: 'Simulates Proxmox VE clusters for demos and tests. Prints one JSON line when it is ready.',
-  port: 'port of the first cluster; the others use the following ports (default: free ports)',
+  port: 'port of the first cluster; the others use consecutive ports (default: free ports)',
   adminPort: 'port of the admin API',
   clusters: 'number of clusters, or their comma-separated names',
-  nodes: 'nodes per cluster; generates the clusters',
-  guests: 'guests per cluster; generates the clusters',
-  ha: 'HA resources per cluster; generates the clusters',
-  releases: 'Proxmox VE releases to assign to generated clusters in turn, such as 9.2,8.4',
+  nodes: 'nodes per cluster (implies generated clusters)',
+  guests: 'guests per cluster (implies generated clusters)',
+  ha: 'HA resources per cluster (implies generated clusters)',
+  releases: 'Proxmox VE releases to assign to generated clusters in round-robin order, such as 9.2,8.4',
   listenersPerCluster: 'API listeners per cluster, each acting as a different node (default: 1)',
   ownAddresses: 'give each node its own loopback address (Linux only)',
   latencyMs: 'delay for every response',

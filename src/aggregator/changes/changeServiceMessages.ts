@@ -17,10 +17,10 @@ export const changeServiceMessages = defineMessages('changeService', {
   guestIsContainer: 'Guest {vmid} is a container.',
   guestIsVm: 'Guest {vmid} is a VM.',
   clusterRemoved: 'Cluster {cluster} is no longer configured on the aggregator.',
-  clusterUnreadable: 'Cannot read {cluster}: {error}.',
+  clusterUnreadable: 'Cannot query {cluster}: {error}.',
   retryWhenReachable: 'Try again when the cluster is reachable.',
   clusterRequired: 'Specify the cluster with `cluster` or `endpoint_id`.',
-  clusterUnknown: 'The aggregator has no cluster {cluster}. Available clusters: {available}.',
+  clusterUnknown: 'The aggregator has no cluster named {cluster}. Available clusters: {available}.',
   endpointUnknown: 'The aggregator has no cluster with endpoint {id}. Available clusters: {available}.',
   writesDisabled: 'The aggregator is read-only. Turning on writes requires the `admin` permission.',
   clusterReadOnly: '{cluster} is read-only. Turning on writes requires the `admin` permission.',
@@ -31,7 +31,8 @@ export const changeServiceMessages = defineMessages('changeService', {
   orphanedEntry: 'The result of this action was never recorded.',
   orphanedEntryNotDone: 'The result of this action was never recorded. The action was not performed.',
   orphanedEntryDone: 'The action completed, but its result was not recorded at the time.',
-  orphanedEntryUnknown: 'The result of this action was never recorded. Check the state of its target.',
+  orphanedEntryUnknown:
+    'The result of this action was never recorded. Check the state of the affected object.',
   taskLogUnreadable:
     'Cannot read the task log from {cluster}: {error}. The task itself is not affected. Try again later, or open the log in Proxmox.',
   taskLogTimeout: 'no response within {seconds}s',

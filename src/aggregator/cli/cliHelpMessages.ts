@@ -21,19 +21,19 @@ export const cliHelpMessages = defineMessages('cliHelp', {
   serveOutput:
     'When the server is ready, it prints one JSON line to standard output:\n{example}\nLogs are written to standard error as JSON lines. SIGHUP reloads the configuration.',
 
-  keys: 'Manages the API keys in the store. The aggregator can be running at the same time.',
+  keys: 'Manages the API keys in the store. You do not need to stop the aggregator.',
   action: 'one of the actions below',
-  actor: 'user of the new key (bootstrap, create)',
-  permissions: 'comma-separated permissions of the new key (bootstrap, create)',
+  actor: 'owner of the new key (bootstrap, create)',
+  permissions: 'comma-separated permissions for the new key (bootstrap, create)',
   clusters: 'comma-separated clusters that the new key is limited to (create; default: all)',
-  label: 'label of the new key (bootstrap, create)',
+  label: 'label for the new key (bootstrap, create)',
   expiresInDays: 'lifetime of the new key (create)',
   id: 'ID of the key (rotate, revoke)',
-  evenLast: 'allow revoking the last key that can manage keys (revoke)',
+  evenLast: 'allow revoking the last admin key (revoke)',
   actionsHeading: 'Actions:',
   list: 'list all keys',
   bootstrap: 'create the first key (default permissions: view,admin); works only once',
-  create: 'create another key; it is printed once and not stored',
+  create: 'create another key; the secret is shown only once',
   rotate: "replace a key's secret; the old one stops working immediately",
   revoke: 'revoke a key permanently',
   permissionList:
@@ -45,10 +45,10 @@ export const cliHelpMessages = defineMessages('cliHelp', {
   adopt:
     'link this guest, node, cluster or address to the matching object that was entered manually in NetBox (repeatable); use NAME=ID to choose the object, NAME=new to create a new one, or "all" to accept every match',
   sweep:
-    'mark guests that no longer exist in Proxmox as decommissioning; CODE comes from a dry run and covers exactly the guests that it listed',
+    'mark guests that no longer exist in Proxmox as decommissioning; CODE is printed by a dry run and applies only to the guests listed there',
   delete: 'with --sweep, delete the guests that were already marked',
   branch: 'write to this netbox-branching branch, creating it if necessary',
-  wait: 'if another sync of this NetBox is running on this machine, wait for it',
+  wait: 'if another sync to this NetBox instance is running on this machine, wait for it',
   timeout: 'stop after this time (default: {seconds}); the next run continues from there',
   json: 'print the result as one JSON document',
   jsonLines: 'print one JSON document per line',

@@ -8,7 +8,7 @@ export const cliMessages = defineMessages('cli', {
   configRequired: '--config FILE is required.',
   configUnreadable: 'Cannot read the configuration file {file} ({code}).',
   secretUnreadable:
-    'Cannot read the file with the token or key ({code}). Pass the path of a file, not the secret.',
+    'Cannot read the token or key file ({code}). Pass the path of a file, not the secret itself.',
   invalidPort: '--port must be a number from 0 to 65535.',
   invalidLogLevel: '--log-level must be one of {levels}.',
   embeddedConflict: '--embedded cannot be combined with --config, --port or --host.',
@@ -37,7 +37,7 @@ export const cliMessages = defineMessages('cli', {
     '--permissions must be a comma-separated list without duplicates. Valid permissions: {permissions}.',
   invalidClusters: '--clusters must be a comma-separated list of cluster names.',
   clustersOnlyOnCreate:
-    '--clusters works only with "keys create". The first key covers all clusters, and the clusters of a key cannot be changed.',
+    '--clusters works only with "keys create". The first key has access to all clusters, and a key\'s cluster access cannot be changed later.',
   keyClusters: 'limited to {clusters}',
   invalidExpiry: '--expires-in-days must be a number from 1 to 3650.',
   noKeys: 'There are no keys yet. Run "keys bootstrap" to create the first one.',
@@ -53,7 +53,7 @@ export const cliMessages = defineMessages('cli', {
   unknownCluster: '{file} has no cluster named {cluster}.',
   syncTimedOut:
     'The sync timed out after {seconds}s. Completed changes are kept, and the next run will continue from there.',
-  syncBusy: 'Another sync of this NetBox is running on this machine. Use --wait to wait for it.',
+  syncBusy: 'Another sync to this NetBox instance is running on this machine. Use --wait to wait for it.',
   progressWaiting: 'Waiting for another sync',
   progressClusters: 'Reading clusters',
   progressGuests: 'Reading guests',

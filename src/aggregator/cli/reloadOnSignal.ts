@@ -12,10 +12,12 @@ export function reloadOnSignal(reload: () => Promise<ReloadResult>, logger: Logg
     try {
       const { changed, restartRequired } = await reload();
       if (restartRequired.length > 0)
-        logger.warn('some changed settings take effect only after a restart', { settings: restartRequired });
+        logger.warn('some changed settings will take effect only after a restart', {
+          settings: restartRequired,
+        });
       logger.info('reloaded the configuration', { changed, restartRequired });
     } catch (error) {
-      logger.error('could not reload the configuration; the previous one stays active', {
+      logger.error('could not reload the configuration; keeping the previous one', {
         problems: describeError(error).lines,
       });
     }

@@ -4,12 +4,12 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 export const writesMessages = defineMessages('cliWrites', {
   summary: 'enable or disable changes in Proxmox',
   description:
-    'Shows or changes which clusters the aggregator may change. A change is journaled, and applies at once to running aggregators.',
+    'Shows or sets which clusters the aggregator can modify. Changes are recorded in the audit journal and take effect immediately on running aggregators.',
   clusterOption: 'cluster to enable or disable (repeatable)',
   allOption: 'all configured clusters',
   show: 'list the clusters and whether writes are enabled',
-  enable: 'enable writes to the given clusters, or to the only cluster',
-  disable: 'disable writes to the given clusters, or to all clusters',
+  enable: 'enable writes to the given clusters (default: the only cluster, if there is just one)',
+  disable: 'disable writes to the given clusters (default: all clusters)',
 
   allWithCluster: '--all cannot be combined with --cluster.',
   clusterRequired: 'Choose the clusters with --cluster NAME, or use --all.',

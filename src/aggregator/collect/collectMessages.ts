@@ -11,7 +11,7 @@ export const collectMessages = defineMessages('collect', {
   noNodeOnline: 'no node is online',
   nodeFailed: '{node}: {reason}',
   listOverdue: 'no response for more than {seconds}s',
-  addressTimedOut: 'this address is not responding, but another address of the cluster is',
+  addressTimedOut: 'this address is not responding, but the cluster is reachable at another address',
   nodeOffline: '{node} is offline.',
   nodeNotResponding: '{node} is not responding: {reason}',
   clusterWithNodes: 'cluster "{name}" ({nodes})',
@@ -23,7 +23,7 @@ export const collectMessages = defineMessages('collect', {
   alternatingGuests:
     'this address alternates between clusters that use the same VMIDs for different guests. Configure the node addresses instead of a load balancer',
   differentCa:
-    'this address belongs to a different cluster with the same node names and addresses, but another certificate authority. Add it as a separate cluster',
+    'this address belongs to a different cluster with the same node names and addresses, but a different certificate authority. Add it as a separate cluster',
   incompleteStatus: 'the cluster status is incomplete: it lists only one node and no cluster',
   unexpectedlyStandalone: 'the node reports that it is standalone, but it was previously a cluster member',
 });

@@ -7,9 +7,9 @@ export const consoleProxyMessages = defineMessages('consoleProxy', {
   nodeOffline:
     'Node {node} in {cluster} is offline, so its shell is not available. Use its physical console or remote management interface.',
   guestUnknown:
-    "Guest {vmid} was not found in {cluster}. It was removed, or the cluster's API token lacks VM.Audit on it.",
+    "Guest {vmid} was not found in {cluster}. It may have been removed, or the cluster's API token may lack VM.Audit on it.",
   guestReplaced:
-    '{guest} was named {name} when you selected it. Refresh and check that it is the right guest.',
+    '{guest} was named {name} when you selected it. Refresh and verify that it is the correct guest.',
   guestTemplate: '{guest} is a template and has no console.',
   guestStopped: '{guest} is not running. Start it to open its console.',
   guestMoved: '{guest} was just migrated or removed from {node}. Try again.',
@@ -34,7 +34,7 @@ export const consoleProxyMessages = defineMessages('consoleProxy', {
     'With an API token, a container terminal requires pve-container 6.1.3 or later (on Proxmox VE 8: 5.3.4, with pve-manager 8.4.19).',
   upgradeNode: 'Upgrade the node at {endpoint}, or connect to the cluster with a user name and password.',
   upgradeNodeIfOlder:
-    'If the node at {endpoint} is older, upgrade it or connect to the cluster with a user name and password.',
+    'If the node at {endpoint} runs an older version, upgrade it or connect to the cluster with a user name and password.',
   grantPrivileges: "Grant the cluster's API token VM.Console on guests and Sys.Console on nodes.",
   tryAgain: 'Try again.',
   openFailed: 'The console could not be opened.',
@@ -46,7 +46,7 @@ export const consoleProxyMessages = defineMessages('consoleProxy', {
   aggregatorStopped: 'The aggregator stopped.',
   writesDisabled: 'Writes were turned off.',
   canceledWhileOpening:
-    'While the console was opening, the key was revoked, writes were turned off or the aggregator stopped.',
+    'The console was not opened because the key was revoked, writes were turned off or the aggregator stopped.',
   neverConnected: 'The client did not connect in time.',
   sessionEnded: '{reason} The session lasted {duration}.',
 });

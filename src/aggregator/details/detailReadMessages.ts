@@ -2,7 +2,7 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 
 /** Errors from reading guest, storage and task details on demand. */
 export const detailReadMessages = defineMessages('detailRead', {
-  nodesUnknown: 'The nodes of this cluster are not known yet.',
+  nodesUnknown: 'The nodes of this cluster have not been loaded yet.',
   guestNodeUnknown: "The guest's node is not known.",
   guestNotFound: 'Guest {vmid} was not found in {cluster}.',
   storageNodesOffline: 'All nodes that have this storage are offline.',

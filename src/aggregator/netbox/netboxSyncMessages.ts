@@ -4,10 +4,10 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 export const netboxSyncMessages = defineMessages('netboxSync', {
   runFailed: 'NetBox at {endpoint}: {cause}.',
   connectionFailed: 'Cannot connect to NetBox: {cause}',
-  partiallyWritten: 'The changes written so far are kept, and the next sync continues from there.',
+  partiallyWritten: 'The changes written so far are kept, and the next sync will continue from there.',
   unexpectedError: 'unexpected error',
-  busy: 'Another sync of this NetBox is running.',
-  lockTimeout: 'Timed out waiting for another sync of this NetBox to finish.',
+  busy: 'Another sync to this NetBox instance is running.',
+  lockTimeout: 'Timed out waiting for another sync to this NetBox instance to finish.',
   sweepCodeOutdated:
     'The list of orphaned VMs has changed since this code was issued. Review the list again.',
   versionTooOld: 'Version {version} is not supported. The sync requires NetBox {minVersion} or later.',
@@ -15,8 +15,8 @@ export const netboxSyncMessages = defineMessages('netboxSync', {
 
   paginationStuck: 'the list at {path} keeps returning the same page',
   unexpectedList: 'a list has an unexpected format',
-  redirected: 'the request was redirected. Configure the URL of NetBox itself',
-  redirectedTo: 'the request was redirected to {target}. Configure the URL of NetBox itself',
+  redirected: 'the request was redirected. Configure the direct URL of NetBox',
+  redirectedTo: 'the request was redirected to {target}. Configure the direct URL of NetBox',
   httpsRequired: 'the port expects HTTPS. Use https in the URL',
   emptyError: 'HTTP {status} with an empty body. Check any proxy in front of NetBox',
   htmlResponse:
@@ -26,10 +26,10 @@ export const netboxSyncMessages = defineMessages('netboxSync', {
 
   listFailed: 'NetBox rejected the list request: {reason}',
   requiredListFailed: 'The {kind} list cannot be read: {reason}',
-  tenantsUnreadable: 'The tenants cannot be read: {reason} Allow the token to view them.',
+  tenantsUnreadable: 'Cannot read the tenants: {reason} Grant the token permission to view them.',
   tenantNotFound: 'NetBox has no tenant with the slug {slug}. Correct netbox.tenants.',
   syncOptionsUnreadable:
-    "The plugin's settings, which define what may be overwritten, cannot be read: {reason} Allow the token to view them.",
+    "Cannot read the plugin's overwrite settings: {reason} Grant the token permission to view them.",
   nodeOffline: '{node} is offline',
   unexpectedResponse: 'the response has an unexpected format',
   unexpectedConfig: 'the configuration has an unexpected format',

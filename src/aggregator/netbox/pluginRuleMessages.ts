@@ -6,20 +6,20 @@ export const pluginRuleMessages = defineMessages('pluginRule', {
   patternInvalid:
     'The pattern "{pattern}" was skipped because it is invalid or uses unsupported syntax. Correct it in the plugin settings.',
   patternTooSlow:
-    'No tenant was assigned because the pattern "{pattern}" takes too long for this name. Simplify the pattern.',
+    'No tenant was assigned because the pattern "{pattern}" takes too long to match against this name. Simplify the pattern.',
   severalTenantTags:
     'No tenant was assigned because the guest has several {prefix} tags. Remove all but one.',
   tenantsForbidden:
-    'No tenant was assigned because the NetBox token cannot view tenants. Grant it that permission.',
+    'No tenant was assigned because the NetBox token cannot view tenants. Grant the token that permission.',
   tenantGroupsForbidden:
-    'No tenant was assigned because the NetBox token cannot view tenant groups. Grant it that permission.',
+    'No tenant was assigned because the NetBox token cannot view tenant groups. Grant the token that permission.',
   tenantNotFound:
     'No tenant was assigned because NetBox has no tenant with the slug "{slug}". Create that tenant.',
   metadataInvalid: "The netbox-metadata block is invalid. {errors} Correct the guest's notes in Proxmox.",
   unsupportedKey: 'The key "{key}" is not supported.',
   idNotFound: 'NetBox has no {field} with the ID {id}.',
   clusterInUse: 'The cluster {cluster} is synced from another Proxmox cluster.',
-  deviceOutsideCluster: "The device {device} is not in the VM's cluster.",
+  deviceOutsideCluster: "Device {device} is not in the VM's cluster.",
   siteConflict: "The site with the ID {id} is not the site of the VM's cluster or device.",
   deviceDiffers: 'The guest runs on {node}, but its netbox-metadata block assigns it to the device {device}.',
 });

@@ -13,7 +13,7 @@ export const syncReportMessages = defineMessages('syncReport', {
   question:
     '{object} already exists in NetBox (ID {id}, {origin}). If it is the same object, run again with --adopt {name}.',
   adoptFirst: 'This also requires --adopt {name}.',
-  dependents: '{count} {count:object depends|objects depend} on this decision.',
+  dependents: '{count} {count:object depends|objects depend} on this match.',
   orphan: '{object} ({cluster} {vmid}) no longer exists in Proxmox.',
   markedOrphan: '{object} ({cluster} {vmid}) no longer exists in Proxmox and is marked as decommissioning.',
   alsoDeleted: 'Also deleted: {object}',

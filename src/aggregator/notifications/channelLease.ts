@@ -103,7 +103,7 @@ export class ChannelLease {
       return;
     }
     this.#ledger = new ChannelLedger(state);
-    logger.info('this process sends the notifications of a channel', { channel });
+    logger.info('this process is now the sender for a notification channel', { channel });
     onAcquired(this.#ledger, state.savedAtMs);
   }
 

@@ -175,8 +175,7 @@ export class ChannelWorker {
       ) ?? [];
     if (events.length === 0) return;
     const dropped = events.filter((event) => !ledger.enqueue(event)).length;
-    if (dropped > 0)
-      this.#options.logger.error('the outbox of a channel is full', { channel: name, dropped });
+    if (dropped > 0) this.#options.logger.error('a channel outbox is full', { channel: name, dropped });
     this.#sender.wake();
     // The sender may be waiting for a retry or for a slow receiver.
     void this.#lease.save();

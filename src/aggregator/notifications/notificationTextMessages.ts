@@ -19,8 +19,9 @@ export const notificationTextMessages = defineMessages('notificationText', {
   guests: 'Affected guests: {guests}',
   nextStep: 'Next step: {nextStep}',
   since: 'Since: {time}',
-  reminderNote: 'The acknowledgement or silence has ended, but the alarm is still active.',
-  flapsOmitted: 'Until then, a departure is reported only if it lasts {seconds}s or stops guests.',
+  reminderNote: 'The acknowledgment or silence has ended, but the alarm is still active.',
+  flapsOmitted:
+    'Until then, outages of this node are reported only if they last {seconds}s or take guests down.',
   ended: 'The alarm ended after {duration}.',
   stillActive: 'Still active: {alarms}.',
   stillRecovering: 'Not yet back to normal: {alarms}. Another message will follow if this continues.',
@@ -31,12 +32,12 @@ export const notificationTextMessages = defineMessages('notificationText', {
   destroyWaiting: 'Request {id} to destroy {guest} is waiting for approval',
   restoreWaiting: 'Request {id} to overwrite {guest} with a backup is waiting for approval',
   rollbackWaiting: 'Request {id} to roll back {guest} is waiting for approval',
-  requestedBy: '{actor} made the request. It expires at {time}.',
+  requestedBy: 'Requested by {actor}. The request expires at {time}.',
   requestReason: 'Reason: {reason}',
   approvalNextStep: 'Approve or reject the request in the extension.',
   approvalEnded: 'The request was approved, rejected or withdrawn, or it has expired.',
 
   testSummary: 'Test notification from the Proxbox aggregator',
-  testExplanation: 'The channel {name} works.',
+  testExplanation: 'The notification channel {name} is working.',
   testNextStep: 'No action is needed.',
 });

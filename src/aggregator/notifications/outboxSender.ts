@@ -99,7 +99,7 @@ export class OutboxSender {
     const message = this.#invalidCount < maxInvalidAttempts ? null : assignedMessage(ledger.outbox);
     if (message === null || message.entries.length === ledger.outbox.length) return;
     const { logger, name: channel } = this.#options;
-    logger.error('dropped a notification that the receiver does not accept', {
+    logger.error('dropped a notification that the receiver rejected', {
       channel,
       id: message.notification.id,
     });
@@ -124,7 +124,10 @@ export class OutboxSender {
     const error = await send().then(() => null, toDeliveryError);
     if (error === null || error.kind === 'partial') {
       if (error !== null)
-        logger.warn('a notification did not reach everyone', { channel: name, cause: error.message });
+        logger.warn('a notification was not delivered to all recipients', {
+          channel: name,
+          cause: error.message,
+        });
       this.#failures = null;
       this.#lastSuccessMs = clock.now();
       ledger.failure = null;

@@ -8,7 +8,7 @@ export const pluginBackendMessages = defineMessages('pluginBackend', {
     '{name} cannot be registered because no cluster is configured at {address}, and storing credentials is turned off. Add the cluster to the aggregator configuration, or set netboxPlugin.encryptionKeyEnv.',
   credentialsRequired:
     '{name} has a new address or user. Enter its password or API token again (user@realm, token name and secret).',
-  netboxNotFound: 'No NetBox is registered yet. Register it with POST /netbox/endpoint first.',
+  netboxNotFound: 'No NetBox instance is registered yet. Register one with POST /netbox/endpoint first.',
   netboxNotConfigured:
     'The aggregator cannot store the NetBox token. Set netboxPlugin.encryptionKeyEnv in its configuration, or add a netbox section with the URL {url} and a token.',
   tokenRequired: '{url} is a new address. Enter its token again.',
@@ -22,7 +22,7 @@ export const pluginBackendMessages = defineMessages('pluginBackend', {
   approvalNeeded:
     'Proxbox approval request {id} was created for this deletion. Nothing has been deleted yet. A second person must approve and execute it in the Proxbox extension. NetBox cannot show the outcome.',
   trustHint:
-    'If only NetBox has this key, you can accept its approvals by adding "{actor}" to approvals.trustedNetBoxActors in the aggregator configuration.',
+    'If this key is used only by NetBox, you can trust approvals made in NetBox by adding "{actor}" to approvals.trustedNetBoxActors in the aggregator configuration.',
   notDeleted: 'Proxbox approval request {id} is in the state {state}. Review it in the Proxbox extension.',
   notDeletedWithError:
     'Proxbox approval request {id} is in the state {state} ({error}). Review it in the Proxbox extension.',

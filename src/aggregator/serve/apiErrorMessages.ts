@@ -3,12 +3,12 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 /** Errors and notices in the aggregator's HTTP responses. */
 export const apiErrorMessages = defineMessages('apiError', {
   hostNotAllowed:
-    'The aggregator does not accept requests for this host name. If it belongs to a reverse proxy, set publicUrl in the configuration.',
+    'The aggregator does not accept requests for this host name. If you use a reverse proxy, set publicUrl in the configuration.',
   crossOrigin: 'Cross-origin requests are not allowed.',
   permissionMissing:
     'Your API key lacks the {permission} permission. Ask an administrator for a key that has it.',
   fleetAccessRequired:
-    'This request affects all clusters, but your API key is limited to some of them. Use a key without a cluster limit.',
+    'This request affects all clusters, but your API key is limited to some of them. Use a key that has access to all clusters.',
 
   storeUnreachable: "The aggregator's store is unreachable",
   storeUnreachableHint:
@@ -19,7 +19,7 @@ export const apiErrorMessages = defineMessages('apiError', {
 
   unknownCluster: 'No cluster with this name is configured',
   unknownClusterInSettings: 'Unknown cluster {cluster}. Configured clusters: {clusters}',
-  clusterNotRead: 'This cluster has not been read yet',
+  clusterNotRead: 'This cluster has not been polled yet',
   tryAgainShortly: 'Try again in a moment.',
   clustersUnreachable: 'No usable response from {clusters}',
   noResponseYet: 'no response after {milliseconds}ms',
@@ -27,13 +27,13 @@ export const apiErrorMessages = defineMessages('apiError', {
   rowsWithoutId: 'the response has rows without a valid {field} field',
   noClusterStatus: 'this server does not provide a cluster status',
   nodeNotListed: 'Node {node} was not found in {cluster}.',
-  nodeNotListedHint: 'GET /fleet lists the nodes of every cluster that has been read.',
+  nodeNotListedHint: 'GET /fleet lists the nodes of every cluster that has been polled.',
   storageNotFound: 'Storage {storage} was not found in {cluster}',
   storageNotFoundOnNode: 'Storage {storage} was not found on node {node} in {cluster}',
   storageNotFoundHint:
     'For a local storage, specify the node. The API token requires Datastore.Audit on the storage.',
   historyInMemory:
-    'This aggregator has no store. The timeline is kept in memory, holds only the newest events and is lost on restart.',
+    'This aggregator has no store. The timeline keeps only the newest events in memory and is lost on restart.',
 
   tooManyStreams: 'Too many open streams',
   tooManyFleetStreamsHint: 'Close a stream, or poll GET /fleet instead.',
@@ -41,7 +41,7 @@ export const apiErrorMessages = defineMessages('apiError', {
   tooManyAcknowledgements:
     'The alarm was not acknowledged because {cluster} has reached the limit of {alarms} acknowledged alarms or {guests} affected guests. Acknowledgments are removed when their alarm ends, or after 30 days.',
   consoleUnknown:
-    'This console was not found for your API key. A console accepts one connection, shortly after it is opened. Open a new one.',
+    'The console session was not found for your API key. A session accepts only one connection and expires quickly. Open a new console.',
   websocketRequired: 'This path requires a WebSocket connection.',
 
   runUnknown: 'Run {run} was not found.',
@@ -50,7 +50,8 @@ export const apiErrorMessages = defineMessages('apiError', {
   dispatchTimedOut: 'Proxmox has not responded yet. Check run {run} for the result.',
   operationFailed: 'The operation was not performed.',
 
-  netboxNotConfigured: 'NetBox is not configured on this aggregator, and no plugin has registered it.',
+  netboxNotConfigured:
+    'NetBox is not configured on this aggregator, and the plugin has not registered a NetBox instance.',
   netboxBusy: 'A NetBox update is already running. Wait for it to finish.',
   netboxSourceHint:
     'This aggregator reads endpoints from its configuration, not from NetBox. Omit source or use source=database.',
@@ -62,9 +63,9 @@ export const apiErrorMessages = defineMessages('apiError', {
   invalidJson: 'The request body is not valid JSON',
   duplicateJsonKey: 'Duplicate key "{key}" at line {line}, column {column}',
   jsonTooDeep: 'Objects and arrays are nested more than {max} levels deep',
-  fieldNameTooLong: 'Too big: field names are limited to {max} characters',
+  fieldNameTooLong: 'Field names must not be longer than {max} characters',
   requestTooLarge:
-    'Too big: a request is limited to {values} values and {containers} objects and arrays. Split the request',
+    'Request too large: the limit is {values} values and {containers} objects or arrays. Split the request',
   tooManyUnknownFields: 'More than {max} unknown fields',
   unknownField: 'Unknown field',
   unknownParameter: 'Unknown parameter',

@@ -2,10 +2,11 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 
 /** Errors and log messages of the aggregator's store. */
 export const storeMessages = defineMessages('store', {
-  newerVersion: 'The store was written by a newer version of the aggregator. Start that version instead.',
+  newerVersion:
+    'The store was written by a newer version of the aggregator. Use that version or a later one.',
   migrationFailed: 'Could not upgrade the database schema. The store was not changed.',
   missing:
-    'No store was found at {location}. Check the location and that its volume is mounted. The first start creates the store, unless store.mustExist is set.',
+    'No store was found at {location}. Check the location and that its volume is mounted. The store is created on first start unless store.mustExist is set.',
   sqliteFailed:
     'Could not open the store {file} ({reason}). Check that the file is a Proxbox store and that this user can write to it.',
   sqliteUnsupported:
@@ -14,10 +15,10 @@ export const storeMessages = defineMessages('store', {
     'Could not connect to PostgreSQL at {location} ({reason}). Check the connection string, the server and the password.',
   nothingToBackUp: 'No store was found at {location}, so no backup was written. Check the location.',
   backupFailed:
-    'Could not copy the store ({reason}). Check the free space at the destination, and that the store is intact.',
+    'Could not back up the store ({reason}). Check the free space at the destination, and that the store is intact.',
   pgDumpMissing:
-    'Backing up a PostgreSQL store requires pg_dump, which is not in PATH. Install the PostgreSQL client, in at least the version of the server.',
-  pgDumpFailed: 'Could not copy the store. pg_dump reported: {reason}',
+    'Backing up a PostgreSQL store requires pg_dump, which is not in PATH. Install a PostgreSQL client that is at least as new as the server.',
+  pgDumpFailed: 'Could not back up the store. pg_dump reported: {reason}',
   notPostgresUrl: 'Backing up a PostgreSQL store requires a connection string that starts with postgres://.',
   defaultHost: 'the default host',
   unparsedUrl: 'the configured address',

@@ -4,7 +4,7 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 export const intentValidationMessages = defineMessages('intentValidation', {
   problemAtPath: '{problem} ({path})',
   firewallUnsupported: 'The aggregator does not support firewall changes. Make them in Proxmox.',
-  conflictingField: 'conflicts with the value given outside the payload',
+  conflictingField: 'conflicts with the value specified outside the payload',
   nodeRequired: 'a node is required for a new guest',
   unknownField: 'unknown field',
   invalidValue: 'invalid value',

@@ -11,7 +11,7 @@ export const alarmMessages = defineMessages('alarm', {
 
   evaluationFailed: 'Alarms incomplete',
   evaluationFailedExplanation:
-    'An internal error prevented the evaluation of this cluster, so alarms may be missing. The error is "{error}".',
+    'An internal error occurred while checking this cluster, so alarms may be missing. Error: "{error}".',
   evaluationFailedNextStep: 'Check the cluster in Proxmox. Report this problem, and include the log.',
 
   guestsDown: '{count} {count:guest|guests} down',

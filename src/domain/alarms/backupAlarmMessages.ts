@@ -4,20 +4,21 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 export const backupAlarmMessages = defineMessages('backupAlarm', {
   job: 'Backup job {job}',
   missed: 'missed its schedule',
-  missedRun: 'The job has the schedule "{schedule}", but the run that was due at {time} did not start.',
+  missedRun: 'The run scheduled for {time} did not start (schedule: "{schedule}").',
   lastRun: 'Its last run on any node started at {time}.',
-  noRun: 'No run of this job is on record.',
-  missedNextStep: 'Run "systemctl status pvescheduler" on the nodes of these guests, and run the job now.',
+  noRun: 'There is no record that this job has ever run.',
+  missedNextStep:
+    'Run "systemctl status pvescheduler" on the nodes that host these guests, then run the job now.',
 
   missing: 'has missing backups',
   missingExplanation:
-    'The backups succeeded, but {storage} no longer has any backup of {count:this guest|these guests}.',
+    'The backups succeeded, but {storage} no longer contains any backups of {count:this guest|these guests}.',
   missingNextStep: 'Back up these guests now, and find out what removed their backups.',
 
   hanging: 'hanging',
   hangingExplanation:
     'The backup started at {time} and is still running. No other backup can run on this node until it ends.',
-  hangingNextStep: 'Check the task log. If the backup makes no progress, stop the task.',
+  hangingNextStep: 'Check the task log. If the backup is not making progress, stop the task.',
 
   backups: 'Backups',
   tooOld: 'older than {hours}h',
@@ -25,7 +26,7 @@ export const backupAlarmMessages = defineMessages('backupAlarm', {
     'The last successful backup of {count} {count:guest|guests} is more than {hours} hours old.',
   tooOldNextStep: 'Back up these guests now, and check the schedules of their jobs.',
 
-  uncovered: '{count} {count:guest is|guests are} in no backup job',
+  uncovered: '{count} {count:guest is|guests are} not in a backup job',
   uncoveredExplanation:
     'No enabled backup job includes {count:this guest|these guests}. This may be intentional.',
   uncoveredNextStep: 'Add the guests that need backups to a job in Proxmox (Datacenter > Backup).',

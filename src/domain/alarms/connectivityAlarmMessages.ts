@@ -5,7 +5,7 @@ export const connectivityAlarmMessages = defineMessages('connectivityAlarm', {
   unreachable: 'Unreachable',
   allAddressesFail: 'All {count} addresses are unreachable, so the status of the guests is unknown.',
   noData: 'No data',
-  noDataExplanation: 'No new data is arriving.',
+  noDataExplanation: 'No new data is being received.',
   dataFrom: 'The data shown is from {time}.',
   quorumUnknown: 'Quorum unknown',
   guestsUnknown: 'status of {count} {count:guest|guests} unknown',
@@ -18,17 +18,18 @@ export const connectivityAlarmMessages = defineMessages('connectivityAlarm', {
   haIncompleteNextStep: 'Refresh. If this persists, see the Proxbox log.',
   statusUnavailable: 'Guest and storage status unavailable',
   statusUnavailableExplanation:
-    'The list of guests and storages cannot be read, so stopped guests and full storages are not detected. {error}',
+    'The list of guests and storages cannot be read, so stopped guests and full storages cannot be detected. {error}',
   statusUnavailableNextStep: 'Check pveproxy, pvestatd and pve-cluster on the connected node.',
   guestStatusIncomplete: 'Guest status incomplete',
-  guestsWithoutStatusExplanation: 'Proxmox reports no usable status for these guests, so they may be down.',
+  guestsWithoutStatusExplanation:
+    'Proxmox is not reporting a valid status for these guests, so they may be down.',
   grantPrivilege: 'Grant the missing privilege to the token.',
   tasksUnavailable: 'Task list unavailable',
   tasksUnavailableExplanation:
-    'The task list cannot be read, so crashed guests and failed backups are not detected. {error}',
+    'The task list cannot be read, so crashed guests and failed backups cannot be detected. {error}',
   unexplainedStops: '{count} {count:guest|guests} stopped for an unknown reason',
   noResponse: 'No response',
-  noResponseExplanation: 'The server has not responded yet, so its clusters are unknown.',
+  noResponseExplanation: 'The server has not responded yet, so its clusters cannot be listed.',
   clustersNotMonitored: 'clusters not monitored',
   errorHeading: '{source}: {error}',
 });

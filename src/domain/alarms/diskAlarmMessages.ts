@@ -11,7 +11,7 @@ export const diskAlarmMessages = defineMessages('diskAlarm', {
   metadataFull: 'metadata {percent} full',
 
   disk: 'Disk {disk} on {node}',
-  identity: 'Its model is {model}, and its serial number is {serial}.',
+  identity: 'Model: {model}. Serial number: {serial}.',
   smartFailed: 'failed its SMART check',
   smartFailedExplanation: 'The disk reports "{result}" and is likely to fail soon.',
   smartFailedNextStep: 'Check that its data is redundant or backed up, and replace the disk.',

@@ -11,7 +11,7 @@ export const nodeAlarmMessages = defineMessages('nodeAlarm', {
   guestsDownAndUnknown: '{count} {count:guest|guests} down, {unknown} unknown',
   minimumGuestsDownAndUnknown: 'at least {count} {count:guest|guests} down, {unknown} unknown',
   guestsUnreachable: '{count} {count:guest|guests} unreachable',
-  notReturned: 'did not return from a planned outage',
+  notReturned: 'still offline after a planned outage',
   notReturnedWithAge: 'still offline {age} after a planned shutdown',
   frozenNextStep:
     'Bring the node back online. If that is not possible, make sure that it stays powered off, and move the configuration files of the frozen guests to another node.',
@@ -19,20 +19,20 @@ export const nodeAlarmMessages = defineMessages('nodeAlarm', {
 
   flapping: 'flapping',
   flappingExplanation:
-    'The node left the cluster {count} times in {duration}. HA will fence it if it stays away for 60s. This warning will end when the node has been stable for {minutes} minutes.',
+    'The node left the cluster {count} times in {duration}. HA will fence it if it stays offline for 60s. This warning will clear once the node has been stable for {minutes} minutes.',
   flappingNextStep: "Check the node's Corosync links and its log.",
 
   shuttingDown: 'shutting down',
   shutdownStuck: 'stuck while shutting down',
-  shutdownStuckNextStep: "Check the node's console for a service or guest that does not stop.",
+  shutdownStuckNextStep: "Check the node's console for a service or guest that is not stopping.",
   backOnline: 'back online',
   backOnlineExplanation:
     '{count} {count:guest has|guests have} not started since the node returned ({names}).',
-  backOnlineNextStep: 'Wait for the guests to start. Start those that are not configured to start at boot.',
+  backOnlineNextStep: 'Wait for the guests to start. Manually start any that are not set to start at boot.',
   plannedUnreachable: 'Unreachable (planned)',
   plannedUnreachableWithAge: 'Unreachable for {age} (planned)',
   plannedUnreachableExplanation:
-    '{node} was shutting down or in maintenance mode, and no other configured address of the cluster responds.',
+    "{node} was shutting down or in maintenance mode, and none of the cluster's other addresses is responding.",
   plannedOffline: 'offline (planned)',
   plannedOfflineWithAge: 'offline for {age} (planned)',
   shuttingDownFreezeExplanation:

@@ -12,7 +12,7 @@ export const quorumAlarmMessages = defineMessages('quorumAlarm', {
   reachableGuests: '{count} of the {total} guests at risk {count:is|are} on {nodes}.',
   unreachableNodes: '{nodes} {count:is|are} unreachable.',
   restoreNodes: 'Restore network or power to {nodes}.',
-  unreachableGuests: '{count} {count:guest|guests} there may already be down.',
+  unreachableGuests: '{count} {count:guest|guests} on the unreachable nodes may already be down.',
   othersMayHaveQuorum:
     'If the network is partitioned, {nodes} may still have quorum and be running {count:its|their} guests.',
   checkOthersFirst:
@@ -26,9 +26,10 @@ export const quorumAlarmMessages = defineMessages('quorumAlarm', {
   certificateRejected:
     '{nodes} could not be queried because of a certificate error and may still have quorum.',
   certificateRejectedNextStep:
-    'Review the certificate of {nodes} first. The cluster may still be running there.',
+    'Review the certificate of {nodes} first. The rest of the cluster may still be running.',
   tokenRejected: '{nodes} rejected the token and may still have quorum.',
-  tokenRejectedNextStep: 'Enter a valid token for {nodes} first. The cluster may still be running there.',
+  tokenRejectedNextStep:
+    'Enter a valid token for {nodes} first. The rest of the cluster may still be running.',
 
   partitioned: 'Network partitioned',
   guestsIsolated: '{count} {count:guest|guests} isolated',

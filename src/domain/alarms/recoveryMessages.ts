@@ -10,7 +10,7 @@ export const recoveryMessages = defineMessages('recovery', {
   willRestart: 'HA will restart {count} {count:guest|guests} ({names}) on {count:another node|other nodes}.',
   willRestartAt: 'At about {time}, HA will restart {count} {count:guest|guests} ({names}).',
   restartOverdue:
-    'The HA restart of {count} {count:guest|guests} ({names}) was due at {time} and is pending.',
+    'The HA restart of {count} {count:guest|guests} ({names}) was expected at {time} and is still pending.',
   storageMayPrevent: 'A problem with storage {storages} may prevent this.',
   notRecoverable: '{name} will not be recovered. {reason}',
   uncertain: '{name} might not be recovered. {reason}',
@@ -26,9 +26,9 @@ export const recoveryMessages = defineMessages('recovery', {
   unknownGuests: 'It is unknown whether {count} {count:guest was|guests were} running on this node.',
 
   fencing: 'Fencing',
-  fencingDue: 'Fencing is due',
+  fencingDue: 'Waiting for fencing',
   earliestRecovery: 'Earliest guest restart',
-  recoveryDue: 'Recovery is due',
+  recoveryDue: 'Waiting for recovery',
   haRestart: 'HA restart',
-  haRestartDue: 'HA restart is due',
+  haRestartDue: 'Waiting for restart',
 });

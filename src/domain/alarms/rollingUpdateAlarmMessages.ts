@@ -5,6 +5,7 @@ export const rollingUpdateAlarmMessages = defineMessages('rollingUpdateAlarm', {
   paused: 'Rolling update paused at {node}',
   waiting: 'Rolling update waiting at {node}',
   open: 'Show Rolling Update',
-  pausedNextStep: 'Open the rolling update, check what is not back to normal, and resume or cancel it.',
-  waitingNextStep: 'Open the rolling update. It will continue by itself once this is resolved.',
+  pausedNextStep:
+    'Open the rolling update, review the changes that have not been reverted, then resume or cancel it.',
+  waitingNextStep: 'Open the rolling update. It will continue automatically once this is resolved.',
 });

@@ -9,14 +9,14 @@ export const upkeepAlarmMessages = defineMessages('upkeepAlarm', {
   notBackedUp: '{count} {count:guest|guests} not backed up',
   maxNotBackedUp: 'up to {count} {count:guest|guests} not backed up',
   backupEnded: 'The backup ended at {time} with "{status}".',
-  backupCompleted: 'No guest failed.',
+  backupCompleted: 'No guest backups failed.',
   backupWarning: 'The log contains the warning "{warning}".',
   backupWarnedNextStep: 'Check the warnings in the task log.',
   anyGuestNotBackedUp: 'Some guests on that node might not have been backed up.',
-  unlistedGuest: 'The guest is not in the guest list.',
+  unlistedGuest: 'The guest was not found in the cluster.',
   guestsMayLackBackup: '{count} {count:guest|guests} might not have been backed up.',
-  guestsLackBackup: '{count} {count:guest has|guests have} no new backup.',
-  guestsLackBackupOn: '{count} {count:guest has|guests have} no new backup on {storage}.',
+  guestsLackBackup: '{count} {count:guest was|guests were} not backed up.',
+  guestsLackBackupOn: '{count} {count:guest was|guests were} not backed up to {storage}.',
   backupNextStep: 'Check the task log, then run the backup again.',
 
   replication: 'Replication to {node}',
@@ -26,13 +26,14 @@ export const upkeepAlarmMessages = defineMessages('upkeepAlarm', {
   replicationRisk: "If a guest's node fails, data written since the last sync will be lost.",
   noReplicaRisk: 'A guest cannot start on this node until its first sync has completed.',
   replicationStale: 'stale',
-  syncOverdue: 'A scheduled sync is overdue, although no error is reported.',
-  schedulerNextStep: 'Run "pvesr status" and "systemctl status pvescheduler" on the nodes of these guests.',
+  syncOverdue: 'A scheduled sync is overdue, but no error was reported.',
+  schedulerNextStep:
+    'Run "pvesr status" and "systemctl status pvescheduler" on the nodes that host these guests.',
   replicationHanging: 'hanging',
   syncRunningSince:
     'A replication job has been running since {time} and is blocking the other jobs on its node.',
   replicationHangingNextStep:
-    'Check the log of the job, the connection between the nodes, and "zpool status" on both.',
+    'Check the job log, the connection between the nodes, and "zpool status" on both nodes.',
   replicationDisabled: 'disabled',
   disabledRisk:
     "If a guest's node fails, HA may restart it from the outdated replica, and all data written since the last sync will be lost.",

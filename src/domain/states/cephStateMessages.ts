@@ -7,12 +7,13 @@ export const cephStateMessages = defineMessages('cephState', {
   healthNotReported: 'This cluster has Ceph storage, but the server does not report its health.',
 
   blocked: 'I/O blocked',
-  blockedStorages: 'I/O on {count:storage|storages} {storages} hangs until Ceph has recovered.',
-  blockedStorageExplanation: 'Ceph does not serve I/O on this storage, so guests with disks on it hang.',
+  blockedStorages: 'I/O on {count:storage|storages} {storages} will hang until Ceph has recovered.',
+  blockedStorageExplanation:
+    'Ceph is not serving I/O for this storage, so guests with disks on it will hang.',
   guestsFrozen: '{count} {count:guest|guests} frozen',
   maxGuestsFrozen: 'up to {count} {count:guest|guests} frozen',
   blockedNextStep:
-    'Run "ceph health detail" on a node, and bring back the missing OSDs or monitors, or free space. Do not restart the guests, because they continue once I/O resumes.',
+    'Run "ceph health detail" on a node, then restore the missing OSDs or monitors, or free up space. Do not restart the guests. They will recover once I/O resumes.',
 
   degraded: 'degraded',
   recovering: 'recovering',
@@ -20,24 +21,25 @@ export const cephStateMessages = defineMessages('cephState', {
   osdsDownSomewhere: '{count} {count:OSD is|OSDs are} down.',
   monitorsDown: '{count} of {total} monitors ({monitors}) {count:is|are} down.',
   pgsDegraded: '{count} of {total} placement groups {count:has|have} missing or outdated copies.',
-  indispensable: 'Guests on Ceph may freeze if {nodes} stops now.',
+  indispensable: 'Guests on Ceph may freeze if {nodes} goes down now.',
   degradedNextStep: 'Start the Ceph daemons that are down.',
   nodesOfflineNextStep: 'Bring {nodes} back online.',
   recoveringNextStep: 'Wait for recovery to finish.',
   keepNodesRunning: 'Do not stop another node until Ceph has recovered.',
-  degradedByNode: 'Ceph is degraded, because its daemons on this node are down.',
+  degradedByNode: 'Ceph is degraded because its daemons on this node are down.',
 
   noSpare: 'cannot tolerate a node failure',
   noSpareNextStep:
-    'Keep these nodes running until Ceph has at least three monitors, and each pool has a "size" above its "min_size" with one copy per host.',
+    'Keep these nodes running until Ceph has at least three monitors, and each pool has a "size" greater than its "min_size" and stores one copy per host.',
 
   check: '{code}: {message}',
   checkExplanation: 'Ceph reports {code}: {message}.',
   harmlessExplanation: 'This does not affect I/O.',
-  mutedExplanation: 'The check has been muted in Ceph.',
-  unknownCheckExplanation: 'This version does not know the check, so its effect on guests is unknown.',
+  mutedExplanation: 'This health check is muted in Ceph.',
+  unknownCheckExplanation:
+    'This version of Proxbox does not recognize this health check, so its effect on guests is unknown.',
   checkNextStep: 'Run "ceph health detail" on a node.',
-  unhealthyExplanation: 'Ceph does not report HEALTH_OK, but lists no health check.',
+  unhealthyExplanation: 'Ceph is not reporting HEALTH_OK, but it lists no failing health checks.',
 
   unknown: 'health unknown',
   unknownNextStep: 'Run "ceph status" on a node, and check its monitors and managers.',

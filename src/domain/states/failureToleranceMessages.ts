@@ -21,10 +21,10 @@ export const failureToleranceMessages = defineMessages('failureTolerance', {
   losesQuorum: '{node}: quorum will be lost',
   blocksCeph: '{node}: Ceph I/O will block',
   probablyBlocksCeph: '{node}: Ceph I/O will probably block',
-  cephProbablyBadge: 'Ceph probably blocks if {node} fails',
-  cephBadge: 'Ceph blocks if {node} fails',
-  cephOfAnyBadge: 'Ceph blocks if any one of {count} nodes fails',
-  cephOfSeveralBadge: 'Ceph blocks if {node} fails ({others} more single {others:point|points} of failure)',
+  cephProbablyBadge: 'Ceph probably stalls if {node} fails',
+  cephBadge: 'Ceph stalls if {node} fails',
+  cephOfAnyBadge: 'Ceph stalls if any one of {count} nodes fails',
+  cephOfSeveralBadge: 'Ceph stalls if {node} fails ({others} more single {others:point|points} of failure)',
   noEligibleNode: '{node}: {count} {count:guest has|guests have} no eligible node',
   cannotStart: '{node}: {count} {count:guest|guests} cannot start on another node',
   noEligibleNodeOrCannotStart:
@@ -41,12 +41,12 @@ export const failureToleranceMessages = defineMessages('failureTolerance', {
   lowMemoryOfSeveralBadge:
     'Low memory if {node} fails ({others} more single {others:point|points} of failure)',
   lowMemoryExplanation:
-    'Every HA resource has an eligible node, but memory will run out if all recovered VMs use their maximum.',
+    'Every HA resource has an eligible node, but memory will run out if all recovered VMs use their full allocation.',
   lowMemoryDetail: '{target} will run low on memory if {node} fails.',
   unknownBadge: 'Failover unknown',
   loadingBadge: 'Checking failover ({percent}% done)',
-  loadingExplanation: 'The configurations of {loaded} of {total} HA guests have been read so far.',
-  noNodeOnline: 'No node is reported as online, so a node failure cannot be predicted.',
+  loadingExplanation: 'Loaded the configurations of {loaded} of {total} HA guests so far.',
+  noNodeOnline: 'No node is reported as online, so the effect of a node failure cannot be predicted.',
   unknownExplanation: 'The effect of a node failure cannot be predicted. {reason}',
   missingInput: 'Required data is missing.',
   uncertainStarts:

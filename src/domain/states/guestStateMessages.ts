@@ -8,11 +8,11 @@ export const guestStateMessages = defineMessages('guestState', {
   stoppedExplanation: 'The guest is not running.',
   stoppedUnexpectedly: 'Stopped unexpectedly',
   stoppedUnexpectedlyExplanation:
-    'No Proxmox task stopped the guest. It crashed, was shut down from within, or did not start after its node rebooted.',
+    'The guest was not stopped by a Proxmox task. It crashed, was shut down from inside the guest, or did not start after its node rebooted.',
   stoppedUnexpectedlyNextStep: 'Start the guest, or acknowledge the alarm to leave it stopped.',
   notStartedAtBoot: 'Not started at boot',
   notStartedAtBootExplanation:
-    'The guest is configured to start at boot. It is not running, although no task has stopped it since its node started.',
+    'The guest is set to start at boot but is not running. No task has stopped it since its node started.',
   notStartedAtBootNextStep: "Check the guest's recent tasks, then start it.",
   paused: 'Paused',
   pausedExplanation: 'The guest is paused and remains in memory.',

@@ -5,7 +5,7 @@ export const haResourceStateMessages = defineMessages('haResourceState', {
   started: 'Started',
   startedExplanation: 'The guest is running, and HA will restart it if it fails.',
   notStartedByHa: '{state}, not running',
-  notStartedByHaExplanation: 'The guest is stopped although it should be running. {explanation}',
+  notStartedByHaExplanation: 'The guest is stopped but should be running. {explanation}',
   justStarted: 'Just started',
   justStartedExplanation: 'HA has started the guest, but the guest list does not reflect this yet.',
   notRunning: 'Not running',
@@ -50,7 +50,7 @@ export const haResourceStateMessages = defineMessages('haResourceState', {
   frozen: 'Frozen',
   frozenExplanation:
     'HA does not manage or recover the guest during a planned reboot or while HA is disarmed.',
-  frozenNextStep: 'HA will resume once the node is online and HA is armed.',
+  frozenNextStep: 'HA will resume managing the guest once the node is online and HA is armed.',
   error: 'Error',
   errorExplanation:
     'HA could not start or stop this guest. The resource must be disabled to clear the error.',

@@ -16,7 +16,7 @@ export const haStackStateMessages = defineMessages('haStackState', {
     'The HA master {node} has stopped reporting. Another node will take over after about two minutes.',
   unnamedMasterUnresponsiveExplanation:
     'The HA master has stopped reporting. Another node will take over after about two minutes.',
-  masterUnresponsiveNextStep: 'Wait for a new master, and check the previous one.',
+  masterUnresponsiveNextStep: 'Wait for a new master to take over, and check the previous master node.',
   masterNotReported: 'The HA master was not reported.',
   clockDrift: 'Clock drift',
   masterClockDriftExplanation: 'The node clocks are out of sync, so the times shown may be wrong.',
@@ -45,7 +45,7 @@ export const haStackStateMessages = defineMessages('haStackState', {
   disarmedIgnoreExplanation: 'HA will not fence nodes or recover guests. HA is not monitoring any guests.',
   armStateUnsupported: 'Disarming not supported',
   armStateUnsupportedExplanation:
-    'The armed status requires pve-ha-manager 5.1.3 or later. This does not mean that HA is disarmed.',
+    'Reporting the armed status requires pve-ha-manager 5.1.3 or later. This does not mean that HA is disarmed.',
   armStateNotReported: 'The server did not report whether HA is armed.',
 
   lrmActive: 'Active',
@@ -70,11 +70,11 @@ export const haStackStateMessages = defineMessages('haStackState', {
   lrmUnresponsive: 'Not responding',
   lrmUnresponsiveWithAge: 'Not responding for {age}',
   lrmUnresponsiveExplanation:
-    'The LRM has not reported for more than 30s. This is inconclusive if the connected node has no quorum.',
+    'The LRM has not reported for more than 30s. This status is unreliable if the connected node has no quorum.',
   lrmUnresponsiveNextStep: 'Check the node. HA will fence it if it does not recover.',
   lrmMaintenance: 'Maintenance',
   lrmDraining: 'Maintenance ({count} HA {count:resource|resources} remaining)',
-  lrmMaintenanceExplanation: 'HA moves guests off this node and will move them back after maintenance.',
+  lrmMaintenanceExplanation: 'HA will move guests off this node and move them back after maintenance.',
   lrmMaintenanceNextStep:
     'Monitor the drain. To end maintenance, run "ha-manager crm-command node-maintenance disable".',
   lrmUnresponsiveInMaintenance: 'Maintenance, LRM not responding',

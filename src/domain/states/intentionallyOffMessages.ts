@@ -5,7 +5,7 @@ export const intentionallyOffMessages = defineMessages('intentionallyOff', {
   label: 'Intentionally off',
   condition: 'intentionally off',
   nodeExplanation:
-    'The node is offline and marked as intentionally off. Its votes are missing from the quorum.',
+    'The node is offline and marked as intentionally off. Its votes do not count toward quorum.',
   storageExplanation: 'The storage is unavailable and marked as intentionally off.',
   storageNodesExplanation: 'The storage is available only on nodes that are intentionally off.',
   unknownGuestsExplanation:

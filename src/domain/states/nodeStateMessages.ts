@@ -10,7 +10,8 @@ export const nodeStateMessages = defineMessages('nodeState', {
     'The node has rejoined the cluster. HA will not start or move guests there until the HA manager has detected it.',
   rejoiningNextStep: 'Wait about 10s for the HA manager. If this persists, check pve-ha-crm on the master.',
   starting: 'Online, starting services',
-  startingExplanation: 'The node has just returned. Its HA services and statistics have not reported yet.',
+  startingExplanation:
+    'The node has just come back online and has not reported its HA status or statistics yet.',
   noLrmStatus: 'Online, no LRM status',
   noLrmStatusExplanation:
     'The node is online, but it is unknown whether it is running and protecting HA guests.',
@@ -31,9 +32,9 @@ export const nodeStateMessages = defineMessages('nodeState', {
   noHaGuests: 'no HA guests',
   unmanagedGuests: '{count} non-HA {count:guest|guests}',
   remainingResources: '{count} HA {count:resource|resources} not drained',
-  offlineExplanation: 'The node has left the cluster. HA will restart its guests after fencing it.',
+  offlineExplanation: 'The node has left the cluster. HA will fence the node and then restart its guests.',
   offlineWithUnmanagedExplanation:
-    'The node has left the cluster. HA will restart its guests after fencing it. {count} non-HA {count:guest|guests} will not be restarted.',
+    'The node has left the cluster. HA will fence the node and then restart its HA guests. {count} non-HA {count:guest|guests} will not be restarted.',
   offlineWithoutGuestsExplanation: 'There are no HA guests on this node.',
   offlineUnmanagedOnlyExplanation:
     'There are no HA guests to recover. {count} non-HA {count:guest is|guests are} down or unreachable and will not be restarted.',
@@ -41,7 +42,7 @@ export const nodeStateMessages = defineMessages('nodeState', {
   repairNodeAndGuests: 'Repair the node, and decide how to recover its non-HA guests.',
   offlineWhileDraining: 'Offline during drain',
   offlineWhileDrainingExplanation:
-    'The node went offline before it was drained. HA will restart the remaining guests after fencing it.',
+    'The node went offline before it was drained. HA will fence the node and then restart the remaining guests.',
   plannedOffline: 'Offline (planned)',
   plannedOfflineWithAge: 'Offline for {age} (planned)',
   plannedOfflineExplanation: 'The node stopped its guests and shut down cleanly.',

@@ -48,7 +48,7 @@ export const quorumStateMessages = defineMessages('quorumState', {
   noDevice: 'No device',
   noDeviceExplanation: 'No quorum device is configured.',
   deviceUnknown: 'Device status unknown',
-  deviceUnknownExplanation: 'This server does not report the quorum device.',
+  deviceUnknownExplanation: 'This server does not report the quorum device status.',
 
   modeCluster: 'Cluster',
   modeUndefined: 'Undefined',

@@ -12,7 +12,7 @@ export const storageStateMessages = defineMessages('storageState', {
   fullBackupsExplanation: 'The storage is full. Backups and uploads to it will fail.',
   almostFullBackupsExplanation: 'When the storage is full, backups and uploads to it will fail.',
   fullNextStep: 'Extend the storage, or remove old snapshots, backups and unused disks.',
-  allocatedExplanation: 'Existing disks already have their space. New disks and snapshots may not fit.',
+  allocatedExplanation: 'Space for existing disks is already allocated. New disks and snapshots may not fit.',
   allocatedNextStep: 'Extend the volume group, or remove unused disks and snapshots.',
   poolDegraded: 'Pool degraded',
   poolDegradedExplanation:

@@ -48,9 +48,9 @@ export const connectionErrorMessages = defineMessages('connectionError', {
   tokenRejectedNextStep: 'Enter a valid token.',
   keyRejected: 'The server rejected the key.',
   keyRejectedRepeatedly:
-    'The server received too many invalid keys from this IP address. It will still accept a valid key.',
+    'The server received too many invalid keys from this IP address. A valid key will still be accepted.',
   pollingStopped: 'Polling has stopped to prevent a lockout of your IP address.',
-  keyRejectedNextStep: 'Enter the current key.',
+  keyRejectedNextStep: 'Enter a valid key.',
   tokenForbidden: 'The API token is not allowed to read this data.',
   missingPrivilege: 'A required privilege is missing.',
   tokenForbiddenNextStep: 'Grant the token the PVEAuditor role on /.',
@@ -62,7 +62,8 @@ export const connectionErrorMessages = defineMessages('connectionError', {
   rateLimitedNextStep: 'Increase the polling interval in the settings.',
   lockedOut: 'This IP address is locked out after too many invalid keys. Valid keys are rejected too.',
   lockoutEnds: 'The lockout will end in {duration}.',
-  lockedOutNextStep: 'No requests will be sent during the lockout. Have the current key ready.',
+  lockedOutNextStep:
+    'No requests will be sent during the lockout. Make sure that you have a valid key before it ends.',
   keyUnavailable: 'The stored key could not be read.',
   keyUnavailableNextStep: 'Enter the key again.',
 

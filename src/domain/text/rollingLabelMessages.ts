@@ -4,11 +4,11 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 export const rollingLabelMessages = defineMessages('rollingLabel', {
   updateTitle: 'Rolling update of {cluster}',
   rebootTitle: 'Rolling reboot of {cluster}',
-  ready: 'Ready to start. No guest will have downtime.',
+  ready: 'Ready to start. No guest downtime is expected.',
   readyWithDowntime: 'Ready to start. {count} {count:guest|guests} will have downtime.',
   cannotStart: 'The run cannot start.',
-  notBackToNormal: 'Not back to normal',
-  nothingLeft: 'The run left no flag set and no guest moved or stopped.',
+  notBackToNormal: 'Changes not reverted',
+  nothingLeft: 'The run left no flags set and no guests moved or stopped.',
 
   check: 'Check cluster health',
   drain: 'Migrate guests',

@@ -106,7 +106,7 @@ export class ChangeViews implements ChangeContext, Disposable {
           announceRollingEvent(this, event, this.startedRollingUpdates.has(event.run.run_uuid)),
         )
         .catch((error: unknown) =>
-          this.services.logger.error('Failed to announce a rolling update', { error }),
+          this.services.logger.error('Failed to show a rolling update notification', { error }),
         );
     const value = pendingDecisionCount(snapshots);
     this.approvals.view.badge = value === 0 ? undefined : { value, tooltip: badgeText(snapshots) };

@@ -26,7 +26,7 @@ export const editorCommandMessages = defineMessages('editorCommand', {
   currentConfigDescription: 'Current configuration',
 
   selectFailingNode:
-    'Select a node to simulate its failure. To select several, run What If… on their cluster.',
+    'Select the node whose failure you want to simulate. To select several nodes, run What If… on the cluster.',
   selectFailingNodes: 'Select the nodes whose failure you want to simulate',
   selectMaintenanceNode: 'Select a node to check for maintenance readiness',
   nodesNotLoaded: 'Cannot make a prediction because the nodes of {cluster} have not been loaded yet.',

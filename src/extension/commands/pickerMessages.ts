@@ -10,7 +10,7 @@ export const pickerMessages = defineMessages('picker', {
   selectGuestToRecover: 'Select a guest to recover',
   selectGuestToChange: 'Select a guest to change',
   selectGuestToUnlock: 'Select a guest to unlock',
-  nodeUnknown: 'The node cannot be revealed because Proxmox did not report it.',
+  nodeUnknown: 'Cannot reveal the node because Proxmox did not report which node the guest is on.',
   groupByTitle: 'Group Guests By',
   groupByPlaceholder: 'Select how to group the guests of each cluster',
 });

@@ -46,7 +46,7 @@ export const tlsPromptMessages = defineMessages('tlsPrompt', {
   trustAuthorityDescription: 'Covers all nodes, including new nodes and renewed certificates',
   trustCertificateItem: 'Trust This Certificate…',
   trustEachNodeItem: 'Trust the Certificate of Each Node…',
-  renewalDescription: 'You will be asked again when a certificate is renewed',
+  renewalDescription: 'You will be prompted again when a certificate is renewed',
   useOnlyHosts: 'Use Only {hosts}',
   useOnlyHostsDescription: 'No fallback to the other nodes',
   useCaFile: 'Use a CA File…',
@@ -55,13 +55,13 @@ export const tlsPromptMessages = defineMessages('tlsPrompt', {
     '{subject}, issued by {issuer}, valid from {validFrom} to {validTo}, SHA-256 {fingerprint}',
   authoritySummary: '{subject}, SHA-256 {fingerprint}',
   nodeAtHost: '{node} at {host}',
-  fingerprintPending: 'Not reported. You will be asked when the node is reachable.',
+  fingerprintPending: 'Not reported. You will be prompted when the node is reachable.',
   fingerprintMatches: '{fingerprint} (matches the fingerprint reported by the cluster)',
 
   trustCertificateQuestion: 'Trust this certificate for {name}?',
   trustCertificateAtQuestion: 'Trust this certificate for {name} at {endpoint}?',
   trustCertificateAdvice:
-    'Before you trust the certificate, compare its fingerprint with the one shown on the server. If it has changed and was not renewed, the connection may be under attack.',
+    'Before you trust the certificate, compare its fingerprint with the one shown on the server. If the fingerprint has changed but the certificate was not renewed, the connection may be under attack.',
   trustCertificateButton: 'Trust This Certificate',
   trustAuthorityQuestion: 'Trust all nodes signed by the certificate authority of {cluster}?',
   trustAuthorityAdvice:
@@ -69,7 +69,7 @@ export const tlsPromptMessages = defineMessages('tlsPrompt', {
   trustAuthorityButton: 'Trust This Authority',
   trustFingerprintsQuestion: 'Trust these certificates for {cluster}?',
   trustFingerprintsAdvice:
-    'To verify these SHA-256 fingerprints in Proxmox, select a node and open System > Certificates. You will be asked again when a certificate is renewed.',
+    'To verify these SHA-256 fingerprints in Proxmox, select a node and open System > Certificates. You will be prompted again when a certificate is renewed.',
   trustFingerprintsButton: 'Trust These Certificates',
   copyFingerprint: 'Copy Fingerprint',
   subjectLine: 'Subject: {subject}',

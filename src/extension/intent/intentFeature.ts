@@ -29,7 +29,7 @@ export class IntentFeature implements Disposable {
     const loadIfIntentDocument = (document: vscode.TextDocument): void => {
       if (!intentFile.test(document.uri.path)) return;
       void this.load().catch((error: unknown) =>
-        services.logger.error('Failed to load the support for intent documents', { error }),
+        services.logger.error('Failed to load intent document support', { error }),
       );
     };
     register(vscode.workspace.onDidOpenTextDocument(loadIfIntentDocument));

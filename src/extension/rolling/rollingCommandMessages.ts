@@ -3,27 +3,27 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 /** Prompts and notifications of rolling updates. */
 export const rollingCommandMessages = defineMessages('rollingCommand', {
   selectCluster: 'Select the cluster to update',
-  selectMode: 'Select what to do on each node. A preview opens next.',
+  selectMode: 'Select what to do on each node. You will see a preview first.',
   selectRun: 'Select a rolling update',
   noRuns: 'There are no recent rolling updates.',
   operation: 'Rolling Update',
   startUpdate: 'Start the rolling update of {cluster}',
   startReboot: 'Start the rolling reboot of {cluster}',
-  order: 'The nodes are handled one at a time, in this order: {nodes}.',
+  order: 'The nodes will be processed one at a time, in this order: {nodes}.',
   shutdowns:
     '{count:This guest|These guests} will be shut down until {count:its|their} node is back: {guests}.',
   restarts: '{count:This container|These containers} will restart twice: {guests}.',
-  noDowntime: 'No guest will have downtime.',
+  noDowntime: 'No guest downtime is expected.',
   keepEditorOpen:
-    'The run advances only while this editor is open. If you close it, you can continue the run later.',
+    'The run makes progress only while this editor is open. If you close it, you can continue the run later.',
   startButton: 'Start',
   startWithShutdownButton: 'Start and Allow Shutdowns',
   cancelQuestion: 'Cancel the run on {cluster}?',
   cancelDetail:
-    'Operations in progress finish, and nothing is reverted. The page then lists each flag and guest that is not back to normal.',
+    'Operations in progress will finish, and nothing will be reverted. The page will list any flags that are still set and any guests that are still moved or stopped.',
   cancelButton: 'Cancel Run',
   skipQuestion: 'Skip this step on {node}?',
-  skipDetail: 'The run continues without completing the step "{step}".',
+  skipDetail: 'The run will continue without completing the step "{step}".',
   skipUpdateDetail:
     'Make sure that no installation is running on the node, because the run may reboot it next.',
   skipButton: 'Skip Step',
@@ -31,5 +31,5 @@ export const rollingCommandMessages = defineMessages('rollingCommand', {
   ended: '{title}: {state}.',
   terminalName: 'Rolling update: {node}',
   unsafeCommand:
-    'The command for {node} was not typed, because it contains unexpected characters. Review it on the page, and copy it from there.',
+    'The command for {node} was not sent to the terminal because it contains unexpected characters. Review it on the page, and copy it from there.',
 });

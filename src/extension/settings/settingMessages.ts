@@ -11,7 +11,7 @@ export const settingMessages = defineMessages('setting', {
   duplicateClusterName: 'The name "{name}" is already used by another cluster of this connection',
   duplicateId: 'The ID "{id}" is already used by another connection',
   pinRequiresHttps:
-    'A pinned certificate requires "useHttps", because otherwise it is not checked and the key is sent unencrypted',
+    'A pinned certificate requires "useHttps". Without it, the certificate is not checked and the key is sent unencrypted',
   notAList: 'Expected a list of connections',
   tooManyConnections:
     'At most {max} connections are supported, so the last {ignored} {ignored:is|are} ignored',

@@ -7,14 +7,14 @@ export const cephMessages = defineMessages('haCeph', {
   monitorsHaveNoQuorum:
     'Ceph is not responding, and only {left} of its {total} monitors {left:is on a node that is|are on nodes that are} online ({needed} needed).',
   tooFewCopies:
-    'Ceph pool {pool} will have {left} of {size} copies of some data and needs {needed}, so its I/O will block.',
+    'Some data in Ceph pool {pool} will have only {left} of {size} copies ({needed} required), so I/O will block.',
   tooFewShards:
-    'Ceph pool {pool} will have {left} of {size} shards of some data and needs {needed}, so its I/O will block.',
+    'Some data in Ceph pool {pool} will have only {left} of {size} shards ({needed} required), so I/O will block.',
   probablyBlocks: 'I/O on Ceph pool {pool} will probably block, depending on which OSDs store its data.',
   mayBlock: 'I/O on Ceph pool {pool} may block, depending on which OSDs store its data.',
   tooFewCopiesNow: 'Ceph pool {pool} has too few running OSDs for its min_size of {needed}.',
   backfillUnfinished:
-    'Ceph has not yet replaced the missing copies of pool {pool}, so its I/O will block for some data.',
+    'Ceph has not yet rebuilt the missing copies in pool {pool}, so I/O will block for some data.',
   recoveryUnfinished:
     'Ceph is still recovering pool {pool}. Stopping more OSDs is not safe until recovery has finished.',
   inactivePgs:
@@ -26,15 +26,15 @@ export const cephMessages = defineMessages('haCeph', {
   noStandbyMetadataServer: 'CephFS will have no standby metadata server to take over.',
 
   unknownCheck: 'Ceph reports the health check {code}, whose effect on I/O is unknown.',
-  unexplainedHealth: 'Ceph does not report HEALTH_OK, and the reason is unknown.',
+  unexplainedHealth: 'Ceph is not reporting HEALTH_OK, and the reason is unknown.',
   external: 'Storage {storage} is on an external Ceph cluster, whose health is not available.',
   notLoaded: 'The Ceph status has not been loaded yet.',
   absent: 'Ceph is not set up on any online node, so its health is unknown. Proxmox reported: {error}',
-  forbidden: 'The Ceph status is not visible, because the credential lacks Sys.Audit on /.',
+  forbidden: 'The Ceph status is not visible because the credential lacks Sys.Audit on /.',
   failed: 'The Ceph status could not be loaded: {error}',
-  noManager: 'Ceph reports no current placement group states, which requires an active manager.',
+  noManager: 'Ceph is not reporting current placement group states. This requires an active manager.',
   pgsInTransition: 'Some Ceph placement groups are peering or have not reported their state.',
-  storagesMissing: 'The pools of storage {storage} are unknown.',
+  storagesMissing: 'Cannot determine which Ceph pools storage {storage} uses.',
   poolsMissing: 'The Ceph pools have not been loaded.',
   poolMissing: 'Ceph does not list pool {pool}.',
   sizeMissing: 'The size or min_size of Ceph pool {pool} was not reported.',
@@ -43,10 +43,10 @@ export const cephMessages = defineMessages('haCeph', {
   metadataServersMissing: 'The CephFS metadata servers have not been loaded.',
   crushMissing: 'The CRUSH map has not been loaded.',
   ruleNotUnderstood: 'The CRUSH rule "{rule}" of Ceph pool {pool} could not be interpreted.',
-  hostsUnknown: 'It is unknown on which nodes some Ceph daemons run.',
-  stretched: 'Ceph runs in stretch mode, in which it may lower the min_size of pool {pool} by itself.',
+  hostsUnknown: 'Cannot determine which nodes some Ceph daemons are running on.',
+  stretched: 'Ceph is in stretch mode and may lower the min_size of pool {pool} automatically.',
   requestFailed: 'The request failed: {error}',
 
-  waitForCeph: 'Ceph cannot spare {node}. {reason}',
-  effectUnknown: 'It is unknown whether Ceph can spare {node}. {reason}',
+  waitForCeph: 'Ceph cannot tolerate losing {node}. {reason}',
+  effectUnknown: 'Cannot determine whether Ceph can tolerate losing {node}. {reason}',
 });

@@ -13,16 +13,16 @@ export const checkMessages = defineMessages('haCheck', {
   togetherSplit: 'Current placement: {placements}.',
   togetherSplitTruncated: 'Current placement: {placements}, and {count} more {count:node|nodes}.',
   togetherSplitStep:
-    'Migrate one of them to the node where the others are running. HA will move the rest with it.',
+    'Migrate one of them to the node where the others are running. HA will move the rest along with it.',
   affinityBlocked: 'HA will not fix this: {sid} prefers {nodes}, but must be kept apart from {blockers}.',
   relaxConflictingRulesStep: 'Relax one of the conflicting rules.',
 
   notOnBestNodeTitle: '{sid} is on {node} instead of {preferred}',
   inheritedRuleLabel: 'The rule for a colocated resource',
   bestNodeBlocked:
-    '{rule} prefers {preferred}, but a resource that it must be kept apart from is running there.',
+    '{rule} prefers {preferred}, but this resource must be kept apart from another resource that is running there.',
   bestNodeNotReached:
-    '{rule} prefers {preferred}. Failback is enabled and HA is idle, so HA should have moved it.',
+    '{rule} prefers {preferred}. Failback is enabled and HA is idle, so HA should have moved the resource.',
   bestNodeBlockedStep: 'No action is needed if both rules are intended.',
   checkMigrationStep: "Check the guest's last migration task for errors.",
 
@@ -66,7 +66,8 @@ export const checkMessages = defineMessages('haCheck', {
   ruleRejectedStep: 'Review the conflict that Proxmox reports and change one of the rules involved.',
 
   unknownNodeTitle: '{rule} lists {count:an unknown node|unknown nodes}: {nodes}',
-  unknownNode: 'HA can use only cluster members, so fewer nodes are available than the list suggests.',
+  unknownNode:
+    'HA can use only nodes that are in the cluster, so fewer nodes are available than the list suggests.',
   unknownNodeStep: 'Correct the name, or remove the node from the list.',
   resourceWithoutGuestTitle: 'HA resource {sid} has no guest',
   resourceWithoutGuest: 'HA is configured to manage a guest that does not exist.',
@@ -85,11 +86,11 @@ export const checkMessages = defineMessages('haCheck', {
   unmanagedGuestsTitle: '{count} running guests are not managed by HA',
   unmanagedGuests:
     '{sids} will stay down after a node failure until {count:it is|they are} started manually.',
-  unmanagedGuestsStep: 'Add guests to HA to restart them automatically.',
+  unmanagedGuestsStep: 'Add guests to HA so that they are restarted automatically.',
 
   twoVotesTitle: 'Two votes and no quorum device',
   twoVotes:
-    'If either node fails, the cluster loses quorum. The other node self-fences if it runs HA resources, and no guests are recovered.',
+    'If either node fails, the cluster will lose quorum. The other node will self-fence if it has HA resources, and no guests will be recovered.',
   twoVotesStep: 'Set up a quorum device on a third machine.',
   disarmedLongTitle: 'HA has been disarmed for more than {minutes} {minutes:minute|minutes}',
   disarmedLong: 'Fencing and recovery are disabled. If a node fails, its guests will stay down.',

@@ -15,15 +15,16 @@ export const missingDataMessages = defineMessages('haMissingData', {
   armStateMissing: 'The cluster did not report whether HA is armed.',
   armStateMissingForRecovery:
     'The cluster did not report whether HA is armed. A disarmed HA stack recovers no guests.',
-  disarmTimeMissing: 'HA is disarmed, but the start time was not reported.',
+  disarmTimeMissing: 'HA is disarmed, but the cluster did not report when it was disarmed.',
   disarmedBeforeMonitoring: 'HA was disarmed before monitoring started, so the duration is unknown.',
   resourcesIgnoredWhileDisarmed:
     'HA is disarmed and ignores its resources, so their placement was not checked.',
-  masterMissing: 'The HA master was not reported. If the master fails, recovery takes a minute longer.',
+  masterMissing:
+    'The HA master was not reported. If the master fails, recovery will take about a minute longer.',
   masterUnresponsive:
     'The HA manager is not responding. No guests will be recovered until another node takes over.',
   lrmUnresponsive:
-    'Resources placed on {nodes} might not start, because the local resource manager is not responding.',
+    'Resources placed on {nodes} might not start because the local resource manager is not responding.',
 
   resourceStateOrNodeMissing: 'The state or node of {count} HA {count:resource|resources} was not reported.',
   resourceStateMissing: 'The state of {count} HA {count:resource|resources} was not reported.',
@@ -37,7 +38,7 @@ export const missingDataMessages = defineMessages('haMissingData', {
   ruleConflictsMissing: 'Rule conflicts were not reported, so the result may include rules that HA ignores.',
   ruleListsUnknownGuest: 'Rule {rule} lists {sid}, which is not in this cluster.',
   ruleListsUnknownNode: '{rule} lists node {node}, which is not in this cluster.',
-  avoidanceUnsupported: 'Rule {rule} lists nodes to avoid, and its exact effect cannot be predicted.',
+  avoidanceUnsupported: 'Rule {rule} lists nodes to avoid. Its exact effect cannot be predicted.',
   groupNodesMissing: 'The nodes of group {group} were not reported.',
   groupRestrictedMissing: 'The "restricted" setting of group {group} was not reported.',
   ruleResourcesMissing: 'The resources of rule {rule} were not reported.',
@@ -50,13 +51,13 @@ export const missingDataMessages = defineMessages('haMissingData', {
   schedulerMissing:
     'The HA scheduler mode was not reported, so nodes are compared by their number of HA resources.',
   dynamicLoadApproximated:
-    'HA compares nodes by their load at the time of the move. This prediction uses the current, rounded load.',
+    'HA compares nodes by their load at the time of the move. This prediction uses an approximation of the current load.',
   nodeSizeMissingStatic:
-    'The CPU and memory size of {nodes} was not reported, so nodes are compared by their number of HA resources.',
+    'The CPU and memory capacity of {nodes} was not reported, so nodes are compared by their number of HA resources.',
   nodeSizeMissingDynamic:
-    "The CPU and memory size of {nodes} was not reported, so HA's default size is assumed.",
+    "The CPU and memory capacity of {nodes} was not reported, so HA's default capacity is assumed.",
   resourceSizeMissing:
     'The size of {count} HA {count:resource|resources} was not reported and is counted as zero.',
   coreLimitUnknown:
-    '{count} {count:container reports|containers report} as many cores as {count:its node|their nodes}, so the CPU limit is unknown.',
+    "The CPU limit of {count} {count:container|containers} is unknown because the reported core count is the same as the node's.",
 });

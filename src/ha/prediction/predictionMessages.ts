@@ -16,11 +16,11 @@ export const predictionMessages = defineMessages('haPrediction', {
   selfFencedNotRecovered: 'Its node will self-fence, and HA cannot recover it without quorum.',
   selfFencingUnknown: 'It is unknown whether {node} will self-fence.',
   alreadyInRecovery: 'It is already waiting for a new node.',
-  stoppedNotReassigned: 'It is stopped, and will not be moved to another node.',
+  stoppedNotReassigned: 'It is stopped and will not be moved to another node.',
   reassignedStopped: 'Its requested state is not "started", so it will stay stopped on the new node.',
   notMovedInState: 'HA does not move resources in the "{state}" state.',
   leavesMaintenanceNode: 'Its node is in maintenance.',
-  rulesPreferTarget: 'Its rules will prefer that node.',
+  rulesPreferTarget: 'Its rules will favor the target node.',
 
   moveBlocked: 'HA will select {node}, but the guest cannot migrate there. {reason}',
   moveUncertain: 'HA will select {node}, but the migration may fail. {reason}',
@@ -34,7 +34,7 @@ export const predictionMessages = defineMessages('haPrediction', {
   ruleAllowsOnly: 'Rule {rule} allows only {nodes}.',
   groupAllowsOnly: 'Group {group} allows only {nodes}.',
   noEligibleNode: 'No node satisfies its rules.',
-  separatedOnAllNodes: 'Rule {rule} keeps it apart from resources on every eligible node.',
+  separatedOnAllNodes: 'Every eligible node hosts a resource that it must be kept apart from (rule {rule}).',
   togetherRuleViolated: 'Rule {rule} will be violated: {sids} will not be on the same node.',
   apartRuleViolated: 'Rule {rule} will be violated: some of {sids} will share a node.',
   strictRuleViolated: 'Rule {rule} will be violated: a resource will be on a node that is not allowed.',
@@ -43,12 +43,12 @@ export const predictionMessages = defineMessages('haPrediction', {
   nodesMaySelfFence: 'It is unknown whether {nodes} would self-fence without quorum.',
   endlessMoves: 'The rules cause endless migrations, so the final placement is unknown.',
   movesMayOverlap:
-    'Rule-driven migrations may still be running during recovery, which can change the placement.',
+    'Migrations triggered by rules may still be running during recovery, which can change the placement.',
   staggeredFencing:
     'Nodes that fail together are fenced a few seconds apart, which can change the placement.',
   configsNotLoaded:
-    'The disks and devices of {count} HA {count:resource|resources} have not been loaded, so {count:it|they} might not run on another node.',
+    'Cannot determine whether {count} HA {count:resource|resources} can run on another node, because {count:its configuration has|their configurations have} not been loaded.',
   startsUncertain: '{count} HA {count:resource|resources} might not run on the node that HA selects.',
-  changeEffectUnknown: 'The resulting migrations cannot be predicted, because some data has not been loaded.',
+  changeEffectUnknown: 'The resulting migrations cannot be predicted because some data has not been loaded.',
   changeCausesEndlessMoves: 'The rules would cause endless migrations.',
 });

@@ -11,18 +11,19 @@ export const readinessMessages = defineMessages('haReadiness', {
 
   alreadyMigrating: 'It is already being migrated. The target node was not reported.',
   movesForRules: 'It will be moved to satisfy its rules.',
-  restartMigration: 'It will restart, because containers cannot be live-migrated.',
+  restartMigration: 'It will restart because containers cannot be live-migrated.',
   liveMigration: 'It will be live-migrated.',
   otherNodesPossible: 'You can migrate it to {nodes} first.',
   migrationRisk: '{sid}: {risk}',
-  migrationsAtRisk: 'The live migration of {count} {count:guest|guests} to another kind of CPU may fail.',
+  migrationsAtRisk:
+    'The live migration of {count} {count:guest|guests} to a node with a different CPU may fail.',
   inError: 'HA does not move resources in the error state.',
   frozen: 'HA does not move frozen resources.',
   stopped: 'HA does not move stopped resources.',
   inRecovery: 'It is waiting for a new node.',
   ignored: 'HA is configured to ignore it.',
   notManaged: 'It is not managed by HA.',
-  managementUnknown: 'It is unknown whether it is managed by HA.',
+  managementUnknown: 'Cannot determine whether this guest is managed by HA.',
 
   standalone: '{node} is a standalone node. All of its guests will stop, and no other node can take over.',
   noQuorum: 'The cluster has no quorum.',
@@ -33,7 +34,7 @@ export const readinessMessages = defineMessages('haReadiness', {
   offlineBeforeDrained: '{node} went offline before it was drained. HA treats it as failed.',
   outcomeUnknown: 'The outcome for {count} HA {count:resource|resources} is unknown. {reason}',
   guestsWillStop:
-    'HA will not move {count} running {count:guest|guests} off {node}. Draining the node will try to migrate {count:it|them}, and will shut down any guest that cannot be migrated.',
+    'HA will not move {count} running {count:guest|guests} off {node}. Drain Node will try to migrate {count:it|them} and will shut down any guest that cannot be migrated.',
   guestLocked: '{sid} is locked ({lock}) and cannot be migrated until the lock is released.',
   noVotesToSpare: 'Without {node}, the cluster cannot tolerate another failure.',
   isMaster: '{node} is the HA master. Another node will take over about two minutes after it is powered off.',

@@ -2,11 +2,11 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 
 /** The effects of a storage outage on guests. They are separate from Ceph's reasons, which load at activation. */
 export const storageOutageMessages = defineMessages('storageOutage', {
-  storageBlocks: 'It cannot start, because I/O on storage {storage} will block. {reason}',
+  storageBlocks: 'It cannot start because I/O on storage {storage} will block. {reason}',
   storageUncertain: 'It is unknown whether storage {storage} will accept I/O. {reason}',
   guestsFreeze: '{count} running {count:guest|guests} will freeze: {guests}.',
   guestsProbablyFreeze: '{count} running {count:guest|guests} will probably freeze: {guests}.',
   guestsMayFreeze:
-    'The disks of {count} running {count:guest|guests} have not been loaded, so {count:it|they} may freeze too.',
-  hasErrors: 'Ceph reports errors, which should be fixed before its daemons on {node} are stopped.',
+    'Cannot determine whether {count} running {count:guest|guests} will freeze, because {count:its configuration has|their configurations have} not been loaded.',
+  hasErrors: 'Ceph is reporting errors. Fix them before you stop the Ceph daemons on {node}.',
 });

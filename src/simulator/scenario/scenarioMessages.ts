@@ -4,28 +4,28 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 export const scenarioMessages = defineMessages('scenario', {
   cephOsdFailureTitle: 'Ceph OSD Failure',
   cephOsdFailureDescription:
-    'Stops the OSDs of one node every two minutes until I/O blocks, while all nodes stay online. Then Ceph recovers.',
-  osdsStopped: 'The OSDs of {node} have stopped. Ceph is degraded, but still serves I/O.',
-  cephBlocked: 'The OSDs of {node} have stopped. Too few copies are left, so I/O blocks.',
-  cephRecovering: 'The OSDs are back, and Ceph is recovering their copies.',
+    'Stops the OSDs on one more node every two minutes until I/O blocks. All nodes stay online, and Ceph recovers at the end.',
+  osdsStopped: 'The OSDs on {node} have stopped. Ceph is degraded but is still serving I/O.',
+  cephBlocked: 'The OSDs on {node} have stopped. Too few copies remain, so I/O is blocked.',
+  cephRecovering: 'The OSDs are back up, and Ceph is recovering.',
   cephHealthy: 'Ceph is healthy again.',
 
   cephMonitorFailureTitle: 'Ceph Monitor Failure',
   cephMonitorFailureDescription:
-    'Stops Ceph monitors until they lose their majority, while the cluster keeps quorum. Ceph then stops responding.',
+    'Stops Ceph monitors until they lose quorum and Ceph stops responding. The Proxmox cluster keeps its quorum.',
   monitorsStopped: 'The monitors on {nodes} have stopped. The others still have a majority.',
-  monitorQuorumLost: 'Another monitor has stopped. Ceph has lost quorum and does not respond.',
+  monitorQuorumLost: 'Another monitor has stopped. Ceph has lost quorum and is not responding.',
 
   groupMigrationTitle: 'Group Migration',
   groupMigrationDescription:
-    'Adds an HA group, as left by an upgrade to Proxmox VE 9. The HA manager migrates it to a rule within a minute.',
-  groupCreated: '{resources} are in the HA group "{group}", as before an upgrade.',
+    'Adds an HA group like one left over from an upgrade to Proxmox VE 9. The HA manager migrates it to a rule within a minute.',
+  groupCreated: '{resources} are in the HA group "{group}", as they would be before an upgrade.',
   groupMigrated: 'The HA manager has migrated the group to the rule "ha-group-{group}".',
   migratedRuleRemoved: 'The rule has been removed.',
 
   nodeFailureTitle: 'Node Failure',
   nodeFailureDescription:
-    'The busiest node other than the HA master loses power. It is fenced after one minute, its guests are recovered after two, and it returns after six.',
+    'The busiest node other than the HA master loses power. It is fenced after one minute, its guests are recovered after two minutes, and it comes back after six minutes.',
   powerLost: '{node} has lost power.',
   fencing: "The HA manager is fencing {node} and waiting for the node's lock to expire.",
   recovered: 'The guests of {node} have been recovered on other nodes.',
@@ -49,7 +49,7 @@ export const scenarioMessages = defineMessages('scenario', {
 
   splitTitle: 'Network Partition',
   splitDescription:
-    'Isolates a minority that includes the HA master. Its nodes lose quorum and self-fence, and the majority takes over after two minutes.',
+    'Isolates a minority of the nodes, including the HA master. They lose quorum and self-fence, and the majority takes over after two minutes.',
   isolated: 'The network link to {nodes} is down.',
   selfFencing: 'Nodes with HA resources are self-fencing because they have no quorum.',
   newMaster: '{node} is the new HA master.',
@@ -65,15 +65,15 @@ export const scenarioMessages = defineMessages('scenario', {
 
   replicationFailureTitle: 'Replication Failure',
   replicationFailureDescription:
-    'Replication fails for 12 minutes because its target is full. The alarm appears within five minutes, or after a refresh.',
+    'Replication fails for 12 minutes because the target storage is full. The alarm appears within five minutes, or after a refresh.',
   replicationFailing: 'The replication jobs are failing.',
-  replicationRepaired: 'The replication jobs have synced again.',
+  replicationRepaired: 'The replication jobs are succeeding again.',
 
   diskFailureTitle: 'Disk Failure',
   diskFailureDescription:
-    'A disk of a ZFS mirror fails, and is replaced after 12 minutes. The alarms appear within two minutes, or after a refresh.',
-  diskFailed: 'A disk of {node} has failed, and its ZFS pool is degraded.',
-  diskReplaced: 'The disk of {node} has been replaced.',
+    'A disk in a ZFS mirror fails and is replaced after 12 minutes. The alarms appear within two minutes, or after a refresh.',
+  diskFailed: 'A disk in {node} has failed, and its ZFS pool is degraded.',
+  diskReplaced: 'The disk in {node} has been replaced.',
 
   alreadyRunning: "The scenario '{id}' is still running. Stop it first.",
   unknownScenario: "There is no scenario '{id}'.",

@@ -38,8 +38,8 @@ export const alarmViewMessages = defineMessages('alarmView', {
 
   allClear: 'No active alarms.',
   onlyInformation: 'No critical alarms or warnings.',
-  incomplete: 'Alarms may be missing because not all clusters have been read completely.',
-  incompleteClusters: 'Alarms may be missing because the data of {clusters} is incomplete or not current.',
+  incomplete: 'Alarms may be missing because some clusters have not been fully loaded.',
+  incompleteClusters: 'Alarms may be missing because the data for {clusters} is incomplete or out of date.',
   noMatch: 'No alarms match the filters.',
 
   ended: 'Ended',
@@ -47,16 +47,16 @@ export const alarmViewMessages = defineMessages('alarmView', {
   ongoing: 'Active',
   ongoingHint: 'The alarm is active.',
   covered: 'Part of node outage',
-  cephUnresolved: 'Ceph is still not healthy. The Active tab lists the offline node that causes this.',
+  cephUnresolved: 'Ceph is still not healthy. The Active tab shows which offline node is the cause.',
   unresolved: 'Unresolved',
   unresolvedHint:
-    'The alarm is no longer active, but its end has not been confirmed. Another alarm covers it, or its data is unavailable.',
-  worstSummary: 'At its worst',
+    'The alarm is no longer active, but the problem may not be resolved. Another alarm has superseded it, or the data is unavailable.',
+  worstSummary: 'At peak severity',
   loadingHistory: 'Loading the history…',
   noHistory: 'No alarms were recorded in this time range.',
   noServer: 'The history cannot be loaded because no server is connected for this selection.',
-  historyUnsupported: '{connection} does not provide an alarm history. Use a current aggregator.',
-  historyFailed: 'The history of {connection} could not be loaded: {error} Select Refresh to try again.',
+  historyUnsupported: '{connection} does not provide an alarm history. Connect to an up-to-date aggregator.',
+  historyFailed: 'The history for {connection} could not be loaded: {error} Select Refresh to try again.',
   historyInMemory: '{connection} has no store, so its history is lost when it restarts.',
   historyTruncated: 'Older alarms have not been loaded yet.',
 

@@ -51,7 +51,7 @@ export const requestPageMessages = defineMessages('requestPage', {
   backUpFirst: 'Back Up First…',
   noBackupRisk: 'The deleted data cannot be restored unless a backup exists elsewhere.',
   backupUnknownRisk: 'The guest might have no backup. Check before you continue.',
-  backupCaveat: 'Later changes and excluded disks cannot be restored from it.',
+  backupCaveat: 'Later changes and excluded disks cannot be restored from this backup.',
   checkingBackups: 'Checking for backups…',
   waitForBackups: 'Wait for the result before you continue.',
   lastBackup: 'Last backup: {age} ago on {storage}',

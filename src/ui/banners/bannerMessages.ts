@@ -60,7 +60,7 @@ export const bannerMessages = defineMessages('banner', {
   migrationNeedsQuorum: 'The migration is waiting for quorum.',
   migrationNeedsNodes:
     'The migration will start when every node runs Proxmox VE 9, is online and has its LRM in active mode.',
-  migrationEffect: 'Until it completes, constraints are listed twice and rules cannot be changed.',
+  migrationEffect: 'Until the migration completes, constraints are listed twice and rules cannot be changed.',
   migrationNextStep: 'Make sure that every node runs Proxmox VE 9, is online and is not in maintenance mode.',
   blockerOffline: '{node} is offline',
   blockerUnseen: 'the HA manager has not detected {node} yet',

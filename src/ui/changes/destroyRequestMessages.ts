@@ -12,7 +12,7 @@ export const destroyRequestMessages = defineMessages('destroyRequest', {
   approvedNotification:
     'The deletion of {guest} was approved. The guest will be destroyed when the request is executed.',
   pendingExecution: 'The guest will not be destroyed until the request is executed.',
-  blocked: 'The request is still approved, but it was blocked and the guest has not been destroyed.',
+  blocked: 'Execution was blocked, so the guest has not been destroyed. The request remains approved.',
   notExecuted: 'The guest was not destroyed.',
   executing: 'Destroying',
   succeeded: 'Destroyed',

@@ -8,11 +8,11 @@ export const restoreRequestMessages = defineMessages('restoreRequest', {
   progress: 'Restoring {guest}',
   approveTitle: 'Approve Overwriting {guest}',
   rejectTitle: 'Reject Overwriting {guest}',
-  requested: '{requester} requested to overwrite {guest} with a backup.',
+  requested: '{requester} requested approval to overwrite {guest} with a backup.',
   approvedNotification:
     'The restore of {guest} was approved. The guest will be overwritten when the request is executed.',
   pendingExecution: 'The guest will not be overwritten until the request is executed.',
-  blocked: 'The request is still approved, but it was blocked and the guest has not been overwritten.',
+  blocked: 'Execution was blocked, so the guest has not been overwritten. The request remains approved.',
   notExecuted: 'The guest was not overwritten.',
   executing: 'Restoring',
   succeeded: 'Restored',

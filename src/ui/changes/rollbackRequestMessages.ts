@@ -12,7 +12,7 @@ export const rollbackRequestMessages = defineMessages('rollbackRequest', {
   approvedNotification:
     'The rollback of {guest} was approved. The guest will be rolled back when the request is executed.',
   pendingExecution: 'The guest will not be rolled back until the request is executed.',
-  blocked: 'The request is still approved, but it was blocked and the guest has not been rolled back.',
+  blocked: 'Execution was blocked, so the guest has not been rolled back. The request remains approved.',
   notExecuted: 'The guest was not rolled back.',
   executing: 'Rolling back',
   succeeded: 'Rolled back',

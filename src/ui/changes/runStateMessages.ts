@@ -28,7 +28,8 @@ export const runStateMessages = defineMessages('runState', {
   rejected: 'Rejected',
   rejectedExplanation: 'No changes were made.',
   partiallyCompleted: 'Partially completed',
-  partiallyCompletedExplanation: 'Only part of the change was applied. The message lists what remains.',
+  partiallyCompletedExplanation:
+    'Only part of the change was applied. See the message for the remaining steps.',
   itemStateNotReported: 'The server did not report the state of this change.',
 
   queued: 'Queued',

@@ -12,7 +12,7 @@ export const unknownRequestMessages = defineMessages('unknownRequest', {
   approvedNotification:
     'The request for {guest} was approved. The guest will be changed when the request is executed.',
   pendingExecution: 'The guest will not be changed until the request is executed.',
-  blocked: 'The request is still approved, but it was blocked and the guest has not been changed.',
+  blocked: 'Execution was blocked, so the guest has not been changed. The request remains approved.',
   notExecuted: 'The guest was not changed.',
   executing: 'Executing',
   succeeded: 'Executed',

@@ -25,7 +25,7 @@ export const clusterPageMessages = defineMessages('clusterPage', {
   anyOnlineNode: 'Any single node',
   exceptUnmanaged: 'Except {count} {count:guest|guests} without HA',
   toleranceScope:
-    'This covers quorum, HA guests and Ceph. Guests without HA will stay down if their node fails.',
+    'This check covers quorum, HA guests and Ceph. Guests without HA will stay down if their node fails.',
   showReason: 'Show Reason',
   probably: 'Probably',
   guestsRunning: 'Guests running',
@@ -70,7 +70,7 @@ export const clusterPageMessages = defineMessages('clusterPage', {
   never: 'Never',
   firstSyncPending: 'First sync pending',
   upToDate: 'Up to date',
-  upToDateExplanation: 'No job to this node is failing or overdue.',
+  upToDateExplanation: 'No replication job to this node is failing or overdue.',
   jobsWithProblems: '{count} {count:job needs|jobs need} attention',
   syncFailed: 'Failed',
   syncStale: 'Overdue',
@@ -84,11 +84,11 @@ export const clusterPageMessages = defineMessages('clusterPage', {
   showWithoutBackup: 'Show Guests Without Backup',
   backupProblems: 'Backup problems',
   backupProblemsIncomplete:
-    'There may be more problems, because the backup status is incomplete or not current.',
-  oldestKnownBackup: 'The oldest known one was {age} ago.',
-  noBackupProblems: 'No backups have failed, been missed or become too old.',
+    'There may be more problems because the backup status is incomplete or out of date.',
+  oldestKnownBackup: 'The oldest known backup was taken {age} ago.',
+  noBackupProblems: 'There are no failed, missed or outdated backups.',
   backupProblemsUnknown:
-    'Backups may have failed or been missed, because their status is incomplete or not current.',
+    'The backup status is incomplete or out of date, so failed or missed backups may not be listed.',
   subject: 'Guest or task',
   problem: 'Problem',
   time: 'Time',

@@ -39,7 +39,7 @@ export const intentEditorMessages = defineMessages('intentEditor', {
   tooManyEntries: '{field} must have at most {limit} {limit:entry|entries}.',
   looksLikeBytes: 'The value appears to be in bytes, but the unit is {unit}. Did you mean {value}?',
   passwordKey:
-    '"{key}" is not allowed, because documents are shared and stored. Use public keys in cloud_init.ssh_keys instead.',
+    '"{key}" is not allowed because documents are shared and stored. Use public keys in cloud_init.ssh_keys instead.',
   unknownKeyForOperation: 'Unknown key "{key}" for op "{op}".',
   unknownKey: 'Unknown key "{key}".',
 

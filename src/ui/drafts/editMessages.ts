@@ -15,7 +15,7 @@ export const editMessages = defineMessages('guestEdit', {
   editLink: 'Edit…',
   resizeLink: 'Resize…',
   selectGuest: 'Select a guest to edit',
-  reading: 'Reading the settings of {guest}',
+  reading: 'Loading the settings for {guest}',
   tooManyGuests: 'The tags of at most {max} guests can be edited at once. Select fewer guests.',
 
   name: 'Name',
@@ -30,14 +30,14 @@ export const editMessages = defineMessages('guestEdit', {
   tagsRemoved: 'Tags to remove: {tags}',
   notesReplaced: 'The notes will be replaced with the text in the editor.',
   notesRemoved: 'The notes will be removed.',
-  diskGrows: 'A disk cannot be shrunk again.',
+  diskGrows: 'A disk cannot be shrunk after it has been enlarged.',
   growPartition: 'Afterward, enlarge the partition and the file system inside the VM.',
   onbootIgnored: 'HA manages this guest, so Proxmox ignores this setting.',
   saveAsPending: 'Save as Pending Change',
 
   tagsPrompt: 'Enter the tags, separated by spaces.',
   sharedTagsPrompt:
-    'These are the tags that all selected guests have. Add or delete tags, or enter -tag to remove one from every guest. Other tags stay unchanged.',
+    'These tags are shared by all selected guests. Add or delete tags, or enter -tag to remove a tag from every guest. Other tags are not affected.',
   namePrompt: 'Enter the new name.',
   hostnamePrompt: 'Enter the new hostname. A running container will use it after its next start.',
   onbootPrompt: 'Start the guest when its node boots?',
@@ -51,7 +51,7 @@ export const editMessages = defineMessages('guestEdit', {
 
   notesFile: 'Notes of {guest}',
   applyNotes: 'Apply Notes to {guest}…',
-  applyNotesTooltip: 'Plan the change and confirm it. Saving this document does the same.',
+  applyNotesTooltip: 'Plan the change and confirm it. You can also save the document to do this.',
   notesTooLong: 'The notes have {length} characters, but Proxmox allows only {max}. Shorten them.',
   notesClosed: 'These notes are no longer linked to their guest. Copy your text, then run Edit Notes again.',
   compareNotes: 'Compare with Current Notes',

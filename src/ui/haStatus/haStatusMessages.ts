@@ -9,11 +9,11 @@ export const haStatusMessages = defineMessages('haStatus', {
   dataSource: 'Data source',
   versionLabel: 'Version',
   version: 'Proxmox VE {version}',
-  versionExplanation: 'The version installed on the nodes.',
+  versionExplanation: 'The Proxmox VE version installed on the nodes.',
   versionNotReported: 'The Proxmox VE version was not reported.',
 
   votesCalculated:
-    'Calculated from the cluster configuration and membership, because Proxmox does not report votes.',
+    'Calculated from the cluster configuration and membership because Proxmox does not report votes.',
   reportedByNode: 'Reported by {node}',
   quorate: 'Quorate',
   noQuorum: 'No quorum',

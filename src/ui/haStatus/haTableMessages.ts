@@ -28,7 +28,7 @@ export const haTableMessages = defineMessages('haTable', {
 
   staleNoQuorum: '{cluster} has no quorum, so HA is not updating its status. These rows may be out of date.',
   staleQuorumUnknown:
-    'The quorum of {cluster} is unknown. These rows show the last known state, so their health is unknown.',
+    'The quorum status of {cluster} is unknown. These rows show the last known state and may be out of date.',
   staleData: 'The data from {cluster} is stale. These rows show the last known state.',
   notLoaded: 'No data has been loaded from {cluster} yet.',
   sectionFailed: '{cluster}: {error} The last known state is shown.',

@@ -46,7 +46,7 @@ export const nodePageMessages = defineMessages('nodePage', {
     'The Proxmox API token lacks the {privilege} privilege. Grant it on /nodes to see this data.',
   notReported: 'The server did not report this data.',
   omittedRows:
-    '{count} {count:entry was|entries were} malformed or over the limit and {count:is|are} not shown.',
+    '{count} {count:entry was|entries were} malformed or exceeded the limit and {count:is|are} not shown.',
 
   cpuUsage: '{percent} of {count} {count:CPU|CPUs}',
   ioDelay: 'IO delay',
@@ -88,7 +88,7 @@ export const nodePageMessages = defineMessages('nodePage', {
 export const nodeFailureMessages = defineMessages('nodeFailure', {
   title: 'If {node} fails',
   details: 'Open What If',
-  unavailable: 'No prediction is available, because the state of the cluster is not current.',
+  unavailable: 'No prediction is available because the cluster data is out of date.',
   quorum: 'Quorum',
   quorumHolds: 'Holds',
   quorumLost: 'Lost',

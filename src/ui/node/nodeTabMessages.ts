@@ -40,9 +40,9 @@ export const nodeDiskMessages = defineMessages('nodeDisk', {
 export const nodeNetworkMessages = defineMessages('nodeNetwork', {
   interfaces: 'Network interfaces',
   empty: 'Proxmox lists no network interfaces on this node.',
-  noBridges: 'No bridge is listed. Proxmox hides bridges from a token that lacks the SDN.Audit privilege.',
+  noBridges: 'No bridges are listed. Proxmox hides bridges from a token that lacks the SDN.Audit privilege.',
   scope:
-    'The list includes changes that have not been applied yet. An active interface may still have no link.',
+    'The list includes changes that have not been applied yet. "Active" does not guarantee that an interface has a link.',
   name: 'Name',
   addresses: 'Addresses',
   gateway: 'Gateway',
@@ -58,7 +58,7 @@ export const nodeNetworkMessages = defineMessages('nodeNetwork', {
   activeExplanation: 'The interface is up.',
   inactive: 'Inactive',
   inactiveExplanation: 'The interface is down.',
-  shouldBeActive: 'The interface is down, although it is configured to start at boot.',
+  shouldBeActive: 'The interface is down but is configured to start at boot.',
 });
 
 /** The Services tab of the node page. */

@@ -23,7 +23,7 @@ export const haImpactMessages = defineMessages('haImpact', {
   ignoreButton: 'Ignore Guests',
   ignoreDescription: 'Guests can be started, stopped and migrated as if they were not managed by HA.',
   noRunningHaGuests: 'No HA guests are running.',
-  protectionLost: '{count} HA {count:guest|guests} will lose HA protection.',
+  protectionLost: '{count} HA {count:guest|guests} will no longer be protected.',
   noFencing:
     'Until HA is armed again, a failed node will not be fenced and its guests will not be recovered.',
 

@@ -31,7 +31,7 @@ export const nodeImpactMessages = defineMessages('nodeImpact', {
   followers: 'Because of a keep-together rule, HA will also move {guests}.',
   migrationDowntime: 'VMs will keep running. Containers will be stopped and restarted.',
 
-  noRunningGuests: 'No guests are known to be running on this node.',
+  noRunningGuests: 'No running guests were found on this node.',
   drainFirst: 'Drain the node first to keep its guests running.',
   unmanagedPoweredOff:
     '{count} {count:guest|guests} not managed by HA will be shut down, and powered off if that takes longer than {seconds}s (the default timeout).',
@@ -41,8 +41,8 @@ export const nodeImpactMessages = defineMessages('nodeImpact', {
   haWaitsForReboot:
     'By default, {count} HA {count:guest|guests} will be stopped and will stay down until the node is back.',
   haRestartsElsewhere:
-    'By default, {count} HA {count:guest|guests} will be stopped. HA will restart {count:it on another node|them on other nodes} a minute or two later, if its rules allow.',
-  shutdownPolicy: "The datacenter's HA shutdown policy can change this.",
+    'By default, {count} HA {count:guest|guests} will be stopped. HA will restart {count:it on another node|them on other nodes} a minute or two later, if the HA rules allow.',
+  shutdownPolicy: "The datacenter's HA shutdown policy can override this behavior.",
   noQuorumNow: 'The cluster currently has no quorum.',
   quorumUnknown: 'It is unknown whether the cluster will keep quorum without this node.',
   cephContinues: 'Ceph will keep serving I/O.',

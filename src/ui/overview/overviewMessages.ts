@@ -11,10 +11,11 @@ export const overviewMessages = defineMessages('overview', {
   sortBySeverity: 'Sort by Severity',
   sortByName: 'Sort by Name',
 
-  welcome: 'No cluster is connected.',
+  welcome: 'No clusters are connected.',
   welcomeDetail:
     'Connect to a Proxmox VE node, an aggregator or proxbox-api to see the health, load and alarms of all your clusters on this page. A read-only API token is enough.',
-  demoDetail: 'The demo runs simulated clusters on this machine and needs no Proxmox VE.',
+  demoDetail:
+    'The demo runs simulated clusters on this machine and does not require a Proxmox VE installation.',
   addConnection: 'Add Connection…',
   startDemo: 'Try the Demo',
   connectionState: '{connection}: {state}',
@@ -41,7 +42,7 @@ export const overviewMessages = defineMessages('overview', {
   ofTotal: 'of {total}',
   inBackupJob: 'Guests in a backup job',
   backupProblems: '{count} {count:cluster|clusters} with problems',
-  backupsUnknownCount: '{count} {count:cluster|clusters} with an unknown result',
+  backupsUnknownCount: '{count} {count:cluster|clusters} with unknown status',
   ofGuests: 'of {count} {count:guest|guests}',
   withoutJob: '{count} without a job',
   partial: 'No data from {count} {count:cluster|clusters}',
@@ -56,14 +57,15 @@ export const overviewMessages = defineMessages('overview', {
   tolerance: 'Tolerates failure',
   running: 'Running',
   down: 'Down',
-  toleranceHint: 'Whether the cluster tolerates the failure of any one node',
+  toleranceHint: 'Whether the cluster can tolerate the failure of any one node',
   downHint: 'Guests that should be running but are not',
   storage: 'Max storage',
   storageHint: 'The usage of the fullest storage',
   filteredClusters: 'Clusters ({count} of {total})',
   ceph: 'Ceph',
   backups: 'Backup jobs',
-  backupsHint: 'Whether the jobs cover all guests and succeed. The Guests page shows which backups exist.',
+  backupsHint:
+    'Whether the jobs cover all guests and are succeeding. The Guests page shows which backups exist.',
   noMatch: 'No clusters match the filter.',
 
   healthy: 'Healthy',
@@ -85,10 +87,10 @@ export const overviewMessages = defineMessages('overview', {
   minimumCount: '{count}+',
   downUnknown: 'It is unknown whether guests are down.',
   valueUnknown: 'This value is unknown.',
-  valueStale: 'This value is unknown because the data is not current.',
+  valueStale: 'This value is unknown because the data is out of date.',
   fullestHint: 'The fullest storage is {storage}.',
   fullestOnNodeHint: 'The fullest storage is {storage} on {node}.',
-  storagesUnknown: 'The usage of {count} {count:storage is|storages are} unknown.',
+  storagesUnknown: 'The usage of {count} {count:storage|storages} is unknown.',
   noCeph: 'This cluster does not use Ceph.',
   cephWarning: 'Warning',
   cephError: 'Error',
@@ -99,6 +101,6 @@ export const overviewMessages = defineMessages('overview', {
   noJobHint: '{count} {count:guest is|guests are} not in any enabled backup job.',
   backupsOk:
     'Every guest is in a backup job, and all jobs run as scheduled. The Guests page shows which backups exist.',
-  oldestBackup: 'The oldest of the latest backups is {age} old.',
-  backupsUnknown: 'The backup jobs have not been read.',
+  oldestBackup: "The longest time since a guest's last backup is {age}.",
+  backupsUnknown: 'The backup jobs have not been loaded.',
 });

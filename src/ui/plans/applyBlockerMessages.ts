@@ -12,7 +12,7 @@ export const applyBlockerMessages = defineMessages('applyBlocker', {
     '{count} {count:change is|changes are} blocked. No changes were made. Fix the document and plan again.',
   unrecognized: 'Unrecognized changes',
   unrecognizedText:
-    "The extension does not recognize the server's verdict on {count} {count:change|changes}. No changes were made. Update the extension.",
+    'The extension does not recognize the result that the server reported for {count} {count:change|changes}. No changes were made. Update the extension.',
   noQuorum: 'No quorum',
   noQuorumText: 'The cluster has no quorum. No changes were made. Plan again once quorum is restored.',
   noQuorumWithVotesText:
@@ -46,7 +46,7 @@ export const applyBlockerMessages = defineMessages('applyBlocker', {
     'The document has changed since this plan was created. No changes were made. Plan again.',
   clusterChangedText: '{change} No changes were made. Plan again.',
   expiredText: 'The plan has expired. No changes were made. Plan again.',
-  submittingText: 'This plan is being submitted to the server. Wait for it to finish.',
+  submittingText: 'This plan is being submitted to the server. Wait for the server to respond.',
   alreadyApplied: 'Already applied',
   alreadyAppliedText: 'This plan has already been applied. Plan again to apply any remaining changes.',
 
@@ -54,7 +54,7 @@ export const applyBlockerMessages = defineMessages('applyBlocker', {
   invalidDocumentAt: '{file}, line {line}: {error} Fix the error, then create a plan.',
   ambiguousCluster: 'Several connections have a cluster named "{cluster}". Run Plan to select one.',
   unknownCluster: 'No connected cluster is named "{cluster}". Available clusters: {clusters}.',
-  noClusters: 'Cluster "{cluster}" was not found, because no clusters are connected.',
+  noClusters: 'Cluster "{cluster}" was not found because no clusters are connected.',
   guestCreated: 'Guest {vmid} has been created since this plan was made.',
   guestDeleted: 'Guest {vmid} has been deleted since this plan was made.',
   guestChanged: 'The {field} of guest {vmid} has changed from {before} to {after} since this plan was made.',

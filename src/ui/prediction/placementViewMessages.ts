@@ -27,7 +27,7 @@ export const placementViewMessages = defineMessages('placementView', {
   currentNode: 'Current node',
   bestNode: 'Best node',
   bestNodeHint:
-    'The node that HA would choose if it started the resource now. HA does not move a running resource for this reason alone.',
+    'The node that HA would choose if it started the resource now. HA does not move a running resource just because a better node exists.',
   bestNodeIsCurrent: '{node} (current)',
   noEligibleNode: 'No eligible node',
   scheduling: 'Scheduling',

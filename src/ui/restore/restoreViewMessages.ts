@@ -3,7 +3,7 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 /** Texts of the Restore Backup command. */
 export const restoreViewMessages = defineMessages('restoreView', {
   unsupported: '{name} does not support restores. Update the aggregator, or restore in Proxmox.',
-  selectCluster: 'Select the cluster whose backups to list',
+  selectCluster: 'Select a cluster to list its backups',
   listing: 'Listing backups',
   checking: 'Checking the backup',
   noBackups: 'There are no backups to restore.',
@@ -18,13 +18,13 @@ export const restoreViewMessages = defineMessages('restoreView', {
   incomplete: 'Some backups may be missing',
   showOlder: 'Show All Backups of a Guest…',
   olderOmitted: '{count} older {count:backup is|backups are} not listed',
-  guestVmidPrompt: 'Enter the VMID of the guest whose backups to list.',
+  guestVmidPrompt: "Enter a VMID to list that guest's backups.",
 
   reviewTitle: 'Restore {guest} from {time}',
   reviewPlaceholder: 'Press Enter to restore, or select a setting to change it',
   blockedPlaceholder: 'The restore is blocked. Select a setting to change it',
   restoreAs: 'Restore as {guest}',
-  staysStopped: 'Creates a stopped guest outside HA. No existing guest is changed.',
+  staysStopped: 'Creates a guest without starting it or adding it to HA. No existing guest is changed.',
   willStart: 'Creates and starts a guest without adding it to HA. No existing guest is changed.',
   settings: 'Settings',
   vmid: 'VMID',
@@ -55,5 +55,5 @@ export const restoreViewMessages = defineMessages('restoreView', {
   overwriteTitle: 'Request to Overwrite {guest}',
   reasonPrompt:
     'Enter a reason for the approver and the audit journal. Nothing changes until the request is approved and executed.',
-  overwriteRequested: 'Overwriting {guest} was requested. Another user must approve it.',
+  overwriteRequested: 'A request to overwrite {guest} was created. Another user must approve it.',
 });

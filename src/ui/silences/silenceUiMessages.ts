@@ -3,15 +3,15 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 /** Prompts and results of the commands for acknowledgments, silences and marks. */
 export const silenceUiMessages = defineMessages('silenceUi', {
   selectAlarm: 'Select the alarm to acknowledge',
-  noAlarmToAcknowledge: 'There is no alarm to acknowledge.',
+  noAlarmToAcknowledge: 'There are no alarms to acknowledge.',
   acknowledgeTitle: 'Acknowledge {alarm}',
   untilAlarmEnds: 'Until the alarm ends or gets worse',
   alarmChanged:
     'The alarm was not acknowledged because it has ended or gotten worse. Review the current alarms.',
   acknowledgedLocally:
-    'The alarm is acknowledged only in your editor because the aggregator could not store the acknowledgment. Its notification channels are not affected. See the Proxbox log for details.',
+    "The alarm is acknowledged only in your editor because the aggregator could not store the acknowledgment. The aggregator's notification channels are not affected. See the Proxbox log for details.",
 
-  selectDuration: 'Select how long it applies',
+  selectDuration: 'Select a duration',
   untilRemoved: 'Until it is removed',
   hours: '{count} {count:hour|hours}',
   days: '{count} {count:day|days}',
@@ -29,19 +29,20 @@ export const silenceUiMessages = defineMessages('silenceUi', {
   startLater: 'Later…',
   startPrompt: 'Enter the local start time as HH:MM or YYYY-MM-DD HH:MM.',
   invalidStart: 'Enter a future time, such as 22:00 or 2030-01-31 22:00.',
-  silenced: 'The silence for {scope} was saved. It stops notifications, and the alarms stay visible.',
+  silenced: 'The silence for {scope} was saved. Notifications are suppressed, but the alarms remain visible.',
 
-  selectClusterToMark: 'Select the cluster of the node or storage',
-  selectObjectToMark: 'Select the node or storage that may be off',
+  selectClusterToMark: 'Select the cluster that contains the node or storage',
+  selectObjectToMark: 'Select the node or storage to mark as intentionally off',
   markTitle: 'Mark {scope} as Intentionally Off',
-  marked: '{scope} is marked as intentionally off. Guests that are down because of it still raise an alarm.',
-  selectMarkToRemove: 'Select the mark to remove',
+  marked:
+    '{scope} is marked as intentionally off. Guests that are down because of it will still raise an alarm.',
+  selectMarkToRemove: 'Select the node or storage to unmark',
   noMarks: 'No node or storage is marked as intentionally off.',
   configuredMark:
-    "The mark cannot be removed here because it is set in the aggregator's configuration file. Edit intentionallyOff in that file.",
+    "This object is marked as intentionally off in the aggregator's configuration file, so it cannot be unmarked here. Edit intentionallyOff in that file.",
 
   selectEntryToRemove: 'Select an entry to remove',
-  noEntries: 'There are no acknowledgments, silences or marks.',
+  noEntries: 'There are no acknowledgments, silences or objects marked as intentionally off.',
   confirmRemove: 'Remove this entry?',
   remove: 'Remove',
 
@@ -62,5 +63,5 @@ export const silenceUiMessages = defineMessages('silenceUi', {
 
   notConnected: 'The change was not saved because {connection} is not connected. Reconnect and try again.',
   notSupported:
-    'The change was not saved because {connection} does not support silences and marks. Use a current aggregator with a store.',
+    'The change was not saved because {connection} does not support this feature. Connect to an up-to-date aggregator that has a store.',
 });

@@ -24,5 +24,5 @@ export const failedTaskMessages = defineMessages('failedTask', {
   emptyIncomplete: 'No failed tasks were found, but some nodes did not respond.',
   loadFailed: 'Could not load tasks from {source}: {error}',
   nodeLoadFailed: 'Could not load tasks from {node} in {cluster}: {error}',
-  truncated: 'Only the most recent tasks of {node} in {cluster} are listed.',
+  truncated: 'Only the most recent tasks on {node} in {cluster} are listed.',
 });

@@ -19,6 +19,6 @@ export const taskListMessages = defineMessages('taskList', {
   empty: 'No tasks were found.',
   noneFailed: 'No task has failed or completed with warnings.',
   truncated: 'Only the {count} most recent tasks are listed.',
-  nodeFailed: 'The tasks of {node} are missing.',
+  nodeFailed: 'The tasks on {node} could not be loaded.',
   clusterNotLoaded: 'The cluster has not been loaded yet.',
 });

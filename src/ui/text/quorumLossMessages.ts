@@ -6,10 +6,10 @@ export const quorumLossMessages = defineMessages('quorumLoss', {
     'This guest should be running on {node} but is not. It cannot be started until quorum is restored.',
   mayBeDown: 'May be down',
   mayBeDownExplanation:
-    'This guest may be down, because {node} is unreachable. It cannot be restarted until quorum is restored.',
+    'This guest may be down because {node} is unreachable. It cannot be restarted until quorum is restored.',
   downOnNode: 'Not running on {node}',
   restartUnseen:
-    'The unreachable nodes may have quorum among themselves and may have restarted this guest. Check them before you force quorum on {node}, which could start a second copy.',
+    'The unreachable nodes may have quorum among themselves and may have restarted this guest. Check them before you force quorum on {node}, because doing so could start a second copy.',
   downCount: '{count} down',
   mayBeDownCount: '{count} may be down',
   haInactive: 'Cannot act without quorum',

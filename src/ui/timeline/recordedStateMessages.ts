@@ -9,7 +9,7 @@ export const recordedStateMessages = defineMessages('recordedState', {
   downWithNode: 'Down ({node} offline)',
   downWithUnknownNode: 'Down (node offline)',
   downWithNodeExplanation:
-    'The guest was running when its node went offline. It may have kept running if the node was only disconnected.',
+    'The guest was running when its node went offline. It may have kept running if the node only lost its network connection.',
   removedFromHa: 'Removed from HA',
   removedFromHaExplanation: 'The HA resource was removed. The guest may still exist.',
   removed: 'Removed',

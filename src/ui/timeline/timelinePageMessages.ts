@@ -33,7 +33,7 @@ export const timelinePageMessages = defineMessages('timelinePage', {
   notSupported: '{connection} does not provide a timeline.',
   notSupportedReason: 'The server is not a Proxbox aggregator, or is an older version.',
   notSupportedNextStep: 'Update the server, or connect to the clusters through the built-in aggregator.',
-  loadFailed: 'The timeline of {connection} could not be loaded: {reason}',
+  loadFailed: 'The timeline for {connection} could not be loaded: {reason}',
 
   eventsTitle: 'Events',
   timeColumn: 'Time',
@@ -44,7 +44,7 @@ export const timelinePageMessages = defineMessages('timelinePage', {
   groupBySubject: 'subject',
   groupByType: 'type',
   groupByCluster: 'cluster',
-  noCluster: 'No events were loaded, because the cluster is not connected.',
+  noCluster: 'No events were loaded because the cluster is not connected.',
   noEvents: 'No events in this time range.',
   noEventsOfType: 'No events of the selected types in this time range.',
   olderNotLoaded: 'Older events in this time range have not been loaded yet.',
@@ -74,7 +74,7 @@ export const timelinePageMessages = defineMessages('timelinePage', {
   byUser: 'By {user}',
   endedAt: 'Ended at {time}',
   notBefore: 'Occurred no earlier than {time}',
-  unexpectedStop: 'The guest was running, and no Proxmox task stopped it.',
+  unexpectedStop: 'The guest stopped, but not as a result of a Proxmox task.',
   pastOutage: 'There was an unplanned outage.',
 
   segmentHint: '{state} from {from} to {to}. {explanation}',

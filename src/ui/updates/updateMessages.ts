@@ -24,24 +24,24 @@ export const updateMessages = defineMessages('updates', {
   loadFailed: 'The update status of {connection} could not be loaded.',
 
   loading: 'Loading…',
-  loadingExplanation: 'The update status is being read.',
+  loadingExplanation: 'The update status is being loaded.',
   unknown: 'Unknown',
   readFailed: 'The update status could not be read: {reason}.',
   privilegeMissing: 'The API token needs Sys.Audit on this node.',
   available: '{count} {count:update|updates}',
-  availableExplanation: "Pending updates are based on the node's last refresh of its package lists.",
+  availableExplanation: "Pending updates as of the node's last package list refresh.",
   atLeast: 'At least {count} {count:update|updates}',
   notVisible: 'Not visible',
   needsSysModify:
     "Only Proxmox's main packages were checked. To list all updates, the API token needs Sys.Modify on the node.",
-  listFailed: "Only Proxmox's main packages were checked, because the full list could not be read: {reason}.",
+  listFailed: "Only Proxmox's main packages were checked because the full list could not be read: {reason}.",
   upToDate: 'Up to date',
-  upToDateExplanation: "The node's last refresh of its package lists found no updates.",
+  upToDateExplanation: "No updates were available as of the node's last package list refresh.",
   noneListed: 'None listed',
   refreshFailedExplanation:
-    "Proxmox's last refresh of the package lists failed, so updates may be missing. Check the node's repositories.",
+    "The last package list refresh failed, so updates may be missing. Check the node's repositories.",
   refreshOldExplanation:
-    'Proxmox has not refreshed the package lists recently, or the task is not visible, so updates may be missing.',
+    'Proxmox has not refreshed the package lists recently, or the refresh task is not visible, so updates may be missing.',
   incomplete: 'Installation incomplete',
   incompleteExplanation:
     'These packages are not completely installed: {packages}. If no update is running, run "dpkg --configure -a" on the node.',
@@ -55,7 +55,7 @@ export const updateMessages = defineMessages('updates', {
   rebootNotNeededExplanation: 'The newest installed kernel is running.',
   pinned: 'Kernel pinned',
   pinnedExplanation:
-    'The node booted {running} although a newer kernel was installed, so a reboot will not start {newest}. Check the pin with "proxmox-boot-tool kernel list". After removing it, reboot the node.',
+    'The node booted {running} although a newer kernel was installed, so a reboot will not start {newest}. Check the pin with "proxmox-boot-tool kernel list". After you remove the pin, reboot the node.',
   rebootUnknownExplanation: 'The running kernel cannot be compared with the installed Proxmox kernels.',
 
   sameVersions: 'Same on all nodes',

@@ -11,14 +11,14 @@ export const approvalRequestMessages = defineMessages('approvalRequest', {
   keyIssuedByRequester:
     'Your key was issued by the requester. Ask another administrator to rotate it, or use a different key.',
   keyIndirectlyIssuedByRequester:
-    'Your key was issued by {issuer}, whose own key came from the requester. Ask the server administrator to run "keys rotate" on the server, or use a different key.',
+    'Your key was issued by {issuer}, whose own key was issued by the requester. Ask the server administrator to run "keys rotate" on the server, or use a different key.',
   keyNotIssuedOnServer:
-    'This aggregator accepts requests and approvals only from keys that were issued on the server, and {issuer} may know yours. Ask the server administrator to run "keys rotate --id {keyId}".',
+    'This aggregator accepts requests and approvals only from keys that were issued on the server, and {issuer} may have a copy of your key. Ask the server administrator to run "keys rotate --id {keyId}".',
   notPending: 'Only a pending request can be approved. The state of this request is "{state}".',
   notRejectable: 'This request can no longer be rejected. Its state is "{state}".',
   notExecutable: 'Only an approved request can be executed. The state of this request is "{state}".',
   approverMissing: 'No approver is recorded for this request.',
-  selfApprovalRevoked: 'The requester approved this request, and self-approval is no longer allowed.',
+  selfApprovalRevoked: 'This request was approved by its requester, but self-approval is no longer allowed.',
 
   notCreated: 'No request was created.',
   guestMissing: 'Guest {vmid} does not exist in {cluster}.',
@@ -36,7 +36,7 @@ export const approvalRequestMessages = defineMessages('approvalRequest', {
   deletionTargetWithSnapshot: 'deletion of {kind} {vmid} on {node} (snapshot {snapshot})',
   expiredUndecided: 'Request {id} expired before it was approved.',
   expiredUnexecuted: 'Request {id} was approved, but expired before it was executed.',
-  rejectedOnExpiry: 'It was rejected automatically.',
+  rejectedOnExpiry: 'The request was rejected automatically.',
   createNewRequest: 'Create a new request.',
   rejectRequest: 'Reject this request.',
   changedSinceRequest:
@@ -45,7 +45,7 @@ export const approvalRequestMessages = defineMessages('approvalRequest', {
   reviewAndRecreate: 'Review the differences, reject this request and create a new one.',
 
   guestUnreadable:
-    'Cannot read the state of guest {vmid} in {cluster}: {error}. Nothing was changed. Try again when it is reachable.',
+    'Cannot read the state of guest {vmid} in {cluster}: {error}. Nothing was changed. Try again when the guest is reachable.',
   materialDifferences:
     'Changed since the request: {keys}. This request can only be rejected. Create a new request for the guest in its current state.',
   minorDifferences: 'Changed since the request: {keys}. Review the differences before you decide.',
@@ -62,12 +62,12 @@ export const approvalRequestMessages = defineMessages('approvalRequest', {
   haEffectUnknown: 'The effect on HA is unknown.',
 
   executionExpired: 'The execution did not start within {minutes} minutes. Execute the request again.',
-  executorKeyRevoked: '{actor} started the execution but no longer has a key that permits it.',
+  executorKeyRevoked: '{actor} started the execution but no longer has a key with the required permission.',
   otherUserCanExecute: 'Another user can execute the request.',
   resumedAfterRestart: 'Resumed after the aggregator restarted.',
   stoppedBeforeSending:
     'The aggregator stopped before it sent the request to Proxmox. The request remains approved.',
-  auditLogUnavailable: 'Request {id} was not executed, because the audit journal could not be written.',
+  auditLogUnavailable: 'Request {id} was not executed because the audit journal could not be written.',
   rejectedByProxmox: 'Proxmox rejected the request: {error}.',
   executionFailed:
     'The {action} of guest {vmid} in {cluster} failed. Proxmox reported: {error}. The request remains approved.',

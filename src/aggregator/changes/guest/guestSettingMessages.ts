@@ -17,26 +17,26 @@ export const guestSettingMessages = defineMessages('guestSetting', {
     '{first} and {second} are both cloud-init drives, but a guest can have only one. Remove one of them.',
   duplicateInterfaceName: '{key} and {other} are both named {name} in the container. Rename one of them.',
 
-  sizeAmongOptions: '{disk} has size={size} among its options. Use size_gib to resize a disk.',
+  sizeAmongOptions: '{disk} has the option size={size}. Use size_gib to resize a disk.',
   formatFixed:
-    '{disk} has the format {format}, which can only be changed by moving the disk. Move it in Proxmox, or remove the format option.',
+    '{disk} uses the {format} format, which can only be changed by moving the disk. Move it in Proxmox, or remove the format option.',
   moveUnsupported:
-    '{disk} is on {storage}, and a plan cannot move it to {target}. Move it in Proxmox, then create a new plan.',
+    '{disk} is on {storage}, and plans cannot move disks. Move it to {target} in Proxmox, then create a new plan.',
   replaceUnsupported:
     '{disk} contains {volume}, and a plan cannot replace it with {target}. Change it in Proxmox, then create a new plan.',
   noStorage: 'no storage',
   noVolume: 'no volume',
   cloudInitDrive: 'a cloud-init drive',
   emptyDrive: 'an empty drive',
-  sizeUnknown: 'Proxmox did not report the size of {disk}, so it cannot be compared.',
-  sizeFixed: 'The size of {disk} is set by Proxmox. Remove the size.',
+  sizeUnknown: 'Proxmox did not report the size of {disk}, so it cannot be compared with the requested size.',
+  sizeFixed: 'The size of {disk} is set by Proxmox. Do not specify a size.',
   vmdkNotResizable:
-    '{disk} has the format vmdk, which Proxmox cannot resize. Convert it to another format in Proxmox first.',
+    '{disk} uses the vmdk format, which Proxmox cannot resize. Convert it to another format in Proxmox first.',
   cannotShrink:
-    '{disk} is {size} GiB, and Proxmox cannot shrink disks. Enter at least {size}, or remove the size.',
+    '{disk} is {size} GiB, and Proxmox cannot shrink disks. Enter at least {size}, or omit the size.',
 
   nameKept:
-    'Guest {vmid} keeps the name {name}, because its NetBox name "{netBoxName}" is not valid in Proxmox.',
+    'Guest {vmid} will keep the name {name} because its NetBox name "{netBoxName}" is not valid in Proxmox.',
   cpusNotDivisible:
     '{cpus} vCPUs cannot be divided among the {sockets} sockets of guest {vmid}. Choose a multiple of {sockets}.',
   hiddenPassword: 'set (hidden)',

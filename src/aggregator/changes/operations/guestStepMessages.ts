@@ -10,18 +10,18 @@ export const guestStepMessages = defineMessages('guestStep', {
   pausedCannotShutDown: 'Guest {vmid} is paused and cannot shut down. Resume or stop it.',
   startAfterFailedReboot: 'Start the guest again.',
 
-  noBackupStorage: 'Node {node} has no backup storage that the API token can see.',
-  noVmDiskStorage: 'Node {node} has no storage for VM disks that the API token can see.',
-  noContainerStorage: 'Node {node} has no storage for container volumes that the API token can see.',
+  noBackupStorage: 'The API token cannot see any backup storage on node {node}.',
+  noVmDiskStorage: 'The API token cannot see any storage for VM disks on node {node}.',
+  noContainerStorage: 'The API token cannot see any storage for container volumes on node {node}.',
   storageFree: '{free} free',
   storageTooSmall: '{free} free, {needed} needed',
 
   backupCanceled: 'No backup was created.',
   stopBackupUnderHa:
-    'Proxmox cannot stop guest {vmid} for a backup, because HA keeps it running. Use snapshot mode, or shut the guest down first.',
+    'Proxmox cannot stop guest {vmid} for a backup because HA is set to keep it running. Use snapshot mode, or shut the guest down first.',
 
-  cloneCanceled: 'Check storage for disks left behind by the unfinished clone.',
-  linkedCloneNeedsTemplate: 'Linked clones require a template, and guest {vmid} is not one.',
+  cloneCanceled: 'Check the storage for disks left behind by the unfinished clone.',
+  linkedCloneNeedsTemplate: 'Guest {vmid} is not a template, so it cannot be used for a linked clone.',
   cloneOfRunningContainer:
     'CT {vmid} is running, and Proxmox cannot clone a running container. Shut it down first.',
 
@@ -30,10 +30,10 @@ export const guestStepMessages = defineMessages('guestStep', {
     'CT {vmid} is {status}, and its volumes can only be moved while it is stopped. Shut it down first.',
   diskUnknown: 'Guest {vmid} has no disk {disk}.',
   diskShared:
-    'Disk {disk} of guest {vmid} belongs to, or is shared with, another guest, and moving it would delete the original. Move it with the keep_original option.',
+    'Disk {disk} of guest {vmid} belongs to, or is shared with, another guest, and moving it would delete the original. Use the keep_original option to move it.',
   diskInSnapshot:
     'Snapshot {snapshot} of guest {vmid} uses {disk}, so the original cannot be deleted. Delete the snapshot first.',
-  storageNotForDisks: 'Node {node} has no storage {storage} for guest disks.',
+  storageNotForDisks: 'Node {node} has no storage named {storage} that allows guest disks.',
   noDisks: 'The guest has no disks with a known size.',
   diskOnStorage: '{size} on {storage}',
   diskOnHost: '{size} on the host',

@@ -4,18 +4,19 @@ import { defineMessages } from '../../../base/messageCatalog.ts';
 export const migrationCheckMessages = defineMessages('migrationCheck', {
   alreadyMigrating: 'Guest {vmid} is already migrating. Wait for the migration to finish.',
   haAlreadyMoving: 'HA is already moving guest {vmid}. Wait for it to finish.',
-  otherRunMigrating: 'Another run is migrating guest {vmid}.',
+  otherRunMigrating: 'Guest {vmid} is already being migrated by another operation.',
   guestBlocked: 'Guest {vmid} cannot be migrated. {reason}',
   targetBlocked: 'Guest {vmid} cannot be migrated to {node}. {reason}',
   canceled: 'A partial copy of the local disks may remain on the target node. Check its storage.',
   startFailedOnTarget: 'HA could not start the guest on {node}.',
-  leftStopped: 'It was running before. Fix the cause, then start it.',
+  leftStopped: 'The guest was running before it was moved. Fix the cause, then start it.',
 
-  partnerBlocked: 'HA would also migrate guest {vmid}, which cannot move there. {reason}',
+  partnerBlocked: 'HA would also migrate guest {vmid}, which cannot be moved to that node. {reason}',
   partnerAtRisk: 'HA would also migrate guest {vmid}. {reason}',
   movesWith: 'HA will migrate it along with {sid}. {reason}',
   localDrive: 'A local ISO image or host drive is attached to {drives}. Eject it first.',
-  mappedDevices: 'It cannot be live-migrated because of the mapped device in {devices}. Shut it down first.',
+  mappedDevices:
+    'The guest cannot be live-migrated because of the mapped device in {devices}. Shut it down first.',
   targetLacksMappedDevice: '{node} has no mapped device for {devices}.',
   targetViolatesNodeAffinity: "{node} is not allowed by the guest's HA node affinity rule.",
 
@@ -27,9 +28,9 @@ export const migrationCheckMessages = defineMessages('migrationCheck', {
   memoryFree: '{size} of memory left',
 
   drainNodeOffline: 'Node {node} is offline, so its guests cannot be migrated. Check its power and network.',
-  targetsNotReported: 'Proxmox did not report the possible targets.',
+  targetsNotReported: 'Proxmox did not report which nodes the guest can migrate to.',
   noOtherNode: 'There is no other node.',
   relocateOrShutDown: 'Shut it down, or relocate it with HA, which restarts it on another node.',
-  haTargetUnknown: 'It is unknown whether HA will move it in maintenance mode.',
+  haTargetUnknown: 'Cannot determine whether HA will move the guest in maintenance mode.',
   haTargetUnsafe: 'In maintenance mode, HA will select {node}. {reason}',
 });

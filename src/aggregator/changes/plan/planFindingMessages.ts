@@ -20,32 +20,32 @@ export const planFindingMessages = defineMessages('planFinding', {
   notForClonedContainer: '{field} has no effect on a cloned container. Remove it.',
   notForExistingContainer: '{field} has no effect on an existing container. Remove it.',
   fieldConflict: '{field} conflicts with {other}. Remove one of them.',
-  fieldOverridden: '{field} has no effect, because {other} is also set. Remove one of them.',
-  storageUnused: 'No disk in this change uses the storage field. Remove it.',
-  diskSizeWithoutStorage: 'disk_gb requires a storage. Set the storage field.',
+  fieldOverridden: '{field} has no effect because {other} is also set. Remove one of them.',
+  storageUnused: 'The storage field is not used by any disk in this change. Remove it.',
+  diskSizeWithoutStorage: 'disk_gb requires the storage field. Specify a storage.',
   ipConfigOverrides:
-    'The other fields of cloud_init.network have no effect, because ipconfig0 is set. Remove them.',
+    'The other fields of cloud_init.network have no effect because ipconfig0 is set. Remove them.',
   networkWithoutAddress: 'cloud_init.network has no effect without an address. Remove it.',
 
-  nodeUnknown: 'The cluster has no node {node}. Available nodes: {available}.',
+  nodeUnknown: 'The cluster has no node named {node}. Available nodes: {available}.',
   nodeOffline: 'Node {node} is offline. Bring it back online or choose another node.',
   nodeStateUnknown: 'Proxmox did not report whether {node} is online. Try again later.',
   nodeInMaintenance: 'Node {node} is in maintenance mode.',
   targetInMaintenance: 'Node {node} is in maintenance mode. Disable maintenance mode or choose another node.',
   maintenanceUnknown: 'Proxmox did not report whether {node} is in maintenance mode.',
   tooManyCpus:
-    'The guest will not start on {node}, because it has {vcpus} vCPUs and the node has only {cpus} CPUs.',
+    'The guest will not start on {node} because it has {vcpus} vCPUs and the node has only {cpus} CPUs.',
   memoryUnknown: 'Proxmox did not report the free memory of {node}.',
-  memoryShort: '{node} will be {gib} GiB short of memory when this guest runs.',
+  memoryShort: '{node} needs {gib} GiB more memory to run this guest.',
   memoryTight: '{node} will have only {gib} GiB of free memory when this guest runs.',
 
   usesFailoverCapacity:
-    'This plan uses up the capacity needed to tolerate a node failure. If {failed} fails, {node} will be {size} short of memory for its guests and those that HA moves there.',
+    'This plan uses up the capacity needed to tolerate a node failure. If {failed} fails, {node} will need {size} more memory to run its own guests and those that HA moves to it.',
   failoverShortageGrows:
-    'The cluster already lacks the capacity to tolerate a node failure, and this plan adds to the shortage. If {failed} fails, {node} will be {size} short of memory.',
+    'The cluster already lacks the capacity to tolerate a node failure, and this plan increases the shortfall. If {failed} fails, {node} will need {size} more memory than it has.',
   cannotFailOver: 'After this change, HA cannot restart the guest if {failed} fails. {reason}',
   failoverCapacityUnknown:
-    'It is unknown whether the cluster will still tolerate a node failure, because the load or the HA state was not fully reported.',
+    'Cannot determine whether the cluster will still tolerate a node failure, because the load or the HA state was not fully reported.',
 
   bridgesUnknown: 'Proxmox did not report the bridges of {node}, so they were not checked.',
   bridgeMissing:
@@ -81,10 +81,10 @@ export const planFindingMessages = defineMessages('planFinding', {
   diskStorageMissing: '{disk} has no storage. Specify one.',
   diskSizeMissing: '{disk} has no valid size. Specify it in GiB.',
   existingVolume: '{disk}: a plan cannot attach the existing volume {volume}. Attach it in Proxmox.',
-  notBackedUp: 'Backups will not include {disk}. To include it, set its backup option to true.',
+  notBackedUp: 'Backups will not include {disk}. To include it, set the backup option to true.',
   notReplicable:
     '{disk}: guest {vmid} is replicated, but {storage} does not support replication. Choose ZFS or shared storage, or set replicate: false.',
-  storageUnknown: 'Node {node} has no storage {storage}.',
+  storageUnknown: 'Node {node} has no storage named {storage}.',
   storageUnavailable: 'Storage {storage} is not available on {node}.',
   storageNotForVmDisks: 'Storage {storage} does not allow VM disks. Its content types are {content}.',
   storageNotForContainers:
@@ -116,23 +116,23 @@ export const planFindingMessages = defineMessages('planFinding', {
   linkedCloneUnsupported:
     'The storage of template {vmid} does not support linked clones. Remove full_clone to create a full clone.',
   templateOnLocalStorage:
-    '{disk} of template {vmid} is on {storage} of {source}, which is not shared with {node}. Create the guest on {source}.',
+    '{disk} of template {vmid} is on storage {storage} on {source}, which is not shared with {node}. Create the guest on {source}.',
   cloneTargetNotShared:
     'Cloning to another node requires shared storage, but {storage} is local to {node}. Create the guest on {source}, or choose a shared storage.',
   cloneStorageMissingOnSource:
     'Template {vmid} is on {source}, which has no storage {storage}. Choose a storage that is available on both nodes.',
   templateDiskAmbiguous:
-    'Cannot determine which disk of template {vmid} the size applies to. Specify it under disks.',
+    'Cannot determine which disk of template {vmid} the size applies to. Specify the size under disks.',
   diskFromTemplate:
     '{disk} is inherited from the template and can only be resized with size_gib. Use another key for a new disk.',
 
   guestMissing:
     'Guest {vmid} was not found. It may have been deleted, or it might not be visible to the API token.',
-  wrongNode: 'Guest {vmid} is on {actual}, not {node}. Correct or remove the node.',
+  wrongNode: 'Guest {vmid} is on {actual}, not {node}. Correct or remove the node field.',
   guestUnreadable: 'Cannot read the state of guest {vmid}: {error}.',
   configUnreadable: 'Cannot read the configuration of guest {vmid}: {error}.',
   diskAmbiguous:
-    'Cannot determine which disk of guest {vmid} disk_gb applies to, because none is in the boot order. Specify it under disks.',
+    'Cannot determine which disk disk_gb applies to, because guest {vmid} has no disk in its boot order. Specify the size under disks.',
   guestLocked: 'Guest {vmid} is locked ({lock}). Wait for the lock to be released, then create a new plan.',
   updatesTemplate: 'Guest {vmid} is a template. Future clones will inherit the change.',
   templateDiskFixed: 'The disks of a template cannot be resized. Resize the disks of its clones instead.',
@@ -144,7 +144,7 @@ export const planFindingMessages = defineMessages('planFinding', {
   changedMeanwhile:
     'Guest {vmid} has changed since this edit began ({fields}). Nothing was overwritten. Check its current settings, then edit it again.',
   coresBelowVcpus:
-    '{guest} is set to start with {vcpus} vCPUs, so it will not start with only {total}. Lower its vCPUs in Proxmox.',
+    '{guest} is set to start with {vcpus} vCPUs, so it will not start with only {total} in total. Reduce its vCPU count in Proxmox.',
   alreadyPending: '{keys} {count:is|are} already saved and will take effect the next time the guest starts.',
   haMembershipUnknown: 'Proxmox did not report whether the guest is managed by HA.',
   pendingValue: '{current} ({pending} after the next start)',
@@ -162,9 +162,9 @@ export const planFindingMessages = defineMessages('planFinding', {
   appliesPendingChanges:
     'Proxmox will also apply the pending changes of this stopped VM ({keys}). To discard them, revert them first.',
   memoryBelowUsage:
-    'The container is using {used} of memory. The lower limit applies immediately, so the kernel may kill its processes. Shut it down first, or choose a higher limit.',
+    'The container is using {used} of memory. The lower limit applies immediately, so the kernel may kill its processes. Shut the container down first, or choose a higher limit.',
   networkDeviceReplaced:
-    "Proxmox will remove {keys} from the running guest and add it again. This interrupts the guest's connections on that device.",
+    "Proxmox will remove {keys} from the running guest and add it again. This interrupts the guest's connections on that interface.",
 
   requiresApproval: 'Applying this change creates a deletion request, which a second person must approve.',
   deletionAlreadyRequested: 'Deletion request {id} is already open for this guest.',

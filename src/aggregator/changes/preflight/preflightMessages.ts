@@ -5,10 +5,10 @@ export const preflightMessages = defineMessages('preflight', {
   haResourceRemoved: 'The HA resource {sid} will also be removed.',
   haResourceUnchanged: 'The HA resource {sid} is not affected.',
   groupLosesMember: '{sid} will be removed from HA group {group}. The group remains.',
-  ruleIneffective: 'HA rule {rule} will have only {remaining} resource left and will have no effect.',
+  ruleIneffective: 'HA rule {rule} will have no effect because only {remaining} resource will remain in it.',
   ruleReduced: 'HA rule {rule} will keep {remaining} of its {total} resources.',
   emptyRuleRemains:
-    'HA rule {rule} will lose its only resource. The rule will remain and apply to the next guest with this VMID. Delete it after the guest.',
+    'HA rule {rule} will lose its only resource. The rule will remain and apply to the next guest with this VMID. Delete the rule after you delete the guest.',
   emptyRuleDeleted: 'HA rule {rule} will lose its only resource and be deleted.',
   emptyRuleMayRemain:
     'HA rule {rule} will lose its only resource and be deleted. Before pve-ha-manager 5.0.7, the rule remains and applies to the next guest with this VMID.',

@@ -13,7 +13,7 @@ export const restoreMessages = defineMessages('restore', {
 
   noNodeCanRead: 'Storage {storage} is not available on any online node. Check the storage, then try again.',
   backupStorageUnavailable:
-    'Storage {storage}, which holds the backup, is not available on {node}. Use an online node that can read it.',
+    'Storage {storage}, which holds the backup, is not available on {node}. Use an online node that has access to it.',
   backupGone:
     'Backup {volume} was not found on {node}. It was removed, or is stored on another node. Choose another backup.',
   verificationFailed: 'Backup {volume} is corrupt: its last verification failed. Choose another backup.',
@@ -31,21 +31,22 @@ export const restoreMessages = defineMessages('restore', {
   storageFull:
     'Storage {storage} has {free} free, but the restore needs at least {needed}. Free up space or choose another storage.',
   storageMayFill:
-    'Storage {storage} has {free} free, and the disks can take up to {needed}. If it fills up, the restore fails and other guests on it can stop.',
+    'Storage {storage} has {free} free, and the disks can take up to {needed}. If it fills up, the restore will fail and other guests on it may stop.',
   rootOnly:
-    'The backup uses paths or devices of the node ({keys}), which only root@pam can restore. Restore it in Proxmox.',
+    'The backup uses host paths or devices ({keys}), which only root@pam can restore. Restore it in Proxmox.',
   rawOptionsSkipped:
     'Custom lxc.* options, such as ID mappings, will not be restored. Add them as root before you start the container.',
   bridgeMissing:
-    'Bridge {bridge} is missing on {node}. The guest will not start until you change its network.',
+    'Bridge {bridge} is missing on {node}. The guest will not start until you change its network settings.',
 
   vmidTaken: 'VMID {vmid} is in use. Choose another VMID.',
-  vmidInHa: 'An HA resource still exists for VMID {vmid}. Remove it, or choose another VMID.',
+  vmidInHa: 'An HA resource still exists for VMID {vmid}. Remove the resource, or choose another VMID.',
   haUnknown: 'The HA resources could not be read. If one exists for VMID {vmid}, HA may start the guest.',
   vmidHasBackups:
-    'Storage {storage} has backups of an earlier guest with VMID {vmid}. Backups of the new guest can cause them to be pruned.',
+    'Storage {storage} has backups of an earlier guest with VMID {vmid}. They may be pruned when the new guest is backed up.',
   disksNotSaved: 'The backup does not contain {keys}. The restored VM will not have that data.',
-  mountsNotSaved: 'The backup does not contain {keys}. The restored container will have empty volumes there.',
+  mountsNotSaved:
+    'The backup does not contain {keys}. These volumes will be empty in the restored container.',
   privileged: 'The container is privileged. Its root user is also root on the node.',
   duplicateAddress:
     'The backup has the static address {addresses}, which guest {vmid} may still use. Disconnect the network or change the address before you start the copy.',
@@ -54,20 +55,20 @@ export const restoreMessages = defineMessages('restore', {
   addressInsideGuest:
     'The restored VM will keep any static IP addresses of VM {vmid}. Disconnect its network to avoid a conflict.',
   onbootOff: 'Start at boot will be turned off.',
-  restoredAsTemplate: 'The backup is of a template and will be restored as a template.',
+  restoredAsTemplate: 'This is a backup of a template, so it will be restored as a template.',
 
-  otherVmid: 'Backup {volume} is not of VMID {vmid}. Restore it to a new VMID instead.',
+  otherVmid: 'Backup {volume} does not belong to VMID {vmid}. Restore it to a new VMID instead.',
   otherType:
-    'Guest {vmid} and its backup are of different types. A VM and a container cannot overwrite each other. Restore the backup to a new VMID instead.',
+    'Guest {vmid} and the backup are of different types. A VM cannot be overwritten with a container, or vice versa. Restore the backup to a new VMID instead.',
   guestProtected:
     'Guest {vmid} is protected and cannot be overwritten. Disable its protection in Proxmox first.',
   guestIsTemplate:
     'Guest {vmid} is a template, and linked clones may depend on its disks. Restore the backup to a new VMID instead.',
 
   targetLabel: 'VMID {vmid}',
-  vmidFree: 'No guest has VMID {vmid}.',
+  vmidFree: 'VMID {vmid} is not in use.',
   vmidInUse: 'A guest with VMID {vmid} exists.',
   restored: 'Restored. The guest is stopped.',
   incompleteGuest:
-    'It is incomplete and must not be used. Delete it, and check the task log before you restore again. The backup and all other guests are unchanged.',
+    'The restored guest is incomplete and must not be used. Delete it, and check the task log before you restore again. The backup and all other guests are unchanged.',
 });

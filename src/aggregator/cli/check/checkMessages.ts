@@ -2,17 +2,17 @@ import { defineMessages } from '../../../base/messageCatalog.ts';
 
 /** Help and output of the `check` command. */
 export const checkMessages = defineMessages('cliCheck', {
-  summary: 'validate a configuration, and test its connections and privileges',
+  summary: 'validate a configuration and test its connections and privileges',
   description:
-    'Validates a configuration, and tests the store, each Proxmox endpoint, the privileges of its credential, and NetBox. It changes nothing and sends no notification.',
-  offlineOption: 'validate only the configuration and its secrets, as a reload does',
+    'Validates a configuration and tests the store, each Proxmox endpoint and its privileges, and NetBox. Does not change anything or send notifications.',
+  offlineOption: 'validate the configuration and its secrets without testing any connection',
   exitCodes:
     'Exit codes:\n  0  all checks passed, possibly with warnings\n  1  a check failed\n  2  invalid arguments or configuration',
   passed: 'All checks passed.',
   failed: '{count} {count:check|checks} failed.',
   valid: '{file} is valid.',
 
-  connected: 'Connected to {cluster}, which runs Proxmox VE {version}.',
+  connected: 'Connected to {cluster} (Proxmox VE {version}).',
   unreachable: 'Cannot connect ({reason}). Check the address, the port and the firewall.',
   untrusted:
     'The certificate is not trusted ({reason}). Its fingerprint is {fingerprint}. Compare it with the one under System > Certificates in Proxmox, and then set fingerprint, caFile or ca.',
@@ -20,31 +20,31 @@ export const checkMessages = defineMessages('cliCheck', {
   forbidden: 'The credential lacks a privilege ({reason}). Grant it the PVEAuditor role on /.',
   notProxmox: 'the response is not a Proxmox VE cluster status',
   notVerified:
-    'The server is not authenticated, so the credential could be intercepted. Use https with fingerprint, caFile or ca.',
+    "The server's identity is not verified, so the credential could be intercepted. Use https with fingerprint, caFile or ca.",
   differentClusters:
     'The endpoints belong to different clusters: {clusters}. Configure each cluster under its own name.',
   privilegesUnknown:
-    'Proxmox returned the privileges of the credential in an unknown format. Check the address.',
+    "Proxmox returned the credential's privileges in an unexpected format. Check the address.",
   privilegeOn: '{privilege} on {path}',
   cannotRead:
-    'Proxmox hides data from this credential, because it lacks {privileges}. Grant the PVEAuditor role on / to the token and to its user.',
+    'Proxmox hides data from this credential because it lacks {privileges}. Grant the PVEAuditor role on / to the token and to its user.',
   cannotOperate:
     'Writes are enabled, but some operations will fail because the credential lacks {privileges}. Grant the privileges that you need.',
-  readPrivileges: 'The credential can read everything. Some operations would also require {privileges}.',
-  allPrivileges: 'The credential has the privileges for reading and for all operations.',
+  readPrivileges: 'The credential has full read access. Some operations would also require {privileges}.',
+  allPrivileges: 'The credential has all required privileges.',
 
-  noStore: 'No store is configured. The aggregator is read-only, and loses its alarm history on a restart.',
-  storeWritable: 'The store at {location} accepts writes.',
-  storeMissing: 'No store exists at {location} yet. The first start will create it.',
+  noStore:
+    'No store is configured. The aggregator is read-only and will lose its alarm history when it restarts.',
+  storeWritable: 'The store at {location} is writable.',
+  storeMissing: 'No store exists at {location} yet. It will be created when the aggregator first starts.',
   storeNotCreatable:
     'No store exists at {location}, and this user cannot create it. Check the path and its permissions.',
   storeOlder:
-    'The store at {location} is from an older version. The next start will upgrade it, so run the backup command first.',
-  storeUnusable: 'Cannot use the store ({reason}). Check its free space and the permissions of this user.',
+    'The store at {location} is from an older version. It will be upgraded when the aggregator next starts, so run the backup command first.',
+  storeUnusable: "Cannot use the store ({reason}). Check the free disk space and this user's permissions.",
   noKey: 'No API key exists, so every request will be rejected. Run "keys bootstrap".',
   noChannel: 'No channel is configured, so alarms are only shown in the editor. Add notifications.channels.',
-  channels:
-    '{count} {count:channel is|channels are} configured. Run "test-notification" to test the delivery.',
+  channels: '{count} {count:channel is|channels are} configured. Run "test-notification" to test delivery.',
   netboxConnected: 'Connected to NetBox {version}.',
   netboxFailed: 'Cannot use NetBox ({reason}). Check its URL and token.',
 });

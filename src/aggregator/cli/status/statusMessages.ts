@@ -2,35 +2,38 @@ import { defineMessages } from '../../../base/messageCatalog.ts';
 
 /** Help and output of the `status` command. */
 export const statusMessages = defineMessages('cliStatus', {
-  summary: 'print the fleet and its alarms, with Nagios exit codes',
+  summary: 'print cluster status and alarms, with Nagios exit codes',
   description:
-    'Prints the state of each cluster and all alarms, from a running aggregator or directly from Proxmox. Acknowledged alarms count like any others.',
-  configOption: 'read the clusters of this configuration directly; alarms that need a history are not raised',
+    'Prints the state of each cluster and all alarms, from a running aggregator or directly from Proxmox. Acknowledged alarms still affect the exit code.',
+  configOption:
+    'query the clusters in this configuration directly; alarms that depend on history are not raised',
   clusterOption: 'report only this cluster (repeatable)',
   timeoutOption: 'report UNKNOWN after this time (default: {seconds})',
   exitCodes:
-    'Exit codes:\n  0  OK: no critical alarm and no warning\n  1  WARNING: at least one warning\n  2  CRITICAL: at least one critical alarm\n  3  UNKNOWN: no critical alarm, but a cluster or the aggregator could not be read; or invalid arguments',
+    'Exit codes:\n  0  OK: no critical alarms or warnings\n  1  WARNING: at least one warning\n  2  CRITICAL: at least one critical alarm\n  3  UNKNOWN: no critical alarm, but a cluster or the aggregator could not be queried; or invalid arguments',
 
   sourceRequired: 'Specify either --url URL or --config FILE.',
-  timedOut: 'The status could not be read within {seconds}s. Check the connections, or increase --timeout.',
-  notOffered: '{server} does not serve alarms. Check the address, or upgrade the aggregator.',
-  unknownCluster: 'No cluster is named {cluster}. Check the name, and the clusters of the API key.',
-  marksUnreadable: 'The nodes and storages that are marked as intentionally off could not be read. {reason}',
-  noClusters: 'There are no clusters. Check the configuration, and the clusters of the API key.',
+  timedOut:
+    'Timed out after {seconds}s while getting the status. Check the connections, or increase --timeout.',
+  notOffered: '{server} does not report alarms. Check the address, or upgrade the aggregator.',
+  unknownCluster: 'Cluster {cluster} was not found. Check the name, and that the API key has access to it.',
+  marksUnreadable:
+    'Could not load the list of nodes and storages that are marked as intentionally off. {reason}',
+  noClusters: 'No clusters were found. Check the configuration and which clusters the API key can access.',
 
   totals:
     '{critical} critical {critical:alarm|alarms} and {warning} {warning:warning|warnings} in {clusters} {clusters:cluster|clusters}',
   totalsWithUnknown:
-    '{critical} critical {critical:alarm|alarms} and {warning} {warning:warning|warnings}, {unknown} of {clusters} {clusters:cluster|clusters} not fully read',
+    '{critical} critical {critical:alarm|alarms} and {warning} {warning:warning|warnings}, {unknown} of {clusters} {clusters:cluster|clusters} not fully checked',
   cluster:
     '{quorum}, {online} of {nodes} {nodes:node|nodes} online, {running} of {guests} {guests:guest|guests} running',
   quorate: 'quorate',
   notQuorate: 'no quorum',
   split: 'split',
   standalone: 'standalone',
-  unreadable: 'Could not be read ({reason}).',
-  notRead: 'Has not been read completely yet.',
-  quorumUnknown: 'Did not report its quorum.',
+  unreadable: 'Query failed ({reason}).',
+  notRead: 'Not fully loaded yet.',
+  quorumUnknown: 'The quorum status was not reported.',
   guestsHidden: 'Guests are hidden because the credential lacks {privilege} on {path}.',
   alarmsHeading: 'Alarms:',
   guests: 'Guests: {guests}',

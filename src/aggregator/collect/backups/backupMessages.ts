@@ -2,11 +2,11 @@ import { defineMessages } from '../../../base/messageCatalog.ts';
 
 /** Why a part of the backup coverage is unknown. */
 export const backupMessages = defineMessages('backupCoverage', {
-  notRead: 'The backup jobs have not been read yet.',
-  clusterUnreadable: 'The cluster could not be read: {reason}',
+  notRead: 'The backup jobs have not been loaded yet.',
+  clusterUnreadable: 'The cluster could not be queried: {reason}',
   jobsUnreadable: 'The backup jobs could not be read: {reason}',
   tasksUnreadable: 'The backup tasks of {node} could not be read: {reason}',
-  tasksNotRead: 'The backup tasks of {node} have not been read yet.',
+  tasksNotRead: 'The backup tasks on {node} have not been loaded yet.',
   tasksHidden: 'The backup tasks of {node} are not visible. Grant Sys.Audit on /nodes/{node}.',
   nodeOffline: '{node} is offline, so its backup tasks cannot be read.',
   logUnreadable: 'The log of a recent backup task on {node} could not be read.',
@@ -20,7 +20,7 @@ export const backupMessages = defineMessages('backupCoverage', {
   contentNotRead: 'The backups on {storage} have not been listed yet.',
   storageUnavailable: 'Storage {storage} is unavailable or not visible.',
   privilegesUnknown:
-    'No backups are listed on {storage}, but the privileges to see them could not be checked.',
-  configNotRead: "The guest's configuration has not been read yet.",
+    "No backups are listed on {storage}, but they may be hidden. The API token's privileges could not be checked.",
+  configNotRead: "The guest's configuration has not been loaded yet.",
   snapshotsUnreadable: 'The snapshots could not be read: {reason}',
 });

@@ -3,13 +3,13 @@ import { defineMessages } from '../../../base/messageCatalog.ts';
 /** Rejections, warnings and results for the changes that the NetBox plugin sends. */
 export const branchChangeMessages = defineMessages('branchChange', {
   clusterUnknown:
-    '{vm} is not in a NetBox cluster that belongs to a Proxmox endpoint. Assign it to one, or run Full Update to link the cluster.',
+    '{vm} is not in a NetBox cluster that belongs to a Proxmox endpoint. Assign it to such a cluster, or run Full Update to link the cluster.',
   clusterConflict:
     'The NetBox cluster and the sync state of {vm} refer to different Proxmox clusters. Correct its cluster in NetBox and run Full Update. A branch cannot move a guest between clusters.',
   endpointUnavailable:
     'The Proxmox endpoint for {cluster} is disabled or not registered with the aggregator. Enable it in NetBox and run Full Update.',
   endpointsForbidden:
-    'The NetBox token cannot view Proxmox endpoints, so the write setting of {cluster} cannot be checked. Grant it that permission.',
+    'The NetBox token cannot view Proxmox endpoints, so the aggregator cannot check whether {cluster} allows writes. Grant the token that permission.',
   writesDisabled:
     'The Proxmox endpoint {endpoint} does not allow writes. Turn on "Allow Proxmox-side writes" for it in NetBox.',
   netboxEndpoint: 'NetBox endpoint {id}',
@@ -44,20 +44,20 @@ export const branchChangeMessages = defineMessages('branchChange', {
   nodeRequired: '{vm} needs a node. Set the target node in its Proxmox VM intent.',
   cloneDiskNames: 'Give the disks of {vm} the same names as in its template, for example scsi0.',
   diskNotFound:
-    'Disk "{disk}" of {vm} does not match a disk in Proxmox. Give it its Proxmox name, such as {example}.',
+    'Disk "{disk}" of {vm} does not match a disk in Proxmox. Rename it to match its name in Proxmox, such as {example}.',
   noFreeVmid: "No free VMID was found in {cluster}. Enter one in the VM's sync state.",
 
   disksNotCompared: '{cause} Its virtual disks were not compared.',
   cloneInterfaces:
     'A clone keeps the network interfaces of its template. The VLANs, bridges and MAC addresses in NetBox are not applied.',
-  noInterfaces: 'The guest will have no network interface, because NetBox lists none.',
-  rootDiskOnly: 'Only the root disk of a container is created, because NetBox does not store mount paths.',
-  noDisks: 'The guest will have no disk, because NetBox lists none.',
+  noInterfaces: 'The guest will have no network interfaces because none are defined in NetBox.',
+  rootDiskOnly: 'Only the root disk of a container is created because NetBox does not store mount paths.',
+  noDisks: 'The guest will have no disks because none are defined in NetBox.',
   renameDisks:
     'Proxmox uses disk names such as scsi0. Rename {disks} in NetBox so that the sync can match by name.',
-  disksNotDeleted: 'Disks that the branch deletes are not deleted in Proxmox.',
+  disksNotDeleted: 'Disks that are deleted in the branch are not deleted in Proxmox.',
   interfacesNotApplied: 'Changes to network interfaces are not applied.',
-  statusNotApplied: 'The guest is not started or stopped to match its status.',
+  statusNotApplied: 'The guest is not started or stopped to match its status in NetBox.',
   notMigrated: 'The guest is not migrated.',
 
   guestInCluster: '{guest} in {cluster}',

@@ -2,7 +2,7 @@ import { defineMessages } from '../../../base/messageCatalog.ts';
 
 /** Warnings of hardware discovery. Those in lower case are the reason in `failed` or `sshFailed`. */
 export const hardwareDiscoveryMessages = defineMessages('hardwareDiscovery', {
-  skipped: 'Hardware discovery skipped {nodes}. A node needs a device and an SSH credential in NetBox.',
+  skipped: 'Hardware discovery skipped {nodes}. Each node needs a device and an SSH credential in NetBox.',
   failed: 'Hardware discovery on {node}: {reason}.',
   serialPreserved:
     'Hardware discovery on {node} found the serial number {discovered} but kept {current}. Clear the value in NetBox to use the discovered one.',
@@ -11,7 +11,7 @@ export const hardwareDiscoveryMessages = defineMessages('hardwareDiscovery', {
   nodesUnreadable: 'Hardware discovery cannot read the nodes and their SSH credentials from NetBox: {reason}',
   noAddress: 'the device has no primary IP address',
   credentialUnavailable:
-    "the plugin did not return the SSH credential. This happens when the node's ID is also another node's device ID",
+    "the plugin did not return the SSH credential. This happens when the node's ID matches another node's device ID",
   sshFailed: 'SSH to {host} failed: {reason}',
   netboxFailed: 'a request to NetBox failed: {reason}',
   commandFailed: '"{command}" failed',
@@ -21,7 +21,7 @@ export const hardwareDiscoveryMessages = defineMessages('hardwareDiscovery', {
   connectionFailed: '{reason}. Check the address, the port and the firewall',
   hostKeyMismatch:
     'the host key ({fingerprint}) does not match the pinned key. Verify the key on the node before you update the SSH credential',
-  noSupportedKey: 'no supported type',
+  noSupportedKey: 'unsupported key type',
   invalidPrivateKey: 'the private key cannot be read. Store a key without a passphrase',
   loginRejected: 'the login was rejected. Check the user name and the key or password in the SSH credential',
   commandRejected: 'the host refused to run a command: {reason}',

@@ -4,8 +4,8 @@ import { defineMessages } from '../../../base/messageCatalog.ts';
 export const syncStageMessages = defineMessages('syncStage', {
   comparing: 'Comparing {clusters} with NetBox',
   comparingAll: 'Comparing all clusters with NetBox',
-  waiting: 'Waiting for another sync of this NetBox',
-  readingCluster: 'Reading the cluster',
+  waiting: 'Waiting for another NetBox sync to finish',
+  readingCluster: 'Querying the cluster',
   readingGuests: 'Reading the guest configurations',
   readingNetBox: 'Reading NetBox',
   writing: 'Writing to NetBox',
@@ -14,7 +14,7 @@ export const syncStageMessages = defineMessages('syncStage', {
   incomplete: 'The NetBox sync is incomplete',
   more: 'and {count} more',
   clusterUnavailable: '{cluster} was skipped: {reason}',
-  guestListTimeout: 'The guest list of {clusters} did not arrive within a minute.',
+  guestListTimeout: 'Timed out after one minute waiting for the guest list of {clusters}.',
   objectMissing: '{name} does not exist in Proxmox or cannot be written.',
   question:
     '{label} ({name}) was skipped because it already exists in NetBox ({origin}). If it is the same object, adopt it in the Proxbox extension or run: proxbox-aggregator sync --adopt {name}',
@@ -22,11 +22,11 @@ export const syncStageMessages = defineMessages('syncStage', {
   manyOrphans:
     '{count} VMs in NetBox no longer exist in Proxmox. Review them in the Proxbox extension or run: {command}',
   orphansToMark:
-    'These VMs no longer exist in Proxmox: {names}. The next sync will mark them, because Delete orphan VMs is on.',
+    'These VMs no longer exist in Proxmox: {names}. The next sync will mark them as decommissioning because "Delete orphan VMs" is enabled.',
   orphansFound:
     'These VMs no longer exist in Proxmox: {names}. Mark them as decommissioning in the Proxbox extension or run: {command}',
   orphansMarked:
-    'These VMs no longer exist in Proxmox and were marked as decommissioning: {names}. Delete them under Soft-deleted VMs.',
+    'These VMs no longer exist in Proxmox and were marked as decommissioning: {names}. You can delete them under Soft-deleted VMs.',
   oneEndpointRequired: 'Use proxmox_endpoint_ids to select exactly one registered endpoint.',
   noEndpoint: 'None of these Proxmox endpoints is registered and enabled.',
   invalidIds: 'Expected a comma-separated list of IDs.',

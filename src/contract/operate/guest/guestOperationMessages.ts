@@ -21,7 +21,7 @@ export const guestOperationMessages = defineMessages('guestOperation', {
   paused: 'Paused.',
   resetProgress: 'Resetting',
   resetWarning:
-    'The VM will restart immediately, without a shutdown. Data not yet written to disk will be lost.',
+    'The VM will restart immediately, without a clean shutdown. Data not yet written to disk will be lost.',
   resetNotForContainers: 'Containers cannot be reset. Stop and start the container instead.',
   reset: 'Reset.',
 
@@ -60,15 +60,15 @@ export const guestOperationMessages = defineMessages('guestOperation', {
   backupModeOption:
     'Backup mode for a running guest. With the default, `snapshot`, the guest keeps running, but a container on a storage without snapshot support is suspended briefly.',
   backupProtectedOption:
-    'Protects the backup from pruning. It does not count toward the backup limit of the storage.',
+    "Protects the backup from pruning. A protected backup does not count toward the storage's backup limit.",
   backedUp: 'Backed up to {storage}.',
 
   cloneProgress: 'Cloning',
   cloneNameOption:
-    'Name of the new guest. It gets the next free VMID, a copy of the disks, and the same settings, including static IP addresses and start at boot.',
+    'Name of the new guest. The clone gets the next free VMID, a copy of the disks, and the same settings, including static IP addresses and start at boot.',
   cloneLinkedOption: 'Shares the disks of a template instead of copying them.',
   invalidCloneName: 'Enter a valid DNS name with only letters, digits, dots and hyphens.',
-  cloneOneAtATime: 'Only one guest can be cloned at a time, because each clone needs its own name.',
+  cloneOneAtATime: 'Only one guest can be cloned at a time because each clone needs its own name.',
   cloned: 'Cloned as {name}.',
 
   moveDiskProgress: 'Moving a disk of',

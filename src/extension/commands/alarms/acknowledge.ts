@@ -113,7 +113,7 @@ async function tryShareAcknowledgement(services: Services, alarm: Alarm, note: N
     return true;
   } catch (error) {
     if (!isUnsupportedRoute(error)) {
-      logger.warn('Failed to share an acknowledgment', { error });
+      logger.warn('Failed to store an acknowledgment on the aggregator', { error });
       void showWarning(messages.acknowledgedLocally());
     }
     return false;

@@ -57,7 +57,7 @@ export const demoCommandMessages = defineMessages('demoCommand', {
 
   scenarioTitle: 'Run Scenario',
   selectScenario: 'Select a scenario to run on a simulated cluster',
-  noClusterToFail: 'No simulated cluster has HA resources to recover. Remove the demo and start it again.',
+  noClusterToFail: 'No simulated cluster has HA resources to fail over. Remove the demo and start it again.',
   scenarioRunning:
     'A simulated failure is already in progress. Wait until it ends, or cancel it in its notification.',
   scenarioProgress: 'Scenario on {cluster}',

@@ -7,7 +7,8 @@ export const intentCommandMessages = defineMessages('intentCommand', {
   selectDocumentToApply: 'Select the document whose plan you want to apply',
   selectDocumentToCancel: 'Select the document whose remaining steps you want to cancel',
   selectClusterForDocument: 'Select the cluster for the new document',
-  selectConnection: 'Several connections include this cluster. Select the one to use for the plan.',
+  selectConnection:
+    'This cluster is available through several connections. Select the one to use for the plan.',
   notAnIntentDocument:
     '{file} is not an intent document. The file name must end in .proxbox-intent.yaml or .proxbox-intent.json.',
   noDocuments: 'This workspace has no intent documents. Create one with "Proxbox: New Intent Document".',

@@ -2,7 +2,7 @@ import { defineMessages } from '../../../base/messageCatalog.ts';
 
 /** Prompts and results of the commands that connect, compare and update NetBox. */
 export const netboxCommandMessages = defineMessages('netboxCommand', {
-  connectTitle: 'Connect NetBox',
+  connectTitle: 'Connect to NetBox',
   addressPrompt: 'Enter the URL that you use to open NetBox in a browser.',
   pinnedCertificate: 'Pinned certificate',
   pinnedDescription: 'Accept only the certificate pinned in your settings',
@@ -14,7 +14,7 @@ export const netboxCommandMessages = defineMessages('netboxCommand', {
   connected:
     'NetBox is connected. The NetBox view shows the differences. Nothing is written until you update NetBox.',
   connectedWithoutNodes:
-    'NetBox is connected. It is used only for direct connections to Proxmox nodes. An aggregator server uses the NetBox in its own configuration.',
+    'NetBox is connected. This instance is used only for direct connections to Proxmox nodes. An aggregator server uses the NetBox instance in its own configuration.',
   disconnectQuestion: 'Disconnect NetBox?',
   disconnectDetail: 'The address and token will be removed. The data in NetBox is not affected.',
   disconnectButton: 'Disconnect NetBox',
@@ -41,7 +41,7 @@ export const netboxCommandMessages = defineMessages('netboxCommand', {
   nothingToCleanUp: '{host} has no virtual machines whose guests were deleted from Proxmox.',
   markQuestion: 'Mark {count} {count:virtual machine|virtual machines} as decommissioning?',
   markDetail:
-    'These guests no longer exist in Proxmox. After they are marked, you can delete them from NetBox.',
+    'These guests no longer exist in Proxmox. Once they are marked, you can delete them from NetBox.',
   markButton: 'Mark as Decommissioning',
   deleteQuestion: 'Delete {count} {count:virtual machine|virtual machines} from NetBox at {host}?',
   deleteDetail: 'This cannot be undone. The NetBox page lists everything that will be deleted.',

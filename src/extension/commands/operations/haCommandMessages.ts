@@ -57,7 +57,7 @@ export const haCommandMessages = defineMessages('haCommand', {
   disableFailback: 'Turn failback off',
   prioritiesTitle: 'Node Priorities',
   prioritiesPrompt:
-    'Add priorities such as {node}:2. HA prefers higher numbers. Without numbers, all nodes are equal.',
+    'Add priorities such as {node}:2. HA prefers higher numbers. If you omit priorities, all nodes are treated equally.',
   resourceLocation: '{state} on {node}',
   resourceStateUnknown: 'Unknown state',
   tooFewResources: 'This cluster does not have enough HA resources for this rule. Add guests to HA first.',

@@ -29,7 +29,7 @@ export const operationCommandMessages = defineMessages('operationCommand', {
   nodeNameMismatch: 'The node name does not match.',
   createProtectedBackup: 'Create Protected Backup',
   oneNodeAtATime:
-    '{operation} works on one node at a time. Check the cluster before you continue with the next node.',
+    '{operation} can be run on only one node at a time. Check the cluster before you continue with the next node.',
 
   drainOperation: 'Drain Node',
   selectNodeToDrain: 'Select a node to drain',
@@ -40,7 +40,7 @@ export const operationCommandMessages = defineMessages('operationCommand', {
   draining: 'Draining',
   selectGuestsToMigrate: 'Select the guests to migrate despite the risk',
   selectGuestsToShutDown:
-    'These guests have no known target node. Select the ones to shut down. The others will keep running.',
+    'No target node was found for these guests. Select the ones to shut down. The others will keep running.',
   retryDrain: 'Retry on Other Nodes…',
   showAll: 'Show All',
 

@@ -30,7 +30,7 @@ export const approvedActionMessages = defineMessages('approvedAction', {
   deletionIncomplete: 'The deletion is still running or stopped partway.',
   configRemains:
     'Proxmox reported: {error}. The disks of guest {vmid} were deleted, but its configuration remains on {node}. Remove the guest in Proxmox.',
-  disksUnknown: 'The aggregator cannot check whether all disks still exist.',
+  disksUnknown: 'The aggregator cannot determine which disks still exist.',
   allDisksDeleted:
     'Proxmox reported: {error}. All disks of guest {vmid} on {node} were deleted ({deleted}), but its configuration remains. Remove the guest in Proxmox.',
   someDisksDeleted:
@@ -44,10 +44,10 @@ export const approvedActionMessages = defineMessages('approvedAction', {
   snapshotNotLatest:
     '{disk} of guest {vmid} in {cluster} is on {storage}, which can only roll back to the latest snapshot. Delete {newer} first, or choose the latest snapshot.',
   dataLost: 'All data written to the disks since the snapshot will be lost.',
-  runningWillRestart: 'The running guest will be powered off without a shutdown, then started again.',
+  runningWillRestart: 'The running guest will be powered off without a clean shutdown, then started again.',
   runningWillResume:
-    'The running guest will be powered off without a shutdown, then resumed from the RAM saved in the snapshot.',
-  stoppedWillResume: 'The guest is not running. It will be resumed from the RAM saved in the snapshot.',
+    'The running guest will be powered off without a clean shutdown, then resumed from the memory state saved in the snapshot.',
+  stoppedWillResume: 'The guest is not running. It will resume from the memory state saved in the snapshot.',
   stoppedWillStayOff: 'The guest is not running and will stay off.',
   settingChanges: '{key} will change from {current} to {restored}.',
   settingRestored: '{key} will be set to {restored}.',
@@ -58,8 +58,8 @@ export const approvedActionMessages = defineMessages('approvedAction', {
   partlyRolledBack:
     'Proxmox reported: {error}. Guest {vmid} is {status} and locked (rollback), and some of its disks may have been rolled back to {snapshot}. Unlock it in Proxmox and roll back again.',
   failedAfterRollback: 'The guest was rolled back, but a later step failed: {error}.',
-  guestRunning: 'It is running.',
-  guestStatus: 'It is {status}.',
-  notRestarted: 'It was running before and is now {status}. Start it.',
-  restartUnknown: 'It was running before, but its current state cannot be read: {error}.',
+  guestRunning: 'The guest is running.',
+  guestStatus: 'The guest is {status}.',
+  notRestarted: 'The guest was running before the rollback and is now {status}. Start it manually.',
+  restartUnknown: 'The guest was running before the rollback, but its current state cannot be read: {error}.',
 });

@@ -15,7 +15,7 @@ export const overwriteMessages = defineMessages('overwrite', {
   staysStopped: 'The guest is stopped and will stay off.',
   mustBeStopped: 'The guest must be shut down before the request is executed. It will stay off afterward.',
   otherSettingsReplaced:
-    'Pending changes will be discarded. The backup will replace the notes, and the firewall rules if it has any.',
+    'Pending changes will be discarded, and the notes will be replaced. If the backup contains firewall rules, they will replace the current rules.',
 
   guestRemoved:
     'The restore failed: {error}. Proxmox removed guest {vmid}, and its data may be lost. Check the task log, then restore a backup to VMID {vmid}.',
