@@ -60,7 +60,7 @@ export const previewMessages = defineMessages('rollingPreview', {
   previewExpired: 'The preview has expired or belongs to another cluster. Request a new preview.',
   blocked: 'The rolling update cannot start. {reasons}',
   consentRequired:
-    'The rolling update must shut down the {count:guest|guests} {vmids}. Allow the shutdown, or migrate or stop {count:it|them} and request a new preview.',
+    'The rolling update must shut down {count:guest|guests} {vmids}. Allow the shutdown, or migrate or stop {count:it|them} and request a new preview.',
   runUnknown: 'Rolling update {uuid} was not found.',
   otherNodeInProgress:
     'A rolling update started by {actor} is in progress on {node}, so two nodes could be down at once. Pause or cancel the rolling update first.',

@@ -15,7 +15,7 @@ export const missingDataMessages = defineMessages('haMissingData', {
   armStateMissing: 'The cluster did not report whether HA is armed.',
   armStateMissingForRecovery:
     'The cluster did not report whether HA is armed. A disarmed HA stack recovers no guests.',
-  disarmTimeMissing: 'HA is disarmed, but the cluster did not report when it was disarmed.',
+  disarmTimeMissing: 'HA is disarmed, but the cluster did not report for how long.',
   disarmedBeforeMonitoring: 'HA was disarmed before monitoring started, so the duration is unknown.',
   resourcesIgnoredWhileDisarmed:
     'HA is disarmed and ignores its resources, so their placement was not checked.',

@@ -37,7 +37,7 @@ export const explanationMessages = defineMessages('haExplanation', {
     '{sid} stays on {node} because it is already running there. {candidates} are equally eligible, and HA does not move a resource just to balance load.',
   onlyAvailableNode: '{sid} is on {node} because no other node is available.',
   keptTogether: '{sid} is on {node} because it is kept together with {others}.',
-  onlyAllowedNode: '{sid} is on {node}. {rule} allows no other available node.',
+  onlyAllowedNode: '{sid} is on {node}. {rule} does not allow any other available node.',
   preferredNode: '{sid} is on {node}. {rule} prefers this node.',
   keptApart: '{sid} is on {node} because it is kept apart from resources on the other nodes.',
   violatesRulesStuck: '{sid} violates its rules on {node}, but no other node is eligible. {reason}',

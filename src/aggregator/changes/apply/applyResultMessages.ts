@@ -44,7 +44,7 @@ export const applyResultMessages = defineMessages('applyResult', {
   resultUnknown: 'The result of this change is unknown.',
   cause: 'Cause: {reason}.',
   guestUnchanged: 'The guest was still unchanged after {seconds}s.',
-  settingsUnchanged: '{keys} had still not changed after {seconds}s.',
+  settingsUnchanged: 'After {seconds}s, {keys} still had not changed.',
   acceptedButUnreadable:
     'Proxmox accepted the change, but the aggregator could not determine whether it is active or pending.',
   diskSizeUnchanged: '{disk} still has its previous size.',

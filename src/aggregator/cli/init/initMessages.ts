@@ -2,7 +2,7 @@ import { defineMessages } from '../../../base/messageCatalog.ts';
 
 /** Help, questions and output of the `init` command. */
 export const initMessages = defineMessages('cliInit', {
-  summary: 'create a configuration for the first cluster, and the first API key',
+  summary: 'set up the first cluster and create the first API key',
   description:
     'Connects to a Proxmox VE cluster and creates a configuration file, a secrets file, a store and the first API key. When run in a terminal, it prompts for missing values. Only the key is printed to standard output. Existing files are never overwritten.',
   configOption: 'configuration file to create (default: {file})',

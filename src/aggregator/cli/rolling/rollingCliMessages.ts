@@ -22,7 +22,7 @@ export const rollingCliMessages = defineMessages('cliRolling', {
   rebootOnlyOption: 'reboot each node without installing updates',
   alwaysRebootOption: 'reboot each node even if its update does not require it',
   acceptRisksOption: 'migrate guests even if the migration is risky, instead of shutting them down',
-  nodeOption: 'include this node, in the given order (repeatable; default: all nodes)',
+  nodeOption: 'node to include; nodes are processed in the order given (repeatable; default: all nodes)',
   allowShutdownOption: 'comma-separated VMIDs of the guests that may be shut down',
   yesOption: 'start without asking for confirmation',
   detachOption: 'exit after starting or canceling, instead of following the run',

@@ -17,7 +17,7 @@ export const branchChangeMessages = defineMessages('branchChange', {
 
   netboxUnreadable: 'NetBox cannot be read ({reason}).',
   vmNotFound: 'NetBox has no matching virtual machine.',
-  namedVmNotFound: 'NetBox has no matching virtual machine {vm}.',
+  namedVmNotFound: 'NetBox has no matching virtual machine for {vm}.',
   requestWithoutCluster: "NetBox's deletion request does not identify a cluster.",
   unresolved: '{cause} {detail} Nothing was changed. Check the NetBox endpoint and its token in the plugin.',
   noVmidGiven: 'The change does not include a VMID.',
