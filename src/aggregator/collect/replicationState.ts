@@ -2,6 +2,8 @@ import type { LateReplication, Replica, ReplicationTarget } from '../../contract
 import { nextOccurrence, parseCalendarEvent } from '../../pve/calendarEvent.ts';
 import type { ReplicationState } from '../../pve/clusterRecords.ts';
 
+/** Determines whether replication jobs are failing or late. */
+
 const hourMs = 3_600_000;
 
 const defaultSchedule = '*/15';

@@ -7,6 +7,8 @@ import { type AlarmKind, alarmKind, isAlarmKind } from './alarmKinds.ts';
 import type { AlarmSource } from './alarmSource.ts';
 import { failedNodes, isNextFailureRelevant } from './failedNodes.ts';
 
+/** Determines whether an alarm rule had all of its data, so that an absent alarm can count as ended. */
+
 /** What is needed to decide whether a rule could have raised an alarm. */
 export interface InputContext {
   readonly source: AlarmSource;

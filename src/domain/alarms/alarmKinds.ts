@@ -1,5 +1,7 @@
 import type { AlarmSeverity } from '../../contract/model/alarmSeverity.ts';
 
+/** Defines every kind of alarm, with its order and its notification settings. */
+
 /**
  * Kinds of notifications. Each has its own setting, `proxbox.notifications.<kind>`. `margin` is for a cluster without
  * spare votes, `reading` for an unreachable cluster, `deletion` for approval requests, and `start` for the startup

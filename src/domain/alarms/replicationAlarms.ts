@@ -9,6 +9,8 @@ import type { AlarmKind } from './alarmKinds.ts';
 import { guestsWithVmids } from './guestNames.ts';
 import { upkeepAlarmMessages as messages } from './upkeepAlarmMessages.ts';
 
+/** The alarm rules for storage replication jobs. */
+
 type Job = Pick<LateReplication, 'vmid' | 'target'>;
 type SyncedJob = Pick<LateReplication, 'lastSyncMs'>;
 

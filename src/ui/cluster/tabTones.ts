@@ -10,6 +10,8 @@ import { outagesWithoutQuorum } from '../text/quorumLoss.ts';
 import type { ClusterTab } from './clusterPageKey.ts';
 import type { ClusterView } from './clusterTabView.ts';
 
+/** Determines the severity marker on each tab of the cluster page. */
+
 /** The alarms whose cause each tab shows. */
 const clusterTabKinds: Readonly<Record<ClusterTab, readonly AlarmKind[]>> = {
   nodes: ['nodeLost', 'nodeFailing', 'nodeFlapping', 'nodeExhausted', 'nodeSilent', 'plannedOutage'],

@@ -127,9 +127,13 @@ export class Tree {
     return this.#menu(label).choose(path);
   }
 
-  /** VS Code reuses a row's element for another row when the tree changes, so a click can reach the wrong one. */
+  /**
+   * VS Code reuses a row's element for another row when the tree changes, so a click can reach the wrong one. Two rows
+   * can then look focused, but the tree has only one active descendant.
+   */
   #menu(label: string): ContextMenu {
     const page = this.pane.page();
-    return new ContextMenu(page, this.row(label), this.row(label).and(page.locator('.focused')));
+    const active = this.pane.locator('xpath=.//*[@id = ancestor::*/@aria-activedescendant]');
+    return new ContextMenu(page, this.row(label), this.row(label).and(active));
   }
 }

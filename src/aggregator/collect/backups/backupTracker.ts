@@ -22,6 +22,8 @@ import type { NodeTaskState } from './guestJobState.ts';
 import { type JobObservation, observeJobs } from './jobChanges.ts';
 import { type ScheduledJob, toScheduledJob } from './scheduledJob.ts';
 
+/** Polls a cluster's backup jobs and tasks, and publishes their state. */
+
 const minuteMs = 60_000;
 
 /** The key of the job list, which is the same on every node. */

@@ -9,6 +9,8 @@ import {
 import type { BackupJobRecord } from '../../../pve/clusterRecords.ts';
 import type { BackupRun } from './backupHistory.ts';
 
+/** Matches backup tasks to the scheduled jobs that may have started them. */
+
 const minuteMs = 60_000;
 
 /** The scheduler checks its jobs once a minute and starts them one after another. */
