@@ -12,7 +12,7 @@ export const collectMessages = defineMessages('collect', {
   nodeFailed: '{node}: {reason}',
   listOverdue: 'no response for more than {seconds}s',
   addressTimedOut: 'this address is not responding, but the cluster is reachable at another address',
-  nodeOffline: '{node} is offline.',
+  nodeOffline: '{node} is offline or unreachable.',
   nodeNotResponding: '{node} is not responding: {reason}',
   clusterWithNodes: 'cluster "{name}" ({nodes})',
   standaloneNode: 'standalone node {node}',

@@ -16,7 +16,7 @@ export const quorumAlarmMessages = defineMessages('quorumAlarm', {
   othersMayHaveQuorum:
     'If the network is partitioned, {nodes} may still have quorum and be running {count:its|their} guests.',
   checkOthersFirst:
-    'Run "pvecm status" on {nodes} before you force quorum or move guests. Then restore network or power.',
+    'Check the power and network of {nodes}. Do not force quorum or move guests while "pvecm status" on {count:its console|their consoles} shows quorum.',
   selfFencing: 'Nodes with HA guests self-fence after about 60s without quorum.',
   watchdogReset:
     'After about 60s, the watchdog will reset {nodes}, which will stop {count} {count:guest|guests}.',

@@ -123,12 +123,13 @@ function noQuorumAlarm(input: AlarmContext): Alarm {
       node === null
         ? messages.noQuorumUnnamedExplanation()
         : messages.noQuorumExplanation({ node: nameText(node) }),
+      // The Overview shows only the first line, and this warning prevents a split brain.
+      ...(majority === null ? [] : [messages.othersMayHaveQuorum(majority)]),
       ...(share.count === 0 || unreachableGuestCount === 0 ? [] : [messages.reachableGuests(share)]),
       ...(offline.length === 0
         ? []
         : [messages.unreachableNodes({ nodes: nodesText(offline), count: offline.length })]),
       ...(unreachableGuestCount === 0 ? [] : [messages.unreachableGuests({ count: unreachableGuestCount })]),
-      ...(majority === null ? [] : [messages.othersMayHaveQuorum(majority)]),
       ...describeSelfFencing(input, online),
       ...(rejected === null ? [] : [rejected.caveat]),
     ].join(' '),

@@ -44,8 +44,12 @@ export function blockedState(
       ? null
       : messages.blockedStorages({ count: names.length, storages: formatNames(names) }),
   );
+  // Ceph's commands hang while its monitors have no quorum.
+  const nextStep = cephIoOf(ceph).hasLostMonitorQuorum(new Set(offline))
+    ? messages.noMonitorQuorumNextStep()
+    : messages.blockedNextStep();
   return {
-    state: stateView(messages.blocked, 'fail', 'database', explanation, messages.blockedNextStep()),
+    state: stateView(messages.blocked, 'fail', 'database', explanation, nextStep),
     storages: blocked.map(({ storage }) => storage),
   };
 }

@@ -58,10 +58,17 @@ export class CephIo {
     const gap = explainMissingStatus(this.#ceph);
     const reported = this.#ofStorage(storage, (pools, pool) => pools.current(pool));
     if (gap === null) return reported;
-    const { total, left, needed } = this.#countMonitors((node) => offline.has(node ?? ''));
-    if (this.#ceph.state === 'failed' && total > 0 && left < needed)
-      return blocks(cephMessages.monitorsHaveNoQuorum({ left, total, needed }));
+    if (this.hasLostMonitorQuorum(offline))
+      return blocks(
+        cephMessages.monitorsHaveNoQuorum(this.#countMonitors((node) => offline.has(node ?? ''))),
+      );
     return worstVerdict([unknown(gap), reported]);
+  }
+
+  /** Returns whether Ceph is not responding while too many of its monitors are on these nodes. */
+  hasLostMonitorQuorum(offline: ReadonlySet<string>): boolean {
+    const { total, left, needed } = this.#countMonitors((node) => offline.has(node ?? ''));
+    return this.#ceph.state === 'failed' && total > 0 && left < needed;
   }
 
   /** Returns whether a storage serves I/O without these nodes. Pass the nodes that are already offline too. */

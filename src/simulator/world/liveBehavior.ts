@@ -49,6 +49,8 @@ class LiveBehavior implements WorldBehavior {
   readonly #jobs: GuestJobs;
   readonly #ha: HaStack;
   readonly #moves: SpontaneousMoves | null;
+  /** The nodes that have booted and have not started their guests yet. Proxmox waits for quorum first. */
+  readonly #awaitingQuorum = new Set<SimNode>();
   #statsAtMs = new Map<string, number>();
 
   constructor({ cluster, random, faults, spontaneousMoves, speed, nowMs }: LiveBehaviorOptions) {
@@ -77,6 +79,7 @@ class LiveBehavior implements WorldBehavior {
       this.#updateMembership(node, nowMs);
     }
     this.#cluster.quorate = isMainPartitionQuorate(this.#cluster);
+    for (const node of this.#awaitingQuorum) this.#startBootGuests(node, nowMs);
     for (const node of this.#cluster.nodes.values()) {
       if (node.power === 'on' && nowMs >= node.nextStatsAtMs) this.#refreshStats(node, nowMs);
     }
@@ -274,9 +277,14 @@ class LiveBehavior implements WorldBehavior {
     for (const guest of this.#guestsOn(node)) stopGuest(guest);
     this.#updateMembership(node, nowMs);
     this.#ha.onNodeBooted(node);
-    if (!node.member) return;
+    this.#awaitingQuorum.add(node);
+  }
+
+  #startBootGuests(node: SimNode, nowMs: number): void {
+    if (node.power !== 'on' || !node.member || !this.#cluster.quorate) return;
+    this.#awaitingQuorum.delete(node);
     for (const guest of this.#guestsOn(node)) {
-      const canStart = guest.lock === null || guest.lock === 'suspended';
+      const canStart = guest.status === 'stopped' && (guest.lock === null || guest.lock === 'suspended');
       if (guest.onboot && canStart && !this.#isHandledByHa(guest)) this.#jobs.start(guest, nowMs);
     }
   }

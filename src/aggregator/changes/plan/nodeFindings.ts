@@ -18,8 +18,10 @@ export function nodeFindings(facts: ClusterFacts, node: string, isCreation: bool
     const names = facts.nodes.map(({ name }) => name).join(', ');
     return [blocked('node_unknown', planFindingMessages.nodeUnknown({ node, available: names }), 'node')];
   }
-  if (found.online === false)
-    return [blocked('node_offline', planFindingMessages.nodeOffline({ node }), 'node')];
+  if (found.online === false) {
+    const format = isCreation ? planFindingMessages.targetOffline : planFindingMessages.nodeOffline;
+    return [blocked('node_offline', format({ node }), 'node')];
+  }
   if (found.online === null)
     return [blocked('node_state_unknown', planFindingMessages.nodeStateUnknown({ node }), 'node')];
   if (!isCreation)

@@ -28,7 +28,8 @@ export const planFindingMessages = defineMessages('planFinding', {
   networkWithoutAddress: 'cloud_init.network has no effect without an address. Remove it.',
 
   nodeUnknown: 'The cluster has no node named {node}. Available nodes: {available}.',
-  nodeOffline: 'Node {node} is offline. Bring it back online or choose another node.',
+  nodeOffline: 'Node {node} is offline or unreachable. Bring it back online.',
+  targetOffline: 'Node {node} is offline or unreachable. Bring it back online or choose another node.',
   nodeStateUnknown: 'Proxmox did not report whether {node} is online. Try again later.',
   nodeInMaintenance: 'Node {node} is in maintenance mode.',
   targetInMaintenance: 'Node {node} is in maintenance mode. Disable maintenance mode or choose another node.',

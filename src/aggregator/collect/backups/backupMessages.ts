@@ -8,7 +8,7 @@ export const backupMessages = defineMessages('backupCoverage', {
   tasksUnreadable: 'The backup tasks of {node} could not be read: {reason}',
   tasksNotRead: 'The backup tasks on {node} have not been loaded yet.',
   tasksHidden: 'The backup tasks of {node} are not visible. Grant Sys.Audit on /nodes/{node}.',
-  nodeOffline: '{node} is offline, so its backup tasks cannot be read.',
+  nodeOffline: '{node} is offline or unreachable, so its backup tasks cannot be read.',
   logUnreadable: 'The log of a recent backup task on {node} could not be read.',
   timeZoneUnknown: 'The time zone of {node} could not be read: {reason}',
   scheduleUnknown: 'The schedule "{schedule}" of backup job {job} could not be interpreted.',

@@ -90,6 +90,18 @@ describe('alarms in a simulated incident', () => {
       assert.equal(nextStep === quorumAlarmMessages.checkOthersFirst(others), mayHaveQuorum);
     });
 
+  it('count all guests of a node that booted without quorum, which start once it returns', async () => {
+    await open({ addressing: 'firstNode' });
+    const statuses = () => new Set(cluster.guestsOn('sim-n01').map(({ status }) => status));
+    for (const name of ['sim-n02', node]) setPower(name, false);
+    await cluster.run(5 * minute);
+    assert.deepEqual(statuses(), new Set(['stopped']));
+    assert.ok(explanationOf('quorumLost').includes(quorumAlarmMessages.bootedGuests({ count: 3 })));
+    for (const name of ['sim-n02', node]) setPower(name, true);
+    await cluster.run(5 * minute);
+    assert.deepEqual(statuses(), new Set(['running']));
+  });
+
   it('do not suggest quorum for nodes that report that they have none', async () => {
     await open({ ha: 0 });
     for (const name of ['sim-n02', node]) setIsolated(name, true);

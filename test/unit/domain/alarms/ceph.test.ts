@@ -186,6 +186,10 @@ describe('Ceph alarms', () => {
   it('explain a timeout by the monitors on offline nodes', async () => {
     const ceph = await readCeph({ ...twoPools, monitors: ['pve3'], responses: { '/status': timeout } });
     assert.ok((await alarmsFor(ceph, ['pve3'])).includes('critical cephBlocked 101 104'));
+    assert.equal(
+      fixture.alarms().find(({ kind }) => kind === 'cephBlocked')?.nextStep,
+      cephStateMessages.noMonitorQuorumNextStep(),
+    );
   });
 
   it('show a block on the storage, the pages and the reboot prompt until it ends', async () => {
