@@ -10,7 +10,7 @@ export interface SyncArguments {
   readonly clusters: readonly string[];
   readonly adopt: readonly string[];
   readonly sweepCode: string | null;
-  readonly deletes: boolean;
+  readonly shouldDelete: boolean;
   /** `null` uses the branch from the configuration. */
   readonly branch: string | null;
   readonly shouldWait: boolean;
@@ -55,7 +55,7 @@ export function readSyncArguments(args: readonly string[]): SyncArguments | null
     clusters: options.cluster ?? [],
     adopt,
     sweepCode: sweep ?? null,
-    deletes: options.delete === true,
+    shouldDelete: options.delete === true,
     branch: options.branch ?? null,
     shouldWait: options.wait === true,
     timeoutMs: timeoutS * 1000,

@@ -248,14 +248,14 @@ export class FleetStore {
     }: Pick<FleetSnapshot, 'epoch' | 'seq' | 'serverTimeMs' | 'clusters'>,
     nowMs: number,
   ): void {
-    const isServerRestarted = this.#position !== null && this.#position.epoch !== epoch;
+    const hasServerRestarted = this.#position !== null && this.#position.epoch !== epoch;
     this.#position = { epoch, seq };
     this.#clockOffsetMs = nowMs - serverTimeMs;
     this.#pendingClusters.clear();
-    if (isServerRestarted) this.#retain(clusters);
+    if (hasServerRestarted) this.#retain(clusters);
     else this.#retained.clear();
     // The new process may be a version that reports no alarms.
-    if (isServerRestarted) for (const key of [...this.#alarms.keys()]) this.setAlarms(key, undefined);
+    if (hasServerRestarted) for (const key of [...this.#alarms.keys()]) this.setAlarms(key, undefined);
   }
 
   /** Retains the records of clusters that the restarted server has not loaded yet. */

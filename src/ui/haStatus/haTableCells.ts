@@ -138,10 +138,10 @@ function resourceCells(
             text: nameText(resource.node),
             action: { kind: 'open', id: model.nodeId(entry.id, resource.node) },
           },
-    wanted: config.requestState,
-    limits: { text: constraints.length === 0 ? '–' : constraints.map(nameText).join(', ') },
-    restarts: config.maxRestart,
-    moves: config.maxRelocate,
+    requestedState: config.requestState,
+    constraints: { text: constraints.length === 0 ? '–' : constraints.map(nameText).join(', ') },
+    maxRestart: config.maxRestart,
+    maxRelocate: config.maxRelocate,
     failback: config.failback,
     comment: { text: resource.comment === null ? '' : plainText(resource.comment, 120) },
   };
@@ -154,7 +154,7 @@ function ruleCells(model: FleetModel, id: string, state: StateView): Cells | und
   return {
     name: { text: nameText(rule.name), action: { kind: 'reveal', id } },
     state: healthCell(state),
-    asks: { text: describeRule(rule) },
+    description: { text: describeRule(rule) },
     members: { text: listText(rule.resources), sort: rule.resources.length },
     strict: rule.kind === 'resourceAffinity' ? { text: '–' } : flagCell(rule.strict),
     conflict: {

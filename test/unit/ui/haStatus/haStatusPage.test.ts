@@ -137,7 +137,7 @@ describe('the HA tab', () => {
     );
     const resource = row(model, 'resources', 'ha:demo.prod/vm:101');
     assert.deepEqual(
-      ['restarts', 'moves', 'failback', 'node'].map((id) => cell(resource, id)?.text),
+      ['maxRestart', 'maxRelocate', 'failback', 'node'].map((id) => cell(resource, id)?.text),
       ['0', notReported, notReported, unknown],
     );
   });
@@ -212,8 +212,11 @@ describe('the HA tab', () => {
       rules: [buildRule('db-apart', { errors: { resources: ['too few resources'] } })],
     });
     const resource = row(model, 'resources', 'ha:demo.prod/vm:101');
-    assert.equal(cell(resource, 'limits')?.text, 'db, db-apart');
-    assert.equal(cell(resource, 'wanted')?.text, haFieldMessages.requestStateDiffers({ state: 'started' }));
+    assert.equal(cell(resource, 'constraints')?.text, 'db, db-apart');
+    assert.equal(
+      cell(resource, 'requestedState')?.text,
+      haFieldMessages.requestStateDiffers({ state: 'started' }),
+    );
     const rule = row(model, 'rules', 'rule:demo.prod/db-apart');
     assert.deepEqual(
       [cell(rule, 'state')?.text, cell(rule, 'conflict')?.text],
