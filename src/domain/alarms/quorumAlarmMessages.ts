@@ -10,19 +10,20 @@ export const quorumAlarmMessages = defineMessages('quorumAlarm', {
   noQuorumUnnamedExplanation:
     'The connected node has no quorum, so no changes can be made and no guests can be started.',
   reachableGuests: '{count} of the {total} guests at risk {count:is|are} on {nodes}.',
-  unreachableNodes: '{nodes} {count:is|are} unreachable.',
+  unreachableNodes: '{count:Node|Nodes} {nodes} {count:is|are} unreachable.',
+  cephBlocked: 'Ceph I/O is blocked on {nodes}.',
   restoreNodes: 'Restore network or power to {nodes}.',
   unreachableGuests: '{count} {count:guest|guests} on the unreachable nodes may already be down.',
   othersMayHaveQuorum:
     'If the network is partitioned, {nodes} may still have quorum and be running {count:its|their} guests.',
   checkOthersFirst:
-    'Check the power and network of {nodes}. Do not force quorum or move guests while "pvecm status" on {count:its console|their consoles} shows quorum.',
+    'Check the power and network of {nodes}. Do not force quorum or move guests unless {count:it is|they are} powered off.',
   selfFencing: 'Nodes with HA guests self-fence after about 60s without quorum.',
   watchdogReset:
     'After about 60s, the watchdog will reset {nodes}, which will stop {count} {count:guest|guests}.',
   watchdogOverdue: 'The watchdog has probably reset {nodes} by now.',
   booted: '{nodes} {count:has|have} restarted without quorum.',
-  bootedGuests: '{count} {count:guest|guests} there will stay down until quorum returns.',
+  bootedGuests: '{count} {count:guest|guests} cannot start there until quorum returns.',
   certificateRejected:
     '{nodes} could not be queried because of a certificate error and may still have quorum.',
   certificateRejectedNextStep:

@@ -5,6 +5,7 @@ import type { ActionButton } from '../../contract/panels.ts';
 import { timedText } from '../../contract/timedText.ts';
 import { fenceS } from '../../ha/prediction/haTimings.ts';
 import { votesForQuorum } from '../../ha/quorumMargin.ts';
+import { blockedState } from '../states/cephStates.ts';
 import { isRecoverable } from '../states/haResourceStates.ts';
 import { marginMessage, votesText } from '../states/quorumStates.ts';
 import { isProblemTone } from '../states/states.ts';
@@ -93,7 +94,7 @@ function describePartitionRecovery(input: AlarmContext, nodes: readonly string[]
 
 function noQuorumAlarm(input: AlarmContext): Alarm {
   const { source, entry, context } = input;
-  const { quorum } = entry.record;
+  const { quorum, ceph } = entry.record;
   const offline = source.offlineNodes(entry.id);
   const online = [...source.index(entry.id).ids.node]
     .flatMap((id) => source.node(id)?.name ?? [])
@@ -106,6 +107,7 @@ function noQuorumAlarm(input: AlarmContext): Alarm {
     total: guests.length,
     nodes: nodesText(online),
   };
+  const isCephBlocked = ceph !== null && online.length > 0 && blockedState(ceph, offline) !== null;
   const node = quorum.answeringNode;
   const rejected = describeRejectedNodes(quorum);
   const others = rejected === null ? possibleMajority(input, offline, online) : [];
@@ -125,6 +127,7 @@ function noQuorumAlarm(input: AlarmContext): Alarm {
         : messages.noQuorumExplanation({ node: nameText(node) }),
       // The Overview shows only the first line, and this warning prevents a split brain.
       ...(majority === null ? [] : [messages.othersMayHaveQuorum(majority)]),
+      ...(isCephBlocked ? [messages.cephBlocked({ nodes: nodesText(online) })] : []),
       ...(share.count === 0 || unreachableGuestCount === 0 ? [] : [messages.reachableGuests(share)]),
       ...(offline.length === 0
         ? []

@@ -15,7 +15,7 @@ export const cephStateMessages = defineMessages('cephState', {
   blockedNextStep:
     'Run "ceph health detail" on a node, then restore the missing OSDs or monitors, or free up space. Do not restart the guests. They will recover once I/O resumes.',
   noMonitorQuorumNextStep:
-    'Restore power or network to the nodes that run Ceph monitors. Do not restart the guests. They will recover once I/O resumes.',
+    'Restore power or network to the nodes that run Ceph monitors. Do not restart frozen guests. They will recover once I/O resumes.',
 
   degraded: 'degraded',
   recovering: 'recovering',

@@ -69,7 +69,7 @@ export const guestTableMessages = defineMessages('guestTable', {
   backupsFailed: 'Backups and snapshots could not be updated. {error}',
   addressesFailed: 'Addresses could not be updated. {error}',
 
-  notRunningState: 'Not running',
+  notRunningState: 'Not running here',
   lockedState: 'Locked',
   fencingState: 'Fencing',
   noNodeState: 'No node',

@@ -34,7 +34,7 @@ export const overviewMessages = defineMessages('overview', {
   onlineOfTotal: '{online} / {total}',
   offlineCount: '{count} offline',
   unreachableCount: '{count} unreachable',
-  withoutQuorumCount: '{count} without quorum',
+  withoutQuorumCount: '{count} online without quorum',
   maintenanceCount: '{count} in maintenance',
   offCount: '{count} intentionally off',
   guestsRunning: 'Guests running',

@@ -102,6 +102,13 @@ describe('alarms in a simulated incident', () => {
     assert.deepEqual(statuses(), new Set(['running']));
   });
 
+  it('say that Ceph is blocked once its monitors have lost quorum too', async () => {
+    await open({ addressing: 'firstNode' });
+    for (const name of ['sim-n02', node]) setPower(name, false);
+    await cluster.run(5 * minute);
+    assert.ok(explanationOf('quorumLost').includes(quorumAlarmMessages.cephBlocked({ nodes: 'sim-n01' })));
+  });
+
   it('do not suggest quorum for nodes that report that they have none', async () => {
     await open({ ha: 0 });
     for (const name of ['sim-n02', node]) setIsolated(name, true);
