@@ -127,8 +127,10 @@ describe('guest operations under adverse conditions', () => {
       anyOf(messagePattern(changeServiceMessages.nothingChanged), runningOnPve1),
     );
     for (const vmid of [4_001, 4_002]) assert.equal(cluster().store.guestNodes.get(vmid), 'pve1');
-    // Without quorum, pve1 self-fences. It then restarts its guests, except locked ones.
+    // Without quorum, pve1 self-fences. Once quorum returns, it restarts its guests, except locked ones.
     const { guests } = cluster();
+    await until(() => guests.get(4_002)?.status === 'stopped');
+    for (const node of ['pve2', 'pve3']) await service.admin(`/nodes/${node}/power`, { on: true });
     await until(() => guests.get(4_001)?.status === 'stopped' && guests.get(4_002)?.status === 'running');
     assert.equal(guests.get(4_001)?.lock, 'migrate');
   });

@@ -17,7 +17,7 @@ export const quorumAlarmMessages = defineMessages('quorumAlarm', {
   othersMayHaveQuorum:
     'If the network is partitioned, {nodes} may still have quorum and be running {count:its|their} guests.',
   checkOthersFirst:
-    'Check the power and network of {nodes}. Do not force quorum or move guests unless {count:it is|they are} powered off.',
+    'Check the power and network of {nodes}. Do not force quorum or move guests unless {count:that node is|those nodes are} powered off.',
   selfFencing: 'Nodes with HA guests self-fence after about 60s without quorum.',
   watchdogReset:
     'After about 60s, the watchdog will reset {nodes}, which will stop {count} {count:guest|guests}.',
