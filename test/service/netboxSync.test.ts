@@ -124,14 +124,14 @@ describe('the sync command', () => {
     );
     assert.equal(writes(), before);
     const { sweepCode } = await inProcess({ isDryRun: true });
-    await inProcess({ sweepCode, deletes: true });
+    await inProcess({ sweepCode, shouldDelete: true });
     assert.deepEqual(await status(), { value: 'decommissioning', label: 'decommissioning' });
     await assert.rejects(
-      inProcess({ sweepCode, deletes: true }),
+      inProcess({ sweepCode, shouldDelete: true }),
       messagePattern(netboxSyncMessages.sweepCodeOutdated),
     );
     const marked = await inProcess({ isDryRun: true });
-    const lines = reportLines(await inProcess({ sweepCode: marked.sweepCode, deletes: true }));
+    const lines = reportLines(await inProcess({ sweepCode: marked.sweepCode, shouldDelete: true }));
     assert.deepEqual(
       lines.filter((line) => line.includes('scratch')),
       [`- virtual machine scratch (${netboxChangeMessages.deletedInProxmox()})`],

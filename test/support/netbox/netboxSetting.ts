@@ -13,7 +13,7 @@ const usualArguments: SyncArguments = {
   clusters: [],
   adopt: [],
   sweepCode: null,
-  deletes: false,
+  shouldDelete: false,
   branch: null,
   shouldWait: false,
   timeoutMs: 600_000,
