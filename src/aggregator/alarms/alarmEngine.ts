@@ -251,8 +251,8 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
   /** Whether a cluster's data is missing or old only because its first round has not ended yet. */
   #isUnread({ id, record }: ClusterEntry): boolean {
     if (record.freshness.lastAttemptMs === null) return true;
-    const lastKnown = this.model.lastKnown(id);
-    const isOld = lastKnown === 'stale' || lastKnown === 'neverRead';
+    const staleReason = this.model.staleReason(id);
+    const isOld = staleReason === 'stale' || staleReason === 'neverRead';
     return isOld && this.#session?.isFirstRoundPending(record) === true;
   }
 

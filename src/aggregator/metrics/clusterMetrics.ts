@@ -27,7 +27,7 @@ type Samples = Metric<ScrapedCluster>['samples'];
 
 /** Restricts a metric to clusters whose data is fresh and comes from a node with quorum. */
 export function onlyIfCurrent(samples: Samples): Samples {
-  return (input) => (input.context.lastKnown === null ? samples(input) : []);
+  return (input) => (input.context.staleReason === null ? samples(input) : []);
 }
 
 /** Restricts a metric to clusters in which a node has recently reported its quorum state. */
@@ -35,8 +35,8 @@ function onlyIfResponding(samples: Samples): Samples {
   return (input) => (isResponding(input) ? samples(input) : []);
 }
 
-function isResponding({ context: { lastKnown } }: ScrapedCluster): boolean {
-  return lastKnown === null || lastKnown === 'noQuorum';
+function isResponding({ context: { staleReason } }: ScrapedCluster): boolean {
+  return staleReason === null || staleReason === 'noQuorum';
 }
 
 const perNode = (value: (node: FleetRecords['nodes'][number]) => Sample[1]): Samples =>
@@ -80,7 +80,7 @@ export const clusterMetrics: readonly Metric<ScrapedCluster>[] = [
   {
     name: 'proxbox_cluster_quorate',
     help: 'Whether the cluster has quorum. A standalone node always has.',
-    samples: onlyIfResponding(({ context }) => single(context.lastKnown === null)),
+    samples: onlyIfResponding(({ context }) => single(context.staleReason === null)),
   },
   {
     name: 'proxbox_cluster_split',

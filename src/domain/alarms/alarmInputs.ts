@@ -209,8 +209,8 @@ export function hasRuleInputs(
   const inputs = isAlarmKind(kind) ? inputsByKind[kind] : undefined;
   const { sections, worksWithoutQuorum, coversOfflineNodes, isKnown } = inputs ?? defaultInputs;
   if (source.errors.firstOf(clusterId) !== null) return false;
-  const lastKnown = source.lastKnown(clusterId);
-  if (lastKnown !== null && !(lastKnown === 'noQuorum' && worksWithoutQuorum === true)) return false;
+  const staleReason = source.staleReason(clusterId);
+  if (staleReason !== null && !(staleReason === 'noQuorum' && worksWithoutQuorum === true)) return false;
   if (sections.some((name) => ['failed', 'never', 'unknown'].includes(cluster.sections[name].state)))
     return false;
   // Another aggregator may have raised the alarm from newer data. The resource list can lag behind the others.

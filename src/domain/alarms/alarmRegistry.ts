@@ -55,7 +55,7 @@ export class AlarmRegistry {
         ),
       ),
     );
-    if (this.#source.lastKnown(clusterId) === null) this.#clearEndedAcknowledgements(clusterId, alarms);
+    if (this.#source.staleReason(clusterId) === null) this.#clearEndedAcknowledgements(clusterId, alarms);
     this.#firstSeen.set(clusterId, new Map(alarms.map(({ id, sinceMs }) => [id, sinceMs])));
     this.#cache.set(clusterId, alarms);
     return alarms;

@@ -1,5 +1,5 @@
-import type { Finding } from '../../ha/checks/finding.ts';
-import type { ClusterContext, LastKnownReason } from '../model/clusterContext.ts';
+import type { Finding, StaleReason } from '../../ha/checks/finding.ts';
+import type { ClusterContext } from '../model/clusterContext.ts';
 import type { EvaluationErrors } from '../model/evaluationErrors.ts';
 import type { Health } from '../model/health.ts';
 import type { JoinedRecords } from '../model/joinedRecords.ts';
@@ -12,7 +12,7 @@ export interface AlarmSource extends JoinedRecords {
   readonly errors: EvaluationErrors;
   clusterIdOf(id: string): string | undefined;
   context(clusterId: string, nowMs?: number): ClusterContext | undefined;
-  lastKnown(clusterId: string): LastKnownReason;
+  staleReason(clusterId: string): StaleReason | null;
   findings(clusterId: string): readonly Finding[] | undefined;
   failureTolerance(clusterId: string): FailureTolerance | undefined;
   health(id: string): Health | undefined;

@@ -58,7 +58,7 @@ export function clusterAlarms(source: AlarmSource, clusterId: string, nowMs: num
     connectivityAlarms,
     flappingAlarms,
     rollingUpdateAlarms,
-    ...(input?.context.lastKnown === null ? currentDataRules : []),
+    ...(input?.context.staleReason === null ? currentDataRules : []),
   ];
   const alarms =
     input === undefined

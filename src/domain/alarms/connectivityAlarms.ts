@@ -35,16 +35,16 @@ const lastQuorumImpacts = {
 
 /** Returns the alarm for a cluster whose data is stale, was never loaded, or lacks the quorum status. */
 export function connectivityAlarms(input: AlarmContext): Alarm[] {
-  const { lastKnown, hasCurrentQuorumFailure } = input.context;
+  const { staleReason, hasCurrentQuorumFailure } = input.context;
   const { record, connection } = input.entry;
   // Polling is paused on purpose, so the data is not missing.
   if (connection.connection.state.kind === 'idle') return [];
   const failure = connectionFailure(connection, input.nowMs);
   if (failure !== null) return [unreachableAlarm(input, failure, true)];
-  if (lastKnown === null || lastKnown === 'noQuorum' || hasCurrentQuorumFailure) return [];
-  if (lastKnown === 'quorumUnknown') return [quorumUnknownAlarm(input)];
+  if (staleReason === null || staleReason === 'noQuorum' || hasCurrentQuorumFailure) return [];
+  if (staleReason === 'quorumUnknown') return [quorumUnknownAlarm(input)];
   const { error, consecutiveFailures } = record.freshness;
-  const isFirstRead = lastKnown === 'neverRead' && error === null && consecutiveFailures === 0;
+  const isFirstRead = staleReason === 'neverRead' && error === null && consecutiveFailures === 0;
   return isFirstRead ? [] : [plannedUnreachableAlarm(input, error) ?? unreachableAlarm(input, error, false)];
 }
 

@@ -40,7 +40,7 @@ const recoveryAfterShutdownS = fenceS + 10;
 export function failoverOf(model: AlarmSource, entry: ClusterEntry, nodeId: string): Failover | null {
   const node = model.node(nodeId);
   if (node === undefined || isNodeOffline(node) !== true || node.haState === 'gone') return null;
-  if (model.lastKnown(entry.id) !== null || isMaintenanceRequested(node)) return null;
+  if (model.staleReason(entry.id) !== null || isMaintenanceRequested(node)) return null;
   const { state } = entry.record.fencing;
   if (state === 'disarmed' || state === 'disarming') return null;
   const outcomes = model.recoveryPrediction(entry.id)?.outcomes;

@@ -38,15 +38,15 @@ function splitAlarm(input: AlarmContext): Alarm {
   const [minority, majority] = [partition(false), partition(true)];
   // Only nodes with a configured address are queried. The quorate partition reports which other nodes are missing.
   const missing =
-    context.lastKnown === null
+    context.staleReason === null
       ? source.offlineNodes(entry.id).filter((node) => !minority.includes(node))
       : [];
   const isolated = expectedGuests(input, [...minority, ...missing]);
   // Without data from the quorate partition, the status of every guest is unknown.
-  const guests = context.lastKnown === null ? isolated : expectedGuests(input);
+  const guests = context.staleReason === null ? isolated : expectedGuests(input);
   // Without current data, this is the cluster's only alarm, so it must not wait.
   const isJoining =
-    context.lastKnown === null && minority.length > 0 && minority.every((node) => isBooting(input, node));
+    context.staleReason === null && minority.length > 0 && minority.every((node) => isBooting(input, node));
   const common = {
     ...fieldsFromState(context.quorum),
     kind: 'splitView',
@@ -87,7 +87,7 @@ function isBooting({ source, entry, nowMs }: AlarmContext, node: string): boolea
 
 /** Describes how the quorate partition recovers the guests of these nodes, once it considers them offline. */
 function describePartitionRecovery(input: AlarmContext, nodes: readonly string[]): string[] {
-  if (input.context.lastKnown !== null) return [];
+  if (input.context.staleReason !== null) return [];
   const offline = offlineNodeGuests(input, nodes);
   return offline.down.length + offline.moved.all === 0 ? [] : [describeRecovery(offline, input.nowMs)];
 }

@@ -30,7 +30,7 @@ export function reportedClusterAlarms(
   const reported = update.alarms.map((alarm) => toAlarm(source, entry.connection, alarm, update));
   const explainsStaleData =
     state.kind === 'live' && reported.some(({ kind }) => alarmKind(kind).scope === 'cluster');
-  if (source.lastKnown(entry.id) !== null && !explainsStaleData) return null;
+  if (source.staleReason(entry.id) !== null && !explainsStaleData) return null;
   // Only the client knows the state of its connection, and which settings can fix a connection error.
   const own = localConnectivityAlarms(source, entry, nowMs);
   return [

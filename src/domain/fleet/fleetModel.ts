@@ -146,10 +146,10 @@ export class FleetModel extends EvaluatedRecords implements Disposable {
     this.#events.publish(change);
   }
 
-  /** Stores the findings of a cluster. They are valid until {@link lastKnown} changes. */
+  /** Stores the findings of a cluster. They are valid until {@link staleReason} changes. */
   setFindings(clusterId: string, reported: readonly Finding[]): void {
     if (this.clusterEntry(clusterId) === undefined) return;
-    if (this.results.setFindings(clusterId, reported, this.lastKnown(clusterId)))
+    if (this.results.setFindings(clusterId, reported, this.staleReason(clusterId)))
       this.#publishChanged([clusterId]);
   }
 

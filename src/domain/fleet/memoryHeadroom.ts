@@ -18,7 +18,7 @@ export function allocatedMemoryBytes(model: FleetModel, clusterId: string, node:
   const cluster = model.cluster(clusterId);
   if (cluster === undefined || missingPrivilegeFor(cluster, 'guests') !== null) return null;
   const { state, droppedRows } = cluster.sections.resources;
-  if (state !== 'read' || droppedRows > 0 || model.lastKnown(clusterId) !== null) return null;
+  if (state !== 'read' || droppedRows > 0 || model.staleReason(clusterId) !== null) return null;
   let total = 0;
   for (const id of model.index(clusterId).guestsOn(node)) {
     const guest = model.guest(id);

@@ -1,9 +1,8 @@
 import type { DrainProgress } from '../../contract/model/maintenance.ts';
 import { toneRank } from '../../contract/stateView.ts';
-import type { Finding } from '../../ha/checks/finding.ts';
+import type { Finding, StaleReason } from '../../ha/checks/finding.ts';
 import { type FailureTolerance, withUnknownBadge } from '../states/failureTolerance.ts';
 import { lastKnownState } from '../states/states.ts';
-import type { LastKnownReason } from './clusterContext.ts';
 import type { NetBoxStatus } from './netboxStatus.ts';
 import type { RecoveryPrediction } from './recoveryPrediction.ts';
 import type { WritePermissions } from './writePermissions.ts';
@@ -16,7 +15,7 @@ export class BackgroundResults {
   readonly #failureTolerance = new Map<string, FailureTolerance>();
   readonly #findings = new Map<
     string,
-    { readonly reported: readonly Finding[]; readonly asOf: LastKnownReason }
+    { readonly reported: readonly Finding[]; readonly asOf: StaleReason | null }
   >();
   readonly #drains = new Map<string, DrainProgress>();
   readonly #recoveryPredictions = new Map<string, RecoveryPrediction>();
@@ -24,7 +23,7 @@ export class BackgroundResults {
   readonly #permissions = new Map<string, WritePermissions>();
 
   /** Returns the failure tolerance of a cluster. It is marked as last known while the cluster's data is stale. */
-  failureTolerance(clusterId: string, asOf: LastKnownReason): FailureTolerance | undefined {
+  failureTolerance(clusterId: string, asOf: StaleReason | null): FailureTolerance | undefined {
     const state = this.#failureTolerance.get(clusterId);
     if (state === undefined || asOf === null) return state;
     return withUnknownBadge(lastKnownState(state));
@@ -49,13 +48,13 @@ export class BackgroundResults {
   }
 
   /** Returns the findings of a cluster, unless its data has become stale or current since they were computed. */
-  findings(clusterId: string, asOf: LastKnownReason): readonly Finding[] | undefined {
+  findings(clusterId: string, asOf: StaleReason | null): readonly Finding[] | undefined {
     const found = this.#findings.get(clusterId);
     return found?.asOf === asOf ? found.reported : undefined;
   }
 
   /** Stores the findings of a cluster, and returns whether they changed. */
-  setFindings(clusterId: string, reported: readonly Finding[], asOf: LastKnownReason): boolean {
+  setFindings(clusterId: string, reported: readonly Finding[], asOf: StaleReason | null): boolean {
     const before = this.findings(clusterId, asOf);
     if (before !== undefined && JSON.stringify(before) === JSON.stringify(reported)) return false;
     this.#findings.set(clusterId, { reported, asOf });

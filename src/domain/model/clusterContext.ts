@@ -1,6 +1,7 @@
 import type { Cluster } from '../../contract/model/cluster.ts';
 import { sectionNames } from '../../contract/model/sectionNames.ts';
 import type { StateView } from '../../contract/stateView.ts';
+import type { StaleReason } from '../../ha/checks/finding.ts';
 import { blockedStorageNames } from '../states/cephStates.ts';
 import { type ConnectionStatus, dataAge, freshnessState, lastReadMs } from '../states/freshnessStates.ts';
 import { fencingState, masterState } from '../states/haStackStates.ts';
@@ -10,13 +11,10 @@ import { lastKnownState } from '../states/states.ts';
 
 /** Evaluates the cluster-level states, such as data freshness, on which the health of each record depends. */
 
-/** Why a cluster's data is only its last known state; `null` while the data is current. */
-export type LastKnownReason = 'noQuorum' | 'quorumUnknown' | 'stale' | 'neverRead' | null;
-
 /** The cluster-level states at one point in time, and whether the cluster's data is current. */
 export interface ClusterContext {
   readonly cluster: Cluster;
-  readonly lastKnown: LastKnownReason;
+  readonly staleReason: StaleReason | null;
   readonly freshness: StateView;
   /** Whether a loss of quorum or a partition was reported recently, even if the rest of the data is stale. */
   readonly hasCurrentQuorumFailure: boolean;
@@ -43,14 +41,14 @@ export interface ContextInputs {
 export function clusterContext(cluster: Cluster, inputs: ContextInputs): ClusterContext {
   const { connection, nowMs } = inputs;
   const hasCurrentQuorumFailure = isQuorumFailureCurrent(cluster, connection, nowMs);
-  const reported = lastKnownReason(cluster, connection, nowMs);
-  const lastKnown = reported === null && inputs.isOutdated === true ? 'stale' : reported;
-  const isQuorumStale = !hasCurrentQuorumFailure && (lastKnown === 'stale' || lastKnown === 'neverRead');
+  const reported = staleReasonOf(cluster, connection, nowMs);
+  const staleReason = reported === null && inputs.isOutdated === true ? 'stale' : reported;
+  const isQuorumStale = !hasCurrentQuorumFailure && (staleReason === 'stale' || staleReason === 'neverRead');
   const stackContext = { resources: inputs.resources, nowMs, clockOffsetMs: connection.clockOffsetMs };
-  const markIfStale = (state: StateView): StateView => (lastKnown === null ? state : lastKnownState(state));
+  const markIfStale = (state: StateView): StateView => (staleReason === null ? state : lastKnownState(state));
   return {
     cluster,
-    lastKnown,
+    staleReason,
     hasCurrentQuorumFailure,
     freshness: freshnessState(cluster, connection, nowMs),
     quorum: isQuorumStale ? lastQuorumState(cluster.quorum, cluster) : quorumState(cluster.quorum, cluster),
@@ -65,7 +63,7 @@ export function clusterContext(cluster: Cluster, inputs: ContextInputs): Cluster
 }
 
 /** The HA status is reliable only if it is fresh and the connected node has quorum. */
-function lastKnownReason(cluster: Cluster, connection: ConnectionStatus, nowMs: number): LastKnownReason {
+function staleReasonOf(cluster: Cluster, connection: ConnectionStatus, nowMs: number): StaleReason | null {
   if (cluster.quorum.state === 'notQuorate' && isQuorumFailureCurrent(cluster, connection, nowMs))
     return 'noQuorum';
   const age = dataAge(cluster, connection, nowMs);
@@ -92,7 +90,7 @@ function isConnectedPartitionQuorate(cluster: Cluster): boolean {
 /** Returns a string that changes whenever the context changes the text of the cluster's rows. */
 export function contextSignature(context: ClusterContext): string {
   return [
-    context.lastKnown,
+    context.staleReason,
     context.cluster.name,
     context.cluster.master.node,
     context.cluster.placementModel,

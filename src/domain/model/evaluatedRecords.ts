@@ -4,12 +4,12 @@ import type { Guest } from '../../contract/model/guest.ts';
 import type { DrainProgress } from '../../contract/model/maintenance.ts';
 import type { HaRule } from '../../contract/model/placement.ts';
 import type { StateView } from '../../contract/stateView.ts';
-import type { Finding } from '../../ha/checks/finding.ts';
+import type { Finding, StaleReason } from '../../ha/checks/finding.ts';
 import type { FailureTolerance } from '../states/failureTolerance.ts';
 import { nodeStateWithoutQuorum, type ShutdownMode } from '../states/nodeStates.ts';
 import { isProblemTone, lastKnownState } from '../states/states.ts';
 import { BackgroundResults } from './backgroundResults.ts';
-import { type ClusterContext, clusterContext, type LastKnownReason } from './clusterContext.ts';
+import { type ClusterContext, clusterContext } from './clusterContext.ts';
 import type { ClusterIndex } from './clusterIndex.ts';
 import { type ClusterEntry, ConnectedRecords } from './connectedRecords.ts';
 import { EvaluationErrors } from './evaluationErrors.ts';
@@ -63,8 +63,8 @@ export class EvaluatedRecords extends ConnectedRecords implements JoinedRecords 
   }
 
   /** Returns why a cluster's data is not current, as of the last change or tick. */
-  lastKnown(clusterId: string): LastKnownReason {
-    return this.indexer.lastKnown(clusterId);
+  staleReason(clusterId: string): StaleReason | null {
+    return this.indexer.staleReason(clusterId);
   }
 
   /**
@@ -92,7 +92,7 @@ export class EvaluatedRecords extends ConnectedRecords implements JoinedRecords 
    * standalone node.
    */
   failureTolerance(clusterId: string): FailureTolerance | undefined {
-    return this.results.failureTolerance(clusterId, this.lastKnown(clusterId));
+    return this.results.failureTolerance(clusterId, this.staleReason(clusterId));
   }
 
   /** Returns the drain progress of a node in maintenance mode; `undefined` for other nodes and until computed. */
@@ -102,7 +102,7 @@ export class EvaluatedRecords extends ConnectedRecords implements JoinedRecords 
 
   /** Returns the findings of a cluster's HA configuration checks; `undefined` while a check is pending. */
   findings(clusterId: string): readonly Finding[] | undefined {
-    return this.results.findings(clusterId, this.lastKnown(clusterId));
+    return this.results.findings(clusterId, this.staleReason(clusterId));
   }
 
   /** Returns the NetBox data of a cluster, node or guest, if any was reported. */
@@ -138,7 +138,7 @@ export class EvaluatedRecords extends ConnectedRecords implements JoinedRecords 
     if (!this.isStale(id)) return health.state;
     const node = this.node(id);
     const isMembershipKnown =
-      this.lastKnown(clusterId) === 'noQuorum' && this.cluster(clusterId)?.sections.status.state === 'read';
+      this.staleReason(clusterId) === 'noQuorum' && this.cluster(clusterId)?.sections.status.state === 'read';
     return (
       (node !== undefined && isMembershipKnown ? nodeStateWithoutQuorum(node) : null) ??
       lastKnownState(health.state)
@@ -150,7 +150,7 @@ export class EvaluatedRecords extends ConnectedRecords implements JoinedRecords 
     const clusterId = this.indexer.clusterOf(id);
     const cluster = clusterId === undefined ? undefined : this.cluster(clusterId);
     if (clusterId === undefined || cluster === undefined) return false;
-    if (this.lastKnown(clusterId) !== null || this.#isOutdated(id)) return true;
+    if (this.staleReason(clusterId) !== null || this.#isOutdated(id)) return true;
     const staleRecords = staleRecordsOf(parseFleetId(id)?.kind as MemberKind, cluster);
     return staleRecords === 'good'
       ? !isProblemTone(this.health(id)?.state.tone ?? 'unknown')

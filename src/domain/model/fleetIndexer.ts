@@ -2,10 +2,11 @@ import type { Clock } from '../../base/clock.ts';
 import { internText } from '../../base/interner.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
+import type { StaleReason } from '../../ha/checks/finding.ts';
 import { isNodeOffline } from '../states/nodeStates.ts';
 import { AffectedRecords } from './affectedRecords.ts';
 import type { BackgroundResults } from './backgroundResults.ts';
-import { type ClusterContext, contextSignature, type LastKnownReason } from './clusterContext.ts';
+import { type ClusterContext, contextSignature } from './clusterContext.ts';
 import { ClusterIndex } from './clusterIndex.ts';
 import type { EvaluationErrors } from './evaluationErrors.ts';
 import { parseFleetId, toFleetId } from './fleetIds.ts';
@@ -44,7 +45,7 @@ export class FleetIndexer {
   readonly #clock: Clock;
   readonly #indexes = new Map<string, ClusterIndex>();
   readonly #clusterOf = new Map<string, string>();
-  readonly #lastKnown = new Map<string, LastKnownReason>();
+  readonly #staleReason = new Map<string, StaleReason | null>();
   readonly #signatures = new Map<string, string>();
   /** The VMIDs of each cluster's unexpectedly stopped guests, as of its last update. */
   readonly #stoppedGuests = new Map<string, readonly number[]>();
@@ -68,8 +69,8 @@ export class FleetIndexer {
   }
 
   /** Returns why a cluster's data is not current, as of its last refresh. */
-  lastKnown(clusterId: string): LastKnownReason {
-    return this.#lastKnown.get(clusterId) ?? null;
+  staleReason(clusterId: string): StaleReason | null {
+    return this.#staleReason.get(clusterId) ?? null;
   }
 
   /** Indexes one update of a store, and adds every affected record to `change`. */
@@ -103,7 +104,7 @@ export class FleetIndexer {
     }
     for (const map of [
       this.#indexes,
-      this.#lastKnown,
+      this.#staleReason,
       this.#signatures,
       this.#stoppedGuests,
       this.#guestListReadMs,
@@ -156,7 +157,7 @@ export class FleetIndexer {
     if (this.#signatures.get(clusterId) === signature) return;
     const isFirstContext = !this.#signatures.has(clusterId);
     this.#signatures.set(clusterId, signature);
-    this.#lastKnown.set(clusterId, context.lastKnown);
+    this.#staleReason.set(clusterId, context.staleReason);
     change.contexts.add(clusterId);
     if (isFirstContext) return;
     // Groups depend on the cluster's placement model and storages on its thresholds and Ceph. All are part of the signature.
@@ -276,7 +277,7 @@ export class FleetIndexer {
     if (id.startsWith('cluster:')) {
       affected.clusters.add(id);
       this.#model.errors.clear(id);
-      this.#lastKnown.delete(id);
+      this.#staleReason.delete(id);
       this.#signatures.delete(id);
       this.#stoppedGuests.delete(id);
       this.#guestListReadMs.delete(id);

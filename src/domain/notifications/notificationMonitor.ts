@@ -93,7 +93,7 @@ export class NotificationMonitor implements Disposable {
       const transitions = this.#clusters.get(id) ?? new ClusterTransitions();
       this.#clusters.set(id, transitions);
       const isComplete =
-        model.lastKnown(id) === null &&
+        model.staleReason(id) === null &&
         sections.status.state === 'read' &&
         sections.haStatus.state === 'read';
       transitions.observe(

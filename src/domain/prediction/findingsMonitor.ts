@@ -23,7 +23,7 @@ interface CheckState {
   pendingCheck: Disposable | null;
   /** The timer for the next check that is due because of time alone. */
   timedCheck: Disposable | null;
-  lastKnown: ReturnType<FleetModel['lastKnown']>;
+  staleReason: ReturnType<FleetModel['staleReason']>;
 }
 
 /**
@@ -85,8 +85,8 @@ export class FindingsMonitor implements Disposable {
   #handleChange(change: ModelChange): void {
     const clusters = this.#records.changedClusters(change);
     // A cluster whose data has become stale or current is checked immediately.
-    for (const [id, { lastKnown }] of this.#states)
-      if (lastKnown !== this.#model.lastKnown(id)) this.#schedule(id, 0);
+    for (const [id, { staleReason }] of this.#states)
+      if (staleReason !== this.#model.staleReason(id)) this.#schedule(id, 0);
     for (const id of clusters) this.#schedule(id, debounceMs);
   }
 
@@ -99,7 +99,7 @@ export class FindingsMonitor implements Disposable {
       steadyState: null,
       pendingCheck: null,
       timedCheck: null,
-      lastKnown: null,
+      staleReason: null,
     };
     this.#states.set(clusterId, state);
     if (state.pendingCheck !== null && delayMs > 0) return;
@@ -124,13 +124,13 @@ export class FindingsMonitor implements Disposable {
       return;
     }
     this.#records.track(clusterId);
-    const staleReason = this.#model.lastKnown(clusterId);
+    const staleReason = this.#model.staleReason(clusterId);
     const nowMs = this.#clock.now();
     const offsetMs = this.#model.clockOffsetMs(entry.connection.id);
     const signature = staleReason === null ? stabilitySignature(snapshot) : null;
     if (signature !== state.steadyState?.signature)
       state.steadyState = signature === null ? null : { signature, sinceMs: nowMs };
-    state.lastKnown = staleReason;
+    state.staleReason = staleReason;
     const input: FindingsInput = {
       snapshot,
       staleReason,

@@ -24,7 +24,7 @@ export function clusterSnapshotOf(model: FleetModel, clusterId: string): Cluster
  */
 export function snapshotForPrediction(model: FleetModel, clusterId: string): ClusterSnapshot | null {
   const snapshot = clusterSnapshotOf(model, clusterId);
-  if (snapshot === null || model.lastKnown(clusterId) !== 'stale') return snapshot;
+  if (snapshot === null || model.staleReason(clusterId) !== 'stale') return snapshot;
   const { freshness } = snapshot.cluster;
   const consecutiveFailures = Math.max(1, freshness.consecutiveFailures);
   return { ...snapshot, cluster: { ...snapshot.cluster, freshness: { ...freshness, consecutiveFailures } } };

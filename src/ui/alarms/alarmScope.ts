@@ -55,6 +55,6 @@ export function isFullyRead(model: FleetModel, scope: string): boolean {
 /** Returns the clusters of a scope whose data is not current or not complete. */
 export function incompleteClusters(model: FleetModel, scope: string): ClusterEntry[] {
   return selectedClusters(model, model.clusterIdOf(scope) ?? scope).filter(
-    ({ id, record }) => model.lastKnown(id) !== null || describeMissingSections(record).length > 0,
+    ({ id, record }) => model.staleReason(id) !== null || describeMissingSections(record).length > 0,
   );
 }

@@ -158,7 +158,7 @@ function outcomeOf(
   }
   // The alarm of an offline node replaces that of its degraded Ceph.
   const id = clusterId ?? '';
-  const ceph = kind === 'cephDegraded' && model.lastKnown(id) === null ? model.cluster(id)?.ceph : null;
+  const ceph = kind === 'cephDegraded' && model.staleReason(id) === null ? model.cluster(id)?.ceph : null;
   const offline = model.offlineNodes(id);
   const state = ceph == null || offline.length === 0 ? null : cephState(ceph, offline);
   return state !== null && isProblemTone(state.tone)

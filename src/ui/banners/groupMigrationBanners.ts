@@ -30,7 +30,7 @@ export function groupMigrationBanners(
   const reason =
     blockers.length > 0
       ? bannerMessages.migrationBlocked({ blockers: blockers.slice(0, 4).join(', ') })
-      : context.lastKnown === 'noQuorum'
+      : context.staleReason === 'noQuorum'
         ? bannerMessages.migrationNeedsQuorum()
         : bannerMessages.migrationNeedsNodes();
   return [

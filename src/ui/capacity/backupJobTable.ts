@@ -52,7 +52,7 @@ export function backupJobTable(
 function jobRow(model: FleetModel, entry: ClusterEntry, job: BackupJob, isAllClusters: boolean): TableRow {
   const cluster = clusterDisplayName(model, entry);
   const state = backupJobState(
-    model.lastKnown(entry.id) === null
+    model.staleReason(entry.id) === null
       ? { state: job.state, reason: job.state === 'unknown' ? job.reason : null }
       : { state: 'unknown', reason: messages.notCurrent() },
   );

@@ -70,7 +70,7 @@ function clusterRow(
   if (context === undefined) return undefined;
   const { cpu, memory, storage } = clusterCapacity(model, entry.id);
   // The figures of an unreachable cluster are only the last known values.
-  const isStale = context.lastKnown === 'stale' || context.lastKnown === 'neverRead';
+  const isStale = context.staleReason === 'stale' || context.staleReason === 'neverRead';
   const cluster = clusterDisplayName(model, entry);
   const name = isStale ? capacityMessages.staleCluster({ cluster }) : cluster;
   const { tone } = clusterState(model, context, entry.id);

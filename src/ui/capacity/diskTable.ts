@@ -53,7 +53,7 @@ function nodeRow(
 ): TableRow {
   const outdated = model.isOffline(entry.id, node.name)
     ? messages.nodeOffline()
-    : model.lastKnown(entry.id) === null
+    : model.staleReason(entry.id) === null
       ? null
       : messages.notCurrent();
   /** A problem stays visible when its part can no longer be read, but a good result does not. */

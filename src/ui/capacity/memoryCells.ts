@@ -27,7 +27,7 @@ export function allocationCell(allocation: Usage | null): Cell {
 /** Shows the N+1 headroom. It is a prediction, so it is unknown while the data is not current. */
 export function headroomCell(model: FleetModel, { id, record }: ClusterEntry): Cell {
   if (record.mode === 'standalone') return { text: '–', hint: messages.headroomStandalone(), sort: -1 };
-  if (model.lastKnown(id) !== null || record.sections.resources.state !== 'read')
+  if (model.staleReason(id) !== null || record.sections.resources.state !== 'read')
     return unknownCell(messages.headroomStale());
   const headroom = memoryHeadroom(model, id);
   if (headroom === null) return unknownCell(messages.valueNotReported());

@@ -36,7 +36,7 @@ export function areBackupsKnown(model: FleetModel, entry: ClusterEntry | undefin
     entry?.record.backups?.isComplete === true &&
     entry.record.backups.jobs?.every(({ state }) => state !== 'unknown') === true &&
     entry.record.failedBackups !== null &&
-    model.lastKnown(entry.id) === null
+    model.staleReason(entry.id) === null
   );
 }
 

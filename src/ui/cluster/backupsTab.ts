@@ -74,7 +74,7 @@ function coverageFacts(model: FleetModel, { entry, context, nowMs }: ClusterView
   const { ids, guestCounts } = model.index(entry.id);
   const total = ids.guest.size - guestCounts.templates;
   const isKnown =
-    context.lastKnown === null &&
+    context.staleReason === null &&
     entry.record.sections.resources.state === 'read' &&
     explainHiddenData(entry.record, 'guests') === null;
   const uncovered = isKnown ? (backups?.uncoveredCount ?? null) : null;

@@ -27,7 +27,7 @@ export function cephBlocks(model: FleetModel, { id, record: { ceph } }: ClusterE
   const checks = (ceph.status?.checks ?? []).map((check) => [
     { state: markIfStale(model, id, checkState(check)) },
   ]);
-  const note = model.lastKnown(id) === null ? null : text([{ quiet: messages.lastKnown() }]);
+  const note = model.staleReason(id) === null ? null : text([{ quiet: messages.lastKnown() }]);
   return [
     columns(
       'ceph',

@@ -26,7 +26,7 @@ import { countRunStates, countUnprotected } from './guestTotals.ts';
 export function clusterTiles(model: FleetModel, view: ClusterView): Tile[] {
   const { id, record } = view.entry;
   const { cpu, memory, storage } = clusterCapacity(model, id);
-  const isCurrent = view.context.lastKnown === null && record.sections.resources.state === 'read';
+  const isCurrent = view.context.staleReason === null && record.sections.resources.state === 'read';
   const totalSizeText = ({ max }: Usage): string => messages.ofSize({ size: formatBytes(max) });
   const staleDetail =
     hasLostQuorum(model, id) && record.sections.resources.state === 'read'
@@ -94,7 +94,7 @@ function nodesTile(model: FleetModel, { entry, context }: ClusterView): Tile {
   const label = messages.nodesOnline();
   const { ids } = model.index(entry.id);
   const total = ids.node.size;
-  const isCurrent = context.lastKnown === null && entry.record.sections.status.state === 'read';
+  const isCurrent = context.staleReason === null && entry.record.sections.status.state === 'read';
   const tally = minorityNodes(model, entry.id) ?? (isCurrent ? shownTally(model, entry.id, 'node') : null);
   if (tally === null || total === 0) return { label, value: unknown, detail: listedCount(total) };
   const count = [...ids.node].filter((id) => model.node(id)?.online === true).length;
@@ -131,7 +131,7 @@ function toleranceTile(model: FleetModel, { entry, context }: ClusterView): Tile
     return {
       label,
       value: unknown,
-      ...(context.lastKnown === null ? { detail: clusterLabelMessages.calculating() } : {}),
+      ...(context.staleReason === null ? { detail: clusterLabelMessages.calculating() } : {}),
     };
   const { tone, badge, explanation } = tolerance;
   if (tone === 'ok') return { label, value: commonMessages.yes(), detail: toleranceScope(model, entry.id) };

@@ -189,7 +189,7 @@ function partNotice(
   const node = guest?.node ?? null;
   if (error !== null && node !== null && entry !== undefined && model.isOffline(entry.id, node))
     return joinSentences(guestPageMessages.nodeOffline({ node: nameText(node) }), ageNotice(cachedAtMs));
-  if (error !== null && context?.lastKnown === 'stale')
+  if (error !== null && context?.staleReason === 'stale')
     return joinSentences(guestPageMessages.clusterStale(), ageNotice(cachedAtMs));
   if (error !== null) return errorNotice(error, cachedAtMs);
   return detail.guest === null ? notListedText(entry) : (emptyText ?? ageNotice(cachedAtMs));

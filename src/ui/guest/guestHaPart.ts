@@ -56,7 +56,7 @@ export function guestHaPart(
   const clusterPage: PageAction = { kind: 'open', id: clusterId ?? 'all', tab: 'ha' };
   const clusterName = entry === undefined ? guestPageMessages.itsCluster() : clusterDisplayName(model, entry);
   const isStale =
-    context === undefined || context.lastKnown !== null || staleRecordsOf('ha', context.cluster) !== 'none';
+    context === undefined || context.staleReason !== null || staleRecordsOf('ha', context.cluster) !== 'none';
   if (resource !== null) {
     const management = (isStale ? guestPageMessages.wasManagedBy : guestPageMessages.managedBy)({
       cluster: clusterName,
@@ -127,7 +127,7 @@ export function guestHaPart(
 
 /** Stale data cannot rule out that the guest has been added to HA since. */
 function isOutdated(context: ClusterContext | undefined): boolean {
-  return context === undefined || context.lastKnown === 'stale' || context.lastKnown === 'neverRead';
+  return context === undefined || context.staleReason === 'stale' || context.staleReason === 'neverRead';
 }
 
 /** Returns why the HA resource list may be incomplete; `null` if it was loaded in full. */

@@ -49,7 +49,7 @@ export function guestStatusPart(input: GuestPageInput): GuestPageModel['guest'] 
   const healthState = id === null ? undefined : model.health(id)?.state;
   const isStale =
     context === undefined ||
-    context.lastKnown !== null ||
+    context.staleReason !== null ||
     staleRecordsOf('guest', context.cluster) !== 'none';
   const isNodeOffline = entry !== undefined && model.isOffline(entry.id, guest.node);
   const lock = lockState(guest.lock);

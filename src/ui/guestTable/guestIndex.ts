@@ -131,7 +131,7 @@ export class GuestIndex {
       addresses: this.#details.addresses.get(id)?.value,
       signature: [
         ...clusterTerms(entry),
-        model.lastKnown(id),
+        model.staleReason(id),
         staleRecordsOf('guest', record),
         staleRecordsOf('ha', record),
       ].join('\n'),

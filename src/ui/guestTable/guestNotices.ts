@@ -34,7 +34,7 @@ function staleNotice(
   { id, record, connection }: ClusterEntry,
   nowMs: number,
 ): string | null {
-  const reason = model.lastKnown(id);
+  const reason = model.staleReason(id);
   const { readAtMs } = record.sections.resources;
   if (reason === null) return null;
   if (reason === 'neverRead') return messages.notLoaded();

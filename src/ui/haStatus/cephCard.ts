@@ -21,7 +21,7 @@ export function isBlockedWithoutQuorum(model: FleetModel, clusterId: string, { c
 
 /** Marks a state as last known while its cluster's data is not current. */
 export function markIfStale(model: FleetModel, clusterId: string, state: StateView): StateView {
-  return model.lastKnown(clusterId) === null || isBlockedWithoutQuorum(model, clusterId, state)
+  return model.staleReason(clusterId) === null || isBlockedWithoutQuorum(model, clusterId, state)
     ? state
     : lastKnownState(state);
 }

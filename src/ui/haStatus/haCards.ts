@@ -107,7 +107,7 @@ export function clusterCard(model: FleetModel, entry: ClusterEntry, context: Clu
 /** Returns a cluster's CPU load, free memory and free storage. */
 export function capacityFacts(model: FleetModel, { id, record }: ClusterEntry): Fact[] {
   const { cpu, memory, storage } = clusterCapacity(model, id);
-  const isCurrent = model.lastKnown(id) === null && record.sections.resources.state === 'read';
+  const isCurrent = model.staleReason(id) === null && record.sections.resources.state === 'read';
   const markIfLastKnown = (state: string | null): string | null =>
     state === null || isCurrent ? state : stateMessages.lastKnown({ state });
   return [
@@ -163,15 +163,15 @@ function quorumCard(context: ClusterContext): ClusterCard {
 }
 
 /** Shows whether the cluster tolerates a node failure, and which guests would stay down in the worst case. */
-function failureToleranceCard({ lastKnown }: ClusterContext, tolerance?: FailureTolerance): ClusterCard {
+function failureToleranceCard({ staleReason }: ClusterContext, tolerance?: FailureTolerance): ClusterCard {
   const pending =
-    lastKnown === null
+    staleReason === null
       ? stateView(clusterLabelMessages.calculating, 'busy', 'sync', haStatusMessages.calculatingExplanation())
       : stateView(
           haStatusMessages.toleranceUnknown,
           'unknown',
           'question',
-          lastKnown === 'noQuorum' || lastKnown === 'quorumUnknown'
+          staleReason === 'noQuorum' || staleReason === 'quorumUnknown'
             ? haStatusMessages.toleranceNeedsQuorum()
             : haStatusMessages.toleranceStale(),
         );
@@ -180,10 +180,12 @@ function failureToleranceCard({ lastKnown }: ClusterContext, tolerance?: Failure
     title: haStatusMessages.failureTolerance(),
     // The page's What If button replaces the next step.
     state: tolerance === undefined ? pending : { ...withLabel(tolerance, tolerance.badge), nextStep: null },
-    facts: (lastKnown === null ? failureToleranceDetails(tolerance) : [pending.explanation]).map((value) => ({
-      label: commonMessages.reason(),
-      value,
-    })),
+    facts: (staleReason === null ? failureToleranceDetails(tolerance) : [pending.explanation]).map(
+      (value) => ({
+        label: commonMessages.reason(),
+        value,
+      }),
+    ),
   };
 }
 
@@ -256,12 +258,12 @@ export function nodesText(model: FleetModel, clusterId: string, context: Cluster
   const minority = minorityNodes(model, clusterId);
   return minority === null
     ? tallyText(shownTally(model, clusterId, 'node'), context)
-    : tallyText(minority, { lastKnown: null });
+    : tallyText(minority, { staleReason: null });
 }
 
 /** Formats a total with its notable states: "48 (1 in error state, 2 migrating)". Stale data shows only the total. */
-export function tallyText(tally: Tally, context: Pick<ClusterContext, 'lastKnown'>): string {
-  if (context.lastKnown !== null) return haStatusMessages.lastKnownCount({ count: tally.total });
+export function tallyText(tally: Tally, context: Pick<ClusterContext, 'staleReason'>): string {
+  if (context.staleReason !== null) return haStatusMessages.lastKnownCount({ count: tally.total });
   const problemCategories = tally.categories
     .filter(({ tone }) => toneRank[tone] >= toneRank.busy)
     .slice(0, 3)

@@ -58,7 +58,7 @@ function nodeCells(model: FleetModel, id: string, entry: ClusterEntry, state: St
   const index = model.index(entry.id);
   const resources = index.resourcesOn(node.name).size;
   const clockOffsetMs = model.clockOffsetMs(entry.connection.id);
-  const isStale = model.lastKnown(entry.id) !== null;
+  const isStale = model.staleReason(entry.id) !== null;
   const failover = failoverOf(model, entry, id);
   const isLrmStale = isStale || entry.record.sections.haStatus.state === 'failed';
   const lrm = lrmState(node.lrm, {

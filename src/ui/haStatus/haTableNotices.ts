@@ -75,7 +75,7 @@ export function sectionsNotice(
   sections: readonly SectionName[],
 ): string | null {
   const cluster = nameText(record.name);
-  const reason = model.lastKnown(id);
+  const reason = model.staleReason(id);
   const lines = reason === null ? [] : [staleNotices[reason]({ cluster })];
   for (const section of sections.map((name) => record.sections[name])) {
     if (section.state === 'failed') {

@@ -202,10 +202,10 @@ class NodePage extends BasePage implements PageController {
     const [entry, node] = [model.entryOf(this.about), model.node(this.about)];
     if (entry === undefined || node === undefined) return null;
     const isOffline = isNodeOffline(node) === true;
-    const lastKnown = model.lastKnown(entry.id);
-    const isOutdated = isOffline || lastKnown !== null;
+    const staleReason = model.staleReason(entry.id);
+    const isOutdated = isOffline || staleReason !== null;
     const isLoadOutdated =
-      lastKnown === 'noQuorum'
+      staleReason === 'noQuorum'
         ? node.online !== true || entry.record.sections.resources.state !== 'read'
         : isOutdated;
     return {

@@ -42,7 +42,7 @@ export function previewHaChange(
   const prediction = predictChange(
     {
       snapshot,
-      staleReason: model.lastKnown(clusterId),
+      staleReason: model.staleReason(clusterId),
       nowMs: nowMs - model.clockOffsetMs(entry.connection.id),
       disarmedLimitMs: Number.POSITIVE_INFINITY,
     },

@@ -52,7 +52,7 @@ export function nodeShutdownLines(
       : [nodeImpactMessages.unmanagedPoweredOff({ count: notManaged, seconds: shutdownTimeoutS })]),
     ...(unknown === 0 ? [] : [nodeImpactMessages.unknownStopped({ count: unknown })]),
     ...(quorum === null ? [] : [quorum.text]),
-    ...(ceph !== null && cephWarnings.length === 0 && model.lastKnown(clusterId) === null
+    ...(ceph !== null && cephWarnings.length === 0 && model.staleReason(clusterId) === null
       ? [nodeImpactMessages.cephContinues()]
       : []),
   ];
@@ -80,7 +80,7 @@ function predictQuorum(
   if (snapshot?.cluster.quorum.state === 'notQuorate')
     return { holds: false, text: nodeImpactMessages.noQuorumNow() };
   const offlineNodes = new Set([node]);
-  const isCurrent = snapshot !== null && model.lastKnown(clusterId) === null;
+  const isCurrent = snapshot !== null && model.staleReason(clusterId) === null;
   const { holds, votesAfter, neededVotes } = isCurrent
     ? quorumAfter(snapshot, offlineNodes)
     : { holds: null, votesAfter: null, neededVotes: null };

@@ -78,7 +78,7 @@ export function clusterFigures(
   context: ClusterContext,
 ): ClusterFigures {
   const { id, record } = entry;
-  const isCurrent = context.lastKnown === null;
+  const isCurrent = context.staleReason === null;
   const hasResources = isCurrent && record.sections.resources.state === 'read';
   const alarms = model.alarms.forCluster(id);
   const down = downGuests(model, id);
@@ -139,8 +139,12 @@ function nodeSquare(model: FleetModel, id: string, name: string): Square {
 }
 
 /** Returns `null` if the nodes are not current. Without quorum, they are current as the responding node sees them. */
-function nodeCounts(model: FleetModel, clusterId: string, { lastKnown }: ClusterContext): NodeCounts | null {
-  if (lastKnown !== null && lastKnown !== 'noQuorum') return null;
+function nodeCounts(
+  model: FleetModel,
+  clusterId: string,
+  { staleReason }: ClusterContext,
+): NodeCounts | null {
+  if (staleReason !== null && staleReason !== 'noQuorum') return null;
   const counts = {
     total: 0,
     online: 0,
@@ -154,10 +158,10 @@ function nodeCounts(model: FleetModel, clusterId: string, { lastKnown }: Cluster
     const [node, state] = [model.node(id), model.state(id)];
     if (node === undefined || state === undefined) continue;
     counts.total += 1;
-    const isOnline = lastKnown === null ? isNodeOffline(node) === false : node.online === true;
+    const isOnline = staleReason === null ? isNodeOffline(node) === false : node.online === true;
     if (isOnline) counts.online += 1;
     if (isIntentionallyOffState(state)) counts.intentionallyOff += 1;
-    else if (lastKnown === 'noQuorum') {
+    else if (staleReason === 'noQuorum') {
       if (node.online !== null) counts[isOnline ? 'withoutQuorum' : 'unreachable'] += 1;
     } else if (isInMaintenance(node) === true && state.tone !== 'fail') counts.maintenance += 1;
     else if (isNodeOffline(node) === true) counts.offline += 1;

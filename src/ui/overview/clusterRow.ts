@@ -84,7 +84,7 @@ function clusterCells(
   const { id, record } = entry;
   const unknown = (part: 'guests' | 'load' | 'storages'): SortableCell =>
     unknownCell(
-      context.lastKnown === null
+      context.staleReason === null
         ? (explainHiddenData(record, part) ?? messages.valueUnknown())
         : messages.valueStale(),
     );
@@ -97,7 +97,7 @@ function clusterCells(
     const ratio = value === null ? null : ratioOf(value);
     return ratio === null ? unknown('load') : usageCell(ratio, toneOf(ratio), { hint: hint ?? '' }, history);
   };
-  const isStale = context.lastKnown === 'stale' || context.lastKnown === 'neverRead';
+  const isStale = context.staleReason === 'stale' || context.staleReason === 'neverRead';
   const runningAction: PageAction = { kind: 'input', name: guestInputs.all, value: id };
   return {
     cluster: { line: [healthIcon(figures), ' ', linkTo(id, figures.name)], key: 0 },
@@ -129,7 +129,7 @@ function clusterCells(
 /** Returns the tone of a cluster's health. A standalone node has no quorum, which alone would leave it gray. */
 export function healthTone({ state, context }: ClusterFigures): Tone {
   if (state.tone !== 'off' && state.tone !== 'neutral') return state.tone;
-  return context.lastKnown === null ? 'ok' : 'unknown';
+  return context.staleReason === null ? 'ok' : 'unknown';
 }
 
 function healthIcon(figures: ClusterFigures): Span {
@@ -162,9 +162,9 @@ function countCell(count: number, tone: Tone, details: CellDetails): SortableCel
 }
 
 function nodesCell(model: FleetModel, { entry, nodes, context }: ClusterFigures): SortableCell {
-  const { freshness, lastKnown } = context;
+  const { freshness, staleReason } = context;
   // The age of stale data says more than one unknown mark per node.
-  if (lastKnown === 'stale') return { line: [{ state: { ...freshness, timedLabel: dataAge } }], key: null };
+  if (staleReason === 'stale') return { line: [{ state: { ...freshness, timedLabel: dataAge } }], key: null };
   const squares = nodeSquares(model, entry.id);
   if (squares.length === 0) return { line: [{ state: freshness }], key: null };
   const label = nodes === null ? messages.nodesUnknown() : messages.nodesSummary({ ...nodes });

@@ -52,7 +52,7 @@ export class ClusterRowCache {
     const model = this.#model;
     this.#cpuHistory = new Map(
       model.clusters().map(({ id, record }) => {
-        const isCurrent = model.lastKnown(id) === null && record.sections.resources.state === 'read';
+        const isCurrent = model.staleReason(id) === null && record.sections.resources.state === 'read';
         const cpu = isCurrent ? clusterCapacity(model, id).cpu : null;
         const ratio = cpu === null ? null : ratioOf(cpu);
         const sample = ratio === null ? null : Math.round(ratio * 100) / 100;

@@ -160,8 +160,8 @@ class OverviewPage extends BasePage implements PageController {
 }
 
 function headState(rows: readonly ClusterRow[], notices: readonly Banner[]): Span[] {
-  const current = rows.filter(({ context }) => context.lastKnown !== 'stale');
-  const loaded = current.filter(({ context }) => context.lastKnown !== 'neverRead');
+  const current = rows.filter(({ context }) => context.staleReason !== 'stale');
+  const loaded = current.filter(({ context }) => context.staleReason !== 'neverRead');
   const warnings = notices.filter(({ tone }) => tone !== 'neutral');
   const spans: Span[] = [];
   // One unreachable cluster does not make the whole page stale.

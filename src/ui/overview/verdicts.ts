@@ -39,9 +39,9 @@ const stale: Verdict = { ...unknown(messages.valueStale()), isStale: true };
 
 /** Returns the present and expected votes of a cluster. */
 export function votesVerdict({ context }: ClusterFigures): Verdict {
-  const { quorum, lastKnown, cluster } = context;
+  const { quorum, staleReason, cluster } = context;
   const { votes, expectedVotes: expected, state } = cluster.quorum;
-  if (lastKnown === 'stale' || lastKnown === 'neverRead') return stale;
+  if (staleReason === 'stale' || staleReason === 'neverRead') return stale;
   if (state === 'standalone') return notApplicable(messages.standalone());
   if (quorum.tone === 'unknown') return unknown(quorum.explanation);
   const hasVotes = votes !== null && expected !== null;
@@ -69,7 +69,7 @@ const toleranceLabels: ReadonlyMap<string, string> = new Map([
 export function toleranceVerdict(model: FleetModel, { entry, context }: ClusterFigures): Verdict {
   if (hasLostQuorum(model, entry.id))
     return { label: commonMessages.no(), tone: 'fail', hint: quorumLossMessages.explanation() };
-  if (context.lastKnown !== null) return stale;
+  if (context.staleReason !== null) return stale;
   if (entry.record.mode === 'standalone') return notApplicable(messages.standalone());
   const tolerance = model.failureTolerance(entry.id);
   if (tolerance === undefined) return checkingVerdict(messages.calculating());
@@ -86,7 +86,8 @@ export function toleranceVerdict(model: FleetModel, { entry, context }: ClusterF
 export function cephVerdict(model: FleetModel, { entry, context, storage }: ClusterFigures): Verdict {
   const { ceph } = entry.record;
   const state = ceph && cephState(ceph, model.offlineNodes(entry.id));
-  if (context.lastKnown !== null && !(state && isBlockedWithoutQuorum(model, entry.id, state))) return stale;
+  if (context.staleReason !== null && !(state && isBlockedWithoutQuorum(model, entry.id, state)))
+    return stale;
   if (ceph === null || state === null) {
     // Without the list of storages, the cluster may use Ceph too.
     return hasCephStorage(model, entry.id) || storage === null
@@ -113,7 +114,7 @@ const backupProblems: Partial<Record<AlarmKind, string>> = {
 /** Returns the worst fact about a cluster's backups. */
 export function backupVerdict(model: FleetModel, figures: ClusterFigures, nowMs: number): Verdict {
   const { entry, context, alarms, guests } = figures;
-  if (context.lastKnown !== null) return stale;
+  if (context.staleReason !== null) return stale;
   for (const alarm of alarms) {
     const label = backupProblems[alarm.kind];
     if (label !== undefined) return { label, tone: 'warn', hint: staticHeadline(alarm) };

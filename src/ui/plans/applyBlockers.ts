@@ -1,8 +1,8 @@
 import { capitalize, plainText } from '../../base/text.ts';
 import type { PlanReply } from '../../contract/intent/plan.ts';
 import type { Quorum } from '../../contract/model/cluster.ts';
-import type { LastKnownReason } from '../../domain/model/clusterContext.ts';
 import { formatVoteCounts } from '../../domain/states/quorumStates.ts';
+import type { StaleReason } from '../../ha/checks/finding.ts';
 import { countChanges, countVerdicts } from '../changes/planText.ts';
 import { applyBlockerMessages } from './applyBlockerMessages.ts';
 import { planPageMessages } from './planPageMessages.ts';
@@ -19,7 +19,7 @@ export interface ApplyConditions {
   /** Whether the cluster is connected. */
   readonly isConnected: boolean;
   /** Why the cluster's data is stale, if it is. */
-  readonly staleReason: LastKnownReason;
+  readonly staleReason: StaleReason | null;
   /** The last polled quorum; `null` if the cluster is not connected. */
   readonly quorum: Quorum | null;
   readonly running: boolean;

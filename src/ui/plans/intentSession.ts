@@ -213,7 +213,7 @@ export class IntentSession implements Disposable {
       status: this.status(),
       isTrusted: this.#options.isTrusted(),
       isConnected: clusterId !== undefined && model.cluster(clusterId) !== undefined,
-      staleReason: clusterId === undefined ? null : model.lastKnown(clusterId),
+      staleReason: clusterId === undefined ? null : model.staleReason(clusterId),
       quorum: clusterId === undefined ? null : (model.cluster(clusterId)?.quorum ?? null),
       running: this.#follower !== null && !this.#follower.isFinished,
     });

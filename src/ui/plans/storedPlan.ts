@@ -43,7 +43,7 @@ export function storePlan(
 export function detectStateChange(planned: StoredPlan, model: FleetModel): StoredPlan {
   if (planned.stateChange !== null || planned.usage !== 'none') return planned;
   // Stale data cannot show that a guest was changed or deleted.
-  if (model.lastKnown(planned.clusterId) !== null || model.cluster(planned.clusterId) === undefined)
+  if (model.staleReason(planned.clusterId) !== null || model.cluster(planned.clusterId) === undefined)
     return planned;
   const stateChange = describeStateChange(
     planned.guestStates,

@@ -19,7 +19,7 @@ import { statusBarMessages } from './statusBarMessages.ts';
 export function clusterState(model: FleetModel, context: ClusterContext, clusterId: string): StateView {
   const base = worstState(freshnessOrQuorumState(context), context.quorum);
   const alarm = model.alarms.forCluster(clusterId).find(needsAttention);
-  const [missingDataText] = context.lastKnown === null ? describeMissingSections(context.cluster) : [];
+  const [missingDataText] = context.staleReason === null ? describeMissingSections(context.cluster) : [];
   if (alarm !== undefined)
     return {
       ...base,
@@ -43,10 +43,10 @@ export function clusterState(model: FleetModel, context: ClusterContext, cluster
 /** A cluster whose Ceph health is unknown must not look healthy, although a missing privilege raises no warning. */
 function unknownCephState(
   model: FleetModel,
-  { cluster: { ceph }, lastKnown }: ClusterContext,
+  { cluster: { ceph }, staleReason }: ClusterContext,
   clusterId: string,
 ): StateView | null {
-  if (lastKnown !== null || (ceph === null && !hasCephStorage(model, clusterId))) return null;
+  if (staleReason !== null || (ceph === null && !hasCephStorage(model, clusterId))) return null;
   const state = ceph === null ? null : cephState(ceph, model.offlineNodes(clusterId));
   if (state !== null && state.tone !== 'unknown') return null;
   return stateView(

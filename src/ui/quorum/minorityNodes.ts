@@ -8,7 +8,7 @@ import { rollUpMessages } from '../../domain/states/rollUpMessages.ts';
  * is current. Returns `null` for any other cluster.
  */
 export function minorityNodes(model: FleetModel, clusterId: string): Tally | null {
-  if (model.lastKnown(clusterId) !== 'noQuorum') return null;
+  if (model.staleReason(clusterId) !== 'noQuorum') return null;
   if (model.cluster(clusterId)?.sections.status.state !== 'read') return null;
   const tally = new Tally();
   for (const id of model.index(clusterId).ids.node) {

@@ -222,7 +222,7 @@ function loadingName(
     readonly context: ClusterContext;
   }[],
 ): string | null {
-  const cluster = contexts.find(({ context }) => context.lastKnown === 'neverRead');
+  const cluster = contexts.find(({ context }) => context.staleReason === 'neverRead');
   if (cluster !== undefined) return clusterDisplayName(model, cluster.entry);
   const server = model.connections.find(({ connection }) => {
     const isEmpty = connection.store.list('clusters').size === 0;
@@ -237,7 +237,7 @@ function tooltip(model: FleetModel, alarms: readonly Alarm[], nowMs: number, lin
   const [first] = alarms;
   const rest = entries.slice(maxTooltipRows);
   const allHealthy = rest.every(
-    ({ id }) => model.lastKnown(id) === null && model.alarms.forCluster(id).length === 0,
+    ({ id }) => model.staleReason(id) === null && model.alarms.forCluster(id).length === 0,
   );
   const moreClusters = allHealthy ? statusBarMessages.moreHealthyClusters : statusBarMessages.moreClusters;
   const shownId = first === undefined ? entries[0]?.id : first.clusterId;

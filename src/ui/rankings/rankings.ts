@@ -37,7 +37,7 @@ export class Rankings {
   block(clusters: readonly ClusterEntry[], nowMs: number): PageBlock {
     const model = this.#model;
     const entries = clusters.filter(
-      ({ id, record }) => model.lastKnown(id) === null && record.sections.resources.state === 'read',
+      ({ id, record }) => model.staleReason(id) === null && record.sections.resources.state === 'read',
     );
     const key = entries
       .map(({ id }) => [id, model.index(id).ids.guest.size, ...model.offlineNodes(id)].join())

@@ -20,7 +20,9 @@ const outagesByAlarms = new WeakMap<readonly Alarm[], GuestOutages>();
 
 /** Whether a cluster currently reports that it has no quorum, and no partition with quorum is known. */
 export function hasLostQuorum(model: FleetModel, clusterId: string): boolean {
-  return model.lastKnown(clusterId) === 'noQuorum' && model.cluster(clusterId)?.quorum.state === 'notQuorate';
+  return (
+    model.staleReason(clusterId) === 'noQuorum' && model.cluster(clusterId)?.quorum.state === 'notQuorate'
+  );
 }
 
 /**

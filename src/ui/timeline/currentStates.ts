@@ -6,7 +6,7 @@ import type { RecordedState } from './recordedStates.ts';
 
 /** Returns the current state of a timeline subject in the vocabulary of recorded events; `null` if it is unknown. */
 export function currentState(model: FleetModel, entry: ClusterEntry, subject: string): RecordedState | null {
-  const reason = model.lastKnown(entry.id);
+  const reason = model.staleReason(entry.id);
   const { quorum, master, fencing } = entry.record;
   if (reason === 'stale' || reason === 'neverRead') return null;
   if (subject === 'quorum')

@@ -61,7 +61,8 @@ function stripsOf(input: StripRowsInput, entry: ClusterEntry): Strip[] {
   }
   const eventsOf = (subject: string): readonly FleetEvent[] => bySubject.get(subject) ?? [];
   const context = model.context(entry.id);
-  const isStale = context === undefined || context.lastKnown === 'stale' || context.lastKnown === 'neverRead';
+  const isStale =
+    context === undefined || context.staleReason === 'stale' || context.staleReason === 'neverRead';
   const gaps = [
     ...gapSpans(eventsOf('reading'), window),
     // The time since the extension last received an update also counts as a gap.

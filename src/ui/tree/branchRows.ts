@@ -26,7 +26,7 @@ export function branchRow(
   const entry = model.clusterEntry(clusterId);
   if (entry === undefined) return undefined;
   const minority = name === 'nodes' ? minorityNodes(model, clusterId) : null;
-  const isStale = model.lastKnown(clusterId) !== null && minority === null;
+  const isStale = model.staleReason(clusterId) !== null && minority === null;
   const clusterName = clusterDisplayName(model, entry);
   const { kind } = categories[name];
   if (group !== null) {

@@ -37,10 +37,10 @@ export function clusterRow(
   const context = model.context(entry.id, nowMs);
   if (context === undefined) return undefined;
   const state = clusterState(model, context, entry.id);
-  const isStale = context.lastKnown === 'stale';
-  const hasNoLiveData = isStale || context.lastKnown === 'neverRead';
+  const isStale = context.staleReason === 'stale';
+  const hasNoLiveData = isStale || context.staleReason === 'neverRead';
   // A standalone node has no quorum, which alone would leave it gray.
-  const isHealthyStandalone = isStandalone(context) && state.tone === 'off' && context.lastKnown === null;
+  const isHealthyStandalone = isStandalone(context) && state.tone === 'off' && context.staleReason === null;
   const { kind } = entry.connection;
   // Tokens and certificates of clusters behind an aggregator are configured on the server.
   const remedies = kind === 'aggregator' ? '' : remedyTags(clusterRejection(entry.record));
@@ -54,7 +54,7 @@ export function clusterRow(
       icon: isHealthyStandalone ? 'pass' : state.icon,
       tone: isHealthyStandalone ? 'ok' : state.tone,
       isStale,
-      contextValue: `cluster${hasNoLiveData ? '+stale' : ''}${context.lastKnown === 'noQuorum' ? '+noQuorum' : ''}${remedies}${kind === 'demo' ? '+demo' : ''}${hiddenTreeTags([...(context.lastKnown === null ? hiddenClusterOperations(entry.record) : []), ...disabledTags(model, entry.id)])}`,
+      contextValue: `cluster${hasNoLiveData ? '+stale' : ''}${context.staleReason === 'noQuorum' ? '+noQuorum' : ''}${remedies}${kind === 'demo' ? '+demo' : ''}${hiddenTreeTags([...(context.staleReason === null ? hiddenClusterOperations(entry.record) : []), ...disabledTags(model, entry.id)])}`,
       collapsible,
       kindLabel: commonMessages.cluster(),
       clusterName: null,
@@ -106,7 +106,7 @@ function clusterFacts(
   clusterId: string,
   nowMs: number,
 ): RowFact[] {
-  const { freshness, quorum, cluster, lastKnown, readAtMs } = context;
+  const { freshness, quorum, cluster, staleReason, readAtMs } = context;
   const alarms = model.alarms.forCluster(clusterId);
   const { alarm, count = 1 } = mergeLeadingAlarms(alarms.filter(canBeHeadline)) ?? {};
   const others = { count: alarms.length - count };
@@ -121,13 +121,13 @@ function clusterFacts(
       : formatTimedText(timedLabelOf(freshness), formatCoarseDuration(nowMs - sinceMs));
   if (alarm !== undefined)
     return [
-      alarmFact(alarm, lastKnown === 'stale', nowMs),
+      alarmFact(alarm, staleReason === 'stale', nowMs),
       moreAlarms,
       screenReaderFact(alarm.kind === 'quorumLost' ? reportedByText(cluster) : quorum.label),
       acknowledgedCountText(alarms),
     ];
-  if (lastKnown === 'neverRead') return [freshness.code === quorum.code ? null : freshnessFact];
-  if (lastKnown === 'stale') return [freshnessFact, quorum.label];
+  if (staleReason === 'neverRead') return [freshness.code === quorum.code ? null : freshnessFact];
+  if (staleReason === 'stale') return [freshnessFact, quorum.label];
   const lastUpdate =
     freshness.icon === 'clock' && readAtMs !== null
       ? treeMessages.lastUpdated({ time: formatTime(readAtMs) })
@@ -138,12 +138,12 @@ function clusterFacts(
       : treeMessages.possibleDuplicate({ cluster: nameText(cluster.duplicateOf) });
   const persistent = alarms.find(needsAttention);
   return [
-    { text: lastKnown === null ? quorum.shortLabel : quorum.label, accessibleText: quorum.label },
+    { text: staleReason === null ? quorum.shortLabel : quorum.label, accessibleText: quorum.label },
     duplicate,
     lastUpdate,
     ...(persistent !== undefined
       ? [alarmFact(persistent, false, nowMs), moreAlarms, acknowledgedCountText(alarms)]
-      : lastKnown === null && cluster.sections.status.state === 'read' && !isStandalone(context)
+      : staleReason === null && cluster.sections.status.state === 'read' && !isStandalone(context)
         ? nodeFacts(model, clusterId)
         : []),
   ];

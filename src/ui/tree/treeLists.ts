@@ -142,7 +142,7 @@ export class TreeLists {
     const count = this.#model.index(clusterId).ids[kind].size;
     const placeholder = placeholderKindOf(cluster, name, count);
     // If the whole cluster is unreachable, only the cluster's row reports it.
-    return placeholder === 'failed' && count > 0 && this.#model.lastKnown(clusterId) === 'stale'
+    return placeholder === 'failed' && count > 0 && this.#model.staleReason(clusterId) === 'stale'
       ? null
       : placeholder;
   }

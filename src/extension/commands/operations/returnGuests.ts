@@ -120,7 +120,7 @@ async function readRuns({ active, connection }: ClusterAccess): Promise<IntentRu
 }
 
 function knownGuests(model: FleetModel, clusterId: string, connectionId: string): PolledGuests | null {
-  if (model.lastKnown(clusterId) !== null || model.cluster(clusterId)?.sections.resources.state !== 'read')
+  if (model.staleReason(clusterId) !== null || model.cluster(clusterId)?.sections.resources.state !== 'read')
     return null;
   return {
     asOfS: (Date.now() - model.clockOffsetMs(connectionId)) / 1000 - guestListLagS,

@@ -211,9 +211,9 @@ describe('fleet model', () => {
 
   it('marks records as stale when no update arrives', async () => {
     const fixture = openModel({ demo: buildFleet('prod') });
-    assert.equal(fixture.model.lastKnown('cluster:demo.prod'), null);
+    assert.equal(fixture.model.staleReason('cluster:demo.prod'), null);
     await fixture.clock.advance(66_000);
-    assert.equal(fixture.model.lastKnown('cluster:demo.prod'), 'stale');
+    assert.equal(fixture.model.staleReason('cluster:demo.prod'), 'stale');
     assert.equal(fixture.model.state('node:demo.prod/pve1')?.tone, 'unknown');
   });
 
@@ -221,10 +221,10 @@ describe('fleet model', () => {
     const fixture = openModel({ demo: buildFleet('prod') });
     fixture.clock.set(-3_600_000);
     await fixture.clock.advance(6_000);
-    assert.equal(fixture.model.lastKnown('cluster:demo.prod'), 'stale');
+    assert.equal(fixture.model.staleReason('cluster:demo.prod'), 'stale');
     assert.equal(fixture.model.context('cluster:demo.prod')?.quorum.tone, 'unknown');
     onlyConnection(fixture).store.updateServerTime(builtAtMs + 6_000, fixture.clock.now());
-    assert.equal(fixture.model.lastKnown('cluster:demo.prod'), null);
+    assert.equal(fixture.model.staleReason('cluster:demo.prod'), null);
   });
 
   it('trusts the data of a partitioned cluster only if it comes from the quorate partition', () => {
@@ -235,7 +235,7 @@ describe('fleet model', () => {
     const of = (answeringNode: string) =>
       openModel({
         demo: buildFleet('prod', { quorum: { state: 'split', answeringNode, views } }),
-      }).model.lastKnown('cluster:demo.prod');
+      }).model.staleReason('cluster:demo.prod');
     assert.equal(of('pve1'), 'noQuorum');
     assert.equal(of('pve2'), null);
   });

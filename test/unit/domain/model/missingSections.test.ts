@@ -178,7 +178,7 @@ describe('a record whose latest version could not be parsed', () => {
     assert.equal(model.state('node:server.prod/pve2')?.tone, 'unknown');
     assert.equal(model.state('node:server.prod/pve1')?.tone, 'neutral');
     assert.ok(next(position.seq + 2, ['cluster:prod']));
-    assert.equal(model.context('cluster:server.prod', builtAtMs)?.lastKnown, 'stale');
+    assert.equal(model.context('cluster:server.prod', builtAtMs)?.staleReason, 'stale');
     assert.notEqual(model.context('cluster:server.prod', builtAtMs)?.quorum.tone, 'ok');
   });
 });

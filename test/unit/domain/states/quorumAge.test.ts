@@ -53,7 +53,7 @@ describe('age of the quorum status', () => {
     });
     assert.equal(bar.text, `$(error) ${noQuorum} (guest-101, guest-102, …)`);
     assert.equal(bar.background, 'error');
-    assert.equal(context?.lastKnown, 'noQuorum');
+    assert.equal(context?.staleReason, 'noQuorum');
     assert.deepEqual(
       [context?.quorum.code, context?.quorum.params.votes],
       [quorumStateMessages.noQuorum.code, 1],
@@ -69,7 +69,7 @@ describe('age of the quorum status', () => {
     });
     const partitioned = inProd(quorumAlarmMessages.partitioned());
     assert.equal(bar.text, `$(error) ${partitioned}`);
-    assert.equal(context?.lastKnown, 'stale');
+    assert.equal(context?.staleReason, 'stale');
     assert.ok(banners.includes(partitioned), banners.join());
   });
 
@@ -102,7 +102,7 @@ describe('age of the quorum status', () => {
       sections: { status: current, haStatus: current, resources: old },
     });
     assert.match(bar.text, unreachable);
-    assert.equal(context?.lastKnown, 'stale');
+    assert.equal(context?.staleReason, 'stale');
   });
 
   it('treats a healthy quorum as stale if the section that reported it is stale', () => {
@@ -110,7 +110,7 @@ describe('age of the quorum status', () => {
       freshness: { lastSuccessMs: nowMs - 3_000 },
       sections: { status: old, haStatus: current },
     });
-    assert.equal(context?.lastKnown, 'stale');
+    assert.equal(context?.staleReason, 'stale');
     assert.equal(context?.quorum.tone, 'unknown');
     assert.doesNotMatch(bar.text, /\$\(pass\)/);
     assert.doesNotMatch(bar.text, messagePattern(quorumStateMessages.margin));

@@ -170,9 +170,9 @@ describe('the guest page after its node has failed', () => {
 
   it('marks the last response of the guest agent as outdated', async () => {
     const { before, after } = await openAfterFailure();
-    const lastKnown = `${messages.guestAgent()} ${stateMessages.lastKnown({ state: messages.agentRunning() })}`;
+    const staleReason = `${messages.guestAgent()} ${stateMessages.lastKnown({ state: messages.agentRunning() })}`;
     assert.deepEqual(
-      [before, after].map((content) => pageText(content).includes(lastKnown)),
+      [before, after].map((content) => pageText(content).includes(staleReason)),
       [false, true],
     );
   });
