@@ -1,5 +1,5 @@
 import { formatDayAndTime } from '../../base/formatTime.ts';
-import { plainText } from '../../base/text.ts';
+import { joinSentences, plainText } from '../../base/text.ts';
 import type { BackupJob } from '../../contract/model/backupStatus.ts';
 import type { TableModel, TableRow } from '../../contract/panels.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
@@ -19,12 +19,12 @@ export function backupJobTable(
 ): TableModel {
   const notices = entries.flatMap((entry) => {
     const { unknown = [messages.jobsNotReported()], uncoveredCount: count } = entry.record.backups ?? {};
-    const sentences = [...unknown.slice(0, 2), ...(count ? [messages.uncovered({ count })] : [])];
-    return sentences.length === 0
+    const notice = joinSentences(tableNotice(unknown), count ? messages.uncovered({ count }) : null);
+    return notice === ''
       ? []
       : messages.clusterNotice({
           cluster: clusterDisplayName(model, entry),
-          notice: plainText(sentences.join(' '), 600),
+          notice: plainText(notice, 600),
         });
   });
   return {

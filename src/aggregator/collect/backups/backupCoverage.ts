@@ -125,7 +125,10 @@ export class BackupCoverage {
     const problems = [
       jobsProblem,
       this.#selectionProblem,
-      ...nodes.map((node) => nodeState(node).problem),
+      // The nodes of covered guests add those that are offline.
+      ...[...new Set([...nodes, ...covered.flatMap(({ guest }) => guest.node ?? [])])].map(
+        (node) => nodeState(node).problem,
+      ),
       ...jobs.map(({ reason }) => reason),
     ];
     return {

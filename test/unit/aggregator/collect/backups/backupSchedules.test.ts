@@ -34,6 +34,13 @@ describe('backup schedules', () => {
     assert.deepEqual(await cluster.states(), ['ok', 'ok', 'ok', 'unknown']);
   });
 
+  it('name every offline node whose tasks cannot be read', async () => {
+    const names = ['pve1', 'pve2'];
+    cluster.records = { ...cluster.records, nodes: names.map((name) => buildNode(name, { online: false })) };
+    const { unknown } = await cluster.read();
+    for (const node of names) assert.ok(unknown.includes(backupMessages.nodeOffline({ node })), node);
+  });
+
   for (const schedule of ['02-30 02:00', '2026-01-01 02:00'])
     it(`cover no guest if they never trigger again, like "${schedule}"`, async () => {
       cluster.jobs = [{ ...nightly, schedule }];
