@@ -106,6 +106,7 @@ function worstConsequence(prediction: WhatIf, downCount: number, isComplete: boo
   if (quorum.holds === false) return ['fail', messages.quorumLost()];
   const losses = outcomeSentences([
     [downCount, messages.guestsStayDown],
+    [countAlreadyDown(prediction), messages.includesAlreadyDown],
     [frozen.length, messages.guestsWillFreeze],
   ]);
   if (ceph?.io === 'unsafe' && expectedBlocks(ceph).length > 0) losses.push(messages.cephProbablyBlocks());
@@ -117,6 +118,13 @@ function worstConsequence(prediction: WhatIf, downCount: number, isComplete: boo
   if (!isExact) return ['unknown', messages.probablySurvives()];
   const count = countOutcomes(resources, 'recovers');
   return ['ok', count === 0 ? messages.noGuestsDown() : messages.allRestart({ count })];
+}
+
+/** Counts the guests that will stay down and whose node is already offline. */
+function countAlreadyDown({ unmanaged, resources, alreadyOffline }: WhatIf): number {
+  const failing = resources.filter(({ fate }) => failingFates.some((failingFate) => failingFate === fate));
+  const nodes = [...unmanaged.map(({ node }) => node), ...failing.map(({ from }) => from)];
+  return nodes.filter((node) => node !== null && alreadyOffline.includes(node)).length;
 }
 
 function quorumText({ holds, votesAfter, neededVotes }: WhatIf['quorum']): string {

@@ -63,6 +63,21 @@ describe('the verdict on a node failure', () => {
     assert.deepEqual([quorumOf(4), quorumOf(3)], [kept, messages.quorumNoSpareValue()]);
   });
 
+  it('says how many of the guests that stay down are already down', () => {
+    const [, headline] = summarize({
+      alreadyOffline: ['pve4'],
+      unmanaged: ['pve1', 'pve4'].map((node, index) => ({ vmid: 200 + index, kind: 'qemu', node })),
+      resources: [
+        { sid: 'vm:1', from: 'pve4', fate: 'stuck' },
+        { sid: 'vm:2', from: 'pve4', fate: 'recovers' },
+      ],
+    });
+    assert.equal(
+      headline,
+      `${messages.guestsStayDown({ count: 3 })} ${messages.includesAlreadyDown({ count: 2 })}`,
+    );
+  });
+
   it('advises restoring an offline node before anything else', () => {
     const fields = {
       cluster: 'prod',
