@@ -9,13 +9,11 @@ export const quorumAlarmMessages = defineMessages('quorumAlarm', {
   noQuorumExplanation: '{node} has no quorum, so no changes can be made and no guests can be started.',
   noQuorumUnnamedExplanation:
     'The connected node has no quorum, so no changes can be made and no guests can be started.',
-  reachableGuests: '{count} of the {total} guests at risk {count:is|are} on {nodes}.',
   unreachableNodes: '{count:Node|Nodes} {nodes} {count:is|are} unreachable.',
-  cephBlocked: 'Ceph I/O is blocked on {nodes}.',
+  cephBlocked: 'Ceph I/O is blocked.',
   restoreNodes: 'Restore network or power to {nodes}.',
-  unreachableGuests: '{count} {count:guest|guests} on the unreachable nodes may already be down.',
-  othersMayHaveQuorum:
-    'If the network is partitioned, {nodes} may still have quorum and be running {count:its|their} guests.',
+  unreachableGuests: '{count} {count:guest|guests} on {nodes} (unreachable) may be down.',
+  othersMayHaveQuorum: 'If the network is partitioned, {nodes} may still have quorum.',
   checkOthersFirst:
     'Check the power and network of {nodes}. Do not force quorum or move guests unless {count:that node is|those nodes are} powered off.',
   selfFencing: 'Nodes with HA guests self-fence after about 60s without quorum.',
@@ -23,7 +21,7 @@ export const quorumAlarmMessages = defineMessages('quorumAlarm', {
     'After about 60s, the watchdog will reset {nodes}, which will stop {count} {count:guest|guests}.',
   watchdogOverdue: 'The watchdog has probably reset {nodes} by now.',
   booted: '{nodes} {count:has|have} restarted without quorum.',
-  bootedGuests: '{count} {count:guest|guests} cannot start there until quorum returns.',
+  bootedGuests: '{count} {count:guest is|guests are} down because {nodes} restarted.',
   certificateRejected:
     '{nodes} could not be queried because of a certificate error and may still have quorum.',
   certificateRejectedNextStep:

@@ -102,11 +102,10 @@ function noQuorumAlarm(input: AlarmContext): Alarm {
   // The status of every guest is uncertain, and none can be restarted if it stops.
   const guests = guestsAtRisk(input).sort(byVmid);
   const unreachableGuestCount = guestsAtRisk(input, offline).length;
-  const share = {
-    count: guests.length - unreachableGuestCount,
-    total: guests.length,
-    nodes: nodesText(online),
-  };
+  const unreachable =
+    unreachableGuestCount === 0
+      ? messages.unreachableNodes({ nodes: nodesText(offline), count: offline.length })
+      : messages.unreachableGuests({ nodes: nodesText(offline), count: unreachableGuestCount });
   const isCephBlocked = ceph !== null && online.length > 0 && blockedState(ceph, offline) !== null;
   const node = quorum.answeringNode;
   const rejected = describeRejectedNodes(quorum);
@@ -125,15 +124,10 @@ function noQuorumAlarm(input: AlarmContext): Alarm {
       node === null
         ? messages.noQuorumUnnamedExplanation()
         : messages.noQuorumExplanation({ node: nameText(node) }),
-      // The Overview shows only the first line, and this warning prevents a split brain.
-      ...(majority === null ? [] : [messages.othersMayHaveQuorum(majority)]),
-      ...(isCephBlocked ? [messages.cephBlocked({ nodes: nodesText(online) })] : []),
-      ...(share.count === 0 || unreachableGuestCount === 0 ? [] : [messages.reachableGuests(share)]),
-      ...(offline.length === 0
-        ? []
-        : [messages.unreachableNodes({ nodes: nodesText(offline), count: offline.length })]),
-      ...(unreachableGuestCount === 0 ? [] : [messages.unreachableGuests({ count: unreachableGuestCount })]),
       ...describeSelfFencing(input, online),
+      ...(offline.length === 0 ? [] : [unreachable]),
+      ...(majority === null ? [] : [messages.othersMayHaveQuorum(majority)]),
+      ...(isCephBlocked ? [messages.cephBlocked()] : []),
       ...(rejected === null ? [] : [rejected.caveat]),
     ].join(' '),
     guests,
@@ -223,8 +217,10 @@ function describeSelfFencing(input: AlarmContext, nodes: readonly string[]): str
   const count = expectedGuests(input, pending).length;
   const down = expectedGuests(input, booted).filter(({ id }) => input.source.guest(id)?.status !== 'running');
   const sentences = [
-    booted.length > 0 && messages.booted({ nodes: nodesText(booted), count: booted.length }),
-    down.length > 0 && messages.bootedGuests({ count: down.length }),
+    booted.length > 0 &&
+      (down.length === 0
+        ? messages.booted({ nodes: nodesText(booted), count: booted.length })
+        : messages.bootedGuests({ nodes: nodesText(booted), count: down.length })),
     overdue.length > 0 && messages.watchdogOverdue({ nodes: nodesText(overdue) }),
     count > 0 && messages.watchdogReset({ nodes: nodesText(pending), count }),
   ].filter((sentence) => sentence !== false);

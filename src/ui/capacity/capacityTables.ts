@@ -179,7 +179,10 @@ function storageRow(
   const node = storage.node === null ? capacityMessages.shared() : nameText(storage.node);
   const type = nameText(storage.type ?? commonMessages.notReported());
   const content = storage.content.map(nameText).join(', ');
-  const free = formatFreeSpace(storage);
+  // Proxmox keeps listing the last usage of a storage for several minutes after its nodes have gone offline.
+  const isReported =
+    storage.nodes.length === 0 || storage.nodes.some((each) => !model.isOffline(clusterId, each));
+  const free = isReported ? formatFreeSpace(storage) : null;
   const freeBytes =
     storage.maxBytes === null || storage.usedRatio === null
       ? null
@@ -195,7 +198,7 @@ function storageRow(
         storage.node === null
           ? { text: node, hint: storage.nodes.join(', ') }
           : linkCell(model.nodeId(clusterId, storage.node), node),
-      use: ratioCell(storage.usedRatio, levels, free),
+      use: ratioCell(isReported ? storage.usedRatio : null, levels, free),
       free:
         free === null || freeBytes === null
           ? unknownCell(stateMessages.notReportedExplanation())

@@ -7,10 +7,12 @@ import { notReportedState, withLabel } from '../../domain/states/states.ts';
 import { operationButton } from '../../domain/text/operationButtons.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
 import { backupJobTable } from '../capacity/backupJobTable.ts';
+import { noQuorum } from '../operations/operationChecks.ts';
 import { buttons, columns, liveTable, pageButton, section, text } from '../pages/blocks.ts';
 import type { PageServices } from '../pages/pageController.ts';
 import { DiffedTable } from '../table/diffedTable.ts';
 import { commonMessages } from '../text/commonMessages.ts';
+import { hasLostQuorum } from '../text/quorumLoss.ts';
 import { areBackupsKnown, backupProblemTable, problemsOf, retryButton } from './backupProblemTable.ts';
 import { clusterPageMessages as messages } from './clusterPageMessages.ts';
 import type { ClusterTabView, ClusterView } from './clusterTabView.ts';
@@ -41,7 +43,7 @@ export function backupsTab({ model, run }: PageServices, clusterId: string): Clu
             { kind: 'facts', facts: coverageFacts(model, view) },
             buttons(
               pageButton(guestPresets.noBackup, messages.showWithoutBackup()),
-              operationButton('restore', [clusterId]),
+              operationButton('restore', [clusterId], hasLostQuorum(model, clusterId) ? noQuorum.text : null),
             ),
           ),
         ),

@@ -12,6 +12,7 @@ import { haFieldMessages } from '../haStatus/haFieldMessages.ts';
 import { tabInput } from '../pages/blocks.ts';
 import { memoryTone, usageFigure, usageTone } from '../pages/usageSpans.ts';
 import { minorityNodes } from '../quorum/minorityNodes.ts';
+import { isBlockedWithoutQuorum } from '../text/cephStorageState.ts';
 import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { downGuests } from '../text/downGuests.ts';
@@ -60,7 +61,7 @@ export function clusterTiles(model: FleetModel, view: ClusterView): Tile[] {
       ({ max }) => messages.ofCores({ count: max }),
     ),
     usageTile(commonMessages.memory(), memory, () => memoryTone(model, view.entry)),
-    ceph === undefined || !isCurrent
+    ceph === undefined || !(isCurrent || isBlockedWithoutQuorum(model, id, ceph))
       ? storageTile
       : {
           ...storageTile,

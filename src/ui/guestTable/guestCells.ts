@@ -13,6 +13,7 @@ import { listText } from '../table/tableCells.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { withHealthyTone } from '../text/healthyState.ts';
 import { quorumLossMessages } from '../text/quorumLossMessages.ts';
+import { toneIcons } from '../text/rowFormatting.ts';
 import type { BackupSummary } from './backupSummary.ts';
 import { type GuestRow, hasOldSnapshot } from './guestRow.ts';
 import { guestTableMessages as messages } from './guestTableMessages.ts';
@@ -48,21 +49,22 @@ const shortLabels = new Map([
   [stateMessages.lastSeen.code, commonMessages.unknown()],
   [guestStateMessages.unknown.code, commonMessages.unknown()],
   [guestStateMessages.haUnknown.code, commonMessages.unknown()],
-  [quorumLossMessages.downOnNode.code, messages.notRunningState()],
+  [quorumLossMessages.downOnNode.code, messages.downHereState()],
   [guestStateMessages.locked.code, messages.lockedState()],
   [haResourceStateMessages.awaitingFencing.code, messages.fencingState()],
   [haResourceStateMessages.noEligibleNode.code, messages.noNodeState()],
   [haResourceStateMessages.ignored.code, messages.ignoredState()],
 ]);
 
-function stateCell(state: StateView): GridCell {
+function stateCell(state: StateView, label = shortLabels.get(state.code) ?? state.shortLabel): GridCell {
   // The tooltip is the only place where a long label is shown in full.
   const explanation = `${state.label}\n${joinSentences(state.explanation, state.nextStep)}`;
   return {
     line: [
       {
         state: {
-          ...withLabel(withHealthyTone(state), shortLabels.get(state.code) ?? state.shortLabel),
+          ...withLabel(withHealthyTone(state), label),
+          ...(label === commonMessages.unknown() ? { icon: toneIcons.unknown } : {}),
           explanation,
           sinceMs: null,
         },
@@ -87,8 +89,8 @@ export function nameCell(row: GuestRow): GridCell {
   return { line, hint: guestTitle(row) };
 }
 
-export function statusCell({ state }: GuestRow): GridCell {
-  return stateCell(state);
+export function statusCell({ state, wasStopped }: GuestRow): GridCell {
+  return stateCell(state, wasStopped ? messages.wasStoppedState() : undefined);
 }
 
 export function clusterCell({ owner }: GuestRow): GridCell {
@@ -106,8 +108,9 @@ export function usageOf({ guest, isCurrent }: GuestRow, field: 'cpuRatio' | 'mem
   return isCurrent && guest.status !== 'stopped' && !guest.template ? guest[field] : null;
 }
 
-function noUsage({ guest, isCurrent }: GuestRow): GridCell {
-  return guest.template || (isCurrent && guest.status === 'stopped')
+function noUsage({ id, owner, guest, isCurrent }: GuestRow): GridCell {
+  return guest.template ||
+    ((isCurrent || owner.outages.get(id)?.tone === 'fail') && guest.status === 'stopped')
     ? notApplicable(messages.notRunning())
     : unknown(messages.loadUnknown());
 }

@@ -8,6 +8,9 @@ import { formatFleetError } from '../../domain/text/errorText.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { parseAddressQuery } from '../search/addressSearch.ts';
 import { parseQuery, type SearchTerm } from '../search/searchTerms.ts';
+import { downGuestMessages } from '../text/downGuestMessages.ts';
+import { outagesWithoutQuorum } from '../text/quorumLoss.ts';
+import { quorumLossMessages } from '../text/quorumLossMessages.ts';
 import type { GuestDetails } from './guestDetails.ts';
 import type { GuestFilter } from './guestFilter.ts';
 import { guestTableMessages as messages } from './guestTableMessages.ts';
@@ -38,10 +41,22 @@ function staleNotice(
   const { readAtMs } = record.sections.resources;
   if (reason === null) return null;
   if (reason === 'neverRead') return messages.notLoaded();
-  if (reason === 'noQuorum') return messages.noQuorum();
+  if (reason === 'noQuorum') return outageLegend(model, id) || messages.noQuorum();
   return reason === 'stale' && readAtMs !== null
     ? messages.stale({ age: formatAge(nowMs - model.toLocalTime(connection.id, readAtMs)) })
     : messages.notCurrent();
+}
+
+const legends = [
+  [downGuestMessages.down.code, messages.downLegend()],
+  [quorumLossMessages.downOnNode.code, messages.downHereLegend()],
+  [quorumLossMessages.mayBeDown.code, messages.mayBeDownLegend()],
+] as const;
+
+/** Explains the states that occur in a cluster without quorum. Returns an empty text if no guest is affected. */
+function outageLegend(model: FleetModel, clusterId: string): string {
+  const codes = new Set([...outagesWithoutQuorum(model, clusterId).values()].map(({ code }) => code));
+  return legends.flatMap(([code, legend]) => (codes.has(code) ? legend : [])).join(' ');
 }
 
 /** Returns a notice for each distinct reason why backups, snapshots or addresses could not be read. */

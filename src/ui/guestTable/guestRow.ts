@@ -42,6 +42,8 @@ export interface GuestRow {
   readonly haState: StateView;
   /** Whether the guest's status and usage are current. */
   readonly isCurrent: boolean;
+  /** Whether its state is unknown, and it was stopped when it was last seen. */
+  readonly wasStopped: boolean;
   readonly backupSummary: BackupSummary | undefined;
   readonly addresses: AddressList | undefined;
   readonly nameKey: string | null;
@@ -102,6 +104,9 @@ export class GuestRowFactory {
       state,
       haState,
       isCurrent,
+      wasStopped:
+        state.tone === 'unknown' &&
+        (status === 'unknown' ? model.transitionOf(id)?.status : status) === 'stopped',
       backupSummary,
       addresses,
       nameKey: name === null ? null : naturalKey(name),

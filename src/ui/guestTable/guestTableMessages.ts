@@ -55,6 +55,10 @@ export const guestTableMessages = defineMessages('guestTable', {
   stale: 'The data is {age} old.',
   notCurrent: 'The data is out of date.',
   noQuorum: 'The cluster has no quorum, so the states of its guests may be out of date.',
+  downLegend: '"Down" guests cannot start until quorum returns.',
+  downHereLegend:
+    '"Down here" guests are managed by HA and may have been restarted on the unreachable nodes.',
+  mayBeDownLegend: '"May be down" guests are on the unreachable nodes.',
   moreNotices: '{count} more {count:notice is|notices are} not shown. Select a cluster to see its notices.',
   statesUnknown: '{count} {count:guest is|guests are} not listed because {count:its|their} state is unknown.',
   backupsUnknown: 'The backups of {count} {count:guest|guests} are unknown or not visible.',
@@ -69,7 +73,8 @@ export const guestTableMessages = defineMessages('guestTable', {
   backupsFailed: 'Backups and snapshots could not be updated. {error}',
   addressesFailed: 'Addresses could not be updated. {error}',
 
-  notRunningState: 'Not running here',
+  downHereState: 'Down here',
+  wasStoppedState: 'Was stopped',
   lockedState: 'Locked',
   fencingState: 'Fencing',
   noNodeState: 'No node',

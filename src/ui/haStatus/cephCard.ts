@@ -2,22 +2,16 @@ import type { Ceph, CephPool } from '../../contract/model/ceph.ts';
 import type { Fact } from '../../contract/panels.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { cephStateMessages } from '../../domain/states/cephStateMessages.ts';
 import { cephState } from '../../domain/states/cephStates.ts';
 import { lastKnownState } from '../../domain/states/states.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { countPgs } from '../../ha/ceph/pgStates.ts';
 import { listText } from '../table/tableCells.ts';
+import { isBlockedWithoutQuorum } from '../text/cephStorageState.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { hasLostQuorum } from '../text/quorumLoss.ts';
 import { cephCardMessages as messages } from './cephCardMessages.ts';
 
 /** The facts about Ceph on the cluster page and on the page of a storage. */
-
-/** Whether Ceph blocks I/O in a cluster without quorum. That follows from the nodes that are offline, which is current. */
-export function isBlockedWithoutQuorum(model: FleetModel, clusterId: string, { code }: StateView): boolean {
-  return code === cephStateMessages.blocked.code && hasLostQuorum(model, clusterId);
-}
 
 /** Marks a state as last known while its cluster's data is not current. */
 export function markIfStale(model: FleetModel, clusterId: string, state: StateView): StateView {

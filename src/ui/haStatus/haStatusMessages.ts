@@ -5,7 +5,7 @@ export const haStatusMessages = defineMessages('haStatus', {
   highAvailability: 'High availability',
   mode: 'Mode',
   modeExplanation: "The mode reported by the cluster's nodes.",
-  connection: 'Connection',
+  connection: 'Proxbox connection',
   dataSource: 'Data source',
   versionLabel: 'Version',
   version: 'Proxmox VE {version}',

@@ -78,6 +78,7 @@ export const overviewMessages = defineMessages('overview', {
   voteCounts: '{votes}/{expected}',
   checking: 'Checking…',
   probably: 'Probably',
+  yesForHaGuests: 'Yes (HA guests)',
   noBecauseQuorum: 'No (quorum)',
   noBecauseCeph: 'No (Ceph)',
   noBecauseGuests: 'No (guests)',

@@ -9,7 +9,7 @@ import { backupStateMessages } from '../../domain/states/backupStateMessages.ts'
 import { cephStateMessages } from '../../domain/states/cephStateMessages.ts';
 import { cephState } from '../../domain/states/cephStates.ts';
 import { failureToleranceMessages } from '../../domain/states/failureToleranceMessages.ts';
-import { isBlockedWithoutQuorum } from '../haStatus/cephCard.ts';
+import { isBlockedWithoutQuorum } from '../text/cephStorageState.ts';
 import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { hasLostQuorum } from '../text/quorumLoss.ts';
@@ -76,7 +76,12 @@ export function toleranceVerdict(model: FleetModel, { entry, context }: ClusterF
   const { cause, code, tone, badge, explanation } = tolerance;
   if (isToleranceUncertain(model, entry.id))
     return { label: clusterLabelMessages.toleranceUncertain(), tone: 'warn', hint: explanation };
-  const label = cause === undefined ? toleranceLabels.get(code) : causeLabels[cause];
+  const label =
+    code === failureToleranceMessages.tolerated.code && model.index(entry.id).guestCounts.notManaged > 0
+      ? messages.yesForHaGuests()
+      : cause === undefined
+        ? toleranceLabels.get(code)
+        : causeLabels[cause];
   if (label === undefined)
     return (entry.record.configProgress === undefined ? unknown : checkingVerdict)(explanation);
   return { label, tone: tone === 'warn' ? tone : 'neutral', hint: `${badge}. ${explanation}` };

@@ -4,6 +4,7 @@ import { cephStateMessages } from '../../domain/states/cephStateMessages.ts';
 import { cephState } from '../../domain/states/cephStates.ts';
 import { isProblemTone, type StateLabel, stateView } from '../../domain/states/states.ts';
 import { cephStorageMessages as messages } from './cephStorageMessages.ts';
+import { hasLostQuorum } from './quorumLoss.ts';
 
 /** Adds the health of Ceph to the display state of a storage on it. */
 
@@ -15,18 +16,24 @@ const labels = new Map<string, StateLabel>([
   [cephStateMessages.unknown.code, cephStateMessages.healthUnknown],
 ]);
 
+/** Whether Ceph blocks I/O in a cluster without quorum. That follows from the nodes that are offline, which is current. */
+export function isBlockedWithoutQuorum(model: FleetModel, clusterId: string, { code }: StateView): boolean {
+  return code === cephStateMessages.blocked.code && hasLostQuorum(model, clusterId);
+}
+
 /** Adds the health of Ceph to the state of a storage on it, because Proxmox lists it as available regardless. */
 export function withCephHealth(model: FleetModel, id: string, own: StateView): StateView {
   const entry = model.entryOf(id);
   const ceph = entry?.record.ceph;
   const storage = ceph?.storages.find(({ name }) => name === model.storage(id)?.name);
   if (entry === undefined || ceph == null || storage === undefined) return own;
-  const { code, tone, icon, explanation, nextStep } = cephState(ceph, model.offlineNodes(entry.id), storage);
+  const state = cephState(ceph, model.offlineNodes(entry.id), storage);
+  const { code, tone, icon, explanation, nextStep } = state;
   const isWorse =
     own.tone === 'neutral'
       ? isProblemTone(tone) || tone === 'unknown'
       : own.tone === 'warn' && tone === 'fail';
-  if (!isWorse) return own;
+  if (!isWorse && !isBlockedWithoutQuorum(model, entry.id, state)) return own;
   const label = labels.get(code) ?? (tone === 'fail' ? messages.error : messages.warning);
   return stateView(label, tone, icon, explanation, nextStep);
 }

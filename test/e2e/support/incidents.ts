@@ -279,10 +279,7 @@ export const incidents: readonly Incident[] = [
       }),
       messagePattern(alarmMessages.guestsAtRisk, { count }),
     ),
-    explanation: inSequence(
-      messagePattern(quorumAlarmMessages.unreachableNodes, { nodes: /.*px-05/ }),
-      messagePattern(quorumAlarmMessages.unreachableGuests, { count }),
-    ),
+    explanation: messagePattern(quorumAlarmMessages.unreachableGuests, { count, nodes: /.*px-05/ }),
     end: power(true, 'px-03', 'px-04', 'px-05'),
   },
 ];

@@ -72,8 +72,7 @@ describe('alarms in a simulated incident', () => {
     const count = cluster.guestsOn('sim-n01').filter(({ status }) => status !== 'running').length;
     const explanation = explanationOf('quorumLost');
     assert.doesNotMatch(explanation, prediction);
-    assert.ok(explanation.includes(quorumAlarmMessages.booted({ nodes: 'sim-n01', count: 1 })));
-    assert.ok(explanation.includes(quorumAlarmMessages.bootedGuests({ count })));
+    assert.ok(explanation.includes(quorumAlarmMessages.bootedGuests({ nodes: 'sim-n01', count })));
   });
 
   for (const [nodes, lost, mayHaveQuorum] of [
@@ -96,7 +95,9 @@ describe('alarms in a simulated incident', () => {
     for (const name of ['sim-n02', node]) setPower(name, false);
     await cluster.run(5 * minute);
     assert.deepEqual(statuses(), new Set(['stopped']));
-    assert.ok(explanationOf('quorumLost').includes(quorumAlarmMessages.bootedGuests({ count: 3 })));
+    assert.ok(
+      explanationOf('quorumLost').includes(quorumAlarmMessages.bootedGuests({ nodes: 'sim-n01', count: 3 })),
+    );
     for (const name of ['sim-n02', node]) setPower(name, true);
     await cluster.run(5 * minute);
     assert.deepEqual(statuses(), new Set(['running']));
@@ -106,7 +107,7 @@ describe('alarms in a simulated incident', () => {
     await open({ addressing: 'firstNode' });
     for (const name of ['sim-n02', node]) setPower(name, false);
     await cluster.run(5 * minute);
-    assert.ok(explanationOf('quorumLost').includes(quorumAlarmMessages.cephBlocked({ nodes: 'sim-n01' })));
+    assert.ok(explanationOf('quorumLost').includes(quorumAlarmMessages.cephBlocked()));
   });
 
   it('do not suggest quorum for nodes that report that they have none', async () => {

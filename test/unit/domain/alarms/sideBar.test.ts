@@ -108,10 +108,8 @@ describe('alarms in the side bar', () => {
     assert.match(
       explanation(),
       inOrder(
-        quorumAlarmMessages.reachableGuests({ count: 1, total: 5, nodes: 'pve1' }),
-        quorumAlarmMessages.unreachableNodes({ nodes: 'pve2, pve3', count: 2 }),
-        quorumAlarmMessages.unreachableGuests({ count: 4 }),
         resetsOneGuest('pve1'),
+        quorumAlarmMessages.unreachableGuests({ nodes: 'pve2, pve3', count: 4 }),
       ),
     );
     const tree = createFleetTree(fixture.model, fixture.clock);

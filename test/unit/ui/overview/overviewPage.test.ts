@@ -232,6 +232,14 @@ describe('the Overview', () => {
     monitor.dispose();
   });
 
+  it('limits a tolerated failure to HA guests if the cluster has others', async () => {
+    const view = openOverview(buildSite('a', { guestCount: 9 }), buildSite('b', { guestCount: 12 }));
+    const monitor = new PredictionMonitor(view.model, view.clock);
+    await view.clock.advance(10_000);
+    assert.deepEqual(view.column(messages.tolerance()), [commonMessages.yes(), messages.yesForHaGuests()]);
+    monitor.dispose();
+  });
+
   it('warns of an approximate failure tolerance only during an outage', async () => {
     const cluster = { freshness: { consecutiveFailures: 1 } };
     const view = openOverview(

@@ -14,6 +14,7 @@ import { storageTable } from '../../../../src/ui/capacity/capacityTables.ts';
 import { openStoragePage } from '../../../../src/ui/capacity/storagePage.ts';
 import { openClusterPage } from '../../../../src/ui/cluster/clusterPage.ts';
 import { openGuestPage } from '../../../../src/ui/guest/guestPage.ts';
+import { guestTableMessages } from '../../../../src/ui/guestTable/guestTableMessages.ts';
 import { nodesText } from '../../../../src/ui/haStatus/haCards.ts';
 import { tableRow } from '../../../../src/ui/haStatus/haTables.ts';
 import { nodePageMessages } from '../../../../src/ui/node/nodePageMessages.ts';
@@ -372,10 +373,48 @@ describe('every view of a guest in a cluster without quorum', () => {
     assertIncludes(text(), quorumLossMessages.downCount({ count: 1 }));
   });
 
+  it('explains only the states that occur in the guest table, and marks guests that were stopped', async () => {
+    const { table } = await loseQuorum();
+    const notices = JSON.stringify(table.grid.notices);
+    const isExplained = (legend: string) => notices.includes(JSON.stringify(legend).slice(1, -1));
+    const { downLegend, downHereLegend, mayBeDownLegend, wasStoppedState } = guestTableMessages;
+    assert.deepEqual([downLegend(), downHereLegend(), mayBeDownLegend()].map(isExplained), [
+      false,
+      true,
+      true,
+    ]);
+    assert.deepEqual(
+      table.vmids.filter(
+        (vmid) => statesIn(JSON.parse(table.cell(vmid, 'status')))[0]?.label === wasStoppedState(),
+      ),
+      [105, 106],
+    );
+  });
+
+  it('shows no usage for a storage whose node is unreachable', async () => {
+    const { model, change } = await loseQuorum();
+    await change({
+      storages: ['pve1', 'pve2'].map((node) =>
+        buildStorage('local', { id: `storage:prod/${node}/local`, node, nodes: [node], usedRatio: 0.4 }),
+      ),
+    });
+    const rows = storageTable(model, model.clusters(), false).rows.filter(({ id }) => id.endsWith('/local'));
+    assert.deepEqual(
+      rows.map(({ cells }) => cells.use?.ratio),
+      [0.4, undefined],
+    );
+  });
+
   it('shows blocked I/O of Ceph as a current failure', async () => {
     const { model, clock, change, clusterPage } = await loseQuorum();
     const ceph = await readCeph({ checks: { OSDMAP_FLAGS: { message: 'pauserd,pausewr flag(s) set' } } });
-    await change({ clusters: quorumLoss.clusters.map((cluster) => ({ ...cluster, ceph })) });
+    await change({
+      clusters: quorumLoss.clusters.map((cluster) => ({ ...cluster, ceph })),
+      storages: [buildStorage('ceph', { node: null, type: 'rbd', nodes: ['pve1', 'pve2', 'pve3'] })],
+    });
+    const row = storageTable(model, model.clusters(), false).rows.find(({ id }) => id.endsWith('ceph'));
+    assert.equal(row?.tone, 'fail');
+    assertIncludes(JSON.stringify(clusterPage().tiles?.at(-1)), '"tone":"fail"');
     assert.equal(clusterPage().tabs?.options.find(({ value }) => value === 'storage')?.tone, 'fail');
     assert.equal(new ClusterRowCache(model, clock).rows()[0]?.cells.ceph.key, toneRank.fail);
   });
