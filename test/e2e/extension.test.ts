@@ -314,7 +314,7 @@ describe('the extension in a workbench', function () {
     const frame = await workbench.webviewFrame(
       guestPageMessages.tab({ guest: vmLabel(103, 'db-01'), cluster: 'lab' }),
     );
-    await waitForText(frame, messagePattern(guestPageMessages.maxAttempts));
+    await waitForText(frame, messagePattern(guestPageMessages.maxRelocate));
     await workbench.screenshot('guest');
     await frame.getByRole('tab', { name: guestPageMessages.hardwareTitle() }).click();
     await waitForText(frame, /scsi0|virtio0/);

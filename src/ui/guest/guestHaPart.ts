@@ -218,7 +218,8 @@ function resourceFacts(
     stateFact,
     failover,
     ...placement,
-    { label: guestPageMessages.maxAttempts(), value: `${restarts.text} / ${moves.text}` },
+    cellFact(guestPageMessages.maxRestart(), restarts),
+    cellFact(guestPageMessages.maxRelocate(), moves),
   ];
   const all: Fact[] = [
     stateFact,

@@ -58,7 +58,6 @@ export const guestPageMessages = defineMessages('guestPage', {
   failover: 'Failover',
   noFailover: 'Not possible',
   risk: '{subject}: {state}',
-  maxAttempts: 'Max restart / relocate',
   crmState: 'CRM state',
   requestState: 'Requested state',
   maxRestart: 'Max restart',

@@ -90,7 +90,7 @@ export function nameCell(row: GuestRow): GridCell {
 }
 
 export function statusCell({ state, wasStopped }: GuestRow): GridCell {
-  return stateCell(state, wasStopped ? messages.wasStoppedState() : undefined);
+  return wasStopped ? stateCell({ ...state, icon: 'history' }, messages.wasStoppedState()) : stateCell(state);
 }
 
 export function clusterCell({ owner }: GuestRow): GridCell {

@@ -57,7 +57,7 @@ export const guestTableMessages = defineMessages('guestTable', {
   noQuorum: 'The cluster has no quorum, so the states of its guests may be out of date.',
   downLegend: '"Down" guests cannot start until quorum returns.',
   downHereLegend:
-    '"Down here" guests are managed by HA and may have been restarted on the unreachable nodes.',
+    '"Down here" guests are managed by HA, which may have restarted them if the unreachable nodes have quorum.',
   mayBeDownLegend: '"May be down" guests are on the unreachable nodes.',
   moreNotices: '{count} more {count:notice is|notices are} not shown. Select a cluster to see its notices.',
   statesUnknown: '{count} {count:guest is|guests are} not listed because {count:its|their} state is unknown.',
