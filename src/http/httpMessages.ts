@@ -6,6 +6,11 @@ export const httpMessages = defineMessages('http', {
   connectTimedOut: 'the connection attempt timed out',
   connectionClosed: 'the connection was closed',
   connectionFailed: 'the connection failed',
+  connectionRefused: 'the connection to {endpoint} was refused',
+  connectionReset: 'the connection to {endpoint} was interrupted',
+  connectionTimedOut: 'the connection to {endpoint} timed out',
+  noRoute: 'there is no network route to {endpoint}',
+  hostNotFound: 'the host name of {endpoint} could not be resolved',
   bodyTooLarge: 'the response exceeds {limit}',
   httpsExpected: 'the port expects HTTPS',
   redirected: 'the server redirected the request (HTTP {status})',
@@ -31,9 +36,9 @@ export const httpMessages = defineMessages('http', {
   caHasNoCertificate: 'it contains no PEM or DER certificate',
 
   proxyInvalidUrl: 'the proxy address is not in the form http://host:port',
-  proxyUnreachable: 'the proxy {proxy} is unreachable ({code})',
+  proxyUnreachable: 'the proxy {proxy} is unreachable ({reason})',
   proxyInvalidResponse: 'the proxy {proxy} did not return an HTTP response',
   proxyRequiresLogin: 'the proxy {proxy} requires a valid user name and password (HTTP 407)',
   proxyRejected: 'the proxy {proxy} returned HTTP {status}',
-  proxyAndDirectFailed: '{proxyError}, and the direct connection failed ({code})',
+  proxyAndDirectFailed: '{proxyError}, and the direct connection failed ({reason})',
 });

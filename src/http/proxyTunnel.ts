@@ -1,6 +1,7 @@
 import net from 'node:net';
 import { unescape as percentDecode } from 'node:querystring';
 import { httpMessages } from './httpMessages.ts';
+import { socketErrorOf } from './socketErrors.ts';
 import { whenOpen } from './whenOpen.ts';
 
 /** Opens connections through an HTTP proxy. */
@@ -35,13 +36,13 @@ export async function connectViaProxy(
   const tunnel =
     url?.protocol === 'http:'
       ? await openTunnel(url, target, timeoutMs).catch((error: unknown) =>
-          httpMessages.proxyUnreachable({ proxy: url.host, code: errorCodeOf(error) }),
+          httpMessages.proxyUnreachable({ proxy: url.host, reason: reasonOf(error, url.host) }),
         )
       : httpMessages.proxyInvalidUrl();
   if (typeof tunnel !== 'string') return tunnel;
   return connectTcp(host, port).catch((error: unknown) => {
     throw new ProxyConnectionError(
-      httpMessages.proxyAndDirectFailed({ proxyError: tunnel, code: errorCodeOf(error) }),
+      httpMessages.proxyAndDirectFailed({ proxyError: tunnel, reason: reasonOf(error, target) }),
     );
   });
 }
@@ -98,7 +99,9 @@ function connectTcp(host: string, port: number): Promise<net.Socket> {
   });
 }
 
-function errorCodeOf(error: unknown): string {
+function reasonOf(error: unknown, endpoint: string): string {
   if (!(error instanceof Error)) return String(error);
-  return 'code' in error ? String(error.code) : error.message;
+  if (!('code' in error)) return error.message;
+  const code = String(error.code);
+  return socketErrorOf(code)?.describe({ endpoint }) ?? code;
 }

@@ -3,6 +3,7 @@ import { plainText } from '../base/text.ts';
 import { HttpFailure, type HttpFailureCode } from './httpFailure.ts';
 import { httpMessages } from './httpMessages.ts';
 import { ProxyConnectionError } from './proxyTunnel.ts';
+import { socketErrorOf } from './socketErrors.ts';
 import { CertificateRejectedError, type TlsTrust } from './tlsConnect.ts';
 
 /**
@@ -25,7 +26,10 @@ export function toHttpFailure(error: unknown, endpoint: string, trust: TlsTrust)
   }
   if (cause instanceof ProxyConnectionError) return new HttpFailure('unreachable', endpoint, cause.message);
   const systemCode = cause instanceof Error && 'code' in cause ? String(cause.code) : '';
-  const code = systemCodes[systemCode] ?? tlsCode(systemCode) ?? 'connectionReset';
+  const socketError = socketErrorOf(systemCode);
+  if (socketError !== undefined)
+    return new HttpFailure(socketError.code, endpoint, socketError.describe({ endpoint }), { cause: error });
+  const code = cancellationCodes.has(systemCode) ? 'cancelled' : (tlsCode(systemCode) ?? 'connectionReset');
   const message =
     tlsFailureTexts[code] ??
     (cause instanceof Error ? plainText(redactText(cause.message)) : httpMessages.connectionFailed());
@@ -48,22 +52,12 @@ const tlsFailureTexts: Partial<Readonly<Record<HttpFailureCode, string>>> = {
   tlsTooOld: httpMessages.tlsTooOld(),
 };
 
-const systemCodes: Readonly<Record<string, HttpFailureCode>> = {
-  ECONNREFUSED: 'connectionRefused',
-  ECONNRESET: 'connectionReset',
-  EPIPE: 'connectionReset',
-  UND_ERR_SOCKET: 'connectionReset',
-  ENOTFOUND: 'hostNotFound',
-  EAI_AGAIN: 'hostNotFound',
-  EHOSTUNREACH: 'unreachable',
-  ENETUNREACH: 'unreachable',
-  ETIMEDOUT: 'timeout',
-  UND_ERR_CONNECT_TIMEOUT: 'timeout',
-  UND_ERR_ABORTED: 'cancelled',
-  UND_ERR_DESTROYED: 'cancelled',
-  UND_ERR_CLOSED: 'cancelled',
-  ABORT_ERR: 'cancelled',
-};
+const cancellationCodes: ReadonlySet<string> = new Set([
+  'UND_ERR_ABORTED',
+  'UND_ERR_DESTROYED',
+  'UND_ERR_CLOSED',
+  'ABORT_ERR',
+]);
 
 /** Returns the root cause of an error. If several addresses were tried, the first one's error is used. */
 function rootCause(error: unknown): unknown {

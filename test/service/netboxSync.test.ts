@@ -14,6 +14,7 @@ import { tryAcquireSyncLock } from '../../src/aggregator/netbox/syncLock.ts';
 import { syncReportMessages } from '../../src/aggregator/netbox/syncReportMessages.ts';
 import { systemClock } from '../../src/base/clock.ts';
 import type { NetBoxReport } from '../../src/contract/netboxReport.ts';
+import { httpMessages } from '../../src/http/httpMessages.ts';
 import { netboxChangeMessages } from '../../src/netbox/netboxChangeMessages.ts';
 import { type Simulator, startSimulator } from '../../src/simulator/simulator.ts';
 import { removeGuest } from '../../src/simulator/world/guestLifecycle.ts';
@@ -192,7 +193,7 @@ describe('the sync command', () => {
       stderr,
       messagePattern(netboxSyncMessages.runFailed, {
         endpoint: '127.0.0.1:1',
-        cause: /connect ECONNREFUSED.*/,
+        cause: httpMessages.connectionRefused({ endpoint: '127.0.0.1:1' }),
       }),
     );
   });

@@ -160,7 +160,7 @@ describe('a server behind a proxy', () => {
     const failureOf = (url: string) =>
       send({ HTTPS_PROXY: url }).then(assert.fail, ({ code, message }: HttpFailure) => `${code}: ${message}`);
     const expected = (proxyError: string) =>
-      `unreachable: ${httpMessages.proxyAndDirectFailed({ proxyError, code: 'ENOTFOUND' })}`;
+      `unreachable: ${httpMessages.proxyAndDirectFailed({ proxyError, reason: httpMessages.hostNotFound({ endpoint: `pve.test:${port}` }) })}`;
     for (const [refusal, proxyError] of [
       ['HTTP/1.1 407 Who\r\n\r\n', httpMessages.proxyRequiresLogin({ proxy: proxyAddress })],
       [
@@ -180,7 +180,12 @@ describe('a server behind a proxy', () => {
     await proxy.stop();
     assert.equal(
       await failureOf(proxyAddress),
-      expected(httpMessages.proxyUnreachable({ proxy: proxyAddress, code: 'ECONNREFUSED' })),
+      expected(
+        httpMessages.proxyUnreachable({
+          proxy: proxyAddress,
+          reason: httpMessages.connectionRefused({ endpoint: proxyAddress }),
+        }),
+      ),
     );
   });
 

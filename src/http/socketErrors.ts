@@ -1,0 +1,36 @@
+import type { HttpFailureCode } from './httpFailure.ts';
+import { httpMessages } from './httpMessages.ts';
+
+/** Classifies the common socket errors and describes them in plain words. */
+
+export interface SocketError {
+  readonly code: HttpFailureCode;
+  /** Replaces the system's message, such as "connect ECONNREFUSED 192.0.2.1:8006". */
+  readonly describe: (values: { readonly endpoint: string }) => string;
+}
+
+const reset: SocketError = { code: 'connectionReset', describe: httpMessages.connectionReset };
+const noRoute: SocketError = { code: 'unreachable', describe: httpMessages.noRoute };
+const hostNotFound: SocketError = { code: 'hostNotFound', describe: httpMessages.hostNotFound };
+const timeout: SocketError = { code: 'timeout', describe: httpMessages.connectionTimedOut };
+
+const socketErrors: ReadonlyMap<string, SocketError> = new Map([
+  ['ECONNREFUSED', { code: 'connectionRefused', describe: httpMessages.connectionRefused }],
+  ['ECONNRESET', reset],
+  ['ECONNABORTED', reset],
+  ['EPIPE', reset],
+  ['UND_ERR_SOCKET', reset],
+  ['ENOTFOUND', hostNotFound],
+  ['EAI_AGAIN', hostNotFound],
+  ['EHOSTUNREACH', noRoute],
+  ['EHOSTDOWN', noRoute],
+  ['ENETUNREACH', noRoute],
+  ['ENETDOWN', noRoute],
+  ['ETIMEDOUT', timeout],
+  ['UND_ERR_CONNECT_TIMEOUT', timeout],
+]);
+
+/** Returns the socket error that has a code of Node or its HTTP client, if it is a common one. */
+export function socketErrorOf(systemCode: string): SocketError | undefined {
+  return socketErrors.get(systemCode);
+}
