@@ -18,6 +18,7 @@ export const changeServiceMessages = defineMessages('changeService', {
   guestIsVm: 'Guest {vmid} is a VM.',
   clusterRemoved: 'Cluster {cluster} is no longer configured on the aggregator.',
   clusterUnreadable: 'Cannot query {cluster}: {error}.',
+  checkToken: "Check the cluster's API token and its privileges.",
   retryWhenReachable: 'Try again when the cluster is reachable.',
   clusterRequired: 'Specify the cluster with `cluster` or `endpoint_id`.',
   clusterUnknown: 'The aggregator has no cluster named {cluster}. Available clusters: {available}.',

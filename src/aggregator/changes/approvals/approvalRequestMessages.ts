@@ -45,7 +45,7 @@ export const approvalRequestMessages = defineMessages('approvalRequest', {
   reviewAndRecreate: 'Review the differences, reject this request and create a new one.',
 
   guestUnreadable:
-    'Cannot read the state of guest {vmid} in {cluster}: {error}. No action was taken. Try again when the guest is reachable.',
+    'Cannot read the state of guest {vmid} in {cluster}: {error}. No action was taken. Try again when the guest can be read.',
   materialDifferences:
     'Changed since the request: {keys}. This request can only be rejected. Create a new request for the guest in its current state.',
   minorDifferences: 'Changed since the request: {keys}. Review the differences before you decide.',

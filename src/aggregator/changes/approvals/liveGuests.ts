@@ -1,10 +1,11 @@
 import type { Clock } from '../../../base/clock.ts';
-import type { RequestComparison } from '../../../contract/intent/approvalRequest.ts';
+import type { LatestBackup, RequestComparison } from '../../../contract/intent/approvalRequest.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import type { ApprovalRequestRecord, ApprovalRequestStore } from '../../store/approvalRequestRepository.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { IntentCluster } from '../intentCluster.ts';
+import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { actionOf } from './actions/guardedActions.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
 import { readLastBackup } from './deletionSideEffects.ts';
@@ -25,6 +26,20 @@ export function guestUnreadable(
     'cluster_unreachable',
     approvalRequestMessages.guestUnreadable({ vmid, cluster: cluster.key, error: error.message }),
   );
+}
+
+/**
+ * Returns the newest backup that the other nodes can see. Returns `null` if they see none, because the guest's own
+ * node may have one.
+ */
+async function findBackupElsewhere({ api }: IntentCluster, vmid: number): Promise<LatestBackup | null> {
+  try {
+    const backup = await readLastBackup(api, vmid, await new ClusterProbe(api).facts());
+    return backup.state === 'found' ? backup : null;
+  } catch (error) {
+    if (error instanceof HttpFailure) return null;
+    throw error;
+  }
 }
 
 /** Reads the current state of a request's guest and compares it with the recorded state. */
@@ -57,14 +72,20 @@ export class LiveGuests {
       ...{ changes: [], material: null, status: null, node: null, ha: [] },
       ...{ along: null, last_backup: null },
     };
-    let live: LiveGuest | null;
+    let live: Awaited<ReturnType<typeof readLiveGuest>>;
     try {
-      live = await this.read(cluster, record);
+      live = await readLiveGuest(cluster.api, record.kind, record.vmid, this.#clock.now());
     } catch (error) {
-      if (!(error instanceof ChangeRejectedError)) throw error;
-      return { live: 'unknown', message: error.detail, ...emptyDetails };
+      if (!(error instanceof HttpFailure)) throw error;
+      return {
+        live: 'unknown',
+        message: guestUnreadable(cluster, record.vmid, error).detail,
+        ...emptyDetails,
+        last_backup:
+          error.code === 'nodeUnreachable' ? await findBackupElsewhere(cluster, record.vmid) : null,
+      };
     }
-    if (live === null)
+    if ('gone' in live)
       return {
         live: 'gone',
         message: changeServiceMessages.guestGone({ vmid: record.vmid, cluster: record.cluster }),

@@ -91,9 +91,13 @@ export async function makePlan(diffs: readonly IntentDiff[], context: PlanContex
     prefetch(parsed, probe);
   } catch (error) {
     connectionError = error instanceof HttpFailure ? error.message : changeServiceMessages.unexpectedError();
+    const isDenied = error instanceof HttpFailure && ['forbidden', 'unauthorized'].includes(error.code);
+    const nextStep = isDenied
+      ? changeServiceMessages.checkToken()
+      : changeServiceMessages.retryWhenReachable();
     blockers.push({
       code: 'cluster_unreachable',
-      message: `${changeServiceMessages.clusterUnreadable({ cluster: cluster.key, error: connectionError })} ${changeServiceMessages.retryWhenReachable()}`,
+      message: `${changeServiceMessages.clusterUnreadable({ cluster: cluster.key, error: connectionError })} ${nextStep}`,
     });
   }
   const budgets = createBudgets();

@@ -108,7 +108,7 @@ export const planFindingMessages = defineMessages('planFinding', {
   rootVolumeMissing:
     'A container with mount points also needs an explicit root disk. Set storage and disk_gb.',
 
-  templateMissing: 'Template {vmid} does not exist.',
+  templateMissing: 'Template {vmid} does not exist, or it is not visible to the API token.',
   templateNodeUnknown: 'Proxmox did not report which node template {vmid} is on.',
   templateUnreadable: 'Cannot read template {vmid}: {error}.',
   notATemplate: 'Guest {vmid} is not a template. Convert it first.',

@@ -109,6 +109,19 @@ describe('the side effects of a destroy', () => {
       assert.deepEqual((await compare()).last_backup, { state: 'found', at: 300, storage: 'dumps' });
     });
 
+    it("is searched for on the other nodes while the guest's node is unreachable", async () => {
+      const failure = new HttpFailure('nodeUnreachable', 'pve2', 'no route to host', { httpStatus: 595 });
+      harness.cluster.set('/nodes/pve1/qemu/105/config', failure);
+      harness.cluster.set('/nodes/pve1/qemu/105/status/current', failure);
+      backups('pve2', 'pbs', [{ volid: 'a', vmid: 105, ctime: 100 }]);
+      backups('pve2', 'dumps', []);
+      const { live, last_backup: backup } = await compare();
+      assert.deepEqual([live, backup], ['unknown', { state: 'found', at: 100, storage: 'pbs' }]);
+      // The unreachable node may have a backup on its own storage.
+      backups('pve2', 'pbs', []);
+      assert.equal((await compare()).last_backup, null);
+    });
+
     it('distinguishes no visible backup from an unknown result', async () => {
       backups('pve2', 'pbs', []);
       backups('pve2', 'dumps', []);

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { approvedActionMessages } from '../../../../src/aggregator/changes/approvals/actions/approvedActionMessages.ts';
+import { changeServiceMessages } from '../../../../src/aggregator/changes/changeServiceMessages.ts';
 import { makePlan, type PlanContext } from '../../../../src/aggregator/changes/plan/makePlan.ts';
 import { planFindingMessages } from '../../../../src/aggregator/changes/plan/planFindingMessages.ts';
 import type { IntentDiff } from '../../../../src/contract/intent/diff.ts';
@@ -448,6 +449,12 @@ describe('a plan', () => {
         ['blocked', 'cluster_unreachable'],
       ],
     );
+  });
+
+  it('refers to the token if Proxmox denies access to the cluster status', async () => {
+    cluster.set('/cluster/status', new HttpFailure('forbidden', 'pve1', 'Permission check failed'));
+    const { blockers } = await plan([create({})]);
+    assert.ok(blockers[0]?.message.endsWith(changeServiceMessages.checkToken()));
   });
 
   it('sends a request once when several changes need it', async () => {
