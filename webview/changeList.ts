@@ -12,7 +12,7 @@ function renderChange({ sign, subject, summary, end, notes }: ChangeLine): Templ
     <span class="sign toned edge-${sign.tone}" role="img" aria-label=${sign.label} title=${sign.label}>${sign.symbol}</span>
     <p class="change">
       <span class="subject">${renderLine(subject)}</span>
-      <span class="summary" title=${summary}>${summary}</span>
+      <span class="summary">${summary}</span>
       <span class="change-end">${renderLine(end)}</span>
     </p>
     ${notes.map((note) => html`<p class="change-note">${renderLine(note)}</p>`)}

@@ -40,6 +40,7 @@ export const webviewMessages = defineMessages('webview', {
   loadingRows: 'Loading {count} more {count:row|rows}…',
   noProblems: 'No problems found.',
   noMatches: 'No rows match "{filter}". Press Escape to clear the filter.',
+  columnLabel: '{title}:',
   removed: 'Removed',
   selectAll: 'Select all rows',
   selectRow: 'Select {row}',

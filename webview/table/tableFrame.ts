@@ -39,7 +39,7 @@ export function tableFrame(model: TableModel, frameState: FrameState, actions: F
   // Short tables need no controls, except to undo a choice that was made while the table was longer.
   const isLong = rowCount + pendingRows > shortTableRows;
   return html`<div class="table-head">
-      <h2 id=${`${model.id}-title`}>${model.title} <span class="count">${shown === total ? total : webviewMessages.rowCount({ shown, total })}</span></h2>
+      <h2 id=${`${model.id}-title`}>${model.title} ${total === 0 ? nothing : html`<span class="count">${shown === total ? total : webviewMessages.rowCount({ shown, total })}</span>`}</h2>
       ${
         problems > 0 && total > problems && (isLong || layout.problems === true)
           ? html`<div class="tabs" role="group" aria-label=${webviewMessages.rowsToShow()}>

@@ -105,7 +105,7 @@ function secondLine(columns: TableModel['columns'], { cells }: TableRow): Templa
     .filter(({ id, priority }) => priority > 1 && hasContent(cells[id]))
     .map(
       ({ id, title, priority }) =>
-        html`<span class="more-p${priority}">${title} ${renderCellContent(cells[id])}</span>`,
+        html`<span class="more-p${priority}">${webviewMessages.columnLabel({ title })} ${renderCellContent(cells[id])}</span>`,
     )}</span>`;
 }
 
