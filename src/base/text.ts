@@ -25,6 +25,11 @@ export function capitalize(text: string): string {
   return `${text.slice(0, 1).toUpperCase()}${text.slice(1)}`;
 }
 
+/** Turns a clause, such as the cause of an error, into a sentence. */
+export function toSentence(clause: string): string {
+  return capitalize(clause).replace(/\.?$/, '.');
+}
+
 /** Joins whole sentences with a space, skipping missing and empty ones. */
 export function joinSentences(...sentences: readonly (string | null | undefined)[]): string {
   return sentences.filter((sentence) => sentence != null && sentence !== '').join(' ');

@@ -54,7 +54,9 @@ export function errorFromResponse(
   if (status === 400 && isPlainHttpOnTlsPort(reply.body ?? ''))
     return fleetError('plainToTlsPort', httpMessages.httpsExpected(), details);
   return fleetError(
-    isForwardedError(body) ? 'httpError' : errorCodeFor(status, text, details.retryAfterS),
+    isForwardedError(body) || isMissingObject(status, body)
+      ? 'httpError'
+      : errorCodeFor(status, text, details.retryAfterS),
     text,
     details,
   );
@@ -79,6 +81,11 @@ const aggregatorLockoutPattern = /^Too many failed attempts\. Try again in \d+ s
  */
 function isForwardedError(body: Readonly<Record<string, unknown>> | null): boolean {
   return isObject(body?.detail) && typeof body.detail.reason === 'string';
+}
+
+/** Returns whether a 404 is about an object, such as a cluster, rather than about the route. */
+function isMissingObject(status: number, body: Readonly<Record<string, unknown>> | null): boolean {
+  return status === 404 && body !== null && 'python_exception' in body;
 }
 
 /** Detects nginx's error page for plain HTTP on a TLS port, or the JSON that newer images send instead. */

@@ -178,19 +178,19 @@ class StreamedConnection implements FleetConnection {
     params: Readonly<Record<string, string | number>> = {},
     query: Readonly<Record<string, string>> = {},
   ): Promise<z.output<Reply>> {
-    return readRoute(await this.#options.client(), row, params, query);
+    return readRoute(await this.#fleetClient(), row, params, query);
   }
 
   async addresses(cluster: string): Promise<ClusterAddresses> {
-    return readRoute(await this.#options.client(), routes.clusterAddresses, { cluster });
+    return readRoute(await this.#fleetClient(), routes.clusterAddresses, { cluster });
   }
 
   async events(query: EventsQuery): Promise<FleetEvents> {
-    return readEvents(await this.#options.client(), query);
+    return readEvents(await this.#fleetClient(), query);
   }
 
   async exportEvents(filter: EventsFilter, format: 'json' | 'csv'): Promise<string> {
-    return exportEvents(await this.#options.client(), filter, format);
+    return exportEvents(await this.#fleetClient(), filter, format);
   }
 
   dispose(): void {
@@ -198,6 +198,13 @@ class StreamedConnection implements FleetConnection {
     this.#stop();
     this.#lingerTimer?.dispose();
     this.#stateChanged.dispose();
+  }
+
+  /** Rejects for proxbox-api, which has no fleet routes and would count the requests against its rate limit. */
+  async #fleetClient(): Promise<HttpClient> {
+    if (this.#capabilities?.fleet === false)
+      throw new ClientError(fleetError('notOffered', clientMessages.notProvided()));
+    return this.#options.client();
   }
 
   #pause(): void {

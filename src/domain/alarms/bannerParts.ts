@@ -23,7 +23,7 @@ export interface ErrorBannerContext {
   readonly dataFromMs: number | null;
 }
 
-/** Creates the banner for an error. */
+/** Creates the banner for a page's request that failed. */
 export function errorBanner(
   id: string,
   error: FleetError,
@@ -36,11 +36,10 @@ export function errorBanner(
     clusterName: context.clusterName,
     connectionId: context.connection.id,
     isOnAggregator: context.connection.kind === 'aggregator',
-    serverVersion: context.connection.connection.capabilities?.version,
+    hasFleetApi: context.connection.connection.capabilities?.fleet,
     retryAtMs: context.retryAtMs,
     nowMs: context.nowMs,
     dataFromMs: context.dataFromMs,
-    route: error.code === 'notOffered' ? haSummaryRoute : undefined,
   });
   return {
     id,

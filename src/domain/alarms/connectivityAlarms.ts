@@ -242,6 +242,6 @@ function explain(error: FleetError, connection: ModelConnection, nowMs: number, 
     serverVersion: capabilities?.version,
     retryAtMs: state.kind === 'waiting' ? state.retryAtMs : null,
     nowMs,
-    route: error.code === 'notOffered' ? haSummaryRoute : undefined,
+    requiredRoute: haSummaryRoute,
   });
 }

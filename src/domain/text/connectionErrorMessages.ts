@@ -69,7 +69,12 @@ export const connectionErrorMessages = defineMessages('connectionError', {
 
   unnamedVersion: 'This server',
   version: 'Version {version}',
-  haRoutesMissing: '{server} does not provide the HA endpoints.',
+  dataNotProvided: 'This server does not provide this data.',
+  useCurrentAggregator: 'Connect to an up-to-date aggregator or directly to the cluster.',
+  aggregatorLacksData: 'The aggregator does not provide this data.',
+  updateAggregator: 'Update the aggregator, or connect directly to the cluster.',
+  proxboxApiLacksData: 'This data is not available through proxbox-api.',
+  useAggregator: 'Connect to an aggregator or directly to the cluster.',
   routeMissing: '{server} does not provide {route}.',
   haRequiresVersion: 'HA requires version {version} or later.',
   updateServer: 'Update the server to {version} or later.',

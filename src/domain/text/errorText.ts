@@ -25,9 +25,14 @@ export interface ErrorContext {
   /** When the next attempt is due, on the local clock. */
   readonly retryAtMs?: number | null | undefined;
   readonly nowMs?: number | undefined;
-  /** The requested route, if the caller knows it. */
-  readonly route?: string | undefined;
+  /** Whether the server is one of our aggregators rather than proxbox-api, if that is known. */
+  readonly hasFleetApi?: boolean | undefined;
+  /** The route without which no cluster can be loaded. Set only if the whole connection or cluster failed. */
+  readonly requiredRoute?: string | undefined;
 }
+
+/** The context of an error that Proxmox returned. A denied request concerns the cluster's token, not the API key. */
+export const proxmoxErrorContext: ErrorContext = { connectionName: '', clusterName: '' };
 
 /** The description of an error. Every part except `source` consists of whole sentences. */
 export interface ErrorText {
@@ -249,12 +254,15 @@ const templates: Readonly<Record<FleetErrorCode, TemplateFactory>> = {
     nextStep: messages.lockedOutNextStep(),
     actions: [updateKeyAction],
   }),
-  notOffered: (_error, context) => ({
-    summary: describeMissingRoute(context),
-    cause: messages.haRequiresVersion({ version: minHaRoutesVersion }),
-    nextStep: messages.updateServer({ version: minHaRoutesVersion }),
-    actions: [testAction],
-  }),
+  notOffered: (_error, { requiredRoute, serverVersion, hasFleetApi }) =>
+    requiredRoute === undefined
+      ? { ...describeMissingData(hasFleetApi), cause: null, actions: [] }
+      : {
+          summary: describeMissingRoute(requiredRoute, serverVersion),
+          cause: messages.haRequiresVersion({ version: minHaRoutesVersion }),
+          nextStep: messages.updateServer({ version: minHaRoutesVersion }),
+          actions: [testAction],
+        },
   nodeUnreachable: (error) => ({
     summary: messages.nodeUnreachable(),
     cause: quoteMessage(error) ?? messages.otherDataCurrent(),
@@ -364,14 +372,21 @@ function describeRetry(
   return retryAfterS === null ? null : format({ duration: formatDuration(retryAfterS * 1000) });
 }
 
-function describeMissingRoute({ serverVersion, route }: ErrorContext): string {
+/** No version of proxbox-api has the aggregator's routes, so an update helps only with an aggregator. */
+function describeMissingData(hasFleetApi: boolean | undefined): Pick<ErrorText, 'summary' | 'nextStep'> {
+  if (hasFleetApi === undefined)
+    return { summary: messages.dataNotProvided(), nextStep: messages.useCurrentAggregator() };
+  return hasFleetApi
+    ? { summary: messages.aggregatorLacksData(), nextStep: messages.updateAggregator() }
+    : { summary: messages.proxboxApiLacksData(), nextStep: messages.useAggregator() };
+}
+
+function describeMissingRoute(route: string, serverVersion: string | null | undefined): string {
   const server =
     serverVersion == null
       ? messages.unnamedVersion()
       : messages.version({ version: plainText(serverVersion, 40) });
-  return route === undefined
-    ? messages.haRoutesMissing({ server })
-    : messages.routeMissing({ server, route });
+  return messages.routeMissing({ server, route });
 }
 
 function describeCertificate(certificate: Certificate | null): string | null {

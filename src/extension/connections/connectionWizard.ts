@@ -1,6 +1,7 @@
 import * as vscode from 'vscode';
 import { plainText } from '../../base/text.ts';
 import type { Certificate, FleetError } from '../../contract/model/fleetError.ts';
+import { haSummaryRoute } from '../../domain/alarms/bannerParts.ts';
 import { explainFleetError } from '../../domain/text/errorText.ts';
 import { showModal, withProgressNotification } from '../dialogs.ts';
 import { extensionMessages } from '../extensionMessages.ts';
@@ -309,6 +310,7 @@ function failureOf(draft: ConnectionDraft, probe: ProbeResult): Failure {
   const { source, summary, cause, nextStep } = explainFleetError(error, {
     connectionName,
     clusterName: failed?.name,
+    requiredRoute: haSummaryRoute,
   });
   return {
     summary: `${source}: ${summary}`,

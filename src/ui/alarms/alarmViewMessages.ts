@@ -38,6 +38,7 @@ export const alarmViewMessages = defineMessages('alarmView', {
 
   allClear: 'No active alarms.',
   onlyInformation: 'No critical alarms or warnings.',
+  partlyMonitored: '{summary} The server does not report the storage health of {clusters}.',
   incomplete: 'Alarms may be missing because some clusters have not been fully loaded.',
   incompleteClusters: 'Alarms may be missing because the data for {clusters} is incomplete or out of date.',
   noMatch: 'No alarms match the filters.',

@@ -1,7 +1,9 @@
 import { formatNameList } from '../../base/format.ts';
 import type { Span } from '../../contract/page.ts';
+import type { StateView } from '../../contract/stateView.ts';
 import type { Alarm } from '../../domain/alarms/alarm.ts';
-import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
+import { hasCephStorage } from '../../domain/fleet/cephStorage.ts';
+import { clusterDisplayName, selectedClusters } from '../../domain/fleet/clusterNames.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { type StateLabel, stateView } from '../../domain/states/states.ts';
 import { incompleteClusters, isFullyRead } from './alarmScope.ts';
@@ -13,11 +15,25 @@ import { alarmViewMessages as messages } from './alarmViewMessages.ts';
  * @param informational the remaining alarms of the scope.
  */
 export function noAlarmsLine(model: FleetModel, scope: string, informational: readonly Alarm[]): Span[] {
-  const label = informational.length === 0 ? messages.allClear : messages.onlyInformation;
   const state = isFullyRead(model, scope)
-    ? stateView(label, 'ok', 'pass', '')
+    ? allClearState(model, scope, informational)
     : stateView(incompleteLabel(model, scope), 'unknown', 'question', '');
   return [{ state }];
+}
+
+/** Returns the all-clear for a scope whose data is complete. It is not green if a server cannot detect some problems. */
+export function allClearState(model: FleetModel, scope: string, informational: readonly Alarm[]): StateView {
+  const label = informational.length === 0 ? messages.allClear : messages.onlyInformation;
+  const names = selectedClusters(model, model.clusterIdOf(scope) ?? scope)
+    .filter(
+      ({ id, record, connection }) =>
+        connection.connection.capabilities?.fleet === false ||
+        (record.ceph === null && hasCephStorage(model, id)),
+    )
+    .map((entry) => clusterDisplayName(model, entry));
+  if (names.length === 0) return stateView(label, 'ok', 'pass', '');
+  const limited = messages.partlyMonitored.message({ summary: label(), clusters: formatNameList(names, 3) });
+  return stateView(limited, 'unknown', 'question', '');
 }
 
 function incompleteLabel(model: FleetModel, scope: string): StateLabel {

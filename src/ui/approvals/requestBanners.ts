@@ -28,7 +28,9 @@ export function requestBanners(
           banner('unknown', 'warning', requestPageMessages.stale(), failure, requestPageMessages.willRetry()),
         ]),
     ...outcomeBanners(request),
-    ...(offlineNode === null ? [] : [offlineNodeBanner(nameText(offlineNode))]),
+    ...(offlineNode === null
+      ? unreadableBanners(request, comparison)
+      : [offlineNodeBanner(nameText(offlineNode))]),
     ...(['succeeded', 'rejected'].includes(request.state) ? [] : comparisonBanners(comparison)),
   ];
 }
@@ -38,7 +40,7 @@ function banner(
   icon: string,
   what: string,
   reason: string | null,
-  next: string,
+  next: string | null,
 ): Banner {
   return { id: what, tone, icon, what, why: reason, next, buttons: [], sinceMs: null };
 }
@@ -51,6 +53,14 @@ function offlineNodeBanner(node: string): Banner {
     requestPageMessages.nodeOfflineExplanation(),
     requestPageMessages.nodeOfflineNextStep({ node }),
   );
+}
+
+/** Returns a banner if a request cannot be approved because the server cannot read its guest. */
+function unreadableBanners({ state }: ApprovalRequest, result: ComparisonResult): Banner[] {
+  if (state !== 'pending' || result.kind !== 'read' || result.comparison.live !== 'unknown') return [];
+  const { message } = result.comparison;
+  const reason = message === null ? null : plainText(message, 300);
+  return [banner('warn', 'question', requestPageMessages.guestUnreadable(), reason, null)];
 }
 
 /** Returns a banner if the request is blocked, has failed or has completed with warnings. */

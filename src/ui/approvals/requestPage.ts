@@ -9,6 +9,7 @@ import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import { stateMessages } from '../../domain/states/stateMessages.ts';
 import { notReportedState, stateView } from '../../domain/states/states.ts';
 import { actorName } from '../../domain/text/actorName.ts';
+import { nameText } from '../../domain/text/labels.ts';
 import { operationButton } from '../../domain/text/operationButtons.ts';
 import { approvalRequestState, permissionFor } from '../changes/approvalRequestStates.ts';
 import type { ChangesPoller } from '../changes/changesPoller.ts';
@@ -280,7 +281,11 @@ export function requestContent(input: RequestPageInput): PageContent {
       { id: 'asked', ...text(requestLine(request, serverNowMs, input.clockOffsetMs)) },
       {
         id: 'buttons',
-        ...buttons(backUpButton(input), ...decisionButtons(request, comparison), shutDownButton(input)),
+        ...buttons(
+          backUpButton(input),
+          ...decisionButtons(request, comparison, input.offlineNode ?? null),
+          shutDownButton(input),
+        ),
       },
       columns(
         'details',
@@ -355,34 +360,59 @@ function requestLine(request: ApprovalRequest, serverNowMs: number, clockOffsetM
 }
 
 /**
- * Returns the buttons for a request. Those that the user may not use are disabled with the reason. Approve is the
- * primary button only once a backup has been found.
+ * Returns the buttons for a request. Those that the user may not use, or that the server would refuse, are disabled
+ * with the reason. Approve is the primary button only once a backup has been found.
  */
-function decisionButtons(request: ApprovalRequest, comparison: ComparisonResult): (ActionButton | null)[] {
+function decisionButtons(
+  request: ApprovalRequest,
+  comparison: ComparisonResult,
+  offlineNode: string | null,
+): (ActionButton | null)[] {
   const isPending = request.state === 'pending';
-  const button = (name: 'approve' | 'reject' | 'execute', label: string): ActionButton =>
-    pageButton(name, label, disabledReason(permissionFor(request, name)));
+  const offlineReason = offlineNode && requestPageMessages.nodeOffline({ node: nameText(offlineNode) });
+  const button = (
+    name: 'approve' | 'reject' | 'execute',
+    label: string,
+    obstacle: string | null,
+  ): ActionButton => {
+    const denial = disabledReason(permissionFor(request, name));
+    // A banner describes the obstacle.
+    return { ...pageButton(name, label, denial ?? obstacle), isReasonShown: denial === null };
+  };
+  const approve = button(
+    'approve',
+    requestPageMessages.approve(),
+    offlineReason ?? approvalObstacle(comparison),
+  );
+  const execute = button(
+    'execute',
+    `${actionMessagesOf(request).command({ guest: requestGuestLabel(request) })}…`,
+    offlineReason,
+  );
   return [
     isPending
-      ? {
-          ...button('approve', requestPageMessages.approve()),
-          isPrimary: backupStateOf(comparison) === 'found',
-        }
+      ? { ...approve, isPrimary: backupStateOf(comparison) === 'found' && approve.disabledReason == null }
       : null,
-    isOpen(request) ? button('reject', requestPageMessages.reject()) : null,
-    pageButton('compare', requestPageMessages.compare()),
+    isOpen(request) ? button('reject', requestPageMessages.reject(), null) : null,
+    {
+      ...pageButton('compare', requestPageMessages.compare(), offlineReason),
+      isReasonShown: isOpen(request),
+    },
     isOpen(request)
-      ? {
-          ...button(
-            'execute',
-            `${actionMessagesOf(request).command({ guest: requestGuestLabel(request) })}…`,
-          ),
-          isDanger: true,
-          // The verdict already says that the request is waiting for approval.
-          isReasonShown: isPending,
-        }
+      ? // The verdict already says that a pending request is waiting for approval.
+        { ...execute, isDanger: true, ...(isPending ? { isReasonShown: true } : {}) }
       : null,
   ];
+}
+
+/** Returns why the server would refuse an approval, according to the latest comparison with the guest. */
+function approvalObstacle(result: ComparisonResult): string | null {
+  if (result.kind !== 'read') return null;
+  const { live, material } = result.comparison;
+  if (live === 'unknown') return requestPageMessages.guestUnreadable();
+  if (live === 'gone') return requestPageMessages.guestDeleted();
+  if (live === 'replaced') return requestPageMessages.vmidReused();
+  return live === 'changed' && material === true ? requestPageMessages.guestChanged() : null;
 }
 
 /** Offers the safe way forward for a guest without a backup. */

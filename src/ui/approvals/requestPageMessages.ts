@@ -28,6 +28,7 @@ export const requestPageMessages = defineMessages('requestPage', {
   vmidReused: 'A different guest now has this VMID.',
   guestChanged: 'The guest has changed since the request was created.',
   keyChanged: '{key} changed from {before} to {after}',
+  guestUnreadable: 'The request cannot be approved until the guest can be checked for changes.',
   guestDeleted: 'The guest no longer exists.',
   rejectRequest: 'Reject the request.',
   reviewChanges: 'Review the changes before you approve the request.',
@@ -48,7 +49,8 @@ export const requestPageMessages = defineMessages('requestPage', {
   backupNotReported: 'Backup status unknown',
   noBackup: 'No backup found',
   nodeOffline: "The guest's node, {node}, is offline.",
-  nodeOfflineExplanation: 'The guest cannot be checked for changes, and the request cannot be executed.',
+  nodeOfflineExplanation:
+    'The guest cannot be checked for changes, so the request cannot be approved or executed.',
   nodeOfflineNextStep: 'Bring {node} back online before you continue.',
   haComment: 'Comment of the HA resource: "{comment}"',
   backUpFirst: 'Back Up First…',

@@ -9,7 +9,7 @@ import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts'
 import { headlineWithCluster } from '../../domain/notifications/clusterHeadline.ts';
 import { announceAlarms } from '../alarms/alarmAnnouncement.ts';
 import { alarmsInScope, alarmsOfRecord, isFullyRead } from '../alarms/alarmScope.ts';
-import { alarmViewMessages } from '../alarms/alarmViewMessages.ts';
+import { allClearState } from '../alarms/noAlarmsLine.ts';
 import { bannerMessages } from './bannerMessages.ts';
 
 /**
@@ -40,18 +40,26 @@ export function alarmBanners(
   // A cluster without spare votes has only an informational alarm, but its row is not green either.
   const isAllClear = alarms.every((alarm) => !needsAttention(alarm) && alarm.kind !== 'marginGone');
   if (!isAllClear || !isFullyRead(model, scope)) return alarmLine(model, alarms, scope, tabKinds);
-  const summary = alarms.length === 0 ? alarmViewMessages.allClear() : alarmViewMessages.onlyInformation();
+  const { tone, icon, label } = allClearState(model, scope, alarms);
   return [
     {
       ...lineFields(alarms, scope),
       id: 'well',
-      tone: 'ok',
-      icon: 'pass',
-      what: summary,
+      tone,
+      icon,
+      what: label,
       why: null,
       sinceMs: null,
     },
   ];
+}
+
+/** Returns the alarm line for a server's own alarms, such as a failed connection. */
+export function serverAlarmBanners(model: FleetModel, connectionId: string): Banner[] {
+  const alarms = model.alarms
+    .all()
+    .filter((alarm) => alarm.clusterId === null && alarm.connectionId === connectionId);
+  return alarmLine(model, alarms, allClusters, []);
 }
 
 /** Summarizes the most severe alarms of these clusters for screen readers. */

@@ -7,6 +7,8 @@ export const bannerMessages = defineMessages('banner', {
   withMoreWarnings: '{headline} (and {count} more {count:warning|warnings})',
   withMoreCritical: '{headline} (and {count} more critical {count:alarm|alarms})',
 
+  waiting: 'Waiting for data from {connection}…',
+  noData: 'No data could be loaded from {connection}.',
   fallbackUnavailable: 'The fallback address {endpoint} is unavailable: {error}',
 
   serverWithoutHa: '{connection}: This server does not provide the HA API.',

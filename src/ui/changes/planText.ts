@@ -81,14 +81,38 @@ export function countChanges(counts: PlanCounts): number {
   return counts.create + counts.update + counts.delete;
 }
 
-/** Formats all counts for the plan page: "2 to create, 1 to update, 1 blocked". */
-export function countsText(counts: PlanCounts): string {
-  return joinCounts([
-    ...changeCounts(counts),
-    [counts.blocked, changeTextMessages.blockedCount],
+/**
+ * Formats all counts for the plan page: "2 to create, 1 to update, 1 unchanged". A plan is applied as a whole, so the
+ * counts of one that cannot be applied announce nothing: "Cannot be applied: 2 creations, 1 update (1 blocked)".
+ *
+ * @param isClusterDown whether the cluster accepts no changes, whatever their verdicts
+ */
+export function countsText(verdicts: readonly PlanVerdict[], isClusterDown: boolean): string {
+  const counts = countVerdicts(verdicts);
+  const requested = verdicts.filter(isAlreadyRequested).length;
+  const others: LabeledCount[] = [
+    [requested, changeTextMessages.alreadyRequestedCount],
     [counts.unknown, changeTextMessages.unrecognizedCount],
-    [counts.noChange, changeTextMessages.unchangedCount],
+    [counts.noChange - requested, changeTextMessages.unchangedCount],
+  ];
+  if (counts.blocked === 0 && !(isClusterDown && countChanges(counts) > 0))
+    return joinCounts([...changeCounts(counts), ...others]);
+  const withBlocked = (op: 'create' | 'update' | 'delete'): number =>
+    counts[op] + verdicts.filter((change) => change.op === op && change.verdict === 'blocked').length;
+  const changes = joinCounts([
+    [withBlocked('create'), changeTextMessages.creations],
+    [withBlocked('update'), changeTextMessages.updates],
+    [withBlocked('delete'), changeTextMessages.deleteCount],
+    ...others,
   ]);
+  return counts.blocked === 0
+    ? changeTextMessages.notApplicable({ changes })
+    : changeTextMessages.notApplicableWithBlocked({ changes, count: counts.blocked });
+}
+
+/** Whether a change is a deletion that an earlier request already covers. */
+export function isAlreadyRequested({ op, no_change: isNoChange, verdict }: PlanVerdict): boolean {
+  return op === 'delete' && isNoChange && (verdict === 'permitted' || verdict === 'warning');
 }
 
 /** Formats the changes and warnings for a confirmation: "2 to create, 1 deletion request, 1 warning". */

@@ -1,5 +1,6 @@
 import { toDisposable } from '../../base/lifecycle.ts';
 import type { PageInput } from '../../contract/page.ts';
+import { connectingContent } from '../banners/connectingContent.ts';
 import type { ChangesPoller } from '../changes/changesPoller.ts';
 import { HaTab } from '../haStatus/haTab.ts';
 import { BasePage } from '../pages/basePage.ts';
@@ -111,6 +112,7 @@ class ClusterPage extends BasePage implements PageController {
       return {
         ...missingClusterHead(model, clusterId),
         blocks: [{ id: 'missing', ...text(clusterPageMessages.notLoaded()) }],
+        ...connectingContent(model, clusterId, nowMs),
       };
     const view = { entry, context, nowMs };
     return {

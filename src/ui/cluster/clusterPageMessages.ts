@@ -4,8 +4,7 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 export const clusterPageMessages = defineMessages('clusterPage', {
   tab: 'Cluster {cluster}',
   overview: 'Overview',
-  notLoaded:
-    'This cluster is not loaded. Its connection may be starting or disabled, or it may have been removed.',
+  notLoaded: 'This cluster is not listed. It may have been removed, or its connection may be disabled.',
   healthy: 'Healthy',
   ha: 'HA',
   backups: 'Backups',

@@ -7,14 +7,14 @@ import type { LoadTimeframe } from '../../contract/model/loadTimeframe.ts';
 import type { Fact } from '../../contract/panels.ts';
 import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
 import { stateView } from '../../domain/states/states.ts';
-import { explainFleetError } from '../../domain/text/errorText.ts';
+import { explainFleetError, proxmoxErrorContext } from '../../domain/text/errorText.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import { taskName, taskState } from '../changes/guestTasks.ts';
 import { oldSnapshotDays } from '../guestTable/guestRow.ts';
 import { tabInput } from '../pages/blocks.ts';
-import { readNoticeMessages } from '../pages/readNoticeMessages.ts';
+import { requestErrorText } from '../pages/readNotice.ts';
 import { taskList, taskUserText } from '../tasks/taskList.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { withHealthyTone } from '../text/healthyState.ts';
@@ -25,12 +25,6 @@ import type { GuestDetailResult, GuestPageInput, GuestPart } from './guestPageIn
 import { guestPageMessages } from './guestPageMessages.ts';
 
 /** Builds the load, snapshot, task and configuration sections of the guest page. */
-
-/**
- * The error context for guest details. They come from the cluster, so a denied request concerns its token and not the
- * aggregator's API key.
- */
-export const proxmoxErrorContext = { connectionName: '', clusterName: '' };
 
 /** A point that is older than this does not stand for the present. Proxmox's finest resolution is one minute. */
 const currentPointMaxAgeS = 300;
@@ -191,6 +185,7 @@ function partNotice(
     return joinSentences(guestPageMessages.nodeOffline({ node: nameText(node) }), ageNotice(cachedAtMs));
   if (error !== null && context?.staleReason === 'stale')
     return joinSentences(guestPageMessages.clusterStale(), ageNotice(cachedAtMs));
+  if (error?.code === 'notOffered') return requestErrorText(error, entry?.connection);
   if (error !== null) return errorNotice(error, cachedAtMs);
   return detail.guest === null ? notListedText(entry) : (emptyText ?? ageNotice(cachedAtMs));
 }
@@ -210,7 +205,6 @@ function loadingNotice(result: GuestDetailResult): string {
 }
 
 function errorNotice(error: FleetError, cachedAtMs: number | null): string {
-  if (error.code === 'notOffered') return readNoticeMessages.notOffered();
   const { summary, cause, nextStep } = explainFleetError(error, proxmoxErrorContext);
   return joinSentences(
     guestPageMessages.sectionUnavailable({ reason: summary }),

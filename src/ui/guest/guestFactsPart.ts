@@ -7,13 +7,12 @@ import type { StateView } from '../../contract/stateView.ts';
 import { upkeepAlarmMessages } from '../../domain/alarms/upkeepAlarmMessages.ts';
 import { stateMessages } from '../../domain/states/stateMessages.ts';
 import { notReportedState, stateView, withLabel } from '../../domain/states/states.ts';
-import { explainFleetError } from '../../domain/text/errorText.ts';
+import { explainFleetError, proxmoxErrorContext } from '../../domain/text/errorText.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { guestTaskMessages } from '../changes/guestTaskMessages.ts';
-import { readNoticeMessages } from '../pages/readNoticeMessages.ts';
+import { requestErrorText } from '../pages/readNotice.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { backupJobFacts } from './backupJobFacts.ts';
-import { proxmoxErrorContext } from './guestDetailParts.ts';
 import type { GuestPageModel } from './guestModel.ts';
 import { guestPageMessages } from './guestPageMessages.ts';
 
@@ -282,7 +281,7 @@ export function unavailableFact(label: string, error: FleetError | null): Fact {
 
 function unavailableState(error: FleetError): StateView {
   if (error.code === 'notOffered')
-    return stateView(guestPageMessages.notOffered, 'unknown', 'question', readNoticeMessages.notOffered());
+    return stateView(guestPageMessages.notOffered, 'unknown', 'question', requestErrorText(error));
   const { summary: reason } = explainFleetError(error, proxmoxErrorContext);
   return stateView(guestPageMessages.unavailable.message({ reason }), 'unknown', 'question', reason);
 }

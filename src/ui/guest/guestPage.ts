@@ -5,6 +5,7 @@ import { type LoadTimeframe, loadTimeframes } from '../../contract/model/loadTim
 import type { PageInput } from '../../contract/page.ts';
 import { type Route, routes } from '../../contract/routes.ts';
 import type { ModelConnection } from '../../domain/fleet/fleetModel.ts';
+import { connectingContent } from '../banners/connectingContent.ts';
 import type { ChangesPoller } from '../changes/changesPoller.ts';
 import { consoleRejection, consoleTarget } from '../consoles/consoleTarget.ts';
 import { fleetConnectionOf } from '../fleetConnectionOf.ts';
@@ -106,6 +107,8 @@ class GuestPage extends BasePage implements PageController {
     const head = guestHead(view, this.#tab, actions);
     if (this.#connection === undefined)
       return { ...head, blocks: [{ id: 'gone', ...text([guestPageMessages.connectionRemoved()]) }] };
+    const connecting = view.isFound ? null : connectingContent(this.#services.model, this.about, nowMs);
+    if (connecting !== null) return { ...head, ...connecting };
     return {
       ...head,
       blocks:

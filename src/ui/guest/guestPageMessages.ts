@@ -105,7 +105,8 @@ export const guestPageMessages = defineMessages('guestPage', {
   agentUnknownExplanation: "The agent's response was not recognized.",
 
   lastBackup: 'Last backup',
-  backupsIncomplete: 'The API token might not have access to all backups, or a storage did not respond.',
+  backupsIncomplete:
+    'Some backups may be missing, because a node or storage did not respond or is not visible to the API token.',
   newerBackupPossible: 'A newer backup may exist.',
   backupAgeOnStorage: '{age} on {storage}',
   backupTimeUnknown: 'Unknown time',

@@ -84,7 +84,8 @@ export function sectionsNotice(
           ? sectionStateView(section, '').explanation
           : explainFleetError(section.error, { connectionName: connection.name, clusterName: record.name })
               .summary;
-      lines.push(haTableMessages.sectionFailed({ cluster, error }));
+      // The first line already says which state the rows show.
+      lines.push(reason === null ? haTableMessages.sectionFailed({ cluster, error }) : error);
     }
     if (section.droppedRows > 0)
       lines.push(haFieldMessages.droppedRows({ cluster, count: section.droppedRows }));

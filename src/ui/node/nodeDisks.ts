@@ -11,6 +11,7 @@ import { stateMessages } from '../../domain/states/stateMessages.ts';
 import { notReportedState, stateView, unrecognizedState } from '../../domain/states/states.ts';
 import { storageStateMessages } from '../../domain/states/storageStateMessages.ts';
 import { nameText } from '../../domain/text/labels.ts';
+import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
 import { storageHealthMessages } from '../capacity/storageHealthMessages.ts';
 import { linkTo, problemRowTone, section } from '../pages/blocks.ts';
 import { warningNotice } from '../pages/readNotice.ts';
@@ -151,7 +152,8 @@ function storageList(context: NodeContext): Block {
       return storage?.nodes.includes(node.name) === true ? [{ id, storage }] : [];
     })
     .sort((a, b) => compareNatural(a.storage.name, b.storage.name));
-  if (storages.length === 0) return mutedText(messages.noStorage());
+  if (storages.length === 0)
+    return mutedText(explainHiddenData(entry.record, 'storages') ?? messages.noStorage());
   return {
     kind: 'list',
     caption: commonMessages.storage(),

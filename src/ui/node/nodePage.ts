@@ -9,6 +9,7 @@ import { notReportedState, stateView } from '../../domain/states/states.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
 import { alarmsOfRecord } from '../alarms/alarmScope.ts';
+import { connectingContent } from '../banners/connectingContent.ts';
 import { pageBanners } from '../banners/pageBanners.ts';
 import type { ChangesPoller } from '../changes/changesPoller.ts';
 import { tabTones } from '../cluster/tabTones.ts';
@@ -238,6 +239,7 @@ class NodePage extends BasePage implements PageController {
       banners: entry === undefined ? [] : pageBanners(model, [entry], nowMs, this.about),
       summary: explanation,
       blocks: [{ id: 'notFound', ...mutedText(explanation) }],
+      ...connectingContent(model, this.about, nowMs),
     };
   }
 

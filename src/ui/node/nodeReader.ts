@@ -1,5 +1,5 @@
 import type { Disposable } from '../../base/lifecycle.ts';
-import { capitalize, joinSentences, plainText } from '../../base/text.ts';
+import { joinSentences, plainText, toSentence } from '../../base/text.ts';
 import { toFleetError } from '../../client/clientError.ts';
 import type { LoadTimeframe } from '../../contract/model/loadTimeframe.ts';
 import {
@@ -105,7 +105,7 @@ export class NodeReader implements Disposable {
     const query = { parts: parts.join(), timeframe: this.#timeframe, lines: String(maxNodeRows) };
     const reply = await fleetConnectionOf(entry.connection)
       .read(routes.nodeDetail, { cluster: entry.record.key, node: node.name }, query)
-      .catch((error: unknown) => requestErrorText(toFleetError(error)));
+      .catch((error: unknown) => requestErrorText(toFleetError(error), entry.connection));
     const readingOf = (name: NodePartName): Reading<unknown> => {
       const previous = this.#readings[name] ?? loading;
       if (typeof reply === 'string')
@@ -124,6 +124,5 @@ function problemOf(name: NodePartName, part: NodeDetail[NodePartName], isOffline
   if (part.missingPrivilege !== null)
     return messages.missingPrivilege({ privilege: plainText(part.missingPrivilege, 40) });
   if (isOffline && part.error.code === 'nodeUnreachable') return messages.offline();
-  const reason = plainText(part.error.message).replace(/\.?$/, '.');
-  return joinSentences(messages[`${name}Failed`](), capitalize(reason));
+  return joinSentences(messages[`${name}Failed`](), toSentence(plainText(part.error.message)));
 }

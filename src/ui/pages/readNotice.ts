@@ -2,6 +2,7 @@ import { formatTime } from '../../base/formatTime.ts';
 import { joinSentences } from '../../base/text.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { TextBlock } from '../../contract/page.ts';
+import type { ModelConnection } from '../../domain/fleet/fleetModel.ts';
 import { explainFleetError } from '../../domain/text/errorText.ts';
 import { text } from './blocks.ts';
 import { readNoticeMessages as messages } from './readNoticeMessages.ts';
@@ -27,10 +28,10 @@ export function tableNotice(notices: readonly string[]): string | null {
   return [...notices.slice(0, maxNotices), ...(count > 0 ? [messages.omitted({ count })] : [])].join(' ');
 }
 
-/** Explains why a page's request to the aggregator failed, and what to do. */
-export function requestErrorText(error: FleetError): string {
-  if (error.code === 'notOffered') return messages.notOffered();
-  const { summary, cause, nextStep } = explainFleetError(error, { connectionName: '' });
+/** Explains why a page's request to a server failed, and what to do. */
+export function requestErrorText(error: FleetError, server?: ModelConnection): string {
+  const hasFleetApi = server?.connection.capabilities?.fleet;
+  const { summary, cause, nextStep } = explainFleetError(error, { connectionName: '', hasFleetApi });
   return joinSentences(summary, cause, nextStep);
 }
 

@@ -3,8 +3,6 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 /** Notices about data that a page loads on demand. */
 export const readNoticeMessages = defineMessages('readNotice', {
   warning: 'Warning',
-  notOffered:
-    'This server does not provide this data. Update the aggregator, or connect to the cluster directly.',
   omitted: '{count} more {count:notice is|notices are} not shown.',
   staleData: 'The data shown is from {time}.',
 });

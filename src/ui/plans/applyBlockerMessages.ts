@@ -20,6 +20,7 @@ export const applyBlockerMessages = defineMessages('applyBlocker', {
   writesDisabled: 'Read-only',
   notConnected: 'Cluster not connected',
   notConnectedText: 'The extension is not connected to this cluster. No changes were made.',
+  clusterUnreadable: 'Cluster not readable',
   stale: 'Stale data',
   staleText: "The cluster's data is out of date. No changes were made. Refresh, then plan again.",
   quorumUnknown: 'Quorum unknown',

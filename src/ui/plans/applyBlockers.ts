@@ -160,6 +160,8 @@ function missingIdBlocker(plan: PlanReply): ApplyBlocker | null {
 function serverBlocker({ code, message }: PlanReply['blockers'][number]): ApplyBlocker {
   const explanation = `${plainText(message)} ${applyBlockerMessages.nothingChanged()}`;
   if (/quor/.test(code)) return createBlocker('noQuorum', applyBlockerMessages.noQuorum(), explanation);
+  if (code === 'cluster_unreachable')
+    return createBlocker(`server:${code}`, applyBlockerMessages.clusterUnreadable(), explanation);
   if (/write/.test(code))
     return createBlocker('writesDisabled', applyBlockerMessages.writesDisabled(), explanation);
   return createBlocker(`server:${code}`, capitalize(plainText(code.replaceAll('_', ' '), 40)), explanation);

@@ -1,5 +1,7 @@
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { nameText } from '../../domain/text/labels.ts';
 import type { IntentPort } from '../changes/intentPort.ts';
+import { readOnlyMessages } from '../changes/readOnlyMessages.ts';
 import type { IntentDiagnostic, ParsedIntent } from '../documents/parseIntent.ts';
 import { applyBlockerMessages } from './applyBlockerMessages.ts';
 import { PlanError } from './planError.ts';
@@ -39,7 +41,7 @@ export class IntentTarget {
     return chosen ?? (candidates.length === 1 ? (candidates[0] ?? null) : null);
   }
 
-  /** Returns the given cluster, or else the document's, with its server API. Throws if it is not connected. */
+  /** Returns the given cluster, or else the document's, with its server API. Throws if it cannot be planned for. */
   server(
     parsed: ParsedIntent,
     clusterId?: string,
@@ -47,6 +49,9 @@ export class IntentTarget {
     const entry = clusterId === undefined ? this.entry(parsed) : this.#options.model.clusterEntry(clusterId);
     const port = entry == null ? null : this.#options.portOf(entry.connection.id);
     if (entry == null || port === null) throw new PlanError(this.unknownCluster(parsed).message);
+    // proxbox-api has routes with the same paths, but with a different format.
+    if (entry.connection.connection.capabilities?.fleet === false)
+      throw new PlanError(readOnlyMessages.serverIsReadOnly({ connection: nameText(entry.connection.name) }));
     return { entry, port };
   }
 

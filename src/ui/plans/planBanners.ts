@@ -4,11 +4,16 @@ import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import { countVerdicts } from '../changes/planText.ts';
 import { availabilityMessages } from '../operations/availabilityMessages.ts';
 import { verdictBanner } from '../pages/blocks.ts';
-import type { ApplyBlockerCode } from './applyBlockers.ts';
+import type { ApplyBlocker, ApplyBlockerCode } from './applyBlockers.ts';
 import { planPageMessages } from './planPageMessages.ts';
 import type { PlanViewInput } from './planViewInput.ts';
 
 /** Builds the banners that say whether a plan can be applied, and if not, why. */
+
+/** Whether a blocker is a problem of the whole cluster, which no edit of the document can resolve. */
+export function isOutage({ code }: ApplyBlocker): boolean {
+  return code === 'noQuorum' || code === 'server:cluster_unreachable';
+}
 
 /** Returns the verdict on a plan's own content. Returns `null` if only another banner's problem is in the way. */
 export function planVerdict({ plan, run, status, blockers }: PlanViewInput): Banner | null {
@@ -16,8 +21,8 @@ export function planVerdict({ plan, run, status, blockers }: PlanViewInput): Ban
   const counts = countVerdicts(plan.verdicts);
   const verdict = (tone: Tone, icon: string, summary: string, reason: string | null = null): Banner =>
     verdictBanner('plan/verdict', { tone, icon }, summary, reason);
-  // Without quorum, blocked changes are usually a consequence, and its banner has the next step.
-  if (counts.blocked > 0 && !blockers.some(({ code }) => code === 'noQuorum'))
+  // During an outage, blocked changes are usually a consequence, and its banner has the next step.
+  if (counts.blocked > 0 && !blockers.some(isOutage))
     return verdict(
       'fail',
       'error',
@@ -45,6 +50,7 @@ const blockersWithoutBanner: ReadonlySet<ApplyBlockerCode> = new Set([
 ]);
 const blockerTones: Partial<Record<ApplyBlockerCode, Tone>> = {
   noQuorum: 'fail',
+  'server:cluster_unreachable': 'fail',
   quorumUnknown: 'unknown',
   stale: 'unknown',
   restrictedMode: 'held',
@@ -60,6 +66,7 @@ const blockerIcons: Partial<Record<ApplyBlockerCode, string>> = {
   stale: 'history',
   quorumUnknown: 'question',
   noQuorum: 'error',
+  'server:cluster_unreachable': 'error',
 };
 
 /** Returns the button that helps to resolve a blocker, if there is one. */
@@ -102,6 +109,8 @@ export function planBanners(input: PlanViewInput): Banner[] {
   if (run !== null) return list;
   for (const { code, label, text } of input.blockers) {
     if (blockersWithoutBanner.has(code)) continue;
+    // These follow from the outage, and a refresh would not help.
+    if ((code === 'stale' || code === 'quorumUnknown') && input.blockers.some(isOutage)) continue;
     const isReadOnly = code === 'writesDisabled';
     const reason =
       code === 'documentErrors' && input.documentError !== null

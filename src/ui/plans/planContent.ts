@@ -29,7 +29,7 @@ export function planContent(view: PlanView): PageContent {
       run === null ? `${banners[0]?.what ?? header.freshness.label} ${counts}` : (run.end ?? run.title),
     blocks: [
       ...(run === null ? [] : [runBlock(run)]),
-      ...(counts === '' ? [] : [{ id: 'counts', ...text([{ strong: counts }]) }]),
+      ...(counts === '' || empty !== null ? [] : [{ id: 'counts', ...text([{ strong: counts }]) }]),
       ...(empty === null ? [] : [{ id: 'empty', ...text([{ quiet: empty }]) }]),
       ...(changes.length === 0
         ? []

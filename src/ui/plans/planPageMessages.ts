@@ -53,6 +53,7 @@ export const planPageMessages = defineMessages('planPage', {
   blockedNextStep: 'Fix the problem and plan again.',
   verdictNotReported: 'The server did not report whether this change can be applied.',
   requestDeletion: 'Request deletion',
+  deletionAlreadyRequested: 'Deletion already requested',
   operationNotReported: 'The server did not report the operation.',
   noReason: 'The server gave no reason.',
   requiresApproval: 'Requires approval by a second person',

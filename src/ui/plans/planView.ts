@@ -73,7 +73,7 @@ export interface PlanView {
   readonly verdict: Banner | null;
   /** For example, "shop.proxbox-intent.yaml → lab". */
   readonly subtitle: string;
-  /** For example, "2 to create, 1 blocked". Empty before the first plan. */
+  /** For example, "2 to create, 1 unchanged". Empty before the first plan. */
   readonly counts: string;
   /** The plan ID, quorum status and user. */
   readonly facts: string;

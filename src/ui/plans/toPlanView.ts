@@ -8,12 +8,13 @@ import {
   countVerdicts,
   haChanges,
   haConsequenceText,
+  isAlreadyRequested,
   shortId,
 } from '../changes/planText.ts';
 import { runStateMessages } from '../changes/runStateMessages.ts';
 import { applyBlockerMessages } from './applyBlockerMessages.ts';
 import { changesText } from './changesText.ts';
-import { planBanners, planVerdict } from './planBanners.ts';
+import { isOutage, planBanners, planVerdict } from './planBanners.ts';
 import { planPageMessages } from './planPageMessages.ts';
 import { noChangeSign, operationSign, planState, verdictState } from './planStates.ts';
 import type { PlanButton, PlanGroup, PlanRow, PlanView } from './planView.ts';
@@ -37,7 +38,7 @@ export function toPlanView(input: PlanViewInput): PlanView {
     },
     verdict: planVerdict(input),
     subtitle: name === null ? target : `${name} → ${target}`,
-    counts: plan === null ? '' : countsText(counts),
+    counts: plan === null ? '' : countsText(plan.verdicts, run === null && input.blockers.some(isOutage)),
     facts: plan === null ? '' : planFacts(plan),
     expiresAtMs: status.kind === 'ready' ? input.expiresAtMs : null,
     planAgain: name === null ? null : planButton(input, run !== null && !isRunFinished),
@@ -58,9 +59,9 @@ function planButton({ status, plan }: PlanViewInput, isRunning: boolean): PlanBu
 
 function applyButton({ blockers }: PlanViewInput, counts: ReturnType<typeof countVerdicts>): PlanButton {
   return {
-    // A count would suggest that the other changes can be applied without the blocked ones.
+    // A count would suggest that some of the changes can be applied.
     label:
-      counts.blocked > 0
+      counts.blocked > 0 || countChanges(counts) === 0 || blockers.some(isOutage)
         ? planPageMessages.blockedApplyButton()
         : changeTextMessages.applyButton({ count: countChanges(counts) }),
     disabledReason: blockers[0]?.label ?? null,
@@ -110,7 +111,7 @@ function planGroups(input: PlanViewInput): PlanGroup[] {
 function groupOf(verdict: PlanVerdict): (typeof groupOrder)[number] {
   if (verdict.verdict === 'blocked' || verdict.verdict === 'unknown' || verdict.op === 'unknown')
     return 'blocked';
-  return verdict.no_change ? 'noChange' : verdict.op;
+  return verdict.no_change && !isAlreadyRequested(verdict) ? 'noChange' : verdict.op;
 }
 
 /** The rows of a run keep the plan's order, so that they do not move while the run progresses. */
@@ -147,16 +148,22 @@ function planRow(verdict: PlanVerdict, { lineOf }: PlanViewInput): PlanRow {
   return {
     index: verdict.index,
     label: changeLabel(verdict),
-    sign: verdict.no_change ? noChangeSign : operationSign(verdict.op),
+    sign: verdict.no_change && !isAlreadyRequested(verdict) ? noChangeSign : operationSign(verdict.op),
     verdict: verdictState(verdict.verdict),
     node: verdict.node === null ? '' : plainText(verdict.node, 60),
     summary: summaryOf(verdict),
-    changes: verdict.op === 'delete' ? planPageMessages.requestDeletion() : changesText(verdict),
+    changes: verdict.op === 'delete' ? deletionText(verdict) : changesText(verdict),
     notes,
     line: lineOf(verdict.index),
     diff: verdict.changes.length > 0 || verdict.ha.length > 0,
     run: null,
   };
+}
+
+function deletionText(verdict: PlanVerdict): string {
+  return isAlreadyRequested(verdict)
+    ? planPageMessages.deletionAlreadyRequested()
+    : planPageMessages.requestDeletion();
 }
 
 /** Returns the server's reason for a warning or a blocked change, and the changed settings otherwise. */

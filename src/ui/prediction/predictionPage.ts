@@ -8,6 +8,7 @@ import { snapshotForPrediction } from '../../domain/prediction/modelSnapshot.ts'
 import { downVmids } from '../../domain/prediction/predictFailure.ts';
 import { notReportedState } from '../../domain/states/states.ts';
 import { drainButton } from '../../domain/text/operationButtons.ts';
+import { connectingContent } from '../banners/connectingContent.ts';
 import { checkAvailability } from '../operations/availability.ts';
 import { BasePage } from '../pages/basePage.ts';
 import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
@@ -75,7 +76,11 @@ class PredictionPage extends BasePage implements PageController {
     const { model } = this.#services;
     const snapshot = snapshotForPrediction(model, clusterId);
     const entry = model.clusterEntry(clusterId);
-    if (snapshot === null || entry === undefined) return unknownClusterContent(mode);
+    if (snapshot === null || entry === undefined)
+      return {
+        ...unknownClusterContent(mode),
+        ...connectingContent(model, clusterId, this.#services.clock.now()),
+      };
     const name = clusterDisplayName(model, entry);
     const report =
       mode === 'maintenance'

@@ -11,5 +11,6 @@ export const rankingMessages = defineMessages('ranking', {
   name: 'Name',
   location: 'Location',
   usage: 'Usage',
+  noGuests: 'No guests.',
   noData: 'No current data.',
 });

@@ -4,6 +4,7 @@ import type { PageAction } from '../../contract/panels.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { nameText } from '../../domain/text/labels.ts';
+import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
 import { menuTags } from '../operations/hiddenOperations.ts';
 import { linkTo, section, text } from '../pages/blocks.ts';
 import { usageBar } from '../pages/usageSpans.ts';
@@ -43,15 +44,19 @@ export class Rankings {
       .map(({ id }) => [id, model.index(id).ids.guest.size, ...model.offlineNodes(id)].join())
       .join('\n');
     if (this.#cached?.key !== key || Math.abs(nowMs - this.#cached.atMs) >= rankingIntervalMs) {
-      this.#cached = { key, atMs: nowMs, block: this.#lazyBlock(entries) };
+      this.#cached = {
+        key,
+        atMs: nowMs,
+        block: this.#lazyBlock(entries, entries.length === clusters.length),
+      };
     }
     return this.#cached.block;
   }
 
   /** Ranks the records when the block is first read. The first screen of a large fleet does not include it. */
-  #lazyBlock(entries: readonly ClusterEntry[]): PageBlock {
+  #lazyBlock(entries: readonly ClusterEntry[], isComplete: boolean): PageBlock {
     const rank = (): Block[] =>
-      this.#options.lists.map(({ name, showAll }) => this.#section(name, entries, showAll));
+      this.#options.lists.map(({ name, showAll }) => this.#section(name, entries, showAll, isComplete));
     let sections: Block[] | undefined;
     return {
       id: 'rankings',
@@ -63,7 +68,12 @@ export class Rankings {
     };
   }
 
-  #section(name: RankingName, entries: readonly ClusterEntry[], showAll: PageAction | undefined): Block {
+  #section(
+    name: RankingName,
+    entries: readonly ClusterEntry[],
+    showAll: PageAction | undefined,
+    isComplete: boolean,
+  ): Block {
     const title = messages[name]();
     const rows = rankers[name](this.#model, entries).map((record) => this.#row(record));
     const link: Span[] =
@@ -81,9 +91,25 @@ export class Rankings {
       rows,
     };
     return {
-      ...section(name, title, rows.length === 0 ? text([{ quiet: messages.noData() }]) : list),
+      ...section(
+        name,
+        title,
+        rows.length === 0
+          ? text([{ quiet: isComplete ? this.#emptyText(name, entries) : messages.noData() }])
+          : list,
+      ),
       title: [title, ...link],
     };
+  }
+
+  /** Distinguishes clusters without guests from clusters whose guests are unknown. */
+  #emptyText(name: RankingName, entries: readonly ClusterEntry[]): string {
+    const hasNoGuests = ({ id, record }: ClusterEntry): boolean =>
+      this.#model.index(id).ids.guest.size === 0 && explainHiddenData(record, 'guests') === null;
+    const isGuestList = name === 'guestCpu' || name === 'guestMemory';
+    return isGuestList && entries.length > 0 && entries.every(hasNoGuests)
+      ? messages.noGuests()
+      : messages.noData();
   }
 
   #row({ id, entry, label, node, ratio, tone }: RankedRecord): ListRow {

@@ -1,6 +1,6 @@
 import { formatNameList } from '../../base/format.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
-import { compareNatural, plainText } from '../../base/text.ts';
+import { compareNatural, plainText, toSentence } from '../../base/text.ts';
 import type { FailedTasks } from '../../contract/model/failedTasks.ts';
 import type { Block, PageBlock, PageInput } from '../../contract/page.ts';
 import { routes } from '../../contract/routes.ts';
@@ -53,7 +53,9 @@ export class RecentTasks implements Disposable {
     ]);
     const blocks: Block[] = [];
     if (error !== null)
-      blocks.push(warningNotice(requestErrorText(error), staleDataText(value?.readAtMs ?? null)));
+      blocks.push(
+        warningNotice(requestErrorText(error, entry?.connection), staleDataText(value?.readAtMs ?? null)),
+      );
     else if (value === null) blocks.push(text([{ quiet: messages.loading() }]));
     if (value !== null && entry !== undefined) blocks.push(...this.#content(entry, value, nowMs));
     return [
@@ -144,7 +146,7 @@ function failureNotices(failures: PolledTasks['unread']): Block[] {
       .sort(compareNatural);
     return warningNotice(
       nodes.length === 0 ? null : messages.nodeFailed({ node: formatNameList(nodes, 5) }),
-      plainText(message),
+      toSentence(plainText(message)),
     );
   });
 }

@@ -1,9 +1,12 @@
 import { formatDay } from '../../base/formatTime.ts';
 import { plainText } from '../../base/text.ts';
+import { fleetError } from '../../contract/model/createFleetError.ts';
+import { fleetErrorCodeSchema } from '../../contract/model/fleetError.ts';
 import type { FleetEvent, FleetEventKind } from '../../contract/model/fleetEvent.ts';
 import type { PageAction, TableRow } from '../../contract/panels.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { isProblemTone, notReportedState, stateView, withLabel } from '../../domain/states/states.ts';
+import { explainFleetError, proxmoxErrorContext } from '../../domain/text/errorText.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import { taskName, taskState } from '../changes/guestTasks.ts';
 import { commonMessages } from '../text/commonMessages.ts';
@@ -113,9 +116,17 @@ export function changeText(event: FleetEvent): string {
 /** If an event may have occurred more than this long before it was detected, its row says so. */
 const maxTimeUncertaintyMs = 60_000;
 
+/** A lost connection is recorded with the code of its error. */
+function recordedDetail({ kind, to, detail }: FleetEvent): string | null {
+  if (kind === 'task' || detail === null || detail === 'began') return null;
+  if (kind !== 'reading' || to !== 'lost') return detail;
+  const code = fleetErrorCodeSchema.parse(detail);
+  return code === 'unknown' ? detail : explainFleetError(fleetError(code, ''), proxmoxErrorContext).summary;
+}
+
 function detailText(event: FleetEvent, nowMs: number): string {
   const parts = [
-    event.kind === 'task' || event.detail === 'began' ? null : event.detail,
+    recordedDetail(event),
     event.kind === 'task' && event.node !== null ? timelinePageMessages.onNode({ node: event.node }) : null,
     event.user === null ? null : timelinePageMessages.byUser({ user: event.user }),
     event.endMs === null ? null : timelinePageMessages.endedAt({ time: formatTimestamp(event.endMs, nowMs) }),

@@ -48,6 +48,11 @@ describe('an HTTP error status', () => {
     }
   });
 
+  it('is not taken for a missing route if the server does not know the cluster', () => {
+    const body = { message: 'Unknown cluster', detail: null, python_exception: null };
+    assert.equal(failureOf(404, body).code, 'httpError');
+  });
+
   it('is attributed to the key if a proxy sends HTML or an empty body', () => {
     for (const body of ['', '<html>401</html>', 'null', '[]', '{"detail":[]}'])
       assert.equal(failureOf(401, body).code, 'unauthorized');

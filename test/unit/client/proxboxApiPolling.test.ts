@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict';
+import { toFleetError } from '../../../src/client/clientError.ts';
+import { routes } from '../../../src/contract/routes.ts';
 import { settle } from '../../support/fakeClock.ts';
 import {
   clusterRow,
@@ -117,6 +119,16 @@ describe('a server without fleet routes', () => {
     assert.equal(connection.capabilities?.ha, false);
     assert.ok(connection.store.list('guests').has('guest:lab/100'));
     assert.equal(connection.store.list('clusters').get('cluster:lab')?.quorum.state, 'unknown');
+  });
+
+  it('does not request the routes that only an aggregator has', async () => {
+    const { connection, asked } = legacyServer(healthyResponses());
+    connection.watch();
+    await settle();
+    const count = asked.length;
+    for (const request of [() => connection.read(routes.tasks), () => connection.events({})])
+      await assert.rejects(request, (error) => toFleetError(error).code === 'notOffered');
+    assert.equal(asked.length, count);
   });
 
   it('returns the known details of a guest and marks the rest as unsupported', async () => {

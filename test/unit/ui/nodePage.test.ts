@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { ClientError } from '../../../src/client/clientError.ts';
 import type { Block, LineFact } from '../../../src/contract/page.ts';
 import { stateMessages } from '../../../src/domain/states/stateMessages.ts';
+import { connectionErrorMessages } from '../../../src/domain/text/connectionErrorMessages.ts';
 import { alarmViewMessages } from '../../../src/ui/alarms/alarmViewMessages.ts';
 import { logInputs } from '../../../src/ui/node/nodeLog.ts';
 import { nodeFailureMessages, nodePageMessages } from '../../../src/ui/node/nodePageMessages.ts';
@@ -128,7 +129,7 @@ describe('the node page', () => {
     };
     for (const tab of nodeTabs.filter((name) => name !== 'guests').reverse()) {
       await input('tab', tab);
-      assert.match(text(), messagePattern(readNoticeMessages.notOffered), tab);
+      assert.match(text(), messagePattern(connectionErrorMessages.updateAggregator), tab);
     }
   });
 

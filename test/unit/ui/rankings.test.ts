@@ -2,8 +2,9 @@ import assert from 'node:assert/strict';
 import type { FleetRecords } from '../../../src/contract/model/fleet.ts';
 import { lineText } from '../../../src/ui/pages/pageText.ts';
 import type { RankingName } from '../../../src/ui/rankings/rankedRecords.ts';
+import { rankingMessages } from '../../../src/ui/rankings/rankingMessages.ts';
 import { Rankings, rankingIntervalMs } from '../../../src/ui/rankings/rankings.ts';
-import { buildGuest, builtAtMs, joinFleets } from '../../support/fleetBuilders.ts';
+import { buildGuest, builtAtMs, type ClusterOverrides, joinFleets } from '../../support/fleetBuilders.ts';
 import { buildSite } from '../../support/overviewFleet.ts';
 import { onlyConnection, openModel } from './support.ts';
 
@@ -30,6 +31,17 @@ describe('the lists of the highest usage', () => {
     });
     const { ids } = openRanking('guestCpu', site('a', [0.1, 0.9, 0.3, 0.2]), site('b', [0.5, 0.05, 1]));
     assert.deepEqual(ids(), ['b/102', 'a/101', 'b/100', 'a/102', 'a/103']);
+  });
+
+  it('distinguish a cluster without guests from one whose guests are hidden', () => {
+    const emptyText = (cluster: ClusterOverrides) => {
+      const { model } = openModel({ c0: buildSite('a', { guestCount: 0, cluster }) });
+      const rankings = new Rankings(model, { location: 'cluster', lists: [{ name: 'guestCpu' }] });
+      return JSON.stringify(rankings.block(model.clusters(), builtAtMs));
+    };
+    const missingRights = [{ part: 'guests', extent: 'all', privilege: 'VM.Audit', path: '/vms' } as const];
+    assert.ok(emptyText({}).includes(rankingMessages.noGuests()));
+    assert.ok(emptyText({ missingRights }).includes(rankingMessages.noData()));
   });
 
   it('omit guests whose usage is not current', () => {

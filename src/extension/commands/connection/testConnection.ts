@@ -1,5 +1,6 @@
 import * as vscode from 'vscode';
 import { plainText } from '../../../base/text.ts';
+import { haSummaryRoute } from '../../../domain/alarms/bannerParts.ts';
 import { explainFleetError } from '../../../domain/text/errorText.ts';
 import { connectionSetupMessages } from '../../connections/connectionSetupMessages.ts';
 import { type ProbeResult, probeConnection } from '../../connections/probeConnection.ts';
@@ -48,6 +49,7 @@ function resultLines(setting: ConnectionSetting, result: Outcome): string[] {
     const { source, summary, cause, nextStep } = explainFleetError(error, {
       connectionName: setting.name,
       clusterName,
+      requiredRoute: haSummaryRoute,
     });
     return [`${source}: ${summary}`, cause, nextStep]
       .filter((part) => part !== null && part !== '')

@@ -55,6 +55,51 @@ describe('IntentSession', () => {
     });
   });
 
+  it('sends no plan to proxbox-api', async () => {
+    opened.connection.capabilities = { version: '0.0.27', fleet: false, ha: true };
+    await opened.session.createPlan();
+    assert.deepEqual([opened.port.planned, opened.session.status().kind], [[], 'failed']);
+  });
+
+  it('announces no changes without quorum', async () => {
+    opened.port.planReply = buildPlan({ quorum: { quorate: false, votes: 1, needed: 2 } });
+    await opened.session.createPlan();
+    assert.match(page().counts, messagePattern(changeTextMessages.notApplicable));
+    assert.equal(page().apply?.label, planPageMessages.blockedApplyButton());
+  });
+
+  it('counts a blocked deletion as a deletion', async () => {
+    opened.port.planReply = buildPlan({ verdicts: [wireVerdict(0, 'delete', 105, { verdict: 'blocked' })] });
+    await opened.session.createPlan();
+    const changes = changeTextMessages.deleteCount({ count: 1 });
+    assert.equal(page().counts, changeTextMessages.notApplicableWithBlocked({ changes, count: 1 }));
+  });
+
+  it('does not hide a deletion that was already requested among the unchanged guests', async () => {
+    const verdicts = [wireVerdict(0, 'delete', 105, { verdict: 'warning', no_change: true })];
+    opened.port.planReply = buildPlan({ verdicts });
+    await opened.session.createPlan();
+    assert.equal(page().counts, changeTextMessages.alreadyRequestedCount({ count: 1 }));
+    assert.deepEqual(
+      page().groups.map(({ id, isCollapsed }) => [id, isCollapsed]),
+      [['delete', false]],
+    );
+  });
+
+  it('has one banner if the cluster cannot be read', async () => {
+    opened.port.planReply = buildPlan({
+      verdicts: [wireVerdict(0, 'update', 101, { verdict: 'blocked' })],
+      blockers: [{ code: 'cluster_unreachable', message: 'Cannot query prod.' }],
+      quorum: { quorate: null, votes: null, needed: null },
+    });
+    await opened.session.createPlan();
+    assert.equal(page().verdict, null);
+    assert.deepEqual(
+      page().header.banners.map(({ id }) => id),
+      ['plan/server:cluster_unreachable'],
+    );
+  });
+
   it('marks the demo cluster in the plan, confirmation and run if a real cluster has the same name', async () => {
     const { model, connection, session } = opened;
     model.setConnections([

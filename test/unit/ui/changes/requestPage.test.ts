@@ -75,6 +75,25 @@ describe('the page of an approval request', () => {
     assert.deepEqual([warns('pending'), warns('rejected')], [true, false]);
   });
 
+  const enabledButtons = (fields: Partial<RequestPageInput>) =>
+    Object.entries(decisions(page(fields))).flatMap(([label, reason]) => (reason === null ? label : []));
+
+  it("offers only a rejection while the guest's node is offline", () => {
+    for (const state of ['pending', 'approved'] as const) {
+      const allowed = { allowed: true, code: null, message: null };
+      const request = requestWith({ state, may: { approve: allowed, reject: allowed, execute: allowed } });
+      assert.deepEqual(enabledButtons({ request, offlineNode: 'pve2' }), [requestPageMessages.reject()]);
+    }
+  });
+
+  it('disables Approve whenever the comparison shows that the server would refuse it', () => {
+    const canApprove = (fields: Record<string, unknown>) =>
+      enabledButtons({ comparison: { kind: 'read', comparison: compared(fields) } }).includes(approveButton);
+    for (const live of ['unknown', 'gone', 'replaced']) assert.equal(canApprove({ live }), false, live);
+    assert.equal(canApprove({ live: 'changed', material: true }), false);
+    assert.equal(canApprove({ live: 'changed', material: false }), true);
+  });
+
   it('predicts nothing after the guest was destroyed', () => {
     const content = page({ request: requestWith({ state: 'succeeded' }) });
     assert.equal(

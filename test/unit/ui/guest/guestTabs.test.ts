@@ -4,13 +4,13 @@ import type { OperationName } from '../../../../src/contract/operate/operationNa
 import { backupStateMessages } from '../../../../src/domain/states/backupStateMessages.ts';
 import { guestStateMessages } from '../../../../src/domain/states/guestStateMessages.ts';
 import { stateMessages } from '../../../../src/domain/states/stateMessages.ts';
+import { connectionErrorMessages } from '../../../../src/domain/text/connectionErrorMessages.ts';
 import { operationButton } from '../../../../src/domain/text/operationButtons.ts';
 import { guestTaskMessages } from '../../../../src/ui/changes/guestTaskMessages.ts';
 import { emptyFactsResult, networkFacts } from '../../../../src/ui/guest/guestFactsPart.ts';
 import { guestPageMessages as messages } from '../../../../src/ui/guest/guestPageMessages.ts';
 import { availabilityMessages } from '../../../../src/ui/operations/availabilityMessages.ts';
 import { pageText } from '../../../../src/ui/pages/pageText.ts';
-import { readNoticeMessages } from '../../../../src/ui/pages/readNoticeMessages.ts';
 import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
 import { downGuestMessages } from '../../../../src/ui/text/downGuestMessages.ts';
 import { buildError, buildOfflineNode, builtAtMs } from '../../../support/fleetBuilders.ts';
@@ -121,7 +121,7 @@ describe('the summary of the guest page', () => {
     );
     assert.match(
       pageText(await open({ detail: { tasksError: error } })),
-      messagePattern(readNoticeMessages.notOffered),
+      messagePattern(connectionErrorMessages.aggregatorLacksData),
     );
   });
 

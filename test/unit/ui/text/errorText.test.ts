@@ -121,16 +121,28 @@ describe('error text', () => {
     const text = formatFleetError(buildError({ code: 'notOffered' }), {
       connectionName: 'prod-api',
       serverVersion: '0.0.10',
+      requiredRoute: 'GET /summary',
     });
     assert.equal(
       text,
       [
-        `prod-api: ${messages.haRoutesMissing({ server: messages.version({ version: '0.0.10' }) })}`,
+        `prod-api: ${messages.routeMissing({ route: 'GET /summary', server: messages.version({ version: '0.0.10' }) })}`,
         messages.haRequiresVersion({ version: '0.0.11' }),
         messages.updateServer({ version: '0.0.11' }),
       ].join(' '),
     );
   });
+
+  for (const [server, hasFleetApi, advice] of [
+    ['an aggregator', true, messages.updateAggregator],
+    ['proxbox-api', false, messages.useAggregator],
+    ['an unidentified server', undefined, messages.useCurrentAggregator],
+  ] as const)
+    it(`gives advice that fits ${server} when an optional route is missing`, () => {
+      const context = { connectionName: 'prod-api', hasFleetApi };
+      const { cause, nextStep } = explainFleetError(buildError({ code: 'notOffered' }), context);
+      assert.deepEqual([cause, nextStep], [null, advice()]);
+    });
 
   it('includes the time until the next attempt and the age of the data', () => {
     const context = {
