@@ -1,8 +1,9 @@
 import type { Disposable } from '../../base/lifecycle.ts';
+import { type ExcludedDisk, findExcludedDisks } from '../../contract/model/excludedDisks.ts';
 import type { FleetRecords } from '../../contract/model/fleet.ts';
 import type { Guest } from '../../contract/model/guest.ts';
-import { type ExcludedDisk, parseExcludedDisks } from '../../pve/backupVolumes.ts';
 import { parseSnapshots } from '../../pve/guestSnapshots.ts';
+import { isJsonObject } from '../../pve/values.ts';
 import { collectMessages } from '../collect/collectMessages.ts';
 import { toFleetError } from '../collect/toFleetError.ts';
 import type { GuestConfigCache } from '../guestConfigs/guestConfigCache.ts';
@@ -36,8 +37,11 @@ export class GuestBackupDetails implements Disposable {
         currentOnly: true,
         refreshAfterMs: () => Math.max(minRefreshMs, this.#guestCount * perGuestMs),
         derive: async (config, { kind }, path) => {
-          const excludedDisks = parseExcludedDisks(kind, config);
-          return excludedDisks && { excludedDisks, snapshots: await readSnapshots(cache, path) };
+          if (!isJsonObject(config) || !('digest' in config)) return null;
+          return {
+            excludedDisks: findExcludedDisks(kind, config),
+            snapshots: await readSnapshots(cache, path),
+          };
         },
       },
       throttle,

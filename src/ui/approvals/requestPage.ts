@@ -277,7 +277,7 @@ export function requestContent(input: RequestPageInput): PageContent {
     banners: requestBanners(request, comparison, failure, isOpen(request) ? input.offlineNode : null),
     summary: state.label,
     blocks: [
-      ...verdictBanners(request, comparison, serverNowMs).map(bannerBlock),
+      ...verdictBanners(request, comparison, serverNowMs, input.guest?.haComment ?? null).map(bannerBlock),
       { id: 'asked', ...text(requestLine(request, serverNowMs, input.clockOffsetMs)) },
       {
         id: 'buttons',
@@ -295,7 +295,7 @@ export function requestContent(input: RequestPageInput): PageContent {
           lines([...dataLossLines(request, serverNowMs), ...sideEffectLines(comparison)]),
         ),
         ...(request.action === 'destroy'
-          ? [section('ha', haTitle(request), lines([...haImpactLines(request), ...haCommentLines(input)]))]
+          ? [section('ha', haTitle(request), lines(haImpactLines(request)))]
           : []),
         comparisonSection(comparison, request),
         section(
@@ -318,13 +318,6 @@ export function requestContent(input: RequestPageInput): PageContent {
       ),
     ],
   };
-}
-
-/** The comment may say why the guest is kept. */
-function haCommentLines({ request, guest }: RequestPageInput): string[] {
-  return isOpen(request) && guest?.haComment
-    ? [requestPageMessages.haComment({ comment: plainText(guest.haComment, 255) })]
-    : [];
 }
 
 function isOpen(request: ApprovalRequest | null): boolean {

@@ -57,6 +57,12 @@ export const requestPageMessages = defineMessages('requestPage', {
   noBackupRisk: 'The deleted data cannot be restored unless a backup exists elsewhere.',
   backupUnknownRisk: 'The guest might have no backup. Check before you continue.',
   backupCaveat: 'Later changes and excluded disks cannot be restored from this backup.',
+  noDiskExcluded: 'No disk is excluded from backups. Changes made after this backup cannot be restored.',
+  disksExcluded: '{disks} {count:is|are} excluded from backups',
+  disksExcludedRisk:
+    'The data on {count:this disk|these disks} cannot be restored from a backup of the guest.',
+  disksExcludedNextStep: 'Copy any data that you still need before you continue.',
+  haCommentNextStep: 'If it says why the guest is kept, ask the requester before you continue.',
   checkingBackups: 'Checking for backups…',
   waitForBackups: 'Wait for the result before you continue.',
   lastBackup: 'Last backup: {age} ago on {storage}',

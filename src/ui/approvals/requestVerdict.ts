@@ -1,6 +1,10 @@
+import { formatNameList } from '../../base/format.ts';
+import { plainText } from '../../base/text.ts';
 import type { ApprovalRequest } from '../../contract/intent/approvalRequest.ts';
+import { findExcludedDisks } from '../../contract/model/excludedDisks.ts';
 import type { Banner } from '../../contract/panels.ts';
 import { approvalRequestState } from '../changes/approvalRequestStates.ts';
+import { disksOf } from '../changes/disksText.ts';
 import { actionMessagesOf, dataLossWarning, withSnapshot } from '../changes/requestActions.ts';
 import { requestGuestLabel } from '../changes/requestGuestLabel.ts';
 import { verdictBanner } from '../pages/blocks.ts';
@@ -11,11 +15,14 @@ import { requestPageMessages as messages } from './requestPageMessages.ts';
 /**
  * Returns what an approver must know before deciding: what the request will do, and whether the guest has a backup.
  * For a closed request, it returns the result.
+ *
+ * @param haComment the comment of the guest's HA resource, which may say why the guest is kept.
  */
 export function verdictBanners(
   request: ApprovalRequest,
   comparison: ComparisonResult,
   serverNowMs: number,
+  haComment: string | null,
 ): Banner[] {
   const state = approvalRequestState(request);
   if (request.state !== 'pending' && request.state !== 'approved') {
@@ -33,6 +40,7 @@ export function verdictBanners(
   const headline = (request.state === 'pending' ? messages.awaitsApproval : messages.awaitsExecution)({
     action,
   });
+  const excluded = excludedDiskKeys(request);
   return [
     verdictBanner(
       'verdict',
@@ -41,11 +49,42 @@ export function verdictBanners(
       dataLossWarning(request, serverNowMs),
       request.state === 'pending' ? messages.approvalDoesNotExecute() : null,
     ),
-    backupBanner(comparison, serverNowMs),
+    backupBanner(comparison, serverNowMs, excluded?.length === 0),
+    ...(excluded?.length ? [excludedDisksBanner(excluded)] : []),
+    ...(request.action === 'destroy' && haComment ? [haCommentBanner(haComment)] : []),
   ];
 }
 
-function backupBanner(result: ComparisonResult, serverNowMs: number): Banner {
+/** Returns the keys of the affected disks that backups omit, or `null` if the configuration is unknown. */
+function excludedDiskKeys({ action, metadata_snapshot: snapshot }: ApprovalRequest): string[] | null {
+  if (snapshot === null || snapshot.kind === 'unknown' || disksOf(snapshot).length === 0) return null;
+  // Paths on the host are neither deleted nor overwritten.
+  const excluded = findExcludedDisks(snapshot.kind, snapshot.config).filter(
+    ({ volume }) => !volume.startsWith('/'),
+  );
+  // Detached disks are never backed up, and are destroyed with the guest.
+  const unused =
+    action === 'destroy' ? Object.keys(snapshot.config).filter((key) => /^unused\d+$/.test(key)) : [];
+  return [...excluded.map(({ key }) => key), ...unused];
+}
+
+function excludedDisksBanner(keys: readonly string[]): Banner {
+  const params = { disks: formatNameList(keys, 6), count: keys.length };
+  return verdictBanner(
+    'excludedDisks',
+    { tone: 'warn', icon: 'warning' },
+    messages.disksExcluded(params),
+    messages.disksExcludedRisk(params),
+    messages.disksExcludedNextStep(),
+  );
+}
+
+function haCommentBanner(comment: string): Banner {
+  const summary = messages.haComment({ comment: plainText(comment, 255) });
+  return verdictBanner('haComment', { tone: 'off', icon: 'comment' }, summary, messages.haCommentNextStep());
+}
+
+function backupBanner(result: ComparisonResult, serverNowMs: number, areAllDisksIncluded: boolean): Banner {
   if (result.kind === 'reading')
     return verdictBanner(
       'backup',
@@ -59,5 +98,10 @@ function backupBanner(result: ComparisonResult, serverNowMs: number): Banner {
     return verdictBanner('backup', { tone: 'warn', icon: 'question' }, what, messages.backupUnknownRisk());
   return backup.state === 'none_visible'
     ? verdictBanner('backup', { tone: 'warn', icon: 'warning' }, what, messages.noBackupRisk())
-    : verdictBanner('backup', { tone: 'off', icon: 'archive' }, what, messages.backupCaveat());
+    : verdictBanner(
+        'backup',
+        { tone: 'off', icon: 'archive' },
+        what,
+        areAllDisksIncluded ? messages.noDiskExcluded() : messages.backupCaveat(),
+      );
 }

@@ -192,6 +192,32 @@ describe('the page of an approval request', () => {
     assert.deepEqual(primary({ kind: 'failed', message: 'timeout' }), []);
   });
 
+  it('warns about the disks that backups omit, even if a backup was found', () => {
+    const comparison = {
+      kind: 'read',
+      comparison: compared({ live: 'same', last_backup: { state: 'found' } }),
+    } as const;
+    const textFor = (kind: 'qemu' | 'lxc', config: Record<string, string>) =>
+      pageText(
+        page({ comparison, request: requestWith({ metadata_snapshot: { vmid: 105, kind, config } }) }),
+      );
+    const vm = textFor('qemu', {
+      scsi0: 'a:0',
+      scsi1: 'a:1,backup=0',
+      scsi2: '/dev/sdb,backup=0',
+      unused0: 'a:2',
+    });
+    assert.ok(vm.includes(requestPageMessages.disksExcluded({ disks: 'scsi1, unused0', count: 2 })));
+    const container = textFor('lxc', { rootfs: 'a:0', mp0: 'a:1,mp=/a', mp1: 'a:2,mp=/b,backup=1' });
+    assert.ok(container.includes(requestPageMessages.disksExcluded({ disks: 'mp0', count: 1 })));
+    assert.deepEqual(
+      [vm, textFor('qemu', {}), textFor('qemu', { scsi0: 'a:0' })].map((text) =>
+        text.includes(requestPageMessages.noDiskExcluded()),
+      ),
+      [false, false, true],
+    );
+  });
+
   it('shows the comment of the HA resource that would be removed', () => {
     const guest = {
       id: 'guest:demo.prod/105',

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { BackupContent } from '../../../../../src/aggregator/collect/backups/backupContent.ts';
+import { findExcludedDisks } from '../../../../../src/contract/model/excludedDisks.ts';
 import { emptyRecords } from '../../../../../src/contract/model/fleet.ts';
-import { parseExcludedDisks } from '../../../../../src/pve/backupVolumes.ts';
 import { parsePermissions } from '../../../../../src/pve/permissions.ts';
 import { FakeClock } from '../../../../support/fakeClock.ts';
 import { buildNode, buildStorage } from '../../../../support/fleetBuilders.ts';
@@ -47,8 +47,8 @@ describe("a guest's backups on a storage", () => {
 });
 
 describe('disks that backups omit', () => {
-  const keys = (kind: 'qemu' | 'lxc', config: object) =>
-    parseExcludedDisks(kind, { digest: '', ...config })?.map(({ key }) => key);
+  const keys = (kind: 'qemu' | 'lxc', config: Record<string, string>) =>
+    findExcludedDisks(kind, config).map(({ key }) => key);
 
   it("are a VM's disks with the backup option turned off", () => {
     const config = {

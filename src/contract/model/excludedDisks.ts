@@ -1,5 +1,4 @@
-import { parsePropertyString } from '../base/propertyString.ts';
-import { isJsonObject } from './values.ts';
+import { parsePropertyString } from '../../base/propertyString.ts';
 
 /** Finds the disks and mount points of a guest that backups omit. */
 
@@ -14,11 +13,12 @@ const trueValues: ReadonlySet<string> = new Set(['1', 'on', 'yes', 'true']);
 
 /**
  * Finds the disks in a guest's configuration that backups omit. A VM's disks are included unless they have `backup=0`.
- * A container's mount points are included only with `backup=1`, and never if they are host paths. Returns `null` if
- * the data is not a configuration.
+ * A container's mount points are included only with `backup=1`, and never if they are host paths.
  */
-export function parseExcludedDisks(kind: 'qemu' | 'lxc', config: unknown): ExcludedDisk[] | null {
-  if (!isJsonObject(config) || !('digest' in config)) return null;
+export function findExcludedDisks(
+  kind: 'qemu' | 'lxc',
+  config: Readonly<Record<string, unknown>>,
+): ExcludedDisk[] {
   const diskKey = kind === 'qemu' ? /^(?:ide|sata|scsi|virtio)\d+$/ : /^mp\d+$/;
   return Object.entries(config)
     .flatMap(([key, value]) => {
