@@ -31,7 +31,7 @@ export const cliMessages = defineMessages('cli', {
   unknownAction: "Unknown action '{action}'. Use one of {actions}.",
   idRequired: '--id ID is required. Run "keys list" to see the IDs.',
   actorRequired:
-    '--actor NAME is required. Use at most 80 ASCII letters, digits, spaces and the characters . _ - @ +',
+    '--actor needs a name. Use at most 80 ASCII letters, digits, spaces and the characters . _ - @ +',
   labelTooLong: '--label must be at most 80 characters long.',
   invalidPermissions:
     '--permissions must be a comma-separated list without duplicates. Valid permissions: {permissions}.',

@@ -6,6 +6,7 @@ export const quorumAlarmMessages = defineMessages('quorumAlarm', {
   noQuorumWithVotes: 'No quorum ({votes})',
   noQuorumWithVotesAndAge: 'No quorum for {age} ({votes})',
   readOnly: 'cluster is read-only',
+  guestsAtRiskAndDown: '{atRisk} ({count} down)',
   noQuorumExplanation: '{node} has no quorum, so no changes can be made and no guests can be started.',
   noQuorumUnnamedExplanation:
     'The connected node has no quorum, so no changes can be made and no guests can be started.',

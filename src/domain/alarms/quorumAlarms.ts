@@ -118,8 +118,7 @@ function noQuorumAlarm(input: AlarmContext): Alarm {
     ...(rejected === null ? {} : { nextStep: rejected.nextStep }),
     kind: 'quorumLost',
     ...noQuorumCondition(quorum),
-    impact:
-      guests.length === 0 ? messages.readOnly : alarmMessages.guestsAtRisk.message({ count: guests.length }),
+    impact: noQuorumImpact(guests.length, stoppedSinceBoot(input, online).length),
     explanation: [
       node === null
         ? messages.noQuorumUnnamedExplanation()
@@ -154,6 +153,16 @@ function possibleMajority(
   const deviceVotes = device.votes ?? 1;
   const needed = neededVotes ?? votesForQuorum(votesOf([...offline, ...online]) + deviceVotes);
   return votesOf(candidates) + deviceVotes >= needed ? candidates : [];
+}
+
+function noQuorumImpact(count: number, downCount: number): AlarmDetails['impact'] {
+  if (count === 0) return messages.readOnly;
+  return downCount === 0
+    ? alarmMessages.guestsAtRisk.message({ count })
+    : messages.guestsAtRiskAndDown.message({
+        atRisk: alarmMessages.guestsAtRisk({ count }),
+        count: downCount,
+      });
 }
 
 function noQuorumCondition(quorum: Quorum): Pick<AlarmDetails, 'condition' | 'timedCondition'> {
@@ -204,6 +213,12 @@ function fencingPhase(
   return isOverdue && node.lrm.state === 'silent' ? 'overdue' : 'pending';
 }
 
+/** Returns the guests that are down because their node has restarted without quorum. */
+function stoppedSinceBoot(input: AlarmContext, nodes: readonly string[]): AlarmGuest[] {
+  const booted = selfFencingNodes(input, nodes).filter((node) => fencingPhase(input, node) === 'booted');
+  return expectedGuests(input, booted).filter(({ id }) => input.source.guest(id)?.status !== 'running');
+}
+
 /** Describes the self-fencing of these nodes, which also stops their non-HA guests. */
 function describeSelfFencing(input: AlarmContext, nodes: readonly string[]): string[] {
   if (input.entry.record.fencing.state === 'disarmed') return [];
@@ -215,7 +230,7 @@ function describeSelfFencing(input: AlarmContext, nodes: readonly string[]): str
     nodesInPhase('pending'),
   ];
   const count = expectedGuests(input, pending).length;
-  const down = expectedGuests(input, booted).filter(({ id }) => input.source.guest(id)?.status !== 'running');
+  const down = stoppedSinceBoot(input, nodes);
   const sentences = [
     booted.length > 0 &&
       (down.length === 0

@@ -20,7 +20,7 @@ import { bannerMessages } from './bannerMessages.ts';
  * @param recordId for the page of a node, guest or storage: limits the line to alarms that affect it, and omits the
  * all-clear.
  * @param isFleetPage includes the servers that have not reported any cluster.
- * @param tabKinds the alarms that concern the selected tab, which take precedence.
+ * @param tabKinds the alarms that concern the selected tab, which take precedence within their severity.
  */
 export function alarmBanners(
   model: FleetModel,
@@ -76,7 +76,9 @@ function leadingAlarm(alarms: readonly Alarm[], tabKinds: readonly AlarmKind[]):
   const [worst] = urgent;
   if (worst === undefined) return alarms[0];
   if (worst.tone !== 'warn' && alarmKind(worst.kind).scope === 'cluster') return worst;
-  return urgent.find(({ kind }) => tabKinds.includes(kind)) ?? worst;
+  return (
+    urgent.find((alarm) => tabKinds.includes(alarm.kind) && severityOf(alarm) === severityOf(worst)) ?? worst
+  );
 }
 
 function alarmLine(
@@ -95,9 +97,7 @@ function alarmLine(
   const addContext = (text: string): string => {
     const headline =
       scope === allClusters || subject === null ? headlineWithCluster(model, alarm, text) : text;
-    const format =
-      severityOf(alarm) === 'critical' ? bannerMessages.withMoreCritical : bannerMessages.withCritical;
-    if (count > 0) return format({ headline, count });
+    if (count > 0) return bannerMessages.withMoreCritical({ headline, count });
     return warnings === 0 ? headline : bannerMessages.withMoreWarnings({ headline, count: warnings });
   };
   return [

@@ -3,7 +3,6 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 /** Texts of the banners at the top of pages. */
 export const bannerMessages = defineMessages('banner', {
   showAlarms: 'Show {count} {count:Alarm|Alarms}',
-  withCritical: '{headline} (and {count} critical {count:alarm|alarms})',
   withMoreWarnings: '{headline} (and {count} more {count:warning|warnings})',
   withMoreCritical: '{headline} (and {count} more critical {count:alarm|alarms})',
 

@@ -18,7 +18,7 @@ import { groupMigrationBanners } from './groupMigrationBanners.ts';
  *
  * @param guestId the guest that the page shows; alarms of other guests are then omitted.
  * @param isFleetPage whether the page shows all clusters.
- * @param tabKinds the alarms that concern the selected tab, which take precedence.
+ * @param tabKinds the alarms that concern the selected tab, which take precedence within their severity.
  */
 export function pageBanners(
   model: FleetModel,

@@ -21,6 +21,7 @@ export const clusterPageMessages = defineMessages('clusterPage', {
   allOnline: 'All online',
   votes: '{count} / {total} votes',
   toleratesFailure: 'Tolerates a node failure',
+  toleratesAnotherFailure: 'Tolerates another node failure',
   anyOnlineNode: 'Any single node',
   exceptUnmanaged: 'Except {count} {count:guest|guests} without HA',
   toleranceScope:

@@ -124,7 +124,10 @@ function quorumTile({ entry, context }: ClusterView): Tile {
 }
 
 function toleranceTile(model: FleetModel, { entry, context }: ClusterView): Tile {
-  const label = messages.toleratesFailure();
+  const label =
+    model.offlineNodes(entry.id).length === 0
+      ? messages.toleratesFailure()
+      : messages.toleratesAnotherFailure();
   if (hasLostQuorum(model, entry.id))
     return { label, value: [tonedSpan(commonMessages.no(), 'fail')], detail: context.quorum.shortLabel };
   const tolerance = model.failureTolerance(entry.id);

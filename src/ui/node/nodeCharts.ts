@@ -57,7 +57,7 @@ export function loadTiles({ model, entry, node, isLoadOutdated, reading }: NodeC
               cpuRatio,
               thresholds.cpu,
             ),
-      ...history(cpu),
+      ...history(cpu, isLoadOutdated ? null : cpuRatio),
       ...chart(
         'percent',
         [commonMessages.cpu(), toPercent(cpu)],
@@ -74,7 +74,10 @@ export function loadTiles({ model, entry, node, isLoadOutdated, reading }: NodeC
               (usedMemoryBytes(node) ?? 0) / maxMemoryBytes,
               thresholds.memory,
             ),
-      ...history(memory),
+      ...history(
+        memory,
+        isLoadOutdated || memoryBytes === null || !maxMemoryBytes ? null : memoryBytes / maxMemoryBytes,
+      ),
       ...chart('percent', [messages.used(), toPercent(memory)]),
     },
     {
@@ -96,13 +99,16 @@ function figure(label: string, ratio: number, levels: UsageLevels): Line {
   return tone === null ? label : [{ toned: label, tone }];
 }
 
-/** The text alternative of a chart. */
-function history(ratios: Values): Pick<Tile, 'detail'> {
+/** The text alternative of a chart. The peak includes the current value, because the points are averages. */
+function history(ratios: Values, current: number | null): Pick<Tile, 'detail'> {
   const known = ratios.filter((ratio) => ratio !== null);
   if (known.length === 0) return {};
   const average = known.reduce((sum, ratio) => sum + ratio, 0) / known.length;
   return {
-    detail: messages.history({ average: formatPercent(average), peak: formatPercent(Math.max(...known)) }),
+    detail: messages.history({
+      average: formatPercent(average),
+      peak: formatPercent(Math.max(...known, current ?? 0)),
+    }),
   };
 }
 

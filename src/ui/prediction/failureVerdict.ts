@@ -48,7 +48,7 @@ export function failureVerdict(
   const isQuorumLost = quorum.holds === false;
   const details = outcomeSentences([
     [prediction.resets.length, messages.nodesSelfFence],
-    [isQuorumLost ? totalOf(down) : 0, messages.guestsStayDown],
+    [isQuorumLost ? totalOf(down) : 0, messages.guestsWillBeDown],
     [count('unknown'), messages.resourcesUnknown],
     [count('takenOver'), messages.resourcesReassigned],
     [count('moves'), messages.resourcesMoveByRule],

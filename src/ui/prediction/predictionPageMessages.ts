@@ -44,6 +44,7 @@ export const predictionPageMessages = defineMessages('predictionPage', {
   shutDownTile: 'Needs draining',
   atLeast: 'At least {count}',
   guestsStayDown: '{count} {count:guest|guests} will stay down.',
+  guestsWillBeDown: '{count} {count:guest|guests} will be down.',
   includesAlreadyDown: 'This includes {count} that {count:is|are} already down.',
   guestsWillFreeze: '{count} {count:guest|guests} will freeze.',
   cephProbablyBlocks: 'Ceph I/O will probably block.',

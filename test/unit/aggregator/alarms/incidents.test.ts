@@ -98,6 +98,10 @@ describe('alarms in a simulated incident', () => {
     assert.ok(
       explanationOf('quorumLost').includes(quorumAlarmMessages.bootedGuests({ nodes: 'sim-n01', count: 3 })),
     );
+    assert.match(
+      cluster.alarms('quorumLost')[0]?.summary ?? '',
+      messagePattern(quorumAlarmMessages.guestsAtRiskAndDown, { count: 3 }),
+    );
     for (const name of ['sim-n02', node]) setPower(name, true);
     await cluster.run(5 * minute);
     assert.deepEqual(statuses(), new Set(['running']));

@@ -354,13 +354,14 @@ describe('the Backups tab', () => {
     ]);
   });
 
-  it('shows its own alarm instead of a worse one, unless the cluster has no quorum', () => {
+  it('never hides a critical alarm behind its own warning', () => {
     const nodes = [buildNode('pve1'), buildOfflineNode('pve2', builtAtMs - 60_000), buildNode('pve3')];
     const kindOn = (tab: ClusterTab, fleet = buildTroubledFleet()) =>
       open({ ...fleet, nodes }, tab)
         .build()
         .banners[0]?.id.split(' ')[0];
-    assert.equal(kindOn('backups'), 'backupFailed');
+    assert.equal(open(buildTroubledFleet(), 'backups').build().banners[0]?.id.split(' ')[0], 'backupFailed');
+    assert.equal(kindOn('backups'), 'nodeLost');
     assert.equal(kindOn('tasks'), 'nodeLost');
     const { quorum } = buildCluster('prod', { quorum: { state: 'notQuorate', margin: -1 } });
     assert.equal(kindOn('backups', buildTroubledFleet({ quorum })), 'quorumLost');
