@@ -38,7 +38,7 @@ export class DeletionPreviews {
       Number(fieldOf(vm, 'virtual_disk_count')) <= disks.length &&
       !nics.some((nic) => hasUnloadedAddresses(nic, this.#addresses.get(nic.id)));
     return {
-      deletes: [
+      deletedObjects: [
         ...[...disks, ...nics].map((part) => this.#describe(part)),
         ...nics.flatMap(macsOf).map((mac) => netboxChangeMessages.macAddress({ address: mac })),
         ...addresses
@@ -50,8 +50,8 @@ export class DeletionPreviews {
           .sort()
           .map((noun) => netboxChangeMessages.unlistedDependents({ kind: noun })),
       ],
-      keeps: preserved.map((address) => ({ id: address.id, address: textOf(address, 'address') })),
-      releases: (['primary_ip4', 'primary_ip6'] as const).flatMap((field) =>
+      keptAddresses: preserved.map((address) => ({ id: address.id, address: textOf(address, 'address') })),
+      primaryIpsToClear: (['primary_ip4', 'primary_ip6'] as const).flatMap((field) =>
         preserved
           .filter(({ id }) => id === fieldOf(vm, field))
           .map(({ id }) => ({ kind: 'vm' as const, id: vm.id, field, addressId: id })),

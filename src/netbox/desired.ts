@@ -17,11 +17,11 @@ export type FieldValue = Scalar | Ref | readonly string[];
  * Determines when a field of an existing object is written. `mayWrite` combines it with the object's ownership.
  *
  * - `always`: even over a user's value, if the object's origin or an overwrite flag allows that.
- * - `ifOurs`: while the field has the value that the sync wrote, or was never set.
+ * - `ifOwned`: while the field has the value that the sync wrote, or was never set.
  * - `ifEmpty`: while the field is empty.
  * - `once`: only when the object is created.
  */
-export type UpdatePolicy = 'always' | 'once' | 'ifEmpty' | 'ifOurs';
+export type UpdatePolicy = 'always' | 'once' | 'ifEmpty' | 'ifOwned';
 
 export interface DesiredField {
   readonly value: FieldValue;
@@ -205,7 +205,7 @@ export function overwritableField(overwrites: boolean, value: FieldValue): Desir
 
 /** Returns a field that is updated until a user changes it. It is not set on manually entered objects. */
 export function ownedUntilEditedField(value: FieldValue): DesiredField {
-  return { value, updatePolicy: 'ifOurs', isAuthoritative: false };
+  return { value, updatePolicy: 'ifOwned', isAuthoritative: false };
 }
 
 /** Returns a field that is set only while it is empty. */

@@ -1,7 +1,7 @@
 import { type ActualObjects, fieldOf } from './actual.ts';
 import type { DesiredObjects } from './desired.ts';
 import type { Matching } from './matching.ts';
-import type { Change, PrimaryIpRelease } from './plan.ts';
+import type { Change, PrimaryIpToClear } from './plan.ts';
 
 /** Handles IP addresses that move from one NetBox device or VM to another. */
 
@@ -18,12 +18,12 @@ export function isReassigned(
 }
 
 /** Returns the primary addresses that must be cleared because the plan assigns them to another owner. */
-export function findReleases(
+export function findPrimaryIpsToClear(
   desired: DesiredObjects,
   actual: ActualObjects,
   matching: Matching,
   changes: readonly Change[],
-): PrimaryIpRelease[] {
+): PrimaryIpToClear[] {
   const moved = new Set(
     changes
       .filter(
@@ -35,7 +35,7 @@ export function findReleases(
   if (moved.size === 0) return [];
   return (['device', 'vm'] as const).flatMap((kind) =>
     actual.all(kind).flatMap((owner) =>
-      (['primary_ip4', 'primary_ip6'] as const).flatMap((field): PrimaryIpRelease[] => {
+      (['primary_ip4', 'primary_ip6'] as const).flatMap((field): PrimaryIpToClear[] => {
         const addressId = fieldOf(owner, field);
         return typeof addressId === 'number' &&
           moved.has(addressId) &&

@@ -74,8 +74,12 @@ export function reportOrphanedDevices(actual: ActualObjects, matching: Matching)
  * Returns a plan that marks orphaned VMs and, if requested, deletes those that were already marked. Its changes
  * replace those of the given plan.
  */
-export function sweepPlan(orphans: readonly OrphanedVm[], deletes: boolean, plan: NetBoxPlan): NetBoxPlan {
-  const marked = orphans.filter(({ isMarked }) => deletes && isMarked);
+export function sweepPlan(
+  orphans: readonly OrphanedVm[],
+  shouldDelete: boolean,
+  plan: NetBoxPlan,
+): NetBoxPlan {
+  const marked = orphans.filter(({ isMarked }) => shouldDelete && isMarked);
   const deleted = marked.filter(({ deletion }) => deletion.rejection === null);
   const changes = orphans.flatMap((guest): Change[] => {
     const common = {
@@ -90,10 +94,12 @@ export function sweepPlan(orphans: readonly OrphanedVm[], deletes: boolean, plan
     } as const;
     if (guest.isMarked) {
       if (!deleted.includes(guest)) return [];
-      const unassignments = guest.deletion.keeps.map((address) => unassignAddressChange(address, common));
+      const unassignments = guest.deletion.keptAddresses.map((address) =>
+        unassignAddressChange(address, common),
+      );
       return [
         ...unassignments,
-        { ...common, action: 'remove', fields: [], requires: unassignments.map(({ key }) => key) },
+        { ...common, action: 'remove', fields: [], prerequisiteKeys: unassignments.map(({ key }) => key) },
       ];
     }
     const tags = [...guest.tags, { ref: orphanTag }];
@@ -126,7 +132,7 @@ export function sweepPlan(orphans: readonly OrphanedVm[], deletes: boolean, plan
   return {
     ...plan,
     changes: [...(isTagNeeded ? [orphanTagChange] : []), ...changes, ...blockingRecords],
-    releases: deleted.flatMap(({ deletion }) => deletion.releases),
+    primaryIpsToClear: deleted.flatMap(({ deletion }) => deletion.primaryIpsToClear),
     problems: [
       ...plan.problems,
       ...marked.flatMap(({ cluster, label, deletion: { rejection } }) =>
@@ -137,7 +143,7 @@ export function sweepPlan(orphans: readonly OrphanedVm[], deletes: boolean, plan
 }
 
 function unassignAddressChange(
-  { id, address }: OrphanedVm['deletion']['keeps'][number],
+  { id, address }: OrphanedVm['deletion']['keptAddresses'][number],
   { cluster, subject, label }: Pick<Change, 'cluster' | 'subject' | 'label'>,
 ): Change {
   return {

@@ -70,7 +70,7 @@ export function mayWrite(
       return false;
     case 'ifEmpty':
       return mayFill;
-    case 'ifOurs':
+    case 'ifOwned':
       // A value that a user cleared stays cleared.
       return Object.hasOwn(ownership.fields, name) ? ownsField(ownership, object, name) : mayFill;
     case 'always':

@@ -37,7 +37,7 @@ export interface Change {
   /** The remark to report instead of a failure if NetBox rejects the object as a duplicate. */
   readonly rejectionRemark?: string;
   /** Keys of changes without which a removal would lose data. */
-  readonly requires?: readonly string[];
+  readonly prerequisiteKeys?: readonly string[];
 }
 
 /** A NetBox object that probably represents a Proxmox object. The user decides whether to adopt it. */
@@ -79,16 +79,16 @@ export interface OrphanedVm {
 /** The effects of deleting a VM from NetBox. */
 export interface DeletionPreview {
   /** Everything that NetBox deletes along with it. */
-  readonly deletes: readonly string[];
+  readonly deletedObjects: readonly string[];
   /** Addresses with user data, which are unassigned first and kept. */
-  readonly keeps: readonly { readonly id: number; readonly address: string }[];
-  readonly releases: readonly PrimaryIpRelease[];
+  readonly keptAddresses: readonly { readonly id: number; readonly address: string }[];
+  readonly primaryIpsToClear: readonly PrimaryIpToClear[];
   /** The reason why the VM cannot be deleted safely, or `null` if it can. */
   readonly rejection: Message | null;
 }
 
 /** A primary address field to clear. NetBox does not reassign an address while it is a primary address. */
-export interface PrimaryIpRelease {
+export interface PrimaryIpToClear {
   readonly kind: 'device' | 'vm';
   readonly id: number;
   readonly field: 'primary_ip4' | 'primary_ip6';
@@ -100,7 +100,7 @@ export interface PrimaryIpRelease {
 export interface NetBoxPlan {
   readonly changes: readonly Change[];
   /** Applied before all changes. */
-  readonly releases: readonly PrimaryIpRelease[];
+  readonly primaryIpsToClear: readonly PrimaryIpToClear[];
   readonly possibleMatches: readonly PossibleMatch[];
   readonly orphans: readonly OrphanedVm[];
   /** Objects that cannot be compared or written, and why. */

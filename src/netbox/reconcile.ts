@@ -7,7 +7,7 @@ import { desiredVlan, vidOf, withoutVlan, withVlan, withVlanCleared } from './in
 import { type KindDefinition, kindDefinitions, netBoxKinds } from './kinds.ts';
 import { isWritable, type Match, type MatchOptions } from './match.ts';
 import { Matching } from './matching.ts';
-import { findReleases } from './movedAddresses.ts';
+import { findPrimaryIpsToClear } from './movedAddresses.ts';
 import { NameResolver } from './nameResolver.ts';
 import { netboxChangeMessages } from './netboxChangeMessages.ts';
 import { netboxFindingMessages } from './netboxFindingMessages.ts';
@@ -99,7 +99,7 @@ class Reconciler {
         ]),
         ...obsoleteParts,
       ],
-      releases: findReleases(this.#desired, this.#actual, this.#matching, changes),
+      primaryIpsToClear: findPrimaryIpsToClear(this.#desired, this.#actual, this.#matching, changes),
       possibleMatches: [...this.#possibleMatches.values()],
       orphans: findOrphanedVms(this.#actual, this.#matching),
       problems: [...this.#problems, ...duplicateProblems(this.#matching)],

@@ -15,8 +15,8 @@ export function selectChanges(plan: NetBoxPlan, subjects: ReadonlySet<string>): 
   ]);
   const included = withDependencies(plan.changes, ({ subject }) => subject !== null && selected.has(subject));
   const addresses = new Set(included.filter(({ kind }) => kind === 'ipAddress').map(({ id }) => id));
-  const releases = plan.releases.filter(({ addressId }) => addresses.has(addressId));
-  return { ...plan, changes: included, releases };
+  const primaryIpsToClear = plan.primaryIpsToClear.filter(({ addressId }) => addresses.has(addressId));
+  return { ...plan, changes: included, primaryIpsToClear };
 }
 
 /**

@@ -61,7 +61,11 @@ export function withoutDisabledModes(
     ({ action, cluster, kind }) => action !== 'create' || (cluster !== null && kind !== 'vlan'),
   );
   const addresses = new Set(changes.filter(({ kind }) => kind === 'ipAddress').map(({ id }) => id));
-  return { ...plan, changes, releases: plan.releases.filter(({ addressId }) => addresses.has(addressId)) };
+  return {
+    ...plan,
+    changes,
+    primaryIpsToClear: plan.primaryIpsToClear.filter(({ addressId }) => addresses.has(addressId)),
+  };
 }
 
 function isModeDisabled(

@@ -144,7 +144,7 @@ async function syncOnce(
       isDryRun: args.isDryRun,
       adopt: args.adopt,
       subjects: null,
-      sweep: args.sweepCode === null ? null : { code: args.sweepCode, deletes: args.shouldDelete },
+      sweep: args.sweepCode === null ? null : { code: args.sweepCode, shouldDelete: args.shouldDelete },
       startedBy: userInfo().username,
     },
     clock,

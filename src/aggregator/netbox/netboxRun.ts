@@ -35,7 +35,7 @@ export interface RunRequest {
   /** See {@link ComparisonOptions.changed}. Omitted for a full comparison. */
   readonly changed?: readonly string[];
   /** Marks or deletes the orphaned VMs instead of writing the difference. */
-  readonly sweep: { readonly code: string; readonly deletes: boolean } | null;
+  readonly sweep: { readonly code: string; readonly shouldDelete: boolean } | null;
   /** Recorded in NetBox's change log. */
   readonly startedBy: string;
 }
@@ -112,7 +112,7 @@ function planFor({ sweep, subjects }: RunRequest, plan: NetBoxPlan): NetBoxPlan 
   if (sweep === null) return subjects === null ? plan : selectChanges(plan, new Set(subjects));
   if (sweepCodeOf(plan.orphans) !== sweep.code)
     throw new SweepRejectedError(netboxSyncMessages.sweepCodeOutdated());
-  return sweepPlan(plan.orphans, sweep.deletes, plan);
+  return sweepPlan(plan.orphans, sweep.shouldDelete, plan);
 }
 
 /**

@@ -34,7 +34,7 @@ export function sweepCodeOf(orphans: readonly OrphanedVm[]): string | null {
     cluster,
     vmid,
     isMarked,
-    ...(isMarked ? [deletion.deletes, deletion.keeps] : []),
+    ...(isMarked ? [deletion.deletedObjects, deletion.keptAddresses] : []),
   ]);
   return createHash('sha256').update(JSON.stringify(previewed)).digest('hex').slice(0, 8);
 }

@@ -122,7 +122,7 @@ async function applyMetadata(
       if (target === undefined) invalid.push(pluginRuleMessages.unsupportedKey({ key: field.slice(0, 40) }));
       else if (!existing.has(`${field}:${id}`)) invalid.push(pluginRuleMessages.idNotFound({ field, id }));
       else {
-        const updatePolicy = target.flag === undefined || overwrite[target.flag] ? 'ifOurs' : 'once';
+        const updatePolicy = target.flag === undefined || overwrite[target.flag] ? 'ifOwned' : 'once';
         desired.setFields(vm.key, { [field]: { value: id, updatePolicy, isAuthoritative: true } });
       }
     }

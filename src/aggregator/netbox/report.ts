@@ -59,7 +59,10 @@ export function toReport({ comparison, outcome, url, ...run }: RunResult): NetBo
       status,
       isMarked,
       ...(isMarked || outcome === null
-        ? { deletes: [...deletion.deletes], keeps: deletion.keeps.map(({ address }) => address) }
+        ? {
+            deletes: [...deletion.deletedObjects],
+            keeps: deletion.keptAddresses.map(({ address }) => address),
+          }
         : {}),
     })),
     sweepCode: sweepCodeOf(plan.orphans),

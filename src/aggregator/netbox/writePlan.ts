@@ -74,9 +74,9 @@ class PlanWriter {
   }
 
   async run(): Promise<WriteOutcome> {
-    const { changes, releases } = this.#plan;
+    const { changes, primaryIpsToClear } = this.#plan;
     for (const kind of ['device', 'vm'] as const) {
-      const matching = releases.filter((release) => release.kind === kind);
+      const matching = primaryIpsToClear.filter((release) => release.kind === kind);
       await this.#batches.send(
         'PATCH',
         kindDefinitions[kind].path,
@@ -156,7 +156,7 @@ class PlanWriter {
   async #remove(removals: readonly Change[]): Promise<void> {
     const done = new Set([...this.#done].map(({ key }) => key));
     const changes = removals.filter((change) => {
-      const isSafe = (change.requires ?? []).every((key) => done.has(key));
+      const isSafe = (change.prerequisiteKeys ?? []).every((key) => done.has(key));
       if (!isSafe)
         this.#failed.set(change, {
           message: netboxSyncMessages.removalUnsafe(),

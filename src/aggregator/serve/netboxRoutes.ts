@@ -51,7 +51,7 @@ export function registerNetBoxRoutes(
       void service.update({
         adopt,
         subjects,
-        sweep: sweep === undefined ? null : { code: sweep.code, deletes: sweep.delete },
+        sweep: sweep === undefined ? null : { code: sweep.code, shouldDelete: sweep.delete },
         startedBy: identityOf(request).actor,
       });
     } catch (error) {

@@ -50,7 +50,7 @@ export class StagedPlan {
     return {
       ...this.#plan,
       changes: [...changes, ...ready],
-      releases: this.#plan.releases.filter(({ addressId }) => addresses.has(addressId)),
+      primaryIpsToClear: this.#plan.primaryIpsToClear.filter(({ addressId }) => addresses.has(addressId)),
       ids: this.#ids,
     };
   }

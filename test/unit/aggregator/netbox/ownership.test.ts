@@ -79,7 +79,7 @@ describeOnNetBox('ownership per field', (use, isReal) => {
     const orphans = await preview();
     assert.notEqual(sweepCodeOf(orphans), code);
     assert.deepEqual(
-      orphans[0]?.deletion.deletes.map((text) => text.replace(/ \(TCP.*/i, '')),
+      orphans[0]?.deletion.deletedObjects.map((text) => text.replace(/ \(TCP.*/i, '')),
       [
         'disk scsi0',
         'interface net0',

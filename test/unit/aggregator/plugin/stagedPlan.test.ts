@@ -39,7 +39,7 @@ const changes = [
 ];
 const plan: NetBoxPlan = {
   changes,
-  releases: [],
+  primaryIpsToClear: [],
   possibleMatches: [],
   orphans: [],
   problems: [],
