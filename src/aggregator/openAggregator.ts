@@ -228,7 +228,7 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
           open: openSyncService,
         })
       : null;
-  const syncsNetBox = configuredSync !== null || registeredSync !== null;
+  const isNetBoxSyncEnabled = configuredSync !== null || registeredSync !== null;
   const runSubscription =
     configuredSync === null || writeServices === null
       ? null
@@ -273,7 +273,7 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
     clock,
     collector,
     backupTracker: (key) => collector.backups(key),
-    netbox: syncsNetBox ? async () => registeredSync?.current() ?? configuredSync : null,
+    netbox: isNetBoxSyncEnabled ? async () => registeredSync?.current() ?? configuredSync : null,
     plugin,
     history,
     alarms,

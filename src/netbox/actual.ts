@@ -35,12 +35,12 @@ export class ActualObjects {
     this.#store(kind, rows, false);
   }
 
-  #store(kind: NetBoxKind, rows: readonly unknown[], replaces: boolean): void {
+  #store(kind: NetBoxKind, rows: readonly unknown[], shouldReplace: boolean): void {
     const objects = this.#kinds.get(kind) ?? new Map<number, ActualObject>();
     this.#kinds.set(kind, objects);
     this.#sorted.delete(kind);
     for (const row of rows)
-      if (isRecord(row) && typeof row.id === 'number' && (replaces || !objects.has(row.id)))
+      if (isRecord(row) && typeof row.id === 'number' && (shouldReplace || !objects.has(row.id)))
         objects.set(row.id, { kind, id: row.id, row });
   }
 

@@ -119,7 +119,7 @@ export class AddressMatching {
     const host = hostOf(String(address.fields.address?.value));
     const wasAttempted = nic !== null && recordedOwnership(nic)?.attempted?.includes(host) === true;
     // NetBox's API does not reveal whether it enforces unique addresses, so the write is attempted once.
-    return isOnSameOwner || (wasAttempted && !this.#matching.options.adopts(address.key, false))
+    return isOnSameOwner || (wasAttempted && !this.#matching.options.shouldAdopt(address.key, false))
       ? { state: 'skipped', reason }
       : { state: 'missing', rejectionRemark: reason.text };
   }
@@ -163,7 +163,7 @@ export class AddressMatching {
       address: textOf(object, 'address'),
       details: details.filter((text) => text !== '').join(', '),
     });
-    return this.#matching.options.adopts(address.key, true)
+    return this.#matching.options.shouldAdopt(address.key, true)
       ? { state: 'found', object, isAdopted: true, adoptionOrigin: reason }
       : { state: 'possibleMatch', object, reason };
   }

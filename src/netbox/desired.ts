@@ -199,8 +199,8 @@ export function onCreate(value: FieldValue): DesiredField {
 }
 
 /** Returns a field that is updated if its overwrite flag is on and the sync created the object. */
-export function overwritableField(overwrites: boolean, value: FieldValue): DesiredField {
-  return { value, updatePolicy: overwrites ? 'always' : 'once', isAuthoritative: false };
+export function overwritableField(shouldOverwrite: boolean, value: FieldValue): DesiredField {
+  return { value, updatePolicy: shouldOverwrite ? 'always' : 'once', isAuthoritative: false };
 }
 
 /** Returns a field that is updated until a user changes it. It is not set on manually entered objects. */

@@ -129,12 +129,19 @@ function megabytes(bytes: number): number {
   return Math.ceil(bytes / 1_048_576);
 }
 
-function configFields(guest: Guest, parts: GuestParts, overwrites: boolean): Record<string, DesiredField> {
+function configFields(
+  guest: Guest,
+  parts: GuestParts,
+  shouldOverwrite: boolean,
+): Record<string, DesiredField> {
   const { title, rest } = notesOf(parts.notes);
   return {
     start_on_boot: authoritativeField(parts.startsOnBoot ? 'on' : 'off'),
-    description: overwritableField(overwrites, title === '' ? descriptionWithoutNotes(guest.node) : title),
-    comments: overwrites || rest === null ? ownedUntilEditedField(rest ?? '') : onCreate(rest),
+    description: overwritableField(
+      shouldOverwrite,
+      title === '' ? descriptionWithoutNotes(guest.node) : title,
+    ),
+    comments: shouldOverwrite || rest === null ? ownedUntilEditedField(rest ?? '') : onCreate(rest),
   };
 }
 

@@ -38,7 +38,7 @@ export class GuestRecords {
    * Adds the cloud-init record. An obsolete record is emptied instead of deleted, because the plugin stores other
    * data in it.
    */
-  addCloudInit({ vm_cloudinit: overwrites }: OverwriteFlags): void {
+  addCloudInit({ vm_cloudinit: shouldOverwrite }: OverwriteFlags): void {
     if (this.#guest.kind !== 'qemu') return;
     const { cloudInit } = this.#parts;
     const keys = cloudInit?.sshKeys?.trim() ?? '';
@@ -50,10 +50,10 @@ export class GuestRecords {
       isOnDemand: cloudInit === null,
       fields: {
         virtual_machine: authoritativeField(this.#vm),
-        ciuser: overwritableField(overwrites, cloudInit?.user?.trim() ?? ''),
-        sshkeys: overwritableField(overwrites, completeKeys),
-        sshkeys_truncated: overwritableField(overwrites, isTruncated),
-        ipconfig0: overwritableField(overwrites, cloudInit?.ipConfig?.trim() ?? ''),
+        ciuser: overwritableField(shouldOverwrite, cloudInit?.user?.trim() ?? ''),
+        sshkeys: overwritableField(shouldOverwrite, completeKeys),
+        sshkeys_truncated: overwritableField(shouldOverwrite, isTruncated),
+        ipconfig0: overwritableField(shouldOverwrite, cloudInit?.ipConfig?.trim() ?? ''),
       },
     });
   }
@@ -76,7 +76,7 @@ export class GuestRecords {
   }
 
   /** Links each NIC to its bridge. Only the name is stored for a bridge that the node does not list, such as a VNet. */
-  addBridges({ vm_interface_custom_fields: overwrites }: OverwriteFlags): void {
+  addBridges({ vm_interface_custom_fields: shouldOverwrite }: OverwriteFlags): void {
     const { cluster, node } = this.#guest;
     for (const { name, bridge } of this.#parts.nics) {
       const nicRef = this.#interfaceRef(name);
@@ -87,8 +87,8 @@ export class GuestRecords {
         isOnDemand: bridge === null,
         fields: {
           vm_interface: authoritativeField(nicRef),
-          proxbox_bridge: overwritableField(overwrites, isListed ? { ref } : null),
-          proxbox_bridge_raw_value: overwritableField(overwrites, isListed ? '' : (bridge ?? '')),
+          proxbox_bridge: overwritableField(shouldOverwrite, isListed ? { ref } : null),
+          proxbox_bridge_raw_value: overwritableField(shouldOverwrite, isListed ? '' : (bridge ?? '')),
         },
       });
     }

@@ -57,7 +57,7 @@ export const createNewMapping = 'new';
 
 /** The user's decisions, and the scope of the run. */
 export interface MatchOptions {
-  readonly adopts: AdoptionPredicate;
+  readonly shouldAdopt: AdoptionPredicate;
   /** ID or name of the NetBox object, or {@link createNewMapping}, by the name of a cluster, node or guest (`prod/pve1`). */
   readonly mappings: ReadonlyMap<string, number | string>;
   /** Keys of the clusters whose guests and nodes are all known. */

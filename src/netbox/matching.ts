@@ -105,7 +105,7 @@ export class Matching implements MatchResults {
    * part unless it is adopted explicitly.
    */
   matchExistingPart({ key }: DesiredObject, part: ActualObject): Match {
-    return toMatch(part, this.ownership(part).origin === 'linked' && this.options.adopts(key, false));
+    return toMatch(part, this.ownership(part).origin === 'linked' && this.options.shouldAdopt(key, false));
   }
 
   #search(object: DesiredObject): Match {

@@ -89,7 +89,7 @@ export class PartMatching {
     const hasSyncedDisks = this.#parts
       .get(`disk:${ownerId}`)
       .some((disk) => this.#matching.ownership(disk).origin === 'created');
-    if (unmatched.length === 0 || hasSyncedDisks || this.#matching.options.adopts(desired.key, false))
+    if (unmatched.length === 0 || hasSyncedDisks || this.#matching.options.shouldAdopt(desired.key, false))
       return missing;
     return {
       state: 'skipped',

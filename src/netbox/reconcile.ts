@@ -28,12 +28,12 @@ import { VlanMatching } from './vlanMatching.ts';
 export function reconcile(desired: DesiredObjects, actual: ActualObjects, options: MatchOptions): NetBoxPlan {
   const plan = new Reconciler(desired, actual, options).plan();
   if (plan.possibleMatches.length === 0) return plan;
-  const adopting = new Reconciler(desired, actual, {
+  const adoptingReconciler = new Reconciler(desired, actual, {
     ...options,
-    adopts: (key, isPrompted) => isPrompted || options.adopts(key, false),
+    shouldAdopt: (key, isPrompted) => isPrompted || options.shouldAdopt(key, false),
   });
-  const { changes } = adopting.plan();
-  const unconfirmed = adopting.adoptedMatches.filter(({ key }) => !options.adopts(key, true));
+  const { changes } = adoptingReconciler.plan();
+  const unconfirmed = adoptingReconciler.adoptedMatches.filter(({ key }) => !options.shouldAdopt(key, true));
   return withAdoptionPreview(plan, unconfirmed, changes, desired);
 }
 

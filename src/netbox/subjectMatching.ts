@@ -328,7 +328,7 @@ export class SubjectMatching {
   }
 
   #requestAdoption({ key }: DesiredObject, object: ActualObject, reason: string): Match {
-    return this.#options.adopts(key, true)
+    return this.#options.shouldAdopt(key, true)
       ? { state: 'found', object, isAdopted: sourceInfoOf(object) === null, adoptionOrigin: reason }
       : { state: 'possibleMatch', object, reason };
   }

@@ -8,7 +8,7 @@ import { netboxFindingMessages } from './netboxFindingMessages.ts';
 /** Finds the NetBox VLAN for a Proxmox VLAN tag. */
 
 /** How closely a VLAN's scope matches a cluster, best first. */
-const scopeRanks = { own: 0, wider: 1, unclear: 2, global: 3 } as const;
+const scopeRanks = { own: 0, broader: 1, unknown: 2, global: 3 } as const;
 type ScopeMatch = keyof typeof scopeRanks;
 
 /** A cluster's site and tenant in NetBox. Values are `null` if they are not set or not created yet. */
@@ -50,7 +50,7 @@ export class VlanMatching {
         const tenant = tenantRank(fieldOf(object, 'tenant'), location.tenant);
         return scopeMatch === null || tenant === null
           ? []
-          : [{ object, fit: scopeMatch, rank: scopeRanks[scopeMatch] * 3 + tenant }];
+          : [{ object, scopeMatch, rank: scopeRanks[scopeMatch] * 3 + tenant }];
       })
       .sort((a, b) => a.rank - b.rank);
     const [best, next] = candidates;
@@ -61,10 +61,12 @@ export class VlanMatching {
       this.#aliases.set(vlan.key, this.#created.get(identityKey) ?? vlan.key);
       return { state: 'missing' };
     }
-    if (best.fit !== 'unclear' && best.rank !== next?.rank)
+    if (best.scopeMatch !== 'unknown' && best.rank !== next?.rank)
       return { state: 'found', object: best.object, isAdopted: false };
     const format =
-      best.fit === 'unclear' ? netboxFindingMessages.vlanScopeUnknown : netboxFindingMessages.vlanAmbiguous;
+      best.scopeMatch === 'unknown'
+        ? netboxFindingMessages.vlanScopeUnknown
+        : netboxFindingMessages.vlanAmbiguous;
     return {
       state: 'blocked',
       reason: format.message({ vid: Number(vid) }),
@@ -102,7 +104,7 @@ export class VlanMatching {
     const groupId = fieldOf(vlan, 'group');
     if (groupId === null) return 'global';
     const group = this.#actual.get('vlanGroup', Number(groupId));
-    if (group === undefined) return 'unclear';
+    if (group === undefined) return 'unknown';
     const scope = fieldOf(group, 'scope_id');
     switch (fieldOf(group, 'scope_type')) {
       case null:
@@ -112,7 +114,7 @@ export class VlanMatching {
       case 'virtualization.cluster':
         return scope === location.cluster?.id ? 'own' : null;
       case 'virtualization.clustergroup':
-        return location.cluster !== null && scope === fieldOf(location.cluster, 'group') ? 'wider' : null;
+        return location.cluster !== null && scope === fieldOf(location.cluster, 'group') ? 'broader' : null;
       case 'dcim.region':
         return this.#parentScopeMatch(location.site, 'region', scope);
       case 'dcim.sitegroup':
@@ -126,11 +128,11 @@ export class VlanMatching {
   #parentScopeMatch(siteId: number | null, field: 'region' | 'group', scope: unknown): ScopeMatch | null {
     if (siteId === null) return null;
     const site = this.#actual.get('site', siteId);
-    if (site === undefined) return 'unclear';
+    if (site === undefined) return 'unknown';
     const parentScope = site.row[field];
     if (!isRecord(parentScope)) return null;
-    if (parentScope.id === scope) return 'wider';
-    return Number(parentScope._depth) > 0 ? 'unclear' : null;
+    if (parentScope.id === scope) return 'broader';
+    return Number(parentScope._depth) > 0 ? 'unknown' : null;
   }
 }
 

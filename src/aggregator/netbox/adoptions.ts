@@ -2,7 +2,7 @@ import { type AdoptionPredicate, createNewMapping, nameOfKey } from '../../netbo
 
 /** The user's decisions about objects that already exist in NetBox. */
 export interface Adoptions {
-  readonly adopts: AdoptionPredicate;
+  readonly shouldAdopt: AdoptionPredicate;
   readonly mappings: Readonly<Record<string, number | string>>;
 }
 
@@ -17,7 +17,7 @@ export function parseAdoptions(values: readonly string[]): Adoptions {
     return name === undefined ? [] : [[name, target === createNewMapping ? target : Number(target)] as const];
   });
   return {
-    adopts: (key, isPrompted) => (isPrompted && names.has('all')) || names.has(nameOfKey(key)),
+    shouldAdopt: (key, isPrompted) => (isPrompted && names.has('all')) || names.has(nameOfKey(key)),
     mappings: Object.fromEntries(pairs),
   };
 }

@@ -61,9 +61,9 @@ export interface ComparisonOptions {
    * records need a full comparison.
    */
   readonly changed: ReadonlySet<string> | null;
-  readonly adopts: AdoptionPredicate;
+  readonly shouldAdopt: AdoptionPredicate;
   /** Whether to preview the deletion of all orphaned VMs completely, rather than only the marked ones. */
-  readonly previewsAllOrphans?: boolean;
+  readonly shouldPreviewAllOrphans?: boolean;
   readonly onProgress: (progress: SyncProgress) => void;
 }
 
@@ -118,7 +118,7 @@ export async function compareWithNetBox(options: ComparisonOptions): Promise<Com
   const isCompared = (cluster: (typeof clusters)[number]): boolean =>
     isComplete(cluster) && typeof tenants.get(cluster.key) !== 'string';
   const matchOptions = {
-    adopts: options.adopts,
+    shouldAdopt: options.shouldAdopt,
     mappings: new Map(Object.entries(config.mappings ?? {})),
     readClusters: new Set(changedSubjects === null ? clusters.filter(isCompared).map(({ key }) => key) : []),
   };
@@ -155,7 +155,7 @@ export async function compareWithNetBox(options: ComparisonOptions): Promise<Com
   });
   const draft = reconcile(desired, actual, matchOptions);
   const deletable = draft.orphans
-    .filter(({ isMarked }) => isMarked || options.previewsAllOrphans === true)
+    .filter(({ isMarked }) => isMarked || options.shouldPreviewAllOrphans === true)
     .map(({ id }) => id);
   const plan = (await readDeletionCascade(client, actual, draft, deletable))
     ? reconcile(desired, actual, matchOptions)

@@ -69,7 +69,7 @@ export async function runNetBoxSync(options: RunOptions): Promise<NetBoxReport> 
   const { client, fleet, request, clock, onProgress } = options;
   const startedMs = clock.monotonicMs();
   const { branch = null } = options.config;
-  const { adopts, mappings } = parseAdoptions(request.adopt);
+  const { shouldAdopt, mappings } = parseAdoptions(request.adopt);
   const comparison = await withNetBoxError(client, '', async () => {
     if (branch !== null) await useBranch(client, branch, { isDryRun: request.isDryRun, clock });
     return compareWithNetBox({
@@ -77,8 +77,8 @@ export async function runNetBoxSync(options: RunOptions): Promise<NetBoxReport> 
       config: { ...options.config, mappings: { ...options.config.mappings, ...mappings } },
       fleet,
       changed: request.changed === undefined ? null : new Set(request.changed),
-      adopts,
-      previewsAllOrphans: request.isDryRun,
+      shouldAdopt,
+      shouldPreviewAllOrphans: request.isDryRun,
       onProgress,
     });
   });

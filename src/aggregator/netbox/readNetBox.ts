@@ -281,7 +281,7 @@ export function tentativeMatches(
   actual: ActualObjects,
   options: MatchOptions,
 ): SubjectMatching {
-  return new SubjectMatching(desired, actual, { ...options, adopts: () => true });
+  return new SubjectMatching(desired, actual, { ...options, shouldAdopt: () => true });
 }
 
 /**

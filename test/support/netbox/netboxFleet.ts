@@ -131,13 +131,13 @@ export async function update(
     const { plan } = await compareWithNetBox({
       client,
       config: { ...config, mappings: { ...config.mappings, ...options.answers } },
-      previewsAllOrphans: options.isDryRun === true,
+      shouldPreviewAllOrphans: options.isDryRun === true,
       fleet: {
         refresh: async () => source.records,
         readDetails: async (records) => ({ ...source, records }),
       },
       changed: options.changed === undefined ? null : new Set(options.changed),
-      adopts: (key, isAsked) =>
+      shouldAdopt: (key, isAsked) =>
         options.adopt?.some((one) => one === key || (isAsked && one === 'all')) === true,
       onProgress: () => undefined,
     });

@@ -103,10 +103,10 @@ function changedDisk(
 /** Returns the notes with a new first line, where one is given, and exactly one metadata block at the end. */
 function buildNotes(notes: string | null, title: string, metadata: string | null): string | null {
   const now = splitNotes(notes);
-  const keepsTitle = title === '' || isPlaceholderDescription(title) || title === notesOf(notes).title;
+  const shouldKeepTitle = title === '' || isPlaceholderDescription(title) || title === notesOf(notes).title;
   const block = metadata ?? now.metadata;
-  if (keepsTitle && block === now.metadata) return null;
-  const text = keepsTitle ? now.text : [title, ...now.text.split('\n').slice(1)].join('\n');
+  if (shouldKeepTitle && block === now.metadata) return null;
+  const text = shouldKeepTitle ? now.text : [title, ...now.text.split('\n').slice(1)].join('\n');
   return `${text}\n\n\`\`\`netbox-metadata\n${block}\n\`\`\``.trimStart();
 }
 

@@ -13,7 +13,7 @@ export interface DiscoveryOptions {
   readonly client: NetBoxClient;
   /** NetBox's ID of the Proxmox endpoint whose nodes are discovered. */
   readonly endpointId: number;
-  readonly writesMacs: boolean;
+  readonly shouldWriteMacs: boolean;
   /** For NetBox's change log. */
   readonly message: string;
   readonly signal: AbortSignal;
@@ -86,7 +86,7 @@ async function discoverNode(
           nicNames: node.interfaces.map(({ name }) => name),
         }),
     );
-    await writer.save(node, hardware, options.writesMacs);
+    await writer.save(node, hardware, options.shouldWriteMacs);
     return hardware.errors;
   } catch (error) {
     if (error instanceof SshError)

@@ -30,7 +30,7 @@ export class HardwareWriter {
   async save(
     { name: node, device, state, interfaces }: NodeRecord,
     hardware: HardwareInfo,
-    writesMacs: boolean,
+    shouldWriteMacs: boolean,
   ): Promise<void> {
     const { serial, manufacturer, product } = hardware;
     if (serial !== null && serial.length <= maxSerialLength && device.serial !== serial) {
@@ -63,7 +63,7 @@ export class HardwareWriter {
             nic_link: link.isUp,
           },
         );
-      if (writesMacs) await this.#writeMac(node, nic, mac);
+      if (shouldWriteMacs) await this.#writeMac(node, nic, mac);
     }
   }
 

@@ -40,7 +40,7 @@ export async function compareJob(options: JobComparison): Promise<ComparedJob | 
     config: { ...request.netbox, readsSyncOptions: true },
     fleet,
     changed: null,
-    adopts: () => false,
+    shouldAdopt: () => false,
     onProgress,
   }).catch((error: unknown) => {
     if (error instanceof SyncOptionsUnreadableError) return null;

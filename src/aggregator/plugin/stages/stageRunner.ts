@@ -257,8 +257,8 @@ export class StageRunner implements Disposable {
     );
     if (endpoint?.features?.discoversHardware !== true || isDisabled) return [];
     const message = `Proxbox hardware discovery, started in NetBox by ${request.startedBy}`;
-    const writesMacs = endpoint.features.discoversMacs;
-    return [await discoverHardware({ client, endpointId: endpoint.id, writesMacs, message, signal })];
+    const shouldWriteMacs = endpoint.features.discoversMacs;
+    return [await discoverHardware({ client, endpointId: endpoint.id, shouldWriteMacs, message, signal })];
   }
 
   /** Reports or marks the orphaned VMs. */
@@ -291,7 +291,7 @@ export class StageRunner implements Disposable {
       config: netbox,
       fleet,
       changed: null,
-      adopts: () => false,
+      shouldAdopt: () => false,
       onProgress,
     });
     const [missing] = unavailableClusters;
