@@ -9,7 +9,7 @@ import { emptyRecords, fleetRecordsSchema } from '../../src/contract/model/fleet
 import type { PveListName } from '../../src/pve/clusterLists.ts';
 import type { RawRow } from '../../src/pve/values.ts';
 import { jsonFilesOrSkip, referenceData } from '../support/proxboxApiData.ts';
-import { readingOf } from '../support/readings.ts';
+import { toPartResult } from '../support/readings.ts';
 
 /** Recorded Proxmox VE responses. The folder is outside the repository and may be missing. */
 const folder = referenceData('pve-ha/captures/');
@@ -22,12 +22,12 @@ interface Frame {
 }
 
 function toReading(list: PveListName, response: unknown): ListResult {
-  if (Array.isArray(response)) return readingOf(list, response);
+  if (Array.isArray(response)) return toPartResult(list, response);
   const text =
     typeof response === 'object' && response !== null && 'error' in response ? String(response.error) : '';
   if (/migrated to rules/.test(text)) return { state: 'movedToRules' };
   if (/not implemented|no such|501/i.test(text)) return { state: 'notOffered' };
-  if (typeof response === 'object' && response !== null && text === '') return readingOf(list, response);
+  if (typeof response === 'object' && response !== null && text === '') return toPartResult(list, response);
   return {
     state: 'failed',
     error: {

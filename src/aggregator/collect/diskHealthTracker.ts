@@ -172,12 +172,12 @@ export class DiskHealthTracker {
   #describe(node: string): KnownNodeDisks {
     const locations = this.#locations.value(clusterKey);
     const ratios = this.#thinPools.value(node);
-    const thinPools = this.#thinPools.reading(node);
+    const thinPools = this.#thinPools.resultOf(node);
     const errors = [
-      ['zfsPools', this.#zfsPools.reading(node)?.error],
-      ['disks', this.#disks.reading(node)?.error],
-      ['thinPools', thinPools && (thinPools.error ?? this.#locations.reading(clusterKey)?.error)],
-      ['zfsCache', this.#zfsCache.reading(node)?.error],
+      ['zfsPools', this.#zfsPools.resultOf(node)?.error],
+      ['disks', this.#disks.resultOf(node)?.error],
+      ['thinPools', thinPools && (thinPools.error ?? this.#locations.resultOf(clusterKey)?.error)],
+      ['zfsCache', this.#zfsCache.resultOf(node)?.error],
     ] as const;
     const storagesIn = (name: string): string[] =>
       (locations?.zfs ?? []).filter(({ pool }) => pool === name).map(({ storage }) => storage);

@@ -36,7 +36,7 @@ interface Schedule {
 /** Polls slowly changing data per key, usually a node. It has no timer: the polling rounds ask it to read what is due. */
 export class KeyedPoller<T> {
   readonly #options: KeyedPollerOptions<T>;
-  readonly #readings = new Map<string, KeyReadResult<T>>();
+  readonly #results = new Map<string, KeyReadResult<T>>();
   readonly #schedules = new Map<string, Schedule>();
   readonly #inFlight = new Map<string, Promise<void>>();
 
@@ -45,12 +45,12 @@ export class KeyedPoller<T> {
   }
 
   /** Returns `undefined` until the first read of this key has ended. */
-  reading(key: string): KeyReadResult<T> | undefined {
-    return this.#readings.get(key);
+  resultOf(key: string): KeyReadResult<T> | undefined {
+    return this.#results.get(key);
   }
 
   value(key: string): T | null {
-    return this.#readings.get(key)?.value ?? null;
+    return this.#results.get(key)?.value ?? null;
   }
 
   /** Makes one key due, or all of them. */
@@ -91,7 +91,7 @@ export class KeyedPoller<T> {
       (parsed) => ({ value: parsed, error: parsed === null ? collectMessages.unexpectedFormat() : null }),
       (cause: unknown) => ({ value: null, error: toFleetError(cause, clock.now(), null).message }),
     );
-    this.#readings.set(key, { value: value ?? this.value(key), error });
+    this.#results.set(key, { value: value ?? this.value(key), error });
     // A key that was invalidated during the read stays due.
     if (this.#schedules.get(key) === attempt)
       this.#schedules.set(key, { ...attempt, failures: error === null ? 0 : attempt.failures + 1 });

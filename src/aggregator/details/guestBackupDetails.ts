@@ -14,7 +14,7 @@ import type { GuestReadThrottle } from '../guestConfigs/guestReadThrottle.ts';
 /** Reads which disks of a cluster's guests are excluded from backups, and which snapshots exist. */
 
 /** How long reading continues after a request. */
-const maxReadingMs = 20 * 60_000;
+const maxReadDurationMs = 20 * 60_000;
 
 /** A guest is read again after this long, or after `perGuestMs` for each guest of its cluster if that is longer. */
 const minRefreshMs = 15_000;
@@ -73,7 +73,7 @@ export class GuestBackupDetails implements Disposable {
       return this.#view.ensure([vmid], timeoutMs);
     }
     this.#view.setEnabled(true);
-    void this.#view.waitUntilIdle(maxReadingMs).then(() => this.#view.setEnabled(false));
+    void this.#view.waitUntilIdle(maxReadDurationMs).then(() => this.#view.setEnabled(false));
     await this.#view.waitUntilIdle(timeoutMs);
   }
 

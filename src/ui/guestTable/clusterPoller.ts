@@ -17,7 +17,7 @@ export interface ClusterPollerOptions<T> {
 }
 
 /** The last result for a cluster, and the error of the last read if it failed. */
-export interface ClusterReading<T> {
+export interface ClusterPollResult<T> {
   readonly value: T | null;
   readonly error: FleetError | null;
 }
@@ -28,7 +28,7 @@ const unsupportedRetryMs = 300_000;
 /** Polls data for the clusters that a page needs, one request per cluster. A failed read keeps the last result. */
 export class ClusterPoller<T> implements Disposable {
   readonly #options: ClusterPollerOptions<T>;
-  readonly #readings = new Map<string, ClusterReading<T>>();
+  readonly #results = new Map<string, ClusterPollResult<T>>();
   readonly #dueAtMs = new Map<string, number>();
   /** The connection of each cluster that is being read. */
   readonly #running = new Map<string, string>();
@@ -42,8 +42,8 @@ export class ClusterPoller<T> implements Disposable {
   }
 
   /** Returns `undefined` until the first read of the cluster has finished. */
-  get(clusterId: string): ClusterReading<T> | undefined {
-    return this.#readings.get(clusterId);
+  get(clusterId: string): ClusterPollResult<T> | undefined {
+    return this.#results.get(clusterId);
   }
 
   /** Sets the clusters to poll, most urgent first. */
@@ -100,9 +100,9 @@ export class ClusterPoller<T> implements Disposable {
   async #read(cluster: ClusterEntry): Promise<void> {
     const { clock, read, intervalMs, onDidRead } = this.#options;
     const { id } = cluster;
-    const previous = this.#readings.get(id)?.value ?? null;
+    const previous = this.#results.get(id)?.value ?? null;
     this.#running.set(id, cluster.connection.id);
-    const { delayMs, ...reading } = await read(cluster).then(
+    const { delayMs, ...clusterResult } = await read(cluster).then(
       (value) => ({ value, error: null, delayMs: intervalMs(value, previous, cluster) }),
       (cause: unknown) => {
         const error = toFleetError(cause);
@@ -114,7 +114,7 @@ export class ClusterPoller<T> implements Disposable {
       },
     );
     this.#running.delete(id);
-    this.#readings.set(id, reading);
+    this.#results.set(id, clusterResult);
     this.#dueAtMs.set(id, clock.monotonicMs() + delayMs);
     onDidRead(id);
     this.#run();

@@ -11,8 +11,8 @@ import { nodePageMessages as messages } from './nodePageMessages.ts';
 type Values = readonly (number | null)[];
 
 /** Returns the node's CPU, memory and network tiles, each with its current value and its history. */
-export function loadTiles({ model, entry, node, isLoadOutdated, reading }: NodeContext): Tile[] {
-  const { data, problem, readAtMs } = reading('load');
+export function loadTiles({ model, entry, node, isLoadOutdated, partResult }: NodeContext): Tile[] {
+  const { data, problem, readAtMs } = partResult('load');
   const points = (data ?? []).toSorted((a, b) => a.timeS - b.timeS);
   const offsetS = model.clockOffsetMs(entry.connection.id) / 1000;
   const timesS = points.map(({ timeS }) => timeS + offsetS);

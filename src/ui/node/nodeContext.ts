@@ -10,7 +10,7 @@ import { staleDataText, warningNotice } from '../pages/readNotice.ts';
 import { usageBar, usageTone } from '../pages/usageSpans.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { nodePageMessages as messages } from './nodePageMessages.ts';
-import type { Reading, ReadingOf } from './nodeReader.ts';
+import type { GetPartResult, PartResult } from './nodeReader.ts';
 
 /** The input of the node page's tabs, and the helpers that they share. */
 
@@ -25,7 +25,7 @@ export interface NodeContext {
   readonly isOutdated: boolean;
   /** Like `isOutdated`, except that a node without quorum still reports its own load and uptime. */
   readonly isLoadOutdated: boolean;
-  readonly reading: ReadingOf;
+  readonly partResult: GetPartResult;
 }
 
 export const notReported: readonly Span[] = [{ quiet: commonMessages.notReported() }];
@@ -34,8 +34,8 @@ export function mutedText(sentence: string): TextBlock {
   return text([{ quiet: sentence }]);
 }
 
-/** Returns why a reading is missing, stale or incomplete. */
-export function readingNotices({ data, readAtMs, problem, omittedRows }: Reading<unknown>): Block[] {
+/** Returns why a result is missing, stale or incomplete. */
+export function partNotices({ data, readAtMs, problem, omittedRows }: PartResult<unknown>): Block[] {
   if (problem !== null) return [warningNotice(problem, staleDataText(readAtMs))];
   if (data === null) return [mutedText(messages.loading())];
   return omittedRows > 0 ? [warningNotice(messages.omittedRows({ count: omittedRows }))] : [];
@@ -43,13 +43,13 @@ export function readingNotices({ data, readAtMs, problem, omittedRows }: Reading
 
 /** Returns the notices of a list, followed by its content or by the text for an empty list. */
 export function listContent<Row>(
-  reading: Reading<readonly Row[]>,
+  partResult: PartResult<readonly Row[]>,
   emptyText: string,
   content: (rows: readonly Row[]) => readonly Block[],
 ): Block[] {
-  const { data } = reading;
+  const { data } = partResult;
   const blocks = data === null ? [] : data.length === 0 ? [mutedText(emptyText)] : content(data);
-  return [...readingNotices(reading), ...blocks];
+  return [...partNotices(partResult), ...blocks];
 }
 
 /** Shows a state. A problem stays visible when the data is outdated, but a good state becomes "last known". */

@@ -29,13 +29,13 @@ import { nodeDiskMessages as messages } from './nodeTabMessages.ts';
 
 /** Builds the Disks tab. Only the physical disks are read on demand; pools and storages are in the fleet records. */
 export function diskBlocks(context: NodeContext): PageBlock[] {
-  const reading = context.reading('disks');
-  const isOutdated = context.isOutdated || reading.problem !== null;
+  const partResult = context.partResult('disks');
+  const isOutdated = context.isOutdated || partResult.problem !== null;
   return [
     section(
       'disks',
       messages.disks(),
-      ...listContent(reading, messages.noDisks(), (disks) => [diskList(disks, isOutdated)]),
+      ...listContent(partResult, messages.noDisks(), (disks) => [diskList(disks, isOutdated)]),
     ),
     section('pools', storageHealthMessages.zfsPools(), ...poolBlocks(context)),
     section('storages', commonMessages.storage(), storageList(context)),

@@ -21,8 +21,8 @@ export function matchingLines(lines: readonly string[], filter: string): string[
 }
 
 /** Builds the System Log tab. */
-export function logBlocks({ reading }: NodeContext, filter: string): Block[] {
-  const log = reading('log');
+export function logBlocks({ partResult }: NodeContext, filter: string): Block[] {
+  const log = partResult('log');
   return listContent(log, messages.empty(), (lines) => {
     const shown = matchingLines(lines, filter).slice(-maxRows).reverse();
     const total = lines.length;

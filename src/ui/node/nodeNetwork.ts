@@ -17,8 +17,8 @@ const typeLabels: ReadonlyMap<string | null, string> = new Map([
 ]);
 
 /** Builds the Network tab. */
-export function networkBlocks({ reading, isOutdated }: NodeContext): Block[] {
-  const network = reading('network');
+export function networkBlocks({ partResult, isOutdated }: NodeContext): Block[] {
+  const network = partResult('network');
   const list = (texts: readonly string[]): string => texts.map(nameText).join(', ');
   return listContent(network, messages.empty(), (interfaces) => [
     ...(interfaces.some(({ type }) => type === 'bridge' || type === 'OVSBridge')

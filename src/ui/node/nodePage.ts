@@ -142,7 +142,7 @@ class NodePage extends BasePage implements PageController {
         break;
       case logInputs.copy:
         return this.#services.copy(
-          matchingLines(this.#reader.reading('log').data ?? [], this.#logFilter).join('\n'),
+          matchingLines(this.#reader.partResult('log').data ?? [], this.#logFilter).join('\n'),
         );
       case logInputs.refresh:
         return this.#refresh();
@@ -217,7 +217,7 @@ class NodePage extends BasePage implements PageController {
       isOffline,
       isOutdated,
       isLoadOutdated,
-      reading: this.#reader.reading,
+      partResult: this.#reader.partResult,
     };
   }
 

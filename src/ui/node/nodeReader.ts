@@ -19,7 +19,7 @@ import { type NodeTab, tabReads } from './nodeTabs.ts';
 /** Polls the parts of a node's details that the visible tab of the node page needs. */
 
 /** The last data of a part. It is kept when a later read fails. */
-export interface Reading<T> {
+export interface PartResult<T> {
   readonly data: T | null;
   readonly readAtMs: number | null;
   /** Why the last read failed, as sentences. With neither data nor a problem, the part is loading. */
@@ -27,20 +27,20 @@ export interface Reading<T> {
   readonly omittedRows: number;
 }
 
-/** Returns the reading of a part. */
-export type ReadingOf = <Name extends NodePartName>(name: Name) => Reading<NodePartData<Name>>;
+/** Returns the result of a part. */
+export type GetPartResult = <Name extends NodePartName>(name: Name) => PartResult<NodePartData<Name>>;
 
-type Readings = Partial<Record<NodePartName, Reading<unknown>>>;
+type PartResults = Partial<Record<NodePartName, PartResult<unknown>>>;
 
-const loading: Reading<never> = { data: null, readAtMs: null, problem: null, omittedRows: 0 };
+const loading: PartResult<never> = { data: null, readAtMs: null, problem: null, omittedRows: 0 };
 const retryMs = 15_000;
 
 /** Polls the parts of a node's details that the visible tab needs. */
 export class NodeReader implements Disposable {
   readonly #services: PageServices;
   readonly #nodeId: string;
-  readonly #poller: PagePoller<Readings>;
-  #readings: Readings = {};
+  readonly #poller: PagePoller<PartResults>;
+  #results: PartResults = {};
   #tab: NodeTab | null = null;
   #timeframe: LoadTimeframe = 'hour';
 
@@ -55,15 +55,15 @@ export class NodeReader implements Disposable {
           ? retryMs
           : (this.#reads?.intervalMs ?? retryMs),
       onChange: () => {
-        this.#readings = { ...this.#readings, ...this.#poller.value };
+        this.#results = { ...this.#results, ...this.#poller.value };
         onChange();
       },
     });
   }
 
-  // The cast is safe because a reading is stored under the name of its part.
-  readonly reading: ReadingOf = (name) =>
-    (this.#readings[name] ?? loading) as Reading<NodePartData<typeof name>>;
+  // The cast is safe because a result is stored under the name of its part.
+  readonly partResult: GetPartResult = (name) =>
+    (this.#results[name] ?? loading) as PartResult<NodePartData<typeof name>>;
 
   get timeframe(): LoadTimeframe {
     return this.#timeframe;
@@ -71,7 +71,7 @@ export class NodeReader implements Disposable {
 
   setTimeframe(timeframe: LoadTimeframe): void {
     this.#timeframe = timeframe;
-    this.#readings = { ...this.#readings, load: loading };
+    this.#results = { ...this.#results, load: loading };
     this.refresh();
   }
 
@@ -96,7 +96,7 @@ export class NodeReader implements Disposable {
   }
 
   /** Never rejects. A failed request becomes the problem of each requested part. */
-  async #read(): Promise<Readings> {
+  async #read(): Promise<PartResults> {
     const { model, clock } = this.#services;
     const parts = this.#reads?.parts ?? [];
     const entry = model.entryOf(this.#nodeId);
@@ -106,8 +106,8 @@ export class NodeReader implements Disposable {
     const reply = await fleetConnectionOf(entry.connection)
       .read(routes.nodeDetail, { cluster: entry.record.key, node: node.name }, query)
       .catch((error: unknown) => requestErrorText(toFleetError(error), entry.connection));
-    const readingOf = (name: NodePartName): Reading<unknown> => {
-      const previous = this.#readings[name] ?? loading;
+    const toPartResult = (name: NodePartName): PartResult<unknown> => {
+      const previous = this.#results[name] ?? loading;
       if (typeof reply === 'string')
         return { ...previous, problem: joinSentences(messages[`${name}Failed`](), reply) };
       const part = reply[name];
@@ -115,7 +115,7 @@ export class NodeReader implements Disposable {
         ? { ...previous, problem: problemOf(name, part, model.isOffline(entry.id, node.name)) }
         : { data: part.data, readAtMs: clock.now(), problem: null, omittedRows: part.omittedRows };
     };
-    return Object.fromEntries(parts.map((name) => [name, readingOf(name)]));
+    return Object.fromEntries(parts.map((name) => [name, toPartResult(name)]));
   }
 }
 

@@ -16,8 +16,8 @@ const requiredServices = ['pve-cluster', 'pvedaemon', 'pveproxy', 'pvescheduler'
 const haServices = ['pve-ha-crm', 'pve-ha-lrm'];
 
 /** Builds the Services tab. */
-export function serviceBlocks({ model, entry, reading, isOutdated }: NodeContext): Block[] {
-  const services = reading('services');
+export function serviceBlocks({ model, entry, partResult, isOutdated }: NodeContext): Block[] {
+  const services = partResult('services');
   const required = [
     ...requiredServices,
     ...(entry.record.mode === 'standalone' ? [] : ['corosync']),

@@ -16,7 +16,7 @@ import {
   mutedText,
   type NodeContext,
   notReported,
-  readingNotices,
+  partNotices,
   stateLine,
   usageLine,
 } from './nodeContext.ts';
@@ -24,7 +24,7 @@ import { nodePageMessages as messages } from './nodePageMessages.ts';
 
 /** Builds the Summary tab: the charts, the system's facts, the node's role, and the effect of its failure. */
 export function summaryBlocks(context: NodeContext, timeframe: LoadTimeframe, failure: Block): PageBlock[] {
-  const statusNotices = readingNotices(context.reading('status'));
+  const statusNotices = partNotices(context.partResult('status'));
   return [
     ...loadBlocks(context, timeframe),
     columns(
@@ -55,10 +55,10 @@ export function offlineSummaryBlocks(context: NodeContext, timeframe: LoadTimefr
 }
 
 function loadBlocks(context: NodeContext, timeframe: LoadTimeframe): PageBlock[] {
-  const load = context.reading('load');
+  const load = context.partResult('load');
   const figures = loadTiles(context);
   const hasNoHistory = load.data !== null && figures.every(({ chart }) => chart === undefined);
-  const [notice = hasNoHistory ? mutedText(messages.noHistory()) : undefined] = readingNotices(load);
+  const [notice = hasNoHistory ? mutedText(messages.noHistory()) : undefined] = partNotices(load);
   return [
     { id: 'timeframe', ...timeframeDropdown(timeframe) },
     tiles('load', ...figures),
@@ -72,8 +72,8 @@ function fact(label: string, value: string | null | undefined, missing: Line = n
   return { label, line: value == null || value === '' ? missing : plainText(value, 200) };
 }
 
-function systemFacts({ node, reading }: NodeContext): LineFact[] {
-  const { data: status } = reading('status');
+function systemFacts({ node, partResult }: NodeContext): LineFact[] {
+  const { data: status } = partResult('status');
   const missing = status === null ? notLoaded : notReported;
   const model = status?.cpuModel ?? null;
   const count = status?.sockets ?? null;
@@ -89,8 +89,8 @@ function systemFacts({ node, reading }: NodeContext): LineFact[] {
   ];
 }
 
-function usageFacts({ entry, node, isLoadOutdated, reading }: NodeContext): LineFact[] {
-  const { data, problem } = reading('status');
+function usageFacts({ entry, node, isLoadOutdated, partResult }: NodeContext): LineFact[] {
+  const { data, problem } = partResult('status');
   const status = isLoadOutdated || problem !== null ? null : data;
   const size = (label: string, bytes: number | null | undefined): LineFact[] =>
     bytes && !isLoadOutdated ? [fact(label, formatBytes(bytes))] : [];

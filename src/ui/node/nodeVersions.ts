@@ -9,16 +9,16 @@ import { updateMessages } from '../updates/updateMessages.ts';
 import { newerVersionIn } from '../updates/updateStates.ts';
 import type { UpdateStatusPoller } from '../updates/updateStatusPoller.ts';
 import { toNodeView } from '../updates/updateTables.ts';
-import { listContent, type NodeContext, notReported, readingNotices, stateLine } from './nodeContext.ts';
+import { listContent, type NodeContext, notReported, partNotices, stateLine } from './nodeContext.ts';
 import { nodePageMessages } from './nodePageMessages.ts';
 import { nodeVersionMessages as messages } from './nodeTabMessages.ts';
 
 /** Builds the Versions tab: the running versions, the update status, and the packages that `pveversion -v` lists. */
 export function versionBlocks(
-  { entry, node, isOutdated, reading }: NodeContext,
+  { entry, node, isOutdated, partResult }: NodeContext,
   updates: UpdateStatusPoller,
 ): Block[] {
-  const [status, packages] = [reading('status'), reading('packages')];
+  const [status, packages] = [partResult('status'), partResult('packages')];
   const cluster = updates.resultOf(entry);
   const own = cluster?.status.nodes.find(({ node: name }) => name === node.name);
   const view = cluster === null || own === undefined ? null : toNodeView(own, cluster);
@@ -52,7 +52,7 @@ export function versionBlocks(
       { label: messages.bootMode(), value: value(bootMode(status.data)) },
     ),
     ...[...new Set(explanations)].map(text),
-    ...(status.problem === packages.problem ? [] : readingNotices(status)),
+    ...(status.problem === packages.problem ? [] : partNotices(status)),
     ...(packages.problem === null ? updates.notices() : []),
     ...(own === undefined || own.pending.length === 0
       ? []

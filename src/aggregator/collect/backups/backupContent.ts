@@ -107,7 +107,7 @@ export class BackupContent {
     const due = [...storages].flatMap(([storage, isOutdated]) =>
       (this.#keys.get(storage) ?? []).flatMap((key) => {
         if (key === null) return [];
-        const state = this.#lists.reading(key)?.error ? 'failed' : isOutdated ? 'outdated' : 'current';
+        const state = this.#lists.resultOf(key)?.error ? 'failed' : isOutdated ? 'outdated' : 'current';
         const ageMs = nowMs - (this.#polledAtMs.get(key) ?? Number.NEGATIVE_INFINITY);
         return ageMs >= backgroundIntervalsMs[state] ? key : [];
       }),
@@ -176,10 +176,10 @@ export class BackupContent {
 
   #problemOf(key: string | null, storage: string): string | null {
     if (key === null) return backupMessages.storageUnavailable({ storage });
-    const reading = this.#lists.reading(key);
-    if (reading === undefined) return backupMessages.contentNotRead({ storage });
-    if (reading.error !== null) return backupMessages.contentUnreadable({ storage, reason: reading.error });
-    const ageMs = this.#clock.now() - (reading.value?.requestedAtMs ?? 0);
+    const result = this.#lists.resultOf(key);
+    if (result === undefined) return backupMessages.contentNotRead({ storage });
+    if (result.error !== null) return backupMessages.contentUnreadable({ storage, reason: result.error });
+    const ageMs = this.#clock.now() - (result.value?.requestedAtMs ?? 0);
     return ageMs > maxAgeMs ? backupMessages.contentNotRead({ storage }) : null;
   }
 }

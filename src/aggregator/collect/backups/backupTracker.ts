@@ -100,7 +100,7 @@ export class BackupTracker implements Disposable {
       intervalMs: () => 2 * minuteMs,
       // The jobs are read often and rarely change, and an evaluation visits every guest.
       changed: () => {
-        const json = JSON.stringify(this.#jobs.reading(clusterKey), (key, value) =>
+        const json = JSON.stringify(this.#jobs.resultOf(clusterKey), (key, value) =>
           key === 'event' ? null : value,
         );
         this.#isOutdated ||= json !== this.#jobsJson;
@@ -298,7 +298,7 @@ export class BackupTracker implements Disposable {
 
   #coverage(index: BackupIndex, failures: readonly FailedBackup[]): BackupCoverage {
     const nodes = this.#onlineNodes;
-    const jobs = this.#jobs.reading(clusterKey);
+    const jobs = this.#jobs.resultOf(clusterKey);
     const states = new Map<string, NodeTaskState>();
     this.content.locate(this.#options.records());
     return new BackupCoverage({
@@ -338,9 +338,9 @@ export class BackupTracker implements Disposable {
     });
     if (!isOnline) return unknown(backupMessages.nodeOffline({ node }));
     if (!this.#canSeeTasks(node)) return unknown(backupMessages.tasksHidden({ node }));
-    const tasks = this.#taskLists.reading(node);
+    const tasks = this.#taskLists.resultOf(node);
     if (tasks === undefined) return unknown(backupMessages.tasksNotRead({ node }));
-    const clock = this.#nodeClocks.reading(node);
+    const clock = this.#nodeClocks.resultOf(node);
     return {
       knownUntilMs: tasks.value && tasks.value.readAtMs + (clock?.value?.aheadMs ?? 0),
       problem: tasks.error && backupMessages.tasksUnreadable({ node, reason: tasks.error }),

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { createFleetCollector } from '../../../../src/aggregator/collect/fleetCollector.ts';
 import { nullLogger } from '../../../../src/base/logger.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
-import { readingOf } from '../../../support/readings.ts';
+import { toPartResult } from '../../../support/readings.ts';
 import { createReader, FakeProxmox } from './harness.ts';
 
 const minuteMs = 60_000;
@@ -71,7 +71,7 @@ describe("a credential's privileges", () => {
     const { collector, give: grant, first } = await watched();
     const failed = () => collector.snapshot().clusters[0]?.failedBackups;
     const read = async (): Promise<void> => {
-      collector.recordTasks('x0', readingOf('tasks', []));
+      collector.recordTasks('x0', toPartResult('tasks', []));
       await collector.refresh();
     };
     grant({ 'VM.Audit': 1 });

@@ -10,7 +10,7 @@ import { emptyRecords, type FleetDelta, type FleetRecords } from '../../../../sr
 import type { FleetEvent } from '../../../../src/contract/model/fleetEvent.ts';
 import { FakeClock, settle } from '../../../support/fakeClock.ts';
 import { buildDelta, buildError, buildFleet, buildSnapshot } from '../../../support/fleetBuilders.ts';
-import { readingOf } from '../../../support/readings.ts';
+import { toPartResult } from '../../../support/readings.ts';
 
 export const roundMs = 5_000;
 
@@ -19,7 +19,7 @@ export class RecordedFleet {
   readonly clock: FakeClock;
   readonly store: HistoryStore;
   readonly recorder: HistoryRecorder;
-  tasks: ListResult = readingOf('tasks', []);
+  tasks: ListResult = toPartResult('tasks', []);
   taskReads = 0;
   watchers = 0;
   readonly #changed = new Emitter<FleetDelta>();

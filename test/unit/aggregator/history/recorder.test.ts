@@ -17,7 +17,7 @@ import {
   buildResource,
   buildRule,
 } from '../../../support/fleetBuilders.ts';
-import { readingOf } from '../../../support/readings.ts';
+import { toPartResult } from '../../../support/readings.ts';
 import { brief, fleetWith, RecordedFleet, roundMs } from './harness.ts';
 
 const nodes = ['pve1', 'pve2'].map((name) => buildNode(name));
@@ -579,10 +579,10 @@ describe('tasks in the timeline', () => {
 
   it('are stored once with their guest, and updated when they finish', async () => {
     const fleet = new RecordedFleet();
-    fleet.tasks = readingOf('tasks', [task, { upid: 'broken' }]);
+    fleet.tasks = toPartResult('tasks', [task, { upid: 'broken' }]);
     await fleet.see(fleetWith());
     await fleet.see(fleetWith(), 30_000);
-    fleet.tasks = readingOf('tasks', [{ ...task, endtime: 1_767_225_640, status: 'OK' }]);
+    fleet.tasks = toPartResult('tasks', [{ ...task, endtime: 1_767_225_640, status: 'OK' }]);
     await fleet.see(fleetWith(), 30_000);
     await fleet.see(fleetWith(), 30_000);
     const tasks = (await fleet.events()).filter(({ kind }) => kind === 'task');
