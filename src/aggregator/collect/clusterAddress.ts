@@ -148,7 +148,7 @@ export class ClusterAddress<Reader extends PveReader> {
       return data;
     } catch (error) {
       const category = classifyFailure(error, path);
-      if (category === 'works') this.#recordSuccess();
+      if (category === 'responded') this.#recordSuccess();
       // A failed status request always counts against the address. Other failures may be the cluster's fault.
       else if (category === 'refused' || category === 'address' || path === statusPath)
         this.#recordFailure(error);

@@ -7,7 +7,7 @@ import { StatusChecker, type StatusCheckerOptions } from './statusChecker.ts';
 /** Schedules the polling rounds of one cluster. */
 
 /** The outcome of a polling round. `refused` means that the credential was rejected. */
-export type RoundOutcome = 'good' | 'partial' | 'failed' | 'refused';
+export type RoundOutcome = 'complete' | 'partial' | 'failed' | 'refused';
 
 export interface ClusterLoopOptions {
   /** Runs one round. Never rejects. */
@@ -103,7 +103,7 @@ export class ClusterLoop implements Disposable {
     const { clock, random } = this.#options;
     const intervalMs = this.#options.intervalMs();
     this.#isUnauthorized = outcome === 'refused';
-    this.#failures = outcome === 'good' || outcome === 'partial' ? 0 : this.#failures + 1;
+    this.#failures = outcome === 'complete' || outcome === 'partial' ? 0 : this.#failures + 1;
     if (this.#isUnauthorized) this.#failures = Math.max(failuresForMaxBackoff, this.#failures);
     const maxMs = this.#isUnauthorized ? maxAuthBackoffMs : maxFailureBackoffMs;
     const nextDelayMs =

@@ -311,6 +311,6 @@ export class ClusterRounds {
     }
     const isComplete = !quorumSections.some((name) => pending.has(name) || this.#lateSections.has(name));
     this.freshness.recordResponse(nowMs, isComplete);
-    return isComplete ? 'good' : 'partial';
+    return isComplete ? 'complete' : 'partial';
   }
 }

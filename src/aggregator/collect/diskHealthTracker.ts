@@ -124,11 +124,13 @@ export class DiskHealthTracker {
   /** Reads what is due on the online nodes. Never rejects. */
   async readDue(records: FleetRecords): Promise<void> {
     const online = this.#setNodes(records);
-    const nodesWith = (type: string): string[] =>
+    const nodesWithStorageType = (type: string): string[] =>
       online.filter((node) => records.storages.some((row) => row.type === type && row.nodes.includes(node)));
-    const thinNodes = nodesWith('lvmthin');
+    const thinNodes = nodesWithStorageType('lvmthin');
     await Promise.all([
-      this.#locations.readDue(thinNodes.length + nodesWith('zfspool').length > 0 ? [clusterKey] : []),
+      this.#locations.readDue(
+        thinNodes.length + nodesWithStorageType('zfspool').length > 0 ? [clusterKey] : [],
+      ),
       this.#zfsPools.readDue(online),
       this.#zfsCache.readDue(online),
       this.#thinPools.readDue(thinNodes),

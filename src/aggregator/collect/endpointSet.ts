@@ -302,7 +302,7 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
     if (this.#preferred !== failed) return this.#preferred;
     const category = classifyFailure(error, path);
     if (this.count === 1) return null;
-    if (category === 'elsewhere' && error instanceof HttpFailure && error.code === 'timeout')
+    if (category === 'proxied' && error instanceof HttpFailure && error.code === 'timeout')
       return this.#failoverIfUnresponsive(failed);
     const isUnauthorized = category === 'refused';
     // Each address can have its own token, and a reinstalled node has none, so a rejected token is worth trying

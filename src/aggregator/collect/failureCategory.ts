@@ -5,13 +5,13 @@ import { isMigratedToRules, isNotImplemented } from '../../pve/pveClient.ts';
 
 /**
  * What a failed request implies about the address it was sent to.
- * - `works`: Proxmox responded, although with an error.
- * - `elsewhere`: the request was proxied to a node, which can take 30s to time out. The address may be healthy.
+ * - `responded`: Proxmox responded, although with an error.
+ * - `proxied`: the request was proxied to a node, which can take 30s to time out. The address may be healthy.
  * - `refused`: the credential was rejected.
  * - `call`: this request fails at this address, but may work at another.
  * - `address`: the address is unreachable.
  */
-export type FailureCategory = 'works' | 'elsewhere' | 'refused' | 'call' | 'address';
+export type FailureCategory = 'responded' | 'proxied' | 'refused' | 'call' | 'address';
 
 /** Classifies the error of a request for a path. */
 export function classifyFailure(error: unknown, path: string): FailureCategory {
@@ -20,12 +20,12 @@ export function classifyFailure(error: unknown, path: string): FailureCategory {
     case 'unauthorized':
       return 'refused';
     case 'forbidden':
-      return 'works';
+      return 'responded';
     case 'httpError':
     case 'nodeUnreachable': {
       const isServerError =
         (error.httpStatus ?? 0) >= 500 && !isNotImplemented(error) && !isMigratedToRules(error);
-      return !isServerError ? 'works' : isNodePath(path) ? 'elsewhere' : 'call';
+      return !isServerError ? 'responded' : isNodePath(path) ? 'proxied' : 'call';
     }
     case 'timeout':
     case 'redirected':
@@ -33,7 +33,7 @@ export function classifyFailure(error: unknown, path: string): FailureCategory {
     case 'invalidJson':
     case 'unexpectedShape':
     case 'bodyTooLarge':
-      return isNodePath(path) ? 'elsewhere' : 'call';
+      return isNodePath(path) ? 'proxied' : 'call';
     default:
       return 'address';
   }

@@ -21,7 +21,7 @@ const bootGraceS = 10 * 60;
  * its `onboot` setting may have been changed. Any other guest can miss a start only after it runs or its node
  * reboots, which triggers a recheck. The longer interval covers changes that happened while polling was off.
  */
-const refreshAfterMs = { missed: 30 * 60_000, fine: 6 * 60 * 60_000 };
+const refreshAfterMs = { missed: 30 * 60_000, started: 6 * 60 * 60_000 };
 
 /** How many recent tasks are searched. Most of them are backups and consoles. */
 const taskLimit = 200;
@@ -47,7 +47,7 @@ export class MissedStartDetector {
   constructor(cache: GuestConfigCache) {
     this.#cache = cache;
     this.#view = cache.backgroundView<boolean>({
-      refreshAfterMs: (isMissed) => (isMissed ? refreshAfterMs.missed : refreshAfterMs.fine),
+      refreshAfterMs: (isMissed) => (isMissed ? refreshAfterMs.missed : refreshAfterMs.started),
       derive: (config, guest) => this.#isMissed(config, guest),
     });
   }

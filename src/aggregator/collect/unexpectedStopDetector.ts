@@ -78,10 +78,10 @@ export class UnexpectedStopDetector {
     const offline = new Set<string | null>(
       nodes.filter(({ online }) => online === false).map(({ name }) => name),
     );
-    const wasOffline = this.#offlineNodes;
+    const previouslyOffline = this.#offlineNodes;
     this.#offlineNodes = offline;
     const hasMembershipChanged =
-      offline.size !== wasOffline.size || [...offline].some((name) => !wasOffline.has(name));
+      offline.size !== previouslyOffline.size || [...offline].some((name) => !previouslyOffline.has(name));
     if (readAtMs !== this.#readAtMs) this.#previousReadMs = this.#readAtMs;
     this.#readAtMs = readAtMs;
     this.#previousGuests = guests;

@@ -34,7 +34,7 @@ interface ClusterReaders {
 export interface CoverageQuery {
   readonly vmid?: number | undefined;
   /** Whether to list the backups on the storages. Default: true. */
-  readonly listsContent?: boolean;
+  readonly includeContent?: boolean;
 }
 
 type Collector = Pick<FleetCollector, 'records' | 'guestConfigCache'>;
@@ -82,14 +82,14 @@ export class FleetBackupReader implements Disposable {
     for (const key of [...this.#readers.keys()]) this.#close(key);
   }
 
-  async #load(key: string, { vmid, listsContent = true }: CoverageQuery): Promise<void> {
+  async #load(key: string, { vmid, includeContent = true }: CoverageQuery): Promise<void> {
     const readers = this.#open(key);
     const records = this.#collector.records(key);
     if (readers === null || records === null || clusterProblem(records) !== null) return;
     if (vmid !== undefined && !records.guests.some((guest) => guest.vmid === vmid)) return;
     await Promise.all([
       readers.tracker.readAll(),
-      listsContent ? readers.tracker.content.read(records) : null,
+      includeContent ? readers.tracker.content.read(records) : null,
       readers.details.read(records, vmid, timeoutMs),
     ]);
   }

@@ -106,7 +106,7 @@ export function compareCluster(known: KnownStates, comparison: ComparisonInput):
     }
     const isFirst = !known.has(baselineSubject);
     // A partial list cannot serve as the baseline.
-    if (isFirst && (!comparison.isFull || completeness[list] !== 'whole')) continue;
+    if (isFirst && (!comparison.isFull || completeness[list] !== 'complete')) continue;
     const listReportedMs = lastReported.get(baselineSubject) ?? afterMs;
     for (const observed of observations) record(observed, isFirst, listReportedMs);
     for (const change of findRemovals(known, comparison, completeness, { list, observations }))
@@ -147,7 +147,7 @@ function findRemovals(
   { list, observations }: ObservedList,
 ): StateChange[] {
   const { isFull, removed, removedNames, atMs, afterMs } = comparison;
-  if (completeness.isQuorate !== true || completeness[list] !== 'whole') return [];
+  if (completeness.isQuorate !== true || completeness[list] !== 'complete') return [];
   const existing = isFull ? new Set(observations.map(({ subject }) => subject)) : null;
   const missing =
     existing === null

@@ -4,7 +4,7 @@ import { missingPrivilegeFor } from '../../ha/checks/missingPrivileges.ts';
 /** Determines which lists in a snapshot are current and complete enough for the timeline. */
 
 /** Whether all rows of a list are current, only some (others were malformed), or none. */
-export type ListCompleteness = 'whole' | 'partial' | 'none';
+export type ListCompleteness = 'complete' | 'partial' | 'none';
 
 /**
  * The completeness of each list. A failed list shows its previous rows, and a node without quorum shows stale HA
@@ -28,7 +28,7 @@ export function completenessOf(cluster: Cluster): Completeness {
   const isQuorate = isClusterQuorate(cluster);
   const combine = (...names: readonly SectionName[]): ListCompleteness => {
     const levels = names.map((name) => sectionCompleteness(cluster, name));
-    return levels.includes('none') ? 'none' : levels.includes('partial') ? 'partial' : 'whole';
+    return levels.includes('none') ? 'none' : levels.includes('partial') ? 'partial' : 'complete';
   };
   const ifQuorate = (level: ListCompleteness): ListCompleteness => (isQuorate === true ? level : 'none');
   // Before 8.3, only the manager status has the HA state of nodes.
@@ -42,7 +42,7 @@ export function completenessOf(cluster: Cluster): Completeness {
     // A guest that the token can no longer see has not been removed.
     guests: ifQuorate(partialUnless(missingPrivilegeFor(cluster, 'guests') === null, combine('resources'))),
     // States come from the status rows, but only the configuration proves that a missing resource was removed.
-    services: ifQuorate(partialUnless(combine('haResources') === 'whole', combine('haStatus'))),
+    services: ifQuorate(partialUnless(combine('haResources') === 'complete', combine('haStatus'))),
     rules: ifQuorate(combine('haRules')),
     groups: ifQuorate(combine('haGroups')),
   };
@@ -50,7 +50,7 @@ export function completenessOf(cluster: Cluster): Completeness {
 
 /** Downgrades a complete list to partial unless a missing row proves a removal. */
 function partialUnless(provesRemoval: boolean, rows: ListCompleteness): ListCompleteness {
-  return rows === 'whole' && !provesRemoval ? 'partial' : rows;
+  return rows === 'complete' && !provesRemoval ? 'partial' : rows;
 }
 
 function isClusterQuorate(cluster: Cluster): boolean | null {
@@ -74,5 +74,5 @@ function isClusterQuorate(cluster: Cluster): boolean | null {
 function sectionCompleteness(cluster: Cluster, name: SectionName): ListCompleteness {
   const { state, droppedRows } = cluster.sections[name];
   if (state === 'never' || state === 'failed' || state === 'unknown') return 'none';
-  return droppedRows > 0 ? 'partial' : 'whole';
+  return droppedRows > 0 ? 'partial' : 'complete';
 }

@@ -104,7 +104,7 @@ export function observeLrm({ name, lrm }: ClusterNode, completeness: Completenes
 export function observeRequestedState(resource: HaResource, completeness: Completeness): Observation {
   const { sid, requestState, vmid, name } = resource;
   const requested = requestState === 'enabled' ? 'started' : requestState;
-  const state = completeness.services === 'whole' ? (requested ?? '') : '';
+  const state = completeness.services === 'complete' ? (requested ?? '') : '';
   return { ...defaults, subject: `wanted:${sid}`, kind: 'service', state, vmid, name };
 }
 

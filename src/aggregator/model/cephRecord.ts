@@ -67,7 +67,7 @@ export function isCephStorage({ type }: Pick<ClusterStorage, 'type'>): boolean {
 }
 
 /** Returns the node that a Ceph host name refers to, or `null` if there is none. */
-export function nodeNamed(nodes: CephInput['nodes'], host: string | null | undefined): string | null {
+export function findNodeByHost(nodes: CephInput['nodes'], host: string | null | undefined): string | null {
   const shortName = host?.split('.')[0]?.toLowerCase();
   return nodes.find(({ name }) => name.toLowerCase() === shortName)?.name ?? null;
 }
@@ -106,7 +106,7 @@ export function buildCeph(input: CephInput): Ceph {
       metadataServers
         ?.filter(({ state }) => state?.startsWith('up:'))
         .map(({ host, state }) => ({
-          node: nodeNamed(nodes, host) ?? host,
+          node: findNodeByHost(nodes, host) ?? host,
           isStandby: state?.includes('standby') === true,
         })) ?? (needsServers ? null : []),
     gaps: gapParts.flatMap((part) => {
@@ -150,7 +150,7 @@ function isExternal({ monitorHosts }: PveCephStorage, { values, nodes }: CephInp
   const ownHosts = new Set(monitors.flatMap(({ address }) => (address ? hostOfAddress(address) : [])));
   const isOwn = (host: string): boolean =>
     ownHosts.has(host) ||
-    (monitors.length > 0 && (nodes.some(({ ip }) => ip === host) || nodeNamed(nodes, host) !== null));
+    (monitors.length > 0 && (nodes.some(({ ip }) => ip === host) || findNodeByHost(nodes, host) !== null));
   return monitorHosts.length > 0 && !monitorHosts.some(isOwn);
 }
 
@@ -196,7 +196,7 @@ function buildMonitors({ values: { status, monitors }, nodes }: CephInput): Ceph
       const atAddress = nodes.find(({ ip }) => address !== null && ip === hostOfAddress(address));
       return {
         name,
-        node: nodeNamed(nodes, host ?? name) ?? atAddress?.name ?? host ?? (monitors ? name : null),
+        node: findNodeByHost(nodes, host ?? name) ?? atAddress?.name ?? host ?? (monitors ? name : null),
         isInQuorum: status?.quorumNames?.includes(name) ?? null,
       };
     }) ?? null
@@ -210,7 +210,7 @@ function buildOsdGroups(input: CephInput): CephOsdGroup[] | null {
   for (const osd of osds) {
     const { id, isUp, isIn, deviceClass, buckets } = osd;
     const host = input.values.osdHosts?.get(id) ?? null;
-    const node = nodeNamed(input.nodes, crushHostOf(osd)) ?? nodeNamed(input.nodes, host) ?? host;
+    const node = findNodeByHost(input.nodes, crushHostOf(osd)) ?? findNodeByHost(input.nodes, host) ?? host;
     const key = JSON.stringify([node, deviceClass, buckets]);
     const group: CephOsdGroup = groups.get(key) ?? {
       node,

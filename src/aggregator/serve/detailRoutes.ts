@@ -65,7 +65,7 @@ export function registerDetailRoutes(registrar: RouteRegistrar, options: DetailR
     const { client, records } = await freshCluster(params.cluster);
     const [listed, { guests }] = await Promise.all([
       readGuestBackups(client, records, params.vmid, clock),
-      backups.read([params.cluster], { vmid: params.vmid, listsContent: false }),
+      backups.read([params.cluster], { vmid: params.vmid, includeContent: false }),
     ]);
     // The storages of the coverage are omitted, because `backups` lists them for this guest.
     return { ...listed, coverage: guests[0] === undefined ? null : { ...guests[0], storages: [] } };

@@ -21,6 +21,6 @@ describe('a rejected console ticket', () => {
     }).catch((error: unknown) => error);
     server.close();
     assert.match(String(failure), messagePattern(pveMessages.consoleTicketRejected));
-    assert.equal(classifyFailure(failure, path), 'works');
+    assert.equal(classifyFailure(failure, path), 'responded');
   });
 });

@@ -139,7 +139,7 @@ export class BackupContent {
    *
    * @param savedAtMs when the guest's last backup to the storage had ended, or `null` if its task is still running.
    */
-  presence(storage: string, vmid: number, savedAtMs: number | null): BackupPresence {
+  checkPresence(storage: string, vmid: number, savedAtMs: number | null): BackupPresence {
     const lists = (this.#keys.get(storage) ?? [null]).map((key) =>
       key === null ? null : this.#lists.value(key),
     );

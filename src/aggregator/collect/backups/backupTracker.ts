@@ -69,7 +69,7 @@ export class BackupTracker implements Disposable {
   readonly #jobs: KeyedPoller<readonly ScheduledJob[]>;
   /** When each node's history was read. */
   readonly #taskLists: KeyedPoller<{ readonly readAtMs: number }>;
-  readonly #nodeClocks: KeyedPoller<{ readonly timeZone: string; readonly aheadMs: number }>;
+  readonly #nodeClocks: KeyedPoller<{ readonly timeZone: string; readonly clockOffsetMs: number }>;
   #observations: readonly JobObservation[] | null = null;
   #known: KnownBackups = { failed: null, status: null };
   #storagesToList: ReadonlyMap<string, boolean> = new Map();
@@ -117,7 +117,10 @@ export class BackupTracker implements Disposable {
       read: async (node) => {
         const time = readNodeTime(await get(`/nodes/${encodeURIComponent(node)}/time`));
         if (time === null || !isTimeZone(time.timezone)) return null;
-        return { timeZone: time.timezone, aheadMs: time.time === null ? 0 : time.time * 1000 - clock.now() };
+        return {
+          timeZone: time.timezone,
+          clockOffsetMs: time.time === null ? 0 : time.time * 1000 - clock.now(),
+        };
       },
       intervalMs: () => 60 * minuteMs,
     });
@@ -275,11 +278,11 @@ export class BackupTracker implements Disposable {
 
   /** Without the privilege, Proxmox silently lists only the caller's own tasks. */
   #canSeeTasks(node: string): boolean {
-    return this.#mayHave(`/nodes/${node}`, 'Sys.Audit');
+    return this.#mayHavePrivilege(`/nodes/${node}`, 'Sys.Audit');
   }
 
   /** Returns `false` only if the credential is known to lack a privilege. */
-  #mayHave(path: string, privilege: string): boolean {
+  #mayHavePrivilege(path: string, privilege: string): boolean {
     const { permissions } = this;
     return permissions === null || hasPrivilege(permissions, path, privilege);
   }
@@ -311,7 +314,7 @@ export class BackupTracker implements Disposable {
         jobs === undefined
           ? backupMessages.notRead()
           : jobs.error && backupMessages.jobsUnreadable({ reason: jobs.error }),
-      isPoolVisible: (pool) => this.#mayHave(`/pool/${pool}`, 'Pool.Audit'),
+      isPoolVisible: (pool) => this.#mayHavePrivilege(`/pool/${pool}`, 'Pool.Audit'),
       presenceOf: (storage, vmid, runs) => this.#presence(storage, vmid, runs),
       nodeState: (node) => {
         const state = states.get(node) ?? this.#nodeState(node, nodes.includes(node));
@@ -325,9 +328,13 @@ export class BackupTracker implements Disposable {
     const { permissions } = this;
     if (permissions !== null && !canSeeBackups(permissions, storage, vmid)) return 'hidden';
     const endsMs = runs.flatMap(({ node, endMs }) =>
-      endMs === null ? [] : endMs - (this.#nodeClocks.value(node)?.aheadMs ?? 0) + clockMarginMs,
+      endMs === null ? [] : endMs - (this.#nodeClocks.value(node)?.clockOffsetMs ?? 0) + clockMarginMs,
     );
-    return this.content.presence(storage, vmid, endsMs.length === runs.length ? Math.max(...endsMs) : null);
+    return this.content.checkPresence(
+      storage,
+      vmid,
+      endsMs.length === runs.length ? Math.max(...endsMs) : null,
+    );
   }
 
   #nodeState(node: string, isOnline: boolean): NodeTaskState {
@@ -342,7 +349,7 @@ export class BackupTracker implements Disposable {
     if (tasks === undefined) return unknown(backupMessages.tasksNotRead({ node }));
     const clock = this.#nodeClocks.resultOf(node);
     return {
-      knownUntilMs: tasks.value && tasks.value.readAtMs + (clock?.value?.aheadMs ?? 0),
+      knownUntilMs: tasks.value && tasks.value.readAtMs + (clock?.value?.clockOffsetMs ?? 0),
       problem: tasks.error && backupMessages.tasksUnreadable({ node, reason: tasks.error }),
       timeZoneProblem: clock?.error
         ? backupMessages.timeZoneUnknown({ node, reason: clock.error })

@@ -111,7 +111,7 @@ export function jobsOfRun(
     const storage = storageInError(run.status);
     const candidates = enabled.filter((job) => mayBeSameStorage(job.storage, storage));
     const scheduled = candidates.filter(isOnSchedule);
-    return scheduled.length > 0 || hasEndedWell(run) ? scheduled : candidates;
+    return scheduled.length > 0 || isRunCompleted(run) ? scheduled : candidates;
   }
   if (command.jobId !== null) return onNode.filter(({ id }) => id === command.jobId);
   const toStorage = onNode.filter(({ storage }) => mayBeSameStorage(storage, command.storage));
@@ -120,7 +120,7 @@ export function jobsOfRun(
   return scheduled.length > 0 ? scheduled : identical;
 }
 
-function hasEndedWell({ status }: BackupRun): boolean {
+function isRunCompleted({ status }: BackupRun): boolean {
   return status === 'OK' || status === '';
 }
 

@@ -8,8 +8,8 @@ import {
   type CephInput,
   type CephPart,
   crushHostOf,
+  findNodeByHost,
   isCephStorage,
-  nodeNamed,
 } from '../../model/cephRecord.ts';
 import { CephReads } from './cephReads.ts';
 import { type CephGet, CephRequests } from './cephRequests.ts';
@@ -44,7 +44,7 @@ export class CephPoller implements Disposable {
   #record: Ceph | null = null;
   #storages: CephInput['storages'] = [];
   #nodes: CephInput['nodes'] = [];
-  #isWanted = false;
+  #isNeeded = false;
   #isReadable = false;
   #isLate = false;
   #isDisposed = false;
@@ -77,12 +77,12 @@ export class CephPoller implements Disposable {
     const cephStorages = new Map(
       storages.filter(isCephStorage).map(({ name, type, content }) => [name, { name, type, content }]),
     );
-    const wasWanted = this.#isWanted;
-    this.#isWanted =
+    const wasNeeded = this.#isNeeded;
+    this.#isNeeded =
       this.#readsWithoutStorage ||
       cephStorages.size > 0 ||
       cluster?.missingRights?.some(({ part }) => part === 'storages') === true;
-    if (!this.#isWanted && !wasWanted) return;
+    if (!this.#isNeeded && !wasNeeded) return;
     const online = nodes
       .filter((node) => node.online === true)
       .sort((a, b) => Number(b.local === true) - Number(a.local === true))
@@ -97,7 +97,7 @@ export class CephPoller implements Disposable {
       this.#reads.invalidate('status', 'osds', 'pools');
     }
     const current = [...cephStorages.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
-    if (wasWanted === this.#isWanted && deepEqual(current, this.#storages)) return;
+    if (wasNeeded === this.#isNeeded && deepEqual(current, this.#storages)) return;
     this.#storages = current;
     this.invalidate();
     this.#rebuild();
@@ -111,7 +111,7 @@ export class CephPoller implements Disposable {
 
   /** Reads what is due. Resolves when the results are published. Never rejects. */
   async poll(): Promise<void> {
-    if (!this.#isWanted || !this.#isReadable || this.#isDisposed) return;
+    if (!this.#isNeeded || !this.#isReadable || this.#isDisposed) return;
     const reads = this.#reads;
     if (
       !reads.isDue('status') &&
@@ -156,7 +156,7 @@ export class CephPoller implements Disposable {
     if (failures.status !== undefined) return failures.status.kind === 'timeout' ? ['monitors'] : [];
     if (values.status === undefined) return [];
     const usesCephFs = this.#storages.some(({ type }) => type === 'cephfs');
-    const hasRenamedHost = values.osds?.some((osd) => nodeNamed(this.#nodes, crushHostOf(osd)) === null);
+    const hasRenamedHost = values.osds?.some((osd) => findNodeByHost(this.#nodes, crushHostOf(osd)) === null);
     return [
       ...(['pools', 'crush', 'monitors'] as const),
       ...(usesCephFs ? (['filesystems', 'metadataServers'] as const) : []),
@@ -173,7 +173,7 @@ export class CephPoller implements Disposable {
   /** Returns whether the record has changed. */
   #rebuild(): boolean {
     const { values, failures, areOsdsOlder, isStatusOutdated } = this.#reads;
-    const isUsed = this.#isWanted && (this.#storages.length > 0 || values.status !== undefined);
+    const isUsed = this.#isNeeded && (this.#storages.length > 0 || values.status !== undefined);
     const record = isUsed
       ? buildCeph({
           values,

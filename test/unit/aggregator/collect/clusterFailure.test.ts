@@ -110,7 +110,7 @@ describe('a list that fails', () => {
 
   it('increments the failure count in the same round', async () => {
     const cluster = new CollectedCluster();
-    assert.equal((await cluster.round()).outcome, 'good');
+    assert.equal((await cluster.round()).outcome, 'complete');
     cluster.proxmox.dead = failure('unauthorized', 'no', 401);
     for (const count of [1, 2]) {
       const { records } = await cluster.round();
