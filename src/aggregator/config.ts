@@ -173,8 +173,9 @@ export function parseConfig(value: unknown): AggregatorConfig {
 }
 
 function describeIssue({ code, path, message, input }: core.$ZodIssue): string {
-  const lacksClusters = code === 'invalid_type' && formatPath(path) === 'clusters' && input === undefined;
-  return lacksClusters ? configFileMessages.missingClusters() : `${formatPath(path)}: ${message}`;
+  const isClusterListMissing =
+    code === 'invalid_type' && formatPath(path) === 'clusters' && input === undefined;
+  return isClusterListMissing ? configFileMessages.missingClusters() : `${formatPath(path)}: ${message}`;
 }
 
 /** Formats the path of a field, such as `clusters[0].endpoints[1].verifyTls`. */

@@ -32,7 +32,7 @@ export function createReaders(
       const endpointId = endpointIdAt(count);
       count += 1;
       const url = new URL(endpoint.url);
-      const port = portOf(endpoint.url, url);
+      const port = resolvePort(endpoint.url, url);
       const { tls, trust } = trustOf(endpoint, url, `${url.hostname}:${port}`);
       const origin = `${url.protocol}//${url.hostname}:${port}`;
       return {
@@ -160,7 +160,7 @@ function parseClusterCa(pem: string, address: string): string {
  * Returns the port, which defaults to Proxmox's 8006. It is read from the original text because `URL` drops 443 and
  * 80.
  */
-function portOf(configuredUrl: string, url: URL): number {
+function resolvePort(configuredUrl: string, url: URL): number {
   const explicit = /^[a-z]+:\/\/(?:\[[^\]]*\]|[^/:]*):(\d+)/i.exec(configuredUrl)?.[1];
   return explicit !== undefined ? Number(explicit) : url.port === '' ? 8006 : Number(url.port);
 }

@@ -120,11 +120,11 @@ export class KeyRepository {
     spec: NewKey,
     auditActor: AuditActor,
   ): Promise<{ readonly key: string; readonly stored: StoredKey }> {
-    const minted = key === null ? generateApiKey() : { id: keyIdOf(key), key };
+    const generated = key === null ? generateApiKey() : { id: keyIdOf(key), key };
     const action = {
       ...auditActor,
       action: 'key_bootstrap',
-      target: `key:${minted.id}`,
+      target: `key:${generated.id}`,
       details: auditDetailsOf(spec),
     };
     return this.#options.audit.change(action, async (db) => {
@@ -132,7 +132,10 @@ export class KeyRepository {
       if (await hasAny(db)) {
         throw new KeyChangeError('bootstrap_consumed', apiKeyMessages.alreadyBootstrapped());
       }
-      return { key: minted.key, stored: await this.#insert(db, minted.id, minted.key, spec, auditActor) };
+      return {
+        key: generated.key,
+        stored: await this.#insert(db, generated.id, generated.key, spec, auditActor),
+      };
     });
   }
 

@@ -1,7 +1,7 @@
 import type { ClusterNode } from '../../contract/model/node.ts';
 import { zfsPoolCondition } from '../../contract/model/zfsPoolCondition.ts';
 import { onlyIfCurrent, type ScrapedCluster } from './clusterMetrics.ts';
-import { countBy, type Metric, type Sample, single, toSeconds } from './metric.ts';
+import { countBy, type Metric, type Sample, singleSample, toSeconds } from './metric.ts';
 
 /** The Prometheus metrics of a cluster's disks, replication and backups. */
 
@@ -36,7 +36,7 @@ export const backupMetrics: readonly Metric<ScrapedCluster>[] = [
   {
     name: 'proxbox_zfs_cache_bytes',
     help: "Size of the node's ZFS cache, which Proxmox counts as used memory.",
-    samples: perOnlineNode(({ zfsCacheBytes }) => single(zfsCacheBytes)),
+    samples: perOnlineNode(({ zfsCacheBytes }) => singleSample(zfsCacheBytes)),
   },
   {
     name: 'proxbox_thin_pool_metadata_used_ratio',
@@ -68,7 +68,7 @@ export const backupMetrics: readonly Metric<ScrapedCluster>[] = [
     help: "Lowest remaining write endurance of the node's SSDs, from 0 to 1.",
     samples: perOnlineNode((node) => {
       const percent = current(node, 'disks')?.minLifeLeftPercent ?? null;
-      return single(percent === null ? null : percent / 100);
+      return singleSample(percent === null ? null : percent / 100);
     }),
   },
   {
@@ -117,11 +117,11 @@ export const backupMetrics: readonly Metric<ScrapedCluster>[] = [
   {
     name: 'proxbox_backup_oldest_success_timestamp_seconds',
     help: 'Oldest last successful backup of the guests that are in an enabled job and have one.',
-    samples: onlyIfCurrent(({ cluster }) => single(toSeconds(cluster.backups?.oldestSuccessMs))),
+    samples: onlyIfCurrent(({ cluster }) => singleSample(toSeconds(cluster.backups?.oldestSuccessMs))),
   },
   {
     name: 'proxbox_guests_without_backup_job',
     help: 'Number of guests that are in no enabled backup job, without templates.',
-    samples: onlyIfCurrent(({ cluster }) => single(cluster.backups?.uncoveredCount)),
+    samples: onlyIfCurrent(({ cluster }) => singleSample(cluster.backups?.uncoveredCount)),
   },
 ];

@@ -2,7 +2,7 @@ import type { Ceph, CephStatus } from '../../contract/model/ceph.ts';
 import { cephIoOf } from '../../ha/ceph/cephIo.ts';
 import { countPgs } from '../../ha/ceph/pgStates.ts';
 import { onlyIfCurrent, type ScrapedCluster } from './clusterMetrics.ts';
-import { type Metric, type Sample, single } from './metric.ts';
+import { type Metric, type Sample, singleSample } from './metric.ts';
 
 /** The Prometheus metrics of Ceph. */
 
@@ -36,13 +36,13 @@ export const cephMetrics: readonly Metric<ScrapedCluster>[] = [
       ceph.state === 'never' ||
       (ceph.status === null && ceph.storages.every(({ isExternal }) => isExternal))
         ? []
-        : single(ceph.state === 'read'),
+        : singleSample(ceph.state === 'read'),
     ),
   },
   {
     name: 'proxbox_ceph_health',
     help: "Ceph's overall health: 0 for HEALTH_OK, 1 for HEALTH_WARN and 2 for HEALTH_ERR. I/O can hang at 1.",
-    samples: fromCephStatus(({ health }) => single(healthLevels[health])),
+    samples: fromCephStatus(({ health }) => singleSample(healthLevels[health])),
   },
   {
     name: 'proxbox_ceph_io_blocked',

@@ -6,7 +6,7 @@ import type { MemberListName } from '../../contract/model/fleetLists.ts';
 import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { ClusterContext } from '../../domain/model/clusterContext.ts';
-import { countBy, type Metric, type Sample, single, toSeconds } from './metric.ts';
+import { countBy, type Metric, type Sample, singleSample, toSeconds } from './metric.ts';
 
 /** The metrics of a cluster's quorum, nodes, guests and HA. A value that is unknown or stale has no series. */
 
@@ -67,45 +67,45 @@ export const clusterMetrics: readonly Metric<ScrapedCluster>[] = [
   {
     name: 'proxbox_cluster_up',
     help: 'Whether a node of the cluster has recently reported its quorum state.',
-    samples: (input) => single(isResponding(input)),
+    samples: (input) => singleSample(isResponding(input)),
   },
   {
     name: 'proxbox_cluster_data_age_seconds',
     help: 'Time since the cluster was last read successfully.',
     samples: ({ cluster: { freshness }, nowMs }) =>
-      single(
+      singleSample(
         toSeconds(freshness.lastSuccessMs === null ? null : Math.max(0, nowMs - freshness.lastSuccessMs)),
       ),
   },
   {
     name: 'proxbox_cluster_quorate',
     help: 'Whether the cluster has quorum. A standalone node always has.',
-    samples: onlyIfResponding(({ context }) => single(context.staleReason === null)),
+    samples: onlyIfResponding(({ context }) => singleSample(context.staleReason === null)),
   },
   {
     name: 'proxbox_cluster_split',
     help: 'Whether the nodes of the cluster contradict each other about quorum.',
-    samples: onlyIfResponding(({ cluster }) => single(cluster.quorum.state === 'split')),
+    samples: onlyIfResponding(({ cluster }) => singleSample(cluster.quorum.state === 'split')),
   },
   {
     name: 'proxbox_cluster_votes',
     help: 'Corosync votes that are present.',
-    samples: onlyIfResponding(({ cluster }) => single(cluster.quorum.votes)),
+    samples: onlyIfResponding(({ cluster }) => singleSample(cluster.quorum.votes)),
   },
   {
     name: 'proxbox_cluster_expected_votes',
     help: 'Corosync votes that are configured.',
-    samples: onlyIfResponding(({ cluster }) => single(cluster.quorum.expectedVotes)),
+    samples: onlyIfResponding(({ cluster }) => singleSample(cluster.quorum.expectedVotes)),
   },
   {
     name: 'proxbox_cluster_vote_margin',
     help: 'Further failures that quorum would survive. Without quorum, the negative number of missing votes.',
-    samples: onlyIfResponding(({ cluster }) => single(cluster.quorum.margin)),
+    samples: onlyIfResponding(({ cluster }) => singleSample(cluster.quorum.margin)),
   },
   {
     name: 'proxbox_cluster_tolerates_node_failure',
     help: 'Whether quorum, storage and all HA guests are predicted to survive the failure of any one node.',
-    samples: onlyIfCurrent(({ model, id }) => single(toleratesNodeFailure(model.failureTolerance(id)))),
+    samples: onlyIfCurrent(({ model, id }) => singleSample(toleratesNodeFailure(model.failureTolerance(id)))),
   },
   {
     name: 'proxbox_alarms',
@@ -121,12 +121,12 @@ export const clusterMetrics: readonly Metric<ScrapedCluster>[] = [
   {
     name: 'proxbox_nodes',
     help: 'Nodes of the cluster.',
-    samples: onlyIfResponding(({ list }) => single(list('nodes').length)),
+    samples: onlyIfResponding(({ list }) => singleSample(list('nodes').length)),
   },
   {
     name: 'proxbox_nodes_down',
     help: 'Nodes that are offline, as seen from the responding node.',
-    samples: onlyIfResponding(({ model, id }) => single(model.offlineNodes(id).length)),
+    samples: onlyIfResponding(({ model, id }) => singleSample(model.offlineNodes(id).length)),
   },
   {
     name: 'proxbox_node_online',
@@ -161,7 +161,7 @@ export const clusterMetrics: readonly Metric<ScrapedCluster>[] = [
   {
     name: 'proxbox_guests_down',
     help: 'Guests that should be running and are not.',
-    samples: onlyIfCurrent((input) => single(hasGuestList(input) ? countGuestsDown(input) : null)),
+    samples: onlyIfCurrent((input) => singleSample(hasGuestList(input) ? countGuestsDown(input) : null)),
   },
   {
     name: 'proxbox_ha_resources',
@@ -180,7 +180,7 @@ export const clusterMetrics: readonly Metric<ScrapedCluster>[] = [
     name: 'proxbox_ha_disarmed',
     help: 'Whether HA is disarmed or being disarmed.',
     samples: onlyIfCurrent(({ cluster: { fencing } }) =>
-      single(
+      singleSample(
         fencing.state === 'unknown' ? null : fencing.state === 'disarmed' || fencing.state === 'disarming',
       ),
     ),

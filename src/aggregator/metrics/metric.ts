@@ -48,7 +48,7 @@ export class Scrape {
 }
 
 /** Returns the samples of a metric that has no labels of its own. */
-export function single(value: Sample[1]): Sample[] {
+export function singleSample(value: Sample[1]): Sample[] {
   return [[{}, value]];
 }
 

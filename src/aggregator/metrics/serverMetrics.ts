@@ -3,7 +3,7 @@ import type { FleetAlarm } from '../../contract/model/fleetAlarm.ts';
 import type { StoreState } from '../../contract/routes.ts';
 import type { ChannelStatus } from '../notifications/channelWorker.ts';
 import { severitySamples } from './clusterMetrics.ts';
-import { type Metric, single, toSeconds } from './metric.ts';
+import { type Metric, singleSample, toSeconds } from './metric.ts';
 
 /** The Prometheus metrics of the aggregator's own health. */
 
@@ -26,7 +26,7 @@ export const serverMetrics: readonly Metric<ScrapedServer>[] = [
   {
     name: 'proxbox_store_up',
     help: 'Whether the store accepts writes. Absent without a store.',
-    samples: ({ store }) => single(store === 'none' ? null : store === 'ok'),
+    samples: ({ store }) => singleSample(store === 'none' ? null : store === 'ok'),
   },
   {
     name: 'proxbox_aggregator_alarms',
@@ -52,19 +52,19 @@ export const serverMetrics: readonly Metric<ScrapedServer>[] = [
   {
     name: 'process_start_time_seconds',
     help: 'Start time of the process since the Unix epoch.',
-    samples: () => single(Math.round(performance.timeOrigin / 1_000)),
+    samples: () => singleSample(Math.round(performance.timeOrigin / 1_000)),
   },
   {
     name: 'process_cpu_seconds_total',
     help: 'User and system CPU time of the process.',
     samples: () => {
       const { user, system } = process.cpuUsage();
-      return single((user + system) / 1_000_000);
+      return singleSample((user + system) / 1_000_000);
     },
   },
   {
     name: 'process_resident_memory_bytes',
     help: 'Resident memory of the process.',
-    samples: () => single(process.memoryUsage.rss()),
+    samples: () => singleSample(process.memoryUsage.rss()),
   },
 ];

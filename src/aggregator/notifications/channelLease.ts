@@ -37,7 +37,7 @@ export class ChannelLease {
   #senderFailure: ChannelFailure | null = null;
   #isStoreFailing = false;
   /** On the monotonic clock. */
-  #mayClaimAtMs = Number.NEGATIVE_INFINITY;
+  #nextClaimAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: ChannelLeaseOptions) {
     this.#options = options;
@@ -92,14 +92,14 @@ export class ChannelLease {
       if (!this.#isStoreFailing) logger.warn('cannot store the state of a channel', { channel, error });
       this.#isStoreFailing = true;
       // The sender could not renew its lease either. It needs time to store what it has sent in the meantime.
-      this.#mayClaimAtMs = clock.monotonicMs() + renewIntervalMs + leaseMs;
+      this.#nextClaimAtMs = clock.monotonicMs() + renewIntervalMs + leaseMs;
     }
     return renewIntervalMs;
   }
 
   async #claim(): Promise<void> {
     const { store, channel, owner, clock, logger, onAcquired } = this.#options;
-    const state = clock.monotonicMs() < this.#mayClaimAtMs ? null : await store.claim(channel, owner);
+    const state = clock.monotonicMs() < this.#nextClaimAtMs ? null : await store.claim(channel, owner);
     if (state === null) {
       this.#senderFailure = await store.readFailure(channel);
       return;

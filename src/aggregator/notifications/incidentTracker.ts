@@ -127,14 +127,14 @@ export class IncidentTracker {
         this.#ledger.setIncident(incident.key, { ...incident, wasAcknowledged: true });
       return null;
     }
-    const isWanted = isAtLeast(alarm.severity, minSeverity);
-    if (incident === undefined) return isWanted ? 'started' : null;
+    const meetsMinSeverity = isAtLeast(alarm.severity, minSeverity);
+    if (incident === undefined) return meetsMinSeverity ? 'started' : null;
     const { severity, vmids } = incident.baseline;
     const countsGuests = worsensWithGuests(alarm);
     const known = new Set(countsGuests ? vmids : []);
     const hasNewGuests = countsGuests && alarm.guests.some(({ vmid }) => !known.has(vmid));
-    if (isWanted && (!isAtLeast(severity, alarm.severity) || hasNewGuests)) return 'worsened';
-    if (isWanted && incident.wasAcknowledged) return 'reminder';
+    if (meetsMinSeverity && (!isAtLeast(severity, alarm.severity) || hasNewGuests)) return 'worsened';
+    if (meetsMinSeverity && incident.wasAcknowledged) return 'reminder';
     return severity !== alarm.severity || (countsGuests && alarm.guests.length < known.size)
       ? 'improved'
       : null;

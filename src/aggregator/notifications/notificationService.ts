@@ -52,7 +52,7 @@ export class NotificationService {
   readonly #owner = randomUUID();
   readonly #workers = new Map<string, ChannelWorker>();
   readonly #view: AlarmView;
-  #heartbeat: { readonly config: ResolvedHeartbeat; readonly beat: Heartbeat } | null = null;
+  #heartbeat: { readonly config: ResolvedHeartbeat; readonly sender: Heartbeat } | null = null;
   /** Everything that runs only while a channel or a heartbeat is configured. */
   #running: { readonly approvals: WaitingApprovals; readonly disposables: DisposableStore } | null = null;
   #updating: Promise<void> = Promise.resolve();
@@ -144,7 +144,7 @@ export class NotificationService {
 
   #setHeartbeat(config: ResolvedHeartbeat | null): void {
     if (deepEqual(config, this.#heartbeat?.config ?? null)) return;
-    this.#heartbeat?.beat.dispose();
+    this.#heartbeat?.sender.dispose();
     this.#heartbeat = null;
     if (config === null) return;
     const { polling, clock, logger } = this.#options;
@@ -152,8 +152,8 @@ export class NotificationService {
       polling.isProgressing() &&
       (this.#workers.size === 0 || [...this.#workers.values()].some(({ isWorking }) => isWorking));
     const receiver = new HttpReceiver(config.target, clock);
-    const beat = new Heartbeat({ receiver, intervalMs: config.intervalMs, isMonitoring, clock, logger });
-    this.#heartbeat = { config, beat };
+    const sender = new Heartbeat({ receiver, intervalMs: config.intervalMs, isMonitoring, clock, logger });
+    this.#heartbeat = { config, sender };
   }
 
   #evaluate(): void {
@@ -167,7 +167,7 @@ export class NotificationService {
   }
 
   #publishFailures(): void {
-    const heartbeatFailure = this.#heartbeat?.beat.failure ?? null;
+    const heartbeatFailure = this.#heartbeat?.sender.failure ?? null;
     this.#options.alarms.setOwnAlarms('notifications', [
       ...[...this.#workers].flatMap(([name, { failure }]) =>
         failure === null ? [] : [channelAlarm(name, failure)],

@@ -81,10 +81,10 @@ function headlineOf({ change, incident: { alarm } }: IncidentEvent): string {
 
 function digestLine(event: IncidentEvent): string {
   const { alarm } = event.incident;
-  const namesGuests = event.change !== 'resolved' && alarm.guests.length > 0;
+  const shouldListGuests = event.change !== 'resolved' && alarm.guests.length > 0;
   return [
     `${headlineOf(event)}.`,
-    ...(namesGuests ? [messages.guests({ guests: guestList(alarm, 5) })] : remainingLines(event)),
+    ...(shouldListGuests ? [messages.guests({ guests: guestList(alarm, 5) })] : remainingLines(event)),
   ].join(' ');
 }
 

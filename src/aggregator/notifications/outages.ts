@@ -132,12 +132,12 @@ export class Outages {
     }
     this.#byCluster = new Map();
     for (const outage of this.#byKey.values())
-      this.#byCluster.set(outage.alarm.cluster, [...this.#of(outage.alarm), outage]);
+      this.#byCluster.set(outage.alarm.cluster, [...this.#outagesOf(outage.alarm), outage]);
   }
 
   /** Whether an outage explains a new alarm, so that the alarm needs no message of its own for now. */
   explains(alarm: FleetAlarm, firstSeenMs: number, nowMs: number): boolean {
-    return this.#of(alarm).some((outage) => isConsequence(alarm, outage, firstSeenMs, nowMs));
+    return this.#outagesOf(alarm).some((outage) => isConsequence(alarm, outage, firstSeenMs, nowMs));
   }
 
   /** Whether an alarm reports a departure of a flapping node that is still too brief for a message. */
@@ -149,7 +149,7 @@ export class Outages {
   revealsCrash(alarm: FleetAlarm): boolean {
     return (
       alarm.kind === 'guestsStarting' &&
-      this.#of(alarm).some((outage) => outage.isFlap && isAboutNode(alarm, outage.alarm))
+      this.#outagesOf(alarm).some((outage) => outage.isFlap && isAboutNode(alarm, outage.alarm))
     );
   }
 
@@ -157,13 +157,15 @@ export class Outages {
   isUnconfirmed(alarm: FleetAlarm): boolean {
     return (
       alarm.kind === 'splitView' &&
-      !this.#of(alarm).some((outage) => outage.alarm.kind === 'nodeLost' && outage.absentSinceMs === null)
+      !this.#outagesOf(alarm).some(
+        (outage) => outage.alarm.kind === 'nodeLost' && outage.absentSinceMs === null,
+      )
     );
   }
 
   /** Whether an alarm may have disappeared only because an outage has replaced it. It is not resolved then. */
   replaces(alarm: FleetAlarm): boolean {
-    return this.#of(alarm).some(({ alarm: outage, absentSinceMs }) => {
+    return this.#outagesOf(alarm).some(({ alarm: outage, absentSinceMs }) => {
       if (absentSinceMs !== null) return false;
       if (alarm.kind === 'nodeLost') return false;
       // An isolated node self-fences, and then only appears offline.
@@ -171,11 +173,11 @@ export class Outages {
       if (alarm.kind === 'quorumLost' || alarm.kind === 'unreachable')
         return clusterOutageKinds.has(outage.kind);
       if (isPartOfOutage(alarm)) return isAboutNode(alarm, outage);
-      return hasGuestsDown(alarm) && alarm.guests.some(({ vmid }) => namesGuest(outage, vmid));
+      return hasGuestsDown(alarm) && alarm.guests.some(({ vmid }) => includesGuest(outage, vmid));
     });
   }
 
-  #of({ cluster }: FleetAlarm): readonly Outage[] {
+  #outagesOf({ cluster }: FleetAlarm): readonly Outage[] {
     return this.#byCluster.get(cluster) ?? [];
   }
 }
@@ -191,7 +193,7 @@ function isConsequence(alarm: FleetAlarm, outage: Outage, firstSeenMs: number, n
   if (hasGuestsDown(alarm)) {
     // A resource in the error state contradicts the announced recovery.
     if (alarm.kind === 'resourceError' || alarm.guests.length === 0) return false;
-    if (absentSinceMs === null && alarm.guests.every(({ vmid }) => namesGuest(cause, vmid))) return true;
+    if (absentSinceMs === null && alarm.guests.every(({ vmid }) => includesGuest(cause, vmid))) return true;
     return isFailingOver && alarm.guests.every(({ vmid }) => outage.vmids.has(vmid));
   }
   const isTransient = transientEffectKinds.has(alarm.kind);
@@ -238,6 +240,6 @@ function hasGuestsDown({ kind }: FleetAlarm): boolean {
   return isAlarmKind(kind) && alarmKind(kind).hasGuestsDown === true;
 }
 
-function namesGuest({ guests }: FleetAlarm, vmid: number): boolean {
+function includesGuest({ guests }: FleetAlarm, vmid: number): boolean {
   return guests.some((guest) => guest.vmid === vmid);
 }

@@ -79,8 +79,8 @@ export function registerFleetRoutes(registrar: RouteRegistrar, options: FleetRou
   registrar.route(routes.fleetRefresh, async ({ query }, request) => {
     if (query.cluster !== undefined) requireCluster(collector, query.cluster);
     const identity = identityOf(request);
-    const refreshesAllVisible = query.cluster === undefined && identity.clusters !== null;
-    const keys = refreshesAllVisible ? visibleClusters(collector, identity) : [query.cluster];
+    const shouldRefreshAllVisible = query.cluster === undefined && identity.clusters !== null;
+    const keys = shouldRefreshAllVisible ? visibleClusters(collector, identity) : [query.cluster];
     return { refreshed: (await Promise.all(keys.map((key) => collector.refresh(key, true)))).flat() };
   });
 

@@ -9,14 +9,14 @@ import { restoreViewMessages as messages } from './restoreViewMessages.ts';
 
 /** The settings of a restore that are either on or off. */
 export interface RestoreFlags {
-  readonly keepsMacs: boolean;
+  readonly shouldKeepMacs: boolean;
   readonly isDisconnected: boolean;
   readonly shouldStart: boolean;
 }
 
 /** A stopped guest with new MAC addresses. */
 export const defaultRestoreFlags: RestoreFlags = {
-  keepsMacs: false,
+  shouldKeepMacs: false,
   isDisconnected: false,
   shouldStart: false,
 };
@@ -73,9 +73,9 @@ export function reviewRows(
     setting('node', messages.node(), node),
     setting('storage', messages.storage(), storage ?? messages.savedStorages()),
     setting(
-      'keepsMacs',
+      'shouldKeepMacs',
       messages.macAddresses(),
-      flags.keepsMacs ? messages.savedAddresses() : messages.newAddresses(),
+      flags.shouldKeepMacs ? messages.savedAddresses() : messages.newAddresses(),
     ),
     setting(
       'isDisconnected',

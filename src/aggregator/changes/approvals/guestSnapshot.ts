@@ -39,12 +39,12 @@ export async function readLiveGuest(
   kind: 'qemu' | 'lxc',
   vmid: number,
   nowMs: number,
-): Promise<LiveGuest | { readonly gone: true; readonly facts: ClusterFacts }> {
+): Promise<LiveGuest | { readonly isDeleted: true; readonly facts: ClusterFacts }> {
   const probe = new ClusterProbe(api);
   const facts = await probe.facts();
   const guest = facts.guests.get(vmid);
   if (guest === undefined || guest.node === null) {
-    if (guest === undefined && (await isVmidFree(api, vmid))) return { gone: true, facts };
+    if (guest === undefined && (await isVmidFree(api, vmid))) return { isDeleted: true, facts };
     throw new HttpFailure('unexpectedShape', 'the cluster', clusterProbeMessages.guestHidden({ vmid }));
   }
   // The resource list can be 10s old, so read the status from the guest itself.

@@ -59,7 +59,7 @@ export class LiveGuests {
   ): Promise<LiveGuest | null> {
     try {
       const live = await readLiveGuest(cluster.api, kind, vmid, this.#clock.now());
-      return 'gone' in live ? null : live;
+      return 'isDeleted' in live ? null : live;
     } catch (error) {
       if (!(error instanceof HttpFailure)) throw error;
       throw guestUnreadable(cluster, vmid, error);
@@ -85,7 +85,7 @@ export class LiveGuests {
           error.code === 'nodeUnreachable' ? await findBackupElsewhere(cluster, record.vmid) : null,
       };
     }
-    if ('gone' in live)
+    if ('isDeleted' in live)
       return {
         live: 'gone',
         message: changeServiceMessages.guestGone({ vmid: record.vmid, cluster: record.cluster }),

@@ -49,7 +49,7 @@ export class PendingTagManager {
     cluster: IntentCluster,
     actor: TagActor,
   ): Promise<ApprovalRequestRecord> {
-    if (!actionOf(record).tagsGuest || record.tagged === 1) return Promise.resolve(record);
+    if (!actionOf(record).shouldTagGuest || record.tagged === 1) return Promise.resolve(record);
     return this.#set(record, cluster, true, actor);
   }
 

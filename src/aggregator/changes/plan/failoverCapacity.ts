@@ -72,9 +72,9 @@ export async function failoverCapacityFindings(
       if (target === undefined || target.arriving === 0) continue;
       if (target.afterBytes === null || target.maxBytes === null) report(vmid, 0, unknown);
       else if (isShortOfMemory(target)) {
-        const shortBytes = target.afterBytes - target.maxBytes;
-        const finding = shortageFinding(target, shortBytes, before);
-        if (finding !== null) report(vmid, shortBytes, finding);
+        const shortageBytes = target.afterBytes - target.maxBytes;
+        const finding = shortageFinding(target, shortageBytes, before);
+        if (finding !== null) report(vmid, shortageBytes, finding);
       }
     }
   }
@@ -82,17 +82,17 @@ export async function failoverCapacityFindings(
 }
 
 /** Describes a node that will lack memory after a failure; `null` if the plan adds nothing to that. */
-function shortageFinding(target: TargetNode, shortBytes: number, before: WhatIf): PlanFinding | null {
+function shortageFinding(target: TargetNode, shortageBytes: number, before: WhatIf): PlanFinding | null {
   const earlier = before.targets.find(({ node }) => node === target.node);
-  const wasShort = earlier !== undefined && isShortOfMemory(earlier);
-  if (wasShort && (earlier.afterBytes ?? 0) >= (target.afterBytes ?? 0)) return null;
-  const describe = wasShort
+  const hadShortage = earlier !== undefined && isShortOfMemory(earlier);
+  if (hadShortage && (earlier.afterBytes ?? 0) >= (target.afterBytes ?? 0)) return null;
+  const describe = hadShortage
     ? planFindingMessages.failoverShortageGrows
     : planFindingMessages.usesFailoverCapacity;
   const message = describe({
     failed: before.lost.join(', '),
     node: target.node,
-    size: formatBytes(shortBytes),
+    size: formatBytes(shortageBytes),
   });
   return warning('failover_capacity', message, 'memory_mib');
 }

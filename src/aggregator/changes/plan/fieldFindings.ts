@@ -8,7 +8,7 @@ import { planFindingMessages } from './planFindingMessages.ts';
 /** Finds payload fields that would have no effect. */
 
 type Field = keyof GuestPayload;
-type ChangeMode = 'make' | 'clone' | 'update';
+type ChangeMode = 'create' | 'clone' | 'update';
 
 const commonFields: readonly Field[] = [
   ...(['vmid', 'node', 'name', 'hostname', 'description', 'cores', 'memory_mib', 'memory'] as const),
@@ -25,7 +25,7 @@ const editFields: readonly Field[] = ['add_tags', 'remove_tags', 'expect'];
 const effectiveFields: Readonly<Record<ParsedDiff['kind'], Readonly<Record<ChangeMode, readonly Field[]>>>> =
   {
     qemu: {
-      make: ['storage', 'disk_gb', 'iso', 'cpu_type', 'os_type', 'cloud_init'],
+      create: ['storage', 'disk_gb', 'iso', 'cpu_type', 'os_type', 'cloud_init'],
       clone: ['template_vmid', 'full_clone', 'storage', 'disk_gb', 'disk_total_mb', 'cloud_init'],
       update: [
         'storage',
@@ -38,7 +38,7 @@ const effectiveFields: Readonly<Record<ParsedDiff['kind'], Readonly<Record<Chang
       ],
     },
     lxc: {
-      make: [
+      create: [
         'swap',
         'storage',
         'disk_gb',
@@ -56,12 +56,12 @@ const effectiveFields: Readonly<Record<ParsedDiff['kind'], Readonly<Record<Chang
 
 const noEffectFormats = {
   qemu: {
-    make: planFindingMessages.notForNewVm,
+    create: planFindingMessages.notForNewVm,
     clone: planFindingMessages.notForClonedVm,
     update: planFindingMessages.notForExistingVm,
   },
   lxc: {
-    make: planFindingMessages.notForNewContainer,
+    create: planFindingMessages.notForNewContainer,
     clone: planFindingMessages.notForClonedContainer,
     update: planFindingMessages.notForExistingContainer,
   },
@@ -78,7 +78,7 @@ export function fieldFindings({
 }: Pick<ParsedDiff, 'op' | 'kind' | 'payload'>): PlanFinding[] {
   if (op === 'delete') return [];
   const mode: ChangeMode =
-    op === 'update' ? 'update' : payload.template_vmid === undefined ? 'make' : 'clone';
+    op === 'update' ? 'update' : payload.template_vmid === undefined ? 'create' : 'clone';
   const has = (field: Field): boolean => payload[field] !== undefined;
   const findings: PlanFinding[] = [];
   const reportIgnored = (field: string, message: string): void => {
@@ -120,15 +120,15 @@ export function fieldFindings({
   );
   const isStorageUsed =
     usesDefaultStorage ||
-    (kind === 'qemu' && mode === 'make' && has('disk_gb') && !has('disks')) ||
-    (kind === 'lxc' && mode === 'make') ||
+    (kind === 'qemu' && mode === 'create' && has('disk_gb') && !has('disks')) ||
+    (kind === 'lxc' && mode === 'create') ||
     (mode === 'clone' && payload.full_clone !== false);
   if (has('storage') && effectiveFields[kind][mode].includes('storage') && !isStorageUsed)
     reportIgnored('storage', planFindingMessages.storageUnused());
   if (has('disk_gb') && effectiveFields[kind][mode].includes('disk_gb')) {
     if (kind === 'qemu' && has('disks')) reportOverridden('disk_gb', 'disks');
     if (kind === 'lxc' && has('rootfs')) reportOverridden('disk_gb', 'rootfs');
-    else if (kind === 'lxc' && mode === 'make' && !has('storage'))
+    else if (kind === 'lxc' && mode === 'create' && !has('storage'))
       findings.push(blocked('disk_without_storage', planFindingMessages.diskSizeWithoutStorage(), 'disk_gb'));
   }
   const network = payload.cloud_init?.network;

@@ -117,8 +117,8 @@ export async function prepareClone(
     );
   // For a VM, Proxmox checks every drive, including ISO images and cloud-init. For a container, it checks only the
   // target storage.
-  const checksSourceStorage = isOtherNode && (kind === 'qemu' || payload.storage === undefined);
-  for (const [key, value] of checksSourceStorage ? Object.entries(config.values) : []) {
+  const shouldCheckSourceStorage = isOtherNode && (kind === 'qemu' || payload.storage === undefined);
+  for (const [key, value] of shouldCheckSourceStorage ? Object.entries(config.values) : []) {
     const volume = isDiskKey(kind, key) ? parsePropertyString(value).head : null;
     const storage = volume?.includes(':') === true ? (volume.split(':', 1)[0] ?? '') : null;
     if (storage !== null && !isShared(storage, template.node))

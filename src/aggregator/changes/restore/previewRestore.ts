@@ -117,10 +117,10 @@ function suggestStorage(
   const [first = null, second] = disksByStorage(backup, null).keys();
   const saved = second === undefined ? targetStorageOf(backup, first) : null;
   const others = diskStorages(facts, place.node, backup.listed.kind).map(({ storage }) => storage);
-  const fitting = [saved, ...others].find(
+  const suitableStorage = [saved, ...others].find(
     (storage) => spaceFindings(backup, { ...place, storage }, facts).length === 0,
   );
-  if (fitting !== undefined) return fitting;
+  if (suitableStorage !== undefined) return suitableStorage;
   return saved === null || others.includes(saved) ? saved : (others[0] ?? saved);
 }
 

@@ -55,15 +55,15 @@ export function newGuestCall(
 ): RestoreCall {
   const { path, params } = restoreCall(backup, target);
   const { values } = backup.config;
-  const keepsMacs = options.keep_mac_addresses === true;
+  const shouldKeepMacs = options.keep_mac_addresses === true;
   const disconnected =
     options.disconnect_network === true
       ? Object.entries(values).flatMap(([key, nic]) =>
-          isNicKey(key) ? [[key, disconnect(nic, keepsMacs)]] : [],
+          isNicKey(key) ? [[key, disconnect(nic, shouldKeepMacs)]] : [],
         )
       : [];
   // With `unique`, Proxmox discards a container's network parameters in favor of the saved ones.
-  const isUnique = !keepsMacs && (backup.listed.kind === 'qemu' || disconnected.length === 0);
+  const isUnique = !shouldKeepMacs && (backup.listed.kind === 'qemu' || disconnected.length === 0);
   return {
     path,
     params: {
@@ -76,10 +76,10 @@ export function newGuestCall(
 }
 
 /** Sets a network device's link down. Proxmox generates a MAC address for a device that has none. */
-function disconnect(nic: string, keepsMac: boolean): string {
+function disconnect(nic: string, shouldKeepMac: boolean): string {
   let { head, pairs } = parsePropertyString(nic);
   const options = new Map(pairs).set('link_down', '1');
-  for (const [key, value] of keepsMac ? [] : pairs) {
+  for (const [key, value] of shouldKeepMac ? [] : pairs) {
     if (!/^(?:[0-9A-F]{2}:){5}[0-9A-F]{2}$/i.test(value)) continue;
     options.delete(key);
     // A VM's device is written as `virtio=MAC`.

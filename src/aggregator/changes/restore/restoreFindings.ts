@@ -134,12 +134,12 @@ const mappingTypes: Readonly<Record<string, string>> = { usb: 'usb', hostpci: 'p
 /**
  * Checks the token's privileges for a call, apart from the one that creates or overwrites the guest.
  *
- * @param createsPrivileged whether the result is a privileged container where there was none
+ * @param isNewlyPrivileged whether the result is a privileged container where there was none
  */
 export async function restorePrivilegeFindings(
   { backup, target, probe }: RestoreCheck,
   { params }: RestoreCall,
-  createsPrivileged: boolean,
+  isNewlyPrivileged: boolean,
 ): Promise<PlanFinding[]> {
   const requirement = (privilege: string, path: string, purpose: string): PrivilegeRequirement => ({
     privileges: [privilege],
@@ -165,7 +165,7 @@ export async function restorePrivilegeFindings(
       return key === 'onboot' || key === 'tags' ? [requirement('VM.Config.Options', guest, key)] : [];
     }),
   ];
-  if (createsPrivileged && ((await probe.majorVersion()) ?? 0) >= 9)
+  if (isNewlyPrivileged && ((await probe.majorVersion()) ?? 0) >= 9)
     requirements.push(requirement('Sys.Modify', '/', preflightMessages.forPrivilegedContainer()));
   return missingPrivilegeFindings(requirements, probe);
 }

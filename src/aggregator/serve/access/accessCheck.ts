@@ -55,10 +55,10 @@ export class AccessCheck {
       this.#lockout.recordSuccess(client);
       return identity;
     }
-    const lockedS = this.#lockout.remainingLockoutS(client);
-    if (lockedS !== null) {
-      throw ReplyError.detail(429, `Too many failed attempts. Try again in ${lockedS} s.`, {
-        'retry-after': String(lockedS),
+    const lockoutS = this.#lockout.remainingLockoutS(client);
+    if (lockoutS !== null) {
+      throw ReplyError.detail(429, `Too many failed attempts. Try again in ${lockoutS} s.`, {
+        'retry-after': String(lockoutS),
       });
     }
     if (!this.#keys.isConfigured) {

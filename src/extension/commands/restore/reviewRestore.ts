@@ -36,10 +36,10 @@ export interface RestoreScope {
 
 type Choices = Pick<RestorePreviewRequest, 'vmid' | 'node' | 'storage' | 'overwrite'>;
 
-function optionsOf({ volume }: ListedBackup, { keepsMacs, isDisconnected }: RestoreFlags) {
+function optionsOf({ volume }: ListedBackup, { shouldKeepMacs, isDisconnected }: RestoreFlags) {
   return {
     backup: volume,
-    ...(keepsMacs ? { keep_mac_addresses: true } : {}),
+    ...(shouldKeepMacs ? { keep_mac_addresses: true } : {}),
     ...(isDisconnected ? { disconnect_network: true } : {}),
   };
 }

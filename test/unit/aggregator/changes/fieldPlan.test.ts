@@ -5,7 +5,7 @@ import { publicKey } from '../../../support/publicKey.ts';
 import { actorNamed, FakeCluster, settingsWith } from './fakeCluster.ts';
 
 type Kind = 'qemu' | 'lxc';
-type ChangeMode = 'make' | 'clone' | 'update';
+type ChangeMode = 'create' | 'clone' | 'update';
 
 /** A value for each field that differs from the current one. */
 const desired: Readonly<Record<string, unknown>> = {
@@ -46,12 +46,12 @@ const desired: Readonly<Record<string, unknown>> = {
 
 const base: Readonly<Record<Kind, Readonly<Record<ChangeMode, Readonly<Record<string, unknown>>>>>> = {
   qemu: {
-    make: { vmid: 140, node: 'pve1', name: 'web-4' },
+    create: { vmid: 140, node: 'pve1', name: 'web-4' },
     clone: { vmid: 140, node: 'pve1', name: 'web-4', template_vmid: 9000, full_clone: true },
     update: { vmid: 105, node: 'pve1' },
   },
   lxc: {
-    make: { vmid: 140, node: 'pve1', hostname: 'web-4', ostemplate: 'local:vztmpl/debian.tar.zst' },
+    create: { vmid: 140, node: 'pve1', hostname: 'web-4', ostemplate: 'local:vztmpl/debian.tar.zst' },
     clone: { vmid: 140, node: 'pve1', hostname: 'web-4', template_vmid: 9001, full_clone: true },
     update: { vmid: 202, node: 'pve1' },
   },
@@ -102,13 +102,13 @@ describe('the fields of a plan', () => {
   });
 
   for (const kind of ['qemu', 'lxc'] as const)
-    for (const mode of ['make', 'clone', 'update'] as const)
+    for (const mode of ['create', 'clone', 'update'] as const)
       it(`either change a call or are blocked by name (${mode}, ${kind})`, async () => {
         const { calls: before } = await planned(kind, mode, {});
         for (const [field, sample] of Object.entries(desired)) {
           const value = field === 'disks' && kind === 'qemu' ? [{ key: 'scsi1', value: 'ceph:1' }] : sample;
           // These values are already in the base payload, or are Proxmox's default.
-          if (field in base[kind][mode] || (field === 'unprivileged' && kind === 'lxc' && mode === 'make'))
+          if (field in base[kind][mode] || (field === 'unprivileged' && kind === 'lxc' && mode === 'create'))
             continue;
           // These are conditions for other fields.
           if (mode === 'update' && (field === 'expect' || (field === 'allow_pending' && kind === 'qemu')))
@@ -126,27 +126,32 @@ describe('the fields of a plan', () => {
     ['qemu', 'update', { iso: 'local:iso/debian-13.iso' }, 'iso'],
     ['qemu', 'update', { storage: 'nosuch' }, 'storage'],
     ['qemu', 'update', { swap: 256 }, 'swap'],
-    ['qemu', 'make', { swap: 256 }, 'swap'],
-    ['qemu', 'make', { rootfs: 'ceph:8' }, 'rootfs'],
-    ['qemu', 'make', { ostemplate: 'local:vztmpl/debian.tar.zst' }, 'ostemplate'],
-    ['qemu', 'make', { unprivileged: true }, 'unprivileged'],
-    ['qemu', 'make', { password: 'never shown' }, 'password'],
-    ['qemu', 'make', { full_clone: true }, 'full_clone'],
-    ['qemu', 'make', { disk_total_mb: 65_536 }, 'disk_total_mb'],
-    ['qemu', 'make', { storage: 'ceph', disk_gb: 8, disks: [{ key: 'scsi1', value: 'ceph:1' }] }, 'storage'],
-    ['qemu', 'make', { hostname: 'other-name' }, 'hostname'],
-    ['qemu', 'make', { memory: 1024, memory_mib: 2048 }, 'memory'],
-    ['qemu', 'make', { cloud_init: { network: { cidr: 24 } } }, 'cloud_init.network'],
+    ['qemu', 'create', { swap: 256 }, 'swap'],
+    ['qemu', 'create', { rootfs: 'ceph:8' }, 'rootfs'],
+    ['qemu', 'create', { ostemplate: 'local:vztmpl/debian.tar.zst' }, 'ostemplate'],
+    ['qemu', 'create', { unprivileged: true }, 'unprivileged'],
+    ['qemu', 'create', { password: 'never shown' }, 'password'],
+    ['qemu', 'create', { full_clone: true }, 'full_clone'],
+    ['qemu', 'create', { disk_total_mb: 65_536 }, 'disk_total_mb'],
     [
       'qemu',
-      'make',
+      'create',
+      { storage: 'ceph', disk_gb: 8, disks: [{ key: 'scsi1', value: 'ceph:1' }] },
+      'storage',
+    ],
+    ['qemu', 'create', { hostname: 'other-name' }, 'hostname'],
+    ['qemu', 'create', { memory: 1024, memory_mib: 2048 }, 'memory'],
+    ['qemu', 'create', { cloud_init: { network: { cidr: 24 } } }, 'cloud_init.network'],
+    [
+      'qemu',
+      'create',
       { cloud_init: { network: { ipconfig0: 'ip=dhcp', ip: '10.0.0.5' } } },
       'cloud_init.network',
     ],
     ['lxc', 'update', { password: 'never shown' }, 'password'],
     ['lxc', 'update', { cloud_init: desired.cloud_init }, 'cloud_init'],
-    ['lxc', 'make', { iso: 'local:iso/debian-13.iso' }, 'iso'],
-    ['lxc', 'make', { storage: 'ceph', rootfs: 'ceph:8', disk_gb: 9 }, 'disk_gb'],
+    ['lxc', 'create', { iso: 'local:iso/debian-13.iso' }, 'iso'],
+    ['lxc', 'create', { storage: 'ceph', rootfs: 'ceph:8', disk_gb: 9 }, 'disk_gb'],
   ];
   for (const [kind, mode, payload, field] of ignored)
     it(`are blocked when they have no effect: ${JSON.stringify(payload)} (${mode}, ${kind})`, async () => {
@@ -159,13 +164,13 @@ describe('the fields of a plan', () => {
     });
 
   it('require a storage for a new size, and compare a size with an existing disk', async () => {
-    assert.equal((await planned('lxc', 'make', { disk_gb: 8 })).reason, 'disk_without_storage');
+    assert.equal((await planned('lxc', 'create', { disk_gb: 8 })).reason, 'disk_without_storage');
     assert.equal((await planned('qemu', 'update', { disk_gb: 16 })).reason, 'disk_cannot_shrink');
     assert.equal((await planned('qemu', 'update', { disk_gb: 32 })).no_change, true);
   });
 
   it('accept hostname as the name of a VM', async () => {
-    const verdict = await planned('qemu', 'make', { name: undefined, hostname: 'web-9' });
+    const verdict = await planned('qemu', 'create', { name: undefined, hostname: 'web-9' });
     assert.equal(verdict.verdict, 'permitted');
     assert.match(verdict.calls, /"name":"web-9"/);
   });

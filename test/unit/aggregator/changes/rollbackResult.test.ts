@@ -24,7 +24,7 @@ describe('the result of a rollback', () => {
 
   const of = async (kind: 'qemu' | 'lxc', vmid: number): Promise<ApprovalRequestRecord> => {
     const live = await readLiveGuest(cluster.api, kind, vmid, 0);
-    assert.ok(!('gone' in live));
+    assert.ok(!('isDeleted' in live));
     const { snapshot, node } = live;
     return {
       ...{ kind, vmid, node, snapshot },
@@ -82,7 +82,7 @@ describe('the result of a rollback', () => {
   it('is not a failure when only the start failed', async () => {
     const record = await of('lxc', 201);
     const live = await readLiveGuest(cluster.api, 'lxc', 201, 0);
-    assert.ok(!('gone' in live));
+    assert.ok(!('isDeleted' in live));
     const result = (message: string) =>
       rollBackGuest.failureResult(record, live, { kind: 'task_failed', message }, cluster);
     assert.deepEqual(await result('CT 201 already running'), {

@@ -26,7 +26,7 @@ export const destroyGuest: GuardedAction = {
   privileges: ['VM.Allocate'],
   taskTypes: { qemu: ['qmdestroy'], lxc: ['vzdestroy'] },
   lock: 'destroyed',
-  tagsGuest: true,
+  shouldTagGuest: true,
 
   findTarget: () => Promise.resolve(null),
 

@@ -60,7 +60,7 @@ export interface GuardedAction {
   /** The lock that Proxmox leaves on a guest when the action is interrupted. */
   readonly lock: string;
   /** Whether the guest is tagged in Proxmox while the request is open. */
-  readonly tagsGuest: boolean;
+  readonly shouldTagGuest: boolean;
   /** Reads the snapshot or backup that the action targets, if it has one. Rejects with `HttpFailure` or `ChangeRejectedError`. */
   findTarget(cluster: IntentCluster, request: ActionRequest, live: LiveGuest): Promise<RequestTarget | null>;
   /** Returns what prevents requesting the action. */

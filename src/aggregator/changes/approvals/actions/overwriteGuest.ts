@@ -21,7 +21,7 @@ import { approvalRequestMessages } from '../approvalRequestMessages.ts';
 import { approvalFingerprint, type LiveGuest } from '../guestSnapshot.ts';
 import { approvedActionMessages } from './approvedActionMessages.ts';
 import { type ActionResult, type ActionSubject, type GuardedAction, unknownResult } from './guardedAction.ts';
-import { isOfOtherGuest, overwriteLosses } from './overwriteLosses.ts';
+import { isFromOtherGuest, overwriteLosses } from './overwriteLosses.ts';
 import { overwriteMessages } from './overwriteMessages.ts';
 
 /** The guarded action that restores a backup over an existing guest. */
@@ -66,7 +66,7 @@ export const overwriteGuest: GuardedAction = {
   privileges: ['VM.Backup'],
   taskTypes: { qemu: ['qmrestore'], lxc: ['vzrestore'] },
   lock: 'create',
-  tagsGuest: false,
+  shouldTagGuest: false,
 
   async findTarget({ api }, { node, backup: volume = '', storage = null }, live) {
     const opened = await inspectBackup(api, new ClusterProbe(api), node, volume);
@@ -83,7 +83,7 @@ export const overwriteGuest: GuardedAction = {
       size_bytes: listed.size_bytes,
       verification: listed.verification,
       guest_name: config.values.name ?? config.values.hostname ?? null,
-      is_of_other_guest: isOfOtherGuest(opened, live),
+      is_of_other_guest: isFromOtherGuest(opened, live),
       target_storage: targetStorageOf(opened, storage),
       fingerprint: fingerprintOf(opened),
     };

@@ -15,7 +15,7 @@ import { settingChanges } from './settingChanges.ts';
  * Returns whether a backup appears to be of an earlier guest with the same VMID, or of a guest in another cluster
  * that shares the storage. A container without network devices is compared by name.
  */
-export function isOfOtherGuest({ listed, config }: InspectedBackup, { snapshot }: LiveGuest): boolean {
+export function isFromOtherGuest({ listed, config }: InspectedBackup, { snapshot }: LiveGuest): boolean {
   const partsOf = (values: Readonly<Record<string, string>>): string[] =>
     (identityOf(listed.kind, values) ?? '')
       .split(' ')

@@ -33,7 +33,7 @@ export const rollBackGuest: GuardedAction = {
   privileges: ['VM.Snapshot', 'VM.Snapshot.Rollback'],
   taskTypes: { qemu: ['qmrollback'], lxc: ['vzrollback'] },
   lock: 'rollback',
-  tagsGuest: false,
+  shouldTagGuest: false,
 
   async findTarget({ api }, request) {
     const found = (await readSnapshots(api, request)).find(({ name }) => name === request.snapshot);
