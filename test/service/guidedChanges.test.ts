@@ -30,10 +30,10 @@ describe('the routes behind the guided flows', () => {
   };
 
   it('list templates first, and each image once with the nodes that have it', async () => {
-    const { sources, gaps } = creationSourcesSchema.parse(
+    const { sources, problems } = creationSourcesSchema.parse(
       (await ask('GET', '/creation-sources?kind=qemu')).body,
     );
-    assert.deepEqual(gaps, []);
+    assert.deepEqual(problems, []);
     assert.deepEqual(
       sources.map((source) => (source.type === 'template' ? source.vmid : source.nodes.join())),
       [900, 901, ...Array(5).fill('pve1,pve2,pve3')],

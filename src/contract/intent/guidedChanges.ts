@@ -23,7 +23,7 @@ export type CreationSource = z.infer<typeof creationSourceSchema>;
 export const creationSourcesSchema = z.object({
   sources: lenientRows(creationSourceSchema),
   /** One sentence for each storage whose files could not be listed. */
-  gaps: lenientRows(z.string()),
+  problems: lenientRows(z.string()),
 });
 export type CreationSources = z.infer<typeof creationSourcesSchema>;
 

@@ -19,13 +19,13 @@ export async function listCreationSources(probe: ClusterProbe, kind: GuestKind):
     .sort((a, b) => compareNatural(a.name ?? '', b.name ?? ''))
     .map(({ vmid, name, node }): CreationSource => ({ type: 'template', vmid, name, node }));
   const offline = new Set(nodes.filter(({ online }) => online !== true).map(({ name }) => name));
-  const gaps = new Set<string>();
+  const problems = new Set<string>();
   const files = new Map<string, { readonly sizeBytes: number | null; readonly nodes: string[] }>();
   const read = async (rows: readonly StorageFacts[]): Promise<void> => {
     const usable = rows.filter(({ available, node }) => available && !offline.has(node));
     const { node, storage } = usable[0] ?? rows[0] ?? { node: '', storage: '' };
     if (usable.length === 0) {
-      gaps.add(
+      problems.add(
         offline.has(node)
           ? guidedChangeMessages.nodeUnreachable({ node })
           : guidedChangeMessages.storageUnavailable({ storage, node }),
@@ -40,7 +40,7 @@ export async function listCreationSources(probe: ClusterProbe, kind: GuestKind):
         });
     } catch (error) {
       if (!(error instanceof HttpFailure)) throw error;
-      gaps.add(planFindingMessages.filesUnreadable({ storage, node, error: error.message }));
+      problems.add(planFindingMessages.filesUnreadable({ storage, node, error: error.message }));
     }
   };
   // A shared storage has the same files on every node, so one request is enough.
@@ -62,5 +62,5 @@ export async function listCreationSources(probe: ClusterProbe, kind: GuestKind):
         nodes: file.nodes.sort(compareNatural),
       }),
     );
-  return { sources: [...templates, ...images], gaps: [...gaps].sort(compareNatural) };
+  return { sources: [...templates, ...images], problems: [...problems].sort(compareNatural) };
 }

@@ -90,20 +90,26 @@ async function pickSource(
   { access, cluster, title }: Target,
   kind: GuestKind,
 ): Promise<CreationSource | undefined> {
-  const { sources, gaps } = await readForPrompt(access, messages.listingSources({ cluster }), (client, key) =>
-    client.creationSources(key, kind),
+  const { sources, problems } = await readForPrompt(
+    access,
+    messages.listingSources({ cluster }),
+    (client, key) => client.creationSources(key, kind),
   );
-  const gap = gaps.length === 0 ? null : messages.listIncomplete({ reason: plainText(gaps[0] ?? '') });
+  const incompleteNote =
+    problems.length === 0 ? null : messages.listIncomplete({ reason: plainText(problems[0] ?? '') });
   if (sources.length === 0)
     throw new UserFacingError(
-      joinSentences((kind === 'qemu' ? messages.noVmSources : messages.noContainerSources)({ cluster }), gap),
+      joinSentences(
+        (kind === 'qemu' ? messages.noVmSources : messages.noContainerSources)({ cluster }),
+        incompleteNote,
+      ),
     );
   const items = sources.map((source) => {
     const { name, location } = describeSource(source);
     return { label: escapeIcons(name), description: escapeIcons(location), source };
   });
   const prompt = kind === 'qemu' ? messages.selectVmSource() : messages.selectContainerSource();
-  const placeHolder = gap === null ? prompt : `${prompt}. ${gap}`;
+  const placeHolder = incompleteNote === null ? prompt : `${prompt}. ${incompleteNote}`;
   return (await showQuickPick(items, { title, placeHolder, matchOnDescription: true }))?.source;
 }
 

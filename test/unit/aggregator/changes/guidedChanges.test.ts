@@ -115,9 +115,9 @@ describe('guided changes', () => {
           ? Promise.reject(new HttpFailure('timeout', 'pve1', 'no answer'))
           : cluster.api.get(path),
     };
-    const { sources, gaps } = await listCreationSources(new ClusterProbe(api), 'qemu');
+    const { sources, problems } = await listCreationSources(new ClusterProbe(api), 'qemu');
     assert.deepEqual(sources, [{ type: 'template', vmid: 9000, name: 'debian', node: 'pve1' }]);
-    assert.match(gaps.join(), messagePattern(planFindingMessages.filesUnreadable, { storage: 'local' }));
+    assert.match(problems.join(), messagePattern(planFindingMessages.filesUnreadable, { storage: 'local' }));
   });
 
   describe('an edit', () => {
