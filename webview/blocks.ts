@@ -62,7 +62,7 @@ export function renderBlock(block: Block | TableChange, level = 2): TemplateResu
       return html`<div class="columns">${block.blocks.map((child) => html`<div>${renderBlock(child, level)}</div>`)}</div>`;
     case 'choices':
       return renderChoices(block);
-    case 'picture':
+    case 'diagram':
       return renderDiagram(block);
     case 'section':
       return renderSection(block, level);

@@ -19,7 +19,7 @@ export function renderChoices({ name, legend, form, options }: ChoicesBlock): Te
       )}</select></span>`;
   return html`<fieldset class="choices"><legend>${legend}</legend>${options.map(
     ({ value, label, isSelected }) =>
-      html`<label><input type=${form === 'one' ? 'radio' : 'checkbox'} name=${name} .checked=${live(isSelected)}
+      html`<label><input type=${form === 'single' ? 'radio' : 'checkbox'} name=${name} .checked=${live(isSelected)}
         @change=${() => choose(value)}>${label}</label>`,
   )}</fieldset>`;
 }

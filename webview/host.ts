@@ -50,7 +50,7 @@ export function listen(show: (message: HostToPageMessage) => void): void {
       show(data);
       setStaleWarning(false);
     } catch (error) {
-      send({ type: 'undrawn', reason: String(error).slice(0, 400) });
+      send({ type: 'renderFailed', reason: String(error).slice(0, 400) });
       setStaleWarning(true);
     }
   });

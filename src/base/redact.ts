@@ -69,7 +69,7 @@ function valuePatternFor({ name, isQuoted, separator }: Setting): RegExp | null 
   const certainty = classifySecretSuffix(name);
   if (certainty === null) return null;
   if (isQuoted) return quotedValuePattern;
-  return certainty === 'name' ? afterColon : randomTokenPattern;
+  return certainty === 'definite' ? afterColon : randomTokenPattern;
 }
 
 /**

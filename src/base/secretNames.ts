@@ -41,9 +41,9 @@ export function isSecretSetting(name: string): boolean {
  * Classifies the `name` of a `name: value` pair in a sentence: a definite secret name, a word that may be one, or
  * neither.
  */
-export function classifySecretSuffix(name: string): 'name' | 'word' | null {
-  if (definiteSecretSuffix.test(name)) return 'name';
-  return possibleSecretSuffix.test(name) ? 'word' : null;
+export function classifySecretSuffix(name: string): 'definite' | 'possible' | null {
+  if (definiteSecretSuffix.test(name)) return 'definite';
+  return possibleSecretSuffix.test(name) ? 'possible' : null;
 }
 
 /** The maximum length of a searched text. It limits the memory that regular expressions need for backtracking. */

@@ -284,7 +284,7 @@ export interface ChoicesBlock {
   readonly name: string;
   readonly legend: string;
   /** Radio buttons, checkboxes or a drop-down list. */
-  readonly form: 'one' | 'several' | 'list';
+  readonly form: 'single' | 'multiple' | 'list';
   readonly options: readonly Choice[];
 }
 
@@ -296,7 +296,7 @@ export interface Choice {
 
 /** A before-and-after diagram in columns. The page's text serves as its alternative for screen readers. */
 export interface DiagramBlock {
-  readonly kind: 'picture';
+  readonly kind: 'diagram';
   /** A heading for the columns, such as "Nodes". */
   readonly caption: string;
   readonly columns: readonly DiagramColumn[];
@@ -468,7 +468,7 @@ export const pageToHostSchema = z.discriminatedUnion('type', [
   /** The page has loaded and is waiting for content. */
   z.strictObject({ type: z.literal('ready') }),
   /** The page failed to render its content. */
-  z.strictObject({ type: z.literal('undrawn'), reason: z.string().max(400) }),
+  z.strictObject({ type: z.literal('renderFailed'), reason: z.string().max(400) }),
   z.strictObject({ type: z.literal('more') }),
   z.strictObject({ type: z.literal('action'), action: pageActionSchema }),
 ]);

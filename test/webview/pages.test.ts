@@ -282,7 +282,7 @@ describe('the HA tab', () => {
     const oldNotice = shown.page.getByRole('alert').filter({ hasText: webviewMessages.renderFailed() });
     const whole = new HaStatusHarness(harness.model, 'cluster:c0.prod').send(builtAtMs);
     await shown.post({ ...whole, blocks: [{ id: 'x', kind: 'list' }] });
-    assert.match(shown.errors.join(), /^undrawn: TypeError/);
+    assert.match(shown.errors.join(), /^renderFailed: TypeError/);
     assert.equal((await rowIds()).length, 12);
     assert.equal(await oldNotice.count(), 1);
     await shown.post(whole);

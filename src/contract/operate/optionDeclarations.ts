@@ -39,12 +39,12 @@ export interface FlagButton {
 
 /** An option that takes several of the values that the aggregator lists. */
 export interface TextListOption extends BaseOption, TextValidation {
-  readonly type: 'texts';
+  readonly type: 'textList';
 }
 
 /** An option that takes one of a fixed set of values. */
 export interface EnumOption extends BaseOption {
-  readonly type: 'word';
+  readonly type: 'enum';
   readonly values: readonly string[];
 }
 
@@ -59,9 +59,9 @@ export type OptionDeclarations = Readonly<Record<string, OptionDeclaration>>;
 
 type ValueOf<Option> = Option extends { readonly type: 'flag' }
   ? boolean
-  : Option extends { readonly type: 'texts' }
+  : Option extends { readonly type: 'textList' }
     ? readonly string[]
-    : Option extends { readonly type: 'word'; readonly values: readonly (infer Value)[] }
+    : Option extends { readonly type: 'enum'; readonly values: readonly (infer Value)[] }
       ? Value
       : string;
 

@@ -21,9 +21,9 @@ function valueSchema(option: OptionDeclaration): z.ZodType {
   switch (option.type) {
     case 'text':
       return textSchema(option);
-    case 'texts':
+    case 'textList':
       return z.array(textSchema(option)).min(1).max(100);
-    case 'word':
+    case 'enum':
       return z.enum(option.values);
     case 'flag':
       return z.boolean();

@@ -31,8 +31,8 @@ export type OperationBlocker =
   | { readonly code: 'guest_locked'; readonly lock: string };
 
 interface Requirements {
-  /** `ofHa`: only for an HA guest. */
-  readonly quorum: 'always' | 'ofHa' | 'never';
+  /** `ifManaged`: only for an HA guest. */
+  readonly quorum: 'always' | 'ifManaged' | 'never';
   readonly needsNode?: boolean;
   /**
    * `always`: HA performs the operation. `ifManaged`: Proxmox forwards it to HA for an HA guest, unless HA is
@@ -86,7 +86,7 @@ export function operationBlocker(
   const isHaInControl = guest?.isHaManaged === true && disarmed?.mode !== 'ignore';
   if (needsNode === true && guest?.offlineNode != null)
     return { code: 'node_offline', node: guest.offlineNode };
-  if (isQuorate === false && (quorum === 'always' || (quorum === 'ofHa' && isHaInControl)))
+  if (isQuorate === false && (quorum === 'always' || (quorum === 'ifManaged' && isHaInControl)))
     return { code: 'no_quorum' };
   if (isBlockedByHaError === true && guest?.haState === 'error' && disarmed?.mode !== 'ignore')
     return { code: 'ha_error' };

@@ -99,7 +99,7 @@ export class PagePanel implements Disposable {
       case 'more':
         this.#send();
         return;
-      case 'undrawn':
+      case 'renderFailed':
         logger.warn('A page failed to render', { viewType, reason: parsed.reason });
         return;
       case 'action':

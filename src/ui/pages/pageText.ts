@@ -92,7 +92,7 @@ function blockLines(block: Block | ContentBlock): string[] {
       return factLines(block.facts).map((line) => `- ${line}`);
     case 'strips':
       return block.strips.map((strip) => `- ${strip.text}`);
-    case 'picture':
+    case 'diagram':
       return block.columns.map(({ title, state }) => `- ${title}: ${state.label}`);
     case 'list':
       return block.rows.map(

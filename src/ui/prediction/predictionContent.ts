@@ -100,7 +100,7 @@ export function predictionContent(
       ...list('timeline', messages.timeline(), timeline, true),
       {
         ...section('picture', messages.beforeAndAfter(), {
-          kind: 'picture',
+          kind: 'diagram',
           caption: commonMessages.nodes(),
           columns: columns.map(({ node, isOffline, state, before, after }) => ({
             title: node,
@@ -136,7 +136,13 @@ function nodeChoices(
     isSelected: nodes.includes(node),
   }));
   if (mode === 'maintenance')
-    return { kind: 'choices', name: 'node', legend: messages.selectMaintenanceNode(), form: 'one', options };
+    return {
+      kind: 'choices',
+      name: 'node',
+      legend: messages.selectMaintenanceNode(),
+      form: 'single',
+      options,
+    };
   return {
     kind: 'choices',
     name: 'node',
@@ -144,7 +150,7 @@ function nodeChoices(
       offline.length === 0
         ? messages.selectFailedNodes()
         : messages.selectFurtherNodes(nodeListParams(offline)),
-    form: 'several',
+    form: 'multiple',
     options: options.filter(({ value }) => !offline.includes(value)),
   };
 }

@@ -205,7 +205,7 @@ let state;
 window.acquireVsCodeApi = () => ({
   postMessage: (message) => {
     window.sentMessages.push(message);
-    if (message.type === 'undrawn') window.reportPageError('undrawn: ' + message.reason);
+    if (message.type === 'renderFailed') window.reportPageError('renderFailed: ' + message.reason);
   },
   getState: () => state,
   setState: (next) => { state = next; window.savedState = next; return next; },

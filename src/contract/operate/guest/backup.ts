@@ -18,7 +18,7 @@ export const backup = declareGuestOperation({
       autoSelectsOnlyChoice: true,
     },
     mode: {
-      type: 'word',
+      type: 'enum',
       values: ['snapshot', 'suspend', 'stop'],
       description: guestOperationMessages.backupModeOption(),
       isOptional: true,

@@ -75,10 +75,10 @@ export interface GuestOperationDeclaration<
   /** Guest locks that the operation ignores. */
   readonly ignoredLocks?: 'any' | 'suspended';
   /**
-   * `never`: works without quorum. `ofHa`: needs quorum only for a guest that HA manages. By default, quorum is
+   * `never`: works without quorum. `ifManaged`: needs quorum only for a guest that HA manages. By default, quorum is
    * always needed.
    */
-  readonly needsQuorum?: 'never' | 'ofHa';
+  readonly needsQuorum?: 'never' | 'ifManaged';
   /**
    * Proxmox forwards the operation to HA for an HA guest, so it fails while HA is frozen or the guest is in the error
    * state.

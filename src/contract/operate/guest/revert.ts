@@ -13,7 +13,7 @@ export const revert = declareGuestOperation({
   menu: null,
   options: {
     settings: {
-      type: 'texts',
+      type: 'textList',
       description: guestOperationMessages.revertSettingsOption(),
       validate: (key) =>
         /^[a-z][a-z0-9_-]{1,39}$/.test(key) ? null : guestOperationMessages.invalidSettingName(),

@@ -105,7 +105,7 @@ async function promptForOption(
       });
       return text?.trim();
     }
-    case 'texts': {
+    case 'textList': {
       const rows = await list();
       const chosen = await showMultiQuickPick(
         rows.map((row) => ({ ...row, picked: true })),
@@ -113,7 +113,7 @@ async function promptForOption(
       );
       return chosen === undefined || chosen.length === 0 ? undefined : chosen.map(({ value }) => value);
     }
-    case 'word':
+    case 'enum':
       return pickName(option.values, pickOptions);
     case 'flag': {
       const chosen = await pickName(
