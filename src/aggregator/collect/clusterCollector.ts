@@ -251,7 +251,7 @@ export class ClusterCollector {
       await this.ceph.pollForPrediction();
       const { record } = this.ceph;
       const offline = this.#records.nodes.filter(({ online }) => online === false).map(({ name }) => name);
-      if (record === null || !cephIoOf(record).isIndispensable([...lostNodes, ...offline])) return;
+      if (record === null || !cephIoOf(record).dependsOnNodes([...lostNodes, ...offline])) return;
       this.localResources.trackRunningGuests(this.#records);
       const unread = this.#records.guests.filter(({ ties }) => ties === null).map(({ vmid }) => vmid);
       await this.localResources.ensure(unread, timeoutMs);

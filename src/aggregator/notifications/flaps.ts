@@ -1,10 +1,10 @@
 import type { FleetAlarm } from '../../contract/model/fleetAlarm.ts';
-import { fenceS } from '../../ha/prediction/haTimings.ts';
+import { fenceTimeS } from '../../ha/prediction/haTimings.ts';
 
 /** Recognizes the brief departures of a flapping node. They belong to the incident of its flapping warning. */
 
 /** A node that stays away for this long is fenced, so its guests are down. */
-export const maxFlapMs = fenceS * 1_000;
+export const maxFlapMs = fenceTimeS * 1_000;
 
 /** Whether an alarm is the warning about a flapping node. */
 export function isFlappingWarning({ kind }: FleetAlarm): boolean {

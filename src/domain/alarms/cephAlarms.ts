@@ -104,7 +104,7 @@ function degradedAlarms(input: AlarmContext, ceph: Ceph): Alarm[] {
     .map(({ name }) => name);
   const indispensable = nodes
     .map(({ name }) => name)
-    .filter((name) => !offline.includes(name) && cephIoOf(ceph).isIndispensable([name, ...offline]))
+    .filter((name) => !offline.includes(name) && cephIoOf(ceph).dependsOnNodes([name, ...offline]))
     .sort();
   const isExpected =
     hosts.length === 0
@@ -140,7 +140,7 @@ function noSpareAlarms(input: AlarmContext, ceph: Ceph): Alarm[] {
   const io = cephIoOf(ceph);
   const nodes = [...source.index(entry.id).ids.node]
     .flatMap((id) => source.node(id)?.name ?? [])
-    .filter((name) => io.isIndispensable([name]))
+    .filter((name) => io.dependsOnNodes([name]))
     .sort();
   if (nodes.length === 0 || degradedState(ceph, []) !== null) return [];
   const blocks = ownStorages(ceph).flatMap((storage) => {

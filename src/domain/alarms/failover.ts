@@ -1,5 +1,5 @@
 import { type CountdownMark, countdownText } from '../../contract/countdown.ts';
-import { fenceS, recoveryAfterTakeoverS, recoveryS } from '../../ha/prediction/haTimings.ts';
+import { fenceTimeS, recoveryTimeAfterTakeoverS, recoveryTimeS } from '../../ha/prediction/haTimings.ts';
 import type { ClusterEntry } from '../model/connectedRecords.ts';
 import { isRecoverable } from '../states/haResourceStates.ts';
 import { isMaintenanceRequested, isNodeOffline, isOutageStartKnown } from '../states/nodeStates.ts';
@@ -30,7 +30,7 @@ const maxOverdueMs = 60_000;
  * Seconds from a clean shutdown to the restart of the node's guests. The node has released its locks, so the manager only waits
  * until it has been offline for a minute. The new node then needs one round of its own.
  */
-const recoveryAfterShutdownS = fenceS + 10;
+const recoveryAfterShutdownS = fenceTimeS + 10;
 
 /**
  * Returns the failover of an offline node, or `null` if none is in progress: the outage is expected, HA is disarmed,
@@ -70,8 +70,8 @@ export function failoverOf(model: AlarmSource, entry: ClusterEntry, nodeId: stri
       },
     };
   }
-  const fenceAtMs = sinceMs + (outage.wasMaster ? recoveryAfterTakeoverS : fenceS) * 1000;
-  const recoveryAtMs = sinceMs + (outage.wasMaster ? recoveryAfterTakeoverS : recoveryS) * 1000;
+  const fenceAtMs = sinceMs + (outage.wasMaster ? recoveryTimeAfterTakeoverS : fenceTimeS) * 1000;
+  const recoveryAtMs = sinceMs + (outage.wasMaster ? recoveryTimeAfterTakeoverS : recoveryTimeS) * 1000;
   return {
     ...common,
     fence:

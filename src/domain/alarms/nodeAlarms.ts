@@ -2,7 +2,7 @@ import { formatCoarseDuration } from '../../base/format.ts';
 import { joinSentences } from '../../base/text.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import { timedText } from '../../contract/timedText.ts';
-import { fenceS } from '../../ha/prediction/haTimings.ts';
+import { fenceTimeS } from '../../ha/prediction/haTimings.ts';
 import { flappingDepartures, stableAfterMs } from '../model/nodeDepartures.ts';
 import { isOutagePlanned, type NodeOutage, plannedOutageMs } from '../model/nodeOutages.ts';
 import { isMaintenanceRequested, isNodeOffline, isOutageStartKnown } from '../states/nodeStates.ts';
@@ -54,7 +54,7 @@ function offlineNodeAlarm(input: AlarmContext, id: string, node: ClusterNode, ou
   const sinceMs =
     node.lostSinceMs === null ? outage.seenMs : source.toLocalTime(entry.connection.id, node.lostSinceMs);
   const isOverdue = outage.plannedUntilMs !== null;
-  const isBeforeFencing = node.haState !== 'fence' && nowMs - sinceMs < fenceS * 1000;
+  const isBeforeFencing = node.haState !== 'fence' && nowMs - sinceMs < fenceTimeS * 1000;
   const mayBeRunning = !isOverdue && isBeforeFencing && isLinkSuspect(input, id, node);
   // An isolated node without HA resources has no active watchdog, so it keeps running.
   const willBeFenced = affected.managed.size + moved.all > 0 || outage.wasMaster;

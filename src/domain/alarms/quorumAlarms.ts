@@ -3,7 +3,7 @@ import { compareNatural } from '../../base/text.ts';
 import type { Quorum } from '../../contract/model/cluster.ts';
 import type { ActionButton } from '../../contract/panels.ts';
 import { timedText } from '../../contract/timedText.ts';
-import { fenceS } from '../../ha/prediction/haTimings.ts';
+import { fenceTimeS } from '../../ha/prediction/haTimings.ts';
 import { votesForQuorum } from '../../ha/quorumMargin.ts';
 import { blockedState } from '../states/cephStates.ts';
 import { isRecoverable } from '../states/haResourceStates.ts';
@@ -209,7 +209,7 @@ function fencingPhase(
   const reportMs = node.lrm.timestampS * 1000;
   if (node.uptimeS && (entry.record.sections.resources.readAtMs ?? 0) - node.uptimeS * 1000 > reportMs)
     return 'booted';
-  const isOverdue = nowMs - source.toLocalTime(entry.connection.id, reportMs) > fenceS * 1000;
+  const isOverdue = nowMs - source.toLocalTime(entry.connection.id, reportMs) > fenceTimeS * 1000;
   return isOverdue && node.lrm.state === 'silent' ? 'overdue' : 'pending';
 }
 

@@ -19,45 +19,47 @@ export function chanceOfTooFewCopies(
 ): number {
   let surviving: Distribution = [1];
   for (const selection of rule) {
-    const wanted = size - (surviving.length - 1);
+    const maxCopies = size - (surviving.length - 1);
     const steps = selection.steps.map(({ type, count }) => ({
       type,
       count: count > 0 ? count : size + count,
     }));
-    surviving = combine(surviving, survivorsOf(steps, wanted, selectedOsds(selection, osds)));
+    surviving = combine(surviving, survivorsOf(steps, maxCopies, selectedOsds(selection, osds)));
   }
   return sum(surviving.slice(0, needed)) / sum(surviving);
 }
 
-/** Returns the chances for up to `wanted` copies that these steps place. All counts of the steps are absolute. */
+/** Returns the chances for up to `maxCopies` copies that these steps place. All counts of the steps are absolute. */
 function survivorsOf(
-  [step, ...deeper]: CrushSelection['steps'],
-  wanted: number,
+  [step, ...remainingSteps]: CrushSelection['steps'],
+  maxCopies: number,
   osds: readonly OsdTally[],
 ): Distribution {
-  if (wanted <= 0) return [1];
+  if (maxCopies <= 0) return [1];
   if (step === undefined)
     return normalize([sum(osds.map(({ dead }) => dead)), sum(osds.map(({ alive }) => alive))]);
   const buckets = step.type === 'osd' ? osds.flatMap(splitIntoOsds) : groupByBucket(osds, step.type);
-  const perBucket = deeper.reduce((product, { count }) => product * Math.max(1, count), 1);
-  const copies = Math.min(wanted, perBucket * Math.max(0, Math.min(step.count, buckets.length)));
+  const perBucket = remainingSteps.reduce((product, { count }) => product * Math.max(1, count), 1);
+  const copies = Math.min(maxCopies, perBucket * Math.max(0, Math.min(step.count, buckets.length)));
   const rest = copies % perBucket;
   // By the number of buckets chosen so far. The second list also has the bucket that gets the remaining copies.
-  let [whole, withRest]: [Distribution[], Distribution[]] = [[[1]], []];
-  const wholeCount = (copies - rest) / perBucket;
+  let [fullBucketsOnly, withPartialBucket]: [Distribution[], Distribution[]] = [[[1]], []];
+  const fullBucketCount = (copies - rest) / perBucket;
   for (const members of buckets) {
     const weight = sum(members.map(({ alive, dead }) => alive + dead));
     const weightedDistribution = (count: number): Distribution =>
-      survivorsOf(deeper, count, members).map((chance) => chance * weight);
-    const [asWhole, asRest] = [weightedDistribution(perBucket), weightedDistribution(rest)];
+      survivorsOf(remainingSteps, count, members).map((chance) => chance * weight);
+    const [fullBucket, partialBucket] = [weightedDistribution(perBucket), weightedDistribution(rest)];
     const extend = (chosen: readonly Distribution[]): Distribution[] =>
-      Array.from({ length: wholeCount + 1 }, (_, count) =>
-        add(chosen[count] ?? [], combine(chosen[count - 1] ?? [], asWhole)),
+      Array.from({ length: fullBucketCount + 1 }, (_, count) =>
+        add(chosen[count] ?? [], combine(chosen[count - 1] ?? [], fullBucket)),
       );
-    withRest = extend(withRest).map((known, count) => add(known, combine(whole[count] ?? [], asRest)));
-    whole = extend(whole);
+    withPartialBucket = extend(withPartialBucket).map((known, count) =>
+      add(known, combine(fullBucketsOnly[count] ?? [], partialBucket)),
+    );
+    fullBucketsOnly = extend(fullBucketsOnly);
   }
-  return normalize((rest === 0 ? whole : withRest)[wholeCount] ?? [1]);
+  return normalize((rest === 0 ? fullBucketsOnly : withPartialBucket)[fullBucketCount] ?? [1]);
 }
 
 function splitIntoOsds({ group, alive, dead }: OsdTally): OsdTally[][] {

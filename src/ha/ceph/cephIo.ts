@@ -4,15 +4,15 @@ import { categoryOf } from './cephChecks.ts';
 import { cephMessages } from './cephMessages.ts';
 import {
   blocks,
-  continues,
   explainMissingStatus,
   type IoVerdict,
+  ioContinues,
   missing,
   unknown,
   worstVerdict,
 } from './ioVerdict.ts';
 import { countPgs } from './pgStates.ts';
-import { type IsLost, namesPool, PoolIo } from './poolIo.ts';
+import { concernsPool, type HostLossPredicate, PoolIo } from './poolIo.ts';
 
 /** The checks that Ceph raises while a CephFS has a rank without a metadata server. */
 const filesystemDownChecks: ReadonlySet<string> = new Set(['MDS_ALL_DOWN', 'FS_WITH_FAILED_MDS']);
@@ -56,7 +56,7 @@ export class CephIo {
   current(storage: CephStorage, offline: ReadonlySet<string>): IoVerdict {
     if (storage.isExternal === true) return unknown(externalCaveat(storage));
     const gap = explainMissingStatus(this.#ceph);
-    const reported = this.#ofStorage(storage, (pools, pool) => pools.current(pool));
+    const reported = this.#storageVerdict(storage, (pools, pool) => pools.current(pool));
     if (gap === null) return reported;
     if (this.hasLostMonitorQuorum(offline))
       return blocks(
@@ -74,15 +74,15 @@ export class CephIo {
   /** Returns whether a storage serves I/O without these nodes. Pass the nodes that are already offline too. */
   afterFailure(storage: CephStorage, lost: ReadonlySet<string>): IoVerdict {
     const verdict = this.redundancyAfterFailure(storage, lost);
-    const isOwnAndSafe = verdict.io === 'continues' && storage.isExternal !== true;
-    const reason = isOwnAndSafe ? explainUnknownProblem(this.#ceph) : null;
+    const isInternalAndSafe = verdict.io === 'continues' && storage.isExternal !== true;
+    const reason = isInternalAndSafe ? explainUnknownProblem(this.#ceph) : null;
     return reason === null ? verdict : unknown(reason);
   }
 
   /** Like {@link afterFailure}, but ignores health checks that this version cannot interpret. */
   redundancyAfterFailure(storage: CephStorage, lost: ReadonlySet<string>): IoVerdict {
     if (storage.isExternal === true) return { io: 'continues', why: externalCaveat(storage) };
-    const best = this.#without(storage, (node) => node !== null && lost.has(node));
+    const best = this.#verdictWithout(storage, (node) => node !== null && lost.has(node));
     const { monitors, osds, metadataServers } = this.#ceph;
     const hasUnknownHost = [monitors, osds, metadataServers].some((daemons) =>
       daemons?.some(({ node }) => node === null),
@@ -90,14 +90,14 @@ export class CephIo {
     if (best.io !== 'continues') return best;
     if (
       hasUnknownHost &&
-      this.#without(storage, (node) => node === null || lost.has(node)).io !== 'continues'
+      this.#verdictWithout(storage, (node) => node === null || lost.has(node)).io !== 'continues'
     )
       return unknown(cephMessages.hostsUnknown());
-    return continues;
+    return ioContinues;
   }
 
   /** Returns whether guest disks would block or be unsafe without these nodes. */
-  isIndispensable(nodes: readonly string[]): boolean {
+  dependsOnNodes(nodes: readonly string[]): boolean {
     const key = JSON.stringify(nodes);
     const lost = new Set(nodes);
     const result =
@@ -115,21 +115,24 @@ export class CephIo {
     if (status === null || !storages.some(({ holdsDisks, isExternal }) => holdsDisks && isExternal !== true))
       return false;
     const isUnclean = status.pgs?.some(({ state }) => !state.startsWith('active+clean')) ?? true;
-    return status.health !== 'ok' || isUnclean || [...nodes].some((node) => this.isIndispensable([node]));
+    return status.health !== 'ok' || isUnclean || [...nodes].some((node) => this.dependsOnNodes([node]));
   }
 
-  #without(storage: CephStorage, isLost: IsLost): IoVerdict {
+  #verdictWithout(storage: CephStorage, isLost: HostLossPredicate): IoVerdict {
     const gap = explainMissingStatus(this.#ceph);
     return worstVerdict([
       ...(gap === null ? [] : [unknown(gap)]),
       this.#monitorsWithout(isLost),
-      this.#ofStorage(storage, (pools, pool) => pools.afterFailure(pool, isLost)),
-      storage.type === 'cephfs' ? this.#metadataServersWithout(isLost) : continues,
+      this.#storageVerdict(storage, (pools, pool) => pools.afterFailure(pool, isLost)),
+      storage.type === 'cephfs' ? this.#metadataServersWithout(isLost) : ioContinues,
     ]);
   }
 
   /** Combines the verdicts of the pools that a storage needs. */
-  #ofStorage(storage: CephStorage, judge: (pools: PoolIo, pool: CephPool) => IoVerdict): IoVerdict {
+  #storageVerdict(
+    storage: CephStorage,
+    evaluatePool: (pools: PoolIo, pool: CephPool) => IoVerdict,
+  ): IoVerdict {
     const [ceph, pools] = [this.#ceph, this.#pools];
     if (pools === null) return unknown(cephMessages.notLoaded());
     if (storage.type === 'cephfs' && this.#isFilesystemDown(storage))
@@ -141,13 +144,13 @@ export class CephIo {
           const pool = ceph.pools?.find((candidate) => candidate.name === name);
           return pool === undefined
             ? unknown(cephMessages.poolMissing({ pool: sanitizeName(name) }))
-            : judge(pools, pool);
+            : evaluatePool(pools, pool);
         }),
       );
     // The storage uses some of these pools, so a verdict that all of them share is still certain.
     const verdicts = ceph.pools
       .filter(({ applications }) => applications.length === 0 || applications.includes(storage.type))
-      .map((pool) => judge(pools, pool));
+      .map((pool) => evaluatePool(pools, pool));
     const worst = worstVerdict(verdicts);
     if (verdicts.length > 0 && verdicts.every(({ io }) => io === worst.io)) return worst;
     const part = storage.isExternal === null ? 'storages' : 'filesystems';
@@ -167,12 +170,17 @@ export class CephIo {
   #isFilesystemDown({ pools }: CephStorage): boolean {
     return (this.#ceph.status?.checks ?? []).some(
       (check) =>
-        filesystemDownChecks.has(check.code) && (pools?.some((name) => namesPool(check, { name })) ?? true),
+        filesystemDownChecks.has(check.code) &&
+        (pools?.some((name) => concernsPool(check, { name })) ?? true),
     );
   }
 
   /** The monitors need a majority of their own. Corosync's votes and its quorum device do not count. */
-  #countMonitors(isLost: IsLost): { readonly total: number; readonly left: number; readonly needed: number } {
+  #countMonitors(isLost: HostLossPredicate): {
+    readonly total: number;
+    readonly left: number;
+    readonly needed: number;
+  } {
     const monitors = this.#ceph.monitors ?? [];
     return {
       total: monitors.length,
@@ -181,23 +189,23 @@ export class CephIo {
     };
   }
 
-  #monitorsWithout(isLost: IsLost): IoVerdict {
+  #monitorsWithout(isLost: HostLossPredicate): IoVerdict {
     const counts = this.#countMonitors(isLost);
     if (counts.total > 0 && counts.left < counts.needed)
       return blocks(cephMessages.monitorsLoseQuorum(counts));
     return counts.total === 0 || this.#ceph.monitors?.some(({ isInQuorum }) => isInQuorum === null)
       ? missing(this.#ceph, 'monitors', cephMessages.monitorsMissing())
-      : continues;
+      : ioContinues;
   }
 
-  #metadataServersWithout(isLost: IsLost): IoVerdict {
+  #metadataServersWithout(isLost: HostLossPredicate): IoVerdict {
     const servers = this.#ceph.metadataServers;
     if (servers === null)
       return missing(this.#ceph, 'metadataServers', cephMessages.metadataServersMissing());
     const ranks = servers.filter(({ isStandby }) => !isStandby).length;
     return servers.filter(({ node }) => !isLost(node)).length < ranks
       ? blocks(cephMessages.noStandbyMetadataServer())
-      : continues;
+      : ioContinues;
   }
 }
 

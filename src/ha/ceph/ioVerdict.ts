@@ -11,7 +11,7 @@ export interface IoVerdict {
   readonly blockChance?: number | undefined;
 }
 
-export const continues: IoVerdict = { io: 'continues', why: null };
+export const ioContinues: IoVerdict = { io: 'continues', why: null };
 
 export function blocks(why: string): IoVerdict {
   return { io: 'blocks', why };
@@ -26,7 +26,12 @@ const negligibleChance = 0.001;
  * @param chance the chance that one group is affected.
  * @param certain the reason if the block is certain.
  */
-export function blocksByChance(chance: number, pgCount: number, pool: string, certain: string): IoVerdict {
+export function verdictForBlockChance(
+  chance: number,
+  pgCount: number,
+  pool: string,
+  certain: string,
+): IoVerdict {
   const chanceOfNone = (1 - chance) ** pgCount;
   if (chanceOfNone < negligibleChance) return blocks(certain);
   const blockChance = Math.round((1 - chanceOfNone) * 1_000) / 1_000;
@@ -69,7 +74,7 @@ const ranks: Readonly<Record<IoVerdict['io'], number>> = { continues: 0, unknown
 /** Returns the first of the most severe verdicts. */
 export function worstVerdict(verdicts: readonly IoVerdict[]): IoVerdict {
   const rankOf = ({ io, blockChance = 0 }: IoVerdict): number => ranks[io] + blockChance;
-  return verdicts.reduce((worst, next) => (rankOf(next) > rankOf(worst) ? next : worst), continues);
+  return verdicts.reduce((worst, next) => (rankOf(next) > rankOf(worst) ? next : worst), ioContinues);
 }
 
 /** Returns why the Ceph status is not current, or `null` if it is. */

@@ -4,12 +4,12 @@ import { chanceOfTooFewCopies } from './blockChance.ts';
 import { cephMessages } from './cephMessages.ts';
 import {
   blocks,
-  blocksByChance,
-  continues,
   type IoVerdict,
+  ioContinues,
   isBlockExpected,
   missing,
   unknown,
+  verdictForBlockChance,
   worstVerdict,
 } from './ioVerdict.ts';
 import { countPgs, type PgCounts } from './pgStates.ts';
@@ -18,9 +18,9 @@ import { isUsedByAnyRule, isUsedByRule, type OsdTally, survivingCopies } from '.
 /** Determines whether a Ceph pool serves I/O, now and after given nodes fail. */
 
 /** Decides whether a daemon on a host has stopped. The host is `null` if it is unknown. */
-export type IsLost = (node: string | null) => boolean;
+export type HostLossPredicate = (node: string | null) => boolean;
 
-const noneLost: IsLost = () => false;
+const noHostLost: HostLossPredicate = () => false;
 
 /**
  * Judges the I/O of the pools of one Ceph cluster, now and without some nodes. Ceph's overall health is ignored,
@@ -30,13 +30,13 @@ export class PoolIo {
   readonly #ceph: Ceph;
   readonly #status: CephStatus;
   readonly #pgs: PgCounts | null;
-  readonly #copiesNow: ReadonlyMap<CephPool, number | null>;
+  readonly #currentCopies: ReadonlyMap<CephPool, number | null>;
 
   constructor(ceph: Ceph, status: CephStatus) {
     this.#ceph = ceph;
     this.#status = status;
     this.#pgs = countPgs(status);
-    this.#copiesNow = new Map((ceph.pools ?? []).map((pool) => [pool, this.#copies(pool, noneLost)]));
+    this.#currentCopies = new Map((ceph.pools ?? []).map((pool) => [pool, this.#copies(pool, noHostLost)]));
   }
 
   /** Returns whether a pool serves I/O now. */
@@ -45,47 +45,47 @@ export class PoolIo {
     const name = sanitizeName(pool.name);
     if (flags.some((flag) => flag.startsWith('pause'))) return blocks(cephMessages.paused());
     const full = this.#check('POOL_FULL') ?? this.#check('OSD_FULL');
-    if (full !== undefined && namesPool(full, pool)) return blocks(cephMessages.poolFull({ pool: name }));
+    if (full !== undefined && concernsPool(full, pool)) return blocks(cephMessages.poolFull({ pool: name }));
     const pgs = this.#pgs;
     if (pgs !== null && this.#hasInactivePgs(pool, pgs.inactive))
       return blocks(cephMessages.inactivePgs({ pool: name, count: pgs.inactive }));
-    if (pgs?.inTransition === 0) return continues;
+    if (pgs?.inTransition === 0) return ioContinues;
     // The PG states are inconclusive, so fall back to the number of running OSDs.
-    if (pool.minSize !== null && (this.#copiesNow.get(pool) ?? osdsUp ?? pool.minSize) < pool.minSize)
+    if (pool.minSize !== null && (this.#currentCopies.get(pool) ?? osdsUp ?? pool.minSize) < pool.minSize)
       return blocks(cephMessages.tooFewCopiesNow({ pool: name, needed: pool.minSize }));
     return unknown(pgs === null ? cephMessages.noManager() : cephMessages.pgsInTransition());
   }
 
   /** Returns whether a pool serves I/O once the OSDs on the lost nodes have stopped. */
-  afterFailure(pool: CephPool, isLost: IsLost): IoVerdict {
+  afterFailure(pool: CephPool, isLost: HostLossPredicate): IoVerdict {
     return worstVerdict([this.current(pool), this.#verdictAfterLoss(pool, isLost)]);
   }
 
-  #verdictAfterLoss(pool: CephPool, isLost: IsLost): IoVerdict {
+  #verdictAfterLoss(pool: CephPool, isLost: HostLossPredicate): IoVerdict {
     const ceph = this.#ceph;
     const { size, minSize, rule } = pool;
     const name = sanitizeName(pool.name);
     if (ceph.osds === null) return missing(ceph, 'osds', cephMessages.osdsMissing());
     const stopping = ceph.osds.filter(({ node, up, leaving }) => isLost(node) && up + leaving > 0);
-    if (stopping.length === 0) return continues;
+    if (stopping.length === 0) return ioContinues;
     if (size === null || minSize === null) return unknown(cephMessages.sizeMissing({ pool: name }));
     const left = this.#copies(pool, isLost);
     const formatTooFew = pool.type === 'erasure' ? cephMessages.tooFewShards : cephMessages.tooFewCopies;
-    const blocksIf = (chance: number, why: string): IoVerdict =>
-      blocksByChance(chance, pool.pgCount ?? 1, name, why);
+    const verdictForChance = (chance: number, why: string): IoVerdict =>
+      verdictForBlockChance(chance, pool.pgCount ?? 1, name, why);
     if (rule === null && size <= minSize && !this.#status.isStretched && isUsedByAnyRule(stopping, ceph.osds))
-      return blocksIf(
-        chanceOfUse(size, ceph.osds, isLost),
+      return verdictForChance(
+        chanceOfLostCopy(size, ceph.osds, isLost),
         formatTooFew({ pool: name, left: size - 1, size, needed: minSize }),
       );
     if (rule === null || left === null)
       return ceph.gaps.some(({ part }) => part === 'crush')
         ? missing(ceph, 'crush', cephMessages.crushMissing())
         : unknown(cephMessages.ruleNotUnderstood({ pool: name, rule: sanitizeName(pool.ruleName ?? '') }));
-    if (!stopping.some((group) => isUsedByRule(rule, group))) return continues;
+    if (!stopping.some((group) => isUsedByRule(rule, group))) return ioContinues;
     if (this.#status.flags.includes('nodown'))
-      return blocksIf(
-        chanceOfUse(
+      return verdictForChance(
+        chanceOfLostCopy(
           size,
           ceph.osds.filter((group) => isUsedByRule(rule, group)),
           isLost,
@@ -93,16 +93,16 @@ export class PoolIo {
         cephMessages.noDownFlag({ pool: name }),
       );
     const chanceOfTooFew = (copies: number): number => {
-      const [now = 0, after = 1] = [noneLost, isLost].map((lost) =>
+      const [now = 0, after = 1] = [noHostLost, isLost].map((lost) =>
         chanceOfTooFewCopies(rule, copies, minSize, this.#tallies(lost)),
       );
       // A group that already had too few copies would be inactive, which the current verdict covers.
       return now < 1 ? Math.max(0, (after - now) / (1 - now)) : 1;
     };
     if (left >= minSize)
-      return left === minSize ? this.#withoutSpareCopy(pool, () => chanceOfTooFew(size - 1)) : continues;
+      return left === minSize ? this.#withoutSpareCopy(pool, () => chanceOfTooFew(size - 1)) : ioContinues;
     if (this.#status.isStretched && left > 0) return unknown(cephMessages.stretched({ pool: name }));
-    return blocksIf(chanceOfTooFew(size), formatTooFew({ pool: name, left, size, needed: minSize }));
+    return verdictForChance(chanceOfTooFew(size), formatTooFew({ pool: name, left, size, needed: minSize }));
   }
 
   /**
@@ -112,19 +112,20 @@ export class PoolIo {
    */
   #withoutSpareCopy(pool: CephPool, chanceIfUndersized: () => number): IoVerdict {
     const pgs = this.#pgs;
-    if (pgs === null || pgs.degraded === 0) return continues;
+    if (pgs === null || pgs.degraded === 0) return ioContinues;
     const check = this.#check('PG_DEGRADED');
-    if (check !== undefined && check.listedPgs >= pgs.degraded && !namesPool(check, pool)) return continues;
+    if (check !== undefined && check.listedPgs >= pgs.degraded && !concernsPool(check, pool))
+      return ioContinues;
     // Copies on OSDs that are down have been counted already.
     const explained = this.#pgsOfPools((candidate, copies) => copies < (candidate.size ?? 0));
-    if (pgs.recovering === 0 && explained >= pgs.degraded) return continues;
+    if (pgs.recovering === 0 && explained >= pgs.degraded) return ioContinues;
     const params = { pool: sanitizeName(pool.name) };
     // An outdated copy still counts toward min_size. A copy that is being backfilled does not.
     const recovering: IoVerdict = { io: 'unsafe', why: cephMessages.recoveryUnfinished(params) };
     if (pgs.undersizedRecovering === 0) return recovering;
     // Ceph counts these groups for the whole cluster, so the pool is assumed to have its share of them.
     const count = (pgs.undersizedRecovering * (pool.pgCount ?? 1)) / pgs.total;
-    const verdict = blocksByChance(
+    const verdict = verdictForBlockChance(
       chanceIfUndersized(),
       count,
       params.pool,
@@ -138,26 +139,27 @@ export class PoolIo {
     if (inactive === 0) return false;
     const check = this.#check('PG_AVAILABILITY');
     if (check?.pools.includes(pool.name) === true) return true;
-    if (check !== undefined && check.listedPgs >= inactive) return namesPool(check, pool);
-    const isShort = (candidate: CephPool, copies: number): boolean => copies < (candidate.minSize ?? 0);
-    const copies = this.#copiesNow.get(pool) ?? null;
-    return copies === null || isShort(pool, copies) || this.#pgsOfPools(isShort) < inactive;
+    if (check !== undefined && check.listedPgs >= inactive) return concernsPool(check, pool);
+    const isBelowMinSize = (candidate: CephPool, copies: number): boolean =>
+      copies < (candidate.minSize ?? 0);
+    const copies = this.#currentCopies.get(pool) ?? null;
+    return copies === null || isBelowMinSize(pool, copies) || this.#pgsOfPools(isBelowMinSize) < inactive;
   }
 
   /** Counts the placement groups of the pools whose current number of copies matches. */
   #pgsOfPools(matches: (pool: CephPool, copies: number) => boolean): number {
     let count = 0;
-    for (const [pool, copies] of this.#copiesNow)
+    for (const [pool, copies] of this.#currentCopies)
       if (copies !== null && matches(pool, copies)) count += pool.pgCount ?? Number.POSITIVE_INFINITY;
     return count;
   }
 
-  #copies({ rule, size }: CephPool, isLost: IsLost): number | null {
+  #copies({ rule, size }: CephPool, isLost: HostLossPredicate): number | null {
     if (this.#ceph.osds === null || rule === null || size === null) return null;
     return survivingCopies(rule, size, this.#tallies(isLost));
   }
 
-  #tallies(isLost: IsLost): OsdTally[] {
+  #tallies(isLost: HostLossPredicate): OsdTally[] {
     const isRemapping = (this.#pgs?.remapped ?? 0) > 0;
     return (this.#ceph.osds ?? []).map((group) => {
       const running = group.up + (isRemapping ? group.leaving : 0);
@@ -172,13 +174,13 @@ export class PoolIo {
 }
 
 /** Returns a lower estimate of the chance that a placement group has one of its copies on a lost node. */
-function chanceOfUse(size: number, osds: readonly CephOsdGroup[], isLost: IsLost): number {
+function chanceOfLostCopy(size: number, osds: readonly CephOsdGroup[], isLost: HostLossPredicate): number {
   const count = (groups: readonly CephOsdGroup[]): number =>
     groups.reduce((sum, { up, leaving }) => sum + up + leaving, 0);
   return 1 - (count(osds.filter(({ node }) => !isLost(node))) / count(osds)) ** size;
 }
 
 /** Returns whether a check concerns a pool. A check that names no pool concerns all of them. */
-export function namesPool({ pools }: CephCheck, { name }: Pick<CephPool, 'name'>): boolean {
+export function concernsPool({ pools }: CephCheck, { name }: Pick<CephPool, 'name'>): boolean {
   return pools.length === 0 || pools.includes(name);
 }

@@ -18,10 +18,10 @@ export function isUsedByRule(rule: readonly CrushSelection[], group: OsdTally['g
 }
 
 /** Returns whether some OSDs hold data of a pool whatever its rule is, because no rule for several hosts can avoid them. */
-export function isUsedByAnyRule(some: readonly CephOsdGroup[], all: readonly CephOsdGroup[]): boolean {
+export function isUsedByAnyRule(subset: readonly CephOsdGroup[], all: readonly CephOsdGroup[]): boolean {
   const scopeOf = ({ buckets, deviceClass }: CephOsdGroup): string =>
     JSON.stringify([deviceClass, buckets.filter(({ type }) => type !== 'host')]);
-  const scopes = new Set(some.filter(({ up }) => up > 0).map(scopeOf));
+  const scopes = new Set(subset.filter(({ up }) => up > 0).map(scopeOf));
   return all.every((group) => scopes.has(scopeOf(group)));
 }
 
@@ -63,7 +63,7 @@ export function survivingCopies(
 
 /** Returns for each copy whether it is alive, in the order that is worst if the list is cut short. */
 function worstPlacement(
-  [step, ...deeper]: CrushSelection['steps'],
+  [step, ...remainingSteps]: CrushSelection['steps'],
   size: number,
   osds: readonly OsdTally[],
 ): boolean[] {
@@ -76,7 +76,7 @@ function worstPlacement(
   }
   const aliveCount = (copies: readonly boolean[]): number => copies.filter((isAlive) => isAlive).length;
   return groupByBucket(osds, step.type)
-    .map((members) => worstPlacement(deeper, size, members))
+    .map((members) => worstPlacement(remainingSteps, size, members))
     .sort((a, b) => aliveCount(a) - aliveCount(b) || b.length - a.length)
     .slice(0, count)
     .flat();

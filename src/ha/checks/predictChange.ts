@@ -57,8 +57,8 @@ export function predictChange(
     const to = predicted.records[sid]?.node;
     if (to === undefined || to === (currentRound.records[sid]?.node ?? resource.node)) return [];
     const isTargetUncertain = isLoadUncertain && (findCandidates(predicted, sid)?.candidates.length ?? 0) > 1;
-    const { can, reason } = localResources.move(sid, to);
-    return [{ resource, to, isTargetUncertain, blocker: can === false ? reason : null }];
+    const { isPossible, reason } = localResources.move(sid, to);
+    return [{ resource, to, isTargetUncertain, blocker: isPossible === false ? reason : null }];
   });
   const after = runChecks({ ...stableInput, snapshot: applyMoves(changed, moves) });
   return {

@@ -17,9 +17,9 @@ import { unmanagedGuests } from './unmanaged.ts';
 
 /** A group of checks and the data it needs. The group is skipped if any of that data is missing. */
 interface CheckGroup {
-  readonly needs: readonly SectionName[];
+  readonly requiredSections: readonly SectionName[];
   /** Data that must be fully visible to the API token, or the checks would report wrong results. */
-  readonly requiresVisible?: readonly HiddenDataKind[];
+  readonly requiredVisibleData?: readonly HiddenDataKind[];
   readonly find: () => CheckResult;
 }
 
@@ -40,10 +40,10 @@ export function runChecks(input: FindingsInput): readonly Finding[] {
   const { sections } = snapshot.cluster;
   const reasons = new Set<string>();
   const findings: Finding[] = [];
-  for (const { needs, requiresVisible = [], find } of checkGroups(input)) {
+  for (const { requiredSections, requiredVisibleData = [], find } of checkGroups(input)) {
     const missing = [
-      ...needs.flatMap((name) => explainMissingSection(name, sections[name]) ?? []),
-      ...requiresVisible.flatMap((part) => explainHiddenData(snapshot.cluster, part) ?? []),
+      ...requiredSections.flatMap((name) => explainMissingSection(name, sections[name]) ?? []),
+      ...requiredVisibleData.flatMap((part) => explainHiddenData(snapshot.cluster, part) ?? []),
     ];
     const reported = missing.length === 0 ? find() : { findings: [], unknowns: missing };
     for (const reason of reported.unknowns) reasons.add(reason);
@@ -57,9 +57,9 @@ function checkGroups(input: FindingsInput): CheckGroup[] {
   const { snapshot } = input;
   const toCheckResult = (findings: readonly Finding[]): CheckResult => ({ findings, unknowns: [] });
   return [
-    { needs: ['haStatus'], find: () => checkDisarmedTooLong(input) },
+    { requiredSections: ['haStatus'], find: () => checkDisarmedTooLong(input) },
     {
-      needs: ['status', 'haStatus', 'haResources', 'haRules', 'haGroups', 'resources'],
+      requiredSections: ['status', 'haStatus', 'haResources', 'haRules', 'haGroups', 'resources'],
       find: () => {
         const analysis = analyzeRules(snapshot);
         const activity = classifyResources(snapshot);
@@ -76,17 +76,20 @@ function checkGroups(input: FindingsInput): CheckGroup[] {
         };
       },
     },
-    { needs: ['status', 'haRules', 'haGroups'], find: () => toCheckResult(unknownNodes(snapshot)) },
     {
-      needs: ['resources', 'haResources', 'haStatus', 'haRules'],
-      requiresVisible: ['guests'],
+      requiredSections: ['status', 'haRules', 'haGroups'],
+      find: () => toCheckResult(unknownNodes(snapshot)),
+    },
+    {
+      requiredSections: ['resources', 'haResources', 'haStatus', 'haRules'],
+      requiredVisibleData: ['guests'],
       find: () => toCheckResult(findUnknownGuests(snapshot)),
     },
-    { needs: ['haResources', 'haGroups'], find: () => toCheckResult(unknownGroups(snapshot)) },
-    { needs: ['status'], find: () => checkTwoVotes(snapshot) },
+    { requiredSections: ['haResources', 'haGroups'], find: () => toCheckResult(unknownGroups(snapshot)) },
+    { requiredSections: ['status'], find: () => checkTwoVotes(snapshot) },
     {
-      needs: ['resources', 'haResources', 'haStatus'],
-      requiresVisible: ['guests'],
+      requiredSections: ['resources', 'haResources', 'haStatus'],
+      requiredVisibleData: ['guests'],
       find: () => unmanagedGuests(snapshot),
     },
   ];

@@ -37,10 +37,10 @@ export function checkPlacement(query: PlacementQuery): PlacementFinding[] {
   return findings;
 }
 
-/** Whether a guest can start on or migrate to a node. `can` is `null` if that is unknown. */
+/** Whether a guest can start on or migrate to a node. `isPossible` is `null` if that is unknown. */
 export interface PlacementVerdict {
-  readonly can: boolean | null;
-  /** The blockers or the missing information, as sentences. Empty if `can` is true. */
+  readonly isPossible: boolean | null;
+  /** The blockers or the missing information, as sentences. Empty if `isPossible` is true. */
   readonly reason: string;
   /** Risks that do not stop Proxmox from trying. */
   readonly warnings: readonly PlacementFinding[];
@@ -52,10 +52,10 @@ export function toVerdict(findings: readonly PlacementFinding[]): PlacementVerdi
   const at = (level: PlacementFinding['level']): PlacementFinding[] =>
     findings.filter((candidate) => candidate.level === level);
   const blockers = at('blocker');
-  if (blockers.length > 0) return { can: false, reason: summarize(blockers), warnings: [], notes: [] };
+  if (blockers.length > 0) return { isPossible: false, reason: summarize(blockers), warnings: [], notes: [] };
   const unknown = at('unknown');
   return {
-    can: unknown.length === 0 ? true : null,
+    isPossible: unknown.length === 0 ? true : null,
     reason: summarize(unknown),
     warnings: at('warning'),
     notes: at('note').map(({ text }) => text),

@@ -68,7 +68,7 @@ export class LocalResourceChecker {
     const query = this.#query('migrate', sid, node);
     if (reserved === undefined) return check(query);
     const verdict = check({ ...query, reserved });
-    if (verdict.can !== false) reserveTarget(reserved, query);
+    if (verdict.isPossible !== false) reserveTarget(reserved, query);
     return verdict;
   }
 

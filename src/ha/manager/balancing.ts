@@ -74,7 +74,7 @@ function chooseCandidate(round: Round, scheduler: LoadScheduler): Candidate | nu
       round.env.warn();
       return null;
     }
-    const load = knownLoads.reduce((sum, one) => addLoads(sum, one), { cpu: 0, mem: 0 });
+    const load = knownLoads.reduce((sum, serviceLoad) => addLoads(sum, serviceLoad), { cpu: 0, mem: 0 });
     for (const target of bundle.targets) candidates.push(rate(scheduler, bundle, target, load));
   }
   return choose(candidates);

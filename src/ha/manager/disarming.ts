@@ -8,7 +8,7 @@ export type DisarmStep =
   /** Only these services are processed, because they must settle first. */
   | { readonly kind: 'deferred'; readonly sids: readonly string[] }
   /** Nothing is processed; the record is written. */
-  | { readonly kind: 'resting' }
+  | { readonly kind: 'idle' }
   /** The mode is not known; nothing is written. */
   | { readonly kind: 'unknown' };
 
@@ -46,7 +46,7 @@ export function disarmStep(round: Round): DisarmStep {
   }
   const online = Object.keys(record.node_status).filter((node) => record.node_status[node] === 'online');
   if (online.every((node) => round.modes.get(node) === 'disarm')) disarm.state = 'disarmed';
-  return { kind: 'resting' };
+  return { kind: 'idle' };
 }
 
 function toDisarmedRecord(round: Round, service: ServiceRecord, mode: 'freeze' | 'ignore'): ServiceRecord {

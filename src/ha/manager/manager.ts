@@ -90,7 +90,7 @@ export class Manager {
     else {
       const step = disarmStep(round);
       if (step.kind === 'unknown') return;
-      if (step.kind === 'resting') {
+      if (step.kind === 'idle') {
         this.isFullyDisarmed = record.disarm?.state === 'disarmed';
         this.#write();
         return;

@@ -136,9 +136,9 @@ function ruleText(rule: HaRule, sid: string, via: readonly string[]): string {
   const label = checkMessages.ruleLabel({ name: rule.name });
   if (kind === 'nodeAffinity') {
     const { ruleForbids, ruleAvoids, ruleAllowsOnly, rulePrefers } = explanationMessages;
-    const [strictText, otherwise] =
+    const [strictText, nonStrictText] =
       affinity === 'negative' ? [ruleForbids, ruleAvoids] : [ruleAllowsOnly, rulePrefers];
-    const format = strict === true ? strictText : otherwise;
+    const format = strict === true ? strictText : nonStrictText;
     return joinSentences(format({ rule: label, nodes: nodesText(nodes) }), inheritanceNote(sid, via));
   }
   const subject = via.includes(sid) ? sid : (via[0] ?? sid);

@@ -44,7 +44,7 @@ export class DrainMigrations {
     for (const { topic, text } of verdict.warnings)
       if (topic === 'cpu') this.risks.push(readinessMessages.migrationRisk({ sid, risk: text }));
     const predicted = predictMigration(outcome, to, verdict, blocked);
-    const hasProblem = verdict.can !== true || verdict.warnings.length > 0;
+    const hasProblem = verdict.isPossible !== true || verdict.warnings.length > 0;
     return !hasProblem || blocked === 'stays' ? predicted : this.withOtherNodes(predicted, round, to);
   }
 
@@ -66,11 +66,11 @@ export class DrainMigrations {
   isImmovable(sid: string): boolean {
     const source = this.#checker.guestOf(sid)?.node;
     return this.#nodes.every(
-      ({ name, isOnline, isInMaintenance: isOut }) =>
+      ({ name, isOnline, isInMaintenance: isNodeInMaintenance }) =>
         name === source ||
         isOnline === false ||
-        isOut === true ||
-        this.#checker.move(sid, name).can === false,
+        isNodeInMaintenance === true ||
+        this.#checker.move(sid, name).isPossible === false,
     );
   }
 
@@ -79,8 +79,8 @@ export class DrainMigrations {
     const reserved = new Reservations();
     return [sid, ...(round.rules.together.get(sid) ?? [])].every((member) => {
       if (member !== sid && this.#runningOn(member, node) === null) return true;
-      const { can, warnings } = this.#checker.move(member, node, reserved);
-      return can === true && warnings.length === 0 && this.#isAllowedByRules(member, node, round);
+      const { isPossible, warnings } = this.#checker.move(member, node, reserved);
+      return isPossible === true && warnings.length === 0 && this.#isAllowedByRules(member, node, round);
     });
   }
 

@@ -58,6 +58,6 @@ function countStuck(snapshot: ClusterSnapshot, name: string, remaining: readonly
   return remaining.filter((resource) => {
     const to = round.records[resource.sid]?.node;
     if (isMigrating(resource) || to === undefined) return false;
-    return to === name || localResources.move(resource.sid, to).can === false;
+    return to === name || localResources.move(resource.sid, to).isPossible === false;
   }).length;
 }

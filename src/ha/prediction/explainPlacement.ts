@@ -184,8 +184,8 @@ function movementOf(facts: PlacementFacts): Movement {
   if ((target !== node || outlook.length > 0) && dependsOnFailback(facts))
     return { answer: reason, movement: 'unknown', outlook: [predictionMessages.failbackMissing()] };
   if (target !== null && target !== node) {
-    const { can, reason: moveReason } = new LocalResourceChecker(snapshot).move(sid, target);
-    if (can === false)
+    const { isPossible, reason: moveReason } = new LocalResourceChecker(snapshot).move(sid, target);
+    if (isPossible === false)
       return staysInPlace(reason, predictionMessages.moveBlocked({ node: target, reason: moveReason }));
     const nodes = loadDependentTargets(facts, settled);
     return {
@@ -195,7 +195,7 @@ function movementOf(facts: PlacementFacts): Movement {
         nodes === null
           ? explanationMessages.movesSoon({ node: target })
           : explanationMessages.movesSoonToOneOf({ nodes }),
-        ...(can === null ? [explanationMessages.moveMayFail({ reason: moveReason })] : []),
+        ...(isPossible === null ? [explanationMessages.moveMayFail({ reason: moveReason })] : []),
       ],
     };
   }

@@ -3,7 +3,7 @@
  * the last renewal, and its resources are recovered then. If the master fails too, its lock must expire first, and
  * the new master waits another 60s.
  */
-export const fenceS = 60;
-export const recoveryS = 120;
-export const takeoverS = 120;
-export const recoveryAfterTakeoverS = 180;
+export const fenceTimeS = 60;
+export const recoveryTimeS = 120;
+export const takeoverTimeS = 120;
+export const recoveryTimeAfterTakeoverS = 180;

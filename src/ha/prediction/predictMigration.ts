@@ -12,16 +12,16 @@ import { predictionMessages } from './predictionMessages.ts';
 export function predictMigration(
   outcome: ResourceOutcome,
   to: string,
-  { can, reason: verdictReason, warnings, notes }: PlacementVerdict,
+  { isPossible, reason: verdictReason, warnings, notes }: PlacementVerdict,
   blocked: 'stays' | 'stuck',
 ): ResourceOutcome {
-  if (can === true)
+  if (isPossible === true)
     return { ...outcome, to, why: appendNotes(outcome.why, [...warnings.map(({ text }) => text), ...notes]) };
-  const reason = (can === null ? predictionMessages.moveUncertain : predictionMessages.moveBlocked)({
+  const reason = (isPossible === null ? predictionMessages.moveUncertain : predictionMessages.moveBlocked)({
     node: to,
     reason: verdictReason,
   });
-  return can === null
+  return isPossible === null
     ? { ...outcome, fate: 'unknown', to, why: reason }
     : { ...outcome, fate: blocked, to: null, why: reason };
 }

@@ -35,7 +35,7 @@ function predictStart(
   let to = first;
   let previous: { readonly node: string; readonly reason: string } | null = null;
   for (;;) {
-    const { can, reason: verdictReason, notes } = localResources.start(sid, to);
+    const { isPossible, reason: verdictReason, notes } = localResources.start(sid, to);
     // The same reason for two nodes is given only once.
     const previousFailure: string =
       previous === null
@@ -43,15 +43,15 @@ function predictStart(
         : predictionMessages
             .firstStartFails({
               ...previous,
-              ...(can !== true && previous.reason === verdictReason ? { reason: '' } : {}),
+              ...(isPossible !== true && previous.reason === verdictReason ? { reason: '' } : {}),
             })
             .trimEnd();
-    if (can === true) {
+    if (isPossible === true) {
       const lossMs = localResources.dataLossMs(sid, to);
       const loss = lossMs === null ? {} : { dataLossS: lossMs / 1000 };
       return { ...outcome, to, why: appendNotes(previousFailure, notes), ...loss };
     }
-    const isUncertain = can === null;
+    const isUncertain = isPossible === null;
     const reason = joinSentences(
       previousFailure,
       (isUncertain ? predictionMessages.startUncertain : predictionMessages.startBlocked)({

@@ -1,6 +1,6 @@
 import type { ResourceOutcome, WhatIf } from '../../contract/model/whatIf.ts';
 import { failoverStepMessages } from './failoverStepMessages.ts';
-import { fenceS, recoveryAfterTakeoverS, recoveryS, takeoverS } from './haTimings.ts';
+import { fenceTimeS, recoveryTimeAfterTakeoverS, recoveryTimeS, takeoverTimeS } from './haTimings.ts';
 
 /** Builds the timeline of a node failure prediction. */
 
@@ -52,13 +52,15 @@ export function timelineOf({
         ? []
         : [
             {
-              atS: fenceS,
+              atS: fenceTimeS,
               text: failoverStepMessages.timelineSelfFence(nodeParams(resets)),
             },
           ]),
     ];
   if (isDisarmed) return [...start, { atS: 0, text: failoverStepMessages.timelineDisarmed() }];
-  const takeover = isMasterLost ? [{ atS: takeoverS, text: failoverStepMessages.timelineNewMaster() }] : [];
+  const takeover = isMasterLost
+    ? [{ atS: takeoverTimeS, text: failoverStepMessages.timelineNewMaster() }]
+    : [];
   const placed = outcomes.filter(
     ({ from, fate: outcome }) => recoveryOutcomes.has(outcome) && lost.includes(from ?? ''),
   );
@@ -66,12 +68,12 @@ export function timelineOf({
   const fenced = lost.filter((name) => placed.some(({ from }) => from === name));
   if (fenced.length === 0)
     return [...start, { atS: 0, text: failoverStepMessages.timelineNothingToRecover() }, ...takeover];
-  const recoveryAtS = isMasterLost ? recoveryAfterTakeoverS : recoveryS;
+  const recoveryAtS = isMasterLost ? recoveryTimeAfterTakeoverS : recoveryTimeS;
   return [
     ...start,
     ...takeover,
     {
-      atS: isMasterLost ? recoveryAfterTakeoverS : fenceS,
+      atS: isMasterLost ? recoveryTimeAfterTakeoverS : fenceTimeS,
       text: failoverStepMessages.timelineFenced(nodeParams(fenced)),
     },
     ...outcomeSummaries.flatMap(({ applies, format }) => {

@@ -7,7 +7,7 @@ import { LocalResourceChecker } from '../localResources/localResourceChecker.ts'
 import { type ClusterSnapshot, isIgnored, offlineNodeNames } from './clusterSnapshot.ts';
 import { failoverStepMessages } from './failoverStepMessages.ts';
 import { sidOf } from './guestIds.ts';
-import { fenceS } from './haTimings.ts';
+import { fenceTimeS } from './haTimings.ts';
 import { isExpectedToRun } from './maintenanceState.ts';
 import { hasValidRequestState, isPlacementConfigMissing, missingInputs } from './missingInputs.ts';
 import { predictionMessages } from './predictionMessages.ts';
@@ -127,7 +127,7 @@ function predict(prepared: PreparedSnapshot, nodeNames: readonly string[]): What
     isExact: unknowns.length === 0,
     unknowns,
     quorum,
-    resets: [...(loss?.resets ?? [])].map((node) => ({ node, atS: fenceS })),
+    resets: [...(loss?.resets ?? [])].map((node) => ({ node, atS: fenceTimeS })),
     resources: outcomes,
     staying: snapshot.resources.filter(({ sid }) => !affected.has(sid)).length,
     ceph: outage.ceph,

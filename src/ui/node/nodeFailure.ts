@@ -7,7 +7,7 @@ import { downVmids, predictFailure } from '../../domain/prediction/predictFailur
 import { nameText } from '../../domain/text/labels.ts';
 import { reasonsFor } from '../../ha/ceph/ioVerdict.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
-import { failingFates } from '../../ha/prediction/failingFates.ts';
+import { failingOutcomes } from '../../ha/prediction/failingOutcomes.ts';
 import { isShortOfMemory } from '../../ha/prediction/memoryShortage.ts';
 import { lowMemoryWarning } from '../../ha/prediction/targetLoads.ts';
 import { changeLabel } from '../changes/planText.ts';
@@ -59,9 +59,9 @@ function outcomeFacts(
 ): LineFact[] {
   const { record } = context.entry;
   const vmidOf = ({ sid }: { readonly sid: string }): number => Number(sid.split(':')[1]);
-  const outcomesWithFate = (...fates: ResourceOutcome['fate'][]) =>
-    resources.filter(({ fate }) => fates.includes(fate));
-  const failing = outcomesWithFate(...failingFates).map(vmidOf);
+  const resourcesWithOutcome = (...expectedOutcomes: ResourceOutcome['fate'][]) =>
+    resources.filter(({ fate }) => expectedOutcomes.includes(fate));
+  const failing = resourcesWithOutcome(...failingOutcomes).map(vmidOf);
   const down = [...new Set([...failing, ...unmanaged.map(({ vmid }) => vmid)])];
   // An empty list proves nothing if the lists behind it are incomplete.
   const isComplete =
@@ -80,8 +80,8 @@ function outcomeFacts(
     {
       label: messages.restarted(),
       line:
-        targetsLine(context, outcomesWithFate('recovers')) ??
-        (outcomesWithFate('unknown').length === 0 ? none : unknown),
+        targetsLine(context, resourcesWithOutcome('recovers')) ??
+        (resourcesWithOutcome('unknown').length === 0 ? none : unknown),
     },
   ];
   return [
@@ -91,7 +91,7 @@ function outcomeFacts(
       line: down.length === 0 ? none : guestsLine(context, down, failing.length > 0 ? 'fail' : 'warn'),
     },
     ...optional(messages.frozen(), frozen.map(vmidOf), 'fail'),
-    ...optional(messages.unknown(), outcomesWithFate('unknown').map(vmidOf), 'unknown'),
+    ...optional(messages.unknown(), resourcesWithOutcome('unknown').map(vmidOf), 'unknown'),
   ];
 }
 

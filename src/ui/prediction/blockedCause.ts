@@ -5,7 +5,7 @@ import { degradedState } from '../../domain/states/cephStates.ts';
 import { stateMessages } from '../../domain/states/stateMessages.ts';
 import { expectedBlocks, reasonsFor } from '../../ha/ceph/ioVerdict.ts';
 import { type ClusterSnapshot, offlineNodeNames } from '../../ha/prediction/clusterSnapshot.ts';
-import { isFailingFate } from '../../ha/prediction/failingFates.ts';
+import { isFailingOutcome } from '../../ha/prediction/failingOutcomes.ts';
 import { nodeListParams } from './offlineNodeNotes.ts';
 import { blockedCauseMessages as messages } from './predictionPageMessages.ts';
 
@@ -80,7 +80,7 @@ function cephCause(snapshot: ClusterSnapshot, reason: string, isCertain: boolean
 }
 
 function guestCause(resources: readonly ResourceOutcome[]): BlockedCause | null {
-  const failing = resources.filter(({ fate }) => isFailingFate(fate));
+  const failing = resources.filter(({ fate }) => isFailingOutcome(fate));
   const [first] = failing;
   if (first === undefined) return null;
   const guest = plainText(first.name ?? first.sid, 60);

@@ -3,7 +3,7 @@ import type { HaResource } from '../../contract/model/placement.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { snapshotForPrediction } from '../../domain/prediction/modelSnapshot.ts';
 import { downVmids, predictFailure } from '../../domain/prediction/predictFailure.ts';
-import { isFailingFate } from '../../ha/prediction/failingFates.ts';
+import { isFailingOutcome } from '../../ha/prediction/failingOutcomes.ts';
 import { placementViewMessages } from './placementViewMessages.ts';
 
 /** Describes what HA will do with a resource if its node fails. */
@@ -54,7 +54,7 @@ export function failoverPredictionText(
     const target = plainText(predicted.to ?? placementViewMessages.anotherNode(), 60);
     return { text: joinSentences(format({ node: name, target }), reason), staysDown: false };
   }
-  if (predicted !== undefined && isFailingFate(predicted.fate)) {
+  if (predicted !== undefined && isFailingOutcome(predicted.fate)) {
     const format = predicted.fate === 'stuck' ? formats.stuck : formats.down;
     return { text: joinSentences(format({ node: name }), reason), staysDown: true };
   }

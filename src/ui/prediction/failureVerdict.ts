@@ -2,7 +2,7 @@ import { joinSentences } from '../../base/text.ts';
 import type { WhatIf } from '../../contract/model/whatIf.ts';
 import type { Tone } from '../../contract/stateView.ts';
 import { expectedBlocks } from '../../ha/ceph/ioVerdict.ts';
-import { type FailingFate, failingFates } from '../../ha/prediction/failingFates.ts';
+import { type FailingOutcome, failingOutcomes } from '../../ha/prediction/failingOutcomes.ts';
 import { isShortOfMemory } from '../../ha/prediction/memoryShortage.ts';
 import type { BlockedCause } from './blockedCause.ts';
 import { nodeListParams } from './offlineNodeNotes.ts';
@@ -19,7 +19,7 @@ import {
 import { blockedCauseMessages, predictionPageMessages as messages } from './predictionPageMessages.ts';
 import type { PredictionReport } from './predictionReport.ts';
 
-const failingFormats: Readonly<Record<FailingFate, OutcomeCount[1]>> = {
+const failingFormats: Readonly<Record<FailingOutcome, OutcomeCount[1]>> = {
   stuck: messages.resourcesStuck,
   fails: messages.resourcesFail,
   down: messages.resourcesDown,
@@ -40,7 +40,7 @@ export function failureVerdict(
   const { quorum, resources, unmanaged, isExact } = prediction;
   const count = (fate: Parameters<typeof countOutcomes>[1]): number => countOutcomes(resources, fate);
   const down: OutcomeCount[] = [
-    ...failingFates.map((fate): OutcomeCount => [count(fate), failingFormats[fate]]),
+    ...failingOutcomes.map((fate): OutcomeCount => [count(fate), failingFormats[fate]]),
     [unmanaged.length, messages.unmanagedDown],
   ];
   const isComplete = areGuestsKnown && quorum.holds !== null && count('unknown') === 0;
@@ -122,7 +122,7 @@ function worstConsequence(prediction: WhatIf, downCount: number, isComplete: boo
 
 /** Counts the guests that will stay down and whose node is already offline. */
 function countAlreadyDown({ unmanaged, resources, alreadyOffline }: WhatIf): number {
-  const failing = resources.filter(({ fate }) => failingFates.some((failingFate) => failingFate === fate));
+  const failing = resources.filter(({ fate }) => failingOutcomes.some((outcome) => outcome === fate));
   const nodes = [...unmanaged.map(({ node }) => node), ...failing.map(({ from }) => from)];
   return nodes.filter((node) => node !== null && alreadyOffline.includes(node)).length;
 }

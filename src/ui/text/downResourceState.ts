@@ -4,7 +4,7 @@ import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { stateMessages } from '../../domain/states/stateMessages.ts';
 import { stateView } from '../../domain/states/states.ts';
 import { nameText } from '../../domain/text/labels.ts';
-import { isFailingFate } from '../../ha/prediction/failingFates.ts';
+import { isFailingOutcome } from '../../ha/prediction/failingOutcomes.ts';
 import { downGuestMessages } from './downGuestMessages.ts';
 import { downResourceMessages as messages } from './downResourceMessages.ts';
 
@@ -34,7 +34,7 @@ export function downResourceState(
       shortLabel: messages.restartPendingShort(),
     };
   }
-  const label = isFailingFate(fate) ? messages.staysDown : downGuestMessages.down;
+  const label = isFailingOutcome(fate) ? messages.staysDown : downGuestMessages.down;
   const explanation = joinSentences(messages.nodeOffline(), plainText(why ?? '', 300));
   return {
     ...stateView(label, tone, tone === 'fail' ? 'error' : 'warning', explanation, reported.nextStep),

@@ -55,7 +55,7 @@ function check(
       ],
     });
     const reported = checker[operation](kind === 'lxc' ? 'ct:101' : 'vm:101', 'pve2');
-    assert.deepEqual([reported.can, can === true ? reported.reason : ''], [can, '']);
+    assert.deepEqual([reported.isPossible, can === true ? reported.reason : ''], [can, '']);
     if (reasonPattern !== undefined) assert.match(reported.reason, reasonPattern);
     assert.match(reported.notes.join(), notes ?? /^/);
     if (notes === undefined && operation === 'start') assert.deepEqual(reported.notes, []);
@@ -194,8 +194,8 @@ describe('starting a guest on another node', () => {
       guests: [guest(101, 'pve1', { ties: buildLocalResources({ storages: [disk('local-lvm', false)] }) })],
       nodes: [buildNode('pve1', { storages: [...usual] })],
     });
-    assert.equal(checker.start('vm:101', 'pve1').can, true);
-    assert.equal(checker.start('vm:999', 'pve1').can, null);
+    assert.equal(checker.start('vm:101', 'pve1').isPossible, true);
+    assert.equal(checker.start('vm:999', 'pve1').isPossible, null);
   });
 });
 

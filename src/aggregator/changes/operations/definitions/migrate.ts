@@ -50,8 +50,8 @@ export const migrate = guestOperation(declaration, {
     const [candidate] = assessment.targets;
     if (candidate === undefined)
       return { code: 'target_not_allowed', message: operationStepMessages.noSuchNode({ node: target }) };
-    const { can, reason } = toVerdict(findingsOf(candidate));
-    return can === false
+    const { isPossible, reason } = toVerdict(findingsOf(candidate));
+    return isPossible === false
       ? {
           code: 'target_not_allowed',
           message: migrationCheckMessages.targetBlocked({ vmid, node: target, reason }),
