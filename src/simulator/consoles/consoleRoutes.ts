@@ -37,7 +37,7 @@ export const consoleRoutes: readonly WriteRoute[] = [
         template: `${template}/vncproxy`,
         privileges,
         rules: vncRules,
-        handle: (context) => openGuest(context, 'picture'),
+        handle: (context) => openGuest(context, 'screen'),
       },
     ];
   }),
@@ -86,6 +86,6 @@ function open(context: WriteContext, kind: ConsoleKind, path: string, taskType: 
     ticket,
     port: String(port),
     upid: task.upid,
-    ...(kind === 'picture' ? { password, cert: view.cluster.authority } : {}),
+    ...(kind === 'screen' ? { password, cert: view.cluster.authority } : {}),
   };
 }

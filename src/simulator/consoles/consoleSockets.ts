@@ -124,7 +124,7 @@ export class ConsoleSockets {
       return;
     }
     const reader =
-      ticket.kind === 'picture' ? this.#createVncServer(session) : this.#createTerminalReader(session);
+      ticket.kind === 'screen' ? this.#createVncServer(session) : this.#createTerminalReader(session);
     socket.on('message', (data) => {
       // Messages are Buffers unless another binary type is configured.
       if (!reader.read(data as Buffer)) socket.close();

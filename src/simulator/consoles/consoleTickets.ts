@@ -9,8 +9,8 @@ const connectTimeoutMs = 10_000;
 const ticketLifetimeMs = 40_000;
 const firstPort = 5900;
 
-/** The console type. `picture` is a VM's graphical (VNC) console. */
-export type ConsoleKind = 'terminal' | 'picture';
+/** The console type. `screen` is a VM's graphical (VNC) console. */
+export type ConsoleKind = 'terminal' | 'screen';
 
 /** A requested console that is waiting for a WebSocket or has one. */
 export interface ConsoleTicket {
@@ -27,7 +27,7 @@ export interface ConsoleTicket {
   readonly path: string;
   readonly issuedAtMs: number;
   readonly task: Task;
-  state: 'waiting' | 'open' | 'over';
+  state: 'waiting' | 'open' | 'closed';
 }
 
 /** The consoles of one cluster. */
@@ -45,7 +45,7 @@ export class ConsoleTickets {
   ): ConsoleTicket {
     const usedPorts = new Set(
       [...this.#tickets].flatMap(({ host, port, state }) =>
-        host === requested.host && state !== 'over' ? [port] : [],
+        host === requested.host && state !== 'closed' ? [port] : [],
       ),
     );
     let port = firstPort;
@@ -53,7 +53,7 @@ export class ConsoleTickets {
     const timestamp = Math.floor(nowMs / 1000)
       .toString(16)
       .toUpperCase();
-    const password = requested.kind === 'picture' ? randomBytes(6).toString('base64url') : '';
+    const password = requested.kind === 'screen' ? randomBytes(6).toString('base64url') : '';
     const signed = `PVEVNC:${timestamp}::${randomBytes(256).toString('base64')}`;
     const ticket: ConsoleTicket = {
       ...requested,
@@ -95,8 +95,8 @@ export class ConsoleTickets {
 
   /** Finishes a console's task, at most once. */
   end(ticket: ConsoleTicket, nowMs: number, status = 'OK'): void {
-    if (ticket.state === 'over') return;
-    ticket.state = 'over';
+    if (ticket.state === 'closed') return;
+    ticket.state = 'closed';
     this.#tasks.finish(ticket.task, nowMs, status);
   }
 
@@ -106,7 +106,7 @@ export class ConsoleTickets {
       const ageMs = nowMs - ticket.issuedAtMs;
       if (ticket.state === 'waiting' && ageMs > connectTimeoutMs)
         this.end(ticket, nowMs, 'connection timed out');
-      if (ticket.state === 'over' && ageMs > ticketLifetimeMs) this.#tickets.delete(ticket);
+      if (ticket.state === 'closed' && ageMs > ticketLifetimeMs) this.#tickets.delete(ticket);
     }
   }
 }

@@ -44,32 +44,32 @@ export class TermproxyReader {
     }
     for (;;) {
       const result = this.#readMessage();
-      if (result !== 'taken') return result === 'incomplete' && this.#buffer.length <= maxBufferBytes;
+      if (result !== 'consumed') return result === 'incomplete' && this.#buffer.length <= maxBufferBytes;
     }
   }
 
-  #readMessage(): 'taken' | 'incomplete' | 'wrong' {
+  #readMessage(): 'consumed' | 'incomplete' | 'invalid' {
     if (this.#buffer.length === 0) return 'incomplete';
     // Headers are short; only input data can be longer.
     const header = this.#buffer.toString('latin1', 0, 24);
     if (header.startsWith('2')) {
       this.#consume(1);
-      return 'taken';
+      return 'consumed';
     }
     const size = /^1:(\d{1,5}):(\d{1,5}):/.exec(header);
     if (size !== null) {
       this.#consume(size[0].length);
       this.#input?.resize(Number(size[1]), Number(size[2]));
-      return 'taken';
+      return 'consumed';
     }
     const input = /^0:(\d{1,8}):/.exec(header);
     if (input === null)
-      return /^(?:0(?::\d{0,8})?|1(?::\d{0,5}){0,2})$/.test(header) ? 'incomplete' : 'wrong';
+      return /^(?:0(?::\d{0,8})?|1(?::\d{0,5}){0,2})$/.test(header) ? 'incomplete' : 'invalid';
     const length = Number(input[1]);
     if (this.#buffer.length < input[0].length + length) return 'incomplete';
     this.#consume(input[0].length);
     this.#input?.type(this.#consume(length).toString('utf8'));
-    return 'taken';
+    return 'consumed';
   }
 
   #consume(length: number): Buffer {

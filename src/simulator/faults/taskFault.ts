@@ -73,17 +73,17 @@ export class TaskFaults {
   }
 
   /**
-   * Returns and consumes the fault that applies to a task starting now, matched by its guests. `badEnd` matches any
+   * Returns and consumes the fault that applies to a task starting now, matched by its guests. `anyFailure` matches any
    * fault that ends the task.
    */
   take(
-    kind: TaskFault['kind'] | 'badEnd',
+    kind: TaskFault['kind'] | 'anyFailure',
     type: string,
     ...vmids: readonly (number | undefined)[]
   ): TaskFault | null {
     const found = this.#faults.find(
       ({ fault }) =>
-        (fault.kind === kind || (kind === 'badEnd' && failureKinds.has(fault.kind))) &&
+        (fault.kind === kind || (kind === 'anyFailure' && failureKinds.has(fault.kind))) &&
         (fault.type === undefined || fault.type === type) &&
         (fault.vmid === undefined || vmids.includes(fault.vmid)),
     );

@@ -26,7 +26,7 @@ function checkVm(context: RouteContext): Row {
   const isRunning = guest.startedAtMs !== null;
   const { haRules: isVersion9, name: release } = view.cluster.release;
   const mapped = mappedDevices(view.cluster, guest);
-  const others = otherNodes(context, guest).map((node): [node: string, against: Row] => {
+  const others = otherNodes(context, guest).map((node): [node: string, blockers: Row] => {
     const missing = missingStorages(view.cluster, guest, node);
     const unmapped = mapped.filter(({ nodes }) => !nodes.includes(node)).map(({ key }) => key);
     return [

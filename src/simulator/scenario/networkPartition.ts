@@ -7,7 +7,7 @@ export const networkPartition: Scenario = {
   title: scenarioMessages.splitTitle(),
   description: scenarioMessages.splitDescription(),
   isApplicable: (cluster) => cluster.nodes.size >= 3 && !cluster.standalone,
-  *run({ cluster, report, runCommand: act }) {
+  *run({ cluster, report, runCommand }) {
     const master = cluster.store.managerStatus?.master_node ?? '';
     const names = [...cluster.nodes.keys()];
     const minority = [master, ...names.filter((name) => name !== master)]
@@ -15,7 +15,8 @@ export const networkPartition: Scenario = {
       .slice(0, Math.ceil(names.length / 2) - 1);
     try {
       report(scenarioMessages.isolated({ nodes: minority.join(' and ') }));
-      for (const node of minority) act((behavior, nowMs) => behavior.setNodeIsolated(node, true, nowMs));
+      for (const node of minority)
+        runCommand((behavior, nowMs) => behavior.setNodeIsolated(node, true, nowMs));
       yield until(() => minority.some((node) => cluster.nodes.get(node)?.power === 'booting'), 120);
       report(scenarioMessages.selfFencing());
       yield until(() => !minority.includes(cluster.store.managerStatus?.master_node ?? ''), 180);
@@ -28,7 +29,8 @@ export const networkPartition: Scenario = {
       yield seconds(180);
       report(scenarioMessages.reconnected());
     } finally {
-      for (const node of minority) act((behavior, nowMs) => behavior.setNodeIsolated(node, false, nowMs));
+      for (const node of minority)
+        runCommand((behavior, nowMs) => behavior.setNodeIsolated(node, false, nowMs));
     }
     yield until(() => isSettled(cluster), 300);
     report(scenarioMessages.settled());

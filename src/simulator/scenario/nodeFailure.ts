@@ -7,12 +7,12 @@ export const nodeFailure: Scenario = {
   title: scenarioMessages.nodeFailureTitle(),
   description: scenarioMessages.nodeFailureDescription(),
   isApplicable: (cluster) => cluster.nodes.size >= 3 && cluster.store.resources.size > 0,
-  *run({ cluster, report, runCommand: act }) {
+  *run({ cluster, report, runCommand }) {
     const master = cluster.store.managerStatus?.master_node;
     const node = busyNodes(cluster).find((name) => name !== master) ?? [...cluster.nodes.keys()][0] ?? '';
     try {
       report(scenarioMessages.powerLost({ node }));
-      act((behavior, nowMs) => behavior.setNodePower(node, false, nowMs));
+      runCommand((behavior, nowMs) => behavior.setNodePower(node, false, nowMs));
       yield until(() => cluster.store.managerStatus?.node_status[node] === 'fence', 120);
       report(scenarioMessages.fencing({ node }));
       yield until(() => cluster.store.managerStatus?.node_status[node] !== 'fence', 120);
@@ -20,7 +20,7 @@ export const nodeFailure: Scenario = {
       yield seconds(180);
       report(scenarioMessages.powerRestored({ node }));
     } finally {
-      act((behavior, nowMs) => behavior.setNodePower(node, true, nowMs));
+      runCommand((behavior, nowMs) => behavior.setNodePower(node, true, nowMs));
     }
     yield until(() => isSettled(cluster), 300);
     report(scenarioMessages.nodeReturned({ node }));

@@ -21,7 +21,7 @@ export const rollingReboot: Scenario = {
 };
 
 function* rebootNode(
-  { cluster, report, runCommand: act }: ScenarioContext,
+  { cluster, report, runCommand }: ScenarioContext,
   node: string,
 ): Generator<WaitCondition, void, void> {
   const countRemainingServices = (): number =>
@@ -31,7 +31,7 @@ function* rebootNode(
   yield until(() => isSettled(cluster), 300);
   try {
     report(scenarioMessages.draining({ node }));
-    act((behavior, nowMs) => behavior.setNodeMaintenance(node, true, nowMs));
+    runCommand((behavior, nowMs) => behavior.setNodeMaintenance(node, true, nowMs));
     yield until(() => cluster.store.managerStatus?.node_status[node] === 'maintenance', 60);
     yield until(() => countRemainingServices() === 0, 180);
     const remaining = countRemainingServices();
@@ -42,12 +42,12 @@ function* rebootNode(
     }
     report(scenarioMessages.rebooting({ node }));
     const isUp = (): boolean => cluster.nodes.get(node)?.power === 'on';
-    act((behavior, nowMs) => behavior.shutDownNode(node, 'reboot', nowMs));
+    runCommand((behavior, nowMs) => behavior.shutDownNode(node, 'reboot', nowMs));
     yield until(() => !isUp(), 180);
     yield until(isUp, 180);
     yield seconds(15);
   } finally {
     report(scenarioMessages.leavingMaintenance({ node }));
-    act((behavior, nowMs) => behavior.setNodeMaintenance(node, false, nowMs));
+    runCommand((behavior, nowMs) => behavior.setNodeMaintenance(node, false, nowMs));
   }
 }

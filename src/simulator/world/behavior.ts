@@ -22,7 +22,7 @@ export interface WorldBehavior {
   /** Enables or disables HA maintenance mode for a node. */
   setNodeMaintenance(node: string, enabled: boolean, nowMs: number): void;
   /** Sets the average CPU usage of a node's guests, as a fraction of their cores. */
-  setNodeLoad(node: string, share: number, nowMs: number): void;
+  setNodeLoad(node: string, cpuRatio: number, nowMs: number): void;
   setQdevice(state: QdeviceState, nowMs: number): void;
   /** Moves a guest; HA-managed guests go through the HA stack as on a real cluster. */
   migrateGuest(vmid: number, target: string, nowMs: number): void;

@@ -79,7 +79,7 @@ export class GuestJobs {
     const type = taskType(kind, guest);
     const task = this.#cluster.tasks.start(node, type, String(guest.vmid), nowMs);
     const slow = this.#faults.take('slow', type, guest.vmid);
-    const failure = this.#faults.take('badEnd', type, guest.vmid);
+    const failure = this.#faults.take('anyFailure', type, guest.vmid);
     const effectiveMs =
       durationMs * (slow === null ? 1 : (slow.factor ?? 10)) * (failure === null ? 1 : failureProgress);
     if (target !== null) {

@@ -4,7 +4,7 @@ import { uuidOf } from './guestLifecycle.ts';
 import type { GuestType } from './guestType.ts';
 import { refreshGuest } from './load.ts';
 import type { HaResource, SimCluster, SimGuest } from './model.ts';
-import { printSize } from './propertyString.ts';
+import { formatSize } from './propertyString.ts';
 import type { Random } from './random.ts';
 import { createSnapshot } from './snapshots.ts';
 import { defaultFormat, fileName, type Volume } from './volumes.ts';
@@ -157,7 +157,7 @@ function addVolume(
 function defaultConfig(cluster: SimCluster, guest: SimGuest, volid: string): [key: string, value: string][] {
   const { qemu } = cluster.release;
   const megabytes = String(Math.round(guest.memoryBytes / 1024 ** 2));
-  const size = printSize(guest.diskBytes);
+  const size = formatSize(guest.diskBytes);
   const mac = `BC:24:11:${guest.vmid.toString(16).padStart(6, '0').toUpperCase().match(/../g)?.join(':')}`;
   const common: [string, string][] = [
     ['cores', String(guest.cores)],

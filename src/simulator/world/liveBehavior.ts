@@ -191,8 +191,8 @@ class LiveBehavior implements WorldBehavior {
     this.#ha.queue.push('arm-ha');
   }
 
-  setNodeLoad(name: string, share: number): void {
-    for (const guest of this.#guestsOn(this.#node(name))) guest.averageCpu = share;
+  setNodeLoad(name: string, cpuRatio: number): void {
+    for (const guest of this.#guestsOn(this.#node(name))) guest.averageCpu = cpuRatio;
     this.#cluster.revision += 1;
   }
 

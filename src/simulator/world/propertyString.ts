@@ -19,7 +19,7 @@ export function parseOptions(text: string, defaultKey: string): Options {
 }
 
 /** Formats a property string as Proxmox does: the default part first, then the others sorted by name. */
-export function printOptions(options: Options, defaultKey: string): string {
+export function formatPropertyString(options: Options, defaultKey: string): string {
   const first = options.get(defaultKey);
   const named = [...options].filter(([key]) => key !== defaultKey).sort(([a], [b]) => (a < b ? -1 : 1));
   return [...(first === undefined ? [] : [first]), ...named.map(([key, value]) => `${key}=${value}`)].join(
@@ -37,7 +37,7 @@ export function parseSize(text: string): number | null {
 }
 
 /** Formats a size in its shortest exact form, as in guest configurations. */
-export function printSize(bytes: number): string {
+export function formatSize(bytes: number): string {
   for (const unit of ['T', 'G', 'M', 'K'] as const) {
     const size = units[unit] ?? 1;
     if (bytes >= size && bytes % size === 0 && !(unit === 'T' && bytes < 10 * size))

@@ -15,7 +15,7 @@ import { type Task, warn } from './tasks.ts';
 /** A step of a task, which runs once a fraction of the task's duration has passed. An exception fails the task. */
 export interface Stage {
   /** The fraction of the task's duration at which the step runs, from 0 (start) to 1 (end). */
-  readonly share: number;
+  readonly fraction: number;
   run(task: Task, nowMs: number): void;
 }
 
@@ -90,7 +90,7 @@ export class Workers {
       task,
       startedAtMs: nowMs,
       lockDeadlineMs: isBusy ? nowMs + lockWaitS * this.#cluster.timings.secondMs : null,
-      fault: this.faults.take('badEnd', job.type, ...vmids),
+      fault: this.faults.take('anyFailure', job.type, ...vmids),
       warning: this.faults.take('warn', job.type, ...vmids),
       completedStages: 0,
     };
@@ -150,9 +150,9 @@ export class Workers {
 
   /** Returns the elapsed fraction of the task's duration, which stays below 1 while it waits. */
   #progressOf(job: RunningTask, nowMs: number): number {
-    const share = job.durationMs <= 0 ? 1 : (nowMs - job.startedAtMs) / job.durationMs;
-    const isBlocked = share >= 1 && job.isWaiting?.() === true;
-    return isBlocked ? Math.min(share, 0.99) : share;
+    const fraction = job.durationMs <= 0 ? 1 : (nowMs - job.startedAtMs) / job.durationMs;
+    const isBlocked = fraction >= 1 && job.isWaiting?.() === true;
+    return isBlocked ? Math.min(fraction, 0.99) : fraction;
   }
 
   #advance(job: RunningTask, nowMs: number): void {
@@ -162,10 +162,10 @@ export class Workers {
       return;
     }
     if (!this.#acquireGuests(job, nowMs)) return;
-    const share = this.#progressOf(job, nowMs);
+    const fraction = this.#progressOf(job, nowMs);
     for (const stage of job.stages.slice(job.completedStages)) {
-      if (job.fault !== null && stage.share > failureProgress) break;
-      if (stage.share > share) return;
+      if (job.fault !== null && stage.fraction > failureProgress) break;
+      if (stage.fraction > fraction) return;
       // The cluster file system is read-only without quorum.
       if (job.isLocal !== true && (!node.member || !this.#cluster.quorate)) {
         const type = job.type.startsWith('vz') ? 'lxc' : 'qemu';
@@ -181,13 +181,13 @@ export class Workers {
         return;
       }
     }
-    if (job.fault !== null && share >= failureProgress) {
+    if (job.fault !== null && fraction >= failureProgress) {
       const failure = failureStatus(job.fault, job.interruptedStatus ?? interruptedStatus);
       if (job.fault.kind === 'die') this.#end(job, nowMs, failure);
       else this.#fail(job, nowMs, failure);
       return;
     }
-    if (share < 1) return;
+    if (fraction < 1) return;
     if (job.warning !== null) warn(job.task, job.warning.error ?? 'something looks odd');
     const { warnings } = job.task;
     this.#end(job, nowMs, warnings === 0 ? 'OK' : `WARNINGS: ${warnings}`);

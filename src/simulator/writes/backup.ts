@@ -79,7 +79,9 @@ function backUp(context: WriteContext): string {
   const stages = backups.flatMap((backup) => {
     const [from, length] = [startedMs / totalMs, backup.durationMs / totalMs];
     startedMs += backup.durationMs;
-    return backup.stages().map((stage) => ({ ...stage, share: Math.min(1, from + stage.share * length) }));
+    return backup
+      .stages()
+      .map((stage) => ({ ...stage, fraction: Math.min(1, from + stage.fraction * length) }));
   });
   return live.workers.start(
     {
@@ -94,7 +96,7 @@ function backUp(context: WriteContext): string {
       },
       stages: [
         {
-          share: 0,
+          fraction: 0,
           run(task) {
             requireBackupStorage(context, storage);
             task.log.push(
@@ -104,7 +106,7 @@ function backUp(context: WriteContext): string {
         },
         ...stages,
         {
-          share: 1,
+          fraction: 1,
           run(task, nowMs) {
             const isSuccess = backups.every(({ error }) => error === null);
             if (isSuccess) task.log.push(`INFO: Backup finished at ${logStamp(nowMs)}`);
@@ -173,10 +175,10 @@ class GuestBackup {
 
   stages(): Stage[] {
     const guardedStage = (
-      share: number,
+      fraction: number,
       run: (guest: SimGuest, task: Task, nowMs: number) => void,
     ): Stage => ({
-      share,
+      fraction,
       run: (task, nowMs) => {
         const guest = this.#context.view.cluster.guests.get(this.#vmid);
         if (this.error !== null) return;
@@ -194,11 +196,11 @@ class GuestBackup {
     return [
       guardedStage(0, (guest, task, nowMs) => this.#begin(guest, task, nowMs)),
       ...Array.from({ length: progressLines }, (_, index) => {
-        const share = (index + 1) / (progressLines + 1);
-        return guardedStage(share, (_guest, task) => {
-          const done = ((this.#writtenBytes / gib) * share).toFixed(1);
+        const fraction = (index + 1) / (progressLines + 1);
+        return guardedStage(fraction, (_guest, task) => {
+          const done = ((this.#writtenBytes / gib) * fraction).toFixed(1);
           task.log.push(
-            `INFO: ${String(Math.round(share * 100)).padStart(3)}% (${done} GiB of ${(this.#writtenBytes / gib).toFixed(1)} GiB)`,
+            `INFO: ${String(Math.round(fraction * 100)).padStart(3)}% (${done} GiB of ${(this.#writtenBytes / gib).toFixed(1)} GiB)`,
           );
         });
       }),

@@ -96,7 +96,7 @@ function runBulkAction(
       isWaiting: () => started.some((upid) => view.cluster.tasks.byUpid(upid)?.endtime === undefined),
       stages: [
         {
-          share: 0,
+          fraction: 0,
           run(task) {
             if (isClusterWide)
               task.log.push(`${headings[action]}${params.target ?? ''}: ${vmids.join(', ')}`);
@@ -107,7 +107,7 @@ function runBulkAction(
           },
         },
         {
-          share: 1,
+          fraction: 1,
           run(task) {
             if (type === 'migrateall')
               task.log.push(`All jobs finished, used ${started.length} workers in total.`);

@@ -76,7 +76,7 @@ function updateInTask(context: WriteContext): string | null {
       durationMs: waitsForTask ? 0 : view.cluster.timings.guestCreateMs / 3,
       stages: [
         {
-          share: 1,
+          fraction: 1,
           run(task, nowMs) {
             checkLockAndDigest(context, guest);
             task.log.push(`update VM ${guest.vmid}: ${formatParams(params)}`);

@@ -5,7 +5,7 @@ import { diskDefaultKey, disksOf, type GuestDisk, isCloudInit } from '../world/g
 import { addGuest, newMac, newUuid, removeGuest, setConfig } from '../world/guestLifecycle.ts';
 import type { GuestType } from '../world/guestType.ts';
 import { moveGuest, type SimGuest } from '../world/model.ts';
-import { parseOptions, printOptions, printSize } from '../world/propertyString.ts';
+import { formatPropertyString, formatSize, parseOptions } from '../world/propertyString.ts';
 import type { Task } from '../world/tasks.ts';
 import { storageOf, type Volume } from '../world/volumes.ts';
 import { requireBridges } from './bridgePrivileges.ts';
@@ -100,7 +100,7 @@ function cloneGuest(context: WriteContext): string {
       },
       stages: [
         {
-          share: 0,
+          fraction: 0,
           run(task, nowMs) {
             task.log.push(
               isVm
@@ -117,7 +117,7 @@ function cloneGuest(context: WriteContext): string {
         },
         ...(full ? progressStages(bytes) : []),
         {
-          share: 1,
+          fraction: 1,
           run() {
             setConfig(view.cluster, guest, node, entries);
             guest.lock = null;
@@ -243,6 +243,6 @@ function copyDisk(
   volumes.push(volume);
   const options = new Map(disk.options);
   options.set(diskDefaultKey[source.type], volume.volid);
-  if (!isCloudInitDrive) options.set('size', printSize(volume.sizeBytes));
-  return printOptions(options, diskDefaultKey[source.type]);
+  if (!isCloudInitDrive) options.set('size', formatSize(volume.sizeBytes));
+  return formatPropertyString(options, diskDefaultKey[source.type]);
 }

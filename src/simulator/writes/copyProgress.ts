@@ -7,12 +7,12 @@ const lines = 10;
 export function progressStages(bytes: number): Stage[] {
   const total = (bytes / gib).toFixed(1);
   return Array.from({ length: lines }, (_, index) => {
-    const share = (index + 1) / (lines + 1);
+    const fraction = (index + 1) / (lines + 1);
     return {
-      share,
+      fraction,
       run: (task) => {
         task.log.push(
-          `transferred ${((bytes / gib) * share).toFixed(1)} GiB of ${total} GiB (${(share * 100).toFixed(2)}%)`,
+          `transferred ${((bytes / gib) * fraction).toFixed(1)} GiB of ${total} GiB (${(fraction * 100).toFixed(2)}%)`,
         );
       },
     };

@@ -77,8 +77,9 @@ function createLxc(context: WriteContext): string {
 
 function checkSshKeys(keys: string | undefined): void {
   if (keys === undefined) return;
-  const isKey = /^(?:#.*|\s*|(?:[^\s]+\s+)?(?:ssh-(?:rsa|dss|ed25519)|ecdsa-sha2-\S+|sk-\S+)\s+\S+.*)$/;
-  if (!keys.split(/\r?\n/).every((line) => isKey.test(line)))
+  const keyLinePattern =
+    /^(?:#.*|\s*|(?:[^\s]+\s+)?(?:ssh-(?:rsa|dss|ed25519)|ecdsa-sha2-\S+|sk-\S+)\s+\S+.*)$/;
+  if (!keys.split(/\r?\n/).every((line) => keyLinePattern.test(line)))
     throw new PveError(500, 'SSH public key validation error\n');
 }
 

@@ -41,7 +41,7 @@ function destroyGuest(context: WriteContext): string {
       durationMs: view.cluster.timings.guestDestroyMs,
       stages: [
         {
-          share: 0.1,
+          fraction: 0.1,
           run(task) {
             requireSameGuest(context, guest, task);
             checkRemovable(context, guest, true);
@@ -53,7 +53,7 @@ function destroyGuest(context: WriteContext): string {
           },
         },
         {
-          share: 1,
+          fraction: 1,
           run(task) {
             if (params.purge === '1') purge(context, guest, task);
             removeGuest(view.cluster, guest);

@@ -1,7 +1,7 @@
 import { PveError, parameterError } from '../pveError.ts';
 import { diskDefaultKey, isCdrom, isDiskKey, parseAllocation, parseDisk } from '../world/guestDisks.ts';
 import type { GuestType } from '../world/guestType.ts';
-import { type Options, printOptions, printSize } from '../world/propertyString.ts';
+import { formatPropertyString, formatSize, type Options } from '../world/propertyString.ts';
 import type { SimStorage } from '../world/storage.ts';
 import { StorageError, storageOf, type Volume } from '../world/volumes.ts';
 import { requirePrivileges, type WriteContext } from './writeContext.ts';
@@ -122,8 +122,8 @@ function createDisk(
   const volid = options.get(defaultKey) ?? '';
   const fill = (volume: Volume): string => {
     options.set(defaultKey, volume.volid);
-    options.set('size', printSize(volume.sizeBytes));
-    return printOptions(options, defaultKey);
+    options.set('size', formatSize(volume.sizeBytes));
+    return formatPropertyString(options, defaultKey);
   };
   if (volid.endsWith(':cloudinit')) {
     const volume = volumes.allocate(node, storageOf(volid), {
@@ -137,7 +137,7 @@ function createDisk(
     options.set('media', 'cdrom');
     options.delete('size');
     options.set(defaultKey, volume.volid);
-    return printOptions(options, defaultKey);
+    return formatPropertyString(options, defaultKey);
   }
   const requested = parseAllocation(volid);
   if (requested !== null) {
@@ -154,7 +154,7 @@ function createDisk(
     created.volumes.push(volume);
     return fill(volume);
   }
-  if (!volid.includes(':')) return printOptions(options, defaultKey);
+  if (!volid.includes(':')) return formatPropertyString(options, defaultKey);
   const volume = volumes.find(node, volid);
   if (volume === undefined) throw new StorageError(`volume ${volid} does not exist`);
   return fill(volume);

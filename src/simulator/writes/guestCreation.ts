@@ -86,7 +86,7 @@ export function startCreation(context: WriteContext, creation: Creation): string
       },
       stages: [
         {
-          share: 0.3,
+          fraction: 0.3,
           run(task, nowMs) {
             try {
               const created = createDisks(context, type, vmid, node, nowMs, settings);
@@ -100,7 +100,7 @@ export function startCreation(context: WriteContext, creation: Creation): string
           },
         },
         {
-          share: 1,
+          fraction: 1,
           run(task, nowMs) {
             task.log.push(...lastLines);
             guest.lock = null;

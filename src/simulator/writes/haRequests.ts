@@ -74,7 +74,7 @@ function startHaTask(
       user,
       lockedVmids: [],
       durationMs: view.cluster.timings.secondMs,
-      stages: [{ share: 1, run }],
+      stages: [{ fraction: 1, run }],
     },
     view.nowMs,
   ).upid;

@@ -54,7 +54,7 @@ function makeTemplate(context: WriteContext): string | null {
       user,
       lockedVmids: [guest.vmid],
       durationMs: view.cluster.timings.guestCreateMs / 3,
-      stages: [{ share: 1, run: () => convert(context, guest, node) }],
+      stages: [{ fraction: 1, run: () => convert(context, guest, node) }],
     },
     view.nowMs,
   );

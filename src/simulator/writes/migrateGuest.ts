@@ -174,12 +174,12 @@ function startMigration(context: WriteContext, migration: Migration): string {
       finishWithProblems(task, nowMs, 'online migrate failure - connection to the target was lost');
   };
   const progress: Stage[] = Array.from({ length: progressLines }, (_, index) => {
-    const share = (index + 1) / (progressLines + 1);
+    const fraction = (index + 1) / (progressLines + 1);
     return {
-      share,
+      fraction,
       run(task, nowMs) {
         requireTarget(task, nowMs);
-        log(task, nowMs, progressLine(migration, bytes, share));
+        log(task, nowMs, progressLine(migration, bytes, fraction));
       },
     };
   });
@@ -209,7 +209,7 @@ function startMigration(context: WriteContext, migration: Migration): string {
       stages: isReachable
         ? [
             {
-              share: 0,
+              fraction: 0,
               run(task: Task, nowMs: number) {
                 const blocker = localResourceBlocker(context, migration);
                 if (blocker !== null) abort(task, nowMs, blocker);
@@ -243,10 +243,10 @@ function startMigration(context: WriteContext, migration: Migration): string {
                 );
               },
             },
-            ...(isRestartMigration ? [{ share: stopMs / durationMs, run: () => stopGuest(guest) }] : []),
+            ...(isRestartMigration ? [{ fraction: stopMs / durationMs, run: () => stopGuest(guest) }] : []),
             ...(isLive || bytes > 0 ? progress : []),
             {
-              share: 1,
+              fraction: 1,
               run(task: Task, nowMs: number) {
                 requireTarget(task, nowMs);
                 completeMove(context, migration, nowMs);
@@ -254,10 +254,10 @@ function startMigration(context: WriteContext, migration: Migration): string {
                 log(task, nowMs, `migration finished successfully (duration ${runTime(task, nowMs)})`);
               },
             },
-          ].sort((a, b) => a.share - b.share)
+          ].sort((a, b) => a.fraction - b.fraction)
         : [
             {
-              share: 1,
+              fraction: 1,
               run(task, nowMs) {
                 const ip = view.cluster.nodes.get(target)?.ip;
                 log(task, nowMs, `ssh: connect to host ${ip} port 22: No route to host`);
@@ -323,10 +323,10 @@ function volumeBlockers(
     .map(([storage]) => `storage migration to '${storage}' on '${target}' failed - No space left on device`);
 }
 
-function progressLine({ isLive }: Migration, bytes: number, share: number): string {
-  const percent = `${(share * 100).toFixed(2)}%`;
+function progressLine({ isLive }: Migration, bytes: number, fraction: number): string {
+  const percent = `${(fraction * 100).toFixed(2)}%`;
   if (bytes > 0)
-    return `transferred ${((bytes / gib) * share).toFixed(1)} GiB of ${(bytes / gib).toFixed(1)} GiB (${percent})`;
+    return `transferred ${((bytes / gib) * fraction).toFixed(1)} GiB of ${(bytes / gib).toFixed(1)} GiB (${percent})`;
   return `migration ${isLive ? 'active' : 'running'}, transferred ${percent} of VM-state`;
 }
 

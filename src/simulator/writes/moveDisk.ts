@@ -12,7 +12,7 @@ import {
 } from '../world/guestDisks.ts';
 import type { GuestType } from '../world/guestType.ts';
 import type { SimGuest } from '../world/model.ts';
-import { parseSize, printOptions, printSize } from '../world/propertyString.ts';
+import { formatPropertyString, formatSize, parseSize } from '../world/propertyString.ts';
 import { defaultFormat, storageOf, type Volume } from '../world/volumes.ts';
 import { progressStages } from './copyProgress.ts';
 import { freeVolumes, requireDiskStorage } from './diskWrites.ts';
@@ -75,7 +75,7 @@ function moveDisk(context: WriteContext): string {
       },
       stages: [
         {
-          share: 0,
+          fraction: 0,
           run(task, nowMs) {
             requireUnlocked(context, guest);
             const before = volumes.find(node, disk.volid);
@@ -94,14 +94,14 @@ function moveDisk(context: WriteContext): string {
         },
         ...progressStages(disk.sizeBytes),
         {
-          share: 1,
+          fraction: 1,
           run(task) {
             if (created === null) return;
             const before = guest.config.get(disk.key) ?? '';
             const options = new Map(disk.options);
             options.set(diskDefaultKey[guest.type], created.volid);
-            options.set('size', printSize(created.sizeBytes));
-            guest.config.set(disk.key, printOptions(options, diskDefaultKey[guest.type]));
+            options.set('size', formatSize(created.sizeBytes));
+            guest.config.set(disk.key, formatPropertyString(options, diskDefaultKey[guest.type]));
             const old = volumes.find(node, disk.volid);
             if (params.delete === '1' && old !== undefined) {
               volumes.free(old);

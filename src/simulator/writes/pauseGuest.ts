@@ -39,7 +39,7 @@ export function suspendOrResume(context: WriteContext, action: Action): string {
     if (!isRunning) throw new PveError(500, `${name} not running\n`);
     return startTask(context, guest, `vz${action}`, 0, [
       {
-        share: 0,
+        fraction: 0,
         run() {
           requireUnlocked(context, guest);
           throw new Error("command 'lxc-checkpoint' failed: exit code 1");
@@ -56,9 +56,9 @@ export function suspendOrResume(context: WriteContext, action: Action): string {
   if (params.todisk === '1' && action === 'suspend')
     return startTask(context, guest, 'qmsuspend', memoryMs, suspendToDisk(context, guest));
   return startTask(context, guest, action === 'suspend' ? 'qmpause' : 'qmresume', secondMs, [
-    { share: 0, run: () => requireUnlocked(context, guest) },
+    { fraction: 0, run: () => requireUnlocked(context, guest) },
     {
-      share: 1,
+      fraction: 1,
       run() {
         guest.status = action === 'suspend' ? 'paused' : 'running';
       },
@@ -70,14 +70,14 @@ export function suspendOrResume(context: WriteContext, action: Action): string {
 function suspendToDisk(context: WriteContext, guest: SimGuest): Stage[] {
   return [
     {
-      share: 0,
+      fraction: 0,
       run() {
         requireUnlocked(context, guest);
         guest.lock = 'suspending';
       },
     },
     {
-      share: 1,
+      fraction: 1,
       run() {
         stopGuest(guest);
         guest.lock = 'suspended';
@@ -88,9 +88,9 @@ function suspendToDisk(context: WriteContext, guest: SimGuest): Stage[] {
 
 function resumeFromDisk({ random }: WriteContext, guest: SimGuest): Stage[] {
   return [
-    { share: 0, run: (task) => void task.log.push('Resuming suspended VM') },
+    { fraction: 0, run: (task) => void task.log.push('Resuming suspended VM') },
     {
-      share: 1,
+      fraction: 1,
       run(task, nowMs) {
         guest.lock = null;
         startGuest(guest, nowMs, random);

@@ -112,7 +112,7 @@ function findGuest(context: WriteContext, action: Action): SimGuest | string {
       durationMs: 0,
       stages: [
         {
-          share: 0,
+          fraction: 0,
           run() {
             throw new Error(reason);
           },
@@ -151,7 +151,7 @@ function start(context: WriteContext, guest: SimGuest, user: string): string {
       durationMs: view.cluster.timings.guestStartMs,
       stages: [
         {
-          share: 0,
+          fraction: 0,
           run(task) {
             if (guest.template)
               throw new Error(`you can't start a ${guest.type === 'qemu' ? 'vm' : 'CT'} if it's a template`);
@@ -161,7 +161,7 @@ function start(context: WriteContext, guest: SimGuest, user: string): string {
           },
         },
         {
-          share: 1,
+          fraction: 1,
           run(task, nowMs) {
             if (isOnOtherNode(context, guest, node)) return;
             const bridge = missingBridge(view.cluster, guest, node);
@@ -259,14 +259,14 @@ function startPowerTask(
       ...(onDone === undefined ? {} : { onDone }),
       stages: [
         {
-          share: 0,
+          fraction: 0,
           run() {
             // A container shuts down even if it is locked.
             if (guest.startedAtMs !== null && (isVm || action === 'stop')) requireUnlocked(context, guest);
           },
         },
         {
-          share: 1,
+          fraction: 1,
           run(task, nowMs) {
             if (!isOnOtherNode(context, guest, node)) finish(task, nowMs);
           },

@@ -4,7 +4,7 @@ import { pathGuest } from '../routes/route.ts';
 import { digestOfGuest, refreshDerivedFields } from '../world/guestConfig.ts';
 import { diskDefaultKey, isCdrom, isDiskKey, parseDisk } from '../world/guestDisks.ts';
 import type { SimGuest } from '../world/model.ts';
-import { parseSize, printOptions, printSize } from '../world/propertyString.ts';
+import { formatPropertyString, formatSize, parseSize } from '../world/propertyString.ts';
 import { storageOf, type Volume } from '../world/volumes.ts';
 import { forBothTypes, requirePrivileges, requireUnlocked, type WriteContext } from './writeContext.ts';
 
@@ -49,15 +49,15 @@ function resizeDisk(context: WriteContext): string {
       durationMs: view.cluster.timings.guestCreateMs / 3,
       stages: [
         {
-          share: 1,
+          fraction: 1,
           run() {
             const { volume, newBytes } = checkResize(context, guest, node);
             if (newBytes === volume.sizeBytes) return;
             view.cluster.volumes.resize(volume, newBytes);
             const key = context.params.disk ?? '';
             const options = parseDisk(guest.type, guest.config.get(key) ?? '');
-            options.set('size', printSize(newBytes));
-            guest.config.set(key, printOptions(options, diskDefaultKey[guest.type]));
+            options.set('size', formatSize(newBytes));
+            guest.config.set(key, formatPropertyString(options, diskDefaultKey[guest.type]));
             refreshDerivedFields(guest);
           },
         },

@@ -4,7 +4,7 @@ import { diskDefaultKey, disksOf, isCloudInit, markUnused, unusedVolumes } from 
 import { addGuest, newMac, newUuid, removeGuest, setConfig } from '../world/guestLifecycle.ts';
 import type { GuestType } from '../world/guestType.ts';
 import type { SimGuest } from '../world/model.ts';
-import { printOptions } from '../world/propertyString.ts';
+import { formatPropertyString } from '../world/propertyString.ts';
 import { storageOf, type Volume } from '../world/volumes.ts';
 import { requireBridges } from './bridgePrivileges.ts';
 import { requireConfigPrivileges } from './configPrivileges.ts';
@@ -59,8 +59,8 @@ export function restoreGuest(
   guest.lock = 'create';
   const restore = new Restore(context, guest, node, storage);
   const bytes = cluster.volumes.find(node, volid)?.sizeBytes ?? 0;
-  const stage = (share: number, step: (nowMs: number) => void) => ({
-    share,
+  const stage = (fraction: number, step: (nowMs: number) => void) => ({
+    fraction,
     run(_task: unknown, nowMs: number): void {
       try {
         step(nowMs);
@@ -80,7 +80,10 @@ export function restoreGuest(
       durationMs: cluster.timings.guestCreateMs + (bytes / 1024 ** 3) * cluster.timings.copyMsPerGib,
       undo: () => restore.undo(existing === undefined),
       stages: [
-        { share: 0, run: (task) => void task.log.push(`recovering backed-up configuration from '${volid}'`) },
+        {
+          fraction: 0,
+          run: (task) => void task.log.push(`recovering backed-up configuration from '${volid}'`),
+        },
         stage(0.02, () => {
           if (existing !== undefined) requireOverwritable(existing, failure);
           restore.readConfig(volid, settings, existing);
@@ -175,7 +178,7 @@ class Restore {
       this.#allocated.push(volume);
       config.set(
         key,
-        printOptions(new Map(options).set(diskDefaultKey[type], volume.volid), diskDefaultKey[type]),
+        formatPropertyString(new Map(options).set(diskDefaultKey[type], volume.volid), diskDefaultKey[type]),
       );
     }
     if (type === 'lxc') this.#clearGuest('all');

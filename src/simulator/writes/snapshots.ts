@@ -69,7 +69,7 @@ function takeSnapshot(context: WriteContext): string {
   };
   const stages: Stages = [
     {
-      share: 0,
+      fraction: 0,
       run() {
         requireUnlocked(context, guest);
         if (guest.template) throw new PveError(500, "you can't take a snapshot if it's a template");
@@ -80,7 +80,7 @@ function takeSnapshot(context: WriteContext): string {
       },
     },
     {
-      share: 1,
+      fraction: 1,
       run(_task, nowMs) {
         createSnapshot(guest, name, {
           takenAtS: Math.floor(nowMs / 1000),
@@ -110,7 +110,7 @@ function deleteSnapshot(context: WriteContext): string {
   const name = context.parameters.snapname ?? '';
   return startSnapshotTask(context, guest, 'delsnapshot', [
     {
-      share: 0,
+      fraction: 0,
       run() {
         requireSnapshot(guest, name);
         requireUnlocked(context, guest);
@@ -118,7 +118,7 @@ function deleteSnapshot(context: WriteContext): string {
       },
     },
     {
-      share: 1,
+      fraction: 1,
       run() {
         const { parent } = requireSnapshot(guest, name);
         guest.snapshots.delete(name);
@@ -145,7 +145,7 @@ function rollBack(context: WriteContext): string {
   const name = parameters.snapname ?? '';
   return startSnapshotTask(context, guest, 'rollback', [
     {
-      share: 0,
+      fraction: 0,
       run() {
         if (guest.template) throw new PveError(500, "you can't rollback if vm is a template");
         const { takenAtS } = requireSnapshot(guest, name);
@@ -164,7 +164,7 @@ function rollBack(context: WriteContext): string {
       },
     },
     {
-      share: 1,
+      fraction: 1,
       run(_task, nowMs) {
         const { config, withMemory } = requireSnapshot(guest, name);
         const retained = [...guest.config].filter(([key]) => !config.has(key) && isDiskKey(guest.type, key));

@@ -31,7 +31,7 @@ function removeVolume(context: WriteContext): string {
       durationMs: timings.secondMs,
       stages: [
         {
-          share: 1,
+          fraction: 1,
           run(task) {
             const existing = volumes.find(node, volid);
             if (existing?.backup?.isProtected === true)

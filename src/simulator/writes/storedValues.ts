@@ -1,6 +1,6 @@
 import { newMac } from '../world/guestLifecycle.ts';
 import type { GuestType } from '../world/guestType.ts';
-import { parseOptions, printOptions } from '../world/propertyString.ts';
+import { formatPropertyString, parseOptions } from '../world/propertyString.ts';
 import type { Random } from '../world/random.ts';
 
 /** Normalizes guest settings as Proxmox does when it stores them. */
@@ -21,7 +21,7 @@ export function withHwaddr(value: string, random: Random): string {
   const options = parseOptions(value, 'name');
   if (!options.has('hwaddr')) options.set('hwaddr', newMac(random));
   if (!options.has('type')) options.set('type', 'veth');
-  return printOptions(options, 'name').replace(/^([^,=]+)/, 'name=$1');
+  return formatPropertyString(options, 'name').replace(/^([^,=]+)/, 'name=$1');
 }
 
 /** Deduplicates and sorts tags, as Proxmox stores them. */
