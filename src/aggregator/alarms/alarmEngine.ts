@@ -39,7 +39,7 @@ const pollAfterRequestMs = 60_000;
 /** How long a request waits for predictions and configuration checks. */
 const predictionTimeoutMs = 1_000;
 /** A large fleet always has some cluster whose predictions are outdated, and polling must not wait for those. */
-const backgroundBudget = { share: 0.02, burstMs: 2_000 };
+const backgroundBudget = { timeFraction: 0.02, burstMs: 2_000 };
 /** The limit of the finding about disarmed HA, which raises no alarm of its own. */
 const disarmedLimitMs = 30 * 60_000;
 

@@ -65,7 +65,7 @@ export class AdaptivePollInterval {
     const workMs = this.#load * this.#intervalMs;
     this.#sampledAtMs += elapsedMs;
     this.#cpuTimeMs = currentCpuTimeMs;
-    const intervalFor = (share: number): number => Math.ceil(workMs / share / 1_000) * 1_000;
+    const intervalFor = (timeFraction: number): number => Math.ceil(workMs / timeFraction / 1_000) * 1_000;
     const neededMs = Math.max(
       intervalFor(maxPollingShare),
       isLargeFleet?.() === true ? Math.min(intervalFor(largeFleetShare), 2 * intervalMs, proxmoxUpdateMs) : 0,

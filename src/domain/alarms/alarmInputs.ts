@@ -71,9 +71,12 @@ const cephDegradedInputs: AlarmInputs = {
     const { source, clusterId, cluster } = context;
     const hosts = cluster.ceph === null ? undefined : degradedState(cluster.ceph, [])?.hosts;
     const failed = failedNodes(source, clusterId);
-    const isOffOnPurpose = (host: string | null): boolean =>
+    const isHostIntentionallyOff = (host: string | null): boolean =>
       host !== null && source.isOffline(clusterId, host) && !failed.includes(host);
-    return isCephKnown(context) && (hosts === undefined || (hosts.length > 0 && hosts.every(isOffOnPurpose)));
+    return (
+      isCephKnown(context) &&
+      (hosts === undefined || (hosts.length > 0 && hosts.every(isHostIntentionallyOff)))
+    );
   },
 };
 /** The layout is judged only while Ceph is intact, and the rule needs the disks of the HA guests. */

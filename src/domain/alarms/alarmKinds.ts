@@ -69,7 +69,10 @@ const storageProblem = {
   isUrgentWarning: true,
   notification: { kind: 'capacity', settleMs: 5_000 },
 } as const;
-const copyProblem = { isUrgentWarning: true, notification: { kind: 'backup', settleMs: 5_000 } } as const;
+const dataProtectionProblem = {
+  isUrgentWarning: true,
+  notification: { kind: 'backup', settleMs: 5_000 },
+} as const;
 const guestDown = { usesFirstSeenTime: true, hasGuestsDown: true, scope: 'guests' } as const;
 
 /**
@@ -149,17 +152,17 @@ const definitions = {
   tasksUnavailable: { channelSettleMs: 0 },
   backupFailed: { isUrgentWarning: true, notification: { kind: 'backup', settleMs: 5_000 } },
   replicationFailed: { isUrgentWarning: true, notification: { kind: 'backup', settleMs: 5_000 } },
-  backupHanging: copyProblem,
+  backupHanging: dataProtectionProblem,
   // A scheduled run of a backup job did not start.
-  backupMissed: copyProblem,
+  backupMissed: dataProtectionProblem,
   // A job's storage has no backup of a guest that the job has backed up.
-  backupMissing: copyProblem,
+  backupMissing: dataProtectionProblem,
   // The last backup of a guest exceeds the `backupAgeHours` threshold.
-  backupTooOld: copyProblem,
-  replicationHanging: copyProblem,
-  replicationStale: copyProblem,
+  backupTooOld: dataProtectionProblem,
+  replicationHanging: dataProtectionProblem,
+  replicationStale: dataProtectionProblem,
   // Neither Proxmox nor the schedule of a replication job gives a time for the next sync.
-  replicationUnknown: copyProblem,
+  replicationUnknown: dataProtectionProblem,
   // The replication job of an HA guest is disabled. Jobs are often disabled briefly for maintenance.
   replicationDisabled: {
     isRisk: true,

@@ -102,7 +102,7 @@ function degradedAlarms(input: AlarmContext, ceph: Ceph): Alarm[] {
   const planned = nodes
     .filter((node) => isPlanned(source.nodeId(entry.id, node.name)) || isAboutToLeave(node))
     .map(({ name }) => name);
-  const indispensable = nodes
+  const requiredNodes = nodes
     .map(({ name }) => name)
     .filter((name) => !offline.includes(name) && cephIoOf(ceph).dependsOnNodes([name, ...offline]))
     .sort();
@@ -114,7 +114,7 @@ function degradedAlarms(input: AlarmContext, ceph: Ceph): Alarm[] {
   const isExplained =
     hosts.length > 0 && hosts.every((host) => [...offline, ...planned].includes(host ?? ''));
   const hasSpare =
-    indispensable.length === 0 && ceph.osds !== null && ceph.pools?.every(({ rule }) => rule !== null);
+    requiredNodes.length === 0 && ceph.osds !== null && ceph.pools?.every(({ rule }) => rule !== null);
   // The node has its own alarm, and Ceph could lose another one.
   if ((isExplained || isExpected) && hasSpare === true) return [];
   return [
@@ -122,9 +122,9 @@ function degradedAlarms(input: AlarmContext, ceph: Ceph): Alarm[] {
       ...guestsAtRiskDetails(input, ownStorages(ceph)),
       explanation: joinSentences(
         state.explanation,
-        indispensable.length === 0
+        requiredNodes.length === 0
           ? null
-          : messages.indispensable({ nodes: formatNames(indispensable, 'or') }),
+          : messages.indispensable({ nodes: formatNames(requiredNodes, 'or') }),
       ),
       actions: [{ label: alarmMessages.whatIf(), action: { kind: 'whatIf', id: entry.id } }],
     }),

@@ -32,9 +32,10 @@ export function findSilence(
   );
   if (active.length === 0) return null;
   const silenceOf = (target: Target): Silence | undefined => active.find((item) => matches(item, target));
-  const ofGuests = guestTargets(source, alarm).map(silenceOf);
+  const guestSilences = guestTargets(source, alarm).map(silenceOf);
   const silence =
-    silenceOf(subjectTarget(source, alarm)) ?? (ofGuests.includes(undefined) ? undefined : ofGuests[0]);
+    silenceOf(subjectTarget(source, alarm)) ??
+    (guestSilences.includes(undefined) ? undefined : guestSilences[0]);
   if (silence === undefined) return null;
   return {
     by: actorName(silence.by),

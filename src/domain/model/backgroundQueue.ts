@@ -11,7 +11,7 @@ interface Task {
 /** Limits the time that tasks may use. Urgent tasks count toward it, but never wait for it. */
 export interface TimeBudget {
   /** The long-term share of the time, from 0 to 1. */
-  readonly share: number;
+  readonly timeFraction: number;
   /** How much time may be used at once after a quiet period, in milliseconds. */
   readonly burstMs: number;
 }
@@ -66,8 +66,8 @@ export class BackgroundQueue implements Disposable {
     if (this.#yieldTimer !== null || task === undefined) return;
     this.#budgetTimer?.dispose();
     const startedMs = this.#clock.monotonicMs();
-    const { share = 1, burstMs = Number.POSITIVE_INFINITY } = this.#budget ?? {};
-    const waitMs = this.#budgetUsedUntilMs - startedMs - burstMs / share;
+    const { timeFraction = 1, burstMs = Number.POSITIVE_INFINITY } = this.#budget ?? {};
+    const waitMs = this.#budgetUsedUntilMs - startedMs - burstMs / timeFraction;
     if (waitMs > 0 && !task.isUrgent) {
       this.#budgetTimer = this.#clock.setTimeout(() => this.#runNext(), Math.ceil(waitMs));
       return;
@@ -77,7 +77,7 @@ export class BackgroundQueue implements Disposable {
       task.work();
     } finally {
       this.#budgetUsedUntilMs =
-        Math.max(this.#budgetUsedUntilMs, startedMs) + (this.#clock.monotonicMs() - startedMs) / share;
+        Math.max(this.#budgetUsedUntilMs, startedMs) + (this.#clock.monotonicMs() - startedMs) / timeFraction;
       // Yield, so that other immediate timers and pending I/O run before the next task.
       this.#yieldTimer = this.#clock.setTimeout(() => {
         this.#yieldTimer = null;

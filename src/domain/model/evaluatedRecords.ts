@@ -152,7 +152,7 @@ export class EvaluatedRecords extends ConnectedRecords implements JoinedRecords 
     if (clusterId === undefined || cluster === undefined) return false;
     if (this.staleReason(clusterId) !== null || this.#isOutdated(id)) return true;
     const staleRecords = staleRecordsOf(parseFleetId(id)?.kind as MemberKind, cluster);
-    return staleRecords === 'good'
+    return staleRecords === 'healthy'
       ? !isProblemTone(this.health(id)?.state.tone ?? 'unknown')
       : staleRecords === 'all';
   }

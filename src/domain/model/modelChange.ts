@@ -32,17 +32,17 @@ export function newChange(): MutableChange {
 }
 
 /** Merges a later change into one that has not been emitted yet. */
-export function merge(into: MutableChange, next: ModelChange): MutableChange {
+export function merge(target: MutableChange, next: ModelChange): MutableChange {
   for (const id of next.removed) {
-    into.changed.delete(id);
-    into.removed.add(id);
+    target.changed.delete(id);
+    target.removed.add(id);
   }
   for (const id of next.changed) {
-    into.removed.delete(id);
-    into.changed.add(id);
+    target.removed.delete(id);
+    target.changed.add(id);
   }
-  for (const id of next.connections) into.connections.add(id);
-  for (const id of next.contexts) into.contexts.add(id);
-  into.ticked ||= next.ticked;
-  return into;
+  for (const id of next.connections) target.connections.add(id);
+  for (const id of next.contexts) target.contexts.add(id);
+  target.ticked ||= next.ticked;
+  return target;
 }

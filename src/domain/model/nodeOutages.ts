@@ -69,7 +69,7 @@ export const plannedOutageMs = 5 * 60_000;
 /** How long a node in maintenance mode may stay offline if no guest is down. */
 export const maintenanceOutageMs = 15 * 60_000;
 /** How long a return is remembered, which is as long as a node may take to start its guests. */
-const returnMemoryMs = 10 * 60_000;
+const returnRetentionMs = 10 * 60_000;
 /** A node stops its non-HA guests before its LRM announces the shutdown, and waits this long for each by default. */
 const guestShutdownMs = 3 * 60_000;
 /** The time that a stop may precede the first sign of the shutdown, because they are read separately. */
@@ -104,7 +104,7 @@ export class NodeOutageTracker {
   /** Returns the node's return, unless it was more than ten minutes before `nowMs`. */
   returnOf(id: string, nowMs: number): NodeReturn | undefined {
     const known = this.#returns.get(id);
-    return known !== undefined && nowMs - known.atMs < returnMemoryMs ? known : undefined;
+    return known !== undefined && nowMs - known.atMs < returnRetentionMs ? known : undefined;
   }
 
   /** Records the current state of a node, and returns whether it has just gone offline or come back. */
@@ -168,7 +168,8 @@ export class NodeOutageTracker {
     // A reboot is not seen as an outage if the node is the only configured address, or was faster than a poll.
     const before = this.#lastSeen.get(id);
     const { uptimeS } = node;
-    const hasRebooted = uptimeS !== null && uptimeS < Math.min(before?.uptimeS ?? 0, returnMemoryMs / 1000);
+    const hasRebooted =
+      uptimeS !== null && uptimeS < Math.min(before?.uptimeS ?? 0, returnRetentionMs / 1000);
     if (uptimeS !== null)
       this.#lastSeen.set(id, { uptimeS, shutdownStartMs: this.#shutdownStartMs(id, observation) });
     if (outage === undefined && (!hasRebooted || isStarting(this.returnOf(id, nowMs), nowMs))) return;

@@ -7,7 +7,7 @@ export class DebouncedState {
   #value: boolean | null = null;
   #isKnown = false;
   #changedMs = 0;
-  #sawChange = false;
+  #hasObservedChange = false;
   #previousDurationMs: number | null = null;
 
   /** @param reported the initial reported value. With `null`, the first observed value is accepted silently. */
@@ -38,8 +38,8 @@ export class DebouncedState {
   observe(value: boolean | null, nowMs: number): void {
     this.#isKnown = value !== null;
     if (value === null || value === this.#value) return;
-    this.#previousDurationMs = this.#sawChange ? nowMs - this.changedMs : null;
-    this.#sawChange = this.#value !== null;
+    this.#previousDurationMs = this.#hasObservedChange ? nowMs - this.changedMs : null;
+    this.#hasObservedChange = this.#value !== null;
     this.#value = value;
     this.#changedMs = nowMs;
     this.#reported ??= value;

@@ -55,10 +55,10 @@ export function isRejoiningHa(node: ClusterNode): boolean {
  * it.
  */
 export function isNodeOffline(node: ClusterNode): boolean | null {
-  const member = isMember(node);
+  const isClusterMember = isMember(node);
   if (node.online === false || node.haState === 'fence' || node.haState === 'gone') return true;
-  if (node.haState === 'unknown') return member !== true;
-  if (member !== null) return !member;
+  if (node.haState === 'unknown') return isClusterMember !== true;
+  if (isClusterMember !== null) return !isClusterMember;
   return node.haState === 'online' || node.haState === 'maintenance' ? false : null;
 }
 

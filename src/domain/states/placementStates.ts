@@ -126,7 +126,7 @@ function rawType(rule: HaRule): string {
 /** Lists nodes by descending priority: "pve1, pve2, then pve3". Nodes with an unknown priority come last. */
 export function formatNodePriorities(nodes: readonly PrioritizedNode[]): string {
   if (nodes.length === 0) return messages.noNodes();
-  const namesAt = (priority: number | null): string =>
+  const namesWithPriority = (priority: number | null): string =>
     nodes
       .filter((node) => node.priority === priority)
       .map(({ name }) => plainText(name, 60))
@@ -136,8 +136,8 @@ export function formatNodePriorities(nodes: readonly PrioritizedNode[]): string 
   const levels = [...priorities]
     .filter((priority) => priority !== null)
     .sort((a, b) => b - a)
-    .map(namesAt);
-  const unranked = priorities.has(null) ? messages.unknownPriority({ nodes: namesAt(null) }) : null;
+    .map(namesWithPriority);
+  const unranked = priorities.has(null) ? messages.unknownPriority({ nodes: namesWithPriority(null) }) : null;
   if (levels.length === 0) return unranked ?? '';
   const ranked = levels.reduce((higher, lower) => messages.priorityOrder({ higher, lower }));
   return unranked === null ? ranked : messages.pair({ first: ranked, second: unranked });

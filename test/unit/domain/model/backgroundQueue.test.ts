@@ -34,7 +34,7 @@ describe('background queue', () => {
 
   it('delays tasks that exceed the time budget, except urgent ones', async () => {
     const clock = new FakeClock();
-    const background = new BackgroundQueue(clock, { share: 0.1, burstMs: 150 });
+    const background = new BackgroundQueue(clock, { timeFraction: 0.1, burstMs: 150 });
     const done: string[] = [];
     const slowTask = (name: string) => (): void => {
       clock.sleep(100);
