@@ -41,7 +41,7 @@ function partsOf({ target }: Event): { button: HTMLElement; list: HTMLElement } 
   return button instanceof HTMLElement && list instanceof HTMLElement ? { button, list } : null;
 }
 
-function setOpen(event: Event, isOpen: boolean, movesFocus = true): void {
+function setOpen(event: Event, isOpen: boolean, shouldMoveFocus = true): void {
   const parts = partsOf(event);
   if (parts === null) return;
   const { button, list } = parts;
@@ -49,7 +49,7 @@ function setOpen(event: Event, isOpen: boolean, movesFocus = true): void {
   button.setAttribute('aria-expanded', String(isOpen));
   // The menu opens to the left, unless it would leave the page there.
   list.classList.toggle('from-start', button.getBoundingClientRect().right < list.offsetWidth);
-  if (movesFocus) (isOpen ? list.querySelector('button') : button)?.focus();
+  if (shouldMoveFocus) (isOpen ? list.querySelector('button') : button)?.focus();
 }
 
 function toggle(event: Event): void {

@@ -49,12 +49,12 @@ const aggregatorReadySchema = z.object({ ready: z.literal(true), url: z.url() })
 
 /**
  * Starts the aggregator on a free loopback port with random API keys. After it is disposed, the aggregator finishes
- * its runs before it exits, unless `finishesRuns` is `false`.
+ * its runs before it exits, unless `shouldFinishRuns` is `false`.
  */
 export async function startEmbeddedAggregator(
   config: AggregatorConfigInput,
   actors: readonly [string, ...string[]],
-  options: AggregatorHostOptions & { readonly finishesRuns?: boolean },
+  options: AggregatorHostOptions & { readonly shouldFinishRuns?: boolean },
 ): Promise<EmbeddedAggregator> {
   const createIdentity = (actor: string): EmbeddedIdentity => ({
     actor,
@@ -79,7 +79,7 @@ export async function startEmbeddedAggregator(
     logger: options.logger,
     label: 'aggregator',
     readyTimeoutMs,
-    ...(options.finishesRuns === false ? {} : { shutdownGraceMs: shutdownTimeoutMs }),
+    ...(options.shouldFinishRuns === false ? {} : { shutdownGraceMs: shutdownTimeoutMs }),
   });
   const ready = aggregatorReadySchema.safeParse(child.ready);
   if (!ready.success) {

@@ -181,8 +181,8 @@ export class GridElement extends HTMLElement {
     const index = rowIndexOf(event);
     const row = this.#rowAt(index);
     if (row === undefined) return;
-    const togglesRow = isOnCheckbox(event) || event.ctrlKey || event.metaKey;
-    if (togglesRow && !event.shiftKey) this.#send('toggle', row.id);
+    const shouldToggleRow = isOnCheckbox(event) || event.ctrlKey || event.metaKey;
+    if (shouldToggleRow && !event.shiftKey) this.#send('toggle', row.id);
     this.querySelector('table')?.focus({ preventScroll: true });
     this.#moveTo(index, event.shiftKey);
   }

@@ -146,7 +146,7 @@ function secretSteps(draft: ConnectionDraft): WizardStep<ConnectionDraft>[] {
   return draft.hasFullToken ? [tokenIdStep] : [tokenIdStep, tokenSecretStep];
 }
 
-type ProbeChoice = 'save' | 'again' | 'back' | 'pin' | 'caFile' | 'unverified';
+type ProbeChoice = 'save' | 'retry' | 'back' | 'pin' | 'caFile' | 'unverified';
 
 async function probeStep(
   state: WizardState,
@@ -205,7 +205,7 @@ async function applyChoice(
       return 'next';
     case 'back':
       return 'back';
-    case 'again':
+    case 'retry':
       return null;
     case 'pin':
       if (error?.certificate) {
@@ -330,7 +330,7 @@ function choicesFor(error: FleetError | null): PickItem<ProbeChoice>[] {
     });
     items.push({ label: `$(file) ${tlsPromptMessages.useCaFile()}`, value: 'caFile' });
   }
-  items.push({ label: `$(refresh) ${connectionSetupMessages.tryAgain()}`, value: 'again' });
+  items.push({ label: `$(refresh) ${connectionSetupMessages.tryAgain()}`, value: 'retry' });
   items.push({ label: `$(arrow-left) ${connectionSetupMessages.back()}`, value: 'back' });
   items.push({
     label: `$(save) ${connectionSetupMessages.saveAnyway()}`,

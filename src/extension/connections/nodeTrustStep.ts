@@ -15,7 +15,7 @@ import { tlsPromptMessages } from './tlsPromptMessages.ts';
 import { confirmAuthority, confirmFingerprints } from './trustCertificate.ts';
 import { type PickItem, type StepPosition, showPickStep } from './wizardSteps.ts';
 
-type Choice = 'authority' | 'each' | 'typed';
+type Choice = 'authority' | 'eachNode' | 'typed';
 
 /**
  * Wizard step that offers to connect to all nodes of a cluster, so that it stays reachable when one fails, and
@@ -87,7 +87,7 @@ function choicesFor(
       label: `$(key) ${tlsPromptMessages.trustEachNodeItem()}`,
       description: tlsPromptMessages.renewalDescription(),
       detail: nodes.map(({ node }) => plainText(node.name, 40)).join(', '),
-      value: 'each',
+      value: 'eachNode',
     });
   }
   if (items.length === 0) return items;

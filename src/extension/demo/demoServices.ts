@@ -67,7 +67,7 @@ export async function startDemoServices(options: AggregatorHostOptions): Promise
         store: { sqlite: path.join(folder, 'store.db') },
       },
       demoActors,
-      { ...options, finishesRuns: false },
+      { ...options, shouldFinishRuns: false },
     );
     return {
       access: { url: aggregator.url, identities: aggregator.identities, simulatorAdmin: ready.data.admin },

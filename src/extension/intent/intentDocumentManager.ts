@@ -193,7 +193,7 @@ export class IntentDocumentManager implements Disposable {
       ...options,
       model: this.#services.model,
       clock: systemClock,
-      portOf: (connectionId) => createIntentPort(this.#services, connectionId),
+      getIntentPort: (connectionId) => createIntentPort(this.#services, connectionId),
       isTrusted: () => vscode.workspace.isTrusted,
       newUuid: randomUUID,
     });

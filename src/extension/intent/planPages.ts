@@ -28,13 +28,13 @@ export class PlanPages {
 
   /** Opens the plan page, next to its document if that has an editor. */
   async openPlan({ uri, draft }: IntentDocument): Promise<void> {
-    await this.#pages.open(planPageType, uri.toString(), { opensBeside: draft === undefined });
+    await this.#pages.open(planPageType, uri.toString(), { shouldOpenBeside: draft === undefined });
   }
 
   /** Opens a run, on its document's plan page if there is one. */
   async openRun(address: RunAddress): Promise<void> {
-    const followsRun = ({ follower }: IntentSession): boolean => follower?.uuid === address.runUuid;
-    const document = this.#documents.sessions.find(({ session }) => followsRun(session));
+    const isFollowingRun = ({ follower }: IntentSession): boolean => follower?.uuid === address.runUuid;
+    const document = this.#documents.sessions.find(({ session }) => isFollowingRun(session));
     await (document === undefined
       ? this.#pages.open(planPageType, runPageKey(address))
       : this.openPlan(document));

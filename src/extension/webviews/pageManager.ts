@@ -29,29 +29,32 @@ export class PageManager implements Disposable {
    * Opens or reveals a page.
    *
    * @param pageKey identifies what the page shows.
-   * @param options.opensBeside opens the page next to the active editor, which keeps the focus.
+   * @param options.shouldOpenBeside opens the page next to the active editor, which keeps the focus.
    * @param options.isPreview replaces the group's previous preview page, like a file that is clicked once. A page stops being a
    * preview when it is opened again or used.
    */
   async open(
     type: PageType,
     pageKey: string,
-    { opensBeside = false, isPreview = false } = {},
+    { shouldOpenBeside = false, isPreview = false } = {},
   ): Promise<PageController> {
     const { openPage, show } = await this.#load(type, pageKey);
     const existing = this.#find(type, pageKey);
     if (existing !== undefined) {
       existing.isPreview = false;
-      existing.panel.reveal(undefined, opensBeside);
+      existing.panel.reveal(undefined, shouldOpenBeside);
       existing.page.navigateTo?.(pageKey);
       return existing.page;
     }
     const page = openPage(pageKey);
     if (page === null) throw new Error(extensionMessages.pageUnavailable({ key: pageKey }));
-    const viewColumn = opensBeside ? vscode.ViewColumn.Beside : vscode.ViewColumn.Active;
+    const viewColumn = shouldOpenBeside ? vscode.ViewColumn.Beside : vscode.ViewColumn.Active;
     const title = titleOf(page);
     const replaced = isPreview ? this.#previewInActiveGroup() : undefined;
-    const panel = vscode.window.createWebviewPanel(type, title, { viewColumn, preserveFocus: opensBeside });
+    const panel = vscode.window.createWebviewPanel(type, title, {
+      viewColumn,
+      preserveFocus: shouldOpenBeside,
+    });
     show(page, panel).isPreview =
       isPreview && vscode.workspace.getConfiguration('workbench.editor').get('enablePreview') !== false;
     replaced?.panel.dispose();

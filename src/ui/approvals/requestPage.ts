@@ -278,7 +278,7 @@ export function requestContent(input: RequestPageInput): PageContent {
     summary: state.label,
     blocks: [
       ...verdictBanners(request, comparison, serverNowMs, input.guest?.haComment ?? null).map(bannerBlock),
-      { id: 'asked', ...text(requestLine(request, serverNowMs, input.clockOffsetMs)) },
+      { id: 'requested', ...text(requestLine(request, serverNowMs, input.clockOffsetMs)) },
       {
         id: 'buttons',
         ...buttons(

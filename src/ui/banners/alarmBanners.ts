@@ -44,7 +44,7 @@ export function alarmBanners(
   return [
     {
       ...lineFields(alarms, scope),
-      id: 'well',
+      id: 'allClear',
       tone,
       icon,
       what: label,

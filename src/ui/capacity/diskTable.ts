@@ -28,7 +28,7 @@ export function diskTable(
       ...(isAllClusters ? [{ id: 'cluster', title: commonMessages.cluster(), priority: 1 } as const] : []),
       { id: 'pools', title: messages.zfsPools(), priority: 1 },
       { id: 'smart', title: messages.smart(), priority: 1 },
-      { id: 'life', title: messages.ssdLife(), priority: 2, align: 'end' },
+      { id: 'ssdLife', title: messages.ssdLife(), priority: 2, align: 'end' },
       { id: 'cache', title: messages.zfsCache(), priority: 3, align: 'end' },
     ],
     rows: entries.flatMap((entry) =>
@@ -68,7 +68,7 @@ function nodeRow(
   const cells = {
     pools: cellOf('zfsPools', zfsPools && poolsCell(zfsPools)),
     smart: cellOf('disks', disks && smartCell(disks)),
-    life: cellOf('disks', disks && ssdLifeCell(disks)),
+    ssdLife: cellOf('disks', disks && ssdLifeCell(disks)),
     cache: cellOf('zfsCache', cacheCell(node.zfsCacheBytes, zfsPools)),
   };
   const tones = Object.values(cells).map(({ tone }) => tone);

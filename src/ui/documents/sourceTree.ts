@@ -182,8 +182,9 @@ function rangeOf(root: unknown, path: SourcePath, part: 'key' | 'value', text: s
       return index === 0 ? lineOf(text, nearest.start) : firstLineRange(nearest, text);
     const key = pair === null ? null : nodeRange(pair.key, text);
     const value = nodeRange(item, text);
-    const last = index === path.length - 1;
-    if (last) return (part === 'key' ? (key ?? value) : (value ?? key)) ?? firstLineRange(nearest, text);
+    const isLastSegment = index === path.length - 1;
+    if (isLastSegment)
+      return (part === 'key' ? (key ?? value) : (value ?? key)) ?? firstLineRange(nearest, text);
     nearest = value ?? key ?? nearest;
     node = item;
   }

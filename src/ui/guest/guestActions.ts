@@ -16,9 +16,12 @@ export interface GuestActions {
 }
 
 /** Returns the buttons for these operations, in this order. They give their reasons only in tooltips. */
-export function buttonsFor(actions: GuestActions | null, ...verbs: readonly string[]): ActionButton[] {
+export function buttonsFor(
+  actions: GuestActions | null,
+  ...operationNames: readonly string[]
+): ActionButton[] {
   const all = actions === null ? [] : [...actions.operations, ...actions.ha];
-  return verbs
+  return operationNames
     .flatMap((verb) =>
       all.filter(({ action }) => (action.kind === 'operate' ? action.verb : action.kind) === verb),
     )
@@ -26,7 +29,13 @@ export function buttonsFor(actions: GuestActions | null, ...verbs: readonly stri
 }
 
 /** The operations on an HA resource, in display order. */
-export const haVerbs = ['recover', 'add_to_ha', 'set_ha_state', 'relocate_with_ha', 'remove_from_ha'];
+export const haOperationOrder = [
+  'recover',
+  'add_to_ha',
+  'set_ha_state',
+  'relocate_with_ha',
+  'remove_from_ha',
+];
 
 /**
  * Returns the four actions of the header. The third is the power menu, or the one action that applies to a template or
@@ -55,7 +64,7 @@ export function headActions(
     label: messages.more(),
     groups: [
       buttonsFor(actions, 'snapshot', 'backup', ...(guest.template ? [] : ['clone'])),
-      buttonsFor(actions, ...haVerbs),
+      buttonsFor(actions, ...haOperationOrder),
       guest.lock === null ? [] : [pageButton('unlock', messages.unlock())],
       general,
     ],

@@ -251,8 +251,8 @@ function placementFacts(facts: GuestPageInput, resource: HaResource): Fact[] {
   const placementModel = entry?.record.placementModel ?? 'unknown';
   const sections = entry?.record.sections;
   const list: Fact[] = [];
-  const groups = placementModel === 'groups' || placementModel === 'both' || resource.group !== null;
-  if (groups) {
+  const usesGroups = placementModel === 'groups' || placementModel === 'both' || resource.group !== null;
+  if (usesGroups) {
     const none =
       sections?.haResources.state === 'read' ? commonMessages.none() : commonMessages.notReported();
     list.push({

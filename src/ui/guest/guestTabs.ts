@@ -9,7 +9,7 @@ import { buttons, columns, pageButton, section, text } from '../pages/blocks.ts'
 import { placementBlock } from '../prediction/placementBlock.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import type { BackupAdvice } from './backupAdvice.ts';
-import { buttonsFor, type GuestActions, haVerbs } from './guestActions.ts';
+import { buttonsFor, type GuestActions, haOperationOrder } from './guestActions.ts';
 import { verificationState } from './guestFactsPart.ts';
 import type { GuestPageModel } from './guestModel.ts';
 import { guestPageMessages as messages } from './guestPageMessages.ts';
@@ -185,7 +185,7 @@ export function haTab({ ha }: GuestPageModel, actions: GuestActions | null): Pag
   const { summary, facts, placement, clusterPage } = ha;
   return [
     ...toolbar([
-      ...buttonsFor(actions, ...haVerbs),
+      ...buttonsFor(actions, ...haOperationOrder),
       { label: messages.clusterHaStatus(), action: clusterPage },
     ]),
     { id: 'summary', ...text(summary) },

@@ -40,18 +40,18 @@ function createOperationCheck(
 /**
  * Returns the operations for the selected guests. Each applies to the guests that allow it, and says so if not all do.
  *
- * @param offersBackup whether the table lists guests that lack a backup.
+ * @param shouldOfferBackup whether the table lists guests that lack a backup.
  */
 export function selectionActions(
   model: FleetModel,
   selected: ReadonlySet<{ readonly id: string }>,
-  offersBackup: boolean,
+  shouldOfferBackup: boolean,
 ): { readonly buttons: readonly ActionButton[]; readonly menu: ActionMenu } {
-  const isTooMany = selected.size > maxSelectedGuests;
-  const guests = isTooMany
+  const isSelectionTooLarge = selected.size > maxSelectedGuests;
+  const guests = isSelectionTooLarge
     ? []
     : [...selected].map(({ id }) => ({ id, check: createOperationCheck(model, id) }));
-  const noSelection = isTooMany
+  const noSelection = isSelectionTooLarge
     ? messages.tooManySelected({ max: maxSelectedGuests.toLocaleString('en') })
     : messages.selectGuests();
   const toButton = (operation: GuestRowOperation): ActionButton => {
@@ -66,7 +66,7 @@ export function selectionActions(
   };
   return {
     buttons: [
-      ...(offersBackup ? [toButton('backup')] : []),
+      ...(shouldOfferBackup ? [toButton('backup')] : []),
       ...buttonOperations.map(toButton),
       editButton(
         'tags',

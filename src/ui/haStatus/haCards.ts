@@ -176,7 +176,7 @@ function failureToleranceCard({ staleReason }: ClusterContext, tolerance?: Failu
             : haStatusMessages.toleranceStale(),
         );
   return {
-    id: 'survival',
+    id: 'failureTolerance',
     title: haStatusMessages.failureTolerance(),
     // The page's What If button replaces the next step.
     state: tolerance === undefined ? pending : { ...withLabel(tolerance, tolerance.badge), nextStep: null },

@@ -260,7 +260,7 @@ export class IntentSession implements Disposable {
     this.#runLocation = location;
     this.#changed.fire();
     const result = await submitApply(port, planned.document.cluster, request);
-    if (result.kind !== 'begun') {
+    if (result.kind !== 'started') {
       const hasStateChanged = result.kind === 'refused' && result.error.reason === 'plan_state_moved';
       this.#storedPlan = hasStateChanged ? { ...planned, stateChange: result.error.message } : planned;
       this.#runLocation = null;
@@ -281,7 +281,7 @@ export class IntentSession implements Disposable {
    * Does nothing if the server does not know the run, or if a new plan has been created in the meantime.
    */
   async resume(location: RunLocation): Promise<void> {
-    const port = this.#options.portOf(location.connectionId);
+    const port = this.#options.getIntentPort(location.connectionId);
     const initialRun = await port?.run(location.runUuid).catch(() => undefined);
     if (port === null || initialRun === null || this.#storedPlan !== null || this.#planningSinceMs !== null)
       return;

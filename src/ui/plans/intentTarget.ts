@@ -11,7 +11,7 @@ import { PlanError } from './planError.ts';
 export interface IntentTargetOptions {
   readonly model: FleetModel;
   /** Returns the server API of a connection; `null` if the connection is disabled. */
-  readonly portOf: (connectionId: string) => IntentPort | null;
+  readonly getIntentPort: (connectionId: string) => IntentPort | null;
 }
 
 /** Resolves the cluster key of an intent document to one of the connected clusters. */
@@ -47,7 +47,7 @@ export class IntentTarget {
     clusterId?: string,
   ): { readonly entry: ClusterEntry; readonly port: IntentPort } {
     const entry = clusterId === undefined ? this.entry(parsed) : this.#options.model.clusterEntry(clusterId);
-    const port = entry == null ? null : this.#options.portOf(entry.connection.id);
+    const port = entry == null ? null : this.#options.getIntentPort(entry.connection.id);
     if (entry == null || port === null) throw new PlanError(this.unknownCluster(parsed).message);
     // proxbox-api has routes with the same paths, but with a different format.
     if (entry.connection.connection.capabilities?.fleet === false)

@@ -10,9 +10,9 @@ import { messageOf, PlanError } from './planError.ts';
  * unknown state.
  */
 export type SubmitResult =
-  | { readonly kind: 'begun'; readonly initialRun: IntentRun | null }
+  | { readonly kind: 'started'; readonly initialRun: IntentRun | null }
   | { readonly kind: 'refused'; readonly error: IntentRejectedError }
-  | { readonly kind: 'notBegun'; readonly error: PlanError };
+  | { readonly kind: 'notStarted'; readonly error: PlanError };
 
 /**
  * Submits a plan. If the connection is lost, the run is looked up by its ID, so that it is neither lost nor started
@@ -24,12 +24,12 @@ export async function submitApply(
   request: ApplyRequest,
 ): Promise<SubmitResult> {
   try {
-    return { kind: 'begun', initialRun: await port.apply(cluster, request) };
+    return { kind: 'started', initialRun: await port.apply(cluster, request) };
   } catch (error) {
     if (error instanceof IntentRejectedError) return { kind: 'refused', error };
-    if (!(await isUnknownToServer(port, request.runUuid))) return { kind: 'begun', initialRun: null };
+    if (!(await isUnknownToServer(port, request.runUuid))) return { kind: 'started', initialRun: null };
     return {
-      kind: 'notBegun',
+      kind: 'notStarted',
       error: new PlanError(applyBlockerMessages.runNotStarted({ error: messageOf(error) })),
     };
   }

@@ -133,9 +133,9 @@ function nodeList(scope: PageScope, { nodes, mode }: RollingPreview): ListBlock 
   };
 }
 
-function statusLine(holds: boolean | null, label: string): Line {
-  if (holds === null) return [{ toned: label, tone: 'unknown' }];
-  return holds ? label : [{ toned: label, tone: 'fail' }];
+function statusLine(isOk: boolean | null, label: string): Line {
+  if (isOk === null) return [{ toned: label, tone: 'unknown' }];
+  return isOk ? label : [{ toned: label, tone: 'fail' }];
 }
 
 function cephLine({ ceph }: PlannedNode): Line {

@@ -53,7 +53,7 @@ export function failedTaskTable(
       ...(scope === allClusters
         ? [{ id: 'cluster', title: commonMessages.cluster(), priority: 2 } as const]
         : []),
-      { id: 'took', title: failedTaskMessages.duration(), priority: 3, align: 'end' },
+      { id: 'duration', title: failedTaskMessages.duration(), priority: 3, align: 'end' },
       { id: 'user', title: failedTaskMessages.user(), priority: 3 },
     ],
     rows,
@@ -96,7 +96,8 @@ function taskRow(model: FleetModel, entry: ClusterEntry, task: FailedTask, nowMs
       result: stateCell(state),
       node: task.node === null ? { text: node } : linkCell(model.nodeId(entry.id, task.node), node),
       cluster: linkCell(entry.id, cluster),
-      took: task.endS === null ? { text: '' } : { text: formatAge((task.endS - (task.startS ?? 0)) * 1000) },
+      duration:
+        task.endS === null ? { text: '' } : { text: formatAge((task.endS - (task.startS ?? 0)) * 1000) },
       user: { text: user },
     },
     open: { kind: 'taskLog', id: entry.id, upid: task.upid },

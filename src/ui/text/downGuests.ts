@@ -10,12 +10,12 @@ import { outagesWithoutQuorum } from './quorumLoss.ts';
 /** Finds the guests that a cluster's alarms report as down, and returns their display state. */
 
 /** Every row of a guest looks itself up, and a cluster's list of alarms is replaced when it changes. */
-const downByAlarms = new WeakMap<readonly Alarm[], Map<string, Tone>>();
+const downGuestsCache = new WeakMap<readonly Alarm[], Map<string, Tone>>();
 
 /** Returns the guests that are down according to a cluster's alarms. A planned outage is only a warning. */
 export function downGuests(model: FleetModel, clusterId: string): ReadonlyMap<string, Tone> {
   const alarms = model.alarms.forCluster(clusterId);
-  const cached = downByAlarms.get(alarms);
+  const cached = downGuestsCache.get(alarms);
   if (cached !== undefined) return cached;
   const down = new Map<string, Tone>();
   for (const { kind, guests } of alarms) {
@@ -25,7 +25,7 @@ export function downGuests(model: FleetModel, clusterId: string): ReadonlyMap<st
   }
   for (const [id, { tone }] of outagesWithoutQuorum(model, clusterId))
     if (tone === 'fail') down.set(id, tone);
-  downByAlarms.set(alarms, down);
+  downGuestsCache.set(alarms, down);
   return down;
 }
 

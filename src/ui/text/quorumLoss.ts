@@ -60,13 +60,13 @@ export function outagesWithoutQuorum(model: FleetModel, clusterId: string): Gues
 
 function statesOnNode(model: FleetModel, clusterId: string, node: string) {
   const { votes, expectedVotes, neededVotes } = model.cluster(clusterId)?.quorum ?? {};
-  const mayOthersBeQuorate =
+  const othersMayBeQuorate =
     votes == null || expectedVotes == null || neededVotes == null || expectedVotes - votes >= neededVotes;
   const down = stateView(downGuestMessages.down, 'fail', 'error', messages.downExplanation({ node }));
   return {
     mayBeDown: stateView(messages.mayBeDown, 'warn', 'warning', messages.mayBeDownExplanation({ node })),
     down,
-    downWithHa: mayOthersBeQuorate
+    downWithHa: othersMayBeQuorate
       ? stateView(messages.downOnNode.message({ node }), 'fail', 'error', messages.restartUnseen({ node }))
       : down,
   };

@@ -4,7 +4,11 @@ import { shownHealth } from '../text/shownState.ts';
 import { guestInRow, primaryRecord, rowOf } from './guestPairs.ts';
 
 /** Counts the guests that have a problem, or whose HA resource has one. The cost grows with the cluster's problems. */
-export function problemsAmong(model: FleetModel, clusterId: string, guestIds: ReadonlySet<string>): Tally {
+export function countGuestProblems(
+  model: FleetModel,
+  clusterId: string,
+  guestIds: ReadonlySet<string>,
+): Tally {
   const index = model.index(clusterId);
   const affected = [...index.problems].flatMap((id) => guestInRow(model, id) ?? []);
   const tally = new Tally();

@@ -9,7 +9,7 @@ import { hiddenTreeTags } from '../operations/hiddenOperations.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { badgeLetter } from '../text/rowFormatting.ts';
 import { alarmOfRow, headlineInRow } from './alarmIcons.ts';
-import { problemsAmong } from './guestProblems.ts';
+import { countGuestProblems } from './guestProblems.ts';
 import { type MemberLocation, markTag, memberBase } from './memberRows.ts';
 import { treeMessages } from './treeMessages.ts';
 import { type RenderedRow, toRow } from './treeRowParts.ts';
@@ -53,7 +53,7 @@ export function nodeRow(
       : nodeRowLabel(node, state);
   // The guests of a failed node have no problem of their own.
   const problems =
-    isStale || isProblemTone(ownTone) ? null : problemsAmong(model, location.clusterId, guests);
+    isStale || isProblemTone(ownTone) ? null : countGuestProblems(model, location.clusterId, guests);
   const [worst] = problems?.categories ?? [];
   const maintenanceTag = isInMaintenance(node) === true ? '+maintenance' : '';
   const row = toRow({

@@ -99,7 +99,7 @@ export type PlaceholderKind =
   | 'hidden'
   | 'notOffered'
   | 'failed'
-  | 'notUnderstood'
+  | 'unrecognizedRows'
   | 'notRead';
 
 /** Returns the kind of placeholder row at the top of a category, or `null` if none is needed. */
@@ -110,7 +110,7 @@ export function placeholderKindOf(
 ): PlaceholderKind | null {
   const { state } = cluster.sections[categories[name].section];
   if (state === 'failed') return 'failed';
-  if (droppedRowCount(cluster, name) > 0) return 'notUnderstood';
+  if (droppedRowCount(cluster, name) > 0) return 'unrecognizedRows';
   if (missingPrivilegeIn(cluster, name) !== null) return 'hidden';
   if (memberCount > 0) return null;
   if (state === 'notOffered') return 'notOffered';
@@ -200,7 +200,7 @@ export function renderPlaceholder(
         contextValue: 'row+failed+retry',
       });
     }
-    case 'notUnderstood':
+    case 'unrecognizedRows':
       return placeholderRow(id, {
         label: treeMessages.categoryDroppedRows({
           category: category.label,

@@ -128,7 +128,7 @@ export class TreeLists {
         // In a combined guest list, each row shows its own HA state, so this category only appears to report an
         // incomplete list.
         if (name === 'resources' && this.#members.hasCombinedGuestList)
-          return placeholder === 'failed' || placeholder === 'notUnderstood';
+          return placeholder === 'failed' || placeholder === 'unrecognizedRows';
         return placeholder !== null;
       })
       .map((name) => categoryId(clusterId, name));

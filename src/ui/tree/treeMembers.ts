@@ -95,7 +95,7 @@ export class TreeMembers {
   /** Returns all rows of a category in display order, ignoring the filter. */
   allRows(clusterId: string, name: CategoryName): readonly ListedRow[] {
     const { kind } = categories[name];
-    const omitsGuests = this.hasCombinedGuestList && name === 'resources';
+    const shouldOmitGuests = this.hasCombinedGuestList && name === 'resources';
     return getOrCompute(this.#rowCache, categoryId(clusterId, name), () => {
       const index = this.#model.index(clusterId);
       const knownIds = this.track(clusterId);
@@ -103,7 +103,7 @@ export class TreeMembers {
       for (const id of knownIds) if (index.fields(id) === undefined) knownIds.delete(id);
       return sortMemberIds(index.ids[kind], kind)
         .map((id) => ({ rowId: this.rowOf(id), guestId: guestInRow(this.#model, id) }))
-        .filter(({ guestId }) => guestId === undefined || !omitsGuests);
+        .filter(({ guestId }) => guestId === undefined || !shouldOmitGuests);
     });
   }
 

@@ -57,7 +57,7 @@ describe('failed tasks', () => {
     const { page, queries } = await open(null, { tasks: [task] });
     const [row] = table(page).rows;
     assert.deepEqual(
-      [row?.cells.task?.text, row?.cells.result?.text, row?.cells.cluster?.text, row?.cells.took?.text],
+      [row?.cells.task?.text, row?.cells.result?.text, row?.cells.cluster?.text, row?.cells.duration?.text],
       [`${taskName('vzdump')} ${vmLabel(101, 'guest-101')}`, taskState(task, 0).label, 'prod', '1m'],
     );
     assertIncludes(row?.cells.result?.text, 'job errors');

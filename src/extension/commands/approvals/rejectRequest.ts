@@ -17,9 +17,9 @@ export async function rejectRequest(
   selection: unknown,
 ): Promise<void> {
   const selected = selectedAddresses(selection);
-  const single = selected.length > 1 ? null : await chooseRequestAddress(views, argument, 'reject');
-  if (single === undefined) return;
-  const addresses = single === null ? selected : [single];
+  const singleAddress = selected.length > 1 ? null : await chooseRequestAddress(views, argument, 'reject');
+  if (singleAddress === undefined) return;
+  const addresses = singleAddress === null ? selected : [singleAddress];
   // Check all permissions before prompting, because the reason applies to the whole selection.
   const chosen = await Promise.all(
     addresses.map((address) => fetchPermittedRequest(views, address, 'reject')),

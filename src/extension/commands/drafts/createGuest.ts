@@ -129,8 +129,8 @@ class CreationFlow {
 
   run(startsWithSettings: boolean): Promise<void> {
     return withDrafts([this.#draft], async () => {
-      for (let showsSettings = startsWithSettings; ; showsSettings = true) {
-        if (showsSettings && !(await this.#changeSettings())) return;
+      for (let shouldShowSettings = startsWithSettings; ; shouldShowSettings = true) {
+        if (shouldShowSettings && !(await this.#changeSettings())) return;
         // Asking again at the last moment makes it unlikely that the suggested VMID has been taken.
         const placed = await this.#place();
         await Promise.all([

@@ -165,7 +165,7 @@ export function openSession() {
     language: 'yaml',
     model,
     clock,
-    portOf: () => port,
+    getIntentPort: () => port,
     isTrusted: () => window.trusted,
     newUuid: () => `run-${++number}`,
   });

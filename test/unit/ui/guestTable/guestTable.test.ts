@@ -155,11 +155,11 @@ describe('the guest table', () => {
 
   it('offers a backup next to the guests that lack one', async () => {
     const { shown } = await open();
-    const offersBackup = () =>
+    const shouldOfferBackup = () =>
       shown.toolbar.buttons.some(({ action }) => action.kind === 'operate' && action.verb === 'backup');
-    assert.equal(offersBackup(), false);
+    assert.equal(shouldOfferBackup(), false);
     await shown.send('preset', 'noBackup');
-    assert.equal(offersBackup(), true);
+    assert.equal(shouldOfferBackup(), true);
   });
 
   it('holds the order under the pointer, but appends new matches', async () => {

@@ -96,7 +96,7 @@ describe('the HA tab', () => {
       model.header.cards.map(({ id, state }) => `${id}: ${state.label} (${state.tone})`),
       [
         `quorum: ${quorateLabel()} (ok)`,
-        `survival: ${clusterLabelMessages.calculating()} (busy)`,
+        `failureTolerance: ${clusterLabelMessages.calculating()} (busy)`,
         `stack: ${haStackStateMessages.armed()} (ok)`,
         `manager: ${haStackStateMessages.master({ node: 'pve1' })} (neutral)`,
         `cluster: ${haStatusMessages.version({ version: '9.1.4' })} (neutral)`,
@@ -273,7 +273,9 @@ describe('the HA tab', () => {
   it('shows the guests that a node failure would leave down', () => {
     const { model } = openModel({ demo: buildFleet() });
     const card = () =>
-      new HaStatusHarness(model, prod).whole(builtAtMs).header.cards.find(({ id }) => id === 'survival');
+      new HaStatusHarness(model, prod)
+        .whole(builtAtMs)
+        .header.cards.find(({ id }) => id === 'failureTolerance');
     const badge = failureToleranceMessages.guestsDownBadge({ count: 1, node: 'pve3' });
     const details = [`vm:109 gpu: ${predictionMessages.ruleAllowsOnly({ rule: 'gpu-host', nodes: 'pve3' })}`];
     const label = failureToleranceMessages.notTolerated.message({ failures: 'pve3' });

@@ -89,7 +89,7 @@ describe('the surfaces that show alarms', () => {
         ['cluster:b.prod', 'ok'],
       ],
       badge: 0,
-      banners: [['well', 'ok']],
+      banners: [['allClear', 'ok']],
     });
     assert.equal(model.alarms.all().length, 1);
   });
