@@ -263,7 +263,7 @@ describe('the extension in a workbench', function () {
     await workbench.tree('Clusters').chooseInContextMenu('prod', 'Go To > Show Timeline');
     const frame = await workbench.webviewFrame(timelineTab);
     const change = messagePattern(timelinePageMessages.afterOffline, {
-      change: timelinePageMessages.sameStateAgain({ state: recordedStateMessages.online() }),
+      change: timelinePageMessages.repeatedState({ state: recordedStateMessages.online() }),
       duration: anyAge,
     });
     await waitForText(

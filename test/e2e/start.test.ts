@@ -47,7 +47,7 @@ describe('npm start', function () {
       const ports = page.locator('.statusbar-item[id*="forwardedPorts"] [aria-label]').first();
       assert.match((await ports.getAttribute('aria-label')) ?? '', /^No Ports Forwarded/);
 
-      await overview.getByRole('button', { name: overviewMessages.stageFailure() }).click();
+      await overview.getByRole('button', { name: overviewMessages.simulateFailure() }).click();
       await waitForText(overview.locator('#alarms'), guestsDown);
       await page.locator('.statusbar-item.error-kind[id*="proxbox.quorum"]').waitFor();
       await tree.row('prod').locator('.codicon-error').waitFor();

@@ -272,7 +272,7 @@ describe('creating and editing guests in a real extension host', () => {
       guest(150).config.set('name', 'theirs');
       return 'mine';
     });
-    assert.match(shown, messagePattern(planFindingMessages.changedMeanwhile, { vmid: 150 }));
+    assert.match(shown, messagePattern(planFindingMessages.changedSinceEdit, { vmid: 150 }));
     assert.equal(guest(150).config.get('name'), 'theirs');
   });
 

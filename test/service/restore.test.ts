@@ -303,7 +303,7 @@ describe('restoring backups', () => {
       const { id } = approvalRequestSchema.parse((await request(targetOf(saved))).body);
       assert.deepEqual((await lossesOf(id))[0], [
         'restore_failed_before',
-        restoreMessages.failedBefore({ node }),
+        restoreMessages.previousRestoreFailed({ node }),
       ]);
     });
 

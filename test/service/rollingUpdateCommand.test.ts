@@ -58,7 +58,7 @@ describe('proxbox-aggregator rolling-update', () => {
     const { leftovers } = await show();
     assert.ok(leftovers.length > 0);
     for (const text of [
-      rollingLabelMessages.notBackToNormal(),
+      rollingLabelMessages.changesNotReverted(),
       ...leftovers.map(({ message }) => message.text),
     ])
       assert.ok(canceled.stdout.includes(text), canceled.stdout);

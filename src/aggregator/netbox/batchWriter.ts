@@ -152,7 +152,7 @@ function resultsFor(method: Method, objects: readonly Body[], response: unknown)
     return objects.map((_object, index) => ids[index] ?? { message: netboxSyncMessages.noResult() });
   const known = new Set(ids);
   return objects.map(({ id }) =>
-    known.has(Number(id)) ? Number(id) : { message: netboxSyncMessages.deletedMeanwhile() },
+    known.has(Number(id)) ? Number(id) : { message: netboxSyncMessages.deletedDuringSync() },
   );
 }
 

@@ -41,7 +41,7 @@ export const netboxSyncMessages = defineMessages('netboxSync', {
     "The branch {branch} did not become ready (status: {status}). Check that NetBox's background worker (netbox rqworker) is running.",
 
   noResult: 'NetBox returned no result for this object.',
-  deletedMeanwhile: 'The object was deleted in NetBox during the sync. The next sync will create it again.',
+  deletedDuringSync: 'The object was deleted in NetBox during the sync. The next sync will create it again.',
   partlyWritten: 'The object was only partly written: {reason}',
   removalFailed: 'The object could not be removed: {reason}',
   removalUnsafe: 'The object was not removed because NetBox would also delete an address that must be kept.',

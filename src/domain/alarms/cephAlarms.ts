@@ -124,7 +124,7 @@ function degradedAlarms(input: AlarmContext, ceph: Ceph): Alarm[] {
         state.explanation,
         requiredNodes.length === 0
           ? null
-          : messages.indispensable({ nodes: formatNames(requiredNodes, 'or') }),
+          : messages.requiredNodesWarning({ nodes: formatNames(requiredNodes, 'or') }),
       ),
       actions: [{ label: alarmMessages.whatIf(), action: { kind: 'whatIf', id: entry.id } }],
     }),
@@ -154,7 +154,7 @@ function noSpareAlarms(input: AlarmContext, ceph: Ceph): Alarm[] {
   // A pool without redundancy may be intended for guests that HA does not protect.
   if (!risk.guests?.some(({ id }) => source.guest(id)?.haManaged === 'managed')) return [];
   const explanation = joinSentences(
-    messages.indispensable({ nodes: formatNames(nodes, 'or') }),
+    messages.requiredNodesWarning({ nodes: formatNames(nodes, 'or') }),
     blocks[0]?.reason ?? null,
   );
   const state = stateView(messages.noSpare, 'warn', 'database', explanation, messages.noSpareNextStep());

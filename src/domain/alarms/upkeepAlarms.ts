@@ -94,12 +94,12 @@ function describeMissingBackups(
       messages.backupCompleted(),
       ...warnings.map((text) => messages.backupWarning({ warning: plainText(text, 200) })),
     ].join(' ');
-  if (vmid === null && guests === null) return messages.anyGuestNotBackedUp();
+  if (vmid === null && guests === null) return messages.someGuestsNotBackedUp();
   if (count === 0) return messages.unlistedGuest();
-  if (mayBeFewer) return messages.guestsMayLackBackup({ count });
+  if (mayBeFewer) return messages.guestsPossiblyNotBackedUp({ count });
   return storage == null
-    ? messages.guestsLackBackup({ count })
-    : messages.guestsLackBackupOn({ count, storage: nameText(storage) });
+    ? messages.guestsNotBackedUp({ count })
+    : messages.guestsNotBackedUpTo({ count, storage: nameText(storage) });
 }
 
 /** Returns the guest of a job, or all guests on its node if the job covers several. */

@@ -90,7 +90,7 @@ export function degradedState(
     downCount === 0
       ? null
       : nodes.length === 0
-        ? messages.osdsDownSomewhere({ count: downCount })
+        ? messages.osdsDownWithoutNodes({ count: downCount })
         : messages.osdsDown({ count: downCount, nodes: formatNames(nodes) }),
     downMonitors.length === 0
       ? null

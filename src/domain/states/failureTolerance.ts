@@ -183,7 +183,7 @@ function lowMemoryState(
   const others = new Set(shortages.map((shortage) => shortage.node)).size - 1;
   return withBadge(
     stateView(label, 'warn', 'warning', messages.lowMemoryExplanation(), messages.runWhatIf()),
-    others === 0 ? messages.lowMemoryBadge({ node }) : messages.lowMemoryOfSeveralBadge({ node, others }),
+    others === 0 ? messages.lowMemoryBadge({ node }) : messages.lowMemoryMultipleNodesBadge({ node, others }),
     shortages.slice(0, maxDetails).map((shortage) => messages.lowMemoryDetail(shortage)),
   );
 }
@@ -209,19 +209,19 @@ function impactBadge(
   { node, downCount: count, blocksCeph, isUncertain }: FailureImpact,
   impacts: readonly FailureImpact[],
 ): string {
-  if (isUncertain === true) return messages.cephProbablyBadge({ node });
+  if (isUncertain === true) return messages.cephProbablyBlockedBadge({ node });
   const others = impacts.length - 1;
   if (others > 0 && impacts.every((impact) => impact.blocksCeph === true))
-    return messages.cephOfAnyBadge({ count: impacts.length });
+    return messages.cephAnyNodeBadge({ count: impacts.length });
   if (blocksCeph === true)
-    return others === 0 ? messages.cephBadge({ node }) : messages.cephOfSeveralBadge({ node, others });
+    return others === 0 ? messages.cephBadge({ node }) : messages.cephMultipleNodesBadge({ node, others });
   if (count === null)
     return others === 0
       ? messages.quorumLossBadge({ node })
-      : messages.quorumLossOfSeveralBadge({ node, others });
+      : messages.quorumLossMultipleNodesBadge({ node, others });
   return others === 0
     ? messages.guestsDownBadge({ node, count })
-    : messages.guestsDownOfSeveralBadge({ node, count, others });
+    : messages.guestsDownMultipleNodesBadge({ node, count, others });
 }
 
 /** Describes the guests that may not be able to start on another node; `null` if there are none. */

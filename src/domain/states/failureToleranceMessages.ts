@@ -21,24 +21,25 @@ export const failureToleranceMessages = defineMessages('failureTolerance', {
   losesQuorum: '{node}: quorum will be lost',
   blocksCeph: '{node}: Ceph I/O will block',
   probablyBlocksCeph: '{node}: Ceph I/O will probably block',
-  cephProbablyBadge: 'Ceph probably stalls if {node} fails',
+  cephProbablyBlockedBadge: 'Ceph probably stalls if {node} fails',
   cephBadge: 'Ceph stalls if {node} fails',
-  cephOfAnyBadge: 'Ceph stalls if any one of {count} nodes fails',
-  cephOfSeveralBadge: 'Ceph stalls if {node} fails ({others} more single {others:point|points} of failure)',
+  cephAnyNodeBadge: 'Ceph stalls if any one of {count} nodes fails',
+  cephMultipleNodesBadge:
+    'Ceph stalls if {node} fails ({others} more single {others:point|points} of failure)',
   noEligibleNode: '{node}: {count} {count:guest has|guests have} no eligible node',
   cannotStart: '{node}: {count} {count:guest|guests} cannot start on another node',
   noEligibleNodeOrCannotStart:
     '{node}: {count} {count:guest has|guests have} no eligible node, and {failing} cannot start on another node',
   quorumLossBadge: 'No quorum if {node} fails',
-  quorumLossOfSeveralBadge:
+  quorumLossMultipleNodesBadge:
     'No quorum if {node} fails ({others} more single {others:point|points} of failure)',
   guestsDownBadge: '{count} {count:guest|guests} down if {node} fails',
-  guestsDownOfSeveralBadge:
+  guestsDownMultipleNodesBadge:
     '{count} {count:guest|guests} down if {node} fails ({others} more single {others:point|points} of failure)',
   lowMemory: 'Low memory ({targets})',
   lowMemoryTarget: '{target} if {node} fails',
   lowMemoryBadge: 'Low memory if {node} fails',
-  lowMemoryOfSeveralBadge:
+  lowMemoryMultipleNodesBadge:
     'Low memory if {node} fails ({others} more single {others:point|points} of failure)',
   lowMemoryExplanation:
     'Every HA resource has an eligible node, but memory will run out if all recovered VMs use their full allocation.',

@@ -10,9 +10,9 @@ export const quorumStateMessages = defineMessages('quorumState', {
   margin: 'can lose {count} {count:vote|votes}',
   noMargin: 'cannot lose a vote',
   marginUnknown: 'spare votes unknown',
-  figuresUnknown: 'Unknown',
-  figuresOfExpected: '{votes} of {expected}',
-  figuresWithNeeded: '{votes}, {needed} required',
+  votesUnknown: 'Unknown',
+  voteCountOfExpected: '{votes} of {expected}',
+  voteCountWithRequired: '{votes}, {needed} required',
   quorateExplanation: 'The cluster has quorum and can lose {count} more {count:vote|votes}.',
   marginUnknownExplanation: 'The cluster has quorum. The server did not report how many votes it can lose.',
   tooFewVotesExplanation:

@@ -33,10 +33,12 @@ export function votesText({ votes, expectedVotes }: Quorum): string {
 
 /** Formats the votes for a table: "3 of 5, 3 required". Counts that were not reported are omitted. */
 export function formatVoteCounts({ votes, expectedVotes, neededVotes }: Quorum): string {
-  if (votes === null) return messages.figuresUnknown();
+  if (votes === null) return messages.votesUnknown();
   const present =
-    expectedVotes === null ? String(votes) : messages.figuresOfExpected({ votes, expected: expectedVotes });
-  return neededVotes === null ? present : messages.figuresWithNeeded({ votes: present, needed: neededVotes });
+    expectedVotes === null ? String(votes) : messages.voteCountOfExpected({ votes, expected: expectedVotes });
+  return neededVotes === null
+    ? present
+    : messages.voteCountWithRequired({ votes: present, needed: neededVotes });
 }
 
 /**

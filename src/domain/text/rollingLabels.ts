@@ -54,7 +54,7 @@ export const guestStateLabels = {
   away: messages.guestAway,
   returning: messages.guestReturning,
   returned: messages.guestReturned,
-  left: messages.guestLeft,
+  left: messages.guestNotReturned,
   unknown: messages.unknown,
 } satisfies Record<RollingGuest['state'], unknown>;
 

@@ -39,14 +39,19 @@ export function affinityViolations(
             code: 'apart-together',
             severity: 'warning',
             ...titleFields(
-              checkMessages.apartTogetherTitle.message({ sids: formatNames(sids), node: sanitizeName(node) }),
+              checkMessages.separationViolatedTitle.message({
+                sids: formatNames(sids),
+                node: sanitizeName(node),
+              }),
             ),
             explanation: joinSentences(
-              checkMessages.apartTogether({ rule: label, node: sanitizeName(node) }),
+              checkMessages.separationViolated({ rule: label, node: sanitizeName(node) }),
               reason,
             ),
             nextStep:
-              reason === null ? checkMessages.apartTogetherStep() : checkMessages.relaxConflictingRulesStep(),
+              reason === null
+                ? checkMessages.separationViolatedStep()
+                : checkMessages.relaxConflictingRulesStep(),
             subjects: subjectsOf({ sids, nodes: [node], rules: [rule.id] }),
           };
         });
@@ -59,17 +64,22 @@ export function affinityViolations(
     const placements = placementTexts.slice(0, maxListedNodes).join(', ');
     const summary =
       placementTexts.length > maxListedNodes
-        ? checkMessages.togetherSplitTruncated({ placements, count: placementTexts.length - maxListedNodes })
-        : checkMessages.togetherSplit({ placements });
+        ? checkMessages.colocationViolatedTruncated({
+            placements,
+            count: placementTexts.length - maxListedNodes,
+          })
+        : checkMessages.colocationViolated({ placements });
     return [
       {
         id: `together-split/${rule.id}`,
         code: 'together-split',
         severity: 'warning',
-        ...titleFields(checkMessages.togetherSplitTitle.message({ rule: label, count: byNode.size })),
+        ...titleFields(checkMessages.colocationViolatedTitle.message({ rule: label, count: byNode.size })),
         explanation: joinSentences(summary, reason),
         nextStep:
-          reason === null ? checkMessages.togetherSplitStep() : checkMessages.relaxConflictingRulesStep(),
+          reason === null
+            ? checkMessages.colocationViolatedStep()
+            : checkMessages.relaxConflictingRulesStep(),
         subjects: subjectsOf({ sids, nodes: [...byNode.keys()], rules: [rule.id] }),
       },
     ];

@@ -5,14 +5,15 @@ export const checkMessages = defineMessages('haCheck', {
   ruleLabel: 'Rule {name}',
   groupLabel: 'Group {name}',
 
-  apartTogetherTitle: '{sids} are running together on {node}',
-  apartTogether: '{rule} requires them to run on separate nodes. If {node} fails, they will all go down.',
-  apartTogetherStep: 'Migrate one of them to another node, or check why no other node is eligible.',
-  togetherSplitTitle: '{rule} is violated: its resources are running on {count} nodes',
+  separationViolatedTitle: '{sids} are running together on {node}',
+  separationViolated:
+    '{rule} requires them to run on separate nodes. If {node} fails, they will all go down.',
+  separationViolatedStep: 'Migrate one of them to another node, or check why no other node is eligible.',
+  colocationViolatedTitle: '{rule} is violated: its resources are running on {count} nodes',
   resourcesOnNode: '{sids} on {node}',
-  togetherSplit: 'Current placement: {placements}.',
-  togetherSplitTruncated: 'Current placement: {placements}, and {count} more {count:node|nodes}.',
-  togetherSplitStep:
+  colocationViolated: 'Current placement: {placements}.',
+  colocationViolatedTruncated: 'Current placement: {placements}, and {count} more {count:node|nodes}.',
+  colocationViolatedStep:
     'Migrate one of them to the node where the others are running. HA will move the rest along with it.',
   affinityBlocked: 'HA will not fix this: {sid} prefers {nodes}, but must be kept apart from {blockers}.',
   relaxConflictingRulesStep: 'Relax one of the conflicting rules.',
@@ -92,7 +93,7 @@ export const checkMessages = defineMessages('haCheck', {
   twoVotes:
     'If either node fails, the cluster will lose quorum. The other node will self-fence if it has HA resources, and no guests will be recovered.',
   twoVotesStep: 'Set up a quorum device on a third machine.',
-  disarmedLongTitle: 'HA has been disarmed for more than {minutes} {minutes:minute|minutes}',
-  disarmedLong: 'Fencing and recovery are disabled. If a node fails, its guests will stay down.',
-  disarmedLongStep: 'Arm HA when maintenance is complete.',
+  disarmedTooLongTitle: 'HA has been disarmed for more than {minutes} {minutes:minute|minutes}',
+  disarmedTooLong: 'Fencing and recovery are disabled. If a node fails, its guests will stay down.',
+  disarmedTooLongStep: 'Arm HA when maintenance is complete.',
 });

@@ -64,7 +64,7 @@ export const bannerMessages = defineMessages('banner', {
   migrationEffect: 'Until the migration completes, constraints are listed twice and rules cannot be changed.',
   migrationNextStep: 'Make sure that every node runs Proxmox VE 9, is online and is not in maintenance mode.',
   blockerOffline: '{node} is offline',
-  blockerUnseen: 'the HA manager has not detected {node} yet',
+  blockerNotDetected: 'the HA manager has not detected {node} yet',
   blockerMaintenance: '{node} is in maintenance mode',
   blockerLrm: 'the LRM on {node} is not in active mode',
 });

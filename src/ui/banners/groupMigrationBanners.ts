@@ -19,7 +19,7 @@ export function groupMigrationBanners(
     if (node === undefined) return [];
     const name = nameText(node.name);
     if (isNodeOffline(node) === true) return [bannerMessages.blockerOffline({ node: name })];
-    if (isRejoiningHa(node)) return [bannerMessages.blockerUnseen({ node: name })];
+    if (isRejoiningHa(node)) return [bannerMessages.blockerNotDetected({ node: name })];
     const lrm = node.lrm?.state ?? null;
     if (node.haState === 'maintenance' || lrm === 'maintenance')
       return [bannerMessages.blockerMaintenance({ node: name })];

@@ -48,7 +48,7 @@ export const creationMessages = defineMessages('creation', {
 
   suggested: '{value} (suggested)',
   inherited: '{value} (from the template)',
-  asTemplate: 'Same as the template',
+  sameAsTemplate: 'Same as the template',
   none: 'None',
   isSet: 'Set',
   dhcp: 'DHCP',

@@ -133,10 +133,10 @@ function locationSettings({ guest, node, nodes }: PlacedGuest): CreationSetting[
     { label: messages.linkedClone(), patch: { isLinkedClone: true } },
   ];
   const storages = [
-    ...(template === null ? [] : [{ label: messages.asTemplate(), patch: { storage: undefined } }]),
+    ...(template === null ? [] : [{ label: messages.sameAsTemplate(), patch: { storage: undefined } }]),
     ...optionRows(node.storages).map((row) => ({ ...row, patch: { storage: row.value } })),
   ];
-  const storage = node.storage ?? (template === null ? messages.none() : messages.asTemplate());
+  const storage = node.storage ?? (template === null ? messages.none() : messages.sameAsTemplate());
   return [
     major(messages.node(), guest.node === undefined ? messages.suggested({ value: name }) : name, {
       choices: optionRows(nodes).map((row) => ({ ...row, patch: { node: row.value } })),
@@ -170,7 +170,7 @@ function sizeSettings({ template, cores, memoryMib, diskGib }: NewGuest): Creati
     format: (value: number) => string,
   ) => {
     if (value !== undefined) return format(value);
-    return inherited == null ? messages.asTemplate() : messages.inherited({ value: format(inherited) });
+    return inherited == null ? messages.sameAsTemplate() : messages.inherited({ value: format(inherited) });
   };
   const minDiskGib = Math.ceil(onlyDisk?.size_gib ?? 1);
   return [
@@ -220,7 +220,7 @@ function networkSettings(placed: PlacedGuest): CreationSetting[] {
 function loginSettings({ source, template, address, user, sshKey, password }: NewGuest): CreationSetting[] {
   const isContainer = source.type === 'ostemplate';
   if (!isContainer && template?.has_cloud_init !== true) return [];
-  const unset = isContainer ? messages.none() : messages.asTemplate();
+  const unset = isContainer ? messages.none() : messages.sameAsTemplate();
   const { ip, gw } = address ?? {};
   const addressText =
     ip === 'dhcp'

@@ -25,7 +25,7 @@ export function editButton(
   disabledReason: string | null = null,
 ): ActionButton {
   return {
-    label: messages.opensPrompt({ title: guestEdits[setting].title }),
+    label: messages.titleWithEllipsis({ title: guestEdits[setting].title }),
     action: { kind: 'editGuest', setting, ids: [...ids] },
     disabledReason,
     isReasonShown: true,

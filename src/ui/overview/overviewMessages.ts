@@ -4,7 +4,7 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 export const overviewMessages = defineMessages('overview', {
   title: 'Overview',
   filter: 'Filter clusters',
-  stageFailure: 'Simulate Failure',
+  simulateFailure: 'Simulate Failure',
   notCurrent: 'Stale data from {count} {count:cluster|clusters}',
   criticalClusters: 'Critical:',
   moreClusters: 'and {count} more',

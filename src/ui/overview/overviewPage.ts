@@ -113,7 +113,9 @@ class OverviewPage extends BasePage implements PageController {
       state: [...headState(rows, notices), ...criticalClusterSpans(rows, this.#order)],
       banners: notices.filter(({ badge }) => badge !== undefined),
       filter: { name: 'filter', label: messages.filter(), value: this.#filter },
-      buttons: hasDemo ? [{ ...pageButton('stageFailure', messages.stageFailure()), isPrimary: true }] : [],
+      buttons: hasDemo
+        ? [{ ...pageButton('stageFailure', messages.simulateFailure()), isPrimary: true }]
+        : [],
       summary: announceAlarms(model, alarms),
       blocks: [
         ...(rows.length === 0 ? [] : [tiles('totals', ...fleetTotals(rows, missing.length))]),

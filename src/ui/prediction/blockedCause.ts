@@ -46,7 +46,7 @@ function quorumCause(snapshot: ClusterSnapshot, votesAfter: number | null): Bloc
     return { reason: messages.noQuorum(), nextStep: messages.restoreQuorum() };
   const offline = nodeListParams(offlineNodeNames(snapshot));
   if (offline.count > 0)
-    return { reason: messages.offlineLosesQuorum(offline), nextStep: messages.bringBack(offline) };
+    return { reason: messages.offlineLosesQuorum(offline), nextStep: messages.bringBackOnline(offline) };
   return quorum.device.state === 'notConnected'
     ? { reason: messages.deviceLosesQuorum(), nextStep: messages.reconnectDevice() }
     : { reason: messages.tooFewVotes(), nextStep: voteAdvice(quorum, votesAfter) };
@@ -73,7 +73,7 @@ function cephCause(snapshot: ClusterSnapshot, reason: string, isCertain: boolean
   if (offline.count > 0)
     return {
       reason: isCertain ? messages.offlineBlocksCeph(offline) : reason,
-      nextStep: messages.bringBack(offline),
+      nextStep: messages.bringBackOnline(offline),
     };
   const repair = ceph === null ? null : degradedState(ceph, [])?.state.nextStep;
   return { reason, nextStep: repair ?? messages.reviewCeph() };

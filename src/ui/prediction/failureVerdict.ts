@@ -63,7 +63,7 @@ export function failureVerdict(
     expectedBlocks(prediction.ceph).length === 0 &&
     (tone !== 'ok' || hasNoSpareVote(quorum));
   const next = joinSentences(
-    shouldRestore ? blockedCauseMessages.bringBack(nodeListParams(offline)) : null,
+    shouldRestore ? blockedCauseMessages.bringBackOnline(nodeListParams(offline)) : null,
     remedy,
   );
   const isOnlyUnmanaged =

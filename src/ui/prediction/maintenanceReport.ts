@@ -81,7 +81,12 @@ function maintenanceVerdict(
   if (progress !== null && drain.state === 'poweredOff')
     return { tone: 'held', headline: progress, details: [] };
   if (progress !== null && drain.state === 'lost')
-    return { tone: 'fail', headline: progress, details: [], nextStep: predictionPageMessages.bringBack() };
+    return {
+      tone: 'fail',
+      headline: progress,
+      details: [],
+      nextStep: predictionPageMessages.bringBackOnline(),
+    };
   const isBlocked = answer === 'blocked';
   return {
     tone: readinessTones[answer],

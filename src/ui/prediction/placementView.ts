@@ -103,10 +103,10 @@ function effectState({ effect }: ConsideredRule): StateView {
   switch (effect) {
     case 'decides':
       return stateView(
-        placementViewMessages.ruleDecides,
+        placementViewMessages.ruleRestricts,
         'neutral',
         'law',
-        placementViewMessages.ruleDecidesExplanation(),
+        placementViewMessages.ruleRestrictsExplanation(),
       );
     case 'holds':
       return stateView(

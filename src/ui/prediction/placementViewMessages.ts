@@ -36,8 +36,8 @@ export const placementViewMessages = defineMessages('placementView', {
   failbackOff: 'Disabled',
   failbackHint: 'Whether HA moves the resource back when a node with a higher priority becomes available.',
 
-  ruleDecides: 'Restricts placement',
-  ruleDecidesExplanation: 'More nodes would be eligible without this constraint.',
+  ruleRestricts: 'Restricts placement',
+  ruleRestrictsExplanation: 'More nodes would be eligible without this constraint.',
   ruleNoEffect: 'No effect',
   ruleNoEffectExplanation: 'This constraint is active but does not currently affect placement.',
   ruleIgnored: 'Ignored',

@@ -93,7 +93,7 @@ export const predictionPageMessages = defineMessages('predictionPage', {
   blocked: '{node} cannot be taken out of service now.',
   readinessUnknown: 'It is unknown whether {node} can be taken out of service.',
   resourcesMove: '{count} HA {count:resource|resources} will be moved.',
-  bringBack: "Check the node's power and network, and bring it back online.",
+  bringBackOnline: "Check the node's power and network, and bring it back online.",
   resourcesCannotMove: '{count} {count:resource|resources} cannot be moved.',
   guestsShutDown: 'Drain Node will try to migrate {count} running {count:guest|guests}.',
   containersRestart:
@@ -166,7 +166,7 @@ export const blockedCauseMessages = defineMessages('blockedCause', {
   keepVotes:
     'Keep at least {needed} votes online. To tolerate this failure, the cluster would need {total} votes instead of {expected}.',
   offlineBlocksCeph: '{nodes} {count:is|are} already offline, so Ceph would block I/O.',
-  bringBack: 'Bring {nodes} back online first.',
+  bringBackOnline: 'Bring {nodes} back online first.',
   reviewCeph: "Check Ceph's redundancy and health on the cluster's Storage tab.",
   waitForCeph: 'Wait until Ceph has recovered.',
   disarmed: 'HA is disarmed, so it will not move or restart guests.',

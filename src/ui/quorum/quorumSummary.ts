@@ -323,7 +323,7 @@ function votesText(quorum: Quorum): string {
   const votes = nonBreaking(escapeMarkdown(formatVoteCounts({ ...quorum, neededVotes: null })));
   return quorum.votes === null || quorum.neededVotes === null
     ? votes
-    : quorumStateMessages.figuresWithNeeded({ votes, needed: quorum.neededVotes });
+    : quorumStateMessages.voteCountWithRequired({ votes, needed: quorum.neededVotes });
 }
 
 /** Prevents a short text from wrapping. The tooltip is narrow, and a name that wraps at a hyphen looks like two names. */

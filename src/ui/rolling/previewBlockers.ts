@@ -32,7 +32,7 @@ export function summarizeBlockers(blockers: readonly RollingMessage[]): {
     const others = first === null ? [] : [first, ...rest];
     return {
       reason: withCount(messages.nodesOffline(params), others),
-      nextStep: messages.bringBack(params),
+      nextStep: messages.bringBackOnline(params),
       others,
     };
   }
@@ -61,6 +61,8 @@ function mergeCephBlockers(blockers: readonly RollingMessage[]): RollingMessage[
     const { reason = '' } = blocker.params;
     const group = blockers.filter(({ code, params }) => code === blocker.code && params.reason === reason);
     if (group.length < 2) return blocker;
-    return group[0] === blocker ? messages.cephCannotSpare.message({ nodes: nodeNames(group), reason }) : [];
+    return group[0] === blocker
+      ? messages.cephCannotTolerateLoss.message({ nodes: nodeNames(group), reason })
+      : [];
   });
 }

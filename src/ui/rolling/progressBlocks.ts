@@ -67,7 +67,7 @@ function statusBanner(scope: ProgressScope, run: RollingUpdate): Banner {
   const { current, reason, leftovers } = run;
   const state = rollingUpdateState(run);
   const count = leftovers.length;
-  const result = count > 0 ? messages.leftoverCount({ count }) : rollingLabelMessages.nothingLeft();
+  const result = count > 0 ? messages.leftoverCount({ count }) : rollingLabelMessages.noLeftovers();
   const detail =
     run.ended_at !== null
       ? result
@@ -110,7 +110,7 @@ function manualStepSection(scope: ProgressScope, step: ManualStep): PageBlock {
 }
 
 function leftoverSection(scope: PageScope, leftovers: readonly Leftover[]): PageBlock {
-  const caption = rollingLabelMessages.notBackToNormal();
+  const caption = rollingLabelMessages.changesNotReverted();
   const hasCommands = leftovers.some(({ command }) => command !== null);
   const rows = leftovers.map(({ message, vmid, command }): ListRow => {
     const sentence = messageText(message);

@@ -67,7 +67,12 @@ function statesOnNode(model: FleetModel, clusterId: string, node: string) {
     mayBeDown: stateView(messages.mayBeDown, 'warn', 'warning', messages.mayBeDownExplanation({ node })),
     down,
     downWithHa: othersMayBeQuorate
-      ? stateView(messages.downOnNode.message({ node }), 'fail', 'error', messages.restartUnseen({ node }))
+      ? stateView(
+          messages.downOnNode.message({ node }),
+          'fail',
+          'error',
+          messages.mayHaveRestartedElsewhere({ node }),
+        )
       : down,
   };
 }

@@ -8,7 +8,7 @@ export const quorumLossMessages = defineMessages('quorumLoss', {
   mayBeDownExplanation:
     'This guest may be down because {node} is unreachable. It cannot be restarted until quorum is restored.',
   downOnNode: 'Down on {node}',
-  restartUnseen:
+  mayHaveRestartedElsewhere:
     'The unreachable nodes may have quorum among themselves and may have restarted this guest. Check them before you force quorum on {node}, because doing so could start a second copy.',
   downCount: '{count} down',
   mayBeDownCount: '{count} may be down',

@@ -81,7 +81,7 @@ function summaryOf({ events, guests }: EventGroup, isUnexpected: (item: FeedEven
     before === null
       ? after.label
       : before.label === after.label
-        ? timelinePageMessages.sameStateAgain({ state: after.label })
+        ? timelinePageMessages.repeatedState({ state: after.label })
         : `${before.label} → ${after.label}`;
   const formatOutage =
     first.vmid === null ? timelinePageMessages.afterOffline : timelinePageMessages.afterDowntime;

@@ -64,7 +64,7 @@ export const timelinePageMessages = defineMessages('timelinePage', {
   other: 'Other',
 
   newState: 'New: {state}',
-  sameStateAgain: '{state} again',
+  repeatedState: '{state} again',
   afterOffline: '{change} after {duration} offline',
   afterDowntime: '{change} after {duration} of downtime',
   guestsDown: '{change}; {count} {count:guest|guests} down',

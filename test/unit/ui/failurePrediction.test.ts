@@ -151,7 +151,7 @@ describe('node failure tolerance', () => {
     };
     assert.equal(
       stateOf(few).badge,
-      failureToleranceMessages.quorumLossOfSeveralBadge({ node: 'pve1', others: 1 }),
+      failureToleranceMessages.quorumLossMultipleNodesBadge({ node: 'pve1', others: 1 }),
     );
     assert.equal(evaluateFailureTolerance([], []).badge, unknownBadge);
   });

@@ -76,7 +76,7 @@ describe('the preview of a rolling update', () => {
     assert.ok(verdict?.kind === 'banner');
     const offline = { nodes: 'pve3', count: 1 };
     assert.ok(verdict.banner.why?.startsWith(rollingPageMessages.nodesOffline(offline)));
-    assert.equal(verdict.banner.next, rollingPageMessages.bringBack(offline));
+    assert.equal(verdict.banner.next, rollingPageMessages.bringBackOnline(offline));
     assert.deepEqual(
       others.map(({ id }) => id).filter((id) => /^(problem|warning)/.test(id)),
       ['problem.0'],

@@ -59,7 +59,7 @@ const runningOn = (node: string): string =>
   recordedStateMessages.onNode({ state: guestStateMessages.running(), node });
 const stopOnPve3 = `${runningOn('pve3')} → ${recordedStateMessages.onNode({ state: guestStateMessages.stopped(), node: 'pve3' })}`;
 const nodeSummary = timelinePageMessages.afterOffline({
-  change: timelinePageMessages.sameStateAgain({ state: online }),
+  change: timelinePageMessages.repeatedState({ state: online }),
   duration: '10m',
 });
 const guestSummary = timelinePageMessages.afterDowntime({
@@ -123,7 +123,7 @@ describe('groups of timeline events', () => {
     assert.deepEqual(shown(stop, guestEvent(19, 'stopped', 'running')), [
       [
         timelinePageMessages.afterDowntime({
-          change: timelinePageMessages.sameStateAgain({ state: runningOn('pve3') }),
+          change: timelinePageMessages.repeatedState({ state: runningOn('pve3') }),
           duration: '1m',
         }),
         true,

@@ -111,7 +111,7 @@ export class OperationJob<Target extends Subject, Options> implements TaskJob<Ch
     if (current === null)
       return operation.succeedsIfDeleted === true
         ? successResult(operation.successMessage(options), call)
-        : unknownResult(operationStepMessages.subjectVanished({ subject: this.#label }));
+        : unknownResult(operationStepMessages.subjectNoLongerFound({ subject: this.#label }));
     const sent = this.#sentOperation(call);
     if (await operation.isInDesiredState(current, options, api, sent)) {
       this.#firstCompletedSubject ??= current;

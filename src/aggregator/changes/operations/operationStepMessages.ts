@@ -36,7 +36,7 @@ export const operationStepMessages = defineMessages('operationStep', {
   resultUnknown: 'The result of this operation is unknown.',
   cause: 'Cause: {reason}.',
   noEffectYet: 'Proxmox accepted the request {seconds}s ago, but it has had no effect yet.',
-  subjectVanished: 'Can no longer find {subject}.',
+  subjectNoLongerFound: 'Can no longer find {subject}.',
   resultUnreadable: 'Cannot read the state of {subject}: {error}.',
   checkBeforeRetry: 'Check the current state and the task list before you try again.',
 

@@ -33,7 +33,7 @@ export function expectationFindings(
     : [
         blocked(
           'changed_meanwhile',
-          planFindingMessages.changedMeanwhile({
+          planFindingMessages.changedSinceEdit({
             vmid,
             fields: differing.join(', '),
           }),

@@ -82,7 +82,7 @@ export class MemoryBudget {
       ? [
           warning(
             'memory_tight',
-            planFindingMessages.memoryTight({ node, gib: formatGib(freeBytes) }),
+            planFindingMessages.lowMemory({ node, gib: formatGib(freeBytes) }),
             'memory_mib',
           ),
         ]

@@ -38,7 +38,7 @@ export const planFindingMessages = defineMessages('planFinding', {
     'The guest will not start on {node} because it has {vcpus} vCPUs and the node has only {cpus} CPUs.',
   memoryUnknown: 'Proxmox did not report the free memory of {node}.',
   memoryShort: '{node} needs {gib} GiB more memory to run this guest.',
-  memoryTight: '{node} will have only {gib} GiB of free memory when this guest runs.',
+  lowMemory: '{node} will have only {gib} GiB of free memory when this guest runs.',
 
   usesFailoverCapacity:
     'This plan uses up the capacity needed to tolerate a node failure. If {failed} fails, {node} will need {size} more memory to run its own guests and those that HA moves to it.',
@@ -142,7 +142,7 @@ export const planFindingMessages = defineMessages('planFinding', {
   savedAsPending:
     'The VM is running, so {key} will be saved as a pending change. It will take effect when the VM is stopped and started, or rebooted through Proxmox.',
   memoryHotplugged: 'The VM has memory hotplug enabled, so Proxmox will change its memory immediately.',
-  changedMeanwhile:
+  changedSinceEdit:
     'Guest {vmid} has changed since this edit began ({fields}). Nothing was overwritten. Check its current settings, then edit it again.',
   coresBelowVcpus:
     '{guest} is set to start with {vcpus} vCPUs, so it will not start with only {total} in total. Reduce its vCPU count in Proxmox.',

@@ -22,7 +22,7 @@ export const restoreMessages = defineMessages('restore', {
   configUnreadable:
     'Proxmox cannot read backup {volume}, which may be corrupt: {error}. Check its storage, or choose another backup.',
 
-  failedBefore:
+  previousRestoreFailed:
     'The last restore of this backup on {node} failed, so the backup may be corrupt. Check that task before you overwrite the guest.',
 
   storageUnusable: 'Storage {storage} cannot hold the disks on {node}. Choose another storage or node.',

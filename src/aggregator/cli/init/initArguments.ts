@@ -66,7 +66,7 @@ export function readInitArguments(args: readonly string[]): InitOptions | null {
     throw new UsageError(help.invalidName());
   if (fingerprint !== undefined && !fingerprintSchema.safeParse(fingerprint).success)
     throw new UsageError(help.invalidFingerprint());
-  if (fingerprint !== undefined && caFile !== undefined) throw new UsageError(help.twoTrustOptions());
+  if (fingerprint !== undefined && caFile !== undefined) throw new UsageError(help.conflictingTrustOptions());
   if (actor !== undefined && !actorSchema.safeParse(actor).success)
     throw new UsageError(cliMessages.actorRequired());
   if (store !== undefined && (store.includes('://') || process.env[initVariables.storeUrl]))

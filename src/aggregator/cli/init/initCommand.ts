@@ -82,7 +82,7 @@ export async function initialize(options: InitOptions, prompter: Prompter | null
     throw error;
   }
   printInfo(initMessages.created({ files: created.join(', ') }));
-  printInfo(initMessages.keyFollows({ actor }));
+  printInfo(initMessages.newKeyIntro({ actor }));
   print(key);
   const displayPath = options.config ?? defaultConfigFile;
   const file = /^[\w./-]+$/.test(displayPath) ? displayPath : `'${displayPath.replaceAll("'", "'\\''")}'`;

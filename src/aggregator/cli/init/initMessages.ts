@@ -40,7 +40,7 @@ export const initMessages = defineMessages('cliInit', {
   oneEndpoint:
     'The cluster has only one endpoint, so the aggregator cannot monitor it while that node is down. Add the other nodes under endpoints in the configuration.',
   created: 'Created {files}',
-  keyFollows: 'This is the API key for {actor}. Save it now, because it will not be shown again:',
+  newKeyIntro: 'This is the API key for {actor}. Save it now, because it will not be shown again:',
   nextTest: 'Send a test notification: proxbox-aggregator test-notification --config {file}',
   nextStart: 'Start the aggregator: proxbox-aggregator --config {file}',
 
@@ -57,7 +57,7 @@ export const initMessages = defineMessages('cliInit', {
   channelRequired: '{variable} is set, so specify the channel type with --channel.',
   channelUrlRequired: '--channel requires the channel URL in {variable}.',
   mailboxesRequired: '--channel email requires --mail-from and --mail-to.',
-  twoTrustOptions: '--fingerprint cannot be combined with --ca-file.',
+  conflictingTrustOptions: '--fingerprint cannot be combined with --ca-file.',
   storeNotFile: '--store must be the path of a SQLite file. For PostgreSQL, omit it and set {variable}.',
   invalidName: '--name must have at most 63 letters, digits, dots, hyphens and underscores.',
   invalidFingerprint: '--fingerprint must be a SHA-256 fingerprint (32 hexadecimal pairs).',

@@ -125,13 +125,13 @@ export function statusLines(run: RollingUpdate, commandFor: (action: string) => 
       ...(state === 'paused' ? suggest(messages.toResume(), commandFor('resume')) : []),
       ...(current?.can_skip === true ? suggest(messages.toSkip(), stepCommand('skip', current)) : []),
       ...warningLines(run.warnings),
-      ...(leftovers.length === 0 ? [] : [`${rollingLabelMessages.notBackToNormal()}:`]),
+      ...(leftovers.length === 0 ? [] : [`${rollingLabelMessages.changesNotReverted()}:`]),
       ...indent(
         leftovers.flatMap(({ message, command }) =>
           command === null ? [messageText(message)] : suggest(messageText(message), plainText(command)),
         ),
       ),
-      ...(run.ended_at !== null && leftovers.length === 0 ? [rollingLabelMessages.nothingLeft()] : []),
+      ...(run.ended_at !== null && leftovers.length === 0 ? [rollingLabelMessages.noLeftovers()] : []),
     ]),
   ];
 }

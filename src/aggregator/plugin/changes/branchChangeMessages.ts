@@ -63,7 +63,7 @@ export const branchChangeMessages = defineMessages('branchChange', {
   guestInCluster: '{guest} in {cluster}',
   alreadyDeleted: '{guest} was not found in Proxmox, so no deletion will be requested.',
   noChange: 'Nothing will change.',
-  sets: 'Sets {changes}.',
+  changeSummary: 'Sets {changes}.',
   notes: 'the notes',
   setValue: '{key} to {value}',
   clearValue: '{key} to none',

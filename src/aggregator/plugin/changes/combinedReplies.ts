@@ -59,7 +59,7 @@ export function verdictForPlugin(
   const effect = planned.no_change
     ? branchChangeMessages.noChange()
     : changes.length > 0
-      ? branchChangeMessages.sets({ changes: changes.join(', ') })
+      ? branchChangeMessages.changeSummary({ changes: changes.join(', ') })
       : [];
   const sentences =
     worst?.verdict === 'blocked'

@@ -157,7 +157,7 @@ async function promptForDiskSize(
       fields: { disks: [{ key, size_gib: answer.value }], expect: { disks: { [key]: current } } },
       summary: [
         describe(messages.disk({ key }), formatGib(current), formatGib(answer.value)),
-        messages.diskGrows(),
+        messages.cannotShrinkLater(),
         ...(kind === 'qemu' ? [messages.growPartition()] : []),
       ],
     }

@@ -59,8 +59,10 @@ export async function beginEdit(
 
 /** Reads a guest's settings from its node. Rejects with a user-facing error. */
 export function readSettings(access: ClusterAccess, guest: Guest): Promise<GuestSettings> {
-  return readForPrompt(access, editMessages.reading({ guest: changeLabel(guest) }), (client, cluster) =>
-    client.guestSettings(cluster, guest.vmid),
+  return readForPrompt(
+    access,
+    editMessages.loadingSettings({ guest: changeLabel(guest) }),
+    (client, cluster) => client.guestSettings(cluster, guest.vmid),
   );
 }
 

@@ -229,7 +229,7 @@ describe('Ceph in predictions', () => {
     const { frozen, staying } = whatIf(snapshot, ['pve1']);
     assert.deepEqual([fateOf(snapshot, 'pve1'), fateOf(snapshot, 'pve3')], ['fails', 'recovers']);
     assert.deepEqual([frozen.map(({ sid }) => sid), staying], [['vm:102', 'vm:104'], 1]);
-    assert.match(toleranceOf(snapshot).badge, messagePattern(failureToleranceMessages.cephOfAnyBadge));
+    assert.match(toleranceOf(snapshot).badge, messagePattern(failureToleranceMessages.cephAnyNodeBadge));
     const readiness = maintenanceReadiness(snapshot, 'pve1');
     assert.equal(readiness.answer, 'blocked');
     assert.deepEqual(readiness.reasons.slice(0, 2), powerOffWarnings(snapshot, 'pve1', new Set(['vm:101'])));
@@ -266,7 +266,11 @@ describe('Ceph in predictions', () => {
     ])
       assert.deepEqual(
         [verdict.tone, verdict.details[0], verdict.nextStep],
-        ['fail', blockedCauseMessages.offlineBlocksCeph(offline), blockedCauseMessages.bringBack(offline)],
+        [
+          'fail',
+          blockedCauseMessages.offlineBlocksCeph(offline),
+          blockedCauseMessages.bringBackOnline(offline),
+        ],
       );
     const { verdict } = maintenanceReport(await snapshotOf(twoCopies), 'prod', 'pve1');
     assert.match(verdict.details[0] ?? '', messagePattern(cephMessages.tooFewCopies));

@@ -107,7 +107,7 @@ describe('HA placement checks', () => {
       [found.code, found.title, found.subjects.nodes],
       [
         'apart-together',
-        checkMessages.apartTogetherTitle({ sids: 'vm:101 and vm:102', node: 'pve1' }),
+        checkMessages.separationViolatedTitle({ sids: 'vm:101 and vm:102', node: 'pve1' }),
         ['pve1'],
       ],
     );
@@ -125,7 +125,7 @@ describe('HA placement checks', () => {
       checkMessages.resourcesOnNode({ sids: 'vm:101', node: 'pve1' }),
       checkMessages.resourcesOnNode({ sids: 'vm:102', node: 'pve2' }),
     ].join(', ');
-    assert.equal(found.explanation, checkMessages.togetherSplit({ placements }));
+    assert.equal(found.explanation, checkMessages.colocationViolated({ placements }));
     const resources = [service(101, 'pve1'), service(102, 'pve1')];
     const guests = [guest(101, 'pve1'), guest(102, 'pve1')];
     assert.deepEqual(find({ rules: [together('t', 'vm:101', 'vm:102')], resources, guests }), []);
@@ -332,7 +332,7 @@ describe('configuration risks', () => {
     assert.deepEqual(codes(disarmed(29)), []);
     assert.deepEqual(
       [only(disarmed(30)).severity, only(disarmed(30)).title],
-      ['error', checkMessages.disarmedLongTitle({ minutes: 30 })],
+      ['error', checkMessages.disarmedTooLongTitle({ minutes: 30 })],
     );
     assert.deepEqual(codes(disarmed(null)), ['not-checked']);
     // HA was already disarmed when monitoring started, possibly for days.

@@ -141,7 +141,7 @@ describe('guest page', () => {
     assert.equal(part.movement.code, placementViewMessages.stays.code);
     assert.deepEqual(
       part.rules.map(({ name, state }) => [name, state.code]),
-      [[placementViewMessages.ruleName({ name: 'db-apart' }), placementViewMessages.ruleDecides.code]],
+      [[placementViewMessages.ruleName({ name: 'db-apart' }), placementViewMessages.ruleRestricts.code]],
     );
     assert.deepEqual(
       part.nodes.map(({ node, state }) => [node, state.label]),

@@ -186,7 +186,7 @@ describe('the HA tab', () => {
     assert.equal(model.header.banners.filter(({ id }) => id.includes('lost')).length, 0);
     assertIncludes(
       banner(model, 'movingToRules').why,
-      bannerMessages.migrationBlocked({ blockers: bannerMessages.blockerUnseen({ node: 'pve2' }) }),
+      bannerMessages.migrationBlocked({ blockers: bannerMessages.blockerNotDetected({ node: 'pve2' }) }),
     );
   });
 

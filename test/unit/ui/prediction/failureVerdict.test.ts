@@ -87,7 +87,7 @@ describe('the verdict on a node failure', () => {
     };
     assert.equal(
       failureVerdict(whatIfSchema.parse(fields), true).verdict.nextStep,
-      `${blockedCauseMessages.bringBack({ nodes: 'pve4' })} ${messages.addToHa()}`,
+      `${blockedCauseMessages.bringBackOnline({ nodes: 'pve4' })} ${messages.addToHa()}`,
     );
   });
 

@@ -369,8 +369,8 @@ describe('quorum in the status bar', () => {
     );
     const { tooltipMarkdown } = await summarize(many);
     const rows = tooltipMarkdown.split('\n').filter((row) => row.startsWith('| c'));
-    const votes = quorumStateMessages.figuresWithNeeded({
-      votes: quorumStateMessages.figuresOfExpected({ votes: 2, expected: 5 }),
+    const votes = quorumStateMessages.voteCountWithRequired({
+      votes: quorumStateMessages.voteCountOfExpected({ votes: 2, expected: 5 }),
       needed: 3,
     });
     assertStartsWith(

@@ -73,9 +73,9 @@ describe('the copy commands', () => {
 
   it('copy a cluster summary', () => {
     const text = clusterSummary(model, 'cluster:demo.prod', builtAtMs) ?? '';
-    const votes = quorumStateMessages.figuresOfExpected({ votes: 3, expected: 3 });
+    const votes = quorumStateMessages.voteCountOfExpected({ votes: 3, expected: 3 });
     for (const line of [
-      `- ${clusterLabelMessages.votes()}: ${quorumStateMessages.figuresWithNeeded({ votes, needed: 2 })}`,
+      `- ${clusterLabelMessages.votes()}: ${quorumStateMessages.voteCountWithRequired({ votes, needed: 2 })}`,
       `- ${clusterLabelMessages.haStack()}: ${haStackStateMessages.armed()}`,
       `- ${commonMessages.nodes()}: 2 (1 ${rollUpMessages.offline()})`,
       `- ${headline(nodeAlarmMessages.offline(), { subject: 'pve2', age: '42s' })}`,

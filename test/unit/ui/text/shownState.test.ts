@@ -350,7 +350,7 @@ describe('every view of a guest in a cluster without quorum', () => {
     const { guestPage } = await loseQuorum();
     assertIncludes(
       guestPage(guestId(101)).banners[0]?.next ?? '',
-      quorumLossMessages.restartUnseen({ node: 'pve1' }),
+      quorumLossMessages.mayHaveRestartedElsewhere({ node: 'pve1' }),
     );
   });
 
