@@ -33,20 +33,20 @@ export function renderBanners(
 
 /** Renders one banner. */
 export function renderBanner(banner: Banner): TemplateResult {
-  const { tone, icon, what, timedCondition, sinceMs, why, next, buttons, isOneLine } = banner;
+  const { tone, icon, summary, timedCondition, sinceMs, reason, nextStep, buttons, isOneLine } = banner;
   const statement =
-    sinceMs === null ? what : withAge(timedCondition ?? defaultTimedText(what), stopwatch(sinceMs));
+    sinceMs === null ? summary : withAge(timedCondition ?? defaultTimedText(summary), stopwatch(sinceMs));
   const actions =
     isOneLine === true
       ? buttons.map(({ label, action }) => actionLink(label, () => sendAction(action)))
       : renderButtons(buttons);
-  const reason = why === null ? nothing : html`<span>${why}</span>`;
-  const nextStep = next === null ? nothing : html`<span class="next">${next}</span>`;
+  const reasonSpan = reason === null ? nothing : html`<span>${reason}</span>`;
+  const nextStepSpan = nextStep === null ? nothing : html`<span class="next">${nextStep}</span>`;
   // A compact banner cuts off its end, so its next step comes first.
   return html`<div class="banner edge-${tone} ${isOneLine === true ? 'one-line' : ''}">
     ${toneIcon(icon, tone)}
-    <p title=${isOneLine === true ? [what, why, next].filter((part) => part !== null).join('\n') : nothing}><strong>${statement}</strong>
-      ${isOneLine === true ? html`${nextStep} ${reason}` : html`${reason} ${nextStep}`}</p>
+    <p title=${isOneLine === true ? [summary, reason, nextStep].filter((part) => part !== null).join('\n') : nothing}><strong>${statement}</strong>
+      ${isOneLine === true ? html`${nextStepSpan} ${reasonSpan}` : html`${reasonSpan} ${nextStepSpan}`}</p>
     <div class="actions">${actions}</div>
   </div>`;
 }

@@ -99,7 +99,10 @@ function showHead(head: PageHead): void {
   draw('head', renderHead(head));
   // Screen readers announce critical banners immediately, and everything else politely.
   const critical = head.banners.filter(({ tone }) => tone === 'fail');
-  announce('alert', critical.flatMap(({ what, why }) => (why === null ? [what] : [what, why])).join('\n'));
+  announce(
+    'alert',
+    critical.flatMap(({ summary, reason }) => (reason === null ? [summary] : [summary, reason])).join('\n'),
+  );
   announce('status', head.summary);
 }
 

@@ -18,8 +18,8 @@ export function renderTitleBar(head: PageHead): TemplateResult {
   const links = breadcrumb.map(
     ({ label, action }) => html`<li>${actionLink(label, () => sendAction(action))}</li>`,
   );
-  const badges = head.banners.flatMap(({ badge, what, why }): Span[] =>
-    badge === undefined ? [] : [{ badge, tone: 'busy', hint: joinSentences(what, why) }],
+  const badges = head.banners.flatMap(({ badge, summary, reason }): Span[] =>
+    badge === undefined ? [] : [{ badge, tone: 'busy', hint: joinSentences(summary, reason) }],
   );
   const dropdowns = choices.filter(({ form }) => form === 'list').map(renderChoices);
   // Dropdowns share the title's line only if they leave room for the actions.

@@ -105,11 +105,11 @@ export interface Banner {
   readonly tone: Tone;
   readonly icon: string;
   /** The statement: the condition that the banner reports. */
-  readonly what: string;
+  readonly summary: string;
   /** The reason for the condition. */
-  readonly why: string | null;
+  readonly reason: string | null;
   /** The suggested next step. */
-  readonly next: string | null;
+  readonly nextStep: string | null;
   readonly buttons: readonly ActionButton[];
   /** Start time of the elapsed-time label. */
   readonly sinceMs: number | null;

@@ -64,7 +64,9 @@ async function render(responses: Responses, ...others: readonly FakeProxmox[]) {
     rows: rowTexts(null),
     guestsOnNodes: page.tables.nodes.rows.map(({ cells }) => cells.guests?.text),
     toneOf: (row: string) => model.state(row)?.tone,
-    banners: page.header.banners.map(({ what, why, next }) => [what, why, next].join(' ')),
+    banners: page.header.banners.map(({ summary, reason, nextStep }) =>
+      [summary, reason, nextStep].join(' '),
+    ),
     health: page.header.health?.tone,
   };
 }

@@ -45,9 +45,9 @@ export function errorBanner(
     id,
     tone,
     icon,
-    what: connectivityAlarmMessages.errorHeading({ source: text.source, error: text.summary }),
-    why: text.cause,
-    next: text.nextStep,
+    summary: connectivityAlarmMessages.errorHeading({ source: text.source, error: text.summary }),
+    reason: text.cause,
+    nextStep: text.nextStep,
     buttons: text.buttons,
     sinceMs: null,
   };
@@ -59,10 +59,10 @@ export function banner(
   id: string,
   tone: Tone,
   icon: string,
-  what: string,
-  rest: Pick<Banner, 'why' | 'next' | 'buttons'> & { readonly sinceMs?: number | null },
+  summary: string,
+  rest: Pick<Banner, 'reason' | 'nextStep' | 'buttons'> & { readonly sinceMs?: number | null },
 ): Banner {
-  return { id: `${entry.id}/${id}`, tone, icon, what, sinceMs: null, ...rest };
+  return { id: `${entry.id}/${id}`, tone, icon, summary, sinceMs: null, ...rest };
 }
 
 /** Creates a button that acts on a connection. */

@@ -38,11 +38,11 @@ export function requestBanners(
 function banner(
   tone: Banner['tone'],
   icon: string,
-  what: string,
+  summary: string,
   reason: string | null,
-  next: string | null,
+  nextStep: string | null,
 ): Banner {
-  return { id: what, tone, icon, what, why: reason, next, buttons: [], sinceMs: null };
+  return { id: summary, tone, icon, summary, reason, nextStep, buttons: [], sinceMs: null };
 }
 
 function offlineNodeBanner(node: string): Banner {

@@ -93,15 +93,15 @@ function backupBanner(result: ComparisonResult, serverNowMs: number, areAllDisks
       messages.waitForBackups(),
     );
   const backup = result.kind === 'read' ? result.comparison.last_backup : null;
-  const what = backupLine(backup, serverNowMs);
+  const summary = backupLine(backup, serverNowMs);
   if (backup === null || backup.state === 'unknown')
-    return verdictBanner('backup', { tone: 'warn', icon: 'question' }, what, messages.backupUnknownRisk());
+    return verdictBanner('backup', { tone: 'warn', icon: 'question' }, summary, messages.backupUnknownRisk());
   return backup.state === 'none_visible'
-    ? verdictBanner('backup', { tone: 'warn', icon: 'warning' }, what, messages.noBackupRisk())
+    ? verdictBanner('backup', { tone: 'warn', icon: 'warning' }, summary, messages.noBackupRisk())
     : verdictBanner(
         'backup',
         { tone: 'off', icon: 'archive' },
-        what,
+        summary,
         areAllDisksIncluded ? messages.noDiskExcluded() : messages.backupCaveat(),
       );
 }

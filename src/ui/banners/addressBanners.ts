@@ -32,7 +32,7 @@ export function addressBanners(model: FleetModel, entry: ClusterEntry, nowMs: nu
     const {
       summary,
       cause: reason,
-      nextStep: next,
+      nextStep,
       buttons,
     } = explainFleetError(error, {
       connectionName: entry.connection.name,
@@ -48,7 +48,7 @@ export function addressBanners(model: FleetModel, entry: ClusterEntry, nowMs: nu
         'warn',
         'debug-disconnect',
         bannerMessages.fallbackUnavailable({ endpoint: endpointLabel, error: summary }),
-        { why: reason, next, buttons },
+        { reason, nextStep, buttons },
       ),
     ];
   });

@@ -47,8 +47,8 @@ export function alarmBanners(
       id: 'allClear',
       tone,
       icon,
-      what: label,
-      why: null,
+      summary: label,
+      reason: null,
       sinceMs: null,
     },
   ];
@@ -106,22 +106,25 @@ function alarmLine(
       id,
       tone: toneOfAlarm(alarm),
       icon: needsAttention(alarm) ? icon : 'info',
-      what: addContext(staticHeadline(alarm)),
+      summary: addContext(staticHeadline(alarm)),
       ...(sinceMs === null
         ? {}
         : { timedCondition: timedText((age) => addContext(headlineWithAge(alarm, age))) }),
-      why: explanation,
-      next: needsAttention(alarm) && nextStep !== '' ? nextStep : null,
+      reason: explanation,
+      nextStep: needsAttention(alarm) && nextStep !== '' ? nextStep : null,
       sinceMs,
     },
   ];
 }
 
-function lineFields(alarms: readonly Alarm[], scope: string): Pick<Banner, 'next' | 'buttons' | 'isOneLine'> {
+function lineFields(
+  alarms: readonly Alarm[],
+  scope: string,
+): Pick<Banner, 'nextStep' | 'buttons' | 'isOneLine'> {
   const label = bannerMessages.showAlarms({ count: alarms.length });
   return {
     isOneLine: true,
-    next: null,
+    nextStep: null,
     buttons: alarms.length === 0 ? [] : [{ label, action: { kind: 'alarms', id: scope } }],
   };
 }

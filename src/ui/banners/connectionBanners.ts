@@ -21,12 +21,12 @@ export function connectionBanners(connection: ModelConnection): Banner[] {
       id: `${id}/tooOld`,
       tone: 'warn',
       icon: 'circle-slash',
-      what:
+      summary:
         version === null
           ? bannerMessages.serverWithoutHa({ connection: name })
           : bannerMessages.versionWithoutHa({ connection: name, version: plainText(version, 40) }),
-      why: bannerMessages.haRouteMissing({ route: haSummaryRoute, minimum: minHaRoutesVersion }),
-      next: bannerMessages.updateServer({ minimum: minHaRoutesVersion }),
+      reason: bannerMessages.haRouteMissing({ route: haSummaryRoute, minimum: minHaRoutesVersion }),
+      nextStep: bannerMessages.updateServer({ minimum: minHaRoutesVersion }),
       buttons: [],
       sinceMs: null,
     });
@@ -36,9 +36,9 @@ export function connectionBanners(connection: ModelConnection): Banner[] {
       id: `${id}/notVerified`,
       tone: 'warn',
       icon: 'unlock',
-      what: bannerMessages.certificateNotVerified({ endpoint: name }),
-      why: bannerMessages.serverImpersonationRisk(),
-      next: bannerMessages.pinOrVerify(),
+      summary: bannerMessages.certificateNotVerified({ endpoint: name }),
+      reason: bannerMessages.serverImpersonationRisk(),
+      nextStep: bannerMessages.pinOrVerify(),
       buttons: [connectionButton(bannerMessages.reviewCertificate(), connection, 'reviewCertificate')],
       sinceMs: null,
     });
@@ -48,9 +48,9 @@ export function connectionBanners(connection: ModelConnection): Banner[] {
       id: `${id}/plain`,
       tone: 'warn',
       icon: 'unlock',
-      what: bannerMessages.notEncrypted({ connection: name }),
-      why: bannerMessages.notEncryptedRisk(),
-      next: bannerMessages.useHttps(),
+      summary: bannerMessages.notEncrypted({ connection: name }),
+      reason: bannerMessages.notEncryptedRisk(),
+      nextStep: bannerMessages.useHttps(),
       buttons: [connectionButton(bannerMessages.enableHttps(), connection, 'enableHttps')],
       sinceMs: null,
     });
@@ -61,9 +61,9 @@ export function connectionBanners(connection: ModelConnection): Banner[] {
       tone: 'neutral',
       icon: 'beaker',
       badge: bannerMessages.demoBadge(),
-      what: bannerMessages.demo(),
-      why: bannerMessages.demoExplanation(),
-      next: null,
+      summary: bannerMessages.demo(),
+      reason: bannerMessages.demoExplanation(),
+      nextStep: null,
       buttons: [{ label: bannerMessages.removeDemo(), action: { kind: 'removeDemo' } }],
       sinceMs: null,
     });

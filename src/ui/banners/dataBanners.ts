@@ -41,8 +41,8 @@ export function transportBanners(entry: ClusterEntry): Banner[] {
           'shield',
           `${endpointLabel}: ${text.summary}`,
           {
-            why: text.cause,
-            next: text.nextStep,
+            reason: text.cause,
+            nextStep: text.nextStep,
             buttons: text.buttons,
           },
         ),
@@ -57,8 +57,8 @@ export function transportBanners(entry: ClusterEntry): Banner[] {
           'unlock',
           bannerMessages.certificateNotVerified({ endpoint: endpointLabel }),
           {
-            why: bannerMessages.nodeImpersonationRisk(),
-            next: isOnAggregator ? bannerMessages.configureFingerprint() : bannerMessages.pinOrVerify(),
+            reason: bannerMessages.nodeImpersonationRisk(),
+            nextStep: isOnAggregator ? bannerMessages.configureFingerprint() : bannerMessages.pinOrVerify(),
             buttons: isOnAggregator
               ? []
               : [
@@ -109,8 +109,8 @@ export function sectionBanners(entry: ClusterEntry): Banner[] {
       isOnAggregator: entry.connection.kind === 'aggregator',
     });
     return banner(entry, `section/${code}`, 'warn', 'warning', `${name}: ${text.summary}`, {
-      why: joinSentences(bannerMessages.missingSections({ sections: parts.join(', ') }), text.cause),
-      next: text.nextStep,
+      reason: joinSentences(bannerMessages.missingSections({ sections: parts.join(', ') }), text.cause),
+      nextStep: text.nextStep,
       buttons: text.buttons,
     });
   });
@@ -124,8 +124,8 @@ export function sectionBanners(entry: ClusterEntry): Banner[] {
         'warning',
         bannerMessages.droppedRows({ cluster: name, count: dropped }),
         {
-          why: bannerMessages.droppedRowsExplanation(),
-          next: bannerMessages.droppedRowsNextStep(),
+          reason: bannerMessages.droppedRowsExplanation(),
+          nextStep: bannerMessages.droppedRowsNextStep(),
           buttons: [{ label: commonMessages.openLog(), action: { kind: 'openLog' } }],
         },
       ),
@@ -164,11 +164,11 @@ export function missingPrivilegeBanners(entry: ClusterEntry): Banner[] {
       'key',
       `${nameText(entry.record.name)}: ${describeMissingPrivilege(first)}`,
       {
-        why:
+        reason:
           more.length === 0
             ? bannerMessages.hiddenByPrivileges()
             : more.map(describeMissingPrivilege).join(' '),
-        next: missing.some(isOnObject)
+        nextStep: missing.some(isOnObject)
           ? bannerMessages.grantOnObject({ privileges })
           : bannerMessages.grantAuditor({ privileges }),
         buttons: [refreshButton],
@@ -190,8 +190,8 @@ export function duplicateBanners(entry: ClusterEntry): Banner[] {
       'warning',
       bannerMessages.duplicateCluster({ cluster: nameText(key), other: nameText(duplicateOf) }),
       {
-        why: bannerMessages.duplicateExplanation(),
-        next: bannerMessages.duplicateNextStep(),
+        reason: bannerMessages.duplicateExplanation(),
+        nextStep: bannerMessages.duplicateNextStep(),
         buttons: [connectionButton(bannerMessages.editConnection(), entry.connection, 'edit')],
       },
     ),

@@ -41,8 +41,8 @@ export function groupMigrationBanners(
       'references',
       bannerMessages.groupMigration({ cluster: clusterDisplayName(model, entry) }),
       {
-        why: `${reason} ${bannerMessages.migrationEffect()}`,
-        next: bannerMessages.migrationNextStep(),
+        reason: `${reason} ${bannerMessages.migrationEffect()}`,
+        nextStep: bannerMessages.migrationNextStep(),
         buttons: [],
       },
     ),

@@ -19,7 +19,7 @@ export function headerBanners(model: FleetModel, selected: string, vmid: number 
     vmid === null
       ? alarmBanners(model, clusters, null, selected === allClusters)
       : clusters.flatMap((entry) => alarmBanners(model, [entry], model.guestId(entry.id, vmid)));
-  const lines = alarms.map((banner) => ({ ...banner, why: null }));
+  const lines = alarms.map((banner) => ({ ...banner, reason: null }));
   return selected === allClusters ? [...lines, ...emptyConnectionBanners(model)] : lines;
 }
 

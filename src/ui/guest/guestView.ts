@@ -231,8 +231,8 @@ function banners(input: GuestPageInput, failover: string): readonly Banner[] {
   const list = pageBanners(model, [entry], nowMs, guestId).map((banner) => {
     if (banner.isOneLine !== true) return banner;
     if (outage !== undefined)
-      return { ...banner, why: null, next: joinSentences(outage.explanation, banner.next) };
-    return isNodeOffline ? { ...banner, why: failover, next: null } : banner;
+      return { ...banner, reason: null, nextStep: joinSentences(outage.explanation, banner.nextStep) };
+    return isNodeOffline ? { ...banner, reason: failover, nextStep: null } : banner;
   });
   if (result.state === 'failed') {
     const { tone, icon } = failureState(result.error, null, nowMs);

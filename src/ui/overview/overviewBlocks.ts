@@ -121,14 +121,14 @@ export function noticeSection(notices: readonly Banner[]): PageBlock {
     caption: messages.notices(),
     isHeaderHidden: true,
     columns: [{ title: alarmViewMessages.summary() }, { title: messages.noticeActions(), align: 'end' }],
-    rows: notices.map(({ id, icon, tone, what, why, next, buttons: actions }) => ({
+    rows: notices.map(({ id, icon, tone, summary, reason, nextStep, buttons: actions }) => ({
       id,
       cells: [
         [
           { icon, tone, label: toneLabels[tone] || alarmViewMessages.info() },
           ' ',
-          what,
-          { note: joinSentences(why, next) },
+          summary,
+          { note: joinSentences(reason, nextStep) },
         ],
         actions.flatMap(({ label, action }) => [' ', { link: label, action }]),
       ],

@@ -179,7 +179,7 @@ function headState(rows: readonly ClusterRow[], notices: readonly Banner[]): Spa
   if (warnings.length > 0) {
     const hint = warnings
       .slice(0, 10)
-      .map(({ what }) => what)
+      .map(({ summary }) => summary)
       .join('\n');
     spans.push({ badge: messages.noticeCount({ count: warnings.length }), tone: 'warn', hint });
   }

@@ -39,9 +39,9 @@ export function verdictBanner(
   { tone, icon }: Pick<StateView, 'tone' | 'icon'>,
   summary: string,
   reason: string | null = null,
-  next: string | null = null,
+  nextStep: string | null = null,
 ): Banner {
-  return { id, tone, icon, what: summary, why: reason, next, buttons: [], sinceMs: null };
+  return { id, tone, icon, summary, reason, nextStep, buttons: [], sinceMs: null };
 }
 
 /** Places a banner among a page's blocks. */

@@ -14,8 +14,8 @@ export function pageText({ title, subtitle, state, banners, blocks }: PageConten
   ].join('\n');
 }
 
-function bannerText({ what, why, next }: Banner): string {
-  return [what, why, next].filter((part) => part !== null).join(' ');
+function bannerText({ summary, reason, nextStep }: Banner): string {
+  return [summary, reason, nextStep].filter((part) => part !== null).join(' ');
 }
 
 /** Renders a line as plain text. */

@@ -94,7 +94,7 @@ export function planBanners(input: PlanViewInput): Banner[] {
     reason: string | null,
     buttons: readonly ActionButton[] = [],
   ): void => {
-    list.push({ id, tone, icon, what: summary, why: reason, next: null, buttons, sinceMs: null });
+    list.push({ id, tone, icon, summary, reason, nextStep: null, buttons, sinceMs: null });
   };
   if (run !== null && run.failure !== null && run.run?.state !== 'done')
     add('run/trouble', 'unknown', 'debug-disconnect', planPageMessages.runUpdatesInterrupted(), run.failure);

@@ -26,7 +26,7 @@ export function planContent(view: PlanView): PageContent {
     banners,
     // The summary omits a run's progress, because screen readers would announce every update.
     summary:
-      run === null ? `${banners[0]?.what ?? header.freshness.label} ${counts}` : (run.end ?? run.title),
+      run === null ? `${banners[0]?.summary ?? header.freshness.label} ${counts}` : (run.end ?? run.title),
     blocks: [
       ...(run === null ? [] : [runBlock(run)]),
       ...(counts === '' || empty !== null ? [] : [{ id: 'counts', ...text([{ strong: counts }]) }]),

@@ -195,7 +195,7 @@ describe('the storage page', () => {
       }),
     );
     assert.equal(banners.length, 1);
-    assertIncludes(banners[0]?.what, fullStorageHeadline('local-lvm', 'pve1'));
+    assertIncludes(banners[0]?.summary, fullStorageHeadline('local-lvm', 'pve1'));
     assert.deepEqual(banners[0]?.buttons[0]?.action, { kind: 'alarms', id: page.about });
     page.dispose();
   });

@@ -26,7 +26,8 @@ const servicesOf = ({ model, clock }: ModelFixture): PageServices => ({
   run: async () => undefined,
   copy: async () => undefined,
 });
-const firstLines = (page: PageController): string[] => page.build(builtAtMs).banners.map(({ what }) => what);
+const firstLines = (page: PageController): string[] =>
+  page.build(builtAtMs).banners.map(({ summary }) => summary);
 const full = { storages: [buildStorage('local-lvm', { usedRatio: 1 })] };
 
 for (const [name, open] of Object.entries(pages))
@@ -67,8 +68,8 @@ describe('the alarm line of a page with a cluster selector', () => {
   it('counts the other warnings, and leaves the explanation to the Alarms page', () => {
     const sites = ['a', 'b', 'c'].map((name) => buildSite(name, { storageRatio: 0.93 }));
     const [line] = headerBanners(openModel({ demo: joinFleets(...sites) }).model, 'all');
-    assertIncludes(line?.what, bannerMessages.withMoreWarnings({ headline: '', count: 2 }));
-    assert.equal(line?.why, null);
+    assertIncludes(line?.summary, bannerMessages.withMoreWarnings({ headline: '', count: 2 }));
+    assert.equal(line?.reason, null);
   });
 });
 

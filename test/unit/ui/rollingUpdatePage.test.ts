@@ -31,7 +31,7 @@ describe('the preview of a rolling update', () => {
 
   it('leads with the number of guests that have downtime', async () => {
     const banner = bannerOf((await showRollingPage(previewAddress)).content());
-    assert.deepEqual([banner?.what, banner?.tone], [labels.readyWithDowntime({ count: 2 }), 'warn']);
+    assert.deepEqual([banner?.summary, banner?.tone], [labels.readyWithDowntime({ count: 2 }), 'warn']);
   });
 
   it('is green only if quorum and Ceph are known to hold', async () => {
@@ -75,8 +75,8 @@ describe('the preview of a rolling update', () => {
     const [verdict, ...others] = content().blocks;
     assert.ok(verdict?.kind === 'banner');
     const offline = { nodes: 'pve3', count: 1 };
-    assert.ok(verdict.banner.why?.startsWith(rollingPageMessages.nodesOffline(offline)));
-    assert.equal(verdict.banner.next, rollingPageMessages.bringBackOnline(offline));
+    assert.ok(verdict.banner.reason?.startsWith(rollingPageMessages.nodesOffline(offline)));
+    assert.equal(verdict.banner.nextStep, rollingPageMessages.bringBackOnline(offline));
     assert.deepEqual(
       others.map(({ id }) => id).filter((id) => /^(problem|warning)/.test(id)),
       ['problem.0'],

@@ -580,7 +580,7 @@ describe('timeline page', () => {
     });
     assert.equal(page.table.rows.length, 1);
     assert.match(
-      page.banners.at(-1)?.what ?? '',
+      page.banners.at(-1)?.summary ?? '',
       messagePattern(timelinePageMessages.loadFailed, { connection: 'demo' }),
     );
   });
@@ -591,7 +591,7 @@ describe('timeline page', () => {
       Promise.reject(new ClientError(fleetError('notOffered', 'Not Found')));
     const page = await pageOf(fixture);
     assert.match(
-      page.banners.at(-1)?.what ?? '',
+      page.banners.at(-1)?.summary ?? '',
       messagePattern(timelinePageMessages.notSupported, { connection: 'demo' }),
     );
     for (const { segments } of page.strips) assert.ok(segments.every(({ tone }) => tone === 'unknown'));
@@ -599,7 +599,7 @@ describe('timeline page', () => {
 
   it("shows the server's notice", async () => {
     const fixture = fixtureWith([], { kept: 'memory', notice: 'This server has no store.' });
-    assert.match((await pageOf(fixture)).banners.at(-1)?.what ?? '', /demo: This server has no store\./);
+    assert.match((await pageOf(fixture)).banners.at(-1)?.summary ?? '', /demo: This server has no store\./);
   });
 
   it('shows the time since the connection was lost as unknown', async () => {

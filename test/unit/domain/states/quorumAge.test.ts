@@ -40,7 +40,7 @@ function read(overrides: ClusterOverrides) {
   return {
     bar: summarizeQuorum(model, nowMs),
     context: model.context(entry.id, nowMs),
-    banners: pageBanners(model, model.clusters(), nowMs).map(({ what }) => what),
+    banners: pageBanners(model, model.clusters(), nowMs).map(({ summary }) => summary),
   };
 }
 

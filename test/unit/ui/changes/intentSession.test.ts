@@ -149,7 +149,7 @@ describe('IntentSession', () => {
   it('names a deletion in the verdict', async () => {
     opened.port.planReply = buildPlan({ verdicts: [wireVerdict(2, 'delete', 105, { verdict: 'warning' })] });
     await opened.session.createPlan();
-    assert.equal(page().verdict?.why, planPageMessages.verdictDeletions({ count: 1 }));
+    assert.equal(page().verdict?.reason, planPageMessages.verdictDeletions({ count: 1 }));
   });
 
   it('lists blocked changes first and disables Apply', async () => {
@@ -197,7 +197,7 @@ describe('IntentSession', () => {
     assert.equal(page().header.freshness.code, planPageMessages.lastValidPlan.code);
     assert.equal(page().groups.flatMap(({ rows }) => rows).length, 3);
     assert.match(
-      page().header.banners[0]?.why ?? '',
+      page().header.banners[0]?.reason ?? '',
       messagePattern(planPageMessages.errorAtLine, { line: 6 }),
     );
     assert.equal(page().planAgain?.disabledReason, applyBlockerMessages.documentErrors());
@@ -317,7 +317,7 @@ describe('IntentSession', () => {
     opened.port.planReply = new Error('prod: no answer within 5 s. Try again.');
     await opened.session.createPlan();
     assert.equal(page().groups.flatMap(({ rows }) => rows).length, 3);
-    assert.match(page().header.banners[0]?.why ?? '', /no answer within 5 s/);
+    assert.match(page().header.banners[0]?.reason ?? '', /no answer within 5 s/);
   });
 
   it('reports a cluster that is not connected', async () => {
@@ -426,7 +426,7 @@ describe('IntentSession', () => {
     opened.port.handlers?.onItem(buildRun(['running']).results[0]!);
     opened.port.handlers?.onEnd('prod: the connection broke.');
     assert.equal(page().groups[0]?.rows[0]?.run?.state.tone, 'unknown');
-    assert.match(page().header.banners[0]?.why ?? '', /the connection broke/);
+    assert.match(page().header.banners[0]?.reason ?? '', /the connection broke/);
     const before = opened.port.handlers;
     await opened.clock.advance(1_000);
     assert.notEqual(opened.port.handlers, before);

@@ -155,7 +155,7 @@ describe('the page of an approval request', () => {
           0,
           blocks.findIndex(({ kind }) => kind === 'buttons'),
         )
-        .flatMap((block) => (block.kind === 'banner' ? [[block.banner.tone, block.banner.what]] : []));
+        .flatMap((block) => (block.kind === 'banner' ? [[block.banner.tone, block.banner.summary]] : []));
     };
     const withBackup = (backup: object | null, live = 'same') =>
       lead({ kind: 'read', comparison: compared({ live, last_backup: backup }) });
@@ -293,11 +293,11 @@ describe('the page of an approval request', () => {
     const error = 'Guest 105 of prod is locked (backup).';
     const banner = (fields: Record<string, unknown>) =>
       page({ request: requestWith({ state: 'approved', error, ...fields }) }).banners[0];
-    const { what, why, next } = banner({}) ?? {};
+    const { summary: what, reason: why, nextStep } = banner({}) ?? {};
     assert.deepEqual([what, why], [destroyRequestMessages.blocked(), error]);
-    assert.equal(next, requestPageMessages.executeWhenUnblocked());
+    assert.equal(nextStep, requestPageMessages.executeWhenUnblocked());
     assert.equal(
-      banner({ executed_by: 'tom', executed_at: 1 })?.next,
+      banner({ executed_by: 'tom', executed_at: 1 })?.nextStep,
       requestPageMessages.resumesAutomatically(),
     );
     assert.equal(page({ request: requestWith({ state: 'approved' }) }).banners.length, 0);
@@ -335,7 +335,7 @@ describe('the page of an approval request', () => {
     });
     assert.equal(changed.banners[0]?.tone, 'warn');
     assert.equal(
-      changed.banners[0]?.why,
+      changed.banners[0]?.reason,
       requestPageMessages.keyChanged({ key: 'name', before: 'db-01', after: 'db-01-new' }),
     );
     assertLines(

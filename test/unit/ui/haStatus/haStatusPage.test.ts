@@ -71,7 +71,7 @@ function banner(model: FullHaStatus, part: string): Banner {
   return found;
 }
 
-const bannerText = (found: Banner): string => [found.what, found.why, found.next].join(' ');
+const bannerText = (found: Banner): string => [found.summary, found.reason, found.nextStep].join(' ');
 const cell = (row: TableRow | undefined, column: string): Cell | undefined => row?.cells[column];
 const row = (model: FullHaStatus, table: keyof FullHaStatus['tables'], id: string): TableRow | undefined =>
   model.tables[table].rows.find((candidate) => candidate.id === id);
@@ -87,7 +87,7 @@ describe('the HA tab', () => {
     const model = page(buildFleet());
     assert.equal(model.header.title, 'prod');
     assert.deepEqual(
-      model.header.banners.map(({ tone, what, why }) => [tone, what, why]),
+      model.header.banners.map(({ tone, summary, reason }) => [tone, summary, reason]),
       [['ok', alarmViewMessages.allClear(), null]],
     );
     assert.equal(model.header.announcement, '');
@@ -185,7 +185,7 @@ describe('the HA tab', () => {
     );
     assert.equal(model.header.banners.filter(({ id }) => id.includes('lost')).length, 0);
     assertIncludes(
-      banner(model, 'movingToRules').why,
+      banner(model, 'movingToRules').reason,
       bannerMessages.migrationBlocked({ blockers: bannerMessages.blockerNotDetected({ node: 'pve2' }) }),
     );
   });
@@ -237,9 +237,9 @@ describe('the HA tab', () => {
         );
       }
     }
-    const { what } = banner(model, 'quorumLost');
+    const { summary } = banner(model, 'quorumLost');
     assertIncludes(
-      what,
+      summary,
       quorumAlarmMessages.noQuorumWithVotes({
         votes: quorumStateMessages.votesOfExpected({ votes: 1, expected: 3 }),
       }),
@@ -305,7 +305,7 @@ describe('the HA tab', () => {
       ],
     });
     assert.deepEqual(
-      model.header.banners.map(({ what, buttons }) => [what, buttons[0]?.label]),
+      model.header.banners.map(({ summary, buttons }) => [summary, buttons[0]?.label]),
       [
         [
           bannerMessages.withMoreCritical({ headline: offlineHeadline('pve3', 0), count: 1 }),
@@ -319,7 +319,7 @@ describe('the HA tab', () => {
     const fleet = buildFleet();
     const paused = { ...fleet, guests: [buildGuest(105, { name: 'debug-vm', status: 'paused' })] };
     assert.deepEqual(
-      page(paused).header.banners.map(({ tone, what, buttons }) => [tone, what, buttons[0]?.label]),
+      page(paused).header.banners.map(({ tone, summary, buttons }) => [tone, summary, buttons[0]?.label]),
       [['ok', alarmViewMessages.onlyInformation(), bannerMessages.showAlarms({ count: 1 })]],
     );
   });
@@ -440,7 +440,8 @@ describe('banners of the HA tab', () => {
       const view = new HaStatusHarness(fixture.model, prod).whole(builtAtMs);
       const shown = banner(view, isRejection(code) ? 'connection' : 'unreachable');
       const alarm = fixture.model.alarms.all().find(({ id }) => id === shown.id) ?? assert.fail();
-      for (const pattern of patterns) assert.match(`${shown.what} ${shown.why} ${alarm.nextStep}`, pattern);
+      for (const pattern of patterns)
+        assert.match(`${shown.summary} ${shown.reason} ${alarm.nextStep}`, pattern);
       assert.deepEqual(
         alarm.actions.flatMap(({ action }) => (action.kind === 'connection' ? action.verb : [])),
         actions,
@@ -457,7 +458,7 @@ describe('banners of the HA tab', () => {
       const view = new HaStatusHarness(model, prod).whole(builtAtMs);
       const shown = banner(view, isRejection(code as FleetErrorCode) ? 'connection' : 'unreachable');
       assert.match(
-        shown.what,
+        shown.summary,
         messagePattern(alarmMessages.withCluster, {
           cluster: /^prod/,
           headline: messagePattern(alarmMessages.withImpact, {
@@ -474,9 +475,9 @@ describe('banners of the HA tab', () => {
     const fixture = openModel({ demo: buildFleet() });
     onlyConnection(fixture).capabilities = { version: '0.0.10', fleet: false, ha: false };
     const shown = banner(new HaStatusHarness(fixture.model, prod).whole(builtAtMs), '/tooOld');
-    assert.equal(shown.what, bannerMessages.versionWithoutHa({ connection: 'demo', version: '0.0.10' }));
+    assert.equal(shown.summary, bannerMessages.versionWithoutHa({ connection: 'demo', version: '0.0.10' }));
     assert.equal(
-      shown.why,
+      shown.reason,
       bannerMessages.haRouteMissing({ route: 'GET /proxmox/cluster/ha/summary', minimum: '0.0.11' }),
     );
   });
@@ -490,9 +491,9 @@ describe('banners of the HA tab', () => {
       model.header.banners.map(({ tone }) => tone),
       ['fail', 'warn', 'neutral'],
     );
-    assert.equal(banner(model, '/demo').what, bannerMessages.demo());
+    assert.equal(banner(model, '/demo').summary, bannerMessages.demo());
     assert.equal(
-      page(buildFleet(), prod, { tls: 'plain' }).header.banners[1]?.what,
+      page(buildFleet(), prod, { tls: 'plain' }).header.banners[1]?.summary,
       bannerMessages.notEncrypted({ connection: 'demo' }),
     );
     assert.equal(page(buildFleet(), prod, { tls: 'pinned' }).header.banners.length, 1);
@@ -523,7 +524,7 @@ describe('banners of the HA tab', () => {
       bannerMessages.blockerMaintenance({ node: 'pve2' }),
       bannerMessages.blockerOffline({ node: 'pve3' }),
     ];
-    assertIncludes(banner(model, '/movingToRules').why, blockers.join(', '));
+    assertIncludes(banner(model, '/movingToRules').reason, blockers.join(', '));
   });
 
   it('lists both sides of a network partition', () => {
@@ -560,8 +561,11 @@ describe('banners of the HA tab', () => {
       }),
     );
     const sections = [bannerMessages.sectionHaRules(), bannerMessages.sectionQdevice()].join(', ');
-    assert.match(banner(partly, '/forbidden').what, messagePattern(connectionErrorMessages.tokenForbidden));
-    assertStartsWith(banner(partly, '/forbidden').why, bannerMessages.missingSections({ sections }));
+    assert.match(
+      banner(partly, '/forbidden').summary,
+      messagePattern(connectionErrorMessages.tokenForbidden),
+    );
+    assertStartsWith(banner(partly, '/forbidden').reason, bannerMessages.missingSections({ sections }));
     assert.match(
       partly.tables.rules.notice ?? '',
       messagePattern(haTableMessages.sectionFailed, { cluster: 'prod' }),

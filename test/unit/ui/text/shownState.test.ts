@@ -349,7 +349,7 @@ describe('every view of a guest in a cluster without quorum', () => {
   it('warns at the top of its page that a stopped HA guest may be running elsewhere', async () => {
     const { guestPage } = await loseQuorum();
     assertIncludes(
-      guestPage(guestId(101)).banners[0]?.next ?? '',
+      guestPage(guestId(101)).banners[0]?.nextStep ?? '',
       quorumLossMessages.mayHaveRestartedElsewhere({ node: 'pve1' }),
     );
   });
