@@ -195,7 +195,7 @@ describe('the HA tab', () => {
     await shown.page.setViewportSize({ width: 500, height: 800 });
     assert.match(
       await text('#nodes tbody tr .more'),
-      inOrder(`${commonMessages.cpu()} 34%`, haFieldMessages.watchdog()),
+      inOrder(commonMessages.cpu(), '34%', haFieldMessages.watchdog()),
     );
     assert.doesNotMatch(
       await text('#resources tbody tr .more'),

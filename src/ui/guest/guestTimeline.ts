@@ -1,5 +1,6 @@
 import type { Disposable } from '../../base/lifecycle.ts';
 import type { PageInput } from '../../contract/page.ts';
+import { bannerBlock } from '../pages/blocks.ts';
 import type { ContentBlock, PageController, PageServices } from '../pages/pageController.ts';
 import { openTimelinePage, timelinePageKey } from '../timeline/timelinePage.ts';
 
@@ -19,11 +20,13 @@ export class GuestTimeline implements Disposable {
     this.#subscription = this.#page?.onDidChange(onChange);
   }
 
-  /** Returns the time range, the strips and the events, without the filters of the full page. */
+  /** Returns a failure to load, the time range, the strips and the events, without the filters of the full page. */
   blocks(nowMs: number): ContentBlock[] {
     if (this.#page === null) return [];
-    const { choices = [], blocks } = this.#page.build(nowMs);
+    const { choices = [], banners, blocks } = this.#page.build(nowMs);
     return [
+      // The guest page already shows the alarms.
+      ...banners.filter(({ id }) => id.startsWith('timeline:')).map(bannerBlock),
       ...choices
         .filter(({ name }) => inputNames.includes(name))
         .map((block) => ({ ...block, id: block.name })),

@@ -102,7 +102,9 @@ export function eventTable(input: TimelineInput): TableModel {
   const noEvents = areAllKindsSelected(filter)
     ? timelinePageMessages.noEvents()
     : timelinePageMessages.noEventsOfType();
-  const emptyText = entries.length === 0 ? timelinePageMessages.noCluster() : noEvents;
+  const hasFailed = entries.some(({ connection }) => snapshot.errors.has(connection.id));
+  const loadedText = hasFailed ? timelinePageMessages.eventsNotLoaded() : noEvents;
+  const emptyText = entries.length === 0 ? timelinePageMessages.noCluster() : loadedText;
   return {
     id: 'events',
     title: timelinePageMessages.eventsTitle(),

@@ -45,6 +45,7 @@ export const timelinePageMessages = defineMessages('timelinePage', {
   groupByType: 'type',
   groupByCluster: 'cluster',
   noCluster: 'No events were loaded because the cluster is not connected.',
+  eventsNotLoaded: 'The events could not be loaded.',
   noEvents: 'No events in this time range.',
   noEventsOfType: 'No events of the selected types in this time range.',
   olderNotLoaded: 'Older events in this time range have not been loaded yet.',

@@ -39,8 +39,8 @@ export async function readLiveGuest(
   kind: 'qemu' | 'lxc',
   vmid: number,
   nowMs: number,
+  probe = new ClusterProbe(api),
 ): Promise<LiveGuest | { readonly gone: true; readonly facts: ClusterFacts }> {
-  const probe = new ClusterProbe(api);
   const facts = await probe.facts();
   const guest = facts.guests.get(vmid);
   if (guest === undefined || guest.node === null) {

@@ -32,9 +32,13 @@ export function guestUnreadable(
  * Returns the newest backup that the other nodes can see. Returns `null` if they see none, because the guest's own
  * node may have one.
  */
-async function findBackupElsewhere({ api }: IntentCluster, vmid: number): Promise<LatestBackup | null> {
+async function findBackupElsewhere(
+  { api }: IntentCluster,
+  vmid: number,
+  probe: ClusterProbe,
+): Promise<LatestBackup | null> {
   try {
-    const backup = await readLastBackup(api, vmid, await new ClusterProbe(api).facts());
+    const backup = await readLastBackup(api, vmid, await probe.facts());
     return backup.state === 'found' ? backup : null;
   } catch (error) {
     if (error instanceof HttpFailure) return null;
@@ -72,17 +76,18 @@ export class LiveGuests {
       ...{ changes: [], material: null, status: null, node: null, ha: [] },
       ...{ along: null, last_backup: null },
     };
+    // Shared, so that an unreachable cluster is queried only once.
+    const probe = new ClusterProbe(cluster.api);
     let live: Awaited<ReturnType<typeof readLiveGuest>>;
     try {
-      live = await readLiveGuest(cluster.api, record.kind, record.vmid, this.#clock.now());
+      live = await readLiveGuest(cluster.api, record.kind, record.vmid, this.#clock.now(), probe);
     } catch (error) {
       if (!(error instanceof HttpFailure)) throw error;
       return {
         live: 'unknown',
         message: guestUnreadable(cluster, record.vmid, error).detail,
         ...emptyDetails,
-        last_backup:
-          error.code === 'nodeUnreachable' ? await findBackupElsewhere(cluster, record.vmid) : null,
+        last_backup: await findBackupElsewhere(cluster, record.vmid, probe),
       };
     }
     if ('gone' in live)

@@ -110,7 +110,7 @@ describe('the side effects of a destroy', () => {
     });
 
     it("is searched for on the other nodes while the guest's node is unreachable", async () => {
-      const failure = new HttpFailure('nodeUnreachable', 'pve2', 'no route to host', { httpStatus: 595 });
+      const failure = new HttpFailure('timeout', 'pve2', 'no answer');
       harness.cluster.set('/nodes/pve1/qemu/105/config', failure);
       harness.cluster.set('/nodes/pve1/qemu/105/status/current', failure);
       backups('pve2', 'pbs', [{ volid: 'a', vmid: 105, ctime: 100 }]);

@@ -1,0 +1,22 @@
+import assert from 'node:assert/strict';
+import { ClientError, fleetError } from '../../../../src/client/clientError.ts';
+import { GuestTimeline } from '../../../../src/ui/guest/guestTimeline.ts';
+import { timelinePageMessages } from '../../../../src/ui/timeline/timelinePageMessages.ts';
+import { buildFleet } from '../../../support/fleetBuilders.ts';
+import { onlyConnection, openModel } from '../support.ts';
+
+describe("a guest's Timeline tab", () => {
+  it('reports a failure to load instead of an uneventful period', async () => {
+    const fixture = openModel({ c0: buildFleet() });
+    const { model, clock } = fixture;
+    onlyConnection(fixture).timeline = () => Promise.reject(new ClientError(fleetError('notOffered', '')));
+    const services = { model, clock, run: async () => {}, copy: async () => {} };
+    const timeline = new GuestTimeline(services, 'cluster:c0.prod', 101, () => {});
+    timeline.setVisible(true);
+    await clock.advance(250);
+    const blocks = timeline.blocks(clock.now());
+    assert.equal(blocks[0]?.id, 'timeline:c0');
+    assert.ok(!JSON.stringify(blocks).includes(timelinePageMessages.noEvents()));
+    timeline.dispose();
+  });
+});
