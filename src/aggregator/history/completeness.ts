@@ -1,5 +1,4 @@
 import type { Cluster, SectionName } from '../../contract/model/cluster.ts';
-import { missingPrivilegeFor } from '../../ha/checks/missingPrivileges.ts';
 
 /** Determines which lists in a snapshot are current and complete enough for the timeline. */
 
@@ -39,18 +38,17 @@ export function completenessOf(cluster: Cluster): Completeness {
   return {
     isQuorate,
     nodes: isQuorate === null || hasManagerFailed ? 'none' : combine('status', nodeStates),
-    // A guest that the token can no longer see has not been removed.
-    guests: ifQuorate(partialUnless(missingPrivilegeFor(cluster, 'guests') === null, combine('resources'))),
+    guests: ifQuorate(combine('resources')),
     // States come from the status rows, but only the configuration proves that a missing resource was removed.
-    services: ifQuorate(partialUnless(combine('haResources') === 'whole', combine('haStatus'))),
+    services: ifQuorate(withConfiguration(combine('haStatus'), combine('haResources'))),
     rules: ifQuorate(combine('haRules')),
     groups: ifQuorate(combine('haGroups')),
   };
 }
 
-/** Downgrades a complete list to partial unless a missing row proves a removal. */
-function partialUnless(provesRemoval: boolean, rows: ListCompleteness): ListCompleteness {
-  return rows === 'whole' && !provesRemoval ? 'partial' : rows;
+/** Downgrades complete status rows to partial if the resource configuration is incomplete. */
+function withConfiguration(rows: ListCompleteness, configuration: ListCompleteness): ListCompleteness {
+  return rows === 'whole' && configuration !== 'whole' ? 'partial' : rows;
 }
 
 function isClusterQuorate(cluster: Cluster): boolean | null {

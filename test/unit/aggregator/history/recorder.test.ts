@@ -140,13 +140,6 @@ describe("a cluster's timeline", () => {
     );
   });
 
-  it('does not record guests as removed when the token loses access to them', async () => {
-    const missingRights = [{ part: 'guests', extent: 'all', privilege: 'VM.Audit', path: '/vms' } as const];
-    const { clusters, ...records } = fleetWith({ guests: [] });
-    const hidden = { ...records, clusters: clusters.map((cluster) => ({ ...cluster, missingRights })) };
-    assert.deepEqual(await eventsAfter(hidden), []);
-  });
-
   it('keeps the name of a removed guest and its HA resource', async () => {
     await fleet.see(
       fleetWith({ guests: [buildGuest(101), buildGuest(103)], resources: [buildResource(101)] }),
