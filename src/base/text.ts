@@ -25,9 +25,9 @@ export function capitalize(text: string): string {
   return `${text.slice(0, 1).toUpperCase()}${text.slice(1)}`;
 }
 
-/** Turns a clause, such as the cause of an error, into a sentence. */
+/** Turns a clause, such as the cause of an error, into a sentence. A sentence is kept, as it may start with a name. */
 export function toSentence(clause: string): string {
-  return capitalize(clause).replace(/\.?$/, '.');
+  return clause.endsWith('.') ? clause : `${capitalize(clause)}.`;
 }
 
 /** Joins whole sentences with a space, skipping missing and empty ones. */

@@ -173,8 +173,7 @@ export function unknownState(ceph: Ceph): StateView | null {
     explainMissingStatus(ceph) ?? (ceph.status === null ? null : explainUnknownHealth(ceph.status));
   if (reason === null) return null;
   const nextStep = ceph.state === 'forbidden' ? messages.grantPrivilege() : messages.unknownNextStep();
-  // A status that has not been requested says nothing about Ceph itself.
-  return stateView(messages.unknown, 'unknown', 'question', reason, ceph.state === 'never' ? null : nextStep);
+  return stateView(messages.unknown, 'unknown', 'question', reason, nextStep);
 }
 
 function explainUnknownHealth(status: CephStatus): string | null {
