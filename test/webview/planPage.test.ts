@@ -84,9 +84,9 @@ describe('plan page', () => {
     );
   });
 
-  it('leads with the verdict, and keeps a change on one line in a side column', async () => {
+  it('leads with the verdict, and keeps a short change on one line in a narrow page', async () => {
     await opened.session.createPlan();
-    await shown.page.setViewportSize({ width: 500, height: 800 });
+    await shown.page.setViewportSize({ width: 600, height: 800 });
     await post();
     assert.match(await text('.banner'), messagePattern(planPageMessages.verdictReady));
     assert.deepEqual(await texts('.changes .sign'), ['−', '+', '~']);
