@@ -56,6 +56,7 @@ export function clusterTable(
     empty: capacityMessages.noClusters(),
     notice: null,
     sortedBy: 'memory',
+    isAscending: true,
     groupings: [],
   };
 }
@@ -99,12 +100,11 @@ function clusterRow(
   };
 }
 
-/** Returns a cell for free space. The sort key is negated because tables sort in descending order by default. */
 function freeCell(usage: Usage | null): Cell {
   const text = freeCapacityText(usage);
   return usage === null || text === null
     ? unknownCell(capacityMessages.valueNotReported())
-    : { text: formatBytes(usage.max - usage.used), hint: text, sort: usage.used - usage.max };
+    : { text: formatBytes(usage.max - usage.used), hint: text, sort: usage.max - usage.used };
 }
 
 function usageCell(usage: Usage | null, levels: UsageLevels | null, hint: string | null): Cell {

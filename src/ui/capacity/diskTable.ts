@@ -113,7 +113,7 @@ function ssdLifeCell({ minLifeLeftPercent: percent }: Disks): Cell {
   if (percent === null) return unknownCell(messages.lifeNotReported());
   return {
     text: formatPercent(percent / 100),
-    sort: 100 - percent,
+    sort: percent,
     ...(percent <= wornOutPercent ? { tone: 'warn' } : {}),
   };
 }

@@ -119,9 +119,9 @@ describe('the Capacity page', () => {
   it('lists the cluster with the least free memory and the fullest storage first', () => {
     const page = open('all', fixture);
     const { clusters, storages } = tables(page);
-    assert.equal(clusters?.sortedBy, 'memory');
+    assert.deepEqual([clusters?.sortedBy, clusters?.isAscending], ['memory', true]);
     const byMemory = [...(clusters?.rows ?? [])].sort(
-      (a, b) => (b.cells.memory?.sort ?? 0) - (a.cells.memory?.sort ?? 0),
+      (a, b) => (a.cells.memory?.sort ?? 0) - (b.cells.memory?.sort ?? 0),
     );
     assert.deepEqual(
       byMemory.map(({ cells }) => [cells.cluster?.text, cells.memory?.text, cells.memoryUse?.text]),
