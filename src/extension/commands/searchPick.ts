@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import { systemClock } from '../../base/clock.ts';
 import { type Disposable, DisposableStore } from '../../base/lifecycle.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { availabilityOf, type OperationCommand } from '../../ui/operations/availability.ts';
+import { type OperationCommand, pickerRejection } from '../../ui/operations/availability.ts';
 import type { OperationRejection } from '../../ui/operations/operationChecks.ts';
 import { AddressSearch } from '../../ui/search/addressSearch.ts';
 import { type SearchHit, type SearchResult, searchInSteps } from '../../ui/search/search.ts';
@@ -102,7 +102,7 @@ class SearchPick implements Disposable {
     this.#addresses.setQuery(query);
     const operation = this.#operation;
     const rejectionFor = (id: string): OperationRejection | null =>
-      operation === undefined ? null : availabilityOf(this.#model, id)(operation);
+      operation === undefined ? null : pickerRejection(this.#model, id, operation);
     const steps = searchInSteps(this.#model, query, systemClock.now(), this.#addresses.found, rejectionFor);
     this.#runner.start(steps, (result) => onResult({ ...result, hint: this.#addresses.hint ?? result.hint }));
   }

@@ -12,6 +12,7 @@ import {
   checkHaAvailable,
   checkPrivileges,
   checkWriteAccess,
+  inapplicableReason,
   isHaOperation,
   noQuorum,
   type OperationRejection,
@@ -59,6 +60,23 @@ export function availabilityOf(model: FleetModel, id: string): AvailabilityCheck
       ? rejection('notApplicable', availabilityMessages.notInErrorState())
       : haRejection;
   };
+}
+
+/**
+ * Returns why a picker cannot offer a record for a command. Unlike {@link availabilityOf}, it checks first whether the
+ * command applies, so that a read-only cluster does not list guests that write access would not help.
+ */
+export function pickerRejection(
+  model: FleetModel,
+  id: string,
+  command: OperationCommand,
+): OperationRejection | null {
+  const guest = model.guest(id) ?? model.guestOf(id);
+  const reason =
+    guest !== undefined && (isGuestOperation(command) || isHaOperation(command))
+      ? inapplicableReason(command, guest)
+      : null;
+  return reason === null ? availabilityOf(model, id)(command) : rejection('notApplicable', reason);
 }
 
 /** Returns a rejection if a command is unavailable for all of the given records; otherwise `null`. */

@@ -53,7 +53,7 @@ const filterExamples = 'state: cluster: node: tag: pool: is:ha is:problem is:dow
  * matches, then problems by severity. A guest and its HA resource are listed once, as whichever has the worse state.
  *
  * @param addresses the addresses that match the query, by guest id.
- * @param rejectionFor returns why an object cannot be selected. Such objects are disabled and listed last, unless the
+ * @param rejectionFor returns why an object cannot be selected. Such objects are listed last, and disabled unless the
  * rejection has a remedy. Those that the operation does not apply to are listed only if the query has words.
  */
 export function* searchInSteps(
@@ -101,7 +101,7 @@ export function* searchInSteps(
           found.push({
             id,
             entry,
-            rank: rankOf(candidate, words) + (rejection?.remedy === null ? disabledRank : 0),
+            rank: rankOf(candidate, words) + rejectionRank(rejection, words),
             severity: candidate.severity,
           });
       }
@@ -270,7 +270,15 @@ export function clusterTerms(entry: ClusterEntry): readonly string[] {
 }
 
 const problemRank = 2;
+const remedyRank = 5;
 const disabledRank = 10;
+
+/** A typed name outweighs a rejection with a remedy, so that Enter does not select a similar name in another cluster. */
+function rejectionRank(rejection: OperationRejection | null, words: readonly string[]): number {
+  if (rejection === null) return 0;
+  if (rejection.remedy === null) return disabledRank;
+  return words.length === 0 ? remedyRank : 0;
+}
 
 function withRejection(found: SearchHit, rejection: OperationRejection | null): SearchHit {
   if (rejection === null) return found;

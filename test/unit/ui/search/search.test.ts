@@ -188,6 +188,19 @@ describe('search', () => {
     );
   });
 
+  it('lists hits that need a remedy after the usable ones, unless the user types a name', () => {
+    const all = ids('is:guest');
+    const readOnly = { reason: 'writesOff', text: '', remedy: 'turnOnWrites' } as const;
+    const withReadOnly = (query: string, first: string | undefined) =>
+      searchFleet(model, query, builtAtMs, new Map(), (id) => (id === first ? readOnly : null)).hits.map(
+        ({ id }) => id,
+      );
+    assert.deepEqual(withReadOnly('is:guest', all[0]), [...all.slice(1), all[0]]);
+    const typed = ids('is:guest 10');
+    assert.ok(typed.length > 1);
+    assert.deepEqual(withReadOnly('is:guest 10', typed[0]), typed);
+  });
+
   it('lists disabled hits last, with the reason', () => {
     const all = ids('is:guest');
     const [first] = all;
