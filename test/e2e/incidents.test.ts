@@ -123,7 +123,7 @@ describe('incidents in a 1024x768 window while another connection is failing', f
     await workbench.runCommand('View: Close All Editors');
   });
 
-  for (const { title, begin, headline, facts, explanation, end } of incidents) {
+  for (const { title, begin, headline, facts, brief, explanation, end } of incidents) {
     it(`shows the condition and impact without a click when ${title}`, async () => {
       const tree = workbench.tree('Clusters');
       await begin(simulator, workbench);
@@ -146,7 +146,12 @@ describe('incidents in a 1024x768 window while another connection is failing', f
           async () => {
             const summary = await alarms.locator('#alarms tbody .wide').first().innerText();
             const [condition = summary] = summary.split(',');
-            return (await tree.row('prod').innerText()).includes(condition);
+            const { description, ariaLabel } = await tree.waitForRow('prod');
+            // A condition that is too long for the row is left to the tooltip and screen readers.
+            return (
+              ariaLabel.includes(condition) &&
+              (description.includes(condition) || brief?.test(description) === true)
+            );
           },
           waitMs,
         );

@@ -109,7 +109,7 @@ describe('everyday jobs, started from a row of the tree', function () {
   const expectNotification = (expected: RegExp, withinMs?: number): Promise<void> =>
     workbench.waitForNotification(expected, withinMs);
   const expectState = async (row: string, state: string): Promise<void> => {
-    await clusters().waitForRow(row, ({ description }) => description.includes(state));
+    await clusters().waitForRow(row, ({ ariaLabel }) => ariaLabel.includes(state));
   };
 
   it('shuts a guest down', async () => {
@@ -275,10 +275,7 @@ describe('everyday jobs, started from a row of the tree', function () {
     maintain(true);
     await expectState('pve1', nodeStateMessages.drained());
     maintain(false);
-    await clusters().waitForRow(
-      'pve1',
-      ({ description }) => !description.includes(nodeStateMessages.drained()),
-    );
+    await clusters().waitForRow('pve1', ({ ariaLabel }) => !ariaLabel.includes(nodeStateMessages.drained()));
   });
 
   it('drains a node after its name is typed, and brings the guests back', async () => {

@@ -93,9 +93,9 @@ describe("an operator's day", function () {
     rmSync(folder, { recursive: true, force: true });
   });
 
-  /** Returns the description of a record's tree row. */
+  /** Returns the unshortened description of a record's tree row. */
   const row = (id: string): string =>
-    parts.services.tree.row(parts.services.tree.rowOf(id))?.description ?? 'no row';
+    parts.services.tree.row(parts.services.tree.rowOf(id))?.fullDescription ?? 'no row';
   const shows = (id: string, expected: RegExp): Promise<true> =>
     eventually(
       `${id} to show ${expected}`,

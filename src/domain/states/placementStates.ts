@@ -93,20 +93,28 @@ export function groupState({ restricted }: HaGroup, isMigratedToRule: boolean): 
   );
 }
 
-/** Describes the constraint of a rule: "Keep separate", "Prefer pve1, then pve2", "Never on pve4". */
-export function describeRule(rule: HaRule): string {
+/**
+ * Describes the constraint of a rule: "Keep separate", "Prefer pve1, then pve2", "Never on pve4".
+ *
+ * @param nodesText replaces the list of nodes.
+ */
+export function describeRule(rule: HaRule, nodesText?: string): string {
   if (rule.kind === 'resourceAffinity') {
     if (rule.affinity === 'unknown') return rawType(rule);
     return rule.affinity === 'negative' ? messages.keepSeparate() : messages.keepTogether();
   }
   if (rule.kind !== 'nodeAffinity' || rule.affinity === 'unknown') return rawType(rule);
   const describe = rule.affinity === 'negative' ? describeAvoidedNodes : describePreferredNodes;
-  return describe(rule.strict, formatNodePriorities(rule.nodes));
+  return describe(rule.strict, nodesText ?? formatNodePriorities(rule.nodes));
 }
 
-/** Describes the constraint of a group: "Only on pve1", "Prefer pve1, then pve2". */
-export function describeGroup({ restricted, nodes }: HaGroup): string {
-  return describePreferredNodes(restricted, formatNodePriorities(nodes));
+/**
+ * Describes the constraint of a group: "Only on pve1", "Prefer pve1, then pve2".
+ *
+ * @param nodesText replaces the list of nodes.
+ */
+export function describeGroup({ restricted, nodes }: HaGroup, nodesText?: string): string {
+  return describePreferredNodes(restricted, nodesText ?? formatNodePriorities(nodes));
 }
 
 function describePreferredNodes(isStrict: boolean | null, nodes: string): string {

@@ -2,7 +2,7 @@ import type { Guest } from '../../contract/model/guest.ts';
 import type { Tone } from '../../contract/stateView.ts';
 import { commonMessages } from './commonMessages.ts';
 
-/** Formatting helpers for tree rows: descriptions, accessible labels, icons and badges. */
+/** Formatting helpers for tree rows: accessible labels, icons and badges. */
 
 /** Returns the label for a guest's type, or a generic one if the type was not reported. */
 export function guestKindLabel(kind: Guest['kind']): string {
@@ -38,14 +38,6 @@ export function badgeLetter(tone: Tone, isStale: boolean): BadgeLetter | null {
     default:
       return null;
   }
-}
-
-/** Joins the first three non-empty facts into a row description. */
-export function rowDescription(facts: readonly (string | null)[], separator = ' · '): string {
-  return facts
-    .filter((fact): fact is string => fact !== null && fact !== '')
-    .slice(0, 3)
-    .join(separator);
 }
 
 /** Joins the non-empty parts of a screen reader label. */

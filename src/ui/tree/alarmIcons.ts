@@ -6,7 +6,9 @@ import { staticHeadline } from '../../domain/alarms/alarmText.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { isProblemTone } from '../../domain/states/states.ts';
 import { accessibleText, badgeLetter, toneLabels } from '../text/rowFormatting.ts';
+import { briefAlarmTexts } from './briefTexts.ts';
 import { pairedIds } from './guestPairs.ts';
+import { type DetailedFact, descriptionWidth, fitDescription } from './rowDescription.ts';
 import type { RenderedRow } from './treeRowParts.ts';
 
 /** Shows the most severe alarm of a record on its row in the Clusters tree. */
@@ -19,11 +21,14 @@ export function alarmOfRow(model: FleetModel, clusterId: string, rowId: string):
     .find((alarm) => records.includes(alarm.recordId) && needsAttention(alarm));
 }
 
-/** Returns the headline of an alarm that has no subject besides the row. Others do not fit into a description. */
-export function headlineInRow(alarm: Alarm, label: string): string | null {
-  return (alarm.subject ?? label) === label
-    ? capitalize(staticHeadline({ ...alarm, subject: null, impact: null }))
-    : null;
+/** Returns an alarm as a fact of the row with this label. The alarm's subject is omitted if it repeats the label. */
+export function alarmFactInRow(alarm: Alarm, label: string): Required<Omit<DetailedFact, 'isOptional'>> {
+  const subject = alarm.subject === label ? null : alarm.subject;
+  return {
+    text: capitalize(staticHeadline({ ...alarm, subject, impact: null })),
+    shorterTexts: briefAlarmTexts(alarm),
+    accessibleText: staticHeadline({ ...alarm, subject }),
+  };
 }
 
 /**
@@ -37,16 +42,17 @@ export function withAlarmIcon(model: FleetModel, clusterId: string, rendered: Re
   if (alarm === undefined) return rendered;
   const tone = toneOfAlarm(alarm);
   if (toneRank[tone] <= toneRank[row.tone]) return rendered;
-  const subject = alarm.subject === row.label ? null : alarm.subject;
+  const fact = alarmFactInRow(alarm, row.label);
   return {
     isTimed: false,
     row: {
       ...row,
-      description: headlineInRow(alarm, row.label) ?? row.description,
+      description: fitDescription([fact], descriptionWidth(row.id, row.label, true)),
+      fullDescription: fact.text,
       icon: alarm.icon,
       tone,
       badgeLetter: row.badgeLetter === 'E' ? 'E' : badgeLetter(tone, false),
-      accessibleLabel: accessibleText([row.label, staticHeadline({ ...alarm, subject }), toneLabels[tone]]),
+      accessibleLabel: accessibleText([row.label, fact.accessibleText, toneLabels[tone]]),
     },
   };
 }

@@ -7,9 +7,11 @@ import { minorityNodes } from '../quorum/minorityNodes.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { rollUpIcon } from '../text/rowFormatting.ts';
 import { shownHealth, shownTally } from '../text/shownState.ts';
+import { categoryFact } from './briefTexts.ts';
 import { guestGroupIcons, guestGroupLabel } from './guestGrouping.ts';
 import { primaryRecord, rowOf } from './guestPairs.ts';
 import { categoryRow } from './placeholderAndCategoryRows.ts';
+import type { RowFact } from './rowDescription.ts';
 import { type CategoryName, categories, missingPrivilegeIn } from './treeCategories.ts';
 import type { Branch } from './treeIds.ts';
 import type { ListedRow, TreeMembers } from './treeMembers.ts';
@@ -99,27 +101,25 @@ function rollUp(
     isStale,
     isEmpty,
   }: { readonly templates: number; readonly isStale: boolean; readonly isEmpty: boolean },
-): Pick<TreeRow, 'tone' | 'icon'> & { readonly facts: readonly string[] } {
+): Pick<TreeRow, 'tone' | 'icon'> & { readonly facts: readonly RowFact[] } {
   const { state, droppedRows } = record.sections[categories[name].section];
   const isOutdated = isStale || state === 'failed';
   const hidden = missingPrivilegeIn(record, name);
   const isComplete = state === 'read' && droppedRows === 0 && hidden === null;
   const total = tally.total === 0 && !isComplete ? [] : [String(tally.total - templates)];
-  const hiddenFacts =
-    hidden === null ? [] : [isEmpty ? commonMessages.notReported() : treeMessages.othersNotReported()];
+  const partialFact = { text: treeMessages.othersNotReported(), shorterTexts: [treeMessages.incomplete()] };
+  const hiddenFacts = hidden === null ? [] : [isEmpty ? commonMessages.notReported() : partialFact];
   const unsupportedFacts = state === 'notOffered' && tally.total === 0 ? [treeMessages.notSupported()] : [];
   const staleFacts = unsupportedFacts.length === 0 ? [treeMessages.lastKnown()] : [];
   const stateCounts = isOutdated
     ? staleFacts
-    : tally.categories
-        .filter(({ tone }) => toneRank[tone] >= 2)
-        .map(({ category, count }) => `${count} ${category}`);
+    : tally.categories.filter(({ tone }) => toneRank[tone] >= 2).map(categoryFact);
+  const notes = [...stateCounts, ...hiddenFacts, ...unsupportedFacts];
   const worstTone = isOutdated && tally.total > 0 ? 'unknown' : tally.worst;
   const tone =
     (droppedRows > 0 || hidden !== null) && toneRank[worstTone] < toneRank.unknown ? 'unknown' : worstTone;
   return {
-    // Several problems need the whole width of the view.
-    facts: [...(stateCounts.length > 1 ? [] : total), ...hiddenFacts, ...unsupportedFacts, ...stateCounts],
+    facts: [...total.map((text) => ({ text, isOptional: notes.length > 0 })), ...notes],
     tone,
     icon: isOutdated && tally.total > 0 ? 'history' : rollUpIcon(tone),
   };

@@ -18,9 +18,12 @@ import { hiddenClusterOperations, hiddenTreeTags } from '../operations/hiddenOpe
 import { clusterState } from '../quorum/clusterState.ts';
 import { acknowledgedCountText } from '../text/alarmStatus.ts';
 import { commonMessages } from '../text/commonMessages.ts';
+import { accessibleText } from '../text/rowFormatting.ts';
+import { briefAlarmTexts, stateFact } from './briefTexts.ts';
+import { joinFacts, type RowFact } from './rowDescription.ts';
 import { treeMessages } from './treeMessages.ts';
 import type { TreeRow } from './treeRow.ts';
-import { type RenderedRow, type RowFact, toRow } from './treeRowParts.ts';
+import { type RenderedRow, toRow } from './treeRowParts.ts';
 
 /**
  * Renders a cluster with its alarms, or else its quorum. Elapsed times are in minutes, never seconds: while the
@@ -75,16 +78,30 @@ function reportedByText({ quorum }: ClusterContext['cluster']): string | null {
 }
 
 /** Returns a fact that only screen readers get, because the description has no room for it. */
-function screenReaderFact(accessibleText: string | null): RowFact {
-  return accessibleText === null ? null : { text: '', accessibleText };
+function screenReaderFact(text: string | null): RowFact {
+  return text === null ? null : { text: '', accessibleText: text };
 }
 
-/** Shortens an alarm's headline to its condition. It keeps the guests that are down, and the age of stale data. */
-function alarmFact(alarm: Alarm, isStale: boolean, nowMs: number): RowFact {
-  const brief = alarm.kind === 'nodeLost' ? alarm : { ...alarm, impact: null };
+/**
+ * Returns an alarm's condition and the number of other alarms. If there is room, it includes the guests that are down
+ * with a node, and the age of stale data.
+ *
+ * @param merged the number of alarms that `alarm` covers, out of the cluster's `total`.
+ * @param nowMs the time for the alarm's age; `null` to omit the age.
+ */
+function alarmFact(alarm: Alarm, merged: number, total: number, nowMs: number | null): RowFact {
+  const others = { count: total - merged };
+  const withOthers = (text: string): string =>
+    joinFacts([text, others.count > 0 ? treeMessages.moreAlarmsShort(others) : null]);
+  const condition = { ...alarm, impact: null };
+  const shown = alarm.kind === 'nodeLost' ? alarm : condition;
   return {
-    text: isStale ? rowHeadline(brief, nowMs) : staticHeadline(brief),
-    accessibleText: staticHeadline(alarm),
+    text: withOthers(nowMs === null ? staticHeadline(shown) : rowHeadline(shown, nowMs)),
+    shorterTexts: [staticHeadline(condition), ...briefAlarmTexts(alarm, merged)].map(withOthers),
+    accessibleText: accessibleText([
+      staticHeadline(alarm),
+      others.count > 0 ? treeMessages.moreAlarms(others) : null,
+    ]),
   };
 }
 
@@ -94,7 +111,9 @@ function nodeFacts(model: FleetModel, clusterId: string): RowFact[] {
   const online = nodes.filter((node) => isNodeOffline(node) === false).length;
   const count = nodes.filter((node) => isInMaintenance(node) === true).length;
   return [
-    nodes.length === 0 ? null : treeMessages.nodesOnline({ online, total: nodes.length }),
+    nodes.length === 0
+      ? null
+      : { text: treeMessages.nodesOnline({ online, total: nodes.length }), isOptional: true },
     count === 0 ? null : treeMessages.inMaintenance({ count }),
   ];
 }
@@ -109,11 +128,6 @@ function clusterFacts(
   const { freshness, quorum, cluster, staleReason, readAtMs } = context;
   const alarms = model.alarms.forCluster(clusterId);
   const { alarm, count = 1 } = mergeLeadingAlarms(alarms.filter(canBeHeadline)) ?? {};
-  const others = { count: alarms.length - count };
-  const moreAlarms =
-    others.count > 0
-      ? { text: treeMessages.moreAlarmsShort(others), accessibleText: treeMessages.moreAlarms(others) }
-      : null;
   const { label, sinceMs } = freshness;
   const freshnessFact =
     sinceMs === null
@@ -121,13 +135,13 @@ function clusterFacts(
       : formatTimedText(timedLabelOf(freshness), formatCoarseDuration(nowMs - sinceMs));
   if (alarm !== undefined)
     return [
-      alarmFact(alarm, staleReason === 'stale', nowMs),
-      moreAlarms,
+      alarmFact(alarm, count, alarms.length, staleReason === 'stale' ? nowMs : null),
       screenReaderFact(alarm.kind === 'quorumLost' ? reportedByText(cluster) : quorum.label),
       acknowledgedCountText(alarms),
     ];
-  if (staleReason === 'neverRead') return [freshness.code === quorum.code ? null : freshnessFact];
-  if (staleReason === 'stale') return [freshnessFact, quorum.label];
+  if (staleReason === 'neverRead')
+    return [freshness.code === quorum.code ? null : stateFact(freshness, freshnessFact)];
+  if (staleReason === 'stale') return [stateFact(freshness, freshnessFact), quorum.label];
   const lastUpdate =
     freshness.icon === 'clock' && readAtMs !== null
       ? treeMessages.lastUpdated({ time: formatTime(readAtMs) })
@@ -135,14 +149,22 @@ function clusterFacts(
   const duplicate =
     cluster.duplicateOf === null
       ? null
-      : treeMessages.possibleDuplicate({ cluster: nameText(cluster.duplicateOf) });
+      : {
+          text: treeMessages.possibleDuplicate({ cluster: nameText(cluster.duplicateOf) }),
+          shorterTexts: [treeMessages.possibleDuplicateShort()],
+        };
   const persistent = alarms.find(needsAttention);
   return [
-    { text: staleReason === null ? quorum.shortLabel : quorum.label, accessibleText: quorum.label },
+    {
+      text: staleReason === null ? quorum.shortLabel : quorum.label,
+      accessibleText: quorum.label,
+      shorterTexts: [quorum.shortLabel],
+      isOptional: staleReason === null && quorum.tone === 'ok',
+    },
     duplicate,
     lastUpdate,
     ...(persistent !== undefined
-      ? [alarmFact(persistent, false, nowMs), moreAlarms, acknowledgedCountText(alarms)]
+      ? [alarmFact(persistent, 1, alarms.length, null), acknowledgedCountText(alarms)]
       : staleReason === null && cluster.sections.status.state === 'read' && !isStandalone(context)
         ? nodeFacts(model, clusterId)
         : []),
@@ -197,7 +219,7 @@ export function connectionRow(connection: ModelConnection, nowMs: number): Rende
       id: `connection:${connection.id}`,
       label: nameText(connection.name),
       facts: [
-        { text: view.label, accessibleText: view.shortLabel },
+        { text: view.label, accessibleText: view.shortLabel, shorterTexts: [view.shortLabel] },
         since === null || view.tone !== 'unknown' ? null : commonMessages.since({ time: formatTime(since) }),
         treeMessages.connection(),
       ],

@@ -22,9 +22,11 @@ import { downGuestMessages } from '../text/downGuestMessages.ts';
 import { quorumLossMessages } from '../text/quorumLossMessages.ts';
 import { guestKindLabel } from '../text/rowFormatting.ts';
 import { isOnOfflineNode, shownState } from '../text/shownState.ts';
+import { stateFact } from './briefTexts.ts';
 import { additionalGuestState, guestInRow, primaryRecord } from './guestPairs.ts';
+import type { RowFact } from './rowDescription.ts';
 import { treeMessages } from './treeMessages.ts';
-import { type RenderedRow, type RowFact, toRow } from './treeRowParts.ts';
+import { type RenderedRow, toRow } from './treeRowParts.ts';
 
 /** Renders the tree rows of HA resources, guests, storages, HA rules and HA groups. */
 
@@ -123,6 +125,13 @@ export function markTag(
   return intentionallyOffMarkOf(record, type, name) === undefined ? '' : '+intentionallyOff';
 }
 
+/** The icon shows that a resource is started, which leaves the room in the description to its node. */
+function resourceStateFact(state: StateView, hasNode: boolean): RowFact {
+  return hasNode && state.code === haResourceStateMessages.started.code && rowTone(state) === 'ok'
+    ? { text: '', accessibleText: state.label }
+    : stateFact(state);
+}
+
 /** Renders an HA resource together with its guest. `rowId` is the id of either. */
 function resourceRow(
   model: FleetModel,
@@ -143,19 +152,23 @@ function resourceRow(
   const isUnderNode = rowId !== id;
   const isInGuestList = isUnderNode || location.hasCombinedGuestList;
   const asGuest = isInGuestList && guestInRow(model, id) !== undefined ? guest : undefined;
-  const ha = asGuest === undefined ? state.label : treeMessages.haState({ state: state.label });
-  const additionalLabel = additionalGuestState(model, id)?.label ?? null;
+  const ha =
+    asGuest === undefined
+      ? resourceStateFact(state, resource.node !== null)
+      : stateFact(state, treeMessages.haState({ state: state.label }));
+  const additionalState = additionalGuestState(model, id);
+  const additionalFact = additionalState === undefined ? null : stateFact(additionalState);
   const guestState = asGuest === undefined ? undefined : shownState(model, guestId ?? '');
   const isRunning =
     guestState !== undefined &&
     rowTone(guestState) === 'ok' &&
     base.parts.tone === 'ok' &&
-    additionalLabel === null;
+    additionalFact === null;
   const isDown = asGuest !== undefined && outageCodes.has(state.code);
   const haFacts = isDown
-    ? [outageFact(model, guestId ?? '', state) ?? state.label, treeMessages.haManaged()]
+    ? [outageFact(model, guestId ?? '', state) ?? stateFact(state), treeMessages.haManaged()]
     : [ha];
-  const stateFacts = primary === id ? [...haFacts, additionalLabel] : [additionalLabel, ...haFacts];
+  const stateFacts = primary === id ? [...haFacts, additionalFact] : [additionalFact, ...haFacts];
   return {
     isTimed: state.sinceMs !== null,
     row: toRow({
@@ -190,7 +203,11 @@ function guestRow(model: FleetModel, id: string, location: MemberLocation): Rend
     row: toRow({
       ...base.parts,
       label: guestLabel(guest),
-      facts: [outageFact(model, id, state) ?? stateText(state, location.nowMs), node, managed],
+      facts: [
+        outageFact(model, id, state) ?? stateFact(state, stateText(state, location.nowMs)),
+        node,
+        managed,
+      ],
       contextValue: `guest${tag}${guest.template ? '+template' : ''}${guest.lock === null ? '' : '+locked'}${base.demo}${hiddenTreeTags([...hiddenGuestOperations(guest), ...disabledTags(model, id)])}`,
       kindLabel: guestKindLabel(guest.kind),
       open: { kind: 'guest', guestId: id },
@@ -208,7 +225,7 @@ function storageRow(model: FleetModel, id: string, location: MemberLocation): Re
       ...base.parts,
       label: storageLabel(storage),
       facts: [
-        base.state.label,
+        stateFact(base.state),
         { text: '', accessibleText: formatFreeSpace(storage) ?? '' },
         storage.node === null ? treeMessages.shared() : null,
       ],
@@ -217,6 +234,10 @@ function storageRow(model: FleetModel, id: string, location: MemberLocation): Re
       open: { kind: 'command', command: 'proxbox.cluster.capacity', argument: id },
     }),
   };
+}
+
+function nodeCountText({ nodes }: { readonly nodes: readonly unknown[] }): string {
+  return treeMessages.nodeCount({ count: nodes.length });
 }
 
 function ruleRow(model: FleetModel, id: string, location: MemberLocation): RenderedRow | undefined {
@@ -230,8 +251,8 @@ function ruleRow(model: FleetModel, id: string, location: MemberLocation): Rende
       ...base.parts,
       label: nameText(rule.name),
       facts: [
-        isNormal ? null : base.state.label,
-        describeRule(rule),
+        isNormal ? null : stateFact(base.state),
+        { text: describeRule(rule), shorterTexts: [describeRule(rule, nodeCountText(rule))] },
         treeMessages.resourceCount({ count: rule.resources.length }),
       ],
       contextValue: `rule${base.state.tone === 'warn' ? '+warn' : ''}${base.demo}${hiddenTreeTags(disabledTags(model, id))}`,
@@ -252,8 +273,8 @@ function groupRow(model: FleetModel, id: string, location: MemberLocation): Rend
       ...base.parts,
       label: nameText(group.name),
       facts: [
-        isNormal ? null : base.state.label,
-        describeGroup(group),
+        isNormal ? null : stateFact(base.state),
+        { text: describeGroup(group), shorterTexts: [describeGroup(group, nodeCountText(group))] },
         group.nofailback === null
           ? treeMessages.failbackNotReported()
           : group.nofailback

@@ -1,4 +1,3 @@
-import { staticHeadline } from '../../domain/alarms/alarmText.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { isNodeOffline, nodeRowLabel } from '../../domain/states/nodeStates.ts';
 import { isProblemTone } from '../../domain/states/states.ts';
@@ -8,7 +7,8 @@ import { disabledTags } from '../operations/disabledOperations.ts';
 import { hiddenTreeTags } from '../operations/hiddenOperations.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { badgeLetter } from '../text/rowFormatting.ts';
-import { alarmOfRow, headlineInRow } from './alarmIcons.ts';
+import { alarmFactInRow, alarmOfRow } from './alarmIcons.ts';
+import { categoryFact, stateFact } from './briefTexts.ts';
 import { problemsAmong } from './guestProblems.ts';
 import { type MemberLocation, markTag, memberBase } from './memberRows.ts';
 import { treeMessages } from './treeMessages.ts';
@@ -41,16 +41,8 @@ export function nodeRow(
   const ownTone = index.health(id)?.state.tone ?? 'unknown';
   const name = nameText(node.name);
   const alarm = isStale || state.tone === ownTone ? undefined : alarmOfRow(model, location.clusterId, id);
-  const stateFact =
-    alarm?.tone === state.tone
-      ? {
-          text: headlineInRow(alarm, name) ?? state.label,
-          accessibleText: staticHeadline({
-            ...alarm,
-            subject: alarm.subject === name ? null : alarm.subject,
-          }),
-        }
-      : nodeRowLabel(node, state);
+  const ownFact =
+    alarm?.tone === state.tone ? alarmFactInRow(alarm, name) : stateFact(state, nodeRowLabel(node, state));
   // The guests of a failed node have no problem of their own.
   const problems =
     isStale || isProblemTone(ownTone) ? null : problemsAmong(model, location.clusterId, guests);
@@ -60,9 +52,9 @@ export function nodeRow(
     ...base.parts,
     label: name,
     facts: [
-      isNormal && count > 0 ? { text: '', accessibleText: state.label } : stateFact,
+      isNormal && count > 0 ? { text: '', accessibleText: state.label } : ownFact,
       // A narrow view cuts off the end, so the problem comes first.
-      worst === undefined ? null : `${worst.count} ${worst.category}`,
+      worst === undefined ? null : categoryFact(worst),
       count === 0 ? null : commonMessages.guestCount({ count }),
       isMaster && worst === undefined ? treeMessages.master() : null,
     ],

@@ -1,4 +1,5 @@
 import type { Tone } from '../../contract/stateView.ts';
+import type { RowFact } from './rowDescription.ts';
 import type { RowTarget, TreeRow } from './treeRow.ts';
 import { toRow } from './treeRowParts.ts';
 
@@ -35,7 +36,7 @@ export function placeholderRow(
 export function categoryRow(
   id: string,
   label: string,
-  facts: readonly (string | null)[],
+  facts: readonly RowFact[],
   tone: Tone,
   icon: string,
   collapsible: TreeRow['collapsible'],

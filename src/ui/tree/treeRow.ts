@@ -12,7 +12,10 @@ export interface TreeRow {
   /** The kind, then `<connection>.<cluster>`: `node:demo.prod/pve1`. Does not change with the state. */
   readonly id: string;
   readonly label: string;
+  /** Shortened to fit the default width of the side bar. */
   readonly description: string;
+  /** The description before it was shortened. */
+  readonly fullDescription: string;
   /** The codicon id, or `null` for no icon. */
   readonly icon: string | null;
   readonly tone: Tone;

@@ -1,5 +1,12 @@
 import type { Tone } from '../../contract/stateView.ts';
-import { accessibleText, badgeLetter, rowDescription, toneLabels } from '../text/rowFormatting.ts';
+import { accessibleText, badgeLetter, toneLabels } from '../text/rowFormatting.ts';
+import {
+  descriptionWidth,
+  detailedFacts,
+  fitDescription,
+  joinFacts,
+  type RowFact,
+} from './rowDescription.ts';
 import { treeMessages } from './treeMessages.ts';
 import type { RowTarget, TreeRow } from './treeRow.ts';
 
@@ -10,12 +17,6 @@ export interface RenderedRow {
   readonly row: TreeRow;
   readonly isTimed: boolean;
 }
-
-/**
- * One part of a row's description. It can have a separate text for screen readers, which have room for more but
- * must not announce a row every second.
- */
-export type RowFact = string | null | { readonly text: string; readonly accessibleText: string };
 
 /** The parts from which a tree row is assembled. */
 export interface RowParts {
@@ -36,24 +37,22 @@ export interface RowParts {
 
 /** Assembles a row, including its label for screen readers. */
 export function toRow(parts: RowParts): TreeRow {
-  const describe = (field: 'text' | 'accessibleText', separator?: string): string =>
-    rowDescription(
-      parts.facts.map((fact) => (fact === null || typeof fact === 'string' ? fact : fact[field])),
-      separator,
-    );
+  const facts = detailedFacts(parts.facts);
+  const badge = badgeLetter(parts.tone, parts.isStale);
   return {
     id: parts.id,
     label: parts.label,
-    description: describe('text'),
+    description: fitDescription(facts, descriptionWidth(parts.id, parts.label, badge !== null)),
+    fullDescription: joinFacts(facts.map(({ text }) => text)),
     icon: parts.icon,
     tone: parts.tone,
-    badgeLetter: badgeLetter(parts.tone, parts.isStale),
+    badgeLetter: badge,
     contextValue: parts.contextValue,
     collapsible: parts.collapsible,
     accessibleLabel: accessibleText([
       parts.label,
       parts.kindLabel,
-      describe('accessibleText', ', '),
+      ...facts.map((fact) => fact.accessibleText ?? fact.text),
       parts.accessibleFact ?? null,
       toneLabels[parts.tone],
       parts.clusterName === null ? null : treeMessages.accessibleCluster({ cluster: parts.clusterName }),

@@ -33,7 +33,7 @@ import { lockReason } from '../operations/lockReason.ts';
 import { drainStatusText } from '../prediction/drainStatus.ts';
 import { clusterState } from '../quorum/clusterState.ts';
 import { flagCell } from '../table/tableCells.ts';
-import { severityCountsText } from '../text/alarmStatus.ts';
+import { acknowledgedCountText, severityCountsText } from '../text/alarmStatus.ts';
 import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { escapeMarkdown } from '../text/markdown.ts';
@@ -41,6 +41,7 @@ import { guestKindLabel } from '../text/rowFormatting.ts';
 import { shownState } from '../text/shownState.ts';
 import { alarmOfRow } from './alarmIcons.ts';
 import { guestInRow, primaryRecord, rowOf } from './guestPairs.ts';
+import { joinFacts } from './rowDescription.ts';
 import { categories, categoryNames } from './treeCategories.ts';
 import { treeMessages } from './treeMessages.ts';
 import type { RowTooltip, TreeRow } from './treeRow.ts';
@@ -153,6 +154,7 @@ function clusterLines(
   const { cluster } = context;
   const { cpu, memory, storage } = clusterCapacity(model, clusterId);
   const alarms = model.alarms.forCluster(clusterId);
+  const alarmCounts = joinFacts([severityCountsText(alarms), acknowledgedCountText(alarms)]);
   return [
     [clusterLabelMessages.quorum(), context.quorum.label],
     [
@@ -167,7 +169,7 @@ function clusterLines(
     [treeTooltipMessages.toleratesNodeFailure(), model.failureTolerance(clusterId)?.label],
     [clusterLabelMessages.manager(), context.master.label],
     [clusterLabelMessages.haStack(), stateText(context.fencing, nowMs)],
-    [clusterLabelMessages.alarms(), alarms.length === 0 ? undefined : severityCountsText(alarms)],
+    [clusterLabelMessages.alarms(), alarms.length === 0 ? undefined : alarmCounts],
     [commonMessages.cpu(), cpuText(cpu)],
     [commonMessages.memory(), freeCapacityText(memory)],
     [clusterLabelMessages.guestStorage(), freeCapacityText(storage)],
@@ -361,7 +363,7 @@ function branchTooltip(model: FleetModel, id: string, row: TreeRow): string {
   const match = /^(?:cat|row):(.*?)\/(nodes|groups|rules|resources|guests|storages)(?:\/|$)/su.exec(id);
   const cluster = match?.[1] === undefined ? undefined : model.cluster(`cluster:${match[1]}`);
   const name = categoryNames.find((candidate) => candidate === match?.[2]);
-  const lines = [heading(row.label, row.description === '' ? null : row.description)];
+  const lines = [heading(row.label, row.fullDescription === '' ? null : row.fullDescription)];
   if (cluster === undefined || name === undefined) return lines.join('\n\n');
   const section = cluster.sections[categories[name].section];
   if (section.state !== 'read' && section.state !== 'never')

@@ -14,6 +14,8 @@ import { storageStateMessages } from '../../../src/domain/states/storageStateMes
 import { predictionMessages } from '../../../src/ha/prediction/predictionMessages.ts';
 import { createAuthority, createNodeCertificate } from '../../../src/simulator/certificate.ts';
 import type { Simulator } from '../../../src/simulator/simulator.ts';
+import { briefAlarmMessages } from '../../../src/ui/tree/briefAlarmMessages.ts';
+import { treeMessages } from '../../../src/ui/tree/treeMessages.ts';
 import { messagePattern } from '../../support/messagePattern.ts';
 import {
   anyAge,
@@ -42,6 +44,8 @@ export interface Incident {
   readonly headline: RegExp;
   /** The condition and the impact, each of which may appear at most three times. A row's plain state does not count. */
   readonly facts: readonly RegExp[];
+  /** The text in the cluster's row, if the condition is too long for it. */
+  readonly brief?: RegExp;
   /** The details of the expanded alarm, followed by the other rows of the alarm table. */
   readonly explanation: RegExp;
   readonly end: Step;
@@ -162,6 +166,7 @@ export const incidents: readonly Incident[] = [
   {
     title: 'a certificate has expired',
     begin: replaceCertificate(-0.5),
+    brief: messagePattern(briefAlarmMessages.certificateEnds),
     ...reportedAs(
       withSubject(certificate, upkeepAlarmMessages.certificateExpired({ age: '12h' })),
       messagePattern(upkeepAlarmMessages.certificateRejected),
@@ -172,6 +177,7 @@ export const incidents: readonly Incident[] = [
   {
     title: 'a guest is paused by an I/O error',
     begin: setDatabaseStatus('io-error'),
+    brief: messagePattern(treeMessages.subjectDown, { subject: 'db-01' }),
     ...reportedAs(
       withSubject('db-01', withAge(guestAlarmMessages.ioError())),
       messagePattern(alarmMessages.guestsDown, { count: 1 }),
@@ -185,6 +191,7 @@ export const incidents: readonly Incident[] = [
   {
     title: 'a storage is full',
     begin: fill(1),
+    brief: messagePattern(briefAlarmMessages.storageFull, { percent: '100%' }),
     ...reportedAs(storageFull, messagePattern(capacityAlarmMessages.guestsAboutToStop, { count })),
     explanation: inSequence(
       messagePattern(storageStateMessages.fullDisksExplanation),
@@ -195,6 +202,7 @@ export const incidents: readonly Incident[] = [
   {
     title: 'a backup failed',
     begin: backUp('job errors', (vmid) => `ERROR: Backup of VM ${vmid} failed - VM is locked (snapshot)`),
+    brief: messagePattern(briefAlarmMessages.backupFailed),
     ...reportedAs(
       withSubject(upkeepAlarmMessages.backupOnNode({ node: 'px-02' }), upkeepAlarmMessages.failed()),
       messagePattern(upkeepAlarmMessages.notBackedUp, { count: 2 }),
@@ -205,6 +213,7 @@ export const incidents: readonly Incident[] = [
   {
     title: 'HA is disarmed',
     begin: ({ world }) => world.command('prod', (behavior, nowMs) => behavior.disarm('freeze', nowMs)),
+    brief: messagePattern(briefAlarmMessages.haOff),
     ...reportedAs(
       anyOf(
         withAge(haAlarmMessages.disarmed()),

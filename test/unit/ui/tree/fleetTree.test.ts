@@ -5,7 +5,6 @@ import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
 import type { StateView } from '../../../../src/contract/stateView.ts';
 import { alarmMessages } from '../../../../src/domain/alarms/alarmMessages.ts';
 import { connectivityAlarmMessages } from '../../../../src/domain/alarms/connectivityAlarmMessages.ts';
-import { guestAlarmMessages } from '../../../../src/domain/alarms/guestAlarmMessages.ts';
 import { nodeAlarmMessages } from '../../../../src/domain/alarms/nodeAlarmMessages.ts';
 import { quorumAlarmMessages } from '../../../../src/domain/alarms/quorumAlarmMessages.ts';
 import { recoveryMessages } from '../../../../src/domain/alarms/recoveryMessages.ts';
@@ -28,7 +27,7 @@ import { storageLabel } from '../../../../src/domain/text/labels.ts';
 import { haFieldMessages } from '../../../../src/ui/haStatus/haFieldMessages.ts';
 import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
 import { escapeMarkdown } from '../../../../src/ui/text/markdown.ts';
-import { shownState } from '../../../../src/ui/text/shownState.ts';
+import { briefAlarmMessages } from '../../../../src/ui/tree/briefAlarmMessages.ts';
 import { createFleetTree } from '../../../../src/ui/tree/fleetTree.ts';
 import { emptyFilter } from '../../../../src/ui/tree/treeFilter.ts';
 import { treeMessages } from '../../../../src/ui/tree/treeMessages.ts';
@@ -98,9 +97,8 @@ function expandAll(tree: FleetTree, id: string | null = null): TreeRow[] {
 }
 
 const lines = (rows: readonly TreeRow[]): string[] =>
-  rows.map(({ label, description }) => (description === '' ? label : `${label} | ${description}`));
+  rows.map(({ label, fullDescription: text }) => (text === '' ? label : `${label} | ${text}`));
 
-const started = haResourceStateMessages.started();
 const guestCount = (count: number): string => commonMessages.guestCount({ count });
 const healthy = facts(quorumStateMessages.quorate(), treeMessages.nodesOnline({ online: 3, total: 3 }));
 const requestedStarted = treeMessages.requestedState({ state: 'started' });
@@ -118,7 +116,7 @@ describe('clusters tree', () => {
     const node = 'node:demo.prod/pve1';
     const badges = () => [node, ...tree.children(node)].map((id) => tree.row(id)?.badgeLetter !== null);
     assert.deepEqual(badges(), [true, true, true, false]);
-    assert.equal(tree.row('guest:demo.prod/202')?.description, guestStateMessages.notStartedAtBoot());
+    assert.equal(tree.row('guest:demo.prod/202')?.fullDescription, guestStateMessages.notStartedAtBoot());
     onlyConnection(fixture).change({ clusters: [buildCluster('prod')] });
     await fixture.clock.advance(300);
     assert.deepEqual(badges(), [false, false, false, false]);
@@ -131,10 +129,9 @@ describe('clusters tree', () => {
     const row = () => fixture.tree.row('node:demo.prod/pve2') ?? assert.fail();
     const condition = upkeepAlarmMessages.certificateExpired({ age: '12h' });
     const subject = upkeepAlarmMessages.certificate({ node: 'pve2' });
-    const { label } = shownState(fixture.model, row().id) ?? assert.fail();
     assert.deepEqual(
       [row().tone, row().badgeLetter, row().description],
-      ['fail', 'E', facts(label, guestCount(1))],
+      ['fail', 'E', briefAlarmMessages.certificateEnds()],
     );
     assertIncludes(
       (await fixture.tree.tooltip(row().id)).markdown,
@@ -205,8 +202,8 @@ describe('clusters tree', () => {
       `${treeMessages.haRules()} | 1`,
       `db-apart | ${facts(placementStateMessages.keepSeparate(), treeMessages.resourceCount({ count: 2 }))}`,
       `${treeMessages.haResources()} | 2`,
-      `vm:101 guest-101 | ${facts(started, 'pve1')}`,
-      `vm:102 guest-102 | ${facts(started, 'pve2')}`,
+      `vm:101 guest-101 | ${'pve1'}`,
+      `vm:102 guest-102 | ${'pve2'}`,
     ]);
     for (const { id, tone, icon, badgeLetter } of rows) {
       assert.deepEqual([tone, badgeLetter], [/^(cat|rule):/.test(id) ? 'neutral' : 'ok', null], id);
@@ -319,10 +316,7 @@ describe('clusters tree', () => {
     await fixture.clock.advance(300);
     assert.equal(
       row()?.description,
-      facts(
-        headline(guestAlarmMessages.inError(), { subject: 'guest-102' }),
-        treeMessages.moreAlarmsShort({ count: 1 }),
-      ),
+      facts(treeMessages.subjectDown({ subject: 'guest-102' }), treeMessages.moreAlarmsShort({ count: 1 })),
     );
     assertIncludes(row()?.accessibleLabel, tolerance(no.label));
     onlyConnection(fixture).change({ clusters: [buildCluster('prod', { quorum: { state: 'unknown' } })] });
@@ -357,7 +351,7 @@ describe('clusters tree', () => {
     const rows = expandAll(fixture.tree);
     const rejoining = nodeStateMessages.rejoining();
     const row = rows.find(({ id }) => id === 'node:demo.prod/pve2');
-    assert.equal(row?.description, facts(rejoining, guestCount(1)));
+    assert.equal(row?.fullDescription, facts(rejoining, guestCount(1)));
     assert.equal(
       row?.accessibleLabel,
       [
@@ -395,9 +389,9 @@ describe('clusters tree', () => {
     assertIncludes(cluster?.accessibleLabel, alarmMessages.guestsAtRisk({ count: 3 }));
     assertIncludes(cluster?.accessibleLabel, treeMessages.reportedBy({ node: 'pve1' }));
     assert.deepEqual([...new Set(rows.map(({ tone }) => tone))], ['unknown']);
-    for (const { id, description } of rows)
+    for (const { id, fullDescription } of rows)
       assert.match(
-        description,
+        fullDescription,
         messagePattern(id.startsWith('cat:') ? treeMessages.lastKnown : stateMessages.lastKnown),
       );
     assert.ok(rows.every(({ badgeLetter }) => badgeLetter === 'S'));
@@ -580,7 +574,7 @@ describe('clusters tree', () => {
     const row = fixture.tree.row('connection:dr-site');
     const lockedOut = failureStateMessages.lockedOut();
     assert.equal(
-      row?.description,
+      row?.fullDescription,
       facts(
         failureStateMessages.withRetryTime({ state: lockedOut, duration: '4m 11s' }),
         treeMessages.connection(),
@@ -715,7 +709,7 @@ describe('clusters tree', () => {
       nodes: placementStateMessages.pair({ first: 'pve1', second: 'pve2' }),
     });
     assert.equal(
-      tree.row('group:demo.prod/db')?.description,
+      tree.row('group:demo.prod/db')?.fullDescription,
       facts(placementStateMessages.onlyOrPreferNodes({ nodes: order }), treeMessages.failbackNotReported()),
     );
     assertIncludes(

@@ -18,7 +18,6 @@ import { assertIncludes } from '../expectedTexts.ts';
 import { onlyConnection, openModel } from '../support.ts';
 
 const withHa = 'ha:demo.prod/vm:101';
-const started = haResourceStateMessages.started();
 const ignored = haResourceStateMessages.ignored();
 const running = guestStateMessages.running();
 const ioError = guestStateMessages.ioError();
@@ -41,7 +40,7 @@ function outline(tree: FleetTree, id = 'cluster:demo.prod', indent = ''): string
     .flatMap((child) => {
       assert.equal(tree.parent(child), id, child);
       const row = tree.row(child);
-      return [`${indent}${row?.label} | ${row?.description}`, ...outline(tree, child, `${indent}  `)];
+      return [`${indent}${row?.label} | ${row?.fullDescription}`, ...outline(tree, child, `${indent}  `)];
     });
 }
 
@@ -115,17 +114,11 @@ describe('a guest with HA in the tree', () => {
         guests: [buildGuest(101, guest)],
         resources: [buildResource(101, resource)],
       });
-      return `${tree.row(withHa)?.tone}: ${tree.row(withHa)?.description}`;
+      return `${tree.row(withHa)?.tone}: ${tree.row(withHa)?.fullDescription}`;
     };
     const inState = (state: string) => ({ state, requestState: state });
-    assert.equal(
-      reads({ lock: 'backup' }),
-      `held: ${guestStateMessages.locked({ lock: 'backup' })} · ${started} · pve1`,
-    );
-    assert.equal(
-      reads({ status: 'unknown' }),
-      `unknown: ${guestStateMessages.unknown()} · ${started} · pve1`,
-    );
+    assert.equal(reads({ lock: 'backup' }), `held: ${guestStateMessages.locked({ lock: 'backup' })} · pve1`);
+    assert.equal(reads({ status: 'unknown' }), `unknown: ${guestStateMessages.unknown()} · pve1`);
     assert.equal(reads({ status: 'io-error' }), `fail: ${ioError} · pve1`);
     assert.equal(reads({}, inState('ignored')), `off: ${ignored} · ${running} · pve1`);
     assert.equal(

@@ -1,0 +1,79 @@
+import type { StateView } from '../../contract/stateView.ts';
+import type { Alarm } from '../../domain/alarms/alarm.ts';
+import { type AlarmKind, alarmKind } from '../../domain/alarms/alarmKinds.ts';
+import { guestStateMessages } from '../../domain/states/guestStateMessages.ts';
+import { haResourceStateMessages } from '../../domain/states/haResourceStateMessages.ts';
+import { nodeStateMessages } from '../../domain/states/nodeStateMessages.ts';
+import { stateMessages } from '../../domain/states/stateMessages.ts';
+import { storageStateMessages } from '../../domain/states/storageStateMessages.ts';
+import { commonMessages } from '../text/commonMessages.ts';
+import { downGuestMessages } from '../text/downGuestMessages.ts';
+import { briefAlarmMessages } from './briefAlarmMessages.ts';
+import type { DetailedFact } from './rowDescription.ts';
+import { treeMessages } from './treeMessages.ts';
+
+/** Short forms of alarms and states, for tree rows that have no room for the full text. */
+
+const alarmFormats: Readonly<Record<AlarmKind, (params: { count: number; percent: string }) => string>> =
+  briefAlarmMessages;
+
+/**
+ * Returns the short forms of an alarm's headline, longest first.
+ *
+ * @param count the number of offline nodes that the alarm covers.
+ */
+export function briefAlarmTexts({ kind, subject, params }: Alarm, count = 1): string[] {
+  const { scope, hasGuestsDown } = alarmKind(kind);
+  const label = alarmFormats[kind]({ count, percent: String(params.percent ?? '') });
+  return scope === 'guests' && hasGuestsDown === true && subject !== null
+    ? [treeMessages.subjectDown({ subject }), label]
+    : [label];
+}
+
+const briefStates: ReadonlyMap<unknown, () => string> = new Map<unknown, () => string>([
+  [guestStateMessages.stoppedUnexpectedly.code, downGuestMessages.down],
+  [guestStateMessages.notStartedAtBoot.code, treeMessages.notStarted],
+  [guestStateMessages.prelaunch.code, haResourceStateMessages.starting],
+  [guestStateMessages.ioError.code, treeMessages.ioError],
+  [guestStateMessages.internalError.code, haResourceStateMessages.error],
+  [guestStateMessages.unknown.code, commonMessages.unknown],
+  [guestStateMessages.locked.code, treeMessages.locked],
+  [haResourceStateMessages.notStartedByHa.code, treeMessages.notRunning],
+  [haResourceStateMessages.rebalancing.code, haResourceStateMessages.starting],
+  [haResourceStateMessages.stoppedWithNode.code, haResourceStateMessages.stopped],
+  [haResourceStateMessages.ignored.code, treeMessages.ignored],
+  [haResourceStateMessages.migratingFrom.code, haResourceStateMessages.migrating],
+  [haResourceStateMessages.relocatingFrom.code, haResourceStateMessages.relocating],
+  [haResourceStateMessages.awaitingFencing.code, treeMessages.fencing],
+  [haResourceStateMessages.noEligibleNode.code, treeMessages.noTarget],
+  [haResourceStateMessages.removing.code, treeMessages.leavingHa],
+  [nodeStateMessages.rejoining.code, treeMessages.rejoining],
+  [nodeStateMessages.starting.code, haResourceStateMessages.starting],
+  [nodeStateMessages.noLrmStatus.code, treeMessages.noLrmStatus],
+  [nodeStateMessages.inMinority.code, briefAlarmMessages.quorumLost],
+  [stateMessages.notReported.code, commonMessages.unknown],
+  [storageStateMessages.unavailableOn.code, storageStateMessages.unavailable],
+]);
+
+const briefLastKnownStates: ReadonlyMap<unknown, () => string> = new Map<unknown, () => string>([
+  [guestStateMessages.running.code, treeMessages.wasRunning],
+  [guestStateMessages.stopped.code, treeMessages.wasStopped],
+  [haResourceStateMessages.started.code, treeMessages.wasStarted],
+  [haResourceStateMessages.stopped.code, treeMessages.wasStopped],
+  [nodeStateMessages.online.code, treeMessages.wasOnline],
+]);
+
+/** Returns a state as a fact that shrinks to a word or two. */
+export function stateFact(state: StateView, text = state.label): DetailedFact {
+  const { code, params, label, shortLabel } = state;
+  const brief =
+    code === stateMessages.lastKnown.code
+      ? (briefLastKnownStates.get(params.stateCode) ?? treeMessages.lastKnown)
+      : briefStates.get(code);
+  return { text, shorterTexts: [label, shortLabel, ...(brief === undefined ? [] : [brief()])] };
+}
+
+/** Returns the number of records in a problem category, such as "2 waiting for fencing", as a fact that can shrink. */
+export function categoryFact({ category, count }: { category: string; count: number }): DetailedFact {
+  return { text: `${count} ${category}`, shorterTexts: [treeMessages.affected({ count })] };
+}

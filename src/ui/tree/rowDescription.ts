@@ -1,0 +1,62 @@
+/** Fits the description of a tree row into the default width of the side bar. */
+
+/** One part of a row's description, with the texts for places that have more or less room. */
+export interface DetailedFact {
+  /** The text in the row; empty for a fact that only screen readers get. */
+  readonly text: string;
+  /** The text for screen readers, which have room for more but must not announce a row every second. Default: `text`. */
+  readonly accessibleText?: string;
+  /** Replacements for `text`, longest first. They are used if the fact leads the description and does not fit. */
+  readonly shorterTexts?: readonly string[];
+  /** Whether the fact is omitted to make room for the facts that follow it. */
+  readonly isOptional?: boolean;
+}
+
+/** One part of a row's description; `null` is skipped. */
+export type RowFact = string | null | DetailedFact;
+
+/**
+ * The number of characters that the label and the description share beside a badge, by the prefix of the row's id.
+ * Deeper rows have less room. A description keeps `minimum` characters however long the label is.
+ */
+const widths: Readonly<Record<string, { readonly total: number; readonly minimum: number }>> = {
+  cluster: { total: 32, minimum: 16 },
+  connection: { total: 32, minimum: 16 },
+  cat: { total: 28, minimum: 12 },
+  guest: { total: 24, minimum: 12 },
+};
+const memberWidth = { total: 26, minimum: 12 };
+const badgeWidth = 2;
+
+/** Returns the number of characters that a row has for its description. */
+export function descriptionWidth(rowId: string, label: string, hasBadge: boolean): number {
+  const { total, minimum } = widths[rowId.slice(0, rowId.indexOf(':'))] ?? memberWidth;
+  return Math.max(minimum, total + (hasBadge ? 0 : badgeWidth) - label.length);
+}
+
+/** Joins the non-empty texts of a description. */
+export function joinFacts(texts: readonly (string | null)[]): string {
+  return texts.filter((text) => text !== null && text !== '').join(' · ');
+}
+
+/** Returns the facts that are not `null`, in their detailed form. */
+export function detailedFacts(facts: readonly RowFact[]): DetailedFact[] {
+  return facts.flatMap((fact) => (typeof fact === 'string' ? { text: fact } : (fact ?? [])));
+}
+
+/**
+ * Joins as many facts as fit into `width` characters. Optional facts are omitted first, and then those at the end. The
+ * leading fact is shortened if necessary, but never omitted.
+ */
+export function fitDescription(facts: readonly RowFact[], width: number): string {
+  const shown = detailedFacts(facts).filter(({ text }) => text !== '');
+  const joined = (): string => joinFacts(shown.map(({ text }) => text));
+  while (shown.length > 1 && joined().length > width) {
+    const optional = shown.findLastIndex(({ isOptional }) => isOptional === true);
+    shown.splice(optional === -1 ? shown.length - 1 : optional, 1);
+  }
+  const text = joined();
+  if (text.length <= width) return text;
+  const shorterTexts = shown[0]?.shorterTexts ?? [];
+  return shorterTexts.find(({ length }) => length <= width) ?? shorterTexts.at(-1) ?? text;
+}
