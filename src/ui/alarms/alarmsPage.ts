@@ -27,6 +27,8 @@ import { silenceBlocks } from './silenceBlocks.ts';
 
 const tabNames = ['active', 'history', 'silences'] as const;
 const rowsPerPage = 200;
+/** A longer table leaves the explanations to the expanded rows, so that an incident's alarms fit on one screen. */
+const maxRowsWithExplanations = 4;
 const historyIntervalMs = 15_000;
 const timeframeHours: Readonly<Record<LoadTimeframe, number>> = {
   hour: 1,
@@ -241,7 +243,7 @@ class AlarmsPage extends BasePage implements PageController {
     if (visible.length > 0)
       blocks.push({
         id: 'alarms',
-        ...this.#list.build(visible, { isCompact: false, isBrief: false }),
+        ...this.#list.build(visible, { isCompact: false, isBrief: visible.length > maxRowsWithExplanations }),
       });
     else if (alarms.length > 0) blocks.push({ id: 'empty', ...text(messages.noMatch()) });
     if (visible.length > 0 && visible.length < alarms.length) {

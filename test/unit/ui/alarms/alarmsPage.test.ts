@@ -41,6 +41,16 @@ describe('the active alarms on the Alarms page', () => {
     ]);
   });
 
+  it('show their explanations without being expanded only while they are few', () => {
+    const isExplained = (count: number): boolean => {
+      const sites = Array.from({ length: count }, (_, n) => buildSite(`site-${n}`, { storageRatio: 0.93 }));
+      const view = openAlarms('', openModel({ c0: joinFleets(...sites) }));
+      const { explanation } = view.model.alarms.forCluster('cluster:c0.site-0')[0] ?? assert.fail();
+      return view.column(messages.summary()).some((summary) => summary.includes(explanation));
+    };
+    assert.deepEqual([isExplained(4), isExplained(5)], [true, false]);
+  });
+
   it('expand to the guests, the next step and the actions', async () => {
     const view = openAlarms();
     const expander = () => view.lists()[0]?.rows[0]?.expander;
