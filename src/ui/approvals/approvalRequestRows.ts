@@ -1,6 +1,7 @@
 import { formatAge, formatCoarseDuration } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { ApprovalRequest } from '../../contract/intent/approvalRequest.ts';
+import type { StateView } from '../../contract/stateView.ts';
 import { stateView } from '../../domain/states/states.ts';
 import { actorName } from '../../domain/text/actorName.ts';
 import { approvalRequestState, needsMyDecision, permissionFor } from '../changes/approvalRequestStates.ts';
@@ -43,11 +44,11 @@ export function approvalRequestRows(
   );
   return [
     ...supported.flatMap(identityRows),
-    ...groups.flatMap(({ id, title, isExpanded }) => {
+    ...groups.flatMap((heading) => {
       const rows = shown
-        .filter(({ group }) => group === id)
+        .filter(({ group }) => group === heading.id)
         .map((entry) => requestRow(entry, serverNowMs(entry.snapshot.connectionId)));
-      return rows.length === 0 ? [] : [groupRow(id, title, isExpanded, rows)];
+      return rows.length === 0 ? [] : [groupRow(heading, rows)];
     }),
     ...(shown.length === 0 && supported.some(({ readAtMs }) => readAtMs !== null)
       ? [messageRow('deletions/none', approvalViewMessages.empty())]
@@ -86,11 +87,30 @@ interface GroupedRequest {
   readonly group: GroupId;
 }
 
-const groups: readonly { readonly id: GroupId; readonly title: string; readonly isExpanded: boolean }[] = [
-  { id: 'mine', title: approvalViewMessages.groupMine(), isExpanded: true },
-  { id: 'others', title: approvalViewMessages.groupOthers(), isExpanded: true },
-  { id: 'approved', title: approvalViewMessages.groupApproved(), isExpanded: true },
-  { id: 'closed', title: approvalViewMessages.groupClosed(), isExpanded: false },
+interface Group {
+  readonly id: GroupId;
+  readonly state: StateView;
+  readonly isExpanded: boolean;
+}
+
+/** Each group has an icon, because the children of a row without one do not look indented. */
+const groups: readonly Group[] = [
+  { id: 'mine', state: stateView(approvalViewMessages.groupMine, 'neutral', 'inbox', ''), isExpanded: true },
+  {
+    id: 'others',
+    state: stateView(approvalViewMessages.groupOthers, 'neutral', 'organization', ''),
+    isExpanded: true,
+  },
+  {
+    id: 'approved',
+    state: stateView(approvalViewMessages.groupApproved, 'neutral', 'check', ''),
+    isExpanded: true,
+  },
+  {
+    id: 'closed',
+    state: stateView(approvalViewMessages.groupClosed, 'neutral', 'archive', ''),
+    isExpanded: false,
+  },
 ];
 
 function groupOf(request: ApprovalRequest): GroupId {
@@ -184,12 +204,13 @@ function unsupportedServerRow({ connectionId, connectionName }: ChangesSnapshot)
   );
 }
 
-function groupRow(id: GroupId, title: string, isExpanded: boolean, children: readonly ListRow[]): ListRow {
+function groupRow({ id, state, isExpanded }: Group, children: readonly ListRow[]): ListRow {
+  const title = state.label;
   return {
     id: `group/${id}`,
     label: title,
     description: String(children.length),
-    state: null,
+    state,
     accessibleLabel: `${title}, ${children.length}`,
     tooltip: title,
     contextValue: 'group',

@@ -6,7 +6,7 @@ export interface ListRow {
   readonly id: string;
   readonly label: string;
   readonly description: string;
-  /** `null` for headings. */
+  /** `null` for a row without an icon. */
   readonly state: StateView | null;
   readonly accessibleLabel: string;
   /** Plain text. */

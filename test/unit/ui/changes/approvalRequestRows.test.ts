@@ -41,6 +41,7 @@ describe('the rows of the Approvals view', () => {
       ],
       () => nowMs,
     );
+    assert.ok(rows.every(({ state }) => state !== null));
     const details = `prod · ${approvalViewMessages.byUser({ user: 'mira' })} · 2h`;
     assert.deepEqual(outline(rows), [
       `${identity} | prod-api`,
