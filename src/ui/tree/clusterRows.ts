@@ -114,7 +114,12 @@ function nodeFacts(model: FleetModel, clusterId: string): RowFact[] {
     nodes.length === 0
       ? null
       : { text: treeMessages.nodesOnline({ online, total: nodes.length }), isOptional: true },
-    count === 0 ? null : treeMessages.inMaintenance({ count }),
+    count === 0
+      ? null
+      : {
+          text: treeMessages.nodesInMaintenance({ count }),
+          shorterTexts: [treeMessages.inMaintenance({ count })],
+        },
   ];
 }
 

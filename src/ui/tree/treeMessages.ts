@@ -44,6 +44,7 @@ export const treeMessages = defineMessages('tree', {
   moreAlarms: '{count} more {count:alarm|alarms}',
   moreAlarmsShort: '+{count}',
   nodesOnline: '{online}/{total} {total:node|nodes}',
+  nodesInMaintenance: '{count} {count:node|nodes} in maintenance',
   inMaintenance: '{count} in maintenance',
   lastUpdated: 'Last updated at {time}',
   possibleDuplicate: 'Possible duplicate of {cluster}',

@@ -90,6 +90,14 @@ describe('the description of a tree row', () => {
     );
   });
 
+  it('gives up the quorum and the node count for a node in maintenance', () => {
+    const nodes = [buildNode('pve1'), buildNode('pve2'), buildNode('pve3', { haState: 'maintenance' })];
+    assert.equal(
+      openTree({ nodes }).tree.row(clusterId)?.description,
+      treeMessages.nodesInMaintenance({ count: 1 }),
+    );
+  });
+
   it("leads with a category's worst problem, and lists the others in the tooltip", async () => {
     const { tree } = openTree({ storages });
     const { id, description, fullDescription, accessibleLabel } =
