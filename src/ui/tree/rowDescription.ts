@@ -24,6 +24,7 @@ const widths: Readonly<Record<string, { readonly total: number; readonly minimum
   connection: { total: 32, minimum: 16 },
   cat: { total: 28, minimum: 12 },
   guest: { total: 24, minimum: 12 },
+  storage: { total: 26, minimum: 8 },
 };
 const memberWidth = { total: 26, minimum: 12 };
 const badgeWidth = 2;
