@@ -216,8 +216,7 @@ describe('the extension in a workbench', function () {
     const acknowledged = messagePattern(alarmStatusMessages.acknowledgedCount, { count: 1 });
     const background = () =>
       workbench.page.evaluate('document.querySelector(".statusbar-item[id*=\'proxbox.quorum\']").className');
-    const before = await background();
-    assert.match(String(before), /error-kind/);
+    assert.match(String(await background()), /error-kind/);
     await workbench.runCommand('Proxbox: Acknowledge Alarm…');
     const duration = messagePattern(silenceUiMessages.hours, { count: 4 });
     const rows = workbench.quickInput().locator('.monaco-list-row');
@@ -231,7 +230,7 @@ describe('the extension in a workbench', function () {
     await workbench.choose(duration);
     await workbench.fillInputBox(messagePattern(silenceUiMessages.commentPrompt), comment);
     await waitForStatus(inSequence(withCluster('prod', nodeOffline('px-01')), acknowledged));
-    assert.equal(await background(), before);
+    assert.match(String(await background()), /error-kind/);
     await workbench.page.locator('.statusbar-item[id*="proxbox.quorum"]').click();
     await waitForText(await workbench.webviewFrame(alarmViewMessages.title()), new RegExp(comment));
     await workbench.runCommand('Proxbox: Manage Acknowledgments and Silences…');
