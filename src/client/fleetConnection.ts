@@ -222,10 +222,11 @@ class StreamedConnection implements FleetConnection {
     this.#timer = null;
   }
 
-  #connect(): void {
+  /** @param isRetry keeps the failure as the state until the attempt has a result, so that its alarm stays steady. */
+  #connect(isRetry = false): void {
     this.#stop();
     const generation = this.#generation;
-    this.#setState({ kind: 'connecting', sinceMs: this.#options.clock.now() });
+    if (!isRetry) this.#setState({ kind: 'connecting', sinceMs: this.#options.clock.now() });
     this.#options.client().then(
       (client) => {
         if (generation === this.#generation) this.#openStream(client, generation);
@@ -432,7 +433,7 @@ class StreamedConnection implements FleetConnection {
     });
     const delayMs = Math.max(backoffMs, Math.min(failure.retryAfterS ?? 0, maxRetryAfterS) * 1000);
     this.#setState({ kind: 'waiting', error: failure, retryAtMs: nowMs + delayMs });
-    this.#timer = this.#options.clock.setTimeout(() => this.#connect(), delayMs);
+    this.#timer = this.#options.clock.setTimeout(() => this.#connect(true), delayMs);
   }
 
   #setState(state: ConnectionState): void {

@@ -229,6 +229,20 @@ describe('connection to an aggregator', () => {
     });
   }
 
+  it('keeps a failure and its start time while it retries', async () => {
+    const h = await live();
+    const failedAtMs = h.clock.now();
+    for (let tries = 1; tries <= 3; tries += 1) {
+      h.fail('connectionRefused');
+      await h.clock.advance(60_000);
+      const { state } = h.connection;
+      assert.deepEqual(
+        [h.streams.length, state.kind === 'waiting' && state.error.sinceMs],
+        [tries + 1, failedAtMs],
+      );
+    }
+  });
+
   it('honors Retry-After', async () => {
     const h = await live();
     h.fail('rateLimited', 41);
