@@ -68,7 +68,7 @@ export function clusterHead(
   // The alarm of an unreachable cluster already shows the elapsed time.
   const isUnreachable = alarms.some(({ kind }) => kind === 'unreachable');
   const states = [
-    healthState(clusterState(model, context, id)),
+    healthState(clusterState(model, context, id), entry),
     isUnreachable ? { ...context.freshness, sinceMs: null } : context.freshness,
   ];
   return {
@@ -110,9 +110,12 @@ export function missingClusterHead(model: FleetModel, clusterId: string): PageHe
 }
 
 /** Reduces the overall state to one word. Its explanation remains as the tooltip. */
-function healthState(state: StateView): StateView {
+function healthState(state: StateView, { connection }: ClusterEntry): StateView {
   const tone = state.tone === 'neutral' || state.tone === 'off' ? 'ok' : state.tone;
-  const label = state.code === cephStateMessages.healthUnknown.code ? state.label : healthLabels[tone];
+  // proxbox-api reports nothing about storage, Ceph or backups.
+  const isLimited = tone === 'ok' && connection.connection.capabilities?.fleet === false;
+  const summary = isLimited ? messages.quorumAndHaHealthy() : healthLabels[tone];
+  const label = state.code === cephStateMessages.healthUnknown.code ? state.label : summary;
   return label === undefined
     ? state
     : { ...withLabel(state, label), tone, icon: toneIcons[tone], sinceMs: null };

@@ -20,6 +20,7 @@ export const clusterPageMessages = defineMessages('clusterPage', {
   fraction: '{count} / {total}',
   allOnline: 'All online',
   votes: '{count} / {total} votes',
+  quorumAndHaHealthy: 'Quorum and HA healthy',
   toleratesFailure: 'Tolerates a node failure',
   toleratesAnotherFailure: 'Tolerates another node failure',
   anyOnlineNode: 'Any single node',

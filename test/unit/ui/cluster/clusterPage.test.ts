@@ -73,6 +73,14 @@ function open(records: Partial<FleetRecords>, tab: ClusterTab = 'nodes') {
 const selectedTab = ({ tabs }: PageContent) => tabs?.options.find(({ isSelected }) => isSelected)?.value;
 
 describe('the cluster page', () => {
+  it('calls only quorum and HA healthy on proxbox-api', () => {
+    const { fixture, build } = open(buildFleet());
+    const isLimited = () => JSON.stringify(build().state).includes(messages.quorumAndHaHealthy());
+    assert.equal(isLimited(), false);
+    onlyConnection(fixture).capabilities = { version: '0.0.27', fleet: false, ha: true };
+    assert.equal(isLimited(), true);
+  });
+
   it('restores a saved HA status page on the HA tab', () => {
     const page = openClusterPage(prod, setUp(buildFleet()).services);
     assert.ok(page);
