@@ -141,6 +141,7 @@ export class FakeCeph {
     changed: () => undefined,
   });
   layout: FakeLayout;
+  cluster = buildCluster();
 
   constructor(layout: FakeLayout = {}) {
     this.layout = layout;
@@ -170,7 +171,7 @@ export class FakeCeph {
     const { nodes = threeNodes, offline = [], storages = defaultStorages } = this.layout;
     return {
       ...emptyRecords(),
-      clusters: [buildCluster()],
+      clusters: [this.cluster],
       nodes: nodes.map((name) => buildNode(name, { online: !offline.includes(name) })),
       storages: storages.map(({ storage = '', type = null }) =>
         buildStorage(storage, { node: null, type, content: [type === 'cephfs' ? 'iso' : 'images'] }),

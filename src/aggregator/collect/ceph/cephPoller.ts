@@ -5,6 +5,7 @@ import type { Ceph } from '../../../contract/model/ceph.ts';
 import type { FleetRecords } from '../../../contract/model/fleet.ts';
 import {
   buildCeph,
+  type CephFailure,
   type CephInput,
   type CephPart,
   crushHostOf,
@@ -46,6 +47,8 @@ export class CephPoller implements Disposable {
   #nodes: CephInput['nodes'] = [];
   #isNeeded = false;
   #isReadable = false;
+  /** Set while the credential may not read the cluster status. Ceph is not polled then. */
+  #denial: CephFailure | null = null;
   #isLate = false;
   #isDisposed = false;
   /** Changes when a node joins or leaves, or another endpoint takes over. */
@@ -66,7 +69,8 @@ export class CephPoller implements Disposable {
   }
 
   /**
-   * Takes the cluster's latest records, and updates {@link record} if its Ceph storages have changed.
+   * Takes the cluster's latest records, and updates {@link record} if its Ceph storages or the credential's access have
+   * changed.
    *
    * @param source identifies the endpoint that requests go to.
    */
@@ -88,6 +92,9 @@ export class CephPoller implements Disposable {
       .sort((a, b) => Number(b.local === true) - Number(a.local === true))
       .map(({ name }) => name);
     this.#isReadable = online.length > 0 && cluster?.sections.status.state === 'read';
+    const error = cluster?.sections.status.error;
+    const wasDenied = this.#denial !== null;
+    this.#denial = error?.code === 'forbidden' ? { kind: 'forbidden', error: error.message } : null;
     this.#nodes = nodes;
     this.#requests.setNodes(online);
     const membership = [source, ...[...online].sort()].join(' ');
@@ -97,7 +104,8 @@ export class CephPoller implements Disposable {
       this.#reads.invalidate('status', 'osds', 'pools');
     }
     const current = [...cephStorages.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
-    if (wasNeeded === this.#isNeeded && deepEqual(current, this.#storages)) return;
+    const isAccessUnchanged = wasDenied === (this.#denial !== null);
+    if (wasNeeded === this.#isNeeded && isAccessUnchanged && deepEqual(current, this.#storages)) return;
     this.#storages = current;
     this.invalidate();
     this.#rebuild();
@@ -177,7 +185,7 @@ export class CephPoller implements Disposable {
     const record = isUsed
       ? buildCeph({
           values,
-          failures,
+          failures: this.#denial === null ? failures : { ...failures, status: this.#denial },
           areOsdsOlder,
           isStatusOutdated,
           isLate: this.#isLate,

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { HttpFailure } from '../../../../src/http/httpFailure.ts';
 import { FakeCeph, httpError } from '../../../support/fakeCeph.ts';
+import { buildError } from '../../../support/fleetBuilders.ts';
 
 const notInstalled = httpError(500, 'binary not installed: /usr/bin/ceph-mon');
 const noResponse = new Promise(() => undefined);
@@ -46,6 +47,23 @@ describe('the Ceph poller', () => {
       states.push(ceph.record.state);
     }
     assert.deepEqual(states, ['absent', 'forbidden', 'failed']);
+  });
+
+  it('reports a missing privilege while the cluster status is forbidden', async () => {
+    const ceph = new FakeCeph();
+    await ceph.run(5);
+    const { cluster } = ceph;
+    const status = {
+      ...cluster.sections.status,
+      state: 'failed',
+      error: buildError({ code: 'forbidden' }),
+    } as const;
+    ceph.cluster = { ...cluster, sections: { ...cluster.sections, status } };
+    await ceph.run(5);
+    assert.equal(ceph.record.state, 'forbidden');
+    ceph.cluster = cluster;
+    await ceph.run(5);
+    assert.equal(ceph.record.state, 'read');
   });
 
   it('keeps the last status after a timeout, and tries another node next', async () => {
