@@ -8,6 +8,8 @@ export const backupStateMessages = defineMessages('backupState', {
   runningExplanation: 'The job is running.',
   notRun: 'No run yet',
   notRunExplanation: 'This job has no recorded backups, and no missed runs were detected.',
+  noGuests: 'No guests',
+  noGuestsExplanation: 'This job does not include any guest that the API token can see.',
   disabled: 'Disabled',
   disabledExplanation: 'The job is disabled, or its schedule never triggers again.',
   failed: 'Failed',

@@ -5,7 +5,11 @@ import { backupStateMessages as messages } from './backupStateMessages.ts';
 import { stateView } from './states.ts';
 
 /** Returns the state of a backup job. For a failed job, `reason` is the error. */
-export function backupJobState({ state, reason }: Pick<BackupJob, 'state' | 'reason'>): StateView {
+export function backupJobState({
+  state,
+  reason,
+  guestCount,
+}: Pick<BackupJob, 'state' | 'reason'> & Partial<Pick<BackupJob, 'guestCount'>>): StateView {
   const detail = reason === null ? null : plainText(reason, 300);
   switch (state) {
     case 'ok':
@@ -13,7 +17,9 @@ export function backupJobState({ state, reason }: Pick<BackupJob, 'state' | 'rea
     case 'running':
       return stateView(messages.running, 'neutral', 'sync', messages.runningExplanation());
     case 'notRun':
-      return stateView(messages.notRun, 'off', 'history', messages.notRunExplanation());
+      return guestCount === 0
+        ? stateView(messages.noGuests, 'off', 'dash', messages.noGuestsExplanation())
+        : stateView(messages.notRun, 'off', 'history', messages.notRunExplanation());
     case 'disabled':
       return stateView(messages.disabled, 'off', 'dash', messages.disabledExplanation());
     case 'failed': {

@@ -53,7 +53,7 @@ function jobRow(model: FleetModel, entry: ClusterEntry, job: BackupJob, isAllClu
   const cluster = clusterDisplayName(model, entry);
   const state = backupJobState(
     model.staleReason(entry.id) === null
-      ? { state: job.state, reason: job.state === 'unknown' ? job.reason : null }
+      ? { ...job, reason: job.state === 'unknown' ? job.reason : null }
       : { state: 'unknown', reason: messages.notCurrent() },
   );
   const name = nameText(job.comment || job.id);

@@ -48,6 +48,16 @@ const tables = (page: PageController): Record<string, TableModel> =>
   );
 
 describe('the Capacity page', () => {
+  it('distinguishes a backup job without guests from one that has not run', () => {
+    const jobs = [0, 2].map((guestCount) => ({ id: `job-${guestCount}`, state: 'notRun', guestCount }));
+    const clusters = [buildCluster('prod', { backups: backupStatusSchema.parse({ jobs }) })];
+    const { backupJobs } = tables(open('', openModel({ c0: { clusters } })));
+    assert.deepEqual(
+      backupJobs?.rows.map(({ cells }) => cells.state?.text),
+      [backupStateMessages.noGuests(), backupStateMessages.notRun()],
+    );
+  });
+
   it('shows backup jobs and disks, and what is unknown about them', () => {
     const job = {
       id: 'nightly',
