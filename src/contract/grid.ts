@@ -21,6 +21,8 @@ export interface GridColumn {
   readonly align?: 'end';
   /** Keeps the second column in view, like the first, while the table scrolls sideways. */
   readonly isPinned?: boolean;
+  /** Truncates a long value at its start, for names that differ only at the end. */
+  readonly truncatesStart?: boolean;
   /** `null` unless the rows are sorted by this column. */
   readonly order: 'ascending' | 'descending' | null;
 }

@@ -101,6 +101,19 @@ describe('the Guests page', () => {
     await exchange();
   });
 
+  it('keeps the end of a long node name in view', async () => {
+    const overflow = await shown.page.evaluate(`(() => {
+      const cell = document.querySelector('tbody tr[data-id]').cells[3];
+      const link = cell.querySelector('a').cloneNode();
+      link.textContent = 'hypervisor-frankfurt-rack-07';
+      cell.append(link);
+      const [inner, outer] = [link, cell].map((element) => element.getBoundingClientRect());
+      link.remove();
+      return { start: inner.left < outer.left, end: inner.right > outer.right };
+    })()`);
+    assert.deepEqual(overflow, { start: true, end: false });
+  });
+
   it('selects rows from the keyboard and runs an operation on them', async () => {
     await shown.page.getByRole('grid').focus();
     await press(

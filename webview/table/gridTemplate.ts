@@ -78,13 +78,17 @@ function gridRow({ name, columns }: GridBlock, row: GridRow, index: number, acti
     ${row.cells.map(({ line, hint }, column) =>
       column === 0
         ? html`<th scope="row" aria-description=${hint}>${renderLine(line)}</th>`
-        : html`<td class=${classOf(columns[column])} aria-description=${hint}>${renderLine(line)}</td>`,
+        : html`<td class=${cellClassOf(columns[column])} aria-description=${hint}>${renderLine(line)}</td>`,
     )}
   </tr>`;
 }
 
 function classOf(column: GridColumn | undefined): string {
   return column?.isPinned === true ? 'pinned' : (column?.align ?? '');
+}
+
+function cellClassOf(column: GridColumn | undefined): string {
+  return column?.truncatesStart === true ? `${classOf(column)} truncate-start` : classOf(column);
 }
 
 function contextOf({ id, menuTags }: GridRow): string {

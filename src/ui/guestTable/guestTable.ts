@@ -184,11 +184,12 @@ export class GuestTable implements Disposable {
       kind: 'grid',
       name,
       caption: commonMessages.guests(),
-      columns: columns.map(({ id, title, widthEm, align, isPinned = false }) => ({
+      columns: columns.map(({ id, title, widthEm, align, isPinned = false, truncatesStart = false }) => ({
         id,
         title,
         widthEm,
         isPinned,
+        truncatesStart,
         ...(align === undefined ? {} : { align }),
         order: sort?.column !== id ? null : sort.isDescending ? 'descending' : 'ascending',
       })),
