@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { freePort } from '../../scripts/lib/processes.ts';
 import { hardwareDiscoveryMessages } from '../../src/aggregator/plugin/hardware/hardwareDiscoveryMessages.ts';
 import type { MessageFormat } from '../../src/base/messageCatalog.ts';
+import { httpMessages } from '../../src/http/httpMessages.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { settingsPath } from '../support/netbox/netboxFields.ts';
 import type { Row } from '../support/netbox/netboxRow.ts';
@@ -140,7 +141,10 @@ describe('hardware discovery over SSH', () => {
     assert.equal(sshd.commands().length, 5);
     assert.equal(warnings.length, 2);
     assert.ok(warnings.find((text) => text.includes('pve1'))?.includes(sshd.fingerprints.ed25519));
-    assert.match(warnings.find((text) => text.includes('pve2')) ?? '', /ECONNREFUSED/);
+    assert.match(
+      warnings.find((text) => text.includes('pve2')) ?? '',
+      messagePattern(httpMessages.connectionRefused),
+    );
   });
 
   it('reports a rejected login, an unreadable key and oversized output without leaking secrets', async () => {

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { Client, ServerHostKeyAlgorithm } from 'ssh2';
+import { socketErrorOf } from '../../../http/socketErrors.ts';
 import { hardwareDiscoveryMessages } from './hardwareDiscoveryMessages.ts';
 
 /** Runs commands on a node over SSH, with a verified host key. */
@@ -61,7 +62,7 @@ export async function withSshSession<T>(
     let onAbort = (): void => undefined;
     const ended = new Promise<never>((_resolve, reject) => {
       onAbort = () => reject(new SshError('connection', hardwareDiscoveryMessages.timeout()));
-      client.on('error', (error) => reject(toSshError(error)));
+      client.on('error', (error) => reject(toSshError(error, target)));
       client.on('close', () =>
         reject(new SshError('connection', hardwareDiscoveryMessages.connectionClosed())),
       );
@@ -120,11 +121,17 @@ function connect(
   });
 }
 
-function toSshError({ message, level }: Error & { readonly level?: string }): SshError {
+function toSshError(
+  { message, level, code = '' }: Error & { readonly level?: string; readonly code?: string },
+  { host, port }: SshTarget,
+): SshError {
   if (/host denied|no matching host key/i.test(message)) return new SshError('hostKey', message);
   if (level === 'client-authentication')
     return new SshError('login', hardwareDiscoveryMessages.loginRejected());
-  return new SshError('connection', hardwareDiscoveryMessages.connectionFailed({ reason: message }));
+  const reason =
+    socketErrorOf(code)?.describe({ endpoint: `${host.includes(':') ? `[${host}]` : host}:${port}` }) ??
+    message;
+  return new SshError('connection', hardwareDiscoveryMessages.connectionFailed({ reason }));
 }
 
 function exec(client: Client, command: string): Promise<CommandResult> {
