@@ -109,6 +109,10 @@ class GuestPage extends BasePage implements PageController {
       return { ...head, blocks: [{ id: 'gone', ...text([guestPageMessages.connectionRemoved()]) }] };
     const connecting = view.isFound ? null : connectingContent(this.#services.model, this.about, nowMs);
     if (connecting !== null) return { ...head, ...connecting };
+    const { state } = view.guest;
+    // The timeline remains available, because it shows what happened to a deleted guest.
+    if (state.code === guestPageMessages.guestNotFound.code && this.#tab !== 'timeline')
+      return { ...head, blocks: [{ id: 'notFound', ...text([state.explanation]) }] };
     return {
       ...head,
       blocks:

@@ -56,4 +56,26 @@ describe('polling of the guest page', () => {
       assert.doesNotMatch(text, messagePattern(message));
     page.dispose();
   });
+
+  it('shows only a notice for a guest that does not exist', async () => {
+    const fixture = openModel({ demo: buildFleet() });
+    const { model, clock } = fixture;
+    onlyConnection(fixture).detail = async () => buildDetail({ vmid: 999, guest: null });
+    const page = openGuestPage(
+      'guest:demo.prod/999',
+      { model, clock, run: async () => undefined, copy: async () => undefined },
+      { snapshot: () => undefined, onDidChange: new Emitter<void>().event },
+    );
+    assert.ok(page);
+    page.setVisible?.(true);
+    await settle();
+    for (const value of ['summary', 'backups', 'ha']) {
+      await page.handle({ kind: 'input', name: 'tab', value });
+      assert.deepEqual(
+        page.build(clock.now()).blocks.map(({ id }) => id),
+        ['notFound'],
+      );
+    }
+    page.dispose();
+  });
 });
