@@ -70,12 +70,13 @@ export interface GuestPageSetup {
   /** Fields of the reply of the backups route. */
   readonly backups?: object;
   readonly isWritable?: boolean;
+  readonly supportsChanges?: boolean;
   readonly hasResource?: boolean;
 }
 
 /** Opens the page of VM 101, an HA guest with data for every tab, and waits until the page has loaded. */
 export async function openGuestFixture(setup: GuestPageSetup = {}) {
-  const { guest, detail, backups, isWritable = true, hasResource = true } = setup;
+  const { guest, detail, backups, isWritable = true, supportsChanges = true, hasResource = true } = setup;
   const guests = [buildGuest(101, guest)];
   const fixture = openModel({
     demo: { ...buildFleet('prod', setup.cluster), guests, ...(hasResource ? {} : { resources: [] }) },
@@ -95,7 +96,7 @@ export async function openGuestFixture(setup: GuestPageSetup = {}) {
   };
   const snapshot: ChangesSnapshot = {
     ...{ connectionId: 'demo', connectionName: 'Office', clusterNameOf: (key: string) => key },
-    ...{ supportsChanges: true, readAtMs: 0, failure: null, requests: [], runs: [], entries: [] },
+    ...{ supportsChanges, readAtMs: 0, failure: null, requests: [], runs: [], entries: [] },
     me: meSchema.parse({
       permissions: ['view', 'operate_guests', 'manage_ha', 'open_console'],
       writes_enabled: true,

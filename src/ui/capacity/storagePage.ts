@@ -16,6 +16,7 @@ import { alarmBanners } from '../banners/alarmBanners.ts';
 import { changeLabel } from '../changes/planText.ts';
 import { fleetConnectionOf } from '../fleetConnectionOf.ts';
 import { cephStorageFacts } from '../haStatus/cephCard.ts';
+import { readOnlyServerReason } from '../operations/availability.ts';
 import { BasePage } from '../pages/basePage.ts';
 import { pageButton, section, text, timeframeDropdown } from '../pages/blocks.ts';
 import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
@@ -83,7 +84,9 @@ class StoragePage extends BasePage implements PageController {
         { state: shownState(model, this.about) ?? notReportedState(capacityMessages.storageNotFound()) },
       ],
       buttons: [
-        ...(storage?.content.includes('backup') === true ? [operationButton('restore', [this.about])] : []),
+        ...(storage?.content.includes('backup') === true
+          ? [operationButton('restore', [this.about], readOnlyServerReason(model, this.about))]
+          : []),
         pageButton('refresh', commonMessages.refresh()),
       ],
       banners: entry === undefined ? [] : alarmBanners(model, [entry], this.about),

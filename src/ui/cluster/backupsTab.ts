@@ -7,6 +7,7 @@ import { notReportedState, withLabel } from '../../domain/states/states.ts';
 import { operationButton } from '../../domain/text/operationButtons.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
 import { backupJobTable } from '../capacity/backupJobTable.ts';
+import { readOnlyServerReason } from '../operations/availability.ts';
 import { noQuorum } from '../operations/operationChecks.ts';
 import { buttons, columns, liveTable, pageButton, section, text } from '../pages/blocks.ts';
 import type { PageServices } from '../pages/pageController.ts';
@@ -43,7 +44,12 @@ export function backupsTab({ model, run }: PageServices, clusterId: string): Clu
             { kind: 'facts', facts: coverageFacts(model, view) },
             buttons(
               pageButton(guestPresets.noBackup, messages.showWithoutBackup()),
-              operationButton('restore', [clusterId], hasLostQuorum(model, clusterId) ? noQuorum.text : null),
+              operationButton(
+                'restore',
+                [clusterId],
+                readOnlyServerReason(model, clusterId) ??
+                  (hasLostQuorum(model, clusterId) ? noQuorum.text : null),
+              ),
             ),
           ),
         ),

@@ -11,6 +11,8 @@ export interface GuestActions {
   readonly guest: Pick<Guest, 'status' | 'template' | 'lock'>;
   /** Why the console cannot be opened; `null` if it can. */
   readonly consoleUnavailableReason: string | null;
+  /** Why the server cannot make any changes; `null` if it can. Links that start a change are omitted then. */
+  readonly readOnlyReason: string | null;
   readonly operations: readonly ActionButton[];
   readonly ha: readonly ActionButton[];
 }
@@ -26,6 +28,11 @@ export function buttonsFor(
       all.filter(({ action }) => (action.kind === 'operate' ? action.verb : action.kind) === verb),
     )
     .map((button) => ({ ...button, isReasonShown: true }));
+}
+
+/** Returns a button of the page that starts a change. It is disabled on a read-only server. */
+export function changeButton(actions: GuestActions | null, name: string, label: string): ActionButton {
+  return { ...pageButton(name, label, actions?.readOnlyReason), isReasonShown: true };
 }
 
 /** The operations on an HA resource, in display order. */
@@ -65,7 +72,7 @@ export function headActions(
     groups: [
       buttonsFor(actions, 'snapshot', 'backup', ...(guest.template ? [] : ['clone'])),
       buttonsFor(actions, ...haOperationOrder),
-      guest.lock === null ? [] : [pageButton('unlock', messages.unlock())],
+      guest.lock === null ? [] : [changeButton(actions, 'unlock', messages.unlock())],
       general,
     ],
   };

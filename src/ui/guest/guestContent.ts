@@ -52,7 +52,7 @@ export function guestHead(
     breadcrumb: guest.breadcrumb,
     title: header.title,
     subtitle: '',
-    state: stateLine(guest, actions !== null),
+    state: stateLine(guest, actions?.readOnlyReason === null),
     ...(actions === null ? { buttons: [refresh] } : headActions(actions, [...inProxmox, refresh])),
     banners: header.banners,
     tabs: tabs(tab, {

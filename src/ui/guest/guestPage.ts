@@ -9,6 +9,7 @@ import { connectingContent } from '../banners/connectingContent.ts';
 import type { ChangesPoller } from '../changes/changesPoller.ts';
 import { consoleRejection, consoleTarget } from '../consoles/consoleTarget.ts';
 import { fleetConnectionOf } from '../fleetConnectionOf.ts';
+import { readOnlyServerReason } from '../operations/availability.ts';
 import { menuTags } from '../operations/hiddenOperations.ts';
 import { guestButtons, guestHaButtons } from '../operations/operationButtons.ts';
 import { BasePage } from '../pages/basePage.ts';
@@ -209,6 +210,7 @@ class GuestPage extends BasePage implements PageController {
     return {
       guest,
       consoleUnavailableReason: this.#consoleDisabledReason(),
+      readOnlyReason: readOnlyServerReason(model, this.about),
       operations: guestButtons(this.about, guest, location, serverSnapshot),
       ha: guestHaButtons(this.about, guest, resource, location, serverSnapshot),
     };

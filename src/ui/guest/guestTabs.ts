@@ -9,7 +9,7 @@ import { buttons, columns, pageButton, section, text } from '../pages/blocks.ts'
 import { placementBlock } from '../prediction/placementBlock.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import type { BackupAdvice } from './backupAdvice.ts';
-import { buttonsFor, type GuestActions, haOperationOrder } from './guestActions.ts';
+import { buttonsFor, changeButton, type GuestActions, haOperationOrder } from './guestActions.ts';
 import { verificationState } from './guestFactsPart.ts';
 import type { GuestPageModel } from './guestModel.ts';
 import { guestPageMessages as messages } from './guestPageMessages.ts';
@@ -63,7 +63,9 @@ export function hardwareTab({ id, config }: GuestPageModel, actions: GuestAction
       actions === null
         ? []
         : [
-            ...(['name', 'onboot', 'notes'] as const).map((setting) => editButton(setting, [id])),
+            ...(['name', 'onboot', 'notes'] as const).map((setting) =>
+              editButton(setting, [id], actions.readOnlyReason),
+            ),
             ...buttonsFor(actions, 'move_disk'),
           ],
     ),
@@ -82,7 +84,7 @@ export function hardwareTab({ id, config }: GuestPageModel, actions: GuestAction
           [{ icon, tone: 'off', label: '' }, ` ${device}`],
           warning === undefined ? value : [`${value} `, { badge: warning, tone: 'warn' }],
           [{ quiet: details }],
-          edit === undefined || actions === null ? '' : [editLink(id, edit, device)],
+          edit === undefined || actions?.readOnlyReason !== null ? '' : [editLink(id, edit, device)],
         ],
       })),
     }),
@@ -113,7 +115,10 @@ export function snapshotsTab({ snapshots }: GuestPageModel, actions: GuestAction
       ...buttonsFor(actions, 'snapshot'),
       ...(rows.length === 0
         ? []
-        : [pageButton('rollBack', messages.rollBack()), ...buttonsFor(actions, 'delete_snapshot')]),
+        : [
+            changeButton(actions, 'rollBack', messages.rollBack()),
+            ...buttonsFor(actions, 'delete_snapshot'),
+          ]),
       ...(rows.length > 1 ? [pageButton('compare', messages.compareSnapshots())] : []),
     ]),
     ...noticeBlocks('notice', notice),
@@ -148,7 +153,7 @@ export function backupsTab(page: GuestPageModel, actions: GuestActions | null): 
     ...toolbar([
       ...(advice?.taskLog == null ? [] : [advice.taskLog]),
       ...buttonsFor(actions, 'backup'),
-      ...(rows.length === 0 ? [] : [pageButton('restore', messages.restoreBackup())]),
+      ...(rows.length === 0 ? [] : [changeButton(actions, 'restore', messages.restoreBackup())]),
     ]),
     columns('facts', { kind: 'facts', facts: page.dataProtection }),
     ...noticeBlocks('notice', notice),
@@ -167,13 +172,15 @@ export function backupsTab(page: GuestPageModel, actions: GuestActions | null): 
           nameText(storage),
           sizeBytes === null ? commonMessages.notReported() : formatBytes(sizeBytes),
           [{ state: verificationState(verification) }],
-          [
-            {
-              link: messages.restore(),
-              about: takenS === null ? nameText(storage) : formatDayAndTime(takenS * 1000),
-              action: { kind: 'input', name: 'restore', value: `${storage}/${takenS}` },
-            },
-          ],
+          actions?.readOnlyReason != null
+            ? ''
+            : [
+                {
+                  link: messages.restore(),
+                  about: takenS === null ? nameText(storage) : formatDayAndTime(takenS * 1000),
+                  action: { kind: 'input', name: 'restore', value: `${storage}/${takenS}` },
+                },
+              ],
         ],
       })),
     }),

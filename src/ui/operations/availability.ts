@@ -89,6 +89,16 @@ export function checkAvailability(
   return rejections.includes(null) ? null : (rejections[0] ?? null);
 }
 
+/** Returns the reason if a record's server does not support changes at all; otherwise `null`. */
+export function readOnlyServerReason(model: FleetModel, id: string): string | null {
+  const entry = model.entryOf(id);
+  if (entry === undefined) return null;
+  const permissions = model.permissions(entry.connection.id);
+  return permissions?.supportsChanges === false
+    ? (checkWriteAccess(permissions, entry.record.key)?.text ?? null)
+    : null;
+}
+
 /** Commands that move a node's guests require the same permission and quorum as operations on guests. */
 function checkNodeOperation(
   command: OperationCommand,

@@ -41,6 +41,21 @@ describe('the header of the guest page', () => {
     }
   });
 
+  it('offers no edit, rollback or restore on a read-only server', async () => {
+    const changesOffered = async (supportsChanges: boolean, tab: string): Promise<boolean> => {
+      const content = JSON.stringify(await open({ supportsChanges }, tab), (_key, value) =>
+        typeof value?.disabledReason === 'string' ? undefined : value,
+      );
+      return /"kind":"editGuest"|"name":"(?:restore|rollBack)"/.test(content);
+    };
+    for (const tab of ['hardware', 'snapshots', 'backups'])
+      assert.deepEqual(
+        [await changesOffered(true, tab), await changesOffered(false, tab)],
+        [true, false],
+        tab,
+      );
+  });
+
   it('shows the power state of a locked guest, followed by the lock', async () => {
     const { state } = await open({ guest: { lock: 'backup' } });
     assert.deepEqual(
