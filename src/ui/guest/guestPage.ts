@@ -111,8 +111,9 @@ class GuestPage extends BasePage implements PageController {
     const connecting = view.isFound ? null : connectingContent(this.#services.model, this.about, nowMs);
     if (connecting !== null) return { ...head, ...connecting };
     const { state } = view.guest;
-    // The timeline remains available, because it shows what happened to a deleted guest.
-    if (state.code === guestPageMessages.guestNotFound.code && this.#tab !== 'timeline')
+    // A deleted guest still has a timeline, and may have backups to restore.
+    const hasContent = this.#tab === 'timeline' || (this.#tab === 'backups' && view.backups.rows.length > 0);
+    if (state.code === guestPageMessages.guestNotFound.code && !hasContent)
       return { ...head, blocks: [{ id: 'notFound', ...text([state.explanation]) }] };
     return {
       ...head,

@@ -251,3 +251,15 @@ describe('a backup problem on the guest page', () => {
     assert.deepEqual(actionsOf(await open({ backups: { backups: [], hasAllBackups: false } })), []);
   });
 });
+
+describe('the page of a deleted guest', () => {
+  it('lists the remaining backups', async () => {
+    const { select } = await openGuestFixture({
+      guest: { vmid: 102, id: 'guest:prod/102' },
+      detail: { guest: null },
+    });
+    const blockIds = async (tab: string) => (await select(tab)).blocks.map(({ id }) => id);
+    assert.deepEqual(await blockIds('summary'), ['notFound']);
+    assert.ok((await blockIds('backups')).includes('backups'));
+  });
+});
