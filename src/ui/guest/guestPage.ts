@@ -9,6 +9,7 @@ import { connectingContent } from '../banners/connectingContent.ts';
 import type { ChangesPoller } from '../changes/changesPoller.ts';
 import { consoleRejection, consoleTarget } from '../consoles/consoleTarget.ts';
 import { fleetConnectionOf } from '../fleetConnectionOf.ts';
+import { readOnlyServerReason } from '../operations/availability.ts';
 import { menuTags } from '../operations/hiddenOperations.ts';
 import { guestButtons, guestHaButtons } from '../operations/operationButtons.ts';
 import { BasePage } from '../pages/basePage.ts';
@@ -109,6 +110,11 @@ class GuestPage extends BasePage implements PageController {
       return { ...head, blocks: [{ id: 'gone', ...text([guestPageMessages.connectionRemoved()]) }] };
     const connecting = view.isFound ? null : connectingContent(this.#services.model, this.about, nowMs);
     if (connecting !== null) return { ...head, ...connecting };
+    const { state } = view.guest;
+    // A deleted guest still has a timeline, and may have backups to restore.
+    const hasContent = this.#tab === 'timeline' || (this.#tab === 'backups' && view.backups.rows.length > 0);
+    if (state.code === guestPageMessages.guestNotFound.code && !hasContent)
+      return { ...head, blocks: [{ id: 'notFound', ...text([state.explanation]) }] };
     return {
       ...head,
       blocks:
@@ -205,6 +211,7 @@ class GuestPage extends BasePage implements PageController {
     return {
       guest,
       consoleUnavailableReason: this.#consoleDisabledReason(),
+      readOnlyReason: readOnlyServerReason(model, this.about),
       operations: guestButtons(this.about, guest, location, serverSnapshot),
       ha: guestHaButtons(this.about, guest, resource, location, serverSnapshot),
     };
