@@ -57,6 +57,7 @@ export function historyBlocks(
       kind: 'list',
       caption: messages.historyTab(),
       isDense: true,
+      hasPreviews: true,
       columns: [
         ...Object.values(alarmColumns),
         { title: commonMessages.state() },

@@ -3,7 +3,7 @@ import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { operationButton } from '../../domain/text/operationButtons.ts';
 import { operationLabels } from '../../domain/text/operationLabels.ts';
 import { editButton } from '../drafts/editActions.ts';
-import { availabilityOf } from '../operations/availability.ts';
+import { availabilityOf, readOnlyServerReason } from '../operations/availability.ts';
 import {
   type GuestRowOperation,
   inapplicableReason,
@@ -64,6 +64,8 @@ export function selectionActions(
     const partial = messages.partialOperation({ operation: title, count: ids.length, total: guests.length });
     return { ...button, label: button.label.replace(title, partial) };
   };
+  const readOnlyReasons = guests.map(({ id }) => readOnlyServerReason(model, id));
+  const readOnlyReason = readOnlyReasons.includes(null) ? null : (readOnlyReasons[0] ?? null);
   return {
     buttons: [
       ...(shouldOfferBackup ? [toButton('backup')] : []),
@@ -71,7 +73,7 @@ export function selectionActions(
       editButton(
         'tags',
         guests.map(({ id }) => id),
-        guests.length === 0 ? noSelection : null,
+        guests.length === 0 ? noSelection : readOnlyReason,
       ),
     ],
     menu: { label: messages.more(), groups: menuOperations.map((group) => group.map(toButton)) },

@@ -146,7 +146,7 @@ export function backupVerdict(model: FleetModel, figures: ClusterFigures, nowMs:
       hint: messages.noJobHint({ count }),
       isUncoveredCount: true,
     };
-  if (hasJob('notRun'))
+  if (jobs.some(({ state, guestCount }) => state === 'notRun' && guestCount !== 0))
     return {
       label: backupStateMessages.notRun(),
       tone: 'held',
