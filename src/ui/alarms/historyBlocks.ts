@@ -59,7 +59,7 @@ export function historyBlocks(
       isDense: true,
       hasPreviews: true,
       columns: [
-        ...Object.values(alarmColumns),
+        ...Object.values({ ...alarmColumns, summary: { ...alarmColumns.summary, isWrapped: true } }),
         { title: commonMessages.state() },
         { title: messages.started(), isTitleRequired: true },
         { title: messages.duration(), align: 'end', priority: 2 },
