@@ -73,7 +73,6 @@ export function activate(context: vscode.ExtensionContext): TestAccess | undefin
   const problems = new SettingProblemReporter(services.logger);
   const apply = (): void => {
     applyConnections(services);
-    completeDemoStep(services, context.extension.id);
     problems.report(services.registry.problems);
   };
   disposables.add(services.registry.onDidChange(apply));
@@ -98,18 +97,6 @@ export function activate(context: vscode.ExtensionContext): TestAccess | undefin
         globalStorageUri: context.globalStorageUri,
       }
     : undefined;
-}
-
-/**
- * Marks the walkthrough's demo step as done while the demo runs. VS Code ignores the step's `onContext` event if the
- * key was set before the walkthrough was registered.
- */
-function completeDemoStep({ registry, logger }: Services, extensionId: string): void {
-  if (![...registry.active.values()].some(({ setting }) => setting.kind === 'demo')) return;
-  // For a step that is not registered yet, the command stores the progress and then fails.
-  vscode.commands
-    .executeCommand('welcome.markStepComplete', `${extensionId}#proxbox.firstSteps#demo`)
-    .then(undefined, (error: unknown) => logger.debug('Failed to update the walkthrough', { error }));
 }
 
 /** Passes the enabled connections to the model and updates the context keys. */

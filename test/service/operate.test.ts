@@ -73,11 +73,6 @@ describe('guest and node operations on a simulated cluster', () => {
     return found;
   };
 
-  it('identifies the guest of a step that is rejected before it starts', async () => {
-    const { status, kind, name } = await operate('migrate', 101, { options: { target: 'missing' } });
-    assert.deepEqual([status, kind, name], ['failed', 'qemu', 'web-1']);
-  });
-
   it('shuts a guest down, and starts it again', async () => {
     const guest = plainGuest();
     const down = await operate('shutdown', guest.vmid, { name: guest.name });

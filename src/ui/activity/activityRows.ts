@@ -12,8 +12,6 @@ import { itemLabel, operationName, runTitle } from '../changes/operationText.ts'
 import { runState } from '../changes/runStates.ts';
 import { taskOfRequest, taskOfRun } from '../changes/taskLogText.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { stateFact } from '../tree/briefTexts.ts';
-import { fittedTexts, joinFacts } from '../tree/rowDescription.ts';
 import { activityMessages } from './activityMessages.ts';
 import { journalActionLabel, journalState, taskOfEntry } from './journalStates.ts';
 import { rollingUpdateRow } from './rollingUpdateRows.ts';
@@ -88,13 +86,16 @@ function runRow(snapshot: ChangesSnapshot, run: IntentRun, nowMs: number): ListR
       : run.state === 'done'
         ? commonMessages.ago({ age: formatAge(nowMs - startMs) })
         : formatDuration(Math.max(0, nowMs - startMs));
-  const facts = [time, activityMessages.byActor({ actor: actorName(run.actor) })];
+  const description = [state.label, time, activityMessages.byActor({ actor: actorName(run.actor) })]
+    .filter((part) => part !== '')
+    .join(' · ');
   return {
     id: `run/${connectionId}/${run.run_uuid}`,
     label,
-    ...fittedTexts(label, [stateFact(state), ...facts], state.explanation),
+    description,
     state,
-    accessibleLabel: `${label}, ${joinFacts([state.label, ...facts])}`,
+    accessibleLabel: `${label}, ${description}`,
+    tooltip: state.explanation,
     contextValue: run.state === 'done' ? 'run' : run.is_paused ? 'run+paused' : 'run+going',
     isExpanded: run.state !== 'done',
     open: { command: 'proxbox.intent.openRun', argument: { connectionId, runUuid: run.run_uuid } },
@@ -107,13 +108,10 @@ function runRow(snapshot: ChangesSnapshot, run: IntentRun, nowMs: number): ListR
       return {
         id: `item/${connectionId}/${run.run_uuid}/${item.index}`,
         label: name.trim(),
-        ...fittedTexts(
-          name.trim(),
-          [stateFact(itemState), itemMessage],
-          itemMessage === '' ? itemState.explanation : '',
-        ),
+        description: [itemState.label, itemMessage].filter((part) => part !== '').join(' · '),
         state: itemState,
         accessibleLabel: `${name.trim()}, ${itemState.label}${itemMessage === '' ? '' : `, ${itemMessage}`}`,
+        tooltip: itemMessage === '' ? itemState.explanation : itemMessage,
         contextValue: 'runItem',
         children: [],
         isExpanded: false,
@@ -156,17 +154,16 @@ function journalRow(
         ...entry,
         cluster: entry.cluster && clusterNameOf(entry.cluster),
       });
-      const facts = [activityMessages.byActor({ actor: actorName(entry.actor) }), age];
+      const description = [state.label, activityMessages.byActor({ actor: actorName(entry.actor) }), age]
+        .filter((part) => part !== '')
+        .join(' · ');
       return {
         id: `entry/${connectionId}/${entry.entry_id}`,
         label,
-        ...fittedTexts(
-          label,
-          [stateFact(state), ...facts],
-          plainText(entry.message ?? state.explanation, 300),
-        ),
+        description,
         state,
-        accessibleLabel: `${label}, ${joinFacts([state.label, ...facts])}`,
+        accessibleLabel: `${label}, ${description}`,
+        tooltip: plainText(entry.message ?? state.explanation, 300),
         contextValue: 'entry',
         children: [],
         isExpanded: false,

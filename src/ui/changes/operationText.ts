@@ -68,14 +68,14 @@ export function itemLabel(item: ItemSubject): string {
  */
 export function operationResultText({ results }: Pick<IntentRun, 'results'>, activity: string): string {
   const [first] = results;
-  if (results.length === 1 && first !== undefined) return itemResultText(first, results);
+  if (results.length === 1 && first !== undefined) return itemResultText(first);
   const succeeded = results.filter(isItemSuccessful).length;
   const failed = results.find(
     (item) => isItemFinished(item) && !isItemSuccessful(item) && item.status !== 'cancelled',
   );
   const last = results.at(-1);
   // Several steps on one guest are reported as one operation.
-  if (countSubjects(results) === 1 && last !== undefined) return itemResultText(failed ?? last, results);
+  if (countSubjects(results) === 1 && last !== undefined) return itemResultText(failed ?? last);
   const canceled = results.filter(({ status }) => status === 'cancelled').length;
   const formatCounts =
     first !== undefined && isNodeItem(first)
@@ -83,7 +83,7 @@ export function operationResultText({ results }: Pick<IntentRun, 'results'>, act
       : runStateMessages.guestsCompleted;
   return [
     formatCounts({ activity, succeeded, total: results.length }),
-    failed === undefined ? null : itemResultText(failed, results),
+    failed === undefined ? null : itemResultText(failed),
     canceled === 0 ? null : runStateMessages.stepsCanceled({ count: canceled }),
   ]
     .filter((part) => part !== null)
@@ -106,15 +106,7 @@ function countSubjects(results: IntentRun['results']): number {
   return new Set(results.map(itemLabel)).size;
 }
 
-/** The sentence that the aggregator adds to the message of a step that it did not send. */
-const nothingChanged = ' Nothing was changed.';
-
-/** Returns a step's message for the report of its run, where "Nothing was changed" would describe the whole run. */
-export function messageInReport({ message }: RunItem, results: IntentRun['results']): string | null {
-  return results.length === 1 ? message : (message?.replace(nothingChanged, '') ?? null);
-}
-
-function itemResultText(item: RunItem, results: IntentRun['results']): string {
-  const message = plainText(messageInReport(item, results) ?? '', 500);
+function itemResultText(item: RunItem): string {
+  const message = plainText(item.message ?? '', 500);
   return `${itemLabel(item)}: ${message === '' ? `${runItemState(item).label}.` : message}`;
 }

@@ -3,7 +3,6 @@ import type { IntentRun } from '../../contract/intent/run.ts';
 import type { DrainPlan, DrainStep } from '../../contract/operate/drain.ts';
 import type { OperateStep } from '../../contract/operate/operateRoutes.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
-import { messageInReport } from '../changes/operationText.ts';
 import { changeLabel } from '../changes/planText.ts';
 import { isItemSuccessful } from '../changes/runStates.ts';
 import { nodeImpactMessages } from './nodeImpactMessages.ts';
@@ -117,7 +116,7 @@ export function remainingGuestLines(plan: DrainPlan, run: DrainRun): string[] {
     if (item !== undefined)
       return isDone(vmid)
         ? nodeImpactMessages.runningAgain()
-        : (messageInReport(item, run.results) ?? nodeImpactMessages.stepFailed());
+        : (item.message ?? nodeImpactMessages.stepFailed());
     const step = plan.steps.find((item) => item.vmid === vmid);
     if (step === undefined) return nodeImpactMessages.notInPlan();
     return step.verb === 'maintenance'

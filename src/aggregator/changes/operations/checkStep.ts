@@ -50,8 +50,6 @@ export interface StepRejection {
   readonly status: 'failed' | 'skipped';
   readonly reason: string;
   readonly message: string;
-  /** The subject, if it was read before the step was rejected. */
-  readonly found?: Subject;
 }
 
 /** Checks every precondition of a step against the live cluster, and returns its subject if the step may be sent. */
@@ -100,12 +98,7 @@ export async function checkStep(
         operationStepMessages.confirmIdentity(),
       );
     if (options !== undefined && (await operation.isInDesiredState(subject, options, api, null)))
-      return {
-        ...noOpResult(operation, subject, options),
-        status: 'skipped',
-        reason: 'already_so',
-        found: subject,
-      };
+      return { ...noOpResult(operation, subject, options), status: 'skipped', reason: 'already_so' };
     const guardedStep: GuardedStep = { verb: step.name, vmid: subject.vmid, node: subject.node, options };
     const blocker =
       (await commonBlocker(step, subject, membership, api, probe)) ??
@@ -114,7 +107,7 @@ export async function checkStep(
         : ((await operation.blocker(subject, options, api, cluster.users)) ??
           (await withStoreRetry(async () => conflictBlocker?.(cluster.key, guardedStep))) ??
           null));
-    return blocker === null ? { subject } : { ...rejectStep(blocker.code, blocker.message), found: subject };
+    return blocker === null ? { subject } : rejectStep(blocker.code, blocker.message);
   } catch (error) {
     if (error instanceof NodeOfflineError)
       return rejectStep(

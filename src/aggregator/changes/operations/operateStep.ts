@@ -39,11 +39,8 @@ export async function executeOperationStep(
   const { clock } = options;
   const started: RunItemRecord = { ...queued, status: 'running', started_at_ms: clock.now() };
   const checked = await checkStep(step, options);
-  if (!('subject' in checked)) {
-    const { found, status, reason, message } = checked;
-    const guest = found?.kind == null ? {} : { kind: found.kind, name: found.name };
-    return finishItem({ ...started, ...guest }, clock, status, reason, message);
-  }
+  if (!('subject' in checked))
+    return finishItem(started, clock, checked.status, checked.reason, checked.message);
   const { subject } = checked;
   const { kind, vmid, node, name } = subject;
   // Checking may have taken longer than the lease.

@@ -1,8 +1,6 @@
 import assert from 'node:assert/strict';
-import { changeServiceMessages } from '../../../../src/aggregator/changes/changeServiceMessages.ts';
 import { runSchema } from '../../../../src/contract/intent/run.ts';
 import { drainPlanSchema } from '../../../../src/contract/operate/drain.ts';
-import { operationResultText } from '../../../../src/ui/changes/operationText.ts';
 import {
   drainLines,
   drainSteps,
@@ -54,26 +52,6 @@ describe('draining a node', () => {
       { verb: 'shutdown', vmid: 201, name: 'dongle' },
     ]);
     assert.deepEqual(drainSteps(plan, [202]).at(-1), { verb: 'shutdown', vmid: 202, name: 'silent' });
-  });
-
-  it('does not report that nothing changed after another guest was moved', () => {
-    const message = `Cause. ${changeServiceMessages.nothingChanged()}`;
-    const failed = {
-      index: 1,
-      op: 'migrate',
-      vmid: 103,
-      kind: 'qemu',
-      name: 'web-3',
-      status: 'failed',
-      message,
-    };
-    const runOf = (...results: object[]) =>
-      runSchema.parse({ run_uuid: 'r', state: 'done', results, remaining_guests: [failed] });
-    const run = runOf({ index: 0, op: 'migrate', vmid: 102, status: 'succeeded' }, failed);
-    const line = `${vmLabel(103, 'web-3')}: Cause.`;
-    assert.deepEqual(remainingGuestLines(plan, run), [line]);
-    assert.ok(operationResultText(run, '').endsWith(line));
-    assert.ok(operationResultText(runOf(failed), '').endsWith(message));
   });
 
   it('names every guest that is left, including those left to HA maintenance', () => {
