@@ -90,7 +90,9 @@ export function nameCell(row: GuestRow): GridCell {
 }
 
 export function statusCell({ state, wasStopped }: GuestRow): GridCell {
-  return wasStopped ? stateCell({ ...state, icon: 'history' }, messages.wasStoppedState()) : stateCell(state);
+  return wasStopped
+    ? stateCell({ ...state, icon: 'history' }, commonMessages.wasStopped())
+    : stateCell(state);
 }
 
 export function clusterCell({ owner }: GuestRow): GridCell {

@@ -74,7 +74,6 @@ export const guestTableMessages = defineMessages('guestTable', {
   addressesFailed: 'Addresses could not be updated. {error}',
 
   downHereState: 'Down here',
-  wasStoppedState: 'Was stopped',
   lockedState: 'Locked',
   fencingState: 'Fencing',
   noNodeState: 'No node',

@@ -57,9 +57,9 @@ const briefStates: ReadonlyMap<unknown, () => string> = new Map<unknown, () => s
 
 const briefLastKnownStates: ReadonlyMap<unknown, () => string> = new Map<unknown, () => string>([
   [guestStateMessages.running.code, treeMessages.wasRunning],
-  [guestStateMessages.stopped.code, treeMessages.wasStopped],
+  [guestStateMessages.stopped.code, commonMessages.wasStopped],
   [haResourceStateMessages.started.code, treeMessages.wasStarted],
-  [haResourceStateMessages.stopped.code, treeMessages.wasStopped],
+  [haResourceStateMessages.stopped.code, commonMessages.wasStopped],
   [nodeStateMessages.online.code, treeMessages.wasOnline],
 ]);
 

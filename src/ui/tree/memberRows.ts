@@ -87,7 +87,7 @@ function outageFact(model: FleetModel, guestId: string, state: StateView): RowFa
   if (code === quorumLossMessages.downOnNode.code)
     return { text: treeMessages.notRunning(), accessibleText: label };
   if (isOnOfflineNode(model, guestId, state) && model.transitionOf(guestId)?.status === 'stopped')
-    return { text: treeMessages.wasStopped(), accessibleText: label };
+    return { text: commonMessages.wasStopped(), accessibleText: label };
   return null;
 }
 

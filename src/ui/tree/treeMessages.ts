@@ -65,7 +65,6 @@ export const treeMessages = defineMessages('tree', {
   noLrmStatus: 'No LRM status',
   wasRunning: 'Was running',
   wasStarted: 'Was started',
-  wasStopped: 'Was stopped',
   wasOnline: 'Was online',
   nodeCount: '{count} {count:node|nodes}',
   haManaged: 'HA',

@@ -26,6 +26,7 @@ import type { PageController } from '../../../../src/ui/pages/pageController.ts'
 import { openPredictionPage, predictionPageKey } from '../../../../src/ui/prediction/predictionPage.ts';
 import { searchFleet } from '../../../../src/ui/search/search.ts';
 import { cephStorageMessages } from '../../../../src/ui/text/cephStorageMessages.ts';
+import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
 import { downGuestMessages } from '../../../../src/ui/text/downGuestMessages.ts';
 import { escapeCopiedMarkdown, escapeMarkdown } from '../../../../src/ui/text/markdown.ts';
 import { quorumLossMessages } from '../../../../src/ui/text/quorumLossMessages.ts';
@@ -377,7 +378,7 @@ describe('every view of a guest in a cluster without quorum', () => {
     const { table } = await loseQuorum();
     const notices = JSON.stringify(table.grid.notices);
     const isExplained = (legend: string) => notices.includes(JSON.stringify(legend).slice(1, -1));
-    const { downLegend, downHereLegend, mayBeDownLegend, wasStoppedState } = guestTableMessages;
+    const { downLegend, downHereLegend, mayBeDownLegend } = guestTableMessages;
     assert.deepEqual([downLegend(), downHereLegend(), mayBeDownLegend()].map(isExplained), [
       false,
       true,
@@ -385,7 +386,7 @@ describe('every view of a guest in a cluster without quorum', () => {
     ]);
     assert.deepEqual(
       table.vmids.filter(
-        (vmid) => statesIn(JSON.parse(table.cell(vmid, 'status')))[0]?.label === wasStoppedState(),
+        (vmid) => statesIn(JSON.parse(table.cell(vmid, 'status')))[0]?.label === commonMessages.wasStopped(),
       ),
       [105, 106],
     );

@@ -3,6 +3,7 @@ import { describe, it } from 'mocha';
 import type { Guest } from '../../../../src/contract/model/guest.ts';
 import { guestStateMessages } from '../../../../src/domain/states/guestStateMessages.ts';
 import { stateMessages } from '../../../../src/domain/states/stateMessages.ts';
+import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
 import { downGuestMessages } from '../../../../src/ui/text/downGuestMessages.ts';
 import { createFleetTree } from '../../../../src/ui/tree/fleetTree.ts';
 import {
@@ -190,7 +191,7 @@ describe('guest groups in the tree', () => {
     await fixture.clock.advance(300);
     assert.ok(shown(101).description.startsWith(downGuestMessages.down()), shown(101).description);
     assert.equal(shown(101).tone, 'fail');
-    assert.ok(shown(102).description.startsWith(treeMessages.wasStopped()));
+    assert.ok(shown(102).description.startsWith(commonMessages.wasStopped()));
   });
 
   it('keep a guest down after Proxmox has dropped its last status', async () => {
