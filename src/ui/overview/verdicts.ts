@@ -76,12 +76,10 @@ export function toleranceVerdict(model: FleetModel, { entry, context }: ClusterF
   const { cause, code, tone, badge, explanation } = tolerance;
   if (isToleranceUncertain(model, entry.id))
     return { label: clusterLabelMessages.toleranceUncertain(), tone: 'warn', hint: explanation };
-  const label =
-    code === failureToleranceMessages.tolerated.code && model.index(entry.id).guestCounts.notManaged > 0
-      ? messages.yesForHaGuests()
-      : cause === undefined
-        ? toleranceLabels.get(code)
-        : causeLabels[cause];
+  const isForHaGuests =
+    code === failureToleranceMessages.tolerated.code && model.index(entry.id).guestCounts.notManaged > 0;
+  const answer = cause === undefined ? toleranceLabels.get(code) : causeLabels[cause];
+  const label = isForHaGuests ? messages.yesForHaGuests() : answer;
   if (label === undefined)
     return (entry.record.configProgress === undefined ? unknown : checkingVerdict)(explanation);
   return { label, tone: tone === 'warn' ? tone : 'neutral', hint: `${badge}. ${explanation}` };
