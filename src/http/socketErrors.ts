@@ -1,7 +1,7 @@
 import type { HttpFailureCode } from './httpFailure.ts';
 import { httpMessages } from './httpMessages.ts';
 
-/** Classifies the common socket errors and describes them in plain words. */
+/** Maps common socket errors to failure codes and readable messages. */
 
 export interface SocketError {
   readonly code: HttpFailureCode;
