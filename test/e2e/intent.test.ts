@@ -139,8 +139,8 @@ describe('changing guests with two-person approval', function () {
     await waitForText(frame, messagePattern(requestStateMessages.awaitingApproval));
     await waitForText(frame, messagePattern(runStateMessages.applied));
     await workbench.screenshot('intent-run');
-    await approvals().waitForRow('105 old-wiki', ({ description }) =>
-      description.includes(approvalViewMessages.byUser({ user: 'mira' })),
+    await approvals().waitForRow('105 old-wiki', ({ ariaLabel }) =>
+      ariaLabel.includes(approvalViewMessages.requestedBy({ user: 'mira' })),
     );
     assert.ok((await approvals().labels()).includes(approvalViewMessages.groupOthers()));
   });
@@ -173,7 +173,7 @@ describe('changing guests with two-person approval', function () {
     await type(messagePattern(destroyRequestMessages.approveTitle, { guest: oldWiki }), '104');
     await workbench.quickInput().getByText(approvalViewMessages.vmidMismatch()).waitFor();
     await type(messagePattern(destroyRequestMessages.approveTitle, { guest: oldWiki }), '105');
-    await approvals().waitForRow('105 old-wiki', ({ description }) => description.includes(approvedByTom));
+    await approvals().waitForRow('105 old-wiki', ({ ariaLabel }) => ariaLabel.includes(approvedByTom));
     await workbench.runCommand('Proxbox: Execute Request…');
     await choose(/old-wiki/);
     await type(messagePattern(destroyRequestMessages.command, { guest: oldWiki }), 'old-wiki');
@@ -215,13 +215,13 @@ describe('changing guests with two-person approval', function () {
     await workbench.screenshot('rollback-own');
     await workbench.runCommand('Proxbox: Switch Identity…');
     await choose(/tom/);
-    await approvals().waitForRow('103 db-01', ({ description }) =>
-      messagePattern(changeTextMessages.withSnapshot, { snapshot: 'before-upgrade' }).test(description),
+    await approvals().waitForRow('103 db-01', ({ ariaLabel }) =>
+      messagePattern(changeTextMessages.withSnapshot, { snapshot: 'before-upgrade' }).test(ariaLabel),
     );
     await workbench.runCommand('Proxbox: Approve Request…');
     await choose(/db-01/);
     await type(messagePattern(rollbackRequestMessages.approveTitle, { guest: database }), '103');
-    await approvals().waitForRow('103 db-01', ({ description }) => description.includes(approvedByTom));
+    await approvals().waitForRow('103 db-01', ({ ariaLabel }) => ariaLabel.includes(approvedByTom));
     await workbench.runCommand('Proxbox: Execute Request…');
     await choose(/db-01/);
     await type(messagePattern(rollbackRequestMessages.command, { guest: database }), 'db-01');

@@ -12,6 +12,8 @@ import { itemLabel, operationName, runTitle } from '../changes/operationText.ts'
 import { runState } from '../changes/runStates.ts';
 import { taskOfRequest, taskOfRun } from '../changes/taskLogText.ts';
 import { commonMessages } from '../text/commonMessages.ts';
+import { stateFact } from '../tree/briefTexts.ts';
+import { fittedTexts, joinFacts } from '../tree/rowDescription.ts';
 import { activityMessages } from './activityMessages.ts';
 import { journalActionLabel, journalState, taskOfEntry } from './journalStates.ts';
 import { rollingUpdateRow } from './rollingUpdateRows.ts';
@@ -86,16 +88,13 @@ function runRow(snapshot: ChangesSnapshot, run: IntentRun, nowMs: number): ListR
       : run.state === 'done'
         ? commonMessages.ago({ age: formatAge(nowMs - startMs) })
         : formatDuration(Math.max(0, nowMs - startMs));
-  const description = [state.label, time, activityMessages.byActor({ actor: actorName(run.actor) })]
-    .filter((part) => part !== '')
-    .join(' · ');
+  const facts = [time, activityMessages.byActor({ actor: actorName(run.actor) })];
   return {
     id: `run/${connectionId}/${run.run_uuid}`,
     label,
-    description,
+    ...fittedTexts(label, [stateFact(state), ...facts], state.explanation),
     state,
-    accessibleLabel: `${label}, ${description}`,
-    tooltip: state.explanation,
+    accessibleLabel: `${label}, ${joinFacts([state.label, ...facts])}`,
     contextValue: run.state === 'done' ? 'run' : run.is_paused ? 'run+paused' : 'run+going',
     isExpanded: run.state !== 'done',
     open: { command: 'proxbox.intent.openRun', argument: { connectionId, runUuid: run.run_uuid } },
@@ -108,10 +107,13 @@ function runRow(snapshot: ChangesSnapshot, run: IntentRun, nowMs: number): ListR
       return {
         id: `item/${connectionId}/${run.run_uuid}/${item.index}`,
         label: name.trim(),
-        description: [itemState.label, itemMessage].filter((part) => part !== '').join(' · '),
+        ...fittedTexts(
+          name.trim(),
+          [stateFact(itemState), itemMessage],
+          itemMessage === '' ? itemState.explanation : '',
+        ),
         state: itemState,
         accessibleLabel: `${name.trim()}, ${itemState.label}${itemMessage === '' ? '' : `, ${itemMessage}`}`,
-        tooltip: itemMessage === '' ? itemState.explanation : itemMessage,
         contextValue: 'runItem',
         children: [],
         isExpanded: false,
@@ -154,16 +156,17 @@ function journalRow(
         ...entry,
         cluster: entry.cluster && clusterNameOf(entry.cluster),
       });
-      const description = [state.label, activityMessages.byActor({ actor: actorName(entry.actor) }), age]
-        .filter((part) => part !== '')
-        .join(' · ');
+      const facts = [activityMessages.byActor({ actor: actorName(entry.actor) }), age];
       return {
         id: `entry/${connectionId}/${entry.entry_id}`,
         label,
-        description,
+        ...fittedTexts(
+          label,
+          [stateFact(state), ...facts],
+          plainText(entry.message ?? state.explanation, 300),
+        ),
         state,
-        accessibleLabel: `${label}, ${description}`,
-        tooltip: plainText(entry.message ?? state.explanation, 300),
+        accessibleLabel: `${label}, ${joinFacts([state.label, ...facts])}`,
         contextValue: 'entry',
         children: [],
         isExpanded: false,

@@ -7,6 +7,8 @@ import type { ListRow } from '../changes/listRow.ts';
 import { runPageKey } from '../rolling/rollingPageKey.ts';
 import { currentStepText, rollingUpdateState } from '../rolling/rollingStates.ts';
 import { commonMessages } from '../text/commonMessages.ts';
+import { stateFact } from '../tree/briefTexts.ts';
+import { fittedTexts, joinFacts } from '../tree/rowDescription.ts';
 import { activityMessages } from './activityMessages.ts';
 
 /** Returns the row of a rolling update in the Activity view, which opens its progress page. */
@@ -21,16 +23,17 @@ export function rollingUpdateRow(
     run.ended_at === null
       ? currentStepText(run)
       : commonMessages.ago({ age: formatAge(nowMs - run.ended_at * 1000) });
-  const description = [state.label, timeText, activityMessages.byActor({ actor: actorName(run.actor) })]
-    .filter((part) => part !== null)
-    .join(' · ');
+  const facts = [timeText, activityMessages.byActor({ actor: actorName(run.actor) })];
   return {
     id: `rolling/${connectionId}/${run.run_uuid}`,
     label,
-    description,
+    ...fittedTexts(
+      label,
+      [stateFact(state), ...facts],
+      run.reason === null ? state.explanation : messageText(run.reason),
+    ),
     state,
-    accessibleLabel: `${label}, ${description}`,
-    tooltip: run.reason === null ? state.explanation : messageText(run.reason),
+    accessibleLabel: `${label}, ${joinFacts([state.label, ...facts])}`,
     contextValue: 'rollingUpdate',
     children: [],
     isExpanded: false,

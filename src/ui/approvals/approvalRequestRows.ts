@@ -10,6 +10,8 @@ import { type ListRow, messageRow } from '../changes/listRow.ts';
 import { changeLabel } from '../changes/planText.ts';
 import { actionMessagesOf, withSnapshot } from '../changes/requestActions.ts';
 import { taskOfRequest } from '../changes/taskLogText.ts';
+import { stateFact } from '../tree/briefTexts.ts';
+import { fittedTexts } from '../tree/rowDescription.ts';
 import { approvalViewMessages } from './approvalViewMessages.ts';
 
 /** Builds the rows and the badge of the Approvals view. */
@@ -229,21 +231,32 @@ function requestRow({ snapshot, request }: GroupedRequest, nowMs: number): ListR
   const address: RequestAddress = { connectionId: snapshot.connectionId, requestId: request.id };
   const messages = actionMessagesOf(request);
   const user = actorName(request.requested_by);
-  const parts = [
-    request.action === 'destroy' ? null : withSnapshot(messages.name(), request),
+  const details = [
+    `${state.label}. ${state.explanation}`,
+    request.reason === null ? null : approvalViewMessages.reason({ reason: plainText(request.reason, 255) }),
+    request.error === null ? null : approvalViewMessages.error({ error: plainText(request.error, 300) }),
+    remaining,
+  ]
+    .filter((line) => line !== null)
+    .join('\n');
+  const facts = [
+    request.action === 'destroy'
+      ? null
+      : { text: withSnapshot(messages.name(), request), shorterTexts: [messages.name()] },
     cluster,
-    approvalViewMessages.byUser({ user }),
-    age,
-    request.state === 'pending' ? remaining : state.label,
+    { text: approvalViewMessages.byUser({ user }), isOptional: request.state !== 'pending' },
+    { text: age ?? '', isOptional: true },
+    request.state === 'pending' ? remaining : stateFact(state),
   ];
   return {
     id: `request/${snapshot.connectionId}/${request.id}`,
     label: guest,
-    description: parts.filter((part) => part !== null && part !== '').join(' · '),
+    ...fittedTexts(guest, facts, details),
     state,
     accessibleLabel: [
       messages.title({ id: request.id }),
       changeLabel(request),
+      request.action === 'destroy' ? null : withSnapshot(messages.name(), request),
       approvalViewMessages.onCluster({ cluster }),
       state.label,
       approvalViewMessages.requestedBy({ user }),
@@ -252,16 +265,6 @@ function requestRow({ snapshot, request }: GroupedRequest, nowMs: number): ListR
     ]
       .filter((part) => part !== null)
       .join(', '),
-    tooltip: [
-      `${state.label}. ${state.explanation}`,
-      request.reason === null
-        ? null
-        : approvalViewMessages.reason({ reason: plainText(request.reason, 255) }),
-      request.error === null ? null : approvalViewMessages.error({ error: plainText(request.error, 300) }),
-      remaining,
-    ]
-      .filter((line) => line !== null)
-      .join('\n'),
     contextValue: contextValueOf(request),
     children: [],
     isExpanded: false,

@@ -24,6 +24,7 @@ const widths: Readonly<Record<string, { readonly total: number; readonly minimum
   connection: { total: 32, minimum: 16 },
   cat: { total: 28, minimum: 12 },
   guest: { total: 24, minimum: 12 },
+  list: { total: 32, minimum: 12 },
   storage: { total: 26, minimum: 8 },
 };
 const memberWidth = { total: 26, minimum: 12 };
@@ -60,4 +61,17 @@ export function fitDescription(facts: readonly RowFact[], width: number): string
   if (text.length <= width) return text;
   const shorterTexts = shown[0]?.shorterTexts ?? [];
   return shorterTexts.find(({ length }) => length <= width) ?? shorterTexts.at(-1) ?? text;
+}
+
+/** Returns a list view row's fitted description, and a tooltip that starts with the full text of the row. */
+export function fittedTexts(
+  label: string,
+  facts: readonly RowFact[],
+  details: string,
+): { readonly description: string; readonly tooltip: string } {
+  const fullText = joinFacts(detailedFacts(facts).map(({ text }) => text));
+  return {
+    description: fitDescription(facts, descriptionWidth('list:', label, false)),
+    tooltip: [label, fullText, details].filter((line) => line !== '').join('\n'),
+  };
 }

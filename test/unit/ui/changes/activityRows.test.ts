@@ -84,7 +84,16 @@ describe('rows of the Activity view', () => {
 
   it("calculate ages with the server's clock", () => {
     const [row] = activityRows([snapshotWith({ runs: [run()] })], () => nowMs + 60_000);
-    assert.match(row?.description ?? '', messagePattern(commonMessages.ago, { age: '2m' }));
+    assert.match(row?.tooltip ?? '', messagePattern(commonMessages.ago, { age: '2m' }));
+  });
+
+  it('move the facts that do not fit to the tooltip and the accessible label', () => {
+    const actor = 'an-operator-with-a-long-name';
+    const [row] = rowsOf({ runs: [run({ actor })] });
+    assert.deepEqual(
+      [row?.description, row?.tooltip, row?.accessibleLabel].map((text) => text?.includes(actor)),
+      [false, true, true],
+    );
   });
 
   it('open the task log of a run, a run item and a journal entry', () => {
@@ -166,7 +175,7 @@ describe('rows of the Activity view', () => {
       return rowsOf({ requests, runs: [run({ results })] })[0]?.children[0];
     };
     assert.equal(itemWith({ state: 'pending' })?.description, requestStateMessages.needsYourApproval());
-    assert.equal(itemWith({ id: 43 })?.description, `${runStateMessages.approvalRequested()} · It waits.`);
+    assert.equal(itemWith({ id: 43 })?.description, runStateMessages.approvalRequested());
     const gone = itemWith({ state: 'succeeded', outcome: 'done', upid });
     assert.deepEqual([gone?.description, gone?.task?.upid], [destroyRequestMessages.succeeded(), upid]);
   });

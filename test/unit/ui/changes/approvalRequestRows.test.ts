@@ -42,14 +42,15 @@ describe('the rows of the Approvals view', () => {
       () => nowMs,
     );
     assert.ok(rows.every(({ state }) => state !== null));
-    const details = `prod · ${approvalViewMessages.byUser({ user: 'mira' })} · 2h`;
+    const details = `prod · ${approvalViewMessages.byUser({ user: 'mira' })}`;
+    assert.ok(rows[1]?.children[0]?.tooltip.includes(`${details} · 2h · ${expiration}`));
     assert.deepEqual(outline(rows), [
       `${identity} | prod-api`,
-      [approvalViewMessages.groupMine(), `105 db-01 | ${details} · ${expiration}`],
-      [approvalViewMessages.groupOthers(), `106 web | ${details} · ${expiration}`],
+      [approvalViewMessages.groupMine(), `105 db-01 | ${details}`],
+      [approvalViewMessages.groupOthers(), `106 web | ${details}`],
       [
         approvalViewMessages.groupApproved(),
-        `107 | ${details} · ${requestStateMessages.approved({ approver: 'tom' })}`,
+        `107 | prod · ${requestStateMessages.approved({ approver: 'tom' })}`,
       ],
       [approvalViewMessages.groupClosed(), `108 db-01 | ${details} · ${requestStateMessages.expired()}`],
     ]);
