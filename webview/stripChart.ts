@@ -22,6 +22,8 @@ const heights: Readonly<Record<Tone, number>> = {
 /** Estimated width of a character. Bars that are too narrow for their label show it on hover and in the table. */
 const charWidthPx = 6.5;
 const minBarWidthPx = 1.5;
+/** Room for the list's scroll bar, which would otherwise cover the most recent states. */
+const scrollbarPx = 16;
 
 /**
  * Draws one strip per subject. It computes pixel positions instead of scaling the SVG, so that labels are not
@@ -45,13 +47,13 @@ export class StripChart extends HTMLElement {
     if (view === null) return;
     // Labels are next to the bars, or above them on narrow pages.
     const isNarrow = this.clientWidth < 520;
-    const width = Math.max(80, this.clientWidth - (isNarrow ? 0 : 180));
+    const width = Math.max(80, this.clientWidth - (isNarrow ? 0 : 180) - scrollbarPx);
     if (!isNew && width === this.#width) return;
     this.#width = width;
     const x = (atMs: number): number =>
       Math.round(((atMs - view.fromMs) / Math.max(1, view.toMs - view.fromMs)) * width * 10) / 10;
     render(
-      html`<ul class="strips ${isNarrow ? 'narrow' : ''}">
+      html`<ul class="strips ${isNarrow ? 'narrow' : ''}" tabindex="0">
           ${repeat(
             view.strips,
             ({ id }) => id,

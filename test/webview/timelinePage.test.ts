@@ -142,6 +142,13 @@ describe('timeline page in a browser', () => {
     );
   });
 
+  it('keeps the event table on the first screen when many guests have events', async () => {
+    await post(Array.from({ length: 50 }, (_, index) => service(500 + index, 30, 'started', 'error')));
+    assert.ok((await shown.page.locator('.strips li').count()) > 50);
+    const row = await shown.page.locator('tbody tr').first().boundingBox();
+    assert.ok(row !== null && row.y + row.height < 800, `the first row is at ${row?.y}`);
+  });
+
   it('draws all healthy states in the color of the legend', async () => {
     await post();
     const colors = await shown.page
