@@ -73,6 +73,11 @@ describe('guest and node operations on a simulated cluster', () => {
     return found;
   };
 
+  it('identifies the guest of a step that is rejected before it starts', async () => {
+    const { status, kind, name } = await operate('migrate', 101, { options: { target: 'missing' } });
+    assert.deepEqual([status, kind, name], ['failed', 'qemu', 'web-1']);
+  });
+
   it('shuts a guest down, and starts it again', async () => {
     const guest = plainGuest();
     const down = await operate('shutdown', guest.vmid, { name: guest.name });
@@ -264,7 +269,7 @@ describe('guest and node operations on a simulated cluster', () => {
       [blocked.reason, blocked.message],
       [
         'guest_running',
-        `${guestStepMessages.containerNotStopped({ vmid: 7002, status: 'running' })} ${changeServiceMessages.nothingChanged()}`,
+        `${guestStepMessages.containerNotStopped({ vmid: 7002, status: 'running' })} ${changeServiceMessages.stepChangedNothing()}`,
       ],
     );
   });
@@ -307,7 +312,7 @@ describe('guest and node operations on a simulated cluster', () => {
       patternSequence(
         /No wake on LAN MAC address defined for 'pve3'/,
         messagePattern(operationStepMessages.hintWakeOnLan),
-        messagePattern(changeServiceMessages.nothingChanged),
+        messagePattern(changeServiceMessages.stepChangedNothing),
       ),
     );
     const found = cluster().nodes.get('pve3');
@@ -321,7 +326,7 @@ describe('guest and node operations on a simulated cluster', () => {
     const unknownNodeResult = await runOf([{ verb: 'reboot_node', node: 'pve9' }]);
     assert.equal(
       unknownNodeResult.results[0]?.message,
-      `${operationStepMessages.subjectGone({ subject: operationStepMessages.nodeLabel({ node: 'pve9' }), cluster: 'lab' })} ${changeServiceMessages.nothingChanged()}`,
+      `${operationStepMessages.subjectGone({ subject: operationStepMessages.nodeLabel({ node: 'pve9' }), cluster: 'lab' })} ${changeServiceMessages.stepChangedNothing()}`,
     );
   });
 

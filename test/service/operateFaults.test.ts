@@ -68,7 +68,7 @@ describe('guest operations under adverse conditions', () => {
       [
         'failed',
         'guest_locked',
-        `${preconditionMessages.guestLocked({ guest: preconditionMessages.guest({ vmid: 251 }), lock: 'backup' })} ${changeServiceMessages.nothingChanged()}`,
+        `${preconditionMessages.guestLocked({ guest: preconditionMessages.guest({ vmid: 251 }), lock: 'backup' })} ${changeServiceMessages.stepChangedNothing()}`,
       ],
     );
     assert.equal(service.guest(251)?.status, 'running');
@@ -80,7 +80,7 @@ describe('guest operations under adverse conditions', () => {
       async () => only({ verb: 'migrate', vmid: 251, options: { target: 'pve2' } }),
       ({ message }) =>
         message ===
-        `${migrationCheckMessages.targetBlocked({ vmid: 251, node: 'pve2', reason: localResourceMessages.nodeOffline({ node: 'pve2' }) })} ${changeServiceMessages.nothingChanged()}`,
+        `${migrationCheckMessages.targetBlocked({ vmid: 251, node: 'pve2', reason: localResourceMessages.nodeOffline({ node: 'pve2' }) })} ${changeServiceMessages.stepChangedNothing()}`,
     );
     assert.equal(service.guest(251)?.status, 'running');
   });
@@ -124,7 +124,7 @@ describe('guest operations under adverse conditions', () => {
     assert.equal(left?.status, 'failed');
     assert.match(
       left?.message ?? '',
-      anyOf(messagePattern(changeServiceMessages.nothingChanged), runningOnPve1),
+      anyOf(messagePattern(changeServiceMessages.stepChangedNothing), runningOnPve1),
     );
     for (const vmid of [4_001, 4_002]) assert.equal(cluster().store.guestNodes.get(vmid), 'pve1');
     // Without quorum, pve1 self-fences. Once quorum returns, it restarts its guests, except locked ones.
@@ -162,7 +162,7 @@ describe('guest operations under adverse conditions', () => {
     const [refused, done] = run.results;
     assert.match(
       refused?.message ?? '',
-      patternSequence(/VM\.PowerMgmt/, messagePattern(changeServiceMessages.nothingChanged)),
+      patternSequence(/VM\.PowerMgmt/, messagePattern(changeServiceMessages.stepChangedNothing)),
     );
     assert.deepEqual(
       [refused?.status, done?.message, run.overall],

@@ -179,7 +179,7 @@ describe('an aggregator that is killed at random moments and restarted', () => {
     if (outcome === null && status === 'failed')
       return (
         actualState === 'before' &&
-        [changeServiceMessages.nothingChanged(), operationStepMessages.notSent()].some((text) =>
+        [changeServiceMessages.stepChangedNothing(), operationStepMessages.notSent()].some((text) =>
           message?.endsWith(text),
         )
       );

@@ -3,6 +3,8 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 /** Texts shared by plans, runs, operations and approval requests. */
 export const changeServiceMessages = defineMessages('changeService', {
   nothingChanged: 'Nothing was changed.',
+  /** For the result of one step, because other steps of its run may have made changes. */
+  stepChangedNothing: 'This step made no changes.',
   nothingToDo: 'Nothing to do.',
   proxmoxError: 'Proxmox reported: {error}.',
   unexpectedError: 'unexpected error',

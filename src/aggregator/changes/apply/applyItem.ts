@@ -146,7 +146,7 @@ async function replan(
     return new ChangeRejectedError(
       409,
       blocker.code,
-      `${blocker.message} ${changeServiceMessages.nothingChanged()}`,
+      `${blocker.message} ${changeServiceMessages.stepChangedNothing()}`,
     );
   const [change] = plan.changes;
   if (change === undefined) throw new Error('A plan must have one change per diff');

@@ -10,9 +10,9 @@ export const applyResultMessages = defineMessages('applyResult', {
   clusterChangedSincePlan:
     '{cluster} has changed since plan {plan} was created. Nothing was changed. Create a new plan.',
   guestChangedSincePlan:
-    'The guest has changed since the plan was created. Nothing was changed. Create a new plan.',
+    'The guest has changed since the plan was created. This step made no changes. Create a new plan.',
   blocked: 'Blocked.',
-  keyRevoked: 'The key that {actor} used to start this run is no longer valid. Nothing was changed.',
+  keyRevoked: 'The key that {actor} used to start this run is no longer valid. This step made no changes.',
 
   created: 'Created.',
   createdWithWarnings: 'Created with {count} {count:warning|warnings}. See the task log.',
@@ -34,7 +34,7 @@ export const applyResultMessages = defineMessages('applyResult', {
   changed: 'Changed {keys}.',
   pendingRestart: '{keys} will take effect the next time the guest starts.',
   notChanged: 'Not changed: {keys}.',
-  updateFailed: 'Proxmox reported: {error}. Nothing was changed.',
+  updateFailed: 'Proxmox reported: {error}. This step made no changes.',
   changeNotVisible:
     'Proxmox accepted the change to {keys}, but the configuration does not reflect it. Another user may have reverted it. Create a new plan.',
   diskResized: 'Resized {disk} to {size}.',

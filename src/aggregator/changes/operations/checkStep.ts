@@ -50,6 +50,8 @@ export interface StepRejection {
   readonly status: 'failed' | 'skipped';
   readonly reason: string;
   readonly message: string;
+  /** The subject, if it was read before the step was rejected. */
+  readonly rejectedSubject?: Subject;
 }
 
 /** Checks every precondition of a step against the live cluster, and returns its subject if the step may be sent. */
@@ -98,7 +100,12 @@ export async function checkStep(
         operationStepMessages.confirmIdentity(),
       );
     if (options !== undefined && (await operation.isInDesiredState(subject, options, api, null)))
-      return { ...noOpResult(operation, subject, options), status: 'skipped', reason: 'already_so' };
+      return {
+        ...noOpResult(operation, subject, options),
+        status: 'skipped',
+        reason: 'already_so',
+        rejectedSubject: subject,
+      };
     const guardedStep: GuardedStep = { verb: step.name, vmid: subject.vmid, node: subject.node, options };
     const blocker =
       (await commonBlocker(step, subject, membership, api, probe)) ??
@@ -107,7 +114,7 @@ export async function checkStep(
         : ((await operation.blocker(subject, options, api, cluster.users)) ??
           (await withStoreRetry(async () => conflictBlocker?.(cluster.key, guardedStep))) ??
           null));
-    return blocker === null ? { subject } : rejectStep(blocker.code, blocker.message);
+    return blocker === null ? { subject } : { ...rejectStep(blocker.code, blocker.message), rejectedSubject: subject };
   } catch (error) {
     if (error instanceof NodeOfflineError)
       return rejectStep(
@@ -167,7 +174,7 @@ async function commonBlocker(
 function rejectStep(reason: string, cause: string, nextStep?: string): StepRejection {
   const message = [
     cause,
-    changeServiceMessages.nothingChanged(),
+    changeServiceMessages.stepChangedNothing(),
     ...(nextStep === undefined ? [] : [nextStep]),
   ].join(' ');
   return { status: 'failed', reason, message };

@@ -148,7 +148,7 @@ export class OperateService {
           clock,
           'failed',
           'key_revoked',
-          `${operationStepMessages.keyRevoked({ actor: name })} ${changeServiceMessages.nothingChanged()}`,
+          `${operationStepMessages.keyRevoked({ actor: name })} ${changeServiceMessages.stepChangedNothing()}`,
         );
       },
     );

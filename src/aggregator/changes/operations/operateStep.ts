@@ -39,8 +39,11 @@ export async function executeOperationStep(
   const { clock } = options;
   const started: RunItemRecord = { ...queued, status: 'running', started_at_ms: clock.now() };
   const checked = await checkStep(step, options);
-  if (!('subject' in checked))
-    return finishItem(started, clock, checked.status, checked.reason, checked.message);
+  if (!('subject' in checked)) {
+    const { rejectedSubject: subject, status, reason, message } = checked;
+    const guest = subject?.kind == null ? {} : { kind: subject.kind, name: subject.name };
+    return finishItem({ ...started, ...guest }, clock, status, reason, message);
+  }
   const { subject } = checked;
   const { kind, vmid, node, name } = subject;
   // Checking may have taken longer than the lease.
@@ -80,7 +83,7 @@ async function send(
       call = await operation.call(subject, options, { api: cluster.api, reserveVmid });
     } catch (error) {
       if (!(error instanceof HttpFailure)) throw error;
-      return rejectedResult(`${formatProxmoxError(error.message)} ${changeServiceMessages.nothingChanged()}`);
+      return rejectedResult(`${formatProxmoxError(error.message)} ${changeServiceMessages.stepChangedNothing()}`);
     }
     const job = new OperationJob({
       ...{ operation, options, subject, clock, context },

@@ -88,7 +88,7 @@ function withMigrationLock(
       const hasSameTarget = drainNode !== null || migrationTargetOf(holder) === migrationTargetOf(item);
       return canContinue && hasSameTarget
         ? failItem(item, clock, otherRunReason, migrationCheckMessages.otherRunMigrating({ vmid }))
-        : failItem(item, clock, code, `${message} ${changeServiceMessages.nothingChanged()}`);
+        : failItem(item, clock, code, `${message} ${changeServiceMessages.stepChangedNothing()}`);
     }
     const result = await executeItem(item, control);
     await control.withStoreRetry(() => claims.releaseMigration(item));
@@ -106,7 +106,7 @@ function skipIfLeftNode(node: string, { cluster, clock, executeStep }: Operation
         item,
         clock,
         'cluster_unreachable',
-        `${changeServiceMessages.clusterUnreadable({ cluster: cluster.key, error: guest.message })} ${changeServiceMessages.nothingChanged()}`,
+        `${changeServiceMessages.clusterUnreadable({ cluster: cluster.key, error: guest.message })} ${changeServiceMessages.stepChangedNothing()}`,
       );
     if (guest === null || guest.node === null || guest.node === node) return executeStep(item, control);
     const found = { ...item, kind: guest.type, node: guest.node, started_at_ms: clock.now() };

@@ -95,7 +95,7 @@ export class OperationJob<Target extends Subject, Options> implements TaskJob<Ch
     const { api } = context.cluster;
     if (call.state === 'refused') {
       const result = rejectedResult(
-        `${formatProxmoxError(call.message)} ${changeServiceMessages.nothingChanged()}`,
+        `${formatProxmoxError(call.message)} ${changeServiceMessages.stepChangedNothing()}`,
       );
       if (!mayHaveStartedTask(call.failure)) return result;
       // Another user may have done the same a moment earlier. If that cannot be checked, report the rejection.

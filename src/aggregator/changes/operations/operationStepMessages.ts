@@ -32,7 +32,7 @@ export const operationStepMessages = defineMessages('operationStep', {
   canceled: 'Canceled.',
   incomplete: 'Proxmox reported success, but the operation is incomplete.',
   responseLost: 'No response was received ({error}), and Proxmox has no record of the request.',
-  notSent: 'The aggregator stopped before Proxmox received this step. Nothing was changed.',
+  notSent: 'The aggregator stopped before Proxmox received this step. The step made no changes.',
   resultUnknown: 'The result of this operation is unknown.',
   cause: 'Cause: {reason}.',
   noEffectYet: 'Proxmox accepted the request {seconds}s ago, but it has had no effect yet.',

@@ -120,7 +120,7 @@ describe('an HA operation whose response is lost', () => {
     const [state] = (await resultsWith(rejected, false)) ?? [];
     assert.deepEqual(state, [
       'failed',
-      `${changeServiceMessages.proxmoxError({ error: 'Permission check failed (/, Sys.Console)' })} ${changeServiceMessages.nothingChanged()}`,
+      `${changeServiceMessages.proxmoxError({ error: 'Permission check failed (/, Sys.Console)' })} ${changeServiceMessages.stepChangedNothing()}`,
     ]);
   });
 
