@@ -114,7 +114,9 @@ export async function checkStep(
         : ((await operation.blocker(subject, options, api, cluster.users)) ??
           (await withStoreRetry(async () => conflictBlocker?.(cluster.key, guardedStep))) ??
           null));
-    return blocker === null ? { subject } : { ...rejectStep(blocker.code, blocker.message), rejectedSubject: subject };
+    return blocker === null
+      ? { subject }
+      : { ...rejectStep(blocker.code, blocker.message), rejectedSubject: subject };
   } catch (error) {
     if (error instanceof NodeOfflineError)
       return rejectStep(

@@ -83,7 +83,9 @@ async function send(
       call = await operation.call(subject, options, { api: cluster.api, reserveVmid });
     } catch (error) {
       if (!(error instanceof HttpFailure)) throw error;
-      return rejectedResult(`${formatProxmoxError(error.message)} ${changeServiceMessages.stepChangedNothing()}`);
+      return rejectedResult(
+        `${formatProxmoxError(error.message)} ${changeServiceMessages.stepChangedNothing()}`,
+      );
     }
     const job = new OperationJob({
       ...{ operation, options, subject, clock, context },
