@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { rollingPreviewSchema } from '../../../src/contract/rolling/rollingPreview.ts';
 import { type RollingUpdate, rollingUpdateSchema } from '../../../src/contract/rolling/rollingUpdate.ts';
-import { listNodes } from '../support/clusterState.ts';
+import { isLrmActive, listNodes } from '../support/clusterState.ts';
 import type { Guest } from '../support/guest.ts';
 import type { AcceptanceTests, Lab } from '../support/lab.ts';
 
@@ -42,6 +42,7 @@ function defineTests(lab: Lab): void {
     guests.push(haVm, vm, await lab.createContainer(drainNode));
     await Promise.all(guests.map((guest) => guest.ensure('running')));
     await haVm.ensureHa('started');
+    await pve.until(`the LRM of ${drainNode} to become active`, () => isLrmActive(pve, drainNode));
     await Promise.all(guests.map((guest) => guest.waitForBoot(settings.bootSeconds)));
     const homes = await Promise.all(guests.map((guest) => guest.state()));
 

@@ -58,6 +58,12 @@ export async function haServices(pve: Proxmox): Promise<Partial<Record<string, H
   return status.manager_status?.service_status ?? {};
 }
 
+/** Whether the local resource manager of a node has acquired its lock, which it does for its first HA resource. */
+export async function isLrmActive(pve: Proxmox, node: string): Promise<boolean> {
+  const rows = await pve.get<{ id: string; status?: string }[]>('/cluster/ha/status/current');
+  return rows.some(({ id, status }) => id === `lrm:${node}` && status?.includes('(active') === true);
+}
+
 /** Returns `armed`, `standby`, `disarming` or `disarmed`; `undefined` on versions that cannot disarm HA. */
 export async function haArmedState(pve: Proxmox): Promise<string | undefined> {
   const rows = await pve.get<{ type: string; 'armed-state'?: string }[]>('/cluster/ha/status/current');

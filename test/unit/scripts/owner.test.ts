@@ -32,15 +32,21 @@ describe('owner of a lock or data folder', () => {
 
   it('has its leftover processes killed by the next lock holder', async () => {
     const marker = nestedMarker();
-    const left = spawn(process.execPath, ['-e', 'setInterval(() => {}, 1000)'], {
+    const left = spawn(process.execPath, ['-e', 'console.log(); setInterval(() => {}, 1000)'], {
       env: { ...process.env, [markerName]: marker },
-      stdio: 'ignore',
+      stdio: ['ignore', 'pipe', 'ignore'],
     });
     const ended = once(left, 'exit');
+    // The environment of a new process is not readable until the kernel has finished loading the program.
+    await once(left.stdout, 'data');
     const lockDir = path.join(cacheDir, 'owner-test.lock');
     mkdirSync(lockDir, { recursive: true });
     writeFileSync(path.join(lockDir, 'owner'), JSON.stringify({ pid: process.pid, start: '1', marker }));
-    await withLock('owner-test', () => assert.deepEqual(findMarkedProcesses(marker), []));
+    try {
+      await withLock('owner-test', () => assert.deepEqual(findMarkedProcesses(marker), []));
+    } finally {
+      left.kill();
+    }
     await ended;
     assert.equal(existsSync(lockDir), false);
   });
