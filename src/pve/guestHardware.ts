@@ -90,11 +90,17 @@ export function parseGuestHardware(kind: 'qemu' | 'lxc', config: unknown): Guest
     osType: values.get('ostype') ?? null,
     startsOnBoot: values.get('onboot') === '1',
     notes: values.get('description') ?? null,
-    hasAgent: kind === 'qemu' && /^(?:1|enabled=1)(?:,|$)/.test(values.get('agent') ?? ''),
+    hasAgent: kind === 'qemu' && isAgentEnabled(values.get('agent') ?? ''),
     isUnprivileged: values.get('unprivileged') === '1',
     searchDomain: values.get('searchdomain') ?? null,
     cloudInit: cloudInitOf(values),
   };
+}
+
+/** `enabled` is the default key of the `agent` property string, and can appear at any position. */
+function isAgentEnabled(agent: string): boolean {
+  const { head, pairs } = parsePropertyString(agent);
+  return /^(?:1|on|yes|true)$/i.test(pairs.get('enabled') ?? head ?? '');
 }
 
 function cloudInitOf(values: ReadonlyMap<string, string>): GuestHardware['cloudInit'] {

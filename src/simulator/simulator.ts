@@ -58,7 +58,7 @@ export interface SimulatorOptions {
   /** The delay of 401 responses. Defaults to 3000, like pveproxy. */
   readonly unauthorizedDelayMs?: number;
   readonly seed?: number;
-  /** Divides every simulated delay: fencing takes 60s / speed. */
+  /** Divides the duration of tasks and HA timers: fencing takes 60s / speed. */
   readonly speed?: number;
   /** Removes the clusters' deliberate faults, such as an invalid HA rule and backup warnings. */
   readonly healthy?: boolean;

@@ -233,7 +233,7 @@ function shutDown(context: WriteContext, guest: SimGuest, action: 'shutdown' | '
 
 /** Whether a VM reacts to a shutdown request, through its agent or ACPI. */
 function handlesShutdown({ config }: SimGuest): boolean {
-  return config.get('acpi') !== '0' || /^(?:1|enabled=1)/.test(config.get('agent') ?? '');
+  return config.get('acpi') !== '0' || /(?:^|,)(?:enabled=)?1(?:,|$)/.test(config.get('agent') ?? '');
 }
 
 function startPowerTask(

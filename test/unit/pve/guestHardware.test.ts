@@ -56,6 +56,14 @@ describe('guest hardware parsing', () => {
     assert.equal(parts?.hostName, null);
   });
 
+  it('finds the agent setting at any position of its property string', () => {
+    const hasAgent = (agent: string) => parseGuestHardware('qemu', { digest: 'x', agent })?.hasAgent;
+    for (const agent of ['1', '1,type=isa', 'fstrim_cloned_disks=1,enabled=1', 'type=isa,1'])
+      assert.equal(hasAgent(agent), true, agent);
+    for (const agent of ['0', '0,fstrim_cloned_disks=1', 'fstrim_cloned_disks=1,enabled=0'])
+      assert.equal(hasAgent(agent), false, agent);
+  });
+
   it("reads a container's disks and uses its internal interface names", () => {
     const parts = parseGuestHardware('lxc', {
       digest: 'x',
