@@ -18,7 +18,7 @@ export interface StoredAcknowledgement extends Acknowledgement {
   readonly isEndedByServer?: boolean;
 }
 
-/** Stored acknowledgements expire after 30 days. */
+/** Stored acknowledgements are dropped after 30 days, unless they have a later expiry time. */
 const retentionMs = 30 * 24 * 3_600_000;
 
 /** An acknowledgement stored on a server for an alarm that has ended. */
@@ -93,7 +93,10 @@ export class Acknowledgements {
   /** Restores saved acknowledgements, skipping invalid and expired entries. */
   restore(saved: unknown, nowMs: number): void {
     for (const entry of Array.isArray(saved) ? saved : [])
-      if (isStoredAcknowledgement(entry) && nowMs - entry.atMs < retentionMs)
+      if (
+        isStoredAcknowledgement(entry) &&
+        nowMs < Math.max(entry.atMs + retentionMs, entry.expiresAtMs ?? 0)
+      )
         // Earlier versions did not store these fields.
         this.#local.set(entry.alarmId, { comment: null, expiresAtMs: null, severity: null, ...entry });
     this.#changed.fire();
@@ -116,7 +119,8 @@ function covers(acknowledgement: StoredAcknowledgement, alarm: Alarm): boolean {
 
 function isStoredAcknowledgement(
   value: unknown,
-): value is Pick<StoredAcknowledgement, 'alarmId' | 'by' | 'atMs' | 'guests'> {
+): value is Pick<StoredAcknowledgement, 'alarmId' | 'by' | 'atMs' | 'guests'> &
+  Partial<StoredAcknowledgement> {
   const { alarmId, by, atMs, guests } = (value ?? {}) as Partial<
     Record<keyof StoredAcknowledgement, unknown>
   >;

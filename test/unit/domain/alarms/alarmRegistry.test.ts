@@ -148,6 +148,20 @@ describe('an acknowledgement', () => {
     again.close();
   });
 
+  it('is restored after more than 30 days only if it expires later', async () => {
+    const fixture = await lose();
+    const { acknowledgements } = fixture.model.alarms;
+    const [saved] = fixture.kept[0] ?? [];
+    assert.ok(saved);
+    const dayMs = 86_400_000;
+    acknowledgements.remove(saved.alarmId);
+    acknowledgements.restore([saved], saved.atMs + 31 * dayMs);
+    assert.equal(fixture.by(), null);
+    acknowledgements.restore([{ ...saved, expiresAtMs: saved.atMs + 60 * dayMs }], saved.atMs + 31 * dayMs);
+    assert.equal(fixture.by(), 'mira');
+    fixture.close();
+  });
+
   it('from another user of the server applies until more guests are affected or the alarm ends', async () => {
     const fixture = await openAlarmFixture();
     const ended: unknown[] = [];
