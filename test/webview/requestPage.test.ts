@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { requestComparisonSchema } from '../../src/contract/intent/approvalRequest.ts';
-import { type RequestPageInput, requestContent } from '../../src/ui/approvals/requestPage.ts';
+import { type RequestPageInput, requestContent } from '../../src/ui/approvals/requestContent.ts';
 import { requestPageMessages } from '../../src/ui/approvals/requestPageMessages.ts';
 import { destroyRequestMessages } from '../../src/ui/changes/destroyRequestMessages.ts';
 import { messagePattern } from '../support/messagePattern.ts';

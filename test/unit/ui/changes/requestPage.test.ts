@@ -13,7 +13,7 @@ import {
   approveConfirmation,
   executeConfirmation,
 } from '../../../../src/ui/approvals/requestConfirmations.ts';
-import { type RequestPageInput, requestContent } from '../../../../src/ui/approvals/requestPage.ts';
+import { type RequestPageInput, requestContent } from '../../../../src/ui/approvals/requestContent.ts';
 import { requestPageMessages } from '../../../../src/ui/approvals/requestPageMessages.ts';
 import { permissionFor } from '../../../../src/ui/changes/approvalRequestStates.ts';
 import { changeTextMessages } from '../../../../src/ui/changes/changeTextMessages.ts';

@@ -1,0 +1,307 @@
+import { plainText } from '../../base/text.ts';
+import type { ActionPermission, ApprovalRequest } from '../../contract/intent/approvalRequest.ts';
+import type { Me } from '../../contract/intent/identity.ts';
+import type { Line, PageHead } from '../../contract/page.ts';
+import type { ActionButton } from '../../contract/panels.ts';
+import type { StateView } from '../../contract/stateView.ts';
+import { stateMessages } from '../../domain/states/stateMessages.ts';
+import { notReportedState, stateView } from '../../domain/states/states.ts';
+import { actorName } from '../../domain/text/actorName.ts';
+import { nameText } from '../../domain/text/labels.ts';
+import { operationButton } from '../../domain/text/operationButtons.ts';
+import { approvalRequestState, permissionFor } from '../changes/approvalRequestStates.ts';
+import { actionMessagesOf } from '../changes/requestActions.ts';
+import { requestGuestLabel } from '../changes/requestGuestLabel.ts';
+import { runStateMessages } from '../changes/runStateMessages.ts';
+import {
+  bannerBlock,
+  buttons,
+  columns,
+  explainedState,
+  lines,
+  pageButton,
+  section,
+  text,
+  verdictBanner,
+} from '../pages/blocks.ts';
+import type { PageContent } from '../pages/pageController.ts';
+import { approvalViewMessages } from './approvalViewMessages.ts';
+import { requestBanners } from './requestBanners.ts';
+import { type ComparisonResult, comparisonSection } from './requestComparison.ts';
+import { requestedByText } from './requestConfirmations.ts';
+import { dataLossLines, haImpactLines, sideEffectLines } from './requestImpact.ts';
+import { requestPageMessages } from './requestPageMessages.ts';
+import { verdictBanners } from './requestVerdict.ts';
+
+/** The content of an approval request's page: its impact, changes to the guest, history and available actions. */
+
+export interface RequestPageInput {
+  readonly requestId: number;
+  /** `null` until the request is loaded. */
+  readonly request: ApprovalRequest | null;
+  readonly comparison: ComparisonResult;
+  readonly me: Me | null;
+  /** The error of the latest poll. */
+  readonly failure: string | null;
+  /** Add this to a server time to get the local time. */
+  readonly clockOffsetMs: number;
+  readonly nowMs: number;
+  /** The guest, if it still exists. */
+  readonly guest?: {
+    readonly id: string;
+    readonly haComment: string | null;
+    readonly backupDisabledReason: string | null;
+  };
+  /** The guest's record ID if it is running. A guest must be stopped before it is destroyed or overwritten. */
+  readonly runningGuest?: string | null;
+  /** The guest's node if it is offline. */
+  readonly offlineNode?: string | null;
+  /** Links to the cluster and the guest, as far as they exist. */
+  readonly breadcrumb?: PageHead['breadcrumb'];
+}
+
+/** Builds the content of a request's page. */
+export function requestContent(input: RequestPageInput): PageContent {
+  const { requestId, request, comparison, failure } = input;
+  const title = actionMessagesOf(request ?? { action: 'unknown' }).title({ id: requestId });
+  const header = { tab: title, title, buttons: [] };
+  if (request === null)
+    return {
+      ...header,
+      subtitle: '',
+      state: [{ state: notReportedState(failure ?? requestPageMessages.notLoaded()) }],
+      banners: [],
+      summary: '',
+      blocks: [
+        failure === null
+          ? { id: 'loading', ...text([{ quiet: requestPageMessages.loading() }]) }
+          : bannerBlock(
+              verdictBanner(
+                'verdict',
+                { tone: 'warn', icon: 'warning' },
+                requestPageMessages.loadFailed(),
+                failure,
+              ),
+            ),
+      ],
+    };
+  const state = approvalRequestState(request);
+  const serverNowMs = input.nowMs - input.clockOffsetMs;
+  return {
+    ...header,
+    breadcrumb: input.breadcrumb ?? [],
+    subtitle:
+      request.node === null
+        ? requestGuestLabel(request)
+        : `${requestGuestLabel(request)}/${plainText(request.node, 60)}`,
+    state: [{ state }],
+    banners: requestBanners(request, comparison, failure, isOpen(request) ? input.offlineNode : null),
+    summary: state.label,
+    blocks: [
+      ...verdictBanners(request, comparison, serverNowMs, input.guest?.haComment ?? null).map(bannerBlock),
+      { id: 'requested', ...text(requestLine(request, serverNowMs, input.clockOffsetMs)) },
+      {
+        id: 'buttons',
+        ...buttons(
+          backUpButton(input),
+          ...decisionButtons(request, comparison, input.offlineNode ?? null),
+          shutDownButton(input),
+        ),
+      },
+      columns(
+        'details',
+        section(
+          'lost',
+          lossTitle(request),
+          lines([...dataLossLines(request, serverNowMs), ...sideEffectLines(comparison)]),
+        ),
+        ...(request.action === 'destroy'
+          ? [section('ha', haTitle(request), lines(haImpactLines(request)))]
+          : []),
+        comparisonSection(comparison, request),
+        section(
+          'history',
+          requestPageMessages.historyTitle(),
+          lines(historyLines(request, input.clockOffsetMs), true),
+        ),
+        section(
+          'fourEyes',
+          requestPageMessages.fourEyesTitle(),
+          explainedState(twoPersonRuleState(input.me)),
+          request.upid === null ? null : text([`${requestPageMessages.task()} `, { code: request.upid }]),
+          request.upid === null
+            ? null
+            : buttons(pageButton('openTaskLog', runStateMessages.openTaskLog()), {
+                label: requestPageMessages.copyTaskId(),
+                action: { kind: 'copy', text: request.upid },
+              }),
+        ),
+      ),
+    ],
+  };
+}
+
+/** Whether a request can still be approved or executed. */
+export function isOpen(request: ApprovalRequest | null): boolean {
+  return request?.state === 'pending' || request?.state === 'approved';
+}
+
+/** The impact is recorded with the request, in the future tense. */
+function haTitle({ state }: ApprovalRequest): string {
+  return state === 'pending' || state === 'approved'
+    ? requestPageMessages.haTitle()
+    : requestPageMessages.haTitleAtRequest();
+}
+
+function lossTitle({ state, outcome }: ApprovalRequest): string {
+  if (state === 'succeeded' || outcome === 'partly_done') return requestPageMessages.lostTitle();
+  return state === 'failed'
+    ? requestPageMessages.possiblyLostTitle()
+    : requestPageMessages.wouldBeLostTitle();
+}
+
+/** Returns the line with the requester, the reason and a countdown to the expiration. */
+function requestLine(request: ApprovalRequest, serverNowMs: number, clockOffsetMs: number): Line {
+  const { expires_at: expiresAtS, state } = request;
+  const reason =
+    request.reason === null
+      ? requestPageMessages.noReason()
+      : approvalViewMessages.quotedReason({ reason: plainText(request.reason, 255) });
+  const summary = `${requestedByText(request, serverNowMs)} ${reason}`;
+  if (expiresAtS === null || (state !== 'pending' && state !== 'approved')) return summary;
+  const deadline =
+    state === 'pending' ? requestPageMessages.approvalDeadline() : requestPageMessages.executionDeadline();
+  return [`${summary} `, { quiet: `${deadline} ` }, { untilMs: expiresAtS * 1000 + clockOffsetMs }];
+}
+
+/**
+ * Returns the buttons for a request. Those that the user may not use, or that the server would refuse, are disabled
+ * with the reason. Approve is the primary button only once a backup has been found.
+ */
+function decisionButtons(
+  request: ApprovalRequest,
+  comparison: ComparisonResult,
+  offlineNode: string | null,
+): (ActionButton | null)[] {
+  const isPending = request.state === 'pending';
+  const offlineReason = offlineNode && requestPageMessages.nodeOffline({ node: nameText(offlineNode) });
+  const button = (
+    name: 'approve' | 'reject' | 'execute',
+    label: string,
+    obstacle: string | null,
+  ): ActionButton => {
+    const denial = disabledReason(permissionFor(request, name));
+    // A banner describes the obstacle.
+    return { ...pageButton(name, label, denial ?? obstacle), isReasonShown: denial === null };
+  };
+  const approve = button(
+    'approve',
+    requestPageMessages.approve(),
+    offlineReason ?? approvalObstacle(comparison),
+  );
+  const execute = button(
+    'execute',
+    `${actionMessagesOf(request).command({ guest: requestGuestLabel(request) })}…`,
+    offlineReason,
+  );
+  return [
+    isPending
+      ? { ...approve, isPrimary: backupStateOf(comparison) === 'found' && approve.disabledReason == null }
+      : null,
+    isOpen(request) ? button('reject', requestPageMessages.reject(), null) : null,
+    {
+      ...pageButton('compare', requestPageMessages.compare(), offlineReason),
+      isReasonShown: isOpen(request),
+    },
+    isOpen(request)
+      ? // The verdict already says that a pending request is waiting for approval.
+        { ...execute, isDanger: true, ...(isPending ? { isReasonShown: true } : {}) }
+      : null,
+  ];
+}
+
+/** Returns why the server would refuse an approval, according to the latest comparison with the guest. */
+function approvalObstacle(result: ComparisonResult): string | null {
+  if (result.kind !== 'read') return null;
+  const { live, material } = result.comparison;
+  if (live === 'unknown') return requestPageMessages.guestUnreadable();
+  if (live === 'gone') return requestPageMessages.guestDeleted();
+  if (live === 'replaced') return requestPageMessages.vmidReused();
+  return live === 'changed' && material === true ? requestPageMessages.guestChanged() : null;
+}
+
+/** Offers the safe way forward for a guest without a backup. */
+function backUpButton({ request, comparison, guest }: RequestPageInput): ActionButton | null {
+  if (!isOpen(request) || guest === undefined || backupStateOf(comparison) !== 'none_visible') return null;
+  return {
+    ...operationButton('backup', [guest.id], guest.backupDisabledReason),
+    label: requestPageMessages.backUpFirst(),
+    isPrimary: guest.backupDisabledReason === null,
+  };
+}
+
+function backupStateOf(result: ComparisonResult) {
+  return result.kind === 'read' ? result.comparison.last_backup?.state : undefined;
+}
+
+function shutDownButton({ request, runningGuest }: RequestPageInput): ActionButton | null {
+  return isOpen(request) &&
+    (request?.action === 'destroy' || request?.action === 'restore') &&
+    runningGuest != null
+    ? operationButton('shutdown', [runningGuest])
+    : null;
+}
+
+function disabledReason(permission: ActionPermission | undefined): string | null {
+  if (permission === undefined) return requestPageMessages.permissionNotReported();
+  return permission.allowed ? null : plainText(permission.message ?? requestPageMessages.notAllowed(), 200);
+}
+
+function twoPersonRuleState(me: Me | null): StateView {
+  if (me === null) return notReportedState(requestPageMessages.identityNotReported());
+  const user = actorName(me.actor);
+  const identity = me.permissions.includes('authorize_deletion_request')
+    ? requestPageMessages.youCanApprove({ user })
+    : requestPageMessages.youCannotApprove({ user });
+  if (!me.four_eyes)
+    return stateView(
+      approvalViewMessages.fourEyesNotEnforced,
+      'warn',
+      'unverified',
+      `${approvalViewMessages.fourEyesNotEnforcedExplanation()} ${identity}`,
+    );
+  if (me.self_approval_allowed === true)
+    return stateView(
+      requestPageMessages.selfApprovalAllowed,
+      'warn',
+      'unverified',
+      `${approvalViewMessages.selfApprovalExplanation()} ${identity}`,
+    );
+  return stateView(approvalViewMessages.fourEyesEnforced, 'neutral', 'shield', identity);
+}
+
+const stepLabels: Readonly<Record<Exclude<ApprovalRequest['state'], 'succeeded'>, () => string>> = {
+  pending: requestPageMessages.stepRequested,
+  approved: requestPageMessages.stepApproved,
+  rejected: requestPageMessages.stepRejected,
+  executing: requestPageMessages.stepExecuting,
+  failed: requestPageMessages.stepFailed,
+  unknown: stateMessages.notReported,
+};
+
+/** Names the creator of the user's API key if that is a different user, because the creator could have used the key. */
+function describeStepActor(step: string, actor: string | null, keyCreator: string | null): string {
+  if (actor === null) return step;
+  const user = actorName(actor);
+  return keyCreator === null || keyCreator === actor
+    ? requestPageMessages.stepByUser({ step, user })
+    : requestPageMessages.stepByUserWithKey({ step, user, creator: actorName(keyCreator) });
+}
+
+function historyLines(request: ApprovalRequest, clockOffsetMs: number): Line[] {
+  return request.history.map(({ at, to_state: state, actor, key_made_by: keyCreator, note }) => {
+    const label = state === 'succeeded' ? actionMessagesOf(request).succeeded() : stepLabels[state]();
+    const step = `${describeStepActor(label, actor, keyCreator)}${note === null ? '' : `: ${plainText(note, 255)}`}`;
+    return at === null ? step : [{ atMs: at * 1000 + clockOffsetMs }, ` ${step}`];
+  });
+}
