@@ -32,7 +32,7 @@ export const guestColumns: readonly GuestColumn[] = [
   {
     id: 'name',
     title: commonMessages.guest(),
-    widthEm: 10.9,
+    widthEm: 10.6,
     cell: cells.nameCell,
     sortKey: (row) => row.nameKey,
   },
@@ -56,7 +56,7 @@ export const guestColumns: readonly GuestColumn[] = [
   {
     id: 'status',
     title: messages.status(),
-    widthEm: 8.6,
+    widthEm: 9.4,
     cell: cells.statusCell,
     sortKey: (row) => stateKey(row.state),
   },
@@ -86,18 +86,18 @@ export const guestColumns: readonly GuestColumn[] = [
     sortKey: (row) => row.addresses?.sortKey ?? null,
     needs: 'addresses',
   },
-  { id: 'tags', title: messages.tags(), widthEm: 5.8, cell: cells.tagsCell, sortKey: (row) => row.tagsKey },
+  { id: 'tags', title: messages.tags(), widthEm: 5.1, cell: cells.tagsCell, sortKey: (row) => row.tagsKey },
   {
     id: 'ha',
     title: messages.ha(),
-    widthEm: 6.8,
+    widthEm: 7.2,
     cell: cells.haCell,
     sortKey: ({ guest, haState }) => (guest.haManaged === 'notManaged' ? null : stateKey(haState)),
   },
   {
     id: 'backup',
     title: messages.lastBackup(),
-    widthEm: 7.6,
+    widthEm: 7.4,
     cell: cells.backupCell,
     sortKey: ({ backupSummary }) =>
       backupSummary?.backup === 'none' ? 0 : (backupSummary?.lastBackupMs ?? null),
