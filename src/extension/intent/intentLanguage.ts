@@ -167,7 +167,7 @@ function codeLenses(document: vscode.TextDocument, { uri, session }: IntentDocum
   if (session.plan !== null)
     lenses.push(
       lens(
-        `${page.header.freshness.label} · ${page.counts}`,
+        blocker === undefined ? `${page.header.freshness.label} · ${page.counts}` : page.counts,
         'proxbox.intent.showPlan',
         intentCommandMessages.openPlanTooltip(),
       ),

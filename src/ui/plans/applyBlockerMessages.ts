@@ -16,7 +16,7 @@ export const applyBlockerMessages = defineMessages('applyBlocker', {
   noQuorum: 'No quorum',
   noQuorumText: 'The cluster has no quorum. No changes were made. Plan again once quorum is restored.',
   noQuorumWithVotesText:
-    'The cluster has no quorum ({votes}). No changes were made. Plan again once quorum is restored.',
+    'The cluster has no quorum (votes: {votes}). No changes were made. Plan again once quorum is restored.',
   writesDisabled: 'Read-only',
   notConnected: 'Cluster not connected',
   notConnectedText: 'The extension is not connected to this cluster. No changes were made.',

@@ -13,6 +13,8 @@ export const recordedStateMessages = defineMessages('recordedState', {
   removedFromHa: 'Removed from HA',
   removedFromHaExplanation: 'The HA resource was removed. The guest may still exist.',
   removed: 'Removed',
+  guestRemoved: 'No longer listed',
+  guestRemovedExplanation: 'The guest was deleted, or the API token lost the VM.Audit privilege for it.',
   removedExplanation: 'The object no longer exists.',
   requested: 'Requested: {state}',
   requestedExplanation: 'The configured state, which may differ from the actual state.',

@@ -66,6 +66,14 @@ function downWithNodeState(node: string | null): StateView {
 }
 
 function removedState(kind: FleetEventKind | 'unknown'): StateView {
+  // Proxmox omits guests that the token may not see, so a deletion cannot be distinguished from a lost privilege.
+  if (kind === 'guest')
+    return stateView(
+      recordedStateMessages.guestRemoved,
+      'off',
+      'circle-slash',
+      recordedStateMessages.guestRemovedExplanation(),
+    );
   return kind === 'service'
     ? stateView(
         recordedStateMessages.removedFromHa,

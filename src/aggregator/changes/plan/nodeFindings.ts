@@ -19,7 +19,11 @@ export function nodeFindings(facts: ClusterFacts, node: string, isCreation: bool
     return [blocked('node_unknown', planFindingMessages.nodeUnknown({ node, available: names }), 'node')];
   }
   if (found.online === false) {
-    const format = isCreation ? planFindingMessages.targetOffline : planFindingMessages.nodeOffline;
+    // Without quorum, another node would not help.
+    const format =
+      isCreation && facts.quorate === true
+        ? planFindingMessages.targetOffline
+        : planFindingMessages.nodeOffline;
     return [blocked('node_offline', format({ node }), 'node')];
   }
   if (found.online === null)
