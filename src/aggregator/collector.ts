@@ -61,7 +61,7 @@ export interface ClusterReader {
   timing(list: ClusterList): ListTiming;
 }
 
-/** Timing statistics for a list, which show callers how long a cluster is worth waiting for. */
+/** Timing statistics for a list, which callers use to decide how long to wait for a cluster. */
 export interface ListTiming {
   /** The typical response time, ignoring outliers. `null` before the first response. */
   readonly typicalMs: number | null;
@@ -100,7 +100,7 @@ export interface FleetCollector extends Disposable {
   ensureFresh(maxAgeMs: number, waitMs: number, clusterKey?: string): Promise<void>;
   /**
    * Reads the local resources of these guests if they are missing or stale, and waits for up to `waitMs`. Guests that
-   * cannot be read stay unknown. Also reads Ceph, and the guests that may freeze without `lostNodes`.
+   * cannot be read stay unknown. Also reads Ceph, and the guests that may freeze if `lostNodes` go down.
    */
   ensureLocalResources(
     clusterKey: string,
@@ -110,9 +110,9 @@ export interface FleetCollector extends Disposable {
   ): Promise<void>;
   /** Processes a cluster's task list. Guest configurations that these tasks changed are read again. */
   recordTasks(clusterKey: string, result: ListResult): void;
-  /** Stores acknowledgements, silences and marks in a cluster's record. */
+  /** Stores acknowledgements, silences and intentionally-off marks in a cluster's record. */
   setSuppressions(clusterKey: string, suppressions: Suppressions): void;
-  /** Stores the rolling update that needs a user in a cluster's record, or removes it. */
+  /** Stores a stopped rolling update, which needs the user's attention, in a cluster's record, or removes it. */
   setStoppedRollingUpdate(clusterKey: string, run: Cluster['stoppedRollingUpdate']): void;
   /**
    * Reads a guest's details from the node in its record, so call `ensureFresh` first. Returns `null` for an unknown

@@ -41,7 +41,7 @@ export const configFileMessages = defineMessages('configFile', {
   invalidSecretLine: 'secretsFile: Line {line} is not in the format NAME=value.',
   variableNotSet: '{path}: Environment variable {name} is not set.',
   notVariableName:
-    '{path}: No environment variable has this name. This setting takes the name of a variable, not the secret itself.',
+    '{path}: This environment variable is not set. This setting takes the name of a variable, not the secret itself.',
   variableEmpty: '{path}: Environment variable {name} is empty.',
   variableNotToken: '{path}: Environment variable {name} must have the format user@realm!tokenid=secret.',
   variableNotUrl: '{path}: Environment variable {name} must be a URL that starts with http:// or https://.',

@@ -89,7 +89,10 @@ export interface AggregatorOptions {
   readonly history: HistoryRecorder;
   /** The alarm engine. The caller disposes of it. Without it, there are no alarm routes. */
   readonly alarms?: AlarmEngine;
-  /** Without it, there are no routes for acknowledgements, silences and marks. The caller disposes of it. */
+  /**
+   * Without it, there are no routes for acknowledgements, silences and intentionally-off marks. The caller disposes of
+   * it.
+   */
   readonly suppressions?: SuppressionPublisher;
   /** Without it, there is no route for the history of alarms. */
   readonly alarmRecorder?: AlarmRecorder;
@@ -175,7 +178,7 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
     views.endStreamsOfKey(keyId);
     runStreams?.endStreamsOfKey(keyId);
     writeServices?.consoles.endConsolesOfKey(keyId);
-    // Last, because the streams above can end in an orderly way.
+    // Abort responses last, so that the streams above can close gracefully.
     responses.abortResponsesOfKey(keyId);
   });
 

@@ -7,13 +7,13 @@ import type { ClusterParts } from '../model/clusterParts.ts';
 const afterStopAllMs = 2 * 60_000;
 /** How long after a request a node may take to leave the cluster, unless its `stopall` task is seen. */
 const afterRequestMs = 5 * 60_000;
-/** A boot time is computed from an uptime that is up to this old. */
+/** The maximum age of the reported uptime from which a boot time is computed. */
 const uptimeAgeMs = 10_000;
 
-/** A sign that a node is shutting down. Times are epoch milliseconds. */
+/** Evidence that a node is shutting down. Times are epoch milliseconds. */
 interface ShutdownEvidence {
   readonly sinceMs: number;
-  /** The sign is discarded if the node is still online at this time. */
+  /** The evidence is discarded if the node is still online at this time. */
   expiresMs: number;
   hasLeft: boolean;
 }
@@ -64,7 +64,10 @@ export class ShutdownDetector {
     }
   }
 
-  /** Processes a current member list. Signs are kept while the cluster is unreachable, because this is not called then. */
+  /**
+   * Processes a current member list. It is not called while the cluster is unreachable, so evidence is kept during that
+   * time.
+   */
   recordMembers({ status, nodeRows, sections }: ClusterParts, nowMs: number): void {
     const readAtMs = sections.resources.readAtMs ?? nowMs;
     const uptimes = new Map(nodeRows?.map(({ node, uptime }) => [node, uptime]));
@@ -87,7 +90,7 @@ export class ShutdownDetector {
     }
   }
 
-  /** Returns whether the uptime has fallen by more than the difference between the reports of two nodes. */
+  /** Records a node's uptime. Returns whether it has dropped by more than a stale report could explain. */
   #recordUptime(node: string, uptimeMs: number): boolean {
     const previousMs = this.#uptimesMs.get(node) ?? 0;
     this.#uptimesMs.set(node, uptimeMs);

@@ -30,7 +30,8 @@ export class StatusChecker {
   }
 
   /**
-   * Checks until the next round, and starts that round early after a change or once the interval has become shorter.
+   * Checks the status periodically until the next round, and starts that round early after a change or once the
+   * interval has become shorter.
    *
    * @param delayMs the time until the next round.
    */

@@ -6,7 +6,7 @@ import { shiftBy } from '../model/shiftTimestamps.ts';
 
 /** Detects guests that stopped without a Proxmox task requesting it. */
 
-/** After a longer gap in polling, the stop task may have dropped out of the task list. */
+/** After a polling gap longer than this, the stop task may have dropped out of the task list. */
 const longGapMs = 10 * 60_000;
 
 /** The cluster's task list holds this many of each node's newest tasks. */
@@ -90,7 +90,7 @@ export class UnexpectedStopDetector {
     });
     if (guests.length === seen.length) return;
     const existing = new Set(guests.map(({ vmid }) => vmid));
-    // The running guests that were restored may have been destroyed before the first list.
+    // Guests from the restored state may have been destroyed before the guest list was first read.
     for (const known of seen.length === 0 ? [this.#stops, this.#running] : [this.#stops])
       for (const vmid of known.keys()) if (!existing.has(vmid)) known.delete(vmid);
   }
@@ -170,7 +170,7 @@ export class UnexpectedStopDetector {
     return !isPending && finishedMs + statusLagMs < afterMs;
   }
 
-  /** Guests on an unresponsive node keep their last known state. */
+  /** Records a guest's status. Guests on an unresponsive node keep their last known state. */
   #observeGuest({ vmid, status, node, lock }: Guest, nowMs: number): void {
     const lastMs = this.#running.get(vmid);
     if (status === 'stopped') {

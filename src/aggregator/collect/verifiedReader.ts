@@ -6,15 +6,15 @@ import { type QuorumReport, reportedQuorum } from './reportedQuorum.ts';
 
 /** Uncached list reads that verify the responding node's cluster and quorum. */
 
-/** How long a list waits for its verification. This is shorter than the grace period for a fast cluster. */
+/** How long a read waits for its verification. This is shorter than the time that routes wait for a slow cluster. */
 const verifyTimeoutMs = 300;
 
 /** How long a verification stays valid, so that consecutive requests share it. */
 const verifiedTtlMs = 2_000;
 
 /**
- * How long the HA status can be used for verification instead of the cluster status. It includes node names, but not
- * a change of the cluster name.
+ * How long the HA status can be used for verification instead of the cluster status. The HA status includes node names,
+ * but would not reveal a changed cluster name.
  */
 const statusIntervalMs = 5 * 60_000;
 
@@ -33,7 +33,7 @@ interface CachedAbsence {
   readonly atMs: number;
 }
 
-/** The list of the other HA model. */
+/** A cluster uses either HA groups or HA rules. Maps each of these lists to the other. */
 export const counterparts: Partial<Record<ClusterList, ClusterList>> = {
   haGroups: 'haRules',
   haRules: 'haGroups',
@@ -64,7 +64,7 @@ export class VerifiedReader {
     return sentAtMs - this.#verifiedAtMs < verifiedTtlMs;
   }
 
-  /** Never rejects. */
+  /** Reads a list and verifies the cluster that returned it. Never rejects. */
   async read<List extends ClusterList>(list: List): Promise<ListResult<List>> {
     const known = this.#absent.get(list);
     if (known !== undefined && (await this.#isStillAbsent(list, known))) return known.result;

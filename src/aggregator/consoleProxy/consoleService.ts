@@ -153,7 +153,10 @@ export class ConsoleService {
     await Promise.all(this.#pendingJournalWrites);
   }
 
-  /** Disabling writes also closes open consoles, even if another process changed the setting. */
+  /**
+   * Checks the write settings periodically. Disabling writes closes open consoles, even if another process changed the
+   * setting.
+   */
   #scheduleSettingsCheck(): void {
     const { intent, clock, logger } = this.#options;
     if (this.#settingsTimer !== null || this.#isDisposed || this.#sessions.size === 0) return;

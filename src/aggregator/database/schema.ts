@@ -124,7 +124,7 @@ export interface IntentRunsTable extends LeaseColumns {
   /** The overall result, or `null` until the run has ended. */
   overall: (typeof overallResults)[number] | null;
   cancel_requested: Generated<Flag>;
-  /** Whether the run is currently starting no new items. */
+  /** Whether the run is paused. A paused run starts no new items. */
   is_paused: Generated<Flag>;
   created_at_ms: number;
   ended_at_ms: number | null;
@@ -356,7 +356,7 @@ export interface NotificationChannelsTable {
   failure_json: string | null;
 }
 
-/** The occurrences of alarms. At most one per alarm has no end. */
+/** The occurrences of alarms. Each alarm has at most one ongoing occurrence. */
 export interface AlarmOccurrencesTable {
   id: Generated<number>;
   /** The SHA-256 hash of the alarm's id. */
@@ -371,7 +371,7 @@ export interface AlarmOccurrencesTable {
   alarm_json: string;
 }
 
-/** The rolling updates. At most one per cluster has no end. */
+/** The rolling updates. Each cluster has at most one unfinished update. */
 export interface RollingUpdatesTable {
   run_uuid: string;
   cluster: string;

@@ -61,7 +61,7 @@ export async function readStorageBackups(
   };
 }
 
-/** Proxmox silently omits backups that the token is not allowed to restore. */
+/** Whether the token can list all backups. Proxmox silently omits backups that the token is not allowed to restore. */
 function canSeeAllBackups(permissions: PvePermissions): boolean {
   const hasPrivilege = (path: string, privilege: string): boolean =>
     permissions.get(path)?.get(privilege) === true;

@@ -9,12 +9,15 @@ import { GuestAddressIndex, normalizeAddress } from './guestAddressIndex.ts';
 
 /** Searches guests by IP or MAC address across all clusters. */
 
-/** A user is waiting, so up to 100 guests per second are read across all clusters. */
+/** The interval between guest reads. A user is waiting, so up to 100 guests per second are read across all clusters. */
 const clusterIntervalMs = 10;
 
 const hitLimit = 200;
 
-/** How long a request for a cluster's addresses waits for Proxmox. What arrives later is in the next response. */
+/**
+ * How long a request for a cluster's addresses waits for Proxmox. Data that arrives later is included in the next
+ * response.
+ */
 const listTimeoutMs = 1_000;
 
 /** The address and disk indexes of all clusters. */

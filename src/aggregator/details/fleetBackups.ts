@@ -16,10 +16,10 @@ import { GuestBackupDetails } from './guestBackupDetails.ts';
 
 /** Builds the report on the backup coverage of all guests. */
 
-/** How long a request waits for Proxmox. What arrives later is in the next response. */
+/** How long a request waits for Proxmox. Data that arrives later is included in the next response. */
 const timeoutMs = 4_000;
 
-/** A user is waiting, so up to 100 guests per second are read across all clusters. */
+/** The interval between guest reads. A user is waiting, so up to 100 guests per second are read across all clusters. */
 const guestIntervalMs = 10;
 
 /** How long the details of a cluster's guests are kept after the last request. */

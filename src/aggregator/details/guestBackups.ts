@@ -10,7 +10,7 @@ import { readStorageBackups } from './backups.ts';
 /** How many of a guest's newest backups are returned. */
 const backupLimit = 100;
 
-/** A backup server scans all its backups to list those of one guest, which is slow. */
+/** The timeout is long because a backup server scans all its backups to list those of one guest. */
 const deadlineMs = 12_000;
 
 /**

@@ -12,6 +12,8 @@ import { toFleetError } from '../collect/toFleetError.ts';
 import { detailReadMessages } from './detailReadMessages.ts';
 import { allInterfaces, readGuestRuntimeInfo, readHostName } from './guestRuntimeInfo.ts';
 
+/** Reads the runtime details of one guest on demand: addresses, guest agent data and replication state. */
+
 type RuntimeInfo = Pick<GuestFacts, 'nics' | 'agent' | 'hostName' | 'osName' | 'insideError'>;
 type Replications = Pick<GuestFacts, 'replications' | 'replicationError'>;
 

@@ -11,7 +11,10 @@ import { type NodePart, type NodePartOptions, nodeParts } from './nodeParts.ts';
 
 /** Reads the details of a node from Proxmox on demand. */
 
-/** Proxmox runs `smartctl` for each disk and loads APT's cache. The extension waits 15 seconds for the whole reply. */
+/**
+ * The timeout is long because Proxmox runs `smartctl` for each disk and loads APT's cache. It must stay below the 15
+ * seconds that the extension waits for the whole response.
+ */
 const deadlineMs = 12_000;
 
 /** Reads the requested parts of a node's details in parallel. Never rejects; each part has its own error. */

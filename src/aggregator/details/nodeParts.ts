@@ -28,9 +28,9 @@ interface ParsedPart<T> {
 }
 
 export interface NodePart<T> {
-  /** Below `/nodes/{node}`. */
+  /** Returns the API path, relative to `/nodes/{node}`. */
   path(options: NodePartOptions): string;
-  /** What Proxmox requires on `/nodes/{node}`. */
+  /** The privilege that Proxmox requires on `/nodes/{node}`. */
   readonly privilege: string | null;
   /** Returns `null` for a malformed response, which must not look like an empty list. */
   parse(data: unknown, options: NodePartOptions): ParsedPart<T> | null;
@@ -155,7 +155,7 @@ export const nodeParts: { readonly [Name in NodePartName]: NodePart<NodePartData
     privilege: 'Sys.Audit',
     parse: parsePackages,
   },
-  // `/syslog` would read the whole journal to count its lines.
+  // Uses `/journal`, because `/syslog` would read the whole journal to count its lines.
   log: {
     path: ({ lines }) => `/journal?lastentries=${lines}`,
     privilege: 'Sys.Syslog',

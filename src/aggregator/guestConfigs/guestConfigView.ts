@@ -19,7 +19,9 @@ export interface GuestConfigViewOptions<T> {
   readonly read: (path: string, guest: GuestLocation) => Promise<T>;
   readonly clock: Clock;
   readonly random: () => number;
-  /** Called after a batch of values was updated. A read that returns the identical value is no update. */
+  /**
+   * Called after a batch of values was updated. A read that returns the identical value does not count as an update.
+   */
   readonly changed: () => void;
   /** The approximate time after which a guest is read again. */
   readonly refreshAfterMs: number | ((value: T) => number);
@@ -40,7 +42,7 @@ export function createSharedReadSchedule(): SharedReadSchedule {
   return { lastStartMs: Number.NEGATIVE_INFINITY };
 }
 
-/** Where guests can currently be read. */
+/** The availability of a cluster and its nodes, which determines the guests that can be read. */
 export interface ClusterAvailability {
   /** The names of the online nodes. */
   readonly online: ReadonlySet<string>;
@@ -82,7 +84,7 @@ export class GuestConfigView<T> implements Disposable {
   #notifyTimer: Disposable | null = null;
   #hasUnreportedChanges = false;
   #disposed = false;
-  /** Shared by all clusters. */
+  /** The rate limiter, which is shared by all clusters. */
   throttle = new GuestReadThrottle();
 
   constructor(options: GuestConfigViewOptions<T>) {
@@ -115,7 +117,7 @@ export class GuestConfigView<T> implements Disposable {
   /**
    * Replaces the list of guests that this view covers.
    *
-   * @param urgent the VMIDs whose first read comes first, in this order, and is not throttled in a small fleet.
+   * @param urgent the VMIDs to read first, in this order. In a small fleet, their initial read is not throttled.
    */
   setGuests(
     guests: readonly GuestLocation[],

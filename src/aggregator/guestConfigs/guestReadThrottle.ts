@@ -9,7 +9,10 @@ const fleetIntervalMs = 10;
 /** Above this share of a CPU core, reads slow down proportionally so that polling rounds take priority. */
 const slowdownLoad = 0.15;
 
-/** A longer pause would let the connection expire, and opening one costs more than the slowdown saves. */
+/**
+ * The maximum interval during a slowdown. A longer pause would let the connection expire, and opening one costs more
+ * than the slowdown saves.
+ */
 const maxSlowIntervalMs = 3_000;
 
 /** With more clusters than this waiting for their first reads, those reads are throttled too. */

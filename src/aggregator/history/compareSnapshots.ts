@@ -91,7 +91,7 @@ export function compareCluster(known: KnownStates, comparison: ComparisonInput):
 
   // These subjects always exist, so their first observation is not an event.
   for (const observed of observeCluster(cluster, completeness)) record(observed, true, afterMs);
-  // The same applies here, because a new node or resource has its own event.
+  // The first LRM state or requested state is not an event either, because a new node or resource has its own event.
   for (const node of comparison.records.nodes) record(observeLrm(node, completeness), true, afterMs);
   for (const resource of comparison.records.resources) {
     const observed = observeRequestedState(resource, completeness);

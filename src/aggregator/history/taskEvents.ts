@@ -5,7 +5,7 @@ import { type ClusterTask, eventId } from './historyStore.ts';
 
 /** Converts Proxmox tasks to timeline events. */
 
-/** Several consumers read each response. */
+/** Caches the parsed tasks, because several consumers read each response. */
 const parsedTasks = new WeakMap<readonly unknown[], readonly ClusterTask[]>();
 
 /** Parses rows of `/cluster/tasks`. Tasks without a start time are omitted. */

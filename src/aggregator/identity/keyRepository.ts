@@ -247,7 +247,7 @@ export class KeyRepository {
     return rows.map(toStoredKey).some((key) => isAdmin(key) && isUsable(key, this.#options.clock.now()));
   }
 
-  /** SQLite transactions already hold the only write lock. */
+  /** Locks the keys table on PostgreSQL. SQLite transactions already hold the only write lock. */
   async #lockKeys(db: Transaction<StoreSchema>): Promise<void> {
     if (this.#options.dialect !== 'postgres') return;
     await sql`lock table keys in share row exclusive mode`.execute(db);
@@ -274,7 +274,10 @@ export function rotationsOf({
   return rotatedAtMs === null ? [] : [...earlierRotations, { to: rotatedBy ?? createdBy, atMs: rotatedAtMs }];
 }
 
-/** A limited admin key does not count, because it cannot create a key for all clusters. */
+/**
+ * Whether a key is an admin key for all clusters. A key that is limited to some clusters cannot create a key for all
+ * clusters.
+ */
 function isAdmin(key: StoredKey): boolean {
   return key.permissions.includes('admin') && key.clusters === null;
 }

@@ -121,7 +121,7 @@ export const backupMetrics: readonly Metric<ScrapedCluster>[] = [
   },
   {
     name: 'proxbox_guests_without_backup_job',
-    help: 'Number of guests that are in no enabled backup job, without templates.',
+    help: 'Number of guests that are not in any enabled backup job, excluding templates.',
     samples: onlyIfCurrent(({ cluster }) => singleSample(cluster.backups?.uncoveredCount)),
   },
 ];

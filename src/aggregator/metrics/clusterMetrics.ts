@@ -79,7 +79,7 @@ export const clusterMetrics: readonly Metric<ScrapedCluster>[] = [
   },
   {
     name: 'proxbox_cluster_quorate',
-    help: 'Whether the cluster has quorum. A standalone node always has.',
+    help: 'Whether the cluster has quorum. Always 1 for a standalone node.',
     samples: onlyIfResponding(({ context }) => singleSample(context.staleReason === null)),
   },
   {
@@ -150,7 +150,7 @@ export const clusterMetrics: readonly Metric<ScrapedCluster>[] = [
   },
   {
     name: 'proxbox_guests',
-    help: 'Guests by the status that Proxmox reports, without templates.',
+    help: 'Guests by the status that Proxmox reports, excluding templates.',
     samples: onlyIfCurrent((input) => {
       const statuses = input
         .list('guests')

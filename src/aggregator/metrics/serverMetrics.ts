@@ -10,7 +10,7 @@ import { type Metric, singleSample, toSeconds } from './metric.ts';
 /** The aggregator itself at the time of a scrape. */
 export interface ScrapedServer {
   readonly store: StoreState;
-  /** The notification channels that this aggregator sends for. */
+  /** The notification channels for which this aggregator is the sender. */
   readonly channels: readonly ChannelStatus[];
   /** The alarms that belong to no cluster. */
   readonly alarms: readonly FleetAlarm[];
@@ -35,7 +35,7 @@ export const serverMetrics: readonly Metric<ScrapedServer>[] = [
   },
   {
     name: 'proxbox_notification_channel_up',
-    help: 'Whether the channel accepts messages. Only the aggregator that sends for a channel reports it.',
+    help: 'Whether the channel accepts messages. Only the aggregator that currently sends to a channel reports it.',
     samples: ({ channels }) => channels.map(({ name, isFailing }) => [{ channel: name }, !isFailing]),
   },
   {

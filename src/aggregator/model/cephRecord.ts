@@ -45,7 +45,7 @@ export interface CephInput {
   /** Whether the OSD list was read before the current status. */
   readonly areOsdsOlder: boolean;
   readonly isStatusOutdated: boolean;
-  /** Whether the first responses are late. */
+  /** Whether the first responses are overdue. */
   readonly isLate: boolean;
   readonly storages: readonly Pick<ClusterStorage, 'name' | 'type' | 'content'>[];
   readonly nodes: readonly Pick<ClusterNode, 'name' | 'ip'>[];
@@ -80,7 +80,7 @@ export function crushHostOf({ buckets }: PveOsd): string | undefined {
 export function buildCeph(input: CephInput): Ceph {
   const { values, failures, nodes } = input;
   const { status, pools, metadataServers } = values;
-  // Without a route for the CRUSH map, only the rule that Ceph creates itself is known.
+  // If this Proxmox version has no API for the CRUSH map, only Ceph's default rule is known.
   const rules = values.crush ?? (failures.crush?.kind === 'notOffered' ? defaultCrushRules : undefined);
   const needsServers =
     input.storages.some(({ type }) => type === 'cephfs') && failures.metadataServers?.kind !== 'notOffered';
@@ -125,7 +125,7 @@ function stateOf({
   if (failure === undefined && values.status === undefined) return isLate ? 'pending' : 'never';
   if (failure === undefined) return isStatusOutdated ? 'pending' : 'read';
   if (failure.kind === 'forbidden') return 'forbidden';
-  // Ceph was there before, so the nodes that have it are offline.
+  // If Ceph was read before, `absent` means that the nodes that run it are offline, which counts as a failure.
   return failure.kind === 'absent' && values.status === undefined ? 'absent' : 'failed';
 }
 
@@ -144,7 +144,10 @@ function buildStorage(storage: CephInput['storages'][number], input: CephInput):
   };
 }
 
-/** Storages from before Proxmox VE 5.1 list the cluster's own monitors in `monhost`. */
+/**
+ * Whether a storage uses an external Ceph cluster. Storages from before Proxmox VE 5.1 list the cluster's own monitors
+ * in `monhost`.
+ */
 function isExternal({ monitorHosts }: PveCephStorage, { values, nodes }: CephInput): boolean {
   const monitors = values.status?.monitors ?? values.monitors ?? [];
   const ownHosts = new Set(monitors.flatMap(({ address }) => (address ? hostOfAddress(address) : [])));
@@ -229,8 +232,8 @@ function buildOsdGroups(input: CephInput): CephOsdGroup[] | null {
 }
 
 /**
- * Returns the OSDs, or `null` if an older list cannot be brought in line with the status. Proxmox needs a manager to
- * list OSDs, but the status names the ones that are down even without it.
+ * Returns the OSDs, or `null` if an older list cannot be reconciled with the status. Proxmox needs a manager to list
+ * OSDs, but the status names the ones that are down even without it.
  */
 function currentOsds({ values: { status, osds }, areOsdsOlder }: CephInput): readonly PveOsd[] | null {
   if (osds === undefined || (osds.length === 0 && status?.osdCount !== 0)) return null;

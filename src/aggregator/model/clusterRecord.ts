@@ -37,7 +37,8 @@ export function buildCluster(
     quorum: computeQuorum({
       mode: quorumMode(parts),
       ...flags,
-      // Behind a load balancer, the two lists may come from different sides of a split. The side without quorum counts.
+      // Behind a load balancer, the two lists may come from different sides of a split. The side without quorum takes
+      // precedence.
       answeringNode: (flags.statusQuorate === false ? localNode : null) ?? quorumRow?.node ?? localNode,
       members: quorumMembers(parts),
       device: quorumDevice(parts),

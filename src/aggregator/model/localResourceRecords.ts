@@ -28,9 +28,9 @@ export interface CachedLocalResources {
 
 /** The local resources and replication jobs that were read in the background. */
 export interface KnownLocalResources {
-  /** By VMID. Guests that have not been read are absent. */
+  /** The local resources by VMID. Guests that have not been read are absent. */
   readonly entries: ReadonlyMap<number, CachedLocalResources>;
-  /** Absent once every HA guest has been attempted. */
+  /** The progress of reading the guest configurations. Absent once every HA guest has been attempted. */
   readonly progress?: Cluster['configProgress'];
   readonly capabilities?: KnownCapabilities;
   /** The replication jobs by VMID. `null` until they have been read. */
@@ -139,7 +139,7 @@ function buildLocalResources(
   };
 }
 
-/** Adds to a guest's storages whether they are shared. The size of its disks matters only where they are not. */
+/** Adds the `shared` flag to each of a guest's storages. Disk sizes are kept only for local storages. */
 export function withSharedFlags(
   storages: ConfiguredLocalResources['storages'],
   isShared: (name: string) => boolean | null,

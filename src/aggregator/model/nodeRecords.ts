@@ -73,8 +73,8 @@ export function buildNodes(
 }
 
 /**
- * The daemon that reports node metrics also checks storages. While it is not reporting, a hanging storage may be the
- * cause, so their availability is unknown.
+ * Returns a node's storages with their availability. The daemon that reports node metrics also checks storages. While
+ * it is not reporting, a hanging storage may be the cause, so their availability is unknown.
  */
 function withKnownAvailability(
   storages: NodeStorage[],

@@ -85,8 +85,8 @@ function deviceOf(input: QuorumInput): Quorum['device'] {
 }
 
 /**
- * The fifty-fifty split algorithm gives one vote. Last man standing, which odd node counts require, gives the node
- * count minus one. For any other algorithm, the votes are unknown.
+ * Returns the quorum device's votes. The fifty-fifty split algorithm gives one vote. Last man standing, which odd node
+ * counts require, gives the node count minus one. For any other algorithm, the votes are unknown.
  */
 function deviceVotes(algorithm: string | null, nodeCount: number | null): number | null {
   if (algorithm === null) return null;

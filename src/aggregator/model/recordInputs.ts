@@ -46,7 +46,7 @@ export const emptyMetadata: KnownMetadata = {
   missedStarts: [],
 };
 
-/** What has been read about the disks of one node. */
+/** The last known disk data of one node. */
 export interface KnownNodeDisks {
   readonly health: DiskHealth;
   readonly zfsCacheBytes: number | null;
@@ -75,6 +75,6 @@ export interface RecordInputs {
   readonly localResources: KnownLocalResources;
   readonly metadata: KnownMetadata;
   readonly ceph?: Ceph | null;
-  /** By node name. */
+  /** The disk data by node name. */
   readonly disks?: ReadonlyMap<string, KnownNodeDisks>;
 }

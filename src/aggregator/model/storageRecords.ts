@@ -3,6 +3,8 @@ import type { ClusterStorage } from '../../contract/model/storage.ts';
 import type { PveStorageRow } from '../../pve/clusterResources.ts';
 import type { RecordInputs } from './recordInputs.ts';
 
+/** Builds the storage records of a cluster from its per-node storage rows. */
+
 const storagesCache = new WeakMap<readonly PveStorageRow[], ClusterStorage[]>();
 
 /** Builds the storage records of a cluster. Returns the same array for the same rows. */
@@ -23,8 +25,8 @@ export function buildStorages(rows: readonly PveStorageRow[] | null, cluster: st
 function toStorage(id: string, cluster: string, rows: readonly PveStorageRow[]): ClusterStorage {
   const [first] = rows as readonly [PveStorageRow];
   const nodes = rows.map(({ node }) => node).sort(compareNatural);
-  // Nodes can report different usage for a shared storage, for example if it is not mounted. Writes fail first on the
-  // fullest.
+  // Nodes can report different usage for a shared storage, for example if it is not mounted. The highest usage is
+  // reported, because writes fail there first.
   const fullest = rows.reduce((worst, row) =>
     (row.usedRatio ?? -1) > (worst.usedRatio ?? -1) ? row : worst,
   );

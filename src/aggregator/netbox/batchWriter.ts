@@ -9,7 +9,7 @@ import { netboxSyncMessages } from './netboxSyncMessages.ts';
 /** The reason why an object in a batch was not written. */
 export interface WriteFailure {
   readonly message: string;
-  /** True if the token lacks this permission for the whole kind. */
+  /** True if the token lacks this permission for all objects of this kind. */
   readonly isForbidden?: boolean;
 }
 
@@ -17,12 +17,15 @@ export interface WriteFailure {
 const maxBatchSizes = { POST: 100, PATCH: 100, DELETE: 50 } as const;
 
 /**
- * Objects are split across concurrent requests while about this many remain per request. Batches are larger when
- * other kinds are written at the same time, because NetBox is already busy.
+ * Objects are split across concurrent requests as long as each request still gets about this many. Batches are larger
+ * when other kinds are written at the same time, because NetBox is already busy.
  */
 const targetBatchSizes = { exclusive: 20, shared: 50 } as const;
 
-/** A batch is one transaction, and proxies in front of NetBox end requests after 30 seconds. */
+/**
+ * The target duration of a batch. A batch is one transaction, and proxies in front of NetBox end requests after 30
+ * seconds.
+ */
 const targetDurationMs = 10_000;
 
 type Method = keyof typeof maxBatchSizes;
@@ -101,7 +104,7 @@ export class BatchWriter {
       return resultsFor(method, objects, await this.#client.send(method, path, objects));
     } catch (error) {
       if (!(error instanceof NetBoxRejectionError)) throw error;
-      // Permissions apply to the whole kind, so retrying part of the batch is pointless.
+      // Permissions apply to all objects of a kind, so retrying part of the batch is pointless.
       const isForbidden = error.status === 403;
       if (objects.length === 1 || isForbidden)
         return objects.map(() => ({ message: error.message, isForbidden }));

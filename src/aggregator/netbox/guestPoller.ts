@@ -34,7 +34,7 @@ export interface GuestPollerOptions {
 /** Polls each node for its guests, because the cluster-wide list shows changes up to ten seconds late. */
 export class GuestPoller implements Disposable {
   readonly #options: GuestPollerOptions;
-  /** By cluster and node. */
+  /** The last poll result by cluster and node. */
   readonly #lastResults = new Map<string, { readonly atMs: number; readonly guests: LiveGuests }>();
   /** Nodes with a pending request. A slow node never gets two requests at once. */
   readonly #inFlight = new Set<string>();

@@ -42,7 +42,7 @@ export const netboxSyncMessages = defineMessages('netboxSync', {
 
   noResult: 'NetBox returned no result for this object.',
   deletedDuringSync: 'The object was deleted in NetBox during the sync. The next sync will create it again.',
-  partlyWritten: 'The object was only partly written: {reason}',
+  partlyWritten: 'The object was only partially written: {reason}',
   removalFailed: 'The object could not be removed: {reason}',
   removalUnsafe: 'The object was not removed because NetBox would also delete an address that must be kept.',
   dependencyFailed: 'The object was skipped because its {field} could not be written.',

@@ -20,7 +20,7 @@ export function openNetBox(config: ResolvedNetBox, readCaFile: (path: string) =>
   });
 }
 
-/** A pinned fingerprint takes precedence, because it is the strictest option. */
+/** Returns the TLS trust mode. A pinned fingerprint takes precedence, because it is the strictest option. */
 function trustOf(config: ResolvedNetBox, readCaFile: (path: string) => Uint8Array): TlsTrust {
   if (config.fingerprint !== undefined)
     return { mode: 'pinned', fingerprint: normalizeFingerprint(config.fingerprint) };

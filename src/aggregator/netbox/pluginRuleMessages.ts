@@ -8,7 +8,7 @@ export const pluginRuleMessages = defineMessages('pluginRule', {
   patternTooSlow:
     'No tenant was assigned because the pattern "{pattern}" takes too long to match against this name. Simplify the pattern.',
   severalTenantTags:
-    'No tenant was assigned because the guest has several {prefix} tags. Remove all but one.',
+    'No tenant was assigned because the guest has multiple {prefix} tags. Remove all but one.',
   tenantsForbidden:
     'No tenant was assigned because the NetBox token cannot view tenants. Grant the token that permission.',
   tenantGroupsForbidden:

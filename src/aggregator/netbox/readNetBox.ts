@@ -99,7 +99,7 @@ class ObjectReader {
     ]);
     if (hosts.length === 0 || (this.#actual.all('vrf').length === 0 && !this.#actual.readErrors.has('vrf')))
       return;
-    // The filter takes one address.
+    // The `contains` filter accepts only one address per request.
     if (hosts.length > maxSingleLookups) await this.all('prefix');
     else await Promise.all(hosts.map((host) => this.all('prefix', [['contains', host]])));
   }
@@ -416,7 +416,7 @@ function slugsOf(kind: NetBoxKind, desired: DesiredObjects): string[] {
   return desired.listByKind(kind).map((object) => String(object.fields.slug?.value));
 }
 
-/** Without these kinds, no synced object could be recognized. */
+/** Whether a sync must fail if this kind cannot be read. Without these kinds, no synced object could be recognized. */
 function isEssential(kind: NetBoxKind): boolean {
   return kind === 'tag' || kind === 'customField' || kind === 'cluster';
 }

@@ -66,7 +66,10 @@ function summaryLine({
     syncReportMessages.requests({ ...requests, seconds: (durationMs / 1000).toFixed(1) }),
   );
 }
-/** Names and descriptions from NetBox can have any length, and may contain control characters. */
+/**
+ * Lines are truncated and sanitized, because names and descriptions from NetBox can have any length, and may contain
+ * control characters.
+ */
 const maxLineLength = 2_000;
 
 function possibleMatchLines(possibleMatch: NetBoxPossibleMatch, withChanges: boolean): string[] {

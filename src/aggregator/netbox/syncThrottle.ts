@@ -8,7 +8,10 @@ const debounceMs = 500;
 /** Seconds of idle time that NetBox gets for each second of comparison. */
 const idleFactor = 3;
 
-/** How much idle time may be postponed. Single changes are synced immediately, and only a steady stream is delayed. */
+/**
+ * How much idle time can be owed to NetBox before syncs are delayed. Occasional changes are therefore synced
+ * immediately, and only a steady stream is throttled.
+ */
 const burstAllowanceMs = 120_000;
 
 /** Throttles triggered syncs, so that a constantly changing fleet does not keep NetBox busy. */

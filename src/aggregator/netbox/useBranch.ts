@@ -8,7 +8,7 @@ import { netboxSyncMessages } from './netboxSyncMessages.ts';
 
 const path = '/plugins/branching/branches/';
 
-/** NetBox copies its tables for a new branch. */
+/** How long to wait for a new branch. Provisioning is slow because NetBox copies its tables. */
 const readyTimeoutMs = 120_000;
 const pollIntervalMs = 1_000;
 

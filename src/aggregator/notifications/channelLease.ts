@@ -21,13 +21,13 @@ export interface ChannelLeaseOptions {
 const renewIntervalMs = 1_500;
 /** How long a message waits for the store before it is sent anyway. */
 const maxSaveWaitMs = 3_000;
-/** How long stopping waits for the store. */
+/** How long to wait for the store when releasing the lease at shutdown. */
 const maxReleaseWaitMs = 1_000;
 
 /**
  * Competes for the right to send a channel's messages, and stores the sender's ledger.
  *
- * A sender that cannot reach the store keeps sending, because the database may be a victim of the outage that must be
+ * A sender that cannot reach the store keeps sending, because the database may be affected by the outage that must be
  * reported. It stops only when the store reports that another process has taken over.
  */
 export class ChannelLease {
@@ -36,7 +36,7 @@ export class ChannelLease {
   #ledger: ChannelLedger | null = null;
   #senderFailure: ChannelFailure | null = null;
   #isStoreFailing = false;
-  /** On the monotonic clock. */
+  /** The earliest time to claim the lease, on the monotonic clock. */
   #nextClaimAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: ChannelLeaseOptions) {
@@ -91,7 +91,7 @@ export class ChannelLease {
     } catch (error) {
       if (!this.#isStoreFailing) logger.warn('cannot store the state of a channel', { channel, error });
       this.#isStoreFailing = true;
-      // The sender could not renew its lease either. It needs time to store what it has sent in the meantime.
+      // The current sender cannot renew its lease either. Give it time to store what it has sent before taking over.
       this.#nextClaimAtMs = clock.monotonicMs() + renewIntervalMs + leaseMs;
     }
     return renewIntervalMs;

@@ -49,7 +49,7 @@ export class ChannelLedger {
     return false;
   }
 
-  /** Makes these entries one message. */
+  /** Groups these entries into one message. */
   assign(entries: readonly OutboxEntry[], messageId: string): void {
     for (const entry of entries) {
       this.#outbox.set(entry.seq, { ...entry, messageId });

@@ -56,11 +56,11 @@ export class ChannelWorker {
   #config: ResolvedChannel;
   #sender: OutboxSender;
   #tracker: IncidentTracker | null = null;
-  /** By alarm id. */
+  /** The outages that were seen while another process held the lease, by alarm ID. */
   readonly #seenOnStandby = new Map<string, ObservedOutage>();
-  /** The previous sender may have resolved the outages in data that was read before this time. */
+  /** Data read before this time may show outages that the previous sender has already reported as resolved. */
   #outdatedBeforeMs = Number.NEGATIVE_INFINITY;
-  /** On the monotonic clock. */
+  /** When this process became the sender, on the monotonic clock. */
   #takenOverMs = Number.NEGATIVE_INFINITY;
 
   constructor(config: ResolvedChannel, options: ChannelWorkerOptions) {
@@ -131,7 +131,10 @@ export class ChannelWorker {
     return new OutboxSender({ ...this.#options, name: this.#config.name, channel, lease: this.#lease });
   }
 
-  /** Also announces the outages that began and ended after the previous sender had stopped. */
+  /**
+   * Starts sending after acquiring the lease. Also announces the outages that began and ended after the previous sender
+   * had stopped.
+   */
   #takeOver(ledger: ChannelLedger, savedAtMs: number | null): void {
     const { view, clock } = this.#options;
     this.#takenOverMs = clock.monotonicMs();
@@ -150,7 +153,10 @@ export class ChannelWorker {
     this.#sender.wake();
   }
 
-  /** Leaves out the outages that this process sees only because its polling lags behind the previous sender's. */
+  /**
+   * Returns the current alarms, except for outages that this process sees only because its polling lags behind the
+   * previous sender's.
+   */
   #currentAlarms(ledger: ChannelLedger): readonly FleetAlarm[] {
     const { view, clock } = this.#options;
     if (clock.monotonicMs() - this.#takenOverMs > maxOutdatedWaitMs) return view.all();
@@ -168,7 +174,8 @@ export class ChannelWorker {
 
   #track(ledger: ChannelLedger, alarms: readonly FleetAlarm[]): void {
     const { name } = this.#config;
-    // A channel's own failure could only arrive after it has ended.
+    // Skip the alarm about this channel's own failure, because it could only be delivered after the channel has
+    // recovered.
     const ownId = channelAlarmId(name);
     const events =
       this.#tracker?.evaluate(

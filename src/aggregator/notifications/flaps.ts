@@ -1,9 +1,9 @@
 import type { FleetAlarm } from '../../contract/model/fleetAlarm.ts';
 import { fenceTimeS } from '../../ha/prediction/haTimings.ts';
 
-/** Recognizes the brief departures of a flapping node. They belong to the incident of its flapping warning. */
+/** Recognizes the brief outages of a flapping node. They belong to the incident of its flapping warning. */
 
-/** A node that stays away for this long is fenced, so its guests are down. */
+/** A node that is offline for this long is fenced, so its guests are down. */
 export const maxFlapMs = fenceTimeS * 1_000;
 
 /** Whether an alarm is the warning about a flapping node. */
@@ -13,7 +13,7 @@ export function isFlappingWarning({ kind }: FleetAlarm): boolean {
 
 /**
  * Whether an alarm reports only that a flapping node has left its cluster again. A loss of quorum never counts, because
- * it can have any other cause.
+ * it may have an unrelated cause.
  *
  * @param durationMs how long the alarm has lasted.
  * @param warnings the flapping warnings of all clusters.
@@ -23,7 +23,8 @@ export function isFlap(alarm: FleetAlarm, durationMs: number, warnings: readonly
   if (own.length === 0 || durationMs >= maxFlapMs) return false;
   if (alarm.kind === 'nodeLost') return own.some(({ subject }) => subject === alarm.subject);
   if (alarm.kind !== 'splitView') return false;
-  // The alarm does not list the isolated nodes. Another node without guests is reported when it appears offline.
+  // The alarm does not list the isolated nodes, so compare its guests instead. If a node without guests is also
+  // isolated, it is reported once it appears offline.
   const vmids = new Set(own.flatMap(({ guests }) => guests.map(({ vmid }) => vmid)));
   return alarm.guests.every(({ vmid }) => vmids.has(vmid));
 }

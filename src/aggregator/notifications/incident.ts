@@ -13,7 +13,7 @@ export const incidentSchema = z.object({
   /** The alarm as it was last announced. */
   alarm: fleetAlarmSchema,
   startedAtMs: z.number(),
-  /** The incident has become worse when its alarm exceeds this severity or these guests. */
+  /** The incident has worsened if its alarm exceeds this severity or affects additional guests. */
   baseline: z.object({ severity: z.enum(alarmSeverities), vmids: z.array(z.number()) }),
   wasAcknowledged: z.boolean(),
 });

@@ -11,7 +11,7 @@ import type { ChannelFilter } from './resolveNotifications.ts';
 
 /** Compares the current alarms with those that a channel has announced, and decides what to send. */
 
-/** The alarms that are sent, and what is known about the absent ones. */
+/** A channel's view of the current alarms, and of the polling state needed to confirm that an alarm has ended. */
 export interface AlarmView {
   /** Returns the current alarms. */
   all(): readonly FleetAlarm[];
@@ -23,19 +23,19 @@ export interface AlarmView {
   isIncomplete(cluster: string): boolean;
   /** Whether the cluster is still configured. */
   hasCluster(key: string): boolean;
-  /** In milliseconds. */
+  /** Returns the poll interval of the clusters. */
   pollIntervalMs(): number;
 }
 
 /** The longest time for which an alarm must be absent before it is resolved. */
 const maxEndSettleMs = 6_000;
-/** How long an alarm must have improved before a relapse is sent as a change for the worse. */
+/** How long an alarm must have improved before a relapse is sent as a worsened alarm. */
 const improvementSettleMs = 5 * 60_000;
 /** How long an acknowledgement must be gone before a reminder is sent. Replacing one briefly removes it. */
 const reminderSettleMs = 2_000;
 /** How long an unconfirmed partition waits, in addition to two polls. By then, the collector has recognized a loss of quorum. */
 const partitionSettleMs = 6_000;
-/** How long a message waits for the first load of its cluster. Nothing corrects it once it is sent. */
+/** How long a message waits for the first load of its cluster. A message cannot be corrected once it is sent. */
 const maxLoadWaitMs = 10_000;
 
 /** Returns how long an alarm must be absent before it is resolved, which covers two polls. */
@@ -43,7 +43,7 @@ export function endSettleMs(view: AlarmView): number {
   return Math.min(view.pollIntervalMs() + 1_000, maxEndSettleMs);
 }
 
-/** What an alarm is waiting for. Each of these must last for a while before it has an effect. */
+/** A change of an alarm that must persist for a settle time before it takes effect. */
 type PendingChange = 'started' | 'worsened' | 'reminder' | 'improved' | 'resolved';
 
 /** Compares the current alarms with the incidents of one channel, and decides what must be sent. */
@@ -53,7 +53,7 @@ export class IncidentTracker {
   readonly #clock: Clock;
   readonly #createdAtMs: number;
   readonly #outages = new Outages();
-  /** By incident key. Times are monotonic. */
+  /** The pending changes by incident key. Times are monotonic. */
   #pending = new Map<string, { readonly state: PendingChange; readonly sinceMs: number }>();
 
   constructor(ledger: ChannelLedger, view: AlarmView, clock: Clock) {
@@ -91,7 +91,7 @@ export class IncidentTracker {
     };
     const events: IncidentEvent[] = [];
     for (const [key, current] of raised) {
-      // The alarm stands in for the node failure, which was not sent.
+      // The node failure itself was suppressed as a flap, so send this alarm as critical instead.
       const alarm: FleetAlarm = this.#outages.revealsCrash(current)
         ? { ...current, severity: 'critical' }
         : current;
@@ -155,7 +155,9 @@ export class IncidentTracker {
     );
   }
 
-  /** An alarm must be absent in two polls. The previous sender's data may also have been a poll ahead of ours. */
+  /**
+   * Whether an alarm has been absent for two polls. The previous sender's data may also have been a poll ahead of ours.
+   */
   #hasEnded(absentSinceMs: number, nowMs: number): boolean {
     const pollMs = this.#view.pollIntervalMs() + 1_000;
     return nowMs - absentSinceMs >= endSettleMs(this.#view) && nowMs - this.#createdAtMs >= pollMs;

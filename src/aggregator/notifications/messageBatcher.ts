@@ -3,7 +3,7 @@ import { alarmKinds } from '../../domain/alarms/alarmKinds.ts';
 import { type IncidentEvent, type Notification, type OutboxEntry, statusOf } from './incident.ts';
 import { isPartOfOutage } from './outages.ts';
 
-/** Decides which events of an outbox form the next message, so that a storm becomes a digest. */
+/** Decides which events of an outbox form the next message, so that a burst of alarms is sent as one digest. */
 
 /** This many messages with one status are sent without delay within {@link windowMs}. */
 const burstSize = 3;
@@ -51,7 +51,7 @@ export class MessageBatcher {
   }
 }
 
-/** Returns the entries with a status that no earlier entry about the same alarm precedes, most severe first. */
+/** Returns each alarm's oldest entry if it has the given status, most severe first. */
 function readyEntries(outbox: readonly OutboxEntry[], status: Notification['status']): OutboxEntry[] {
   const first = new Map<string, OutboxEntry>();
   for (const entry of outbox)
@@ -61,7 +61,7 @@ function readyEntries(outbox: readonly OutboxEntry[], status: Notification['stat
     .sort((a, b) => compareEvents(a.event, b.event));
 }
 
-/** Events of one group are always one message. */
+/** Returns the grouping key of an event. Events with the same key are always sent in one message. */
 function groupOf({ incident: { key, alarm } }: IncidentEvent): string {
   return isPartOfOutage(alarm) ? `outage ${alarm.cluster}` : key;
 }

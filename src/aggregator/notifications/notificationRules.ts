@@ -9,7 +9,9 @@ export const approvalKind = 'approvalWaiting';
 /** The alarm kind of a test message. */
 export const testKind = 'test';
 
-/** How long this process must have seen an alarm. Some brief conditions report an old start time. */
+/**
+ * The minimum time that this process must have seen an alarm, because some brief conditions report an old start time.
+ */
 const minObservedMs = 5_000;
 
 /**

@@ -20,7 +20,7 @@ import { WaitingApprovals, type WaitingRequest } from './waitingApprovals.ts';
 
 /** Sends the aggregator's alarms through the configured notification channels. */
 
-/** What the notification service needs to know about the polling of the clusters. */
+/** The state of cluster polling that the notification service depends on. */
 export interface FleetPolling extends Pick<AlarmView, 'hasCluster' | 'pollIntervalMs'> {
   /** Keeps all clusters polled until the handle is disposed. */
   watch(): Disposable;
@@ -79,7 +79,7 @@ export class NotificationService {
     return [...this.#workers.values()].map(({ status }) => status);
   }
 
-  /** Starts, changes and stops channels to match a configuration. A channel keeps its state as long as its name. */
+  /** Starts, changes and stops channels to match a configuration. A channel keeps its state unless it is renamed. */
   update(config: ResolvedNotifications): Promise<void> {
     this.#updating = this.#updating.then(() => (this.#isDisposed ? undefined : this.#apply(config)));
     return this.#updating;

@@ -105,7 +105,7 @@ function detailLines({ change, atMs, incident: { alarm, startedAtMs } }: Inciden
   ].filter((line) => line !== '');
 }
 
-/** Lists what is still wrong, so that the end of one alarm is not mistaken for an all-clear. */
+/** Lists the alarms that are still active, so that the end of one alarm is not mistaken for an all-clear. */
 function remainingLines({ remaining }: IncidentEvent): string[] {
   return [true, false].flatMap((isAnnounced) => {
     const summaries = remaining

@@ -6,7 +6,7 @@ export const notificationTextMessages = defineMessages('notificationText', {
   warning: 'Warning',
   info: 'Info',
   resolved: 'Resolved',
-  worsened: '{severity} (worse)',
+  worsened: '{severity} (worsened)',
   reminder: '{severity} (reminder)',
   headline: '{label}: {summary}',
   clusterHeadline: '{label} in {cluster}: {summary}',

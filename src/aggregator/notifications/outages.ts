@@ -14,7 +14,7 @@ const failoverMs = 180_000;
 /** How long an expected outage explains other alarms. A node that is intentionally off may never return. */
 const maxPlannedMs = 30 * 60_000;
 
-/** How much later than a partition the nodes that it has cut off may be reported as offline. */
+/** The maximum delay between detecting a partition and detecting that the isolated nodes are offline. */
 const detectionSkewMs = 20_000;
 
 const kinds = (...list: AlarmKind[]): ReadonlySet<string> => new Set(list);
@@ -79,7 +79,7 @@ interface Outage {
   readonly firstSeenMs: number;
   /** Whether an earlier evaluation has sent a message about it. */
   readonly wasAnnounced: boolean;
-  /** Whether it is only a brief departure of a flapping node, which gets no message. */
+  /** Whether it is only a brief outage of a flapping node, for which no message is sent. */
   readonly isFlap: boolean;
   /** When the alarm disappeared, or `null` while it is raised. */
   readonly absentSinceMs: number | null;
@@ -140,12 +140,12 @@ export class Outages {
     return this.#outagesOf(alarm).some((outage) => isConsequence(alarm, outage, firstSeenMs, nowMs));
   }
 
-  /** Whether an alarm reports a departure of a flapping node that is still too brief for a message. */
+  /** Whether an alarm reports an outage of a flapping node that is still too brief for a message. */
   isFlap(alarm: FleetAlarm): boolean {
     return this.#byKey.get(incidentKey(alarm))?.isFlap === true;
   }
 
-  /** Whether an alarm shows that a departure without a message has stopped the node's guests. */
+  /** Whether an alarm shows that a flap, for which no message was sent, has stopped the node's guests. */
   revealsCrash(alarm: FleetAlarm): boolean {
     return (
       alarm.kind === 'guestsStarting' &&
@@ -187,7 +187,7 @@ function isConsequence(alarm: FleetAlarm, outage: Outage, firstSeenMs: number, n
   // Nodes without quorum self-fence, and then the cluster is unreachable.
   if (alarm.kind === 'unreachable') return cause.kind === 'quorumLost' && firstSeenMs <= outage.lastOpenMs;
   const isFailingOver = nowMs - firstSeenMs < failoverMs;
-  // No message has named the guests of a flap, and repeated flaps must not hide a lasting problem.
+  // The guests affected by a flap were never reported, and repeated flaps must not hide a lasting problem.
   if (outage.isFlap && (hasGuestsDown(alarm) || !isFailingOver)) return false;
   if (isOutage(alarm)) return isSameOutage(alarm, outage, firstSeenMs, isFailingOver);
   if (hasGuestsDown(alarm)) {
@@ -206,7 +206,7 @@ function isConsequence(alarm: FleetAlarm, outage: Outage, firstSeenMs: number, n
   return absentSinceMs !== null || alarm.sinceMs <= cause.sinceMs + attributionWindowMs;
 }
 
-/** Whether an outage alarm is another view of an outage that began earlier. */
+/** Whether an outage alarm describes the same outage as an earlier alarm. */
 function isSameOutage(
   alarm: FleetAlarm,
   outage: Outage,

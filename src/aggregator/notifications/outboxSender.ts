@@ -20,7 +20,7 @@ export interface OutboxSenderOptions {
   readonly random: () => number;
 }
 
-/** How often a channel that needs it is sent the open incidents again. */
+/** How often open incidents are resent to receivers on which they would otherwise expire. */
 const repeatIntervalMs = 30_000;
 const firstRetryMs = 2_000;
 /** The longest pause between attempts. A rejection usually lasts until the configuration is fixed. */
@@ -31,7 +31,7 @@ const maxSilentFailures = 3;
 const maxSilentDelayMs = 10_000;
 /** After this many attempts, an invalid message is dropped if it blocks another one. */
 const maxInvalidAttempts = 3;
-/** How long stopping waits for the confirmation of a message, which prevents a repeat after the restart. */
+/** How long to wait at shutdown for a message to be confirmed, which prevents a duplicate after the restart. */
 const maxStopWaitMs = 1_000;
 
 /** Sends the outbox of one channel in order, one message at a time, and retries until the receiver confirms it. */
@@ -42,7 +42,7 @@ export class OutboxSender {
   #failures: { readonly count: number; readonly sinceMs: number } | null = null;
   #invalidCount = 0;
   #lastSuccessMs: number | null = null;
-  /** On the monotonic clock. */
+  /** The earliest time of the next attempt, on the monotonic clock. */
   #retryAtMs = Number.NEGATIVE_INFINITY;
   #repeatAtMs: number;
 

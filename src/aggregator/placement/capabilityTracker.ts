@@ -15,7 +15,7 @@ const cpuIntervalMs = 60 * 60_000;
 const retryMs = 15_000;
 const maxConcurrency = 4;
 
-/** What is known about the nodes of a cluster. */
+/** The last known capabilities of a cluster's nodes. */
 export interface KnownCapabilities {
   /** By node name. A node that was never read is absent. */
   readonly byNode: ReadonlyMap<string, NodeCapabilities>;
@@ -81,7 +81,7 @@ export class CapabilityTracker {
     });
   }
 
-  /** Makes everything due. */
+  /** Marks all cached values as due for a refresh. */
   invalidate(): void {
     for (const attempt of this.#attempts.values()) attempt.atMs = Number.NEGATIVE_INFINITY;
   }
@@ -89,7 +89,7 @@ export class CapabilityTracker {
   /**
    * Reads what is due, or older than `maxAgeMs`, and waits for reads in progress. Never rejects.
    *
-   * @param maxAgeMs given if a user is waiting.
+   * @param maxAgeMs set only if a user is waiting.
    */
   async readDue(records: FleetRecords, maxAgeMs?: number): Promise<void> {
     const reads = [
@@ -167,7 +167,7 @@ export class CapabilityTracker {
     }));
   }
 
-  /** Only the storages for disks that an online node reports no state for are read. */
+  /** Returns a read for each storage that can hold guest disks and has no reported state on an online node. */
   #storageReads({ nodes, storages }: FleetRecords): ScheduledRead[] {
     const reporting = new Set(
       nodes.flatMap(({ name, online, status }) => (online && status === 'online' ? [name] : [])),
@@ -197,7 +197,7 @@ export class CapabilityTracker {
     this.#changed();
   }
 
-  /** Returns whether there was a value to apply. */
+  /** Updates a node's capabilities. Returns `false` if `change` is `null`. */
   #update(node: string, change: Partial<NodeCapabilities> | null): boolean {
     if (change === null) return false;
     const before = this.#byNode.get(node) ?? unknownCapabilities;

@@ -13,8 +13,8 @@ import { readReplicationStates } from '../../pve/clusterRecords.ts';
 import { parsePveRows, pveFlag, pveText } from '../../pve/values.ts';
 
 /**
- * Reads what nodes offer to guests, for the background cache and for live checks. Each function resolves to `null`
- * if the request fails or the response is malformed.
+ * Reads the bridges, CPUs, storages and device mappings of nodes, for the background cache and for live checks. Each
+ * function resolves to `null` if the request fails or the response is malformed.
  */
 
 /** Sends a GET request and returns `data`. */

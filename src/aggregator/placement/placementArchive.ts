@@ -59,7 +59,7 @@ export class PlacementArchive {
   readonly #options: PlacementArchiveOptions;
   /** The rows that have been loaded but not yet taken, by subject. */
   #loaded = new Map<string, PlacementRow>();
-  /** What the store holds, by subject. */
+  /** The values that are currently stored, by subject. */
   readonly #saved = new Map<string, { readonly value: unknown; readonly atMs: number }>();
   #saving: Promise<void> = Promise.resolve();
 
@@ -79,7 +79,7 @@ export class PlacementArchive {
     }
   }
 
-  /** Returns the stored values of those guests that still look the same, and of the nodes. Only the first call has any. */
+  /** Returns the stored values of the nodes and of the guests that appear unchanged. Later calls return empty maps. */
   take(
     guests: readonly Guest[],
     nodes: readonly string[],

@@ -131,7 +131,10 @@ export class Plugin implements Disposable {
     }
   }
 
-  /** Returns `null` on any error, in which case the endpoint's NetBox ID is used. */
+  /**
+   * Returns the endpoint ID that a previous backend used. Returns `null` on any error, in which case the endpoint's
+   * NetBox ID is used.
+   */
   async #previousId(clusterName: string): Promise<number | null> {
     try {
       const client = openNetBox(await this.netbox.resolve(), readFileSync);

@@ -114,7 +114,10 @@ export class PluginNetBoxRegistration {
   }
 }
 
-/** The plugin has no HTTPS setting for this endpoint. It derives the scheme from the port and from `verify_ssl`. */
+/**
+ * Returns NetBox's URL. The plugin has no HTTPS setting for this endpoint. It derives the scheme from the port and from
+ * `verify_ssl`.
+ */
 function urlOf(fields: PluginNetBox): string {
   const host = hostOf(fields);
   if (host === null) throw new RegistrationError(pluginBackendMessages.invalidAddress({ name: fields.name }));

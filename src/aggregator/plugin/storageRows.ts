@@ -1,5 +1,7 @@
 import { isRecord } from '../../netbox/actual.ts';
 
+/** Builds the storage list that the aggregator returns to the NetBox plugin. */
+
 type Row = Readonly<Record<string, unknown>>;
 
 /**

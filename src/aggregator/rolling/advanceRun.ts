@@ -29,7 +29,9 @@ const steps: Readonly<Record<RollingStepKind, Step>> = {
 
 /** How long a concern may last before it pauses the run. No step starts meanwhile. */
 const concernGraceMs = 20_000;
-/** The same while a node is updated and after it has booted, because its daemons restart. */
+/**
+ * The longer grace period that applies while a node is updated and after it has booted, because its daemons restart.
+ */
 const graceAfterRestartMs = 120_000;
 
 /** Pauses a run until a user resumes it. An earlier reason is kept. */
@@ -43,13 +45,13 @@ export function pauseRun(
   state.wait = null;
 }
 
-/** Advances a run by at most one step. Returns whether it can advance again at once. */
+/** Advances a run by at most one step. Returns whether it can advance again immediately. */
 export async function advanceRun(context: RunContext): Promise<boolean> {
   const { state, cluster } = context;
   const current = currentStep(state);
   if (current === null) return false;
   const { node, step } = current;
-  // A reboot is followed by the node's uptime, which is more recent than the result of its operation.
+  // The reboot step does not wait for its operation. It tracks the node's uptime, which is more up to date.
   if (state.operation !== null && step.kind !== 'reboot') return false;
   step.state = 'active';
   step.startedMs ??= cluster.clock.now();

@@ -11,9 +11,9 @@ import type { RollingCluster } from './liveState.ts';
 import { gateMessages as messages } from './rollingMessages.ts';
 import { concern, type WaitReason, waitFor } from './waitReason.ts';
 
-/** Decides whether Ceph has recovered and can spare a node. The word `HEALTH_WARN` alone decides nothing. */
+/** Decides whether Ceph has recovered and can tolerate a node outage, based on its individual health checks. */
 
-/** The warnings that Proxmox's own rolling restart of Ceph ignores, and those that are judged by other means. */
+/** The warnings that Proxmox's own rolling restart of Ceph ignores, and those that are checked separately. */
 const ignoredChecks =
   /^(?:MON_CLOCK_SKEW|RECENT_CRASH|TELEMETRY_CHANGED|AUTH_INSECURE_\w+|BLUESTORE_(?:DISK_SIZE_MISMATCH|SLOW_OP_ALERT)|PG_NOT_(?:DEEP_)?SCRUBBED|LARGE_OMAP_OBJECTS|OSD(?:MAP)?_FLAGS|PG_DEGRADED|PG_AVAILABILITY)$/;
 
@@ -39,7 +39,7 @@ export function isNooutSet(status: CephResult<PveCephStatus>): boolean | null {
   return 'value' in status ? status.value.flags.includes('noout') : null;
 }
 
-/** Returns the warnings that only a user can judge, with the keys under which they are accepted. */
+/** Returns the warnings that a user must review, with the keys under which they are accepted. */
 export function cephWarnings({ checks }: PveCephStatus): { readonly key: string; readonly check: string }[] {
   return checks
     .filter(({ code, severity, isMuted }) => severity !== 'error' && !isMuted && !ignoredChecks.test(code))
@@ -56,7 +56,7 @@ function isClean(state: string): boolean {
   );
 }
 
-/** Returns what speaks against calling Ceph recovered. */
+/** Returns the reasons why Ceph does not count as recovered yet. */
 export function cephHealthWaitReasons(
   result: CephResult<PveCephStatus>,
   accepted: readonly string[],
@@ -74,7 +74,7 @@ export function cephHealthWaitReasons(
       .map((check) => messages.cephDaemonsDown.message(paramsOf(check))),
     ...(count === 0 ? [] : [messages.cephRecovering.message({ count })]),
   ];
-  // Recovery raises warnings of its own, such as slow operations. Those that outlast it need a user.
+  // Recovery raises warnings of its own, such as slow operations. Only those that remain afterward need user review.
   const warnings = recovery.length > 0 ? [] : cephWarnings(result.value);
   return [
     ...checks
@@ -109,7 +109,10 @@ export async function readCephLayout(cluster: RollingCluster): Promise<Ceph | nu
   return poller.record;
 }
 
-/** Returns why Ceph cannot spare a node, or `null` if it can. Pools that no Proxmox storage uses count too. */
+/**
+ * Returns why Ceph cannot tolerate the outage of a node, or `null` if it can. Pools that no Proxmox storage uses count
+ * too.
+ */
 export function cephOutageWaitReason(
   ceph: Ceph | null,
   node: string,
@@ -139,7 +142,7 @@ export function cephOutageWaitReason(
   if (io === 'continues') return null;
   const params = { node, reason: why ?? '' };
   if (io === 'unknown') return { ...concern(cephMessages.effectUnknown.message(params)), isUnknown: true };
-  // Waiting ends a recovery, but does not change the layout.
+  // Wait if Ceph is still recovering. A problem with its layout will not resolve by itself, so it is a concern.
   return (io === 'unsafe' && blockChance === undefined ? waitFor : concern)(
     cephMessages.waitForCeph.message(params),
   );

@@ -10,7 +10,7 @@ import { authorize, type StepContext, type StepResult } from './stepContext.ts';
  * sends and verifies its call. After a crash it only looks up what happened, so a call is always preceded by the gates.
  */
 
-/** The reasons for which a step was not sent, and which usually pass by themselves. */
+/** The reasons for which a step was not sent, and which usually resolve on their own. */
 const temporaryReasons: ReadonlySet<string | null> = new Set([
   ...['interrupted', 'not_sent', 'cluster_unreachable', 'no_quorum', 'node_offline', 'journal_unavailable'],
   ...['guest_locked', 'guest_stopping', 'ha_busy'],
@@ -22,7 +22,7 @@ function operationUuid({ operationPrefix, operationCount }: RollingRunState): st
 }
 
 /**
- * Stores the intent and starts the operation.
+ * Records the pending operation in the store, then starts the operation.
  *
  * @param record changes the state that is stored before anything is sent.
  */
@@ -45,7 +45,7 @@ export async function startOperation(
   return { kind: 'working', message };
 }
 
-/** Stops following the current operation. Its ID is never used again. */
+/** Stops tracking the current operation. Its ID is never used again. */
 export function releaseOperation(state: RollingRunState): void {
   if (state.operation !== null) state.operationCount += 1;
   state.operation = null;

@@ -27,7 +27,7 @@ const settledHaStates: ReadonlySet<string> = new Set(['started', 'stopped', 'dis
 /** Tasks that only show a console. */
 const consoleTasks = /^(?:vnc|spice|term)(?:proxy|shell)$/;
 
-/** Returns everything that speaks against calling the cluster healthy and settled. Concerns come first. */
+/** Returns all reasons why the cluster is not yet healthy and stable. Concerns come first. */
 export async function healthWaitReasons(input: GateInput): Promise<WaitReason[]> {
   const { cluster, live, plan } = input;
   const [alarms, ceph] = await Promise.all([
@@ -43,7 +43,10 @@ export async function healthWaitReasons(input: GateInput): Promise<WaitReason[]>
   return waitReasons.sort((a, b) => Number(b.kind === 'concern') - Number(a.kind === 'concern'));
 }
 
-/** Returns why the cluster is not healthy or cannot spare the node, or `null`. Rejects with `HttpFailure`. */
+/**
+ * Returns why the cluster is not healthy or cannot tolerate the outage of the node, or `null`. Rejects with
+ * `HttpFailure`.
+ */
 export async function outageWaitReason(input: GateInput): Promise<WaitReason | null> {
   const { cluster, live, plan, node } = input;
   const [unhealthy] = await healthWaitReasons(input);

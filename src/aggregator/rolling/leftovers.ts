@@ -23,8 +23,8 @@ import { maintenanceCommand, nooutCommand } from './shellCommands.ts';
 /** Finds what a rolling update left behind, such as a node in maintenance mode or a Ceph flag. */
 
 /**
- * Lists what a run has changed and is not back to normal. It compares the run's record with the live cluster. What
- * cannot be read is listed as a possible leftover.
+ * Lists the changes of a run that have not been reverted. It compares the run's record with the live cluster. Anything
+ * that cannot be read is listed as a possible leftover.
  *
  * @param cluster `null` if it is no longer configured.
  */

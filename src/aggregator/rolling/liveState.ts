@@ -33,7 +33,7 @@ export interface RollingCluster extends IntentCluster {
   /** Returns current records that include the requirements of the guests on a node. */
   readSnapshot(node: string): Promise<ClusterSnapshot | null>;
   readAlarms(): Promise<readonly FleetAlarm[]>;
-  /** What Proxmox does not return is unknown. */
+  /** Reads a node's update status. Values that Proxmox does not return are reported as unknown. */
   readUpdates(node: string): Promise<NodeUpdates>;
 }
 
@@ -62,7 +62,7 @@ export function isInMaintenance({ facts, haRows }: LiveState, node: string): boo
   );
 }
 
-/** Returns a function that counts the votes without a node. Rejects with `HttpFailure`. */
+/** Returns a function that counts the votes that remain if a given node goes offline. Rejects with `HttpFailure`. */
 export async function readVotes(
   api: ClusterApi,
   { nodes }: ClusterFacts,

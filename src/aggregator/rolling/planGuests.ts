@@ -17,7 +17,7 @@ export interface GuestPlan {
 }
 
 /**
- * Plans the running guests of a node. A guest that can only migrate at a risk is shut down instead, unless risks are
+ * Plans the running guests of a node. A guest whose migration would be risky is shut down instead, unless risks are
  * accepted. Rejects with `HttpFailure`, and with `ChangeRejectedError` if the node is offline.
  */
 export async function planGuests(
@@ -48,7 +48,10 @@ function toGuest(step: DrainStep, acceptsRisks: boolean): GuestState {
   return { vmid, name, kind, action, target, downtime, reason, state: 'pending', operation_run_uuid: null };
 }
 
-/** HA selects its targets after the run's own migrations, which change the load that its scheduler sees. */
+/**
+ * Predicts where HA will move its guests. HA selects its targets after the run's own migrations, which change the load
+ * that its scheduler sees.
+ */
 function predictHaTargets(guests: readonly GuestState[], node: string, snapshot: ClusterSnapshot): void {
   const delegatedGuests = guests.filter(({ action }) => action === 'ha');
   if (delegatedGuests.length === 0 || isPlacementConfigMissing(snapshot)) return;

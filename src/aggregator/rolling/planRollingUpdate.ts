@@ -179,7 +179,7 @@ function findIntentionallyOffNodes(cluster: RollingCluster, { facts }: LiveState
     .map(({ name }) => name);
 }
 
-/** By default, the HA master comes last, so that its role moves only once. */
+/** Returns the nodes in update order. By default, the HA master comes last, so that its role moves only once. */
 function orderNodes(
   cluster: string,
   { facts, haRows }: LiveState,
@@ -222,7 +222,7 @@ function planSteps(name: string, { guests }: GuestPlan, inputs: StepInputs): Nod
   return node;
 }
 
-/** Without the complete list, no pending Proxmox package does not mean that the node is up to date. */
+/** Counts the pending updates. Returns `null` if none were found but only the Proxmox packages could be checked. */
 function countPending({ pending, pendingScope }: NodeUpdates): number | null {
   return pendingScope === 'all' || pending.length > 0 ? pending.length : null;
 }

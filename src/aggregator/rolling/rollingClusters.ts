@@ -8,6 +8,8 @@ import { readNodeUpdates } from '../updates/nodeUpdates.ts';
 import { type KernelObservations, withPinnedKernel } from '../updates/pinnedKernel.ts';
 import type { RollingCluster } from './liveState.ts';
 
+/** Provides rolling updates with access to a cluster's API, records, alarms and package updates. */
+
 export interface RollingClusterSources {
   readonly intent: Pick<IntentService, 'clusterOf'>;
   readonly collector: Pick<FleetCollector, 'apiClient' | 'records'>;

@@ -16,7 +16,8 @@ export type RollingControl =
 
 /**
  * Applies a user's request to the state of a run. Stopping a run only prevents changes, so its owner and administrators
- * may always do that. Anything else takes the permissions of the run. Throws {@link ChangeRejectedError}.
+ * may always do that. Other actions require the same permissions as starting the run. Throws {@link
+ * ChangeRejectedError}.
  */
 export function applyControl(
   state: RollingRunState,
@@ -42,7 +43,7 @@ export function applyControl(
   }
 }
 
-/** The run continues under the key of the user who resumes it. */
+/** Resumes a paused run. It continues under the key of the user who resumes it. */
 function resume(state: RollingRunState, { keyId, actor }: IntentActor): void {
   if (state.pause === null) return;
   Object.assign(state, { key: { id: keyId, actor }, pause: null, retries: 0, leftovers: [] });

@@ -116,7 +116,7 @@ export const rollingMessages = defineMessages('rolling', {
   restartNotPreviewed:
     'Migrating {guest} requires a restart, which was not shown in the preview. Resume to allow the restart.',
   newRisk:
-    'Migrating {guest} to {node} has a risk that the preview did not show. Resume to accept it. {reason}',
+    'Migrating {guest} to {node} carries a risk that the preview did not show. Resume to accept it. {reason}',
   cannotReturn:
     '{guest} cannot be migrated back to {node}. Fix the cause and resume, or skip this step. {reason}',
   nodeDidNotReturn:

@@ -23,7 +23,8 @@ const idleIntervalMs = 15_000;
 
 /**
  * Keeps one worker per rolling update across all processes: renews the leases of this process, and takes over runs
- * whose lease has expired. It also publishes the runs that need a user in the cluster records, where they raise an alarm.
+ * whose lease has expired. It also publishes the runs that need attention in the cluster records, where they raise an
+ * alarm.
  */
 export class RollingScheduler {
   readonly #options: RollingSchedulerOptions;

@@ -33,7 +33,7 @@ interface StoredPreview {
   readonly blockers: readonly Message[];
 }
 
-/** A preview is long, and its user may have to ask the owners of guests. */
+/** How long a preview stays valid. The user needs time to review it and to consult the guests' owners. */
 const previewTtlMs = 30 * 60_000;
 /** Distinguishes previews from the plans of intent documents, which are in the same table. */
 const previewKind = 'rolling-update';
@@ -53,7 +53,7 @@ export class RollingService {
     );
   }
 
-  /** Continues the runs that no process is working on, now and from then on. */
+  /** Takes over the runs that no process is working on, and keeps checking for more. */
   continueRuns(): Promise<void> {
     return this.#scheduler.refresh();
   }
@@ -143,7 +143,7 @@ export class RollingService {
     return started;
   }
 
-  /** Returns a run. One that is outside the limit is unknown. */
+  /** Returns a run. A run in a cluster that the key cannot access is reported as not found. */
   async find(uuid: string, limit: ClusterLimit): Promise<RollingRecord> {
     const record = await this.#options.store.find(uuid);
     if (record === null || !canAccessCluster(limit, record.cluster))

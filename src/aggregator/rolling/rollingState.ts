@@ -85,7 +85,7 @@ export interface RollingRunState extends RollingPlan {
     /** Since when the reason has been a concern, which pauses the run if it lasts. */
     readonly concernSinceMs: number | null;
   } | null;
-  /** `accepts` are the concerns that resuming accepts. */
+  /** Set while the run is paused. `accepts` lists the concerns that the user accepts by resuming. */
   pause: { readonly reason: Message; readonly accepts: readonly string[]; readonly sinceMs: number } | null;
   /** A user's request for the current step that the worker has not processed yet. */
   request: { readonly action: 'confirm' | 'skip'; readonly actor: string } | null;

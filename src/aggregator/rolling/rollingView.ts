@@ -49,7 +49,7 @@ export function toWireRollingUpdate(record: RollingRecord): RollingUpdate {
   };
 }
 
-/** Returns the summary of a run that is paused or has been waiting for long, and otherwise `undefined`. */
+/** Returns the summary of a run that is paused or has been waiting for a long time, and otherwise `undefined`. */
 export function toStoppedRollingUpdate(
   record: RollingRecord,
   nowMs: number,

@@ -82,7 +82,7 @@ export class RollingWorker {
     this.wake();
   }
 
-  /** Returns whether the run can advance again at once. */
+  /** Returns whether the run can advance again immediately. */
   async #evaluate(record: RollingRecord): Promise<boolean> {
     const { store, intent, clock, logger, clusterOf, onDidSave } = this.#options;
     const state = parseRunState(record);

@@ -4,7 +4,7 @@ export const upgradeCommand = 'apt update && apt dist-upgrade';
 export const rebootCommand = 'systemctl reboot';
 
 export function maintenanceCommand(action: 'enable' | 'disable', node: string): string {
-  // The name comes from the cluster, and must not be able to add to the command.
+  // The name comes from the cluster, and is sanitized to prevent command injection.
   return `ha-manager crm-command node-maintenance ${action} ${node.replace(/[^\w.-]/g, '_')}`;
 }
 

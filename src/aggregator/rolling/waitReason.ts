@@ -4,7 +4,7 @@ import type { Message } from '../../base/messageCatalog.ts';
 export interface WaitReason {
   /**
    * `wait`: a known condition, for which the run waits without a time limit. `concern`: unknown health or a new
-   * problem, which pauses the run unless it passes quickly.
+   * problem, which pauses the run unless it clears quickly.
    */
   readonly kind: 'wait' | 'concern';
   readonly message: Message;

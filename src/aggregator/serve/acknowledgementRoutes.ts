@@ -58,7 +58,7 @@ async function acknowledge(
   const acknowledgement = { alarm, by: auditActorOf(request).actor, atMs: clock.now(), ...extent, ...note };
   const replaced = current.filter((existing) => baseAlarmId(existing.alarm) === baseAlarmId(alarm));
   const all = [...current.filter((existing) => !replaced.includes(existing)), acknowledgement];
-  // The aggregator has only a few alarms of its own, and each must exist to be acknowledged.
+  // No limit applies to the aggregator's own alarms, because there are few and each must exist to be acknowledged.
   if (cluster !== null && withinLimits(all).length < all.length) throw limitReached(cluster);
   const details = { guests: extent.guests.length, comment: note.comment, expires_at_ms: note.expiresAtMs };
   const action = { action: 'alarm_acknowledge', cluster, target: alarm, details };

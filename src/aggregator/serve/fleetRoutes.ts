@@ -23,7 +23,7 @@ import type { AddTaskActors } from './taskActors.ts';
 export interface FleetRoutesOptions {
   readonly collector: FleetCollector;
   readonly views: FleetViews;
-  /** Knows which guests went down with an offline node. */
+  /** Used to determine which guests went down with an offline node. */
   readonly alarms: AlarmEngine | undefined;
   readonly addTaskActors: AddTaskActors;
   /** The maximum data age for `GET /fleet`. */

@@ -110,7 +110,7 @@ function sectionErrors({ clusterName, results }: HaResponse<keyof typeof section
   });
 }
 
-/** A VM takes precedence over a container with the same ID, as in proxbox-api. */
+/** Finds the HA resource of a VMID. A VM takes precedence over a container with the same ID, as in proxbox-api. */
 function resourceOf(
   response: HaResponse<'haStatus' | 'haResources'>,
   vmid: number,

@@ -90,7 +90,7 @@ function registerKeyRoutes(
   keyRing: KeyRing,
   { bootstrapSecret, keys: allKeys, clusters }: IdentityRoutesOptions,
 ): void {
-  /** A key with more clusters than the caller's is unknown to the caller. A key's clusters never change. */
+  /** Reports a key as not found if it can access clusters that the caller cannot. A key's clusters never change. */
   const requireManageable = async (id: string, request: FastifyRequest): Promise<void> => {
     const key = await keys.find(id);
     if (key !== null && !coversClusters(identityOf(request), key))

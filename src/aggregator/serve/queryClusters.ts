@@ -90,7 +90,7 @@ class ClusterQuery<List extends ClusterList> {
   /** How long each list had already been in flight when this query started. */
   readonly #waitedMs = new Map<List, number>();
   readonly #clock: Clock;
-  /** On the monotonic clock. */
+  /** When the query started, on the monotonic clock. */
   readonly #startedMs: number;
   #name: string | null = null;
   readonly #isNameLookupSlow: boolean;

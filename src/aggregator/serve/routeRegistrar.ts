@@ -180,7 +180,7 @@ export class RouteRegistrar {
   }
 }
 
-/** IDs in paths must be plain digits, so `1e2`, ` 7` and `0x10` are rejected. */
+/** Validates the path parameters. IDs must be plain digits, so `1e2`, ` 7` and `0x10` are rejected. */
 function readParams<Params extends z.ZodType>(schema: Params, request: FastifyRequest): z.output<Params> {
   const raw = request.params as Record<string, string>;
   const vmid = raw.vmid;

@@ -1,6 +1,6 @@
 import { defineMessages } from '../../base/messageCatalog.ts';
 
-/** Errors of the routes for acknowledgments, silences and marks. */
+/** Errors of the routes for acknowledgments, silences and intentionally-off marks. */
 export const silenceMessages = defineMessages('silenceApi', {
   unknownAlarm:
     'The alarm was not acknowledged because {cluster} has no alarm with this ID. It may have ended. Use an ID from GET /fleet/alarms.',

@@ -140,7 +140,7 @@ function toSilence(body: SilenceRequest, actor: string, atMs: number): Silence {
   return { id: randomUUID(), node, vmid, storage, kind, by: actor, atMs, startsAtMs, ...note };
 }
 
-/** Rejects a misspelled name, which would have no effect. A list that was never read rejects nothing. */
+/** Rejects a misspelled name, which would have no effect. Any name is accepted if the list has not been loaded yet. */
 async function requireObject(
   { collector }: SuppressionRoutesOptions,
   cluster: string,

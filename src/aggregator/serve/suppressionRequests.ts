@@ -10,7 +10,7 @@ import { auditActorOf } from './identityRoutes.ts';
 import { ReplyError, unknownCluster } from './replyError.ts';
 import { silenceMessages } from './silenceMessages.ts';
 
-/** The steps that the routes for acknowledgements, silences and marks share. */
+/** Helpers shared by the routes for acknowledgements, silences and intentionally-off marks. */
 
 export interface SuppressionRoutesOptions {
   readonly store: Pick<Store, 'acknowledgements' | 'silences' | 'audit'>;
@@ -24,7 +24,7 @@ export interface SuppressionRoutesOptions {
 export const recordsMaxAgeMs = 60_000;
 export const recordsTimeoutMs = 2_000;
 
-/** Returns the entries of a cluster, or with `null` of the aggregator, including those that others have just stored. */
+/** Reloads and returns a cluster's suppressions, or the aggregator's own if `cluster` is `null`. */
 export async function readSuppressions(
   { collector, publisher }: SuppressionRoutesOptions,
   cluster: string | null,

@@ -12,7 +12,7 @@ export type AddTaskActors = <Task extends GuestTask>(
   tasks: readonly Task[],
 ) => Promise<Task[]>;
 
-/** A slow or failing store must not hide the tasks. They then show only their Proxmox user. */
+/** The lookup timeout. A slow or failing store must not hide the tasks. They then show only their Proxmox user. */
 const timeoutMs = 2_000;
 
 /** Keeps a query below the parameter limit of the databases. */

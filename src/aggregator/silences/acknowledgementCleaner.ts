@@ -30,13 +30,19 @@ type EndReason = 'alarm_ended' | 'alarm_worsened' | 'expired';
  * risk, which disappears while it is recalculated.
  */
 const absenceGraceMs = 30_000;
-/** After a restart, an alarm about the aggregator returns only when several attempts have timed out again. */
+/**
+ * The grace period for the aggregator's own alarms. After a restart, they are raised again only once several attempts
+ * have timed out again.
+ */
 const ownAbsenceGraceMs = 120_000;
 const retryDelayMs = 5_000;
 
 /** What this process has observed about an acknowledged alarm. */
 interface Observation {
-  /** Whether the acknowledgement has covered the alarm here. Another aggregator may have had newer data before. */
+  /**
+   * Whether this process has seen the alarm within the acknowledged severity and guests. Another aggregator may have
+   * had newer data before.
+   */
   wasCovered: boolean;
   absentSinceMs: number | null;
   endReason: EndReason | null;
@@ -125,7 +131,10 @@ export class AcknowledgementCleaner implements Disposable {
     return isCertain || clock.monotonicMs() - observation.absentSinceMs >= graceMs ? 'alarm_ended' : null;
   }
 
-  /** Never rejects. Of several aggregators, only the one that deletes the row writes the journal entry. */
+  /**
+   * Deletes an acknowledgement. Never rejects. Of several aggregators, only the one that deletes the row writes the
+   * journal entry.
+   */
   async #delete(
     cluster: string | null,
     acknowledgement: SharedAcknowledgement,

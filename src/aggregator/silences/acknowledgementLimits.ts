@@ -13,7 +13,7 @@ export function withinLimits(all: readonly SharedAcknowledgement[]): readonly Sh
   return newest;
 }
 
-/** The maximum number of silences per cluster, and of marks. */
+/** The maximum number of silences per cluster. The same limit applies to intentionally-off marks. */
 export const maxSilences = 200;
 
 /** An acknowledgement without an expiry time ends after a month, when its reason is likely to be forgotten. */

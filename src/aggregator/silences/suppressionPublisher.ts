@@ -34,7 +34,7 @@ export interface SuppressionPublisherOptions {
   readonly logger: Logger;
 }
 
-/** The minimum time between two reads of what other aggregators have stored. */
+/** The minimum time between reloads from the store, which pick up other aggregators' changes. */
 const reloadIntervalMs = 2_000;
 
 /** Publishes acknowledgements, silences and marks in the cluster records, where the alarm rules and clients read them. */
@@ -62,7 +62,7 @@ export class SuppressionPublisher implements Disposable {
     this.#subscription = options.collector.onDidChange(() => this.#reloadIfDue());
   }
 
-  /** Returns what applies to a cluster now, as of the last reload. `null` selects the aggregator itself. */
+  /** Returns a cluster's active suppressions, as of the last reload. `null` selects the aggregator itself. */
   forCluster(cluster: string | null): Suppressions {
     const nowMs = this.#options.clock.now();
     const current = <Item extends Pick<Silence, 'expiresAtMs'>>(items: readonly Item[] = []): Item[] =>
@@ -103,7 +103,7 @@ export class SuppressionPublisher implements Disposable {
     this.#publish();
   }
 
-  /** Stops publishing an acknowledgement at once, so that it covers no new alarm while it is being deleted. */
+  /** Stops publishing an acknowledgement immediately, so that it covers no new alarm while it is being deleted. */
   withdraw(cluster: string | null, acknowledgement: SharedAcknowledgement): void {
     this.#withdrawn.add(keyOf(cluster, acknowledgement));
     this.#publishFor(cluster);

@@ -15,7 +15,10 @@ export interface AcknowledgementRepository {
 }
 
 const minRetained = 1_000;
-/** The column is part of the primary key, so it cannot be null. No cluster has an empty key. */
+/**
+ * The `cluster` value for the aggregator's own alarms. The column is part of the primary key, so it cannot be null. No
+ * cluster has an empty key.
+ */
 const noCluster = '';
 
 /** Creates the repository for a database. */

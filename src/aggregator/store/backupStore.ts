@@ -18,8 +18,9 @@ const lockTimeoutMs = 10_000;
 const dumpTimeoutMs = 3_600_000;
 
 /**
- * Writes the state of the store at one moment to an existing, empty file: a SQLite database, or a PostgreSQL archive
- * for `pg_restore`. The store is never created or migrated, so a backup before an upgrade fits the old version.
+ * Writes a consistent snapshot of the store to an existing, empty file: a SQLite database, or a PostgreSQL archive for
+ * `pg_restore`. The store is never created or migrated, so a backup before an upgrade stays compatible with the old
+ * version.
  *
  * @throws StoreError
  */
@@ -54,7 +55,7 @@ async function copySqlite(source: string, target: string): Promise<void> {
     throw new StoreError(storeMessages.backupFailed({ reason: String(verdict?.quick_check) }));
 }
 
-/** Passes the password in a private file, because other users can see the arguments of a process. */
+/** Runs `pg_dump`. Passes the password in a private file, because other users can see the arguments of a process. */
 async function dumpPostgres(url: string, file: string, secrets: readonly string[]): Promise<void> {
   const { libpqUrl, password = process.env.PGPASSWORD } = toLibpqConnection(url);
   const folder = mkdtempSync(path.join(tmpdir(), 'proxbox-backup-'));

@@ -12,7 +12,7 @@ import type { HttpReceiver } from './httpReceiver.ts';
 const alertsPath = '/api/v2/alerts';
 /** How long an alert lasts unless it is repeated. It is long, so that a restart of the aggregator resolves nothing. */
 const alertLifetimeMs = 3_600_000;
-/** How long the end of an alert is repeated, and how long a test alert lasts. */
+/** How long a resolved alert keeps being resent, and how long a test alert lasts. */
 const briefLifetimeMs = 300_000;
 
 interface Alert {
@@ -54,7 +54,7 @@ export function createAlertmanagerChannel(receiver: HttpReceiver, clock: Clock):
   };
   const alertsOf = (event: IncidentEvent): Alert[] => {
     if (event.change === 'resolved') return [endedAlert(event.incident.alarm, event)];
-    // Other labels make another alert, so the previous one must end.
+    // Alertmanager identifies alerts by their labels, so the previous alert must be ended if the labels change.
     const previous = event.replaces === null ? [] : [endedAlert(event.replaces, event)];
     const current = activeAlert(event.incident);
     return [...previous.filter((alert) => identityOf(alert) !== identityOf(current)), current];

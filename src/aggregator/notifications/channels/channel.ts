@@ -12,8 +12,8 @@ export interface Channel extends Disposable {
   /** Resolves when the receiver has confirmed the message. Rejects with a {@link DeliveryError}. */
   send(notification: Notification): Promise<void>;
   /**
-   * For a receiver that forgets incidents: returns the call that sends them again. It returns `null` if there is
-   * nothing to send, unless the channel is failing and needs a call to prove its recovery.
+   * Returns a function that resends the open incidents, for receivers on which they would otherwise expire. It returns
+   * `null` if there is nothing to send, unless the channel is failing and needs a call to prove its recovery.
    */
   prepareRepeat?(incidents: readonly Incident[], isFailing: boolean): (() => Promise<void>) | null;
 }
@@ -37,7 +37,10 @@ export class DeliveryError extends Error {
   }
 }
 
-/** Converts any error. The text of an unknown error is discarded, because it may quote the URL. */
+/**
+ * Converts any error to a {@link DeliveryError}. The text of an unknown error is discarded, because it may quote the
+ * URL.
+ */
 export function toDeliveryError(error: unknown): DeliveryError {
   if (error instanceof DeliveryError) return error;
   const code = error instanceof Error ? ('code' in error ? String(error.code) : error.name) : typeof error;

@@ -10,7 +10,7 @@ import { readReceiverCa } from './receiverCa.ts';
 
 /** The notification channel that sends plain-text email over SMTP. */
 
-/** SMTP takes several round trips, and some servers delay their greeting on purpose. */
+/** The timeout is longer because SMTP takes several round trips, and some servers delay their greeting on purpose. */
 const mailDeadlineMs = 3 * sendDeadlineMs;
 
 /** Creates a channel that sends plain-text mail over SMTP. */

@@ -23,7 +23,10 @@ const maxDeadlineMs = 60_000;
 /** Statuses that reject the content of one message. */
 const invalidMessageStatuses = [400, 413, 422];
 
-/** Sends requests to one secret URL. It follows no redirect, which could pass the message on to another server. */
+/**
+ * Sends requests to one secret URL. It does not follow redirects, because they could pass the message on to another
+ * server.
+ */
 export class HttpReceiver implements Disposable {
   readonly #target: HttpTarget;
   readonly #url: URL;
@@ -64,7 +67,7 @@ export class HttpReceiver implements Disposable {
       if (reply.status < 200 || reply.status > 299) throw statusError(reply, this.#clock.now());
     } catch (error) {
       if (!(error instanceof HttpFailure)) throw error;
-      // A receiver that is always slower than the deadline would get the same message forever.
+      // Increase the timeout. Otherwise a consistently slow receiver would get the same message forever.
       if (error.code === 'timeout') this.#deadlineMs = Math.min(2 * this.#deadlineMs, maxDeadlineMs);
       throw new DeliveryError('temporary', describeFailure(error));
     } finally {
@@ -91,7 +94,7 @@ export class HttpReceiver implements Disposable {
   }
 }
 
-/** The response's body is not quoted, because receivers repeat the URL in it. */
+/** Converts an HTTP error status. The response body is omitted, because receivers may echo the secret URL in it. */
 function statusError({ status, headers }: RawReply, nowMs: number): DeliveryError {
   if (status === 429 || status === 408 || status >= 500) {
     const text = status === 429 ? messages.rateLimited() : messages.httpError({ status });
@@ -111,7 +114,7 @@ function parseRetryAfterMs(value: string, nowMs: number): number {
   return delayMs > 0 ? delayMs : 0;
 }
 
-/** The failure's own message is not used, because it names the host. */
+/** Describes a connection failure. Its own message is not used, because it names the host. */
 function describeFailure({ code }: HttpFailure): string {
   switch (code) {
     case 'timeout':

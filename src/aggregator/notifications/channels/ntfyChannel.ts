@@ -27,7 +27,7 @@ export function createNtfyChannel(receiver: HttpReceiver): Channel {
           'content-type': 'text/plain; charset=utf-8',
           title: encodeHeader(title),
           ...styles[status === 'resolved' ? status : events[0].incident.alarm.severity],
-          // A repeat replaces the first copy on the user's devices.
+          // A resent message replaces the first copy on the user's devices.
           'x-sequence-id': id,
         },
         body: truncate(body),

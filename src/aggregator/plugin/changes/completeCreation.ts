@@ -51,7 +51,7 @@ function nodeOf({ name, device }: NetBoxVm, nodes: readonly string[]): string {
   throw new ChangeRejectedError(422, 'node_missing', branchChangeMessages.nodeRequired({ vm: name }));
 }
 
-/** `disk_gb` is in the plugin's unit here, which is MB. */
+/** Returns the payload's disk fields. Despite its name, the plugin's `disk_gb` is in MB. */
 function disksOf(
   provided: Readonly<Payload>,
   vm: NetBoxVm,

@@ -22,7 +22,7 @@ import { type NetBoxVm, readDeletedVm, readVms, readVmsNamed, readVmsWithVmid, v
 export interface GuestResolverOptions {
   readonly registrations: readonly EndpointRegistration[];
   readonly clusterOf: (key: string) => IntentCluster | null;
-  /** Opens a new client. Rejects with `RegistrationRefusal` when the plugin has registered no usable NetBox. */
+  /** Opens a new client. Rejects with `RegistrationError` when the plugin has registered no usable NetBox. */
   readonly openNetBox: () => Promise<NetBoxClient>;
 }
 
@@ -45,7 +45,7 @@ export interface ChangeSource {
 export interface ResolvedChange {
   readonly diff: IntentDiff;
   readonly cluster: IntentCluster;
-  /** The NetBox objects behind it, or detail they could not be read. */
+  /** The NetBox objects behind it, or why they could not be read. */
   readonly source: ChangeSource | { readonly readError: string };
 }
 
@@ -79,7 +79,7 @@ export class GuestResolver implements Disposable {
     return this.#main;
   }
 
-  /** Returns that client with the links between NetBox's clusters and the aggregator's. */
+  /** Returns the main client and the links between NetBox's clusters and the aggregator's. */
   async netbox(): Promise<{ readonly client: NetBoxClient; readonly links: ClusterLinks }> {
     return { client: await this.main(), links: await this.#links() };
   }
@@ -179,7 +179,7 @@ export class GuestResolver implements Disposable {
    * Returns the only registered cluster that can match. A cluster that cannot be read, or whose endpoint is disabled,
    * might have the guest and therefore counts as a match.
    *
-   * @param readError the reason detail NetBox could not be used
+   * @param readError the reason why NetBox could not be used
    * @throws ChangeRejectedError
    */
   async resolveWithoutNetBox(hint: GuestHint, readError: string): Promise<IntentCluster> {
@@ -188,7 +188,7 @@ export class GuestResolver implements Disposable {
       new ChangeRejectedError(
         409,
         reason,
-        branchChangeMessages.unresolved({ cause: readError, detail: detail }),
+        branchChangeMessages.unresolved({ cause: readError, detail }),
       );
     if (hint.vmid === null) throw reject(branchChangeMessages.noVmidGiven());
     const keys = [...new Set(registrations.map(({ cluster }) => cluster))];

@@ -42,9 +42,9 @@ const failedDeletionSchema = z.object({
 });
 
 /**
- * Files the approval requests for VMs that a merged branch deleted. netbox-proxbox 0.0.29 cannot: it looks for the VMID in a field
- * that NetBox does not have, and fails without calling its backend. So after a plan with deletions, this waits for the branch's
- * apply job and takes over the deletions that failed in exactly that way.
+ * Files the approval requests for VMs that a merged branch deleted. netbox-proxbox 0.0.29 cannot do this itself: it
+ * looks for the VMID in a field that NetBox does not have, and fails without calling its backend. So after a plan with
+ * deletions, this waits for the branch's apply job and takes over the deletions that failed in exactly that way.
  */
 export class MergeWatcher implements Disposable {
   readonly #options: MergeWatcherOptions;

@@ -11,7 +11,7 @@ import { type NetBoxVm, readVms, readVmsWithVmid, syncStatesPath } from './netbo
 
 /** Allocates VMIDs for guests that are created from NetBox, and links those guests to their VMs. */
 
-/** VMIDs that are tried after the lowest free one. */
+/** How many VMIDs to try, starting at the lowest free one. */
 const maxCandidates = 1_000;
 
 /**

@@ -167,7 +167,7 @@ export class PluginChanges implements Disposable {
     const { intent } = this.#options;
     const reserved = this.#reserved.get(cluster.key) ?? new Set();
     this.#reserved.set(cluster.key, reserved);
-    // A repeated request must find its run, although completing it again would choose another VMID.
+    // Reuse the existing run for a repeated request, because completing the changes again would choose another VMID.
     const earlier = await intent.store.runs.find(runUuid);
     const results =
       earlier?.run.actor === actor.actor ? null : await completeChanges(changes, resolver, reserved);

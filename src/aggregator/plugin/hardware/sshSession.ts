@@ -45,9 +45,10 @@ const hostKeyFamilies: readonly ServerHostKeyAlgorithm[][] = [
 ];
 
 /**
- * Logs in, runs `work` and closes the connection. Credentials are sent only after the server has presented the pinned host key.
+ * Logs in, runs `work` and closes the connection. Credentials are sent only after the server has presented the pinned
+ * host key.
  *
- * @param signal ends the session; it must carry a deadline
+ * @param signal ends the session; it must include a timeout
  * @throws SshError
  */
 export async function withSshSession<T>(

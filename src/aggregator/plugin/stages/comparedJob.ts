@@ -17,7 +17,7 @@ export interface ComparedJob {
   readonly plan: NetBoxPlan;
   /** The part of the plan that the job writes. */
   readonly part: NetBoxPlan;
-  /** By cluster. */
+  /** The orphaned VMs by cluster. */
   readonly orphans: ReadonlyMap<string, ClusterOrphans>;
   readonly endpoints: ReadonlyMap<string, PluginEndpoint>;
 }

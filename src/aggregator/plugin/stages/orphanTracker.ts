@@ -5,7 +5,7 @@ import { syncStageMessages } from './syncStageMessages.ts';
 
 /** Tracks the orphaned NetBox VMs that the plugin's sync jobs have reported. */
 
-/** The job log truncates lines at 600 characters. */
+/** The maximum length of a list of VM names. The job log truncates lines at 600 characters. */
 const maxNamesLength = 250;
 
 /** The orphaned VMs of one cluster. */
@@ -22,7 +22,7 @@ type Requester = Pick<StageRequest, 'cluster' | 'netbox' | 'job'>;
  * list.
  */
 export class OrphanTracker {
-  /** By NetBox and cluster. */
+  /** The last reported orphan list, by NetBox instance and cluster. */
   readonly #reported = new Map<string, { readonly code: string | null; readonly job: string }>();
 
   /** Whether this job should mark the orphans. */

@@ -48,7 +48,7 @@ export function registerFullUpdate(registrar: RouteRegistrar, options: StageRout
   registrar.route(fullUpdateRoutes.fullUpdateStream, async ({ query }, request, reply) => {
     const requests = await stageRequests(options, query, request);
     reply.hijack();
-    // The key was revoked or the client has left, so nothing would abort the sync.
+    // The key was revoked or the client has disconnected, so nothing would abort the sync.
     if (reply.raw.destroyed) return;
     // The scheduler treats the first `error` event as a failure and closes the connection, which would abort the
     // sync.
@@ -134,7 +134,7 @@ async function previewAll(
 ): Promise<FullUpdateResult> {
   const abort = new AbortController();
   reply.raw.once('close', () => abort.abort());
-  // Keyed, because the plans of several clusters can create the same tag or platform.
+  // Deduplicated by key, because the plans of several clusters can create the same tag or platform.
   const actions = new Map<string, Change['action']>();
   const warnings = new Set([syncStageMessages.dryRun()]);
   const orphans: OrphanedVm[] = [];

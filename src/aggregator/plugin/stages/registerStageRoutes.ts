@@ -68,7 +68,7 @@ async function streamStage(
 ): Promise<void> {
   const targets = await stageTargets(plugin, query);
   reply.hijack();
-  // The key was revoked or the client has left, so nothing would abort the stage.
+  // The key was revoked or the client has disconnected, so nothing would abort the stage.
   if (reply.raw.destroyed) return;
   const stream = new StageStream(reply.raw, stageSelection.stage, clock);
   const abortController = new AbortController();

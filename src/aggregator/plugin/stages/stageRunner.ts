@@ -61,7 +61,7 @@ interface JobState {
   fullUpdateFirstCluster?: string;
   /** Comparisons for stage-by-stage writes, by cluster and options. */
   readonly comparisons: Map<string, Comparison>;
-  /** By cluster, from its last comparison. */
+  /** The orphaned VMs from each cluster's last comparison. */
   readonly orphans: Map<string, ClusterOrphans>;
   /** The plugin's endpoint of each cluster that was compared. */
   readonly endpoints: Map<string, PluginEndpoint>;
@@ -186,7 +186,9 @@ export class StageRunner implements Disposable {
     this.#jobLock.dispose();
   }
 
-  /** Returns this stage's part of a job that is written at once, or `null` if the stage must be written separately. */
+  /**
+   * Returns this stage's part of a job that is written in one pass, or `null` if the stage must be written separately.
+   */
   async #resultFromJob(context: StageContext): Promise<StageResult | null> {
     const { state, request } = context;
     if (state.scope === undefined) await this.#writeJob(context);

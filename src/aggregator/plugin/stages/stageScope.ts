@@ -16,7 +16,7 @@ const guestStages: Partial<Record<NetBoxKind, StageName>> = {
   ipAddress: 'ip-addresses',
 };
 
-/** Objects of clusters and nodes. */
+/** Objects of clusters and nodes, by the stage that writes them. */
 const nodeStages: Partial<Record<NetBoxKind, StageName>> = {
   cluster: 'devices',
   device: 'devices',
@@ -25,7 +25,7 @@ const nodeStages: Partial<Record<NetBoxKind, StageName>> = {
   ipAddress: 'network-interfaces',
 };
 
-/** The plugin's own records. */
+/** The plugin's own records, by the stage that writes them. */
 const recordStages: Partial<Record<NetBoxKind, StageName>> = {
   pluginCluster: 'devices',
   clusterState: 'devices',

@@ -8,7 +8,9 @@ import { stageOf } from './stageScope.ts';
 
 /** Splits the result of a sync that was written in one pass into the stages that the NetBox plugin requests. */
 
-/** A job that was written at once. Each stage that the plugin requests afterward gets its part of the result, once. */
+/**
+ * A job that was written in one pass. Each stage that the plugin requests afterward gets its part of the result, once.
+ */
 export class WrittenJob {
   readonly #plan: NetBoxPlan;
   readonly #outcome: WriteOutcome;

@@ -11,7 +11,7 @@ import { type GuestState, guestParams, type NodeState, scheduleSteps } from '../
 import { readGateInput, type Step, type StepContext, type StepResult } from '../stepContext.ts';
 import { concern, type WaitReason, waitFor } from '../waitReason.ts';
 
-/** The steps that move, stop and bring back the guests of a node. They act on where each guest is now. */
+/** The steps that move, stop and bring back the guests of a node. They use each guest's current location. */
 
 /** Checks the gates, and drops the previewed guests that are no longer running on the node. */
 export const check: Step = async (context) => {
@@ -104,7 +104,10 @@ export const returnGuests: Step = async (context) => {
   return migrate(context, guest, node.name, 'returning');
 };
 
-/** The run starts only the guests that it has shut down. Any other stopped guest is listed as a leftover. */
+/**
+ * Returns a guest's state in the return step. The run starts only the guests that it has shut down. Any other stopped
+ * guest is listed as a leftover.
+ */
 function stateOnReturn(
   guest: GuestState,
   isActive: boolean,

@@ -25,7 +25,7 @@ import { leavesGuestsToPolicy, recordDepartures } from './guestSteps.ts';
 
 /** The steps that update and reboot a node, and switch its maintenance mode. */
 
-/** After this time, a reboot that has not completed needs a user. */
+/** A reboot that has not completed after this time pauses the run. */
 const rebootOverdueMs = 15 * 60_000;
 
 /** Waits until a user has enabled maintenance mode and HA has moved its guests. */
@@ -70,7 +70,7 @@ export const update: Step = async (context) => {
   };
   if (state.request === null) {
     const isOffered = state.wait?.manual != null;
-    // This can take hours, so Proxmox is read again only if the alarms give a reason.
+    // This can take hours, so Proxmox is read again only if the alarms indicate a problem.
     const needsCheck = !isOffered || hasCriticalOrUnknownHealth(await cluster.readAlarms(), state.accepted);
     const waitReason = needsCheck ? await outageWaitReason(await readGateInput(context)) : null;
     // An update restarts the daemons of HA and Ceph, which closes their gates briefly.
@@ -146,7 +146,7 @@ export const recover: Step = async (context) => {
   return { kind: 'done' };
 };
 
-/** Checks everything that earlier steps have established, because an update can take hours. */
+/** Rechecks the conditions of all earlier steps, because an update can take hours. */
 async function findRebootBlocker(context: StepContext): Promise<StepResult | null> {
   const { cluster, state, node } = context;
   const input = await readGateInput(context);

@@ -6,7 +6,7 @@ import { defaultStreamLimits, StreamHub, type StreamHubOptions } from './streamH
 
 /** Provides a filtered fleet stream for each set of clusters that API keys are limited to. */
 
-/** The fleet as the keys with one cluster limit see it. */
+/** The part of the fleet that is visible to API keys with the same cluster limit. */
 export interface FleetView {
   readonly collector: StreamSource;
   readonly hub: StreamHub;

@@ -27,7 +27,7 @@ export function* snapshotFrames(snapshot: FleetSnapshot): Generator<Buffer, void
 /** The number of records per `part` event, about 100 kB, so that neither side blocks on one. */
 const recordsPerPart = 200;
 
-/** The lists in the order in which a client can use them. The cluster record comes last. */
+/** The record lists in the order in which they are sent. The cluster record comes last. */
 const memberLists = ['nodes', 'groups', 'rules', 'resources', 'storages', 'guests'] as const;
 
 /** Yields all records of one cluster as `part` events. */

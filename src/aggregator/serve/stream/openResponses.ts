@@ -12,8 +12,9 @@ export class OpenResponses {
   }
 
   /**
-   * Aborts the responses that a key is receiving, which also stops the work behind them. That includes reads that have not
-   * started, because they may become streams. A write that has not responded may be the revocation itself.
+   * Aborts the responses that a key is receiving, which also stops the work behind them. That includes reads that have
+   * not started, because they may become streams. Writes that have not responded yet are left alone, because one of
+   * them may be the revocation itself.
    */
   abortResponsesOfKey(keyId: string): void {
     for (const [response, owner] of this.#keyIds) {

@@ -71,8 +71,8 @@ export class StageStream implements Disposable {
     const { created, updated, deleted, failed, warnings } = result;
     const done = created + updated + deleted;
     const all = [...skippedClusters, ...failed, ...warnings];
-    // The job log keeps every event of this name, but only one other event per 1.5s. Only `complete` determines the
-    // stage's result.
+    // The plugin's job log keeps every `error` event, but throttles other events to one per 1.5s. Only `complete`
+    // determines the stage's result.
     for (const message of all.slice(0, maxDetails))
       this.#send(this.#warningEvent, { step: this.#stage, status: 'warning', message });
     const counts = {
