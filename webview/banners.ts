@@ -42,7 +42,7 @@ export function renderBanner(banner: Banner): TemplateResult {
       : renderButtons(buttons);
   const reasonSpan = reason === null ? nothing : html`<span>${reason}</span>`;
   const nextStepSpan = nextStep === null ? nothing : html`<span class="next">${nextStep}</span>`;
-  // A compact banner cuts off its end, so its next step comes first.
+  // A one-line banner is truncated at the end, so its next step comes first.
   return html`<div class="banner edge-${tone} ${isOneLine === true ? 'one-line' : ''}">
     ${toneIcon(icon, tone)}
     <p title=${isOneLine === true ? [summary, reason, nextStep].filter((part) => part !== null).join('\n') : nothing}><strong>${statement}</strong>

@@ -11,7 +11,7 @@ import './lineChart.css';
 
 const heightPx = 116;
 
-/** A time label is centered on its tick, so one at the right edge needs this much room. */
+/** A time label is centered on its tick, so one at the right edge needs this much padding. */
 const halfLabelPx = 22;
 
 /** Labels midnight with its date, so that a week does not show 00:00 seven times. */

@@ -8,7 +8,7 @@ import { webviewMessages } from './webviewMessages.ts';
 
 /** Renders a short, static table. */
 
-/** A table with this many columns gives up its bars and its padding sooner. */
+/** With this many columns, a table hides its usage bars and reduces its padding sooner as the page narrows. */
 const denseColumnCount = 10;
 
 /** Renders a short table. The extension sorts and expands its rows. */

@@ -22,7 +22,7 @@ export function renderTitleBar(head: PageHead): TemplateResult {
     badge === undefined ? [] : [{ badge, tone: 'busy', hint: joinSentences(summary, reason) }],
   );
   const dropdowns = choices.filter(({ form }) => form === 'list').map(renderChoices);
-  // Dropdowns share the title's line only if they leave room for the actions.
+  // Dropdowns share the title's line only if the actions still fit.
   const place = links.length > 0 ? 'above' : dropdowns.length > 2 ? 'below' : 'beside';
   return html`<header class="page-head">
     ${

@@ -22,7 +22,7 @@ const heights: Readonly<Record<Tone, number>> = {
 /** Estimated width of a character. Bars that are too narrow for their label show it on hover and in the table. */
 const charWidthPx = 6.5;
 const minBarWidthPx = 1.5;
-/** Room for the list's scroll bar, which would otherwise cover the most recent states. */
+/** Space for the list's scroll bar, which would otherwise cover the most recent states. */
 const scrollbarPx = 16;
 
 /**

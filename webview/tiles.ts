@@ -3,7 +3,7 @@ import type { Tile } from '../src/contract/page.ts';
 import { renderLine } from './line.ts';
 import { renderChart } from './lineChart.ts';
 
-/** Renders a strip of headline figures. */
+/** Renders a row of summary tiles. */
 export function renderTiles(tiles: readonly Tile[]): TemplateResult {
   return html`<dl class="tiles">${tiles.map(
     ({ label, value, detail, chart }) =>

@@ -133,7 +133,7 @@ export class DataTable {
     if (patch.deferRemoval === true) for (const id of patch.removed) this.#pendingRemoval.add(id);
     else this.#markDeleted(patch.removed.filter((id) => this.#rows.has(id)));
     this.#flushPendingRemovals();
-    // While rows are still loading, the order is not yet worth preserving.
+    // While rows are still loading, sort them even if the user is in the table.
     if (previousPendingRows > 0) this.#applyOrder();
     else this.#refreshOrder();
     this.draw();

@@ -14,7 +14,7 @@ const bottomMarginPx = 34;
 
 /**
  * The `<windowed-grid>` element. It fills the rest of the page, and requests the rows that are in view. The table
- * itself has the focus, because its rows come and go.
+ * itself has the focus, because its rows are replaced during scrolling.
  */
 export class GridElement extends HTMLElement {
   #grid: GridBlock | null = null;
@@ -100,7 +100,7 @@ export class GridElement extends HTMLElement {
 
   #fit(): void {
     const scroller = this.#scroller;
-    // The note about an empty result takes space only until the next match.
+    // Keep the height while nothing matches, because the "no matches" note is only temporary.
     if (scroller === null || this.#grid?.rowCount === 0) return;
     const topPx = this.getBoundingClientRect().top + window.scrollY;
     const notesPx = this.querySelector<HTMLElement>('.grid-notes')?.offsetHeight ?? 0;
@@ -123,7 +123,7 @@ export class GridElement extends HTMLElement {
     this.#requestRows();
   }
 
-  /** In a narrow page, the column that the rows are sorted by may be out of view. */
+  /** Scrolls to the first row. After a new sort, also reveals the sort column, which a narrow page may hide. */
   #scrollToStart(isNewOrder: boolean): void {
     const scroller = this.#scroller;
     this.#requested = '';
@@ -199,7 +199,7 @@ export class GridElement extends HTMLElement {
     event.stopPropagation();
   }
 
-  /** Returns whether the key has a function. */
+  /** Returns whether the key was handled. */
   #runKey({ key, shiftKey, ctrlKey, metaKey }: KeyboardEvent): boolean {
     const active = this.#active;
     const row = this.#rowAt(active);

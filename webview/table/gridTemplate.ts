@@ -22,7 +22,7 @@ export interface GridState {
   readonly send: (input: GridInput, value: string) => void;
 }
 
-/** Renders the rows of a grid that the page has, with spacers for the others. */
+/** Renders the loaded rows of a grid, with spacers for the others. */
 export function gridTemplate(grid: GridBlock, { active, rowPx, send }: GridState): TemplateResult {
   const { name, caption, columns, rowCount, firstRow, rows, selectedCount, empty, notices } = grid;
   const activeRow = rows[active - firstRow];

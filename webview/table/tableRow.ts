@@ -94,7 +94,7 @@ export function tableRow(
   </tr>`;
 }
 
-/** Makes a cell with an action a link. It is no tab stop, because the arrow keys move through the rows. */
+/** Makes a cell with an action a link. It is not a tab stop, because the arrow keys move through the rows. */
 function linked({ action }: Cell, content: TemplateResult): TemplateResult {
   return action === undefined ? content : actionLink(content, () => sendAction(action), false);
 }
@@ -144,7 +144,7 @@ function hasContent(cell: Cell | undefined): boolean {
   return cell !== undefined && (cell.sinceMs !== undefined || (cell.text !== '' && cell.text !== '–'));
 }
 
-/** @param about the row's name, for announcing a deadline to screen readers. Empty for a repeated cell. */
+/** @param rowLabel the row's name, for announcing a deadline to screen readers. Empty for a repeated cell. */
 function renderCellContent(cell: Cell | undefined, about = ''): TemplateResult {
   return html`${cell === undefined ? nothing : renderCellText(cell)}${
     cell?.marks === undefined ? nothing : html` · ${deadlineTimer(cell.marks, about)}`

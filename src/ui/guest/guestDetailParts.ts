@@ -26,7 +26,7 @@ import { guestPageMessages } from './guestPageMessages.ts';
 
 /** Builds the load, snapshot, task and configuration sections of the guest page. */
 
-/** A point that is older than this does not stand for the present. Proxmox's finest resolution is one minute. */
+/** An older data point is not shown as the current value. Proxmox's finest resolution is one minute. */
 const currentPointMaxAgeS = 300;
 
 /** Returns the load over a timeframe, in local time. */
@@ -105,7 +105,7 @@ function oldestSnapshot(
 export function guestTasksPart(input: GuestPageInput): GuestPageModel['tasks'] {
   const { detail, result, entry, model, nowMs } = input;
   const tasks = detail?.tasks ?? [];
-  // Without this privilege, Proxmox lists only the token's own tasks.
+  // Without Sys.Audit on the nodes, Proxmox lists only the token's own tasks.
   const hiddenReason = entry === undefined ? null : explainHiddenData(entry.record, 'load');
   const notice =
     hiddenReason === null
@@ -170,7 +170,7 @@ function clockOffsetMs({ model, entry }: GuestPageInput): number {
 /**
  * Explains why a part is missing or stale.
  *
- * @param emptyText what to say about a part that was loaded; `null` if it has content
+ * @param emptyText the text for a part that was loaded but is empty; `null` if it has content
  */
 function partNotice(
   { detail, result, entry, model, guest, context }: GuestPageInput,

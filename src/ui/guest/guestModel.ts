@@ -60,7 +60,7 @@ export interface GuestPageModel {
   readonly load: {
     readonly timeframe: LoadTimeframe;
     readonly points: readonly LoadPoint[];
-    /** The latest point; `null` if it is too old to stand for the present. */
+    /** The latest point; `null` if it is too old to show as the current value. */
     readonly current: LoadPoint | null;
     readonly isLoading: boolean;
     /** Explains missing or stale data; `null` if the data is current. */

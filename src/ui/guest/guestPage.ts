@@ -192,7 +192,7 @@ class GuestPage extends BasePage implements PageController {
     if (newest !== undefined && this.#detail.value !== null) this.#detail.refreshIfVisible();
   }
 
-  /** Reloads a guest that has started, stopped or moved, or whose node has returned, because its data is then out of date. */
+  /** Reloads the details after the guest starts, stops or moves, or its node comes back online. */
   #checkStatus(): void {
     const { guest, location } = this.#operationTarget();
     const status = guest?.status == null ? null : `${guest.status} ${guest.node} ${location?.isNodeOffline}`;

@@ -135,7 +135,7 @@ export const guestPageMessages = defineMessages('guestPage', {
   backupJobSchedule: 'Job {job} runs on the schedule "{schedule}".',
   excludedDisks: 'Excluded from backups',
   replicationStale: 'Stale (last sync: {lastSync})',
-  replicationHanging: 'Hanging (last sync: {lastSync})',
+  replicationHanging: 'Stalled (last sync: {lastSync})',
   replicationHangingExplanation: 'A sync has been running for too long.',
   replication: 'Replication',
   replicationTo: 'Replication to {target}',

@@ -48,7 +48,7 @@ function backupBlocks({ backupAdvice: advice }: GuestPageModel, actions: GuestAc
   return [adviceBlock(advice), { id: 'backupActions', ...buttons(advice.taskLog, ...backUp) }];
 }
 
-/** Repeats the problems among the facts above the charts, where they are seen without scrolling, unless the title shows them. */
+/** Shows problems above the charts, so that they are visible without scrolling. Omits the state in the title. */
 function riskBlocks(facts: readonly Fact[], titleStateCode: string): PageBlock[] {
   const risks = facts.flatMap(({ label, state }): Span[] => {
     if (state === undefined || !isProblemTone(state.tone) || state.code === titleStateCode) return [];

@@ -39,7 +39,7 @@ function timeCell(timeS: number | null): Line {
   return timeS === null ? commonMessages.notReported() : [{ atMs: timeS * 1000 }];
 }
 
-/** Lays out the pending changes, the devices, the options and the unprocessed settings. */
+/** Lays out the pending changes, the devices, the options and the raw settings. */
 export function hardwareTab({ id, config }: GuestPageModel, actions: GuestActions | null): PageBlock[] {
   const { hardware, options, sections, pending, notice } = config;
   const settings = (entries: typeof pending): Block => ({

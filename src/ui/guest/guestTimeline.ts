@@ -6,7 +6,7 @@ import { openTimelinePage, timelinePageKey } from '../timeline/timelinePage.ts';
 
 /** Embeds the timeline of one guest as a tab of the guest page. */
 
-/** The inputs of the timeline page that do not change its subject. */
+/** The timeline inputs that the tab supports. The others would select a different cluster or guest. */
 const inputNames = ['range', 'more'];
 
 /** The timeline page of one guest, embedded as a tab. It polls only while the tab is visible. */
@@ -20,7 +20,7 @@ export class GuestTimeline implements Disposable {
     this.#subscription = this.#page?.onDidChange(onChange);
   }
 
-  /** Returns a failure to load, the time range, the strips and the events, without the filters of the full page. */
+  /** Returns the error banners, time range, strip charts and events, without the filters of the full page. */
   blocks(nowMs: number): ContentBlock[] {
     if (this.#page === null) return [];
     const { choices = [], banners, blocks } = this.#page.build(nowMs);

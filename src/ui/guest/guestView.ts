@@ -206,7 +206,7 @@ function asCurrent(fact: Fact): Fact {
   return fact.state === undefined ? fact : { ...fact, state: withHealthyTone(fact.state) };
 }
 
-/** A good result from before an outage must not look current. A problem stays visible. */
+/** Marks a healthy fact as last known, so that it does not look current during an outage. Problems are unchanged. */
 function asLastKnown(fact: Fact): Fact {
   if (fact.state?.tone !== 'neutral') return fact;
   const state = lastKnownState(withLabel(fact.state, fact.value));
@@ -220,7 +220,7 @@ function withoutCause(fact: Fact): Fact {
     : fact;
 }
 
-/** @param failover replaces the alarm's explanation during an outage of the node, which is mostly about other guests */
+/** @param failover replaces the explanation of a node outage alarm, which is mostly about other guests */
 function banners(input: GuestPageInput, failover: string): readonly Banner[] {
   const { entry, result, nowMs, model, guest } = input;
   if (entry === undefined) return [];

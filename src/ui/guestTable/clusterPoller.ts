@@ -8,10 +8,10 @@ import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
 
 export interface ClusterPollerOptions<T> {
   readonly clock: Clock;
-  /** The limit per server. It leaves sockets free for the user's operations. */
+  /** The maximum number of concurrent requests per server. It leaves sockets free for the user's operations. */
   readonly maxConcurrency: number;
   readonly read: (cluster: ClusterEntry) => Promise<T>;
-  /** Returns the delay until a cluster is read again. `previous` is the result of the read before. */
+  /** Returns the delay until a cluster is read again. `previous` is the previous result. */
   readonly intervalMs: (value: T, previous: T | null, cluster: ClusterEntry) => number;
   readonly onDidRead: (clusterId: string) => void;
 }

@@ -20,7 +20,7 @@ import { guestTableMessages as messages } from './guestTableMessages.ts';
 
 /** The cells of the guest table. */
 
-/** From this share of its cores, a guest's CPU usage is highlighted. */
+/** A guest's CPU usage is highlighted at or above this ratio. */
 const highCpuRatio = 0.9;
 
 function mutedCell(text: string, hint: string | null): GridCell {

@@ -4,8 +4,8 @@ import type { GuestRow } from './guestRow.ts';
 /** Matches the rows of the guest table against the user's filter. */
 
 /**
- * The searchable properties of one cluster's rows, stored by column. Visiting 100,000 row objects would take longer than
- * a keystroke may, because they are scattered in memory.
+ * The searchable properties of one cluster's rows, stored by column. Visiting 100,000 row objects, which are scattered
+ * in memory, would be too slow to do on every keystroke.
  */
 export class ClusterColumns {
   readonly rows: readonly GuestRow[];

@@ -111,7 +111,7 @@ export class GuestIndex {
         cluster.dirty.delete(id);
         this.#rebuildRow(cluster, id, nowMs);
       }
-      // Building the columns here spreads that work over the same turns.
+      // Build the columns here, so that this work is also spread over several turns of the event loop.
       columnsOf(cluster);
     }
     return true;

@@ -18,16 +18,16 @@ import { type GuestView, guestViewSchema, sortOf, termsOf } from './guestView.ts
 /** Up to this many rows are rebuilt, sorted and filtered in one turn of the event loop. */
 const maxRowsAtOnce = 3_000;
 
-/** More rows than that are rebuilt in steps of this size. */
+/** Larger updates are split into batches of this size. */
 const rowsPerTurn = 500;
 
-/** Longer lists wait 1 ms for this many rows before they apply new data, which bounds their share of the CPU. */
+/** Large lists delay each update by 1 ms per this many rows, which limits their CPU usage. */
 const rowsPerDelayMs = 50;
 
-/** Up to this many guests, the details of all are polled. Above it, only those that the view needs. */
+/** Details are polled for all guests up to this count. Above it, only the details that the view needs are polled. */
 const maxEagerGuests = 5_000;
 
-/** The input that shows the guests for which a filter cannot be decided. */
+/** The input that shows the guests for which the data needed by the filter is unknown. */
 export const showUndecidedInput = 'guests.undecided';
 
 /** Keeps the guests of a scope filtered and sorted while they are visible. */
@@ -77,7 +77,7 @@ export class GuestList implements Disposable {
     return { total: this.#source.rows.length, byFlag: this.#source.flagCounts };
   }
 
-  /** Notices about the guests for which the filter cannot be decided. */
+  /** Notices about the guests for which the data needed by the filter is unknown. */
   get undecided(): readonly Line[] {
     return this.#undecided;
   }
@@ -170,7 +170,7 @@ export class GuestList implements Disposable {
 
   #showRows(phase: 'loading' | 'loaded'): void {
     this.rows.update(this.#filter(), (row) => this.index.has(row));
-    // The order of an incomplete list is not worth holding.
+    // While the list is loading, apply the new order even if the user is pointing at a row.
     if (this.#phase !== 'loaded') this.rows.applyOrder();
     this.#phase = phase;
   }

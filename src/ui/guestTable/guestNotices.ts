@@ -102,7 +102,7 @@ export function filtersByBackupSummary(view: GuestView): boolean {
 }
 
 /**
- * Counts the guests for which the view's filter cannot be decided.
+ * Returns notices that count the guests for which the data needed by the view's filter is unknown.
  *
  * @param showInput the input that applies the query of a notice's link.
  */

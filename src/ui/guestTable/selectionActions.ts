@@ -14,7 +14,7 @@ import { guestTableMessages as messages } from './guestTableMessages.ts';
 
 /** Builds the operation buttons for the guests that are selected in the guest table. */
 
-/** The limit of the `operate` action. */
+/** The maximum number of guests that the `operate` action accepts. */
 export const maxSelectedGuests = 1_000;
 
 const buttonOperations = ['start', 'shutdown', 'migrate'] as const;
@@ -38,9 +38,10 @@ function createOperationCheck(
 }
 
 /**
- * Returns the operations for the selected guests. Each applies to the guests that allow it, and says so if not all do.
+ * Returns the operations for the selected guests. If an operation is available for only some of them, its label shows
+ * the count.
  *
- * @param shouldOfferBackup whether the table lists guests that lack a backup.
+ * @param shouldShowBackup whether the table lists guests that lack a backup.
  */
 export function selectionActions(
   model: FleetModel,

@@ -56,7 +56,7 @@ export const netboxViewMessages = defineMessages('netboxView', {
   existingObjectColumn: 'Existing NetBox object',
   possibleMatchColumn: 'Possible match',
   matchQuestion: 'This object ({origin}) may be {name}. It will not be updated until you adopt it.',
-  partsWaiting: '{count} related {count:object is|objects are} waiting for this match to be confirmed.',
+  partsWaiting: 'Confirm this match to sync {count} related {count:object|objects}.',
   adopt: 'Adopt…',
   orphansCaption: 'Guests deleted from {cluster}',
   markedAsOrphaned: 'Marked as orphaned.',

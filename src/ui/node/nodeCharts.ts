@@ -36,7 +36,8 @@ export function loadTiles({ model, entry, node, isLoadOutdated, partResult }: No
   const outgoing = points.map(({ netOutBytesPerS }) => netOutBytesPerS);
   const { cpuRatio, maxCpu, memoryBytes, maxMemoryBytes } = node;
   const { thresholds } = entry.record;
-  // Only the history has the traffic. A point of a long time range is an average over hours, not a current value.
+  // Network traffic is available only from the history. In a long time range, a point is an average over hours and
+  // cannot be shown as the current value.
   const latest = points.findLast(({ netInBytesPerS }) => netInBytesPerS !== null);
   const isRecent = latest !== undefined && (readAtMs ?? 0) / 1000 - offsetS - latest.timeS < 300;
   const hasTraffic = isRecent && !isLoadOutdated && problem === null;

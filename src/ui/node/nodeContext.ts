@@ -57,7 +57,7 @@ export function stateLine(state: StateView, isOutdated: boolean): Line {
   return [{ state: isOutdated && toneRank[state.tone] <= toneRank.busy ? lastKnownState(state) : state }];
 }
 
-/** Returns a usage bar with its figures. */
+/** Returns a usage bar with the used and total size. */
 export function usageLine(
   usedBytes: number | null,
   totalBytes: number | null,

@@ -63,7 +63,7 @@ function outcomeFacts(
     resources.filter(({ fate }) => expectedOutcomes.includes(fate));
   const failing = resourcesWithOutcome(...failingOutcomes).map(vmidOf);
   const down = [...new Set([...failing, ...unmanaged.map(({ vmid }) => vmid)])];
-  // An empty list proves nothing if the lists behind it are incomplete.
+  // Show "None" only if the guest list and the HA status are complete.
   const isComplete =
     record.sections.resources.state === 'read' &&
     (record.mode === 'standalone' || record.sections.haStatus.state === 'read') &&
@@ -105,7 +105,7 @@ function quorumLine({ holds, votesAfter: votes, neededVotes: needed }: WhatIf['q
     : [verdict, ' ', { quiet: messages.votes({ votes, needed }) }];
 }
 
-/** Names a few guests with their targets, and counts more of them per target. */
+/** Lists each guest with its target node, or the number of guests per target if there are too many. */
 function targetsLine({ model, entry }: NodeContext, recovered: readonly ResourceOutcome[]): Line | null {
   if (recovered.length === 0) return null;
   const named = recovered.flatMap(({ sid, to }) => {

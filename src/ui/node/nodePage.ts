@@ -60,7 +60,7 @@ class NodePage extends BasePage implements PageController {
   #tab: NodeTab = 'summary';
   #isVisible = false;
   #logFilter = '';
-  /** `undefined` after the cluster has changed. */
+  /** The cached failure prediction; `undefined` after the cluster has changed. */
   #prediction: WhatIf | null | undefined;
   #reachability: string;
 
@@ -274,7 +274,7 @@ class NodePage extends BasePage implements PageController {
     if (isAffected || ticked) this.changed.fire();
   }
 
-  /** Changes when the node appears, leaves or returns. What was read on demand is then out of date. */
+  /** Returns a key that changes when the node appears, goes offline or comes back, which triggers a reload. */
   #currentReachability(): string {
     const context = this.#context();
     return `${context?.isOffline} ${context?.isOutdated}`;

@@ -14,13 +14,16 @@ export const nodeTabs = [
 ] as const;
 export type NodeTab = (typeof nodeTabs)[number];
 
-/** The alarms whose cause a tab shows. */
+/** The kinds of alarms that relate to each tab. */
 export const nodeTabKinds: Readonly<Partial<Record<NodeTab, readonly AlarmKind[]>>> = {
   guests: ['guestHalted', 'guestOff', 'resourceError', 'resourceStuck'],
   disks: ['zfsPoolUnhealthy', 'thinMetadataFull', 'storageFull', 'storageAway', 'diskFailing', 'diskWornOut'],
 };
 
-/** What each tab reads while it is visible. Disks and packages are expensive for the node, and a log is being read. */
+/**
+ * The data that each tab polls while it is visible. Disks and packages are polled rarely because they are expensive for
+ * the node, and the log so that it does not change while the user reads it.
+ */
 export const tabReads: Readonly<
   Partial<Record<NodeTab, { readonly parts: readonly NodePartName[]; readonly intervalMs: number }>>
 > = {

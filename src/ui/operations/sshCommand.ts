@@ -1,6 +1,6 @@
 import * as z from 'zod';
 
-/** Builds SSH command lines for node actions that the Proxmox API does not offer. */
+/** Builds SSH command lines for node actions that the Proxmox API does not support. */
 
 /** A node as its cluster reports it. A compromised cluster can report anything, so no value is trusted. */
 export interface SshTarget {
@@ -21,7 +21,7 @@ export function sshCommand(target: SshTarget, args: readonly string[]): string |
   return `ssh ${destination(target)} ${args.join(' ')}`;
 }
 
-/** Like {@link sshCommand}, for a command line that may ask questions. It must pass {@link isPlainCommand}. */
+/** Like {@link sshCommand}, for a command line that may prompt for input. It must pass {@link isPlainCommand}. */
 export function interactiveSshCommand(target: SshTarget, command: string): string | null {
   return hostName.test(target.name) && isPlainCommand(command)
     ? `ssh -t ${destination(target)} "${command}"`

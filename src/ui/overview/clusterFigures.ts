@@ -21,9 +21,9 @@ import { outagesWithoutQuorum } from '../text/quorumLoss.ts';
 import { shownState } from '../text/shownState.ts';
 import { overviewMessages as messages } from './overviewMessages.ts';
 
-/** Computes the counts and usage figures of one cluster for the Overview. */
+/** Computes the counts and resource usage of one cluster for the Overview. */
 
-/** The figures of one cluster. A figure is `null` if it is not reported, hidden by a privilege, or stale. */
+/** The statistics of one cluster. A value is `null` if it is not reported, hidden by a privilege, or stale. */
 export interface ClusterFigures {
   readonly entry: ClusterEntry;
   readonly name: string;
@@ -45,7 +45,7 @@ export interface ClusterFigures {
 export interface NodeCounts {
   readonly total: number;
   readonly online: number;
-  /** Without the nodes that are intentionally off or in maintenance. */
+  /** Excludes nodes that are intentionally off or in maintenance. */
   readonly offline: number;
   readonly maintenance: number;
   readonly intentionallyOff: number;
@@ -59,7 +59,7 @@ export interface NodeCounts {
 export interface GuestCounts {
   readonly total: number;
   readonly running: number;
-  /** Without the guests that are down. */
+  /** Excludes guests that are down. */
   readonly stopped: number;
 }
 
@@ -71,7 +71,7 @@ export interface FullestStorage {
   readonly unknownCount: number;
 }
 
-/** Computes the figures of a cluster. The cost does not depend on the number of its guests. */
+/** Computes the statistics of a cluster. The cost does not depend on the number of its guests. */
 export function clusterFigures(
   model: FleetModel,
   entry: ClusterEntry,
@@ -117,7 +117,7 @@ export function clusterFigures(
   };
 }
 
-/** Returns one square per node, by name. */
+/** Returns one status marker per node, sorted by name. */
 export function nodeSquares(model: FleetModel, clusterId: string): Square[] {
   return nodesOf(model, clusterId)
     .sort((a, b) => compareNatural(a.name, b.name))
@@ -138,7 +138,7 @@ function nodeSquare(model: FleetModel, id: string, name: string): Square {
   };
 }
 
-/** Returns `null` if the nodes are not current. Without quorum, they are current as the responding node sees them. */
+/** Returns `null` if the node states are stale. Without quorum, uses the states that the responding node reports. */
 function nodeCounts(
   model: FleetModel,
   clusterId: string,

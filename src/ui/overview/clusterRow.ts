@@ -22,7 +22,7 @@ import { backupVerdict, cephVerdict, toleranceVerdict, type Verdict, votesVerdic
 
 /** Builds the row of one cluster on the Overview. */
 
-/** A cluster's figures and the cells that show them. The cells are built when they are first read. */
+/** A cluster's statistics and the cells that show them. The cells are built when they are first read. */
 export interface ClusterRow extends ClusterFigures, ClusterTableRow {
   readonly backupTone: Tone;
   /** Whether its failure tolerance, Ceph health and backups are all known. */
@@ -39,7 +39,7 @@ export const guestInputs = {
 
 const dataAge = timedText((age) => messages.dataAge({ age }));
 
-/** A sparkline with fewer values would say less than a bar. */
+/** With fewer values, a usage bar is shown instead of a sparkline. */
 const minSparklineValues = 6;
 
 /** @param cpuHistory recent CPU usage from 0 to 1, oldest first. */
@@ -126,7 +126,7 @@ function clusterCells(
   };
 }
 
-/** Returns the tone of a cluster's health. A standalone node has no quorum, which alone would leave it gray. */
+/** Returns the tone of a cluster's health. A healthy standalone node is green, although quorum does not apply to it. */
 export function healthTone({ state, context }: ClusterFigures): Tone {
   if (state.tone !== 'off' && state.tone !== 'neutral') return state.tone;
   return context.staleReason === null ? 'ok' : 'unknown';
@@ -142,9 +142,9 @@ function unknownCell(label: string): SortableCell {
   return { line: [{ icon: 'question', tone: 'unknown', label }], key: null };
 }
 
-/** Only answers that need a second look are links, so that a healthy row has few tab stops. */
+/** Only results that need attention are links, so that a healthy row has few tab stops. */
 function verdictCell({ label, tone, hint, isStale }: Verdict, action?: PageAction): SortableCell {
-  // The row of a stale cluster has no room for the word in every cell.
+  // Use an icon, because "Unknown" in every cell of a stale cluster would make the row too wide.
   if (label === null && isStale === true) return unknownCell(hint);
   if (label === null) return { line: [{ toned: commonMessages.unknown(), tone, hint }], key: null };
   const isLink = action !== undefined && toneRank[tone] >= toneRank.held;
@@ -163,7 +163,7 @@ function countCell(count: number, tone: Tone, details: CellDetails): SortableCel
 
 function nodesCell(model: FleetModel, { entry, nodes, context }: ClusterFigures): SortableCell {
   const { freshness, staleReason } = context;
-  // The age of stale data says more than one unknown mark per node.
+  // For stale data, show its age instead of an "unknown" marker for every node.
   if (staleReason === 'stale') return { line: [{ state: { ...freshness, timedLabel: dataAge } }], key: null };
   const squares = nodeSquares(model, entry.id);
   if (squares.length === 0) return { line: [{ state: freshness }], key: null };

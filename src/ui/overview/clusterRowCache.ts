@@ -6,7 +6,7 @@ import { type ClusterRow, clusterRow } from './clusterRow.ts';
 
 /** Caches the cluster rows of the Overview, and rebuilds only those that changed. */
 
-/** Five minutes of the model's ticks. */
+/** The length of the CPU history: five minutes, at one sample per model tick. */
 const maxCpuSamples = 60;
 
 /** Holds the rows of the Overview, and rebuilds only those of clusters that changed. */

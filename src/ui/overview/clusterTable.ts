@@ -46,10 +46,12 @@ export interface ClusterOrder {
   readonly isDescending: boolean;
 }
 
-/** The order by name, which no incident changes. */
+/** Sorts by name, so that rows do not move during an incident. */
 export const defaultOrder: ClusterOrder = { column: 'cluster', isDescending: false };
 
-/** Returns the order after a click on a heading. Figures start with the highest, and a second click reverses them. */
+/**
+ * Returns the order after a click on a heading. Numeric columns start descending. A second click reverses the order.
+ */
 export function nextOrder(current: ClusterOrder, column: ColumnId): ClusterOrder {
   return { column, isDescending: column === current.column ? !current.isDescending : column !== 'cluster' };
 }

@@ -14,7 +14,8 @@ import { overviewMessages as messages } from './overviewMessages.ts';
 type Detail = readonly [count: number, format: (params: { count: string }) => string, tone?: Tone];
 
 /**
- * Returns the totals of the fleet. A total covers only the clusters whose figure is known, and names how many it lacks.
+ * Returns the totals of the fleet. A total includes only the clusters whose value is known, and notes how many are
+ * missing.
  *
  * @param missingConnections the number of connections whose clusters are not known.
  */
@@ -156,7 +157,7 @@ function backupTile(rows: readonly ClusterRow[]): Tile {
       [count('unknown'), messages.backupsUnknownCount, 'unknown'],
       [sum('uncovered'), messages.withoutJob],
     );
-    // Full coverage would read as "all backed up".
+    // Dim the value if some backup states are unknown, so that 100% is not mistaken for "all backed up".
     const figure: Line =
       count('unknown') === 0
         ? value

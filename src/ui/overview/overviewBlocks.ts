@@ -18,16 +18,16 @@ import { overviewMessages as messages } from './overviewMessages.ts';
 
 /** The sections of the Overview other than its totals and its cluster table. */
 
-/** More alarms would push the clusters off the screen. */
+/** The maximum number of alarms listed, so that the clusters stay visible. */
 const maxAlarmRows = 5;
 
-/** With more alarms and clusters, the explanations are left to the expanded rows. */
+/** Above this number of alarms plus clusters, an alarm's explanation is shown only when its row is expanded. */
 const maxRowsWithExplanations = 10;
 
-/** With more clusters, the last rows can be below the screen. */
+/** The number of cluster rows that are visible without scrolling. */
 const maxClustersOnScreen = 10;
 
-/** More names would wrap the header. */
+/** The maximum number of critical clusters named in the header, so that it does not wrap. */
 const maxCriticalNames = 6;
 
 /** The total length of the names that fit on one line of a narrow page. */
@@ -35,7 +35,7 @@ const maxCriticalNamesLength = 48;
 
 /**
  * Names the critical clusters of a large fleet for the page's header. The table keeps its order during an incident, so
- * their rows can be below the screen.
+ * their rows may be scrolled out of view.
  */
 export function criticalClusterSpans(rows: readonly ClusterTableRow[], order: ClusterOrder): Span[] {
   if (rows.length <= maxClustersOnScreen) return [];
@@ -114,7 +114,9 @@ export function emptyConnectionLine({ name, connection: { state } }: ModelConnec
   ];
 }
 
-/** Lists the notices about connections and incomplete data. At the top, they would displace the clusters. */
+/**
+ * Lists the notices about connections and incomplete data. They go at the bottom, so that the clusters stay visible.
+ */
 export function noticeSection(notices: readonly Banner[]): PageBlock {
   return section('notices', messages.notices(), {
     kind: 'list',

@@ -156,7 +156,7 @@ class OverviewPage extends BasePage implements PageController {
       shown.length === 0 && rows.length > 0 ? text(messages.noMatch()) : null,
       ...empty.map((connection) => text(emptyConnectionLine(connection, nowMs))),
     );
-    // The table's first heading says the same, and the space holds another cluster.
+    // Hide the title, which repeats the first column heading, to make space for one more row.
     return { ...block, isTitleHidden: shown.length === rows.length && rows.length > 0 };
   }
 }

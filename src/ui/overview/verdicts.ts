@@ -20,9 +20,9 @@ import { overviewMessages as messages } from './overviewMessages.ts';
 
 /** Summarizes a cluster's quorum, failure tolerance, Ceph and backups for the cells of the Overview. */
 
-/** An answer that is short enough for a table cell. */
+/** The result of a check, short enough for a table cell. */
 export interface Verdict {
-  /** `null` if the answer is unknown. */
+  /** `null` if the result is unknown. */
   readonly label: string | null;
   readonly tone: Tone;
   readonly hint: string;
@@ -114,7 +114,7 @@ const backupProblems: Partial<Record<AlarmKind, string>> = {
   backupTooOld: messages.backupTooOld(),
 };
 
-/** Returns the worst fact about a cluster's backups. */
+/** Returns the most severe state of a cluster's backups. */
 export function backupVerdict(model: FleetModel, figures: ClusterFigures, nowMs: number): Verdict {
   const { entry, context, alarms, guests } = figures;
   if (context.staleReason !== null) return stale;

@@ -89,7 +89,7 @@ export function timeframeDropdown(selected: LoadTimeframe): ChoicesBlock {
   return dropdown('timeframe', commonMessages.timeRange(), selected, options);
 }
 
-/** Creates a table that is updated with patches. It is rebuilt in full when `about` changes. */
+/** Creates a table that is updated with patches. It is rebuilt in full when `contentKey` changes. */
 export function liveTable(id: string, about: string, source: TableSource): LiveTable {
   return { kind: 'liveTable', id, about, source };
 }
@@ -103,7 +103,7 @@ export function section(
   return { kind: 'section', id, title, blocks: blocks.filter((block) => block !== null) };
 }
 
-/** Creates a strip of headline figures, skipping `null` entries. */
+/** Creates a row of summary tiles, skipping `null` entries. */
 export function tiles(id: string, ...list: readonly (Tile | null)[]): TilesBlock & PageBlock {
   return { kind: 'tiles', id, tiles: list.filter((tile) => tile !== null) };
 }

@@ -7,7 +7,7 @@ type BlockChange = HostToPageMessage['blocks'][number];
 /** Tracks what a page's webview has received and computes incremental updates. */
 export class PageDiffer {
   #head = '';
-  /** The JSON of each block by id; for a live table, its subject instead. */
+  /** The JSON of each block by id; for a live table, its content key instead. */
   #blocks = new Map<string, string>();
 
   /** Makes the next update a full one. A webview loses its content while it is hidden. */

@@ -3,7 +3,7 @@ import type { BackgroundQueue } from '../../domain/model/backgroundQueue.ts';
 import type { PageController } from './pageController.ts';
 
 /**
- * Calls `update` after a page has changed, in a turn of the event loop of its own. One change of the model would
+ * Calls `update` after a page has changed, in a separate turn of the event loop. One change of the model would
  * otherwise rebuild the tree and every open page at once.
  */
 export function followPage(page: PageController, queue: BackgroundQueue, update: () => void): Disposable {

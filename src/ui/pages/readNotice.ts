@@ -18,7 +18,7 @@ export function warningNotice(...sentences: readonly (string | null)[]): TextBlo
   ]);
 }
 
-/** More would push a table off the screen when many clusters or nodes fail at once. */
+/** Limits the notices, so that the table stays visible when many clusters or nodes fail at once. */
 const maxNotices = 3;
 
 /** Joins the first notices of a table and counts the rest. Returns `null` if there are none. */

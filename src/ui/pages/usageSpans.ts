@@ -8,7 +8,7 @@ import type { Tone } from '../../contract/stateView.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { isNodeOffline } from '../../domain/states/nodeStates.ts';
 
-/** Builds usage bars and figures, colored by the alarm thresholds. */
+/** Builds usage bars and percentages, colored by the alarm thresholds. */
 
 /** Returns the tone of a usage that has reached an alarm threshold, and otherwise `null`. */
 export function usageTone(ratio: number, levels: UsageLevels | null): Tone | null {
@@ -37,7 +37,7 @@ export function usageBar(ratio: number, tone: Tone | null): Span {
   return tone === null ? { meter: ratio } : { meter: ratio, tone };
 }
 
-/** Returns a percentage followed by its bar, as the figure of a tile. */
+/** Returns a percentage followed by its bar, as the value of a tile. */
 export function usageFigure(ratio: number, tone: Tone | null): Span[] {
   const percent = formatPercent(ratio);
   return [tone === null ? percent : { toned: percent, tone }, usageBar(ratio, tone)];

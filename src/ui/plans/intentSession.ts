@@ -32,7 +32,7 @@ export interface IntentSessionOptions extends IntentTargetOptions {
   readonly newUuid: () => string;
   /** `false` if the user cannot see the text, so that nothing refers to its lines. */
   readonly hasEditor?: boolean;
-  /** Adds what a document must not contain to a change before it is sent. */
+  /** Adds secrets, which a document must not contain, to a change before it is sent. */
   readonly addSecrets?: (diff: IntentDiff) => IntentDiff;
 }
 

@@ -15,7 +15,9 @@ export function isOutage({ code }: ApplyBlocker): boolean {
   return code === 'noQuorum' || code === 'server:cluster_unreachable';
 }
 
-/** Returns the verdict on a plan's own content. Returns `null` if only another banner's problem is in the way. */
+/**
+ * Returns the banner with a plan's verdict, or `null` if the plan is blocked only by a problem that has its own banner.
+ */
 export function planVerdict({ plan, run, status, blockers }: PlanViewInput): Banner | null {
   if (plan === null || run !== null || status.kind !== 'ready') return null;
   const counts = countVerdicts(plan.verdicts);

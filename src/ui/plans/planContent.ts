@@ -107,7 +107,7 @@ function runLine(row: PlanRow): ChangeLine {
   const { sign, verdict, summary, changes, notes, run } = row;
   const hasWarning = verdict.code === planPageMessages.warning.code;
   const message = run?.message ?? '';
-  // The plan's predictions would outlast the deletion. The page of the request shows its impact.
+  // Omit the predictions for a deletion request, because they become outdated. The request's page shows the impact.
   const predictions = run?.requestId != null ? [] : hasWarning ? [summary, ...notes] : notes;
   return {
     sign,

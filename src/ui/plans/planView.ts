@@ -69,7 +69,7 @@ export interface RunSection {
 
 export interface PlanView {
   readonly header: PageStatus;
-  /** Whether the plan can be applied; `null` if there is no plan, or if a banner of the header answers that. */
+  /** Whether the plan can be applied; `null` if there is no plan, or if a header banner already gives the reason. */
   readonly verdict: Banner | null;
   /** For example, "shop.proxbox-intent.yaml → lab". */
   readonly subtitle: string;

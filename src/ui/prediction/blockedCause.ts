@@ -52,7 +52,7 @@ function quorumCause(snapshot: ClusterSnapshot, votesAfter: number | null): Bloc
     : { reason: messages.tooFewVotes(), nextStep: voteAdvice(quorum, votesAfter) };
 }
 
-/** Quorum is a majority, so losing n votes takes a cluster of 2n + 1. One more vote helps only if it reaches that. */
+/** Tolerating the loss of n votes requires 2n + 1 votes in total. Suggests adding a vote only if that is enough. */
 function voteAdvice(
   { expectedVotes: expected, neededVotes: needed, device }: Quorum,
   votesAfter: number | null,

@@ -154,7 +154,7 @@ function subtitleText(failedNodes: readonly string[], cluster: string): string {
   return predictionPageMessages.failureSubtitle({ nodes, count: failedNodes.length, cluster });
 }
 
-/** A resource that waits keeps running during maintenance, but is down after a failure. */
+/** Shows the `waits` outcome as down. It means that a resource keeps running only in a maintenance prediction. */
 function failureOutcomeRow(predicted: ResourceOutcome): GuestOutcome {
   const row = outcomeRow(predicted);
   return predicted.fate === 'waits'

@@ -27,7 +27,7 @@ const failingFormats: Readonly<Record<FailingOutcome, OutcomeCount[1]>> = {
 };
 
 /**
- * Summarizes a predicted node failure as its worst consequence and as figures.
+ * Summarizes a predicted node failure as its worst consequence and a row of tiles.
  *
  * @param areGuestsKnown false if guests are hidden or their HA status is unknown, so that more of them may stay down
  * @param cause is shown only with a bad result
@@ -56,7 +56,7 @@ export function failureVerdict(
   const shownCause = tone === 'fail' ? cause : null;
   const remedy = shownCause?.nextStep ?? (unmanaged.length > 0 ? messages.addToHa() : null);
   const offline = prediction.alreadyOffline;
-  // A cause in quorum or Ceph has its own advice about offline nodes.
+  // The next step for a quorum or Ceph problem already covers offline nodes.
   const shouldRestore =
     offline.length > 0 &&
     !isQuorumLost &&

@@ -152,7 +152,7 @@ function maintenanceTiles(prediction: MaintenanceReadiness): PredictionReport['t
       [[countOutcomes(resources, 'moves'), messages.resourcesMove]],
       isComplete,
     ),
-    // A zero would seem to contradict the guests that HA leaves to the drain.
+    // Omit "HA cannot move: 0", which would be confusing next to the count of guests that need draining.
     ...(isComplete && totalOf(stuck) === 0
       ? []
       : [countTile(messages.stuckTile(), 'fail', stuck, isComplete)]),

@@ -6,7 +6,7 @@ import { commonMessages } from '../text/commonMessages.ts';
 import { toneIcons, toneLabels } from '../text/rowFormatting.ts';
 import { predictionPageMessages as messages } from './predictionPageMessages.ts';
 
-/** Builds the headline figures of a prediction. */
+/** Builds the summary tiles of a prediction. */
 
 /** A number of guests with the same outcome, and the sentence that describes them. */
 export type OutcomeCount = readonly [count: number, format: MessageFormat<'count'>];

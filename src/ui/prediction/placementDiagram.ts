@@ -72,7 +72,8 @@ export type NodeCells = Pick<NodeColumn, 'before' | 'after'>;
  * Returns the guests on each node before and after the event. A guest without a target node stays on its original
  * node.
  *
- * @param down guests that stop with their node because HA does not recover them, including ignored HA resources.
+ * @param unmanagedRows guests that stop with their node because HA does not recover them, including ignored HA
+ * resources.
  * @param rows the table's rows, whose states take precedence.
  */
 export function cellsByNode(

@@ -26,7 +26,7 @@ import type { GuestOutcome, NodeColumn, PredictionMode, PredictionReport } from 
 
 /** Lays out the What If and Maintenance pages. */
 
-/** What connects a prediction to the pages and operations of its cluster. */
+/** The freshness, links and buttons that a prediction page takes from its cluster. */
 export interface PredictionContext {
   readonly freshness: StateView;
   readonly breadcrumb: NonNullable<PageHead['breadcrumb']>;
@@ -57,7 +57,7 @@ export function unknownClusterContent(mode: PredictionMode): PageContent {
   };
 }
 
-/** Lays out a prediction: the verdict and its figures, then the guests, the nodes and the sequence of events. */
+/** Lays out a prediction: the verdict and its tiles, then the guests, the nodes and the sequence of events. */
 export function predictionContent(
   scenario: Scenario,
   {
@@ -116,7 +116,7 @@ export function predictionContent(
   };
 }
 
-/** Without its condition, the result of a failure would look like an alarm. */
+/** Prefixes a result with its condition ("If pve1 fails"), so that it is not mistaken for an alarm. */
 function withCondition(result: string, selected: readonly string[], offline: readonly string[]): string {
   const failing = selected.filter((node) => !offline.includes(node));
   if (failing.length > 0)

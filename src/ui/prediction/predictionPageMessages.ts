@@ -81,7 +81,7 @@ export const predictionPageMessages = defineMessages('predictionPage', {
   guestMovesAndFreezes: 'Moves, then freezes',
   guestMovesAndFreezesExplanation:
     'The guest will hang on its new node because I/O on storage {storage} will be blocked.',
-  unmanagedDown: '{count} {count:guest|guests} without HA will stay down.',
+  unmanagedDown: '{count} {count:guest|guests} not managed by HA will stay down.',
   exact: 'This prediction is based on the current cluster state.',
   approximate: 'This prediction is approximate. See the caveats below.',
 
@@ -151,10 +151,10 @@ export const predictionPageMessages = defineMessages('predictionPage', {
   guestsHiddenExplanation: 'Affected guests are listed in the table.',
 });
 
-/** The cause of a bad prediction, and the next step. */
+/** The cause of a predicted failure, and the next step. */
 export const blockedCauseMessages = defineMessages('blockedCause', {
   standalone: 'A standalone node has no other node to take over its guests.',
-  planDowntime: 'Plan for downtime of all its guests.',
+  planDowntime: 'Schedule downtime for all guests on the node.',
   noQuorum: 'The cluster already has no quorum.',
   restoreQuorum: 'Restore quorum first.',
   offlineLosesQuorum: '{nodes} {count:is|are} already offline, so too few votes would remain for quorum.',
@@ -172,5 +172,5 @@ export const blockedCauseMessages = defineMessages('blockedCause', {
   disarmed: 'HA is disarmed, so it will not move or restart guests.',
   guest: '{guest}: {reason}',
   moreGuests: 'The reasons for {count} more {count:guest|guests} are listed below.',
-  fixGuests: 'Fix the {count:cause|causes}, or plan for downtime of {count:this guest|these guests}.',
+  fixGuests: 'Fix the {count:cause|causes}, or schedule downtime for {count:this guest|these guests}.',
 });

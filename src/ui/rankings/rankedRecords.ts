@@ -86,7 +86,7 @@ const rankStorages: Rank = (model, entries) =>
     ),
   );
 
-/** The rankings, by the name of their title. */
+/** The ranking functions, by the message key of their title. */
 export const rankers = {
   guestCpu: rankGuests(({ cpuRatio }) => cpuRatio),
   guestMemory: rankGuests(({ memoryBytes, maxMemoryBytes }) => memoryRatio(memoryBytes, maxMemoryBytes)),

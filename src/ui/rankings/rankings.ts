@@ -13,11 +13,11 @@ import { rankingMessages as messages } from './rankingMessages.ts';
 
 /** Builds the lists of the guests, nodes and storages with the highest usage. */
 
-/** Ranking after every poll would move the rows under the pointer. */
+/** The minimum time between re-rankings, so that rows do not jump while the user points at them. */
 export const rankingIntervalMs = 15_000;
 
 export interface RankingOptions {
-  /** What each row names besides its record. */
+  /** Whether the Location column shows the cluster or the node. */
   readonly location: 'cluster' | 'node';
   /** The lists, in order, each with the action that shows all of its records. */
   readonly lists: readonly { readonly name: RankingName; readonly showAll?: PageAction }[];
@@ -34,7 +34,7 @@ export class Rankings {
     this.#options = options;
   }
 
-  /** Returns the lists. They are renewed at once if a cluster, node or guest appears or disappears. */
+  /** Returns the lists. They are rebuilt immediately if a cluster, node or guest appears or disappears. */
   block(clusters: readonly ClusterEntry[], nowMs: number): PageBlock {
     const model = this.#model;
     const entries = clusters.filter(
@@ -53,7 +53,7 @@ export class Rankings {
     return this.#cached.block;
   }
 
-  /** Ranks the records when the block is first read. The first screen of a large fleet does not include it. */
+  /** Ranks the records when the block is first read. In a large fleet, the block is not part of the first render. */
   #lazyBlock(entries: readonly ClusterEntry[], isComplete: boolean): PageBlock {
     const rank = (): Block[] =>
       this.#options.lists.map(({ name, showAll }) => this.#section(name, entries, showAll, isComplete));

@@ -14,7 +14,7 @@ export interface RestoreFlags {
   readonly shouldStart: boolean;
 }
 
-/** A stopped guest with new MAC addresses. */
+/** By default, the restored guest stays stopped and gets new MAC addresses. */
 export const defaultRestoreFlags: RestoreFlags = {
   shouldKeepMacs: false,
   isDisconnected: false,
@@ -30,7 +30,7 @@ export type ReviewChoice =
   | keyof RestoreFlags
   | { readonly finding: PlanFinding };
 
-/** Returns whether a finding prevents the restore. A verdict that this version does not know also does. */
+/** Returns whether a finding prevents the restore. An unrecognized verdict counts as blocking. */
 export function isBlocking({ verdict }: PlanFinding): boolean {
   return verdict !== 'permitted' && verdict !== 'warning';
 }

@@ -54,7 +54,7 @@ function nodeNames(blockers: readonly RollingMessage[]): string {
   );
 }
 
-/** Merges the nodes that Ceph cannot spare for the same reason. */
+/** Merges Ceph blockers that have the same reason into one that lists their nodes. */
 function mergeCephBlockers(blockers: readonly RollingMessage[]): RollingMessage[] {
   return blockers.flatMap((blocker) => {
     if (blocker.code !== cephMessages.waitForCeph.code) return blocker;

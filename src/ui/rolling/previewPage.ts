@@ -215,7 +215,7 @@ export class PreviewPage extends BasePage implements PageController {
       const run = await this.#port.start(this.#clusterId, preview);
       if (run !== null) this.#onRun({ connectionId: connection.id, runUuid: run.run_uuid });
     } catch (error) {
-      // The new preview shows what has changed, or the run if it started although its response was lost.
+      // Reload the preview. It shows what has changed, or the active run if only the response was lost.
       void this.#load();
       throw error;
     } finally {

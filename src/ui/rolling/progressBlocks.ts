@@ -31,7 +31,7 @@ export interface ProgressScope extends PageScope {
   readonly clockOffsetMs: number;
   /** Why the user cannot control the run, or `null` if they can. */
   readonly controlRejection: string | null;
-  /** Whether the nodes can be reached with SSH, which those of the demo cannot. */
+  /** Whether the nodes can be reached with SSH. Simulated nodes cannot. */
   readonly hasSsh: boolean;
   /** Whether the last request failed, so that the run may have advanced. */
   readonly isStale: boolean;
@@ -48,7 +48,7 @@ export function progressBlocks(scope: ProgressScope, run: RollingUpdate): PageBl
   ];
 }
 
-/** The input names its step, so that a late click cannot affect the next one. */
+/** Returns a button whose input identifies the step, so that a late click cannot affect the next step. */
 function stepButton(
   scope: ProgressScope,
   name: string,
@@ -142,7 +142,7 @@ function nodeList(scope: ProgressScope, run: RollingUpdate): ListBlock {
     ],
     rows: run.nodes.map((node, index) => {
       const started = node.steps.find((step) => step.started_at !== null)?.started_at ?? null;
-      // A step that was canceled has no end of its own.
+      // A canceled step has no end time, so use the run's.
       const ended = node.steps.findLast((step) => step.started_at !== null)?.ended_at ?? run.ended_at;
       return {
         id: node.node,

@@ -28,7 +28,7 @@ const progressStyles: Readonly<Record<RollingStep['state'], readonly [Tone, stri
   unknown: ['unknown', 'question'],
 };
 
-/** Returns the state of a run. One that has ended is a warning if it left anything behind. */
+/** Returns the state of a run. A finished run is shown as a warning if it has unreverted changes. */
 export function rollingUpdateState({ state, leftovers, warnings }: RollingUpdate): StateView {
   if (state === 'succeeded' && leftovers.length + warnings.length > 0)
     return stateView(

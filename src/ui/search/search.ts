@@ -96,7 +96,7 @@ export function* searchInSteps(
         });
         if (candidate === undefined || !matchesTerms(candidate, terms)) continue;
         const rejection = rejectionFor(id);
-        // An object that the user has typed the name of stays listed, so that the reason is shown.
+        // Keep an object that the user searched for by name, so that the reason is shown.
         if (rejection?.reason !== 'notApplicable' || words.length > 0)
           found.push({
             id,
@@ -273,7 +273,10 @@ const problemRank = 2;
 const remedyRank = 5;
 const disabledRank = 10;
 
-/** A typed name outweighs a rejection with a remedy, so that Enter does not select a similar name in another cluster. */
+/**
+ * Returns the rank penalty for a rejection. One with a remedy has no penalty once the user has typed a name, so that
+ * Enter does not select a similar name in another cluster.
+ */
 function rejectionRank(rejection: OperationRejection | null, words: readonly string[]): number {
   if (rejection === null) return 0;
   if (rejection.remedy === null) return disabledRank;

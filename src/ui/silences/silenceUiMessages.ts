@@ -58,7 +58,7 @@ export const silenceUiMessages = defineMessages('silenceUi', {
   scheduledSilenceType: 'Silence from {time}',
   markType: 'Intentionally off',
   markedBy: 'Marked by {user} on {time}.',
-  markedByUntil: 'Marked by {user} on {time}, until {until}.',
+  markedByUntil: 'Marked by {user} on {time}. Expires {until}.',
   markedInConfiguration: "Set in the aggregator's configuration file.",
 
   notConnected: 'The change was not saved because {connection} is not connected. Reconnect and try again.',

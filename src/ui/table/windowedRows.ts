@@ -16,7 +16,7 @@ export class WindowedRows<Row extends { readonly id: string }> {
     return this.#rows;
   }
 
-  /** Whether rows are out of order, or no longer match, because they are held in place. */
+  /** Whether rows are out of order, or no longer match, because the order is frozen. */
   get isOutdated(): boolean {
     return this.#pending !== null;
   }
@@ -38,7 +38,7 @@ export class WindowedRows<Row extends { readonly id: string }> {
     this.#show(rows);
   }
 
-  /** Applies new data. While the rows are held, they keep their positions and new ones are appended. */
+  /** Applies new data. While the order is frozen, rows keep their positions and new ones are appended. */
   update(rows: readonly Row[], exists: (row: Row) => boolean): void {
     if (!this.#isHeld || isSameList(rows, this.#rows)) {
       this.#show(rows);

@@ -98,14 +98,14 @@ export class RecentTasks implements Disposable {
     { tasks, unread: failedNodes, cut: truncatedNodes }: PolledTasks,
     nowMs: number,
   ): Block[] {
-    // Without this privilege, Proxmox lists only the token's own tasks.
+    // Without Sys.Audit on the nodes, Proxmox lists only the token's own tasks.
     const hidden = explainHiddenData(entry.record, 'load');
     const warnings = [...failureNotices(failedNodes), ...(hidden === null ? [] : [warningNotice(hidden)])];
     if (tasks.length === 0)
       return warnings.length > 0
         ? warnings
         : [text([{ quiet: this.#isFailedOnly ? messages.noneFailed() : messages.empty() }])];
-    // Before the last task of a truncated node, the list would have gaps.
+    // Omit tasks older than the oldest one from a truncated node, because the list would have gaps there.
     const completeSinceS = Math.max(
       0,
       ...truncatedNodes.map(({ node }) => tasks.findLast((task) => task.node === node)?.startS ?? 0),

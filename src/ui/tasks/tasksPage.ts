@@ -180,7 +180,7 @@ class TasksPage extends BasePage implements PageController {
   }
 }
 
-/** Counts failures and warnings separately, because a task with warnings has done its work. */
+/** Counts failures and warnings separately, because a task with warnings still succeeded. */
 function outcomeStates(responses: readonly ServerTasks[]): StateView[] {
   const tasks = responses.flatMap(({ response }) => ('tasks' in response ? response.tasks : []));
   const warnings = tasks.filter((task) => taskState(task).tone === 'warn').length;

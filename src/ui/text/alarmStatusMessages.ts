@@ -8,8 +8,8 @@ export const alarmStatusMessages = defineMessages('alarmStatus', {
   acknowledgedCount: '{count} acknowledged',
 
   acknowledged: 'Acknowledged by {user} on {time}.',
-  acknowledgedUntil: 'Acknowledged by {user} on {time}, until {until}.',
+  acknowledgedUntil: 'Acknowledged by {user} on {time}. Expires {until}.',
   silenced: 'Silenced by {user} on {time}.',
-  silencedUntil: 'Silenced by {user} on {time}, until {until}.',
+  silencedUntil: 'Silenced by {user} on {time}. Expires {until}.',
   comment: 'Comment: {comment}',
 });

@@ -16,7 +16,7 @@ const labels = new Map<string, StateLabel>([
   [cephStateMessages.unknown.code, cephStateMessages.healthUnknown],
 ]);
 
-/** Whether Ceph blocks I/O in a cluster without quorum. That follows from the nodes that are offline, which is current. */
+/** Whether Ceph blocks I/O in a cluster without quorum. This is derived from the offline nodes, so it is not stale. */
 export function isBlockedWithoutQuorum(model: FleetModel, clusterId: string, { code }: StateView): boolean {
   return code === cephStateMessages.blocked.code && hasLostQuorum(model, clusterId);
 }

@@ -9,7 +9,9 @@ import { outagesWithoutQuorum } from './quorumLoss.ts';
 
 /** Finds the guests that a cluster's alarms report as down, and returns their display state. */
 
-/** Every row of a guest looks itself up, and a cluster's list of alarms is replaced when it changes. */
+/**
+ * Cached because every guest row needs the result. The key is the cluster's alarm list, which is replaced on change.
+ */
 const downGuestsCache = new WeakMap<readonly Alarm[], Map<string, Tone>>();
 
 /** Returns the guests that are down according to a cluster's alarms. A planned outage is only a warning. */

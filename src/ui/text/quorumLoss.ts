@@ -15,7 +15,10 @@ export type GuestOutages = ReadonlyMap<string, StateView>;
 
 const noOutages: GuestOutages = new Map();
 
-/** Every row of a guest looks itself up, and a cluster's list of alarms is replaced when any of its records changes. */
+/**
+ * Cached because every guest row needs the result. The key is the cluster's alarm list, which is replaced when any of
+ * the cluster's records changes.
+ */
 const outagesByAlarms = new WeakMap<readonly Alarm[], GuestOutages>();
 
 /** Whether a cluster currently reports that it has no quorum, and no partition with quorum is known. */
@@ -46,7 +49,7 @@ export function outagesWithoutQuorum(model: FleetModel, clusterId: string): Gues
       .map((kind) => model.resource(model.resourceId(clusterId, `${kind}:${vmid}`)))
       .find((found) => found !== undefined);
     const node = guest?.node ?? resource?.node ?? null;
-    // A failed resource was down before, and needs more than quorum to start.
+    // Skip resources in the error state. They were already down, and restoring quorum will not start them.
     if (node === null || resource?.state === 'error') continue;
     const states = statesByNode.get(node) ?? statesOnNode(model, clusterId, nameText(node));
     statesByNode.set(node, states);

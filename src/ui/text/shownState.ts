@@ -20,7 +20,7 @@ import { shownStateMessages as messages } from './shownStateMessages.ts';
  * storage's Ceph, the outage of a guest's node, and a loss of quorum. They read states here, and not from the model.
  */
 
-/** Adds the problems that a record's own state does not reflect. Returns `own` itself if there are none. */
+/** Adds the problems that a record's own state does not reflect. Returns `baseState` if there are none. */
 export function withRelatedProblems(model: FleetModel, id: string, own: StateView): StateView {
   if (id.startsWith('node:')) return withNodeProblems(model, id, own);
   if (id.startsWith('storage:')) return withCephHealth(model, id, own);
@@ -51,7 +51,7 @@ function stateWithoutQuorum(model: FleetModel, clusterId: string, id: string): S
   return outagesWithoutQuorum(model, clusterId).get(id) ?? idleStateWithoutQuorum(model, id);
 }
 
-/** Returns the state of a guest on a page that shows no HA state next to it, and so must say that it is down. */
+/** Returns the state of a guest for a page that does not also show its HA state. An outage is shown as "Down". */
 export function shownGuestState(
   model: FleetModel,
   clusterId: string,

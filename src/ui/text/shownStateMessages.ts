@@ -1,6 +1,6 @@
 import { defineMessages } from '../../base/messageCatalog.ts';
 
-/** States that include the problems of related records, and their categories, which follow a number. */
+/** Labels for states that include the problems of related records, and for counts such as "2 with alarms". */
 export const shownStateMessages = defineMessages('shownState', {
   stateWithAlarms: '{state}, {alarms}',
   withAlarms: 'with alarms',

@@ -2,7 +2,7 @@ import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { failureToleranceMessages } from '../../domain/states/failureToleranceMessages.ts';
 
 /**
- * Whether a cluster's failure tolerance is only probable while it has an outage. What the prediction lacks is then
+ * Whether a cluster's failure tolerance is an estimate during an outage. The prediction's missing inputs are then
  * likely to matter, so the result is shown as a warning.
  */
 export function isToleranceUncertain(model: FleetModel, clusterId: string): boolean {

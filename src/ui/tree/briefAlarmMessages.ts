@@ -1,6 +1,6 @@
 import { defineMessages } from '../../base/messageCatalog.ts';
 
-/** A label for each kind of alarm, for tree rows that have no room for the headline. At most 18 characters. */
+/** A label for each kind of alarm, for tree rows in which the headline does not fit. At most 18 characters. */
 export const briefAlarmMessages = defineMessages('briefAlarm', {
   quorumLost: 'No quorum',
   splitView: 'Partitioned',
@@ -34,7 +34,7 @@ export const briefAlarmMessages = defineMessages('briefAlarm', {
   tasksUnavailable: 'Tasks unavailable',
   backupFailed: 'Backup failed',
   replicationFailed: 'Replication failed',
-  backupHanging: 'Backup hanging',
+  backupHanging: 'Backup stalled',
   backupMissed: 'Backup missed',
   backupMissing: 'Backup missing',
   backupTooOld: 'Backup too old',

@@ -12,7 +12,7 @@ import { briefAlarmMessages } from './briefAlarmMessages.ts';
 import type { DetailedFact } from './rowDescription.ts';
 import { treeMessages } from './treeMessages.ts';
 
-/** Short forms of alarms and states, for tree rows that have no room for the full text. */
+/** Short forms of alarms and states, for tree rows in which the full text does not fit. */
 
 const alarmFormats: Readonly<Record<AlarmKind, (params: { count: number; percent: string }) => string>> =
   briefAlarmMessages;

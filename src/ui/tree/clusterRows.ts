@@ -42,7 +42,7 @@ export function clusterRow(
   const state = clusterState(model, context, entry.id);
   const isStale = context.staleReason === 'stale';
   const hasNoLiveData = isStale || context.staleReason === 'neverRead';
-  // A standalone node has no quorum, which alone would leave it gray.
+  // Show a healthy standalone node in green, although quorum does not apply to it.
   const isHealthyStandalone = isStandalone(context) && state.tone === 'off' && context.staleReason === null;
   const { kind } = entry.connection;
   // Tokens and certificates of clusters behind an aggregator are configured on the server.
@@ -77,16 +77,16 @@ function reportedByText({ quorum }: ClusterContext['cluster']): string | null {
     : treeMessages.reportedBy({ node: nameText(quorum.answeringNode) });
 }
 
-/** Returns a fact that only screen readers get, because the description has no room for it. */
+/** Returns a fact for screen readers only, because it does not fit in the description. */
 function screenReaderFact(text: string | null): RowFact {
   return text === null ? null : { text: '', accessibleText: text };
 }
 
 /**
- * Returns an alarm's condition and the number of other alarms. If there is room, it includes the guests that are down
+ * Returns an alarm's condition and the number of other alarms. If space allows, it includes the guests that are down
  * with a node, and the age of stale data.
  *
- * @param merged the number of alarms that `alarm` covers, out of the cluster's `total`.
+ * @param mergedCount the number of alarms that `alarm` covers, out of the cluster's `total`.
  * @param nowMs the time for the alarm's age; `null` to omit the age.
  */
 function alarmFact(alarm: Alarm, merged: number, total: number, nowMs: number | null): RowFact {

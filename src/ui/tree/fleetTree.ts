@@ -167,7 +167,7 @@ class ModelTree implements FleetTree {
     for (const id of [...this.#changedOutages(change), ...regrouped])
       this.#invalidate(id, false, rows, parents, groups, categoriesByCluster);
     for (const [clusterId, names] of categoriesByCluster) {
-      // Nodes count their guests even if no group leads to their rows.
+      // Node rows show a guest count, so update them even if the guests are not listed under them.
       if (this.#members.hasCombinedGuestList)
         for (const nodeId of this.#model.index(clusterId).ids.node) rows.add(nodeId);
       for (const id of [clusterId, ...[...names].map((name) => categoryId(clusterId, name))]) {
@@ -184,7 +184,10 @@ class ModelTree implements FleetTree {
     this.#emitChanges(parents, rows);
   }
 
-  /** Returns the guests and HA resources whose state has changed with their cluster's quorum, and not with their record. */
+  /**
+   * Returns the guests and HA resources whose state has changed because of their cluster's quorum rather than their own
+   * record.
+   */
   #changedOutages({ changed, removed, contexts }: ModelChange): string[] {
     const model = this.#model;
     for (const id of removed) this.#outages.delete(id);

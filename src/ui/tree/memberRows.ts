@@ -79,7 +79,7 @@ function rowTone({ tone, code }: StateView): Tone {
   return tone === 'neutral' && runningCodes.has(code) ? 'ok' : tone;
 }
 
-/** Shortens the state of a guest on an offline node, because a guest's name leaves room for about two words. */
+/** Shortens the state of a guest on an offline node, because only about two words fit next to a guest's name. */
 function outageFact(model: FleetModel, guestId: string, state: StateView): RowFact {
   const { code, label } = state;
   if (code === downGuestMessages.nodeOffline.code)
@@ -125,7 +125,7 @@ export function markTag(
   return intentionallyOffMarkOf(record, type, name) === undefined ? '' : '+intentionallyOff';
 }
 
-/** The icon shows that a resource is started, which leaves the room in the description to its node. */
+/** Omits "Started" from the description, because the icon shows it and the node name needs the space. */
 function resourceStateFact(state: StateView, hasNode: boolean): RowFact {
   return hasNode && state.code === haResourceStateMessages.started.code && rowTone(state) === 'ok'
     ? { text: '', accessibleText: state.label }

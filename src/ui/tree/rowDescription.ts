@@ -1,10 +1,10 @@
 /** Fits the description of a tree row into the default width of the side bar. */
 
-/** One part of a row's description, with the texts for places that have more or less room. */
+/** One part of a row's description, with shorter and longer variants. */
 export interface DetailedFact {
-  /** The text in the row; empty for a fact that only screen readers get. */
+  /** The text in the row; empty for a fact that only screen readers announce. */
   readonly text: string;
-  /** The text for screen readers, which have room for more but must not announce a row every second. Default: `text`. */
+  /** The text for screen readers. It can be longer, but must not change every second. Default: `text`. */
   readonly accessibleText?: string;
   /** Replacements for `text`, longest first. They are used if the fact leads the description and does not fit. */
   readonly shorterTexts?: readonly string[];
@@ -17,7 +17,7 @@ export type RowFact = string | null | DetailedFact;
 
 /**
  * The number of characters that the label and the description share beside a badge, by the prefix of the row's id.
- * Deeper rows have less room. A description keeps `minimum` characters however long the label is.
+ * Nested rows have less space. A description keeps `minimum` characters however long the label is.
  */
 const widths: Readonly<Record<string, { readonly total: number; readonly minimum: number }>> = {
   cluster: { total: 32, minimum: 16 },

@@ -14,9 +14,9 @@ import { updateMessages as messages } from './updateMessages.ts';
 import { differenceTexts, newerVersionIn, pendingState, readErrorText, rebootState } from './updateStates.ts';
 import type { ClusterUpdateResult } from './updateStatusPoller.ts';
 
-/** The figures and tables of the Updates page. */
+/** The tiles and tables of the Updates page. */
 
-/** Further reasons remain in the tooltips of the table. */
+/** The maximum number of reasons listed above the table. The rest appear only in its tooltips. */
 const maxReasons = 3;
 
 /** A node with its evaluated states. */
@@ -55,7 +55,7 @@ export function toClusterView(
   return { entry, name: clusterDisplayName(model, entry), result, nodes, nodeCount };
 }
 
-/** Counts the nodes of these clusters. A node whose state is unknown is never counted as fine. */
+/** Counts the nodes of these clusters. A node whose state is unknown is never counted as up to date. */
 export function countNodes(clusters: readonly ClusterView[]) {
   const nodes = clusters.flatMap((cluster) => cluster.nodes);
   const total = clusters.reduce((sum, { nodeCount }) => sum + nodeCount, 0);
@@ -75,7 +75,7 @@ export function countNodes(clusters: readonly ClusterView[]) {
   };
 }
 
-/** Returns the headline figures. */
+/** Returns the summary tiles. */
 export function updateTiles(clusters: readonly ClusterView[]): Tile[] {
   const { total, updates, reboots, unknown } = countNodes(clusters);
   const isRead = clusters.some(({ nodes }) => nodes.some(({ status }) => status.readAtMs !== null));

@@ -117,7 +117,7 @@ class UpdatesPage extends BasePage implements PageController {
     return selectedClusters(this.#services.model, this.#selected);
   }
 
-  /** Changes when the row of an offline node does. */
+  /** Returns a key that changes whenever the displayed state of an offline node changes. */
   #offlineStates(): string {
     const { model } = this.#services;
     return this.#entries()
