@@ -91,7 +91,7 @@ export class ClusterSet {
     return removed.length + changed.length > 0;
   }
 
-  /** The ID of an endpoint never passes to another cluster, because clients select clusters by it. */
+  /** Opens a cluster. An endpoint ID is never reused for another cluster, because clients select clusters by it. */
   #open(cluster: ResolvedCluster, position: number, endpointIds: readonly number[]): void {
     const config = { clusters: [cluster], callDeadlineMs: this.#callDeadlineMs };
     const endpointIdAt = (index: number): number => endpointIds[index] ?? this.#nextEndpointId++;

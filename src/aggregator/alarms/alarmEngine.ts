@@ -38,9 +38,9 @@ const batchMs = { min: 20, perCluster: 2, max: 250 };
 const pollAfterRequestMs = 60_000;
 /** How long a request waits for predictions and configuration checks. */
 const predictionTimeoutMs = 1_000;
-/** A large fleet always has some cluster whose predictions are outdated, and polling must not wait for those. */
+/** Limits the time spent on predictions. In a large fleet some are always outdated, and they must not delay polling. */
 const backgroundBudget = { timeFraction: 0.02, burstMs: 2_000 };
-/** The limit of the finding about disarmed HA, which raises no alarm of its own. */
+/** How long HA may stay disarmed before a finding is reported. That finding does not raise an alarm. */
 const disarmedLimitMs = 30 * 60_000;
 
 /** Evaluates the domain's alarm rules over the collector's records, for as long as the collector is polling. */
@@ -57,7 +57,7 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
   readonly #updated: Emitter<AlarmUpdate>;
   readonly #disposables = new DisposableStore();
   readonly #clusters = new Map<string, ClusterAlarmState>();
-  /** Every evaluation looks up all clusters, and building an id costs more than that lookup. */
+  /** Caches the fleet ID of each cluster by key, because every evaluation needs all of them. */
   readonly #clusterIds = new Map<string, string>();
   readonly #own = new OwnAlarmState();
   #storedStarts: ReadonlyMap<string, number> = new Map();

@@ -27,7 +27,7 @@ const batchMs = 250;
 const retryMs = 5_000;
 /** How often active alarms are marked as seen, and those of other aggregators are loaded. */
 const refreshMs = 20_000;
-/** How long an alarm that another aggregator raised must go unseen before this one may end it. */
+/** How long another aggregator must have stopped reporting its alarm before this aggregator may end it. */
 const abandonedMs = 50_000;
 /** How often the rule state is saved while no alarm changes. */
 const ruleStateIntervalMs = 10_000;
@@ -114,7 +114,7 @@ export class AlarmRecorder {
   async #write(): Promise<void> {
     const { clock, config, ruleStates } = this.#options;
     const hasChanges = this.#pendingWrites().length > 0;
-    // The state comes first, so that a stored alarm can always be raised again after a crash.
+    // Save the rule state first, so that a stored alarm can always be raised again after a crash.
     if (hasChanges || this.#isDue('ruleState', ruleStateIntervalMs)) await ruleStates.save();
     if (this.#isDisposed && !hasChanges) return;
     const isRefreshDue = this.#isDue('refresh', refreshMs);

@@ -7,7 +7,7 @@ import type { FleetAlarm } from '../../contract/model/fleetAlarm.ts';
 export interface AlarmOccurrence {
   /** Increases with each occurrence. */
   readonly row: number;
-  /** The alarm at its worst. */
+  /** The most severe version of the alarm during this occurrence. */
   readonly alarm: FleetAlarm;
   /** When an aggregator last reported the alarm as active, in epoch milliseconds. */
   readonly seenMs: number;

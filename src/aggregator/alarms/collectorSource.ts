@@ -15,7 +15,7 @@ export const ownConnectionId = 'self';
 
 type Source = Pick<FleetCollector, 'snapshot' | 'records' | 'onDidChange'>;
 
-/** How old the load of guests may be. Only predictions use it. */
+/** The maximum age of the CPU and memory usage of guests, which only predictions use. */
 const guestLoadMaxAgeMs = 5 * 60_000;
 
 /** Presents the collector's records to the fleet model. The store refers to the same objects and copies none. */

@@ -2,7 +2,7 @@ import type { AlarmOccurrence, AlarmStore, OccurrenceFilter } from './alarmStore
 
 /** Creates the alarm history of an aggregator without a store. It keeps no rule state, because it ends with the process. */
 export function createMemoryAlarmStore(): AlarmStore {
-  /** By row, oldest first. */
+  /** The occurrences by row number, oldest first. */
   const occurrences = new Map<number, AlarmOccurrence>();
   let lastRow = 0;
   const change = (row: number, fields: Partial<AlarmOccurrence>): void => {

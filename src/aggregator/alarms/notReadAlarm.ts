@@ -16,9 +16,9 @@ const texts = {
 type Part = keyof typeof texts;
 
 /**
- * Returns a part of a cluster that is being read for the first time, or `null`. A failed read also ends this.
+ * Returns a part of a cluster whose first read has neither succeeded nor failed yet, or `null` if there is none.
  *
- * @param isStarting whether polling has just started, so that a status of Ceph can be arbitrarily old.
+ * @param isStarting whether polling has just started, in which case the cached Ceph status can be arbitrarily old.
  */
 export function pendingPart(
   { backups, ceph, freshness, sections }: Cluster,

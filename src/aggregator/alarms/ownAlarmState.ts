@@ -20,7 +20,7 @@ export class OwnAlarmState {
     return this.#alarms;
   }
 
-  /** The alarms for the stream; `null` until there has been one. */
+  /** The alarms for the stream; `null` until the first alarm is raised. */
   get update(): AlarmUpdate | null {
     return this.#update;
   }

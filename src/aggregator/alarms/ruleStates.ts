@@ -55,14 +55,19 @@ const guestStateSchema: z.ZodType<SavedGuestState> = z.object({
 const ruleStateSchema = z.object({
   savedAtMs: z.number(),
   guests: guestStateSchema,
-  /** By fleet id. */
+  /** The state of each node, by fleet ID. */
   nodes: z.record(z.string(), nodeStateSchema),
 });
 type RuleState = z.infer<typeof ruleStateSchema>;
 
-/** An unchanged state is saved again after this long, because its time shows until when it was valid. */
+/**
+ * An unchanged state is saved again after this long, because its timestamp records when it was last known to be valid.
+ */
 const resaveMs = 4 * 60_000;
-/** After a longer pause, a guest that is no longer running says nothing about a failure. */
+/**
+ * The maximum age of the saved list of running guests. After longer downtime, a stopped guest does not indicate a
+ * failure.
+ */
 const runningGuestsMaxAgeMs = 24 * 3_600_000;
 
 export interface RuleStatesOptions {

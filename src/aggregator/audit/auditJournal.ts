@@ -40,7 +40,7 @@ export interface AuditCompletion {
   readonly outcome?: unknown;
 }
 
-/** A cluster limit also excludes the entries that belong to no cluster. */
+/** Selects audit entries. A restriction to certain clusters also excludes the entries that belong to no cluster. */
 export type AuditFilter = Omit<AuditQuery, 'before' | 'limit'> & Partial<ClusterLimit>;
 
 export interface AuditJournalOptions {

@@ -5,7 +5,9 @@ import { isSecretSetting, quotedValue, replaceValues } from '../../base/secretNa
 /** The replacement for a secret. */
 export const secretMask = '***';
 
-/** The journal keeps third-party text for years, so any name that ends in "key" counts as a secret. */
+/**
+ * Returns whether a name denotes a secret. Any name that ends in "key" counts, because the journal is kept for years.
+ */
 function isSecret(name: string): boolean {
   return isSecretSetting(name) || /[-_]keys?$/i.test(name);
 }

@@ -49,7 +49,7 @@ export async function runBackupCommand(args: readonly string[]): Promise<number>
   return 0;
 }
 
-/** Returns the path of the backup. In a directory, it is named after the current time. */
+/** Returns the path of the backup file. If `output` is a directory, the file is named after the current time. */
 function targetOf(output: string, { kind }: ResolvedStore): string {
   const isDirectory = /[/\\]$/.test(output) || (existsSync(output) && statSync(output).isDirectory());
   if (!isDirectory) return path.resolve(output);

@@ -125,7 +125,7 @@ async function run(plan: StartOptions, isEmbedded: boolean): Promise<void> {
     // The directories that systemd provides. With PrivateTmp, other processes cannot see files in /tmp.
     stateFolder: (process.env.STATE_DIRECTORY ?? process.env.RUNTIME_DIRECTORY)?.split(':')[0],
   });
-  // Without a handler, a SIGHUP during a long migration would end the process.
+  // Without a handler, a SIGHUP during a long database migration would end the process.
   if (readConfig !== null) reloadOnSignal(async () => (await opening).reload(readConfig()), logger);
   const aggregator = await opening;
 

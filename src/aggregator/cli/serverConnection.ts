@@ -16,7 +16,7 @@ import { serverConnectionMessages as messages } from './serverConnectionMessages
 
 const keyVariable = 'PROXBOX_API_KEY';
 
-/** The snapshot of 100,000 guests is about 100 MiB. */
+/** The maximum response size. The snapshot of 100,000 guests is about 100 MiB. */
 const maxBodyBytes = 400 * 1024 * 1024;
 
 /** The values of the options that {@link addServerOptions} adds. */

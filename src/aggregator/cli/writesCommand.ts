@@ -63,7 +63,10 @@ export async function runWritesCommand(args: readonly string[]): Promise<number>
   return 0;
 }
 
-/** Turning the main switch on must not revive other clusters whose own switches were left on. */
+/**
+ * Enables writes to these clusters. If writes were globally off, it disables all other clusters, so that an old
+ * per-cluster setting does not take effect again.
+ */
 function enablingPatch(clusters: readonly string[], current: Settings): IntentSettingsPatch {
   const endpoints = clusters.map((cluster) => ({ cluster, allow_writes: true }));
   if (current.netbox_to_proxmox_enabled) return { endpoints };

@@ -36,14 +36,14 @@ const stalledFactor = 4;
 /** A recently requested list. */
 interface CacheEntry {
   readonly list: ClusterList;
-  /** On the monotonic clock. */
+  /** When the entry expires, on the monotonic clock. */
   untilMs: number;
   cached: CachedResult | null;
 }
 
 interface CachedResult {
   readonly result: Exclude<ListResult, { state: 'failed' }>;
-  /** On the monotonic clock. */
+  /** When the request was sent, on the monotonic clock. */
   readonly sentAtMs: number;
   readonly source: string;
 }
@@ -81,7 +81,10 @@ export class CachedReader implements ClusterReader, Disposable {
     return this.#reader.name();
   }
 
-  /** The list of the unused HA model is inferred from the other model's list, so it has that list's timing. */
+  /**
+   * Returns the timing of a list. A cluster uses either HA groups or HA rules, so if one of these lists was never
+   * requested, returns the timing of the other.
+   */
   timing(list: ClusterList): ListTiming {
     const timing = this.#reader.timing(list);
     const other = counterparts[list];
@@ -137,7 +140,7 @@ export class CachedReader implements ClusterReader, Disposable {
     return this.#clock.monotonicMs() - sentAtMs <= Math.min(maxCacheAgeMs, this.#schedule.maxAgeMs());
   }
 
-  /** A cluster cannot have switched HA models while the list of its current model can still be read. */
+  /** A cached "not available" result for HA rules stays valid while HA groups can be read, and vice versa. */
   #isStillAbsent(list: ClusterList, { result, sentAtMs }: CachedResult): boolean {
     const other = counterparts[list];
     const counterpart = other === undefined ? null : (this.#entries.get(other)?.cached ?? null);

@@ -236,7 +236,8 @@ export class ClusterCollector {
    * Reads the local resources of these guests and the state of Ceph if they are missing or stale, and adds them to the
    * records.
    *
-   * @param lostNodes if Ceph cannot spare these nodes, all running guests are read, because they may freeze.
+   * @param lostNodes the nodes assumed to fail. If Ceph depends on them, all running guests are read, because their I/O
+   * may block.
    */
   async ensureLocalResources(
     vmids: Iterable<number>,

@@ -47,7 +47,9 @@ const probeTimeoutMs = 1_000;
 /** How often a list is requested in one round while a load balancer sends it to the side of a split without quorum. */
 const maxAttemptsPerList = 4;
 
-/** How long the news of an offline node waits for the task list, which shows whether the node was shut down. */
+/**
+ * How long to wait for the task list before publishing that a node is offline. The list shows whether it was shut down.
+ */
 const taskListTimeoutMs = 500;
 
 /** The owner of the records that the rounds feed. */

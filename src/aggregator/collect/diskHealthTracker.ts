@@ -26,10 +26,10 @@ const minuteMs = 60_000;
 /** Proxmox runs `smartctl` for each disk, which is slow and can wake a disk from standby. */
 const disksIntervalMs = 60 * minuteMs;
 const disksDeadlineMs = 30_000;
-/** The alarm about a pool waits for its devices, and `zpool status` can hang on a suspended pool. */
+/** The timeout for a pool's devices. It is short because it delays the pool's alarm, and `zpool status` can hang. */
 const poolDevicesDeadlineMs = 5_000;
 
-/** From this memory usage, the size of the ZFS cache decides alarms and predictions, so it is read more often. */
+/** At or above this memory usage, the ZFS cache size affects alarms and predictions, so it is read more often. */
 const busyMemoryRatio = 0.8;
 
 /** The key of the storage configuration, which is the same on every node. */
@@ -70,7 +70,7 @@ export class DiskHealthTracker {
     };
     const disksPath = (node: string, list: string): string =>
       `/nodes/${encodeURIComponent(node)}/disks/${list}`;
-    // Earlier names are not kept after a failed read, because they could point to a disk that was replaced since.
+    // Previous device names are dropped after a failed read, because the disk may have been replaced since.
     const withFailedMembers = async (node: string, pool: ZfsPoolRow): Promise<PoolHealth> => {
       if (!['degraded', 'failed'].includes(zfsPoolCondition(pool.health))) return pool;
       const path = disksPath(node, `zfs/${encodeURIComponent(pool.name)}`);

@@ -69,8 +69,8 @@ const metadataTimeoutMs = 1_000;
 const maxGuestsReadAtOnce = 500;
 
 /**
- * From this many clusters, the requests to each are sent one at a time. Concurrent ones would each open a connection,
- * which costs as much as ten requests.
+ * With this many clusters or more, requests to each cluster are sent one at a time. Concurrent requests would each open
+ * a connection, which costs as much as ten requests.
  */
 const largeFleetSize = 11;
 

@@ -39,7 +39,7 @@ function override(inherited: Thresholds, own: ThresholdsConfig = {}): Thresholds
   };
 }
 
-/** An inherited level moves to the configured one if it would otherwise be on the wrong side of it. */
+/** Overrides inherited levels. An inherited level is adjusted if needed, so that `warning` never exceeds `critical`. */
 function overrideLevels(inherited: UsageLevels, own: UsageLevelsConfig = {}): UsageLevels {
   const warning = own.warning ?? Math.min(inherited.warning, own.critical ?? 100);
   const critical =

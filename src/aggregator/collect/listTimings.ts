@@ -24,7 +24,7 @@ const deadlineFactor = 3;
 const maxListFactor = 6;
 const maxClusterFactor = 2;
 
-/** A longer timeout applies only if it is configured. */
+/** The upper limit for extended timeouts. Only the configured timeout can exceed it. */
 const maxDeadlineMs = 30_000;
 
 /** How many consecutive timeouts an unresponsive cluster has before its timeout is extended. */

@@ -36,7 +36,7 @@ export class LoadBalancerDetector {
     const before = this.#lastResponse;
     this.#lastResponse = response;
     if (haveSameNames(before, response)) {
-      // Otherwise the old rows would stay in memory.
+      // Replace the reference, so that the previous rows can be garbage collected.
       if (this.#guests === before) this.#guests = response;
       return;
     }

@@ -18,7 +18,7 @@ import { CapabilityTracker } from '../placement/capabilityTracker.ts';
 import type { PlacementArchive } from '../placement/placementArchive.ts';
 import { ReplicationPoller } from './replicationPoller.ts';
 
-/** Tracks which storages, devices and networks guests need, and which ones each node offers. */
+/** Tracks which storages, devices and networks guests need, and which ones each node provides. */
 
 const refreshAfterMs = 30 * 60_000;
 
@@ -28,8 +28,8 @@ const saveIntervalMs = 60_000;
 const saveDelayMs = 1_000;
 
 /**
- * A prediction that a user requests reads older data again, because Proxmox starts no task for most changes. It does
- * so for the configurations only if they are few.
+ * The maximum data age for a prediction that a user requests. It is short because most changes start no Proxmox task
+ * and so go undetected. Configurations are reloaded only for a small number of guests.
  */
 const requestMaxAgeMs = 30_000;
 const maxGuestsToReread = 64;

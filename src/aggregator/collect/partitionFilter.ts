@@ -5,12 +5,15 @@ import { reportedQuorum } from './reportedQuorum.ts';
 
 /** Identifies responses from the side without quorum, when a load balancer is in front of a split cluster. */
 
-/** How long a node's report stays valid, at least. Behind a load balancer, each node responds within a few rounds. */
+/** The minimum lifetime of a node's report. Behind a load balancer, each node responds within a few rounds. */
 const minViewTtlMs = 30_000;
 const viewTtlRounds = 6;
 /** A small minority responds rarely. Its report lasts this many times longer while the majority reports it as offline. */
 const offlineTtlFactor = 4;
-/** How long a side with quorum has to respond after the first response without, at least. Otherwise there is no such side. */
+/**
+ * The minimum time to wait for a response with quorum after the first one without. If none arrives, the whole cluster
+ * has lost quorum.
+ */
 const minConfirmMs = 5_000;
 const confirmRounds = 1.5;
 
@@ -67,7 +70,7 @@ export class PartitionFilter {
       const row = resources.parsed.nodes.rows.find(({ node: name }) => name === this.#quorateNode);
       const wasIsolated = this.#isResourceListIsolated;
       this.#isResourceListIsolated = row?.status === 'offline';
-      // Before a split is known, such a list is requested only once more.
+      // Until a split is confirmed, a list from an isolated node is rejected only once.
       return !this.#isResourceListIsolated || (wasIsolated && views.length === 0);
     }
     if (views.length === 0) return true;

@@ -64,7 +64,9 @@ interface Report {
   readonly readAtMs: number;
 }
 
-/** Identifies a copy. A job's ID does not, because its target changes when the guest moves there. */
+/**
+ * Returns the key of a replica. The job ID is unsuitable, because a job's target changes when the guest migrates there.
+ */
 function copyKey(vmid: number, target: string): string {
   return `${vmid} ${target}`;
 }
@@ -244,7 +246,7 @@ export class ReplicationPoller implements Disposable {
     this.#reports = reports;
     const previous = this.#known.replicas;
     return {
-      // A new map rebuilds the record of every guest.
+      // Reuse the previous map if it is unchanged, because a new one causes every guest's record to be rebuilt.
       replicas: previous !== null && deepEqual([...previous], [...replicas]) ? previous : replicas,
       disabled: jobs.flatMap(({ guest: vmid, target, disable }) =>
         disable === true ? { vmid, target } : [],

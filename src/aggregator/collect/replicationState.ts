@@ -14,11 +14,11 @@ const utcOffsetsMs = Array.from({ length: 105 }, (_, step) => (step / 4 - 12) * 
 /** A node runs its jobs one after another, so a sync may start this late without being stale. */
 const graceMs = hourMs / 2;
 
-/** A sync hangs once it has run for this long, and for several times as long as the previous one. */
+/** A sync counts as stalled after this long, if it has also taken three times as long as the previous one. */
 const hangingAfterMs = hourMs;
 const hangingFactor = 3;
 
-/** The first sync copies whole disks. */
+/** The limit for the first sync, which is longer because it copies whole disks. */
 const firstSyncHangingAfterMs = 24 * hourMs;
 
 /** Converts a time in a job's state to epoch milliseconds. Proxmox uses zero for "never". */

@@ -36,7 +36,7 @@ export const approvalRequestMessages = defineMessages('approvalRequest', {
   deletionTargetWithSnapshot: 'deletion of {kind} {vmid} on {node} (snapshot {snapshot})',
   expiredUndecided: 'Request {id} expired before it was approved.',
   expiredUnexecuted: 'Request {id} was approved, but expired before it was executed.',
-  rejectedOnExpiry: 'The request was rejected automatically.',
+  rejectedOnExpiry: 'Expired requests are rejected automatically.',
   createNewRequest: 'Create a new request.',
   rejectRequest: 'Reject this request.',
   changedSinceRequest:
@@ -45,10 +45,10 @@ export const approvalRequestMessages = defineMessages('approvalRequest', {
   reviewAndRecreate: 'Review the differences, reject this request and create a new one.',
 
   guestUnreadable:
-    'Cannot read the state of guest {vmid} in {cluster}: {error}. No action was taken. Try again when the guest can be read.',
+    'Cannot read the state of guest {vmid} in {cluster}: {error}. No action was taken. Try again when the guest is reachable.',
   materialDifferences:
-    'Changed since the request: {keys}. This request can only be rejected. Create a new request for the guest in its current state.',
-  minorDifferences: 'Changed since the request: {keys}. Review the differences before you decide.',
+    'These settings have changed since the request was created: {keys}. This request can only be rejected. Create a new request for the guest in its current state.',
+  minorDifferences: 'These settings have changed since the request was created: {keys}. Review the differences before you decide.',
   guestMoved: 'Guest {vmid} in {cluster} moved from {from} to {to}.',
   guestMovedNote: 'The guest moved from {from} to {to}.',
   reviewAgain: 'Review the request again.',

@@ -5,7 +5,7 @@ import type { ClusterApi } from '../intentCluster.ts';
 import type { ClusterFacts } from '../probe/clusterFacts.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
 
-/** Reads what an approver should know before a deletion: the affected jobs and the latest backup. */
+/** Reads the information that an approver needs before a deletion: the affected jobs and the latest backup. */
 
 /** Maximum number of storages searched for backups. Each takes one call, and all run concurrently. */
 const maxStorages = 16;

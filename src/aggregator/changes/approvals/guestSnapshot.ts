@@ -30,9 +30,8 @@ export interface LiveGuest {
 }
 
 /**
- * Reads a guest for an approval request. The result is `gone` only when Proxmox confirms that the VMID is free.
- * Rejects with `HttpFailure` when the cluster or the guest cannot be read, including a guest that the token cannot
- * see.
+ * Reads a guest for an approval request. The result has `isDeleted` only when Proxmox confirms that the VMID is free.
+ * Rejects with `HttpFailure` when the cluster or the guest cannot be read, including a guest that the token cannot see.
  */
 export async function readLiveGuest(
   api: ClusterApi,

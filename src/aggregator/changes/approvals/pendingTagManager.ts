@@ -12,7 +12,7 @@ import { replacementReason } from './guestReplacement.ts';
 import type { LiveGuests } from './liveGuests.ts';
 import { setPendingTag } from './pendingTag.ts';
 
-/** Keeps the pending-deletion tag of guests in step with their requests. */
+/** Keeps the pending-deletion tag of guests in sync with their requests. */
 
 export interface PendingTagManagerOptions {
   readonly store: ApprovalRequestStore;

@@ -262,7 +262,7 @@ export class RequestExecutor {
     await Promise.all(this.#running.values());
   }
 
-  /** Returns a request whose process died before sending to `approved`, and resumes it with {@link resumeExecution}. */
+  /** Resets a request to `approved` after its process died before sending, then calls {@link resumeExecution}. */
   async #recoverUnsent(abandoned: ApprovalRequestRecord): Promise<void> {
     const { store, clock, journal } = this.#options;
     const note = approvalRequestMessages.stoppedBeforeSending();
@@ -277,7 +277,7 @@ export class RequestExecutor {
     if (approved !== null) await this.resumeExecution(approved);
   }
 
-  /** Returns a request whose call was not sent to `approved`, and stores the reason. */
+  /** Resets a request to `approved` when its call was not sent, and stores the reason. */
   async #revertToApproved(
     expected: ApprovalRequestRecord,
     rejection: ChangeRejectedError,

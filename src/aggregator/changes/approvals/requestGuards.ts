@@ -26,13 +26,13 @@ export function requireOneOf(actor: IntentActor, permissions: readonly string[])
     requirePermission(actor, [...new Set(permissions)].join(', '));
 }
 
-/** Names the snapshot or backup of a request, as callers repeat it and as the audit journal records it. */
+/** Returns the snapshot or backup name of a request, in the form used by confirmations and the audit journal. */
 export function targetFields(target: RequestTarget | null): Pick<ConfirmedTarget, 'snapshot' | 'backup'> {
   if (target === null) return {};
   return target.backup === undefined ? { snapshot: target.name } : { backup: target.name };
 }
 
-/** Throws a 409 when the target that the caller repeats differs from the target of the request. */
+/** Throws a 409 when the target that the caller confirmed differs from the target of the request. */
 export function requireTarget(record: ApprovalRequestRecord, target: ConfirmedTarget): void {
   const { snapshot, backup } = targetFields(record.target);
   const isSameAction =

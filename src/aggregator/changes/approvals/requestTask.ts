@@ -124,7 +124,7 @@ export class RequestTask {
       : this.#storeResult(actionResult));
   }
 
-  /** Returns the request to `approved` after a call that changed nothing. A user has to execute it again. */
+  /** Resets the request to `approved` after a call that changed nothing. A user has to execute it again. */
   async revertToApproved(message: string | null): Promise<void> {
     const { store, clock, journal } = this.#options;
     const record = this.#record;

@@ -30,7 +30,7 @@ export function editableSettings(
     has_cloud_init: drives.some(([, value]) => /cloudinit/.test(value)),
     disks: drives.flatMap(([key, value]) => {
       const { head, pairs } = parsePropertyString(value);
-      // A path is a physical disk or a bind mount.
+      // A volume without a storage prefix is a host path: a physical disk or a bind mount.
       const storage = /^([^/:]+):/.exec(head ?? '')?.[1];
       const sizeGib = parseGib(pairs.get('size'));
       return storage === undefined || sizeGib === null || hasFixedSize(key, value)

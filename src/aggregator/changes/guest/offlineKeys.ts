@@ -28,7 +28,7 @@ export function requiresStop(
   );
 }
 
-/** Returns whether a VM has a kind of hotplug. The default, `1`, includes disks but not memory. */
+/** Returns whether a hotplug feature is enabled for a VM. The default, `1`, includes disks but not memory. */
 export function hasHotplug(
   { hotplug = '1' }: Readonly<Record<string, string>>,
   feature: 'disk' | 'memory',

@@ -11,7 +11,10 @@ export interface PreparedCall {
   readonly params: PveParams;
   /** Settings to remove. They are never part of `params`. */
   readonly cleared?: readonly string[];
-  /** Settings that the call builds on: all of the cloned template, the disk that grows, or replaced network devices. */
+  /**
+   * The existing settings that the call uses, for the privilege check: the whole configuration of a cloned template,
+   * the disk being resized, or the network devices being replaced.
+   */
   readonly existingConfig?: Readonly<Record<string, string>>;
 }
 
@@ -22,7 +25,7 @@ export function changedKeysOf({ path, params, cleared = [] }: PreparedCall): str
     : [...Object.keys(params).filter((key) => key !== 'digest'), ...cleared];
 }
 
-/** What a guest takes from its node when it runs. */
+/** The memory and vCPUs that a running guest uses on its node. */
 export interface GuestSize {
   readonly memoryBytes: number;
   /** `null` for a container, which can start with more cores than its node has. */
@@ -40,7 +43,7 @@ export interface PreparedChange {
   readonly calls: readonly PreparedCall[];
   /** The diff with its disks resolved, if the original left them implicit. */
   readonly resolved?: ParsedDiff;
-  /** The size afterward. Absent unless the change creates a guest, or sets its memory or cores. */
+  /** The size of the guest after the change. Absent unless the change creates a guest, or sets its memory or cores. */
   readonly size?: GuestSize;
   readonly isNoChange: boolean;
   /** The guest's name and node for display, which the diff may omit. */

@@ -11,7 +11,7 @@ export function parseTags(text: string): string[] {
 }
 
 /**
- * Returns the desired tags, with the pending-deletion tag exactly if the guest has it. An update neither sets nor
+ * Returns the desired tags, plus the pending-deletion tag if the guest already has it. An update neither sets nor
  * removes that tag.
  */
 export function preservePendingTag(live: string, desired: string): string {

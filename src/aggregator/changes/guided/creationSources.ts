@@ -9,7 +9,7 @@ import { guidedChangeMessages } from './guidedChangeMessages.ts';
 
 /**
  * Lists the templates of a guest type, followed by the ISO images or container templates. A storage that cannot be read
- * becomes a gap. Rejects with `HttpFailure` when the cluster cannot be read.
+ * is reported in `problems`. Rejects with `HttpFailure` when the cluster cannot be read.
  */
 export async function listCreationSources(probe: ClusterProbe, kind: GuestKind): Promise<CreationSources> {
   const { guests, storages, nodes } = await probe.facts();

@@ -31,14 +31,14 @@ interface Candidate extends CheckedTarget {
   readonly resources: Pick<NodeSuggestion, 'storage' | 'storages' | 'bridges'>;
 }
 
-/** Each of these checks simulates the failure of every node twice. */
+/** The maximum number of nodes to check for failover capacity. Each check simulates every node failure twice. */
 const maxFailoverChecks = 3;
 
 /**
  * Ranks the nodes for a new guest. Each node gets the checks of a plan, so a node without an obstacle yields a plan that
  * can be applied. Rejects with `HttpFailure` when the cluster cannot be read.
  *
- * @param snapshot the input of predictions, to pass over a node whose free memory HA needs
+ * @param snapshot the cluster state for predictions, used to avoid a node whose free memory HA needs for failover
  */
 export async function suggestPlacement(
   api: ClusterApi,

@@ -27,7 +27,7 @@ import type { Subject, SubjectRef } from './subject.ts';
 export interface ParsedStep {
   readonly name: OperationName;
   readonly operation: Operation<Subject, unknown>;
-  /** `undefined` if they are not chosen yet, in which case checks that depend on them are skipped. */
+  /** The operation's options; `undefined` if not chosen yet, which skips the checks that depend on them. */
   readonly options: unknown;
   readonly subject: SubjectRef;
   /** The name that the subject must have; `null` to skip this check. */

@@ -35,9 +35,9 @@ type AssessedGuests = ReadonlyMap<
 >;
 
 /**
- * Decides what happens to each guest of a drained node, and tracks what earlier guests occupy on their targets. A guest
- * is shut down only if facts rule out every node. An estimate or a risk leaves the decision to the user. Guests that HA
- * keeps together are checked as a group, because the migration of one moves them all.
+ * Decides what happens to each guest of a drained node, and tracks the resources that earlier guests use on their
+ * targets. A guest is shut down only if every node is definitely ruled out. If that depends on an estimate or a risk,
+ * the user decides. Guests that HA keeps together are checked as a group, because migrating one moves them all.
  */
 export class DrainAssignment {
   readonly #rules: LiveHaRules;
@@ -130,7 +130,7 @@ export class DrainAssignment {
     return this.#assign(sid, candidate, { verb: 'migrate', target: node, reason });
   }
 
-  /** HA selects one node and never tries another, so only that node counts. */
+  /** Leaves the migration to HA maintenance mode. HA tries only one target node, so only that node is checked. */
   #delegateToHa(
     sid: string,
     possible: readonly Candidate[],

@@ -74,7 +74,7 @@ async function readRows(api: ClusterApi, path: string): Promise<readonly unknown
   throw new HttpFailure('unexpectedShape', 'the cluster', clusterProbeMessages.invalidResponse({ path }));
 }
 
-/** Groups of Proxmox VE 8. */
+/** HA groups (Proxmox VE 8) as subjects. */
 export const haGroups = sections<PveHaGroup>({
   sectionType: 'group',
   path: '/cluster/ha/groups',
@@ -82,7 +82,7 @@ export const haGroups = sections<PveHaGroup>({
   nameOf: ({ group }) => group,
 });
 
-/** Rules of Proxmox VE 9. */
+/** HA rules (Proxmox VE 9) as subjects. */
 export const haRules = sections<PveHaRule>({
   sectionType: 'rule',
   path: '/cluster/ha/rules',

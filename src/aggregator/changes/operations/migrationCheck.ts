@@ -98,7 +98,7 @@ function toCheck(response: unknown): MigrationCheck {
   };
 }
 
-/** Returns Proxmox's objections to one target. It also sees what the token cannot, such as hidden storages. */
+/** Returns the blockers that Proxmox reports for one target. They also cover storages that the token cannot see. */
 export function reportedBlockers(
   check: MigrationCheck,
   { mode, target }: PlacementQuery,

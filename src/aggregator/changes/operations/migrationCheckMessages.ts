@@ -24,7 +24,7 @@ export const migrationCheckMessages = defineMessages('migrationCheck', {
   copiesDisks: 'local disks will be copied',
   copiesChanges: 'only changes since the last replication will be copied',
   memoryUnknown: 'free memory unknown',
-  memoryShort: '{size} short of memory',
+  memoryShort: 'needs {size} more memory',
   memoryFree: '{size} of memory left',
 
   drainNodeOffline: 'Node {node} is offline, so its guests cannot be migrated. Check its power and network.',

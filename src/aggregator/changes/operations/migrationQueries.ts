@@ -27,7 +27,7 @@ export function readMigratingConfig(
 /**
  * Returns one placement query for each target node. Rejects with `HttpFailure`.
  *
- * @param check Proxmox's own check, which knows the guest's mappings without further privileges. `null` skips them.
+ * @param check Proxmox's migration check, which reports mapped devices without extra privileges; `null` ignores them.
  */
 export async function readMigrationQueries(
   probe: ClusterProbe,
@@ -81,7 +81,7 @@ async function readRequirements(
   return { ...configured, storages, hostDevices, replicas };
 }
 
-/** Sends only the requests that the guest's requirements call for. */
+/** Reads a node's placement data, limited to what the guest's requirements depend on. */
 async function readNode(
   probe: ClusterProbe,
   facts: ClusterFacts,

@@ -21,7 +21,7 @@ import type { StepBlocker } from './operation.ts';
 /** A candidate node for a migration, with everything that the placement check needs. */
 export interface MigrationTarget {
   readonly query: PlacementQuery;
-  /** Proxmox's own objections, and the problems of guests that HA would also migrate. */
+  /** The blockers that Proxmox reports, and the problems of guests that HA would also migrate. */
   readonly reported: readonly PlacementFinding[];
 }
 

@@ -79,7 +79,7 @@ export interface Operation<Target extends Subject, Options> {
   ): StepBlocker | null | Promise<StepBlocker | null>;
   /** Builds the call. */
   call(subject: Target, options: Options, context: CallContext): OperationCall | Promise<OperationCall>;
-  /** Picks its own task among candidates after a lost reply. Default: the only candidate. */
+  /** Picks the operation's task among the candidates after a lost response. Default: the only candidate. */
   identify?(
     upids: readonly string[],
     subject: Target,

@@ -5,11 +5,11 @@ import { blocked } from '../preflight/findings.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
 
 /**
- * Blocks an update whose `expect` no longer matches the guest. The plan's hash protects only the time after planning,
- * and a user can spend minutes in a prompt or in the notes before that.
+ * Blocks an update whose `expect` field no longer matches the guest. The plan's hash detects only changes made after
+ * planning, but a user can spend minutes editing settings or notes before that.
  *
  * @param config the guest's configuration, including pending changes
- * @param changes what the update would change. If it changes nothing, it overwrites nothing.
+ * @param changes what the update would change; an update without changes is never blocked
  */
 export function expectationFindings(
   { kind, payload: { vmid, expect } }: ParsedDiff,

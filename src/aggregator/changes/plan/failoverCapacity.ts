@@ -26,7 +26,7 @@ function isGrowing({ memoryBytes, vcpus }: SizedGuest, current: Guest | undefine
 }
 
 /**
- * Returns a warning for each guest that takes part of that capacity, by VMID. New and enlarged guests count as running.
+ * Returns a warning for each guest that uses up failover capacity, by VMID. New and enlarged guests count as running.
  *
  * @param snapshot the cluster before the plan; `null` if it has not been read
  */
@@ -81,7 +81,7 @@ export async function failoverCapacityFindings(
   return findings;
 }
 
-/** Describes a node that will lack memory after a failure; `null` if the plan adds nothing to that. */
+/** Describes a node that will lack memory after a failure; `null` if the plan does not make the shortage worse. */
 function shortageFinding(target: TargetNode, shortageBytes: number, before: WhatIf): PlanFinding | null {
   const earlier = before.targets.find(({ node }) => node === target.node);
   const hadShortage = earlier !== undefined && isShortOfMemory(earlier);

@@ -21,7 +21,7 @@ const netBoxFields: readonly Field[] = ['cpu_total', 'notes_title', 'netbox_name
 /** Fields that refer to the settings that a guest already has. */
 const editFields: readonly Field[] = ['add_tags', 'remove_tags', 'expect'];
 
-/** Additional fields that take effect, by guest type and kind of change. `make` creates a guest from scratch. */
+/** Additional fields that take effect, by guest type and kind of change. `create` builds a guest from scratch. */
 const effectiveFields: Readonly<Record<ParsedDiff['kind'], Readonly<Record<ChangeMode, readonly Field[]>>>> =
   {
     qemu: {

@@ -18,7 +18,7 @@ export function planQuery(
   return { mode: 'create', guest, source: null, target, nodes: [target], ...(reserved && { reserved }) };
 }
 
-/** Returns the first blocker or warning for such a guest, or else the first other finding. */
+/** Returns the first blocker or warning of the placement check, or else its first finding of any level. */
 export function planProblem(query: PlacementQuery): PlacementFinding | undefined {
   const findings = checkPlacement(query);
   return findings.find(({ level }) => level === 'blocker' || level === 'warning') ?? findings[0];

@@ -148,7 +148,7 @@ export async function prepareClone(
         'storage',
       ),
     );
-  // The template's node performs the copy.
+  // The template's node performs the copy, so it also needs the target storage.
   else if (isOtherNode && payload.storage !== undefined && !isShared(payload.storage, template.node))
     findings.push(
       blocked(

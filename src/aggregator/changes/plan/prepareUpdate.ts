@@ -217,7 +217,7 @@ function pendingKeysOf(diff: ParsedDiff, { live, next }: GuestState): string[] {
     .filter((key) => !missing.has(key));
 }
 
-/** Shows the active value as well when the replaced value was only pending. */
+/** Adds the active value to a change's `before` text when the value being replaced was still pending. */
 function withPending(change: PlanChange, { live, next }: GuestState): PlanChange {
   const { key, before } = change;
   if (live[key] === next[key]) return change;

@@ -39,7 +39,7 @@ export interface StorageFile {
   readonly sizeBytes: number | null;
 }
 
-/** Each VMID of a guest that the token cannot see takes one request to rule out. */
+/** The maximum number of VMIDs to test. Each one used by a guest that the token cannot see costs one request. */
 const maxVmidChecks = 20;
 
 const contentRow = z.object({ volid: z.string().min(1), size: pveNumber });
@@ -105,8 +105,8 @@ export class ClusterProbe {
   }
 
   /**
-   * Returns the next VMID that this probe reports as free, even if other users create or delete guests meanwhile. If
-   * none is found, the checks report that the returned one is in use. Rejects with `HttpFailure`.
+   * Returns the next free VMID. The result is cached, so later checks with this probe agree with it. If none is found,
+   * returns a used VMID, which those checks then reject. Rejects with `HttpFailure`.
    */
   async nextVmid(excluded: ReadonlySet<number | null> = new Set()): Promise<number> {
     const [lowest, { guests }] = await Promise.all([readNextVmid(this.#api), this.facts()]);

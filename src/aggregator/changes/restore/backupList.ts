@@ -12,7 +12,7 @@ import { restoreMessages } from './restoreMessages.ts';
 
 /** Lists the backups on a cluster's storages. */
 
-/** The deadline for reading from a backup storage. A backup server can be much slower than the rest of the API. */
+/** The timeout for reading from a backup storage. A backup server can be much slower than the rest of the API. */
 export const backupReadDeadlineMs = 25_000;
 
 const maxBackups = 5_000;
@@ -55,8 +55,8 @@ export async function readLocationBackups(
 }
 
 /**
- * Lists backups, and reports each storage that may hold more. Proxmox omits the backups that the token may not
- * restore, without an error. Rejects with `HttpFailure` when the cluster cannot be read.
+ * Lists backups, and reports each storage whose list may be incomplete. Proxmox silently omits the backups that the
+ * token may not restore. Rejects with `HttpFailure` when the cluster cannot be read.
  */
 export async function listBackups(api: ClusterApi, query: BackupQuery): Promise<BackupList> {
   const probe = new ClusterProbe(api);
@@ -101,7 +101,10 @@ export async function listBackups(api: ClusterApi, query: BackupQuery): Promise<
   return { backups, omitted: all.length - backups.length, problems };
 }
 
-/** Keeps at most `limit` backups, newest first. A guest that was deleted long ago keeps its newest ones, too. */
+/**
+ * Returns at most `limit` backups, newest first. The oldest backups of each guest are dropped first, so that a guest
+ * that was deleted long ago is still listed.
+ */
 export function newestOfEachGuest(backups: readonly ListedBackup[], limit: number): ListedBackup[] {
   const byAge = (a: ListedBackup, b: ListedBackup): number => (b.taken_at ?? 0) - (a.taken_at ?? 0);
   return [...groupBy(backups.toSorted(byAge), ({ vmid }) => vmid).values()]

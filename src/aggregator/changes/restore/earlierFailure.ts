@@ -11,12 +11,12 @@ import { restoreMessages } from './restoreMessages.ts';
 /** Warns if an earlier restore of the same backup failed. */
 
 const maxTasks = 10;
-/** A restore names its backup at the start of its log, after at most one line per disk. */
+/** The number of log lines to search. A restore logs the name of its backup after at most one line per disk. */
 const logLines = 40;
 
 /**
- * Warns if the latest restore of a backup on a node has failed, which is the only evidence of corrupt data in a file.
- * It does not block, because the cause may have been another one. Finds nothing if the tasks cannot be read.
+ * Warns if the latest restore of a backup on a node has failed, which is the only evidence of a corrupt backup file. It
+ * does not block, because the failure may have had another cause. Returns no findings if the tasks cannot be read.
  */
 export async function earlierFailureFindings(
   api: ClusterApi,

@@ -15,7 +15,7 @@ import { targetStorageOf } from './restoreCall.ts';
 import { diskStorages, disksByStorage, spaceFindings } from './restoreFindings.ts';
 import { restoreMessages } from './restoreMessages.ts';
 
-/** Completes a restore with suggestions, and checks it. */
+/** Suggests a node, VMID and storage for a restore, and checks the result. */
 
 /**
  * Previews a restore. Rejects with a 409 {@link ChangeRejectedError} when no choice could make the backup

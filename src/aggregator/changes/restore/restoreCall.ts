@@ -4,7 +4,7 @@ import { isNicKey } from '../guest/deviceRules.ts';
 import { parseTags, pendingTag } from '../guest/tags.ts';
 import type { InspectedBackup } from './inspectBackup.ts';
 
-/** Builds the Proxmox call that restores a backup. Proxmox rejects it as built here if the VMID is in use. */
+/** Builds the Proxmox call that restores a backup. It omits `force`, so Proxmox rejects it if the VMID is in use. */
 
 /** Where a backup is restored. */
 export interface RestoreTarget {
@@ -22,7 +22,7 @@ export interface RestoreCall {
 /** The choices that apply only to a new guest. */
 export type CopyOptions = Pick<RestoreOptions, 'keep_mac_addresses' | 'disconnect_network'>;
 
-/** Returns the storage that Proxmox is given. A container always gets one, because its default is `local`. */
+/** Returns the `storage` parameter of a restore. It is always set for a container, which would default to `local`. */
 export function targetStorageOf({ listed, config }: InspectedBackup, storage: string | null): string | null {
   if (storage !== null || listed.kind === 'qemu') return storage;
   return config.disks.find(({ key }) => key === 'rootfs')?.storage ?? null;

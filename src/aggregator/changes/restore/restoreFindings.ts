@@ -43,7 +43,7 @@ export function diskStorages({ storages }: ClusterFacts, node: string, kind: 'qe
 /** Groups the disks that a restore allocates by their target storage. */
 export function disksByStorage(backup: InspectedBackup, storage: string | null): Map<string, SavedDisk[]> {
   const chosen = targetStorageOf(backup, storage);
-  // Proxmox puts a VM disk that was a device of the node on `local`.
+  // Proxmox restores a VM disk that was a passed-through host device to the `local` storage.
   return groupBy(
     allocatedDisks(backup.listed.kind, backup.config),
     (disk) => chosen ?? disk.storage ?? 'local',

@@ -59,7 +59,7 @@ export const restoreMessages = defineMessages('restore', {
 
   otherVmid: 'Backup {volume} does not belong to VMID {vmid}. Restore it to a new VMID instead.',
   otherType:
-    'Guest {vmid} and the backup are of different types. A VM cannot be overwritten with a container, or vice versa. Restore the backup to a new VMID instead.',
+    'The backup is for a different guest type than guest {vmid}. A VM cannot be overwritten with a container, or vice versa. Restore the backup to a new VMID instead.',
   guestProtected:
     'Guest {vmid} is protected and cannot be overwritten. Disable its protection in Proxmox first.',
   guestIsTemplate:

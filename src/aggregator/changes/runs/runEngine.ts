@@ -24,7 +24,7 @@ export interface RunEngineOptions {
   readonly logger: Logger;
   /** Identifies this process among those that share the store. */
   readonly owner: string;
-  /** Whether an error means that the database server did not respond. A run waits for it to return. */
+  /** Whether an error means that the database server did not respond. A run then waits until it is available again. */
   readonly isStoreUnavailable: (error: unknown) => boolean;
   /** Called with the ID of a run after each change to it. */
   readonly onDidChangeRun: (uuid: string) => void;

@@ -8,9 +8,9 @@ import { listRecentTasks } from './listTasks.ts';
 
 /** Why an accepted operation will not reach its intended state. */
 export interface OperationFailure {
-  /** Whole sentences. */
+  /** The failure message, as complete sentences. */
   readonly message: string;
-  /** The task whose log has the details; `null` to keep the step's own. */
+  /** The task whose log has the details; `null` to keep the UPID that the step already has. */
   readonly upid: string | null;
 }
 
@@ -21,10 +21,11 @@ export const migrationTasks = ['qmigrate', 'vzmigrate'];
 export const haWorkerTasks = [...startTasks, ...stopTasks, ...migrationTasks];
 
 /**
- * Returns the newest task of these types that started since an operation was sent, if that task failed. HA itself never reports
- * why it gave up. Rejects with `HttpFailure` if the tasks cannot be read.
+ * Returns the newest task of these types that started since an operation was sent, if that task failed. HA itself never
+ * reports the cause of a failure. Rejects with `HttpFailure` if the tasks cannot be read.
  *
- * @param sent its `elapsedS` is evaluated after the node's time has been read, so a slow reply cannot exclude a matching task
+ * @param sent the time since the operation was sent. `elapsedS` is read after the node's clock, so that a slow response
+ * does not move the cutoff past the task's start.
  */
 export async function findFailedHaTask(
   api: ClusterApi,

@@ -36,7 +36,7 @@ export type PendingVerification = 'pending' | 'progressing' | 'retry';
 
 /** How long the verification has been waiting. */
 export interface WaitState {
-  /** Since the call's result was known, or since the last progress. */
+  /** The time since the call's result was known, or since the last progress. */
   readonly elapsedMs: number;
   readonly hasTimedOut: boolean;
 }

@@ -1,7 +1,7 @@
 /** The parts of a Proxmox task id, `UPID:node:pid:pstart:starttime:type:id:user:`. */
 export interface Upid {
   readonly node: string;
-  /** By the node's clock, seconds since the epoch. */
+  /** The start time by the node's clock, in seconds since the epoch. */
   readonly startS: number;
   readonly type: string;
   /** The VMID, for tasks of a guest. */

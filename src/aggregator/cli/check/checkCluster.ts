@@ -56,7 +56,9 @@ function checkConnection(endpoint: ResolvedEndpoint, probe: EndpointProbe): Verd
   return verdicts;
 }
 
-/** Judges a credential's privileges. Proxmox omits what a credential may not read, so those gaps are failures. */
+/**
+ * Evaluates a credential's privileges. A missing read privilege is a failure, because Proxmox silently omits that data.
+ */
 export function checkPrivileges(permissions: PvePermissions, isWritable: boolean): Verdict {
   const unreadable = new Set(
     missingReadPrivileges(permissions).map(({ privilege, path }) =>

@@ -10,7 +10,7 @@ import type { ResolvedEndpoint } from '../../config.ts';
 import { createReaders } from '../../createReaders.ts';
 import { checkMessages } from './checkMessages.ts';
 
-/** Tests one endpoint on its own, so that no other endpoint can answer in its place. */
+/** Tests one endpoint without failover to the other endpoints of its cluster. */
 
 /** What an endpoint reported. A value that could not be read is `null`. */
 export interface EndpointProbe {

@@ -36,7 +36,7 @@ export function openTerminalPrompter(): Prompter & { close(): void } {
     if (!isClosed) terminal.prompt();
     isMuted = isSecret;
     const line = await lines.next();
-    // What is typed before the next question may be a secret.
+    // Keep the echo off, because input typed before the next prompt may be a secret.
     isMuted = true;
     if (isSecret || line.done === true) process.stderr.write('\n');
     if (line.done === true) throw new CommandError(initMessages.canceled());

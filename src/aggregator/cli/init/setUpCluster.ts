@@ -76,7 +76,7 @@ export async function setUpCluster(options: InitOptions, prompter: Prompter | nu
     const { error, clusterName } = await probeEndpoint(endpoint, callDeadlineMs);
     return error === null && clusterName === probe.clusterName;
   };
-  // A pin would stop working when Proxmox renews the node's certificate.
+  // Prefer the cluster's CA, because a pinned fingerprint stops working when Proxmox renews the node's certificate.
   const canUseCa =
     trusted.fingerprint !== null && byClusterCa.clusterCa !== null && (await isSameCluster(byClusterCa));
   const endpoints = [canUseCa ? byClusterCa : trusted];

@@ -7,7 +7,7 @@ import { stepLine } from './rollingLines.ts';
 /** Follows a rolling update from the command line until it ends. */
 
 const intervalMs = 2_000;
-/** Long enough for the aggregator's own host to reboot. */
+/** How long to wait for an unreachable aggregator. It is long enough for the aggregator's own host to reboot. */
 const maxOutageMs = 10 * 60_000;
 
 export interface FollowOptions {

@@ -9,7 +9,7 @@ import { rollingCliMessages as messages } from './rollingCliMessages.ts';
 
 /** The HTTP client of the `rolling-update` command. */
 
-/** A preview reads every guest's configuration. */
+/** The request timeout. It is long because a preview reads every guest's configuration. */
 const deadlineMs = 60_000;
 
 interface CallOptions {

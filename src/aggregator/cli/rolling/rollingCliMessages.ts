@@ -55,7 +55,7 @@ export const rollingCliMessages = defineMessages('cliRolling', {
   steps: 'Steps: {steps}',
   guest: '{guest}: {action} (downtime: {downtime}).',
   started: 'Started run {run}.',
-  following: 'Press Ctrl+C to stop following. The run will continue.',
+  following: 'Press Ctrl+C to stop watching. The run will continue.',
   noRuns: 'There are no rolling updates.',
   state: '{title}: {state}',
   step: '{node}: {step}: {state}',

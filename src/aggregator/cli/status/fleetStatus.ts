@@ -92,7 +92,10 @@ function toClusterStatus(cluster: Cluster, fleet: FleetData): ClusterStatus {
   };
 }
 
-/** The alarms about unreadable data have a grace period, which a single reading cannot wait for. */
+/**
+ * Returns why a cluster's data is incomplete, or `null`. It checks the records directly, because the corresponding
+ * alarms are raised only after a grace period.
+ */
 function errorOf(
   { freshness, sections, quorum, missingRights }: Cluster,
   alarms: readonly FleetAlarm[],

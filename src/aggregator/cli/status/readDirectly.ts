@@ -39,7 +39,7 @@ export async function readDirectly(config: ResolvedConfig, timeoutMs: number): P
   }
 }
 
-/** The first round has only the main lists. Stopping there would report a failed backup as OK. */
+/** Polls until no more data arrives. The first round has only the main lists, and would miss a failed backup. */
 async function readUntilStable({ collector, alarms }: OpenedAggregator, untilMs: number): Promise<void> {
   let maxRuleCount = -1;
   let keys = collector.readers.map(({ key }) => key);

@@ -16,7 +16,7 @@ export async function readFromServer(options: ServerOptions, timeoutMs: number):
   const startedMs = systemClock.monotonicMs();
   const connection = new ServerConnection(options);
   const server = connection.origin;
-  /** Lenient parsing drops unreadable rows, which could turn an alarm into an OK, so their number is compared. */
+  /** Fetches a list. Fails if parsing dropped any row, because a dropped alarm could turn the status into OK. */
   const get = async <Reply extends z.ZodType<Record<List, readonly unknown[]>>, List extends string>(
     route: { readonly path: string; readonly reply: Reply },
     list: List,

@@ -9,7 +9,7 @@ import { backupMessages } from './backupMessages.ts';
 
 /** Lists the backups on the storages of a cluster's backup jobs, to detect removed backups. */
 
-/** Proxmox waits this long for a backup server. */
+/** The timeout for listing a storage. It matches Proxmox's own timeout for a backup server. */
 const deadlineMs = 120_000;
 
 /** A list is cached for this long or for ten times its read duration, whichever is longer. */
@@ -21,7 +21,7 @@ const minuteMs = 60_000;
 /** How often a list is read in the background: normally, after a failure, and while a backup is newer than the list. */
 const backgroundIntervalsMs = { current: 30 * minuteMs, failed: 5 * minuteMs, outdated: minuteMs };
 
-/** An older list is not reported as a storage's content. */
+/** The maximum age of a list. After that, the content of its storage is reported as unknown. */
 const maxAgeMs = 60 * minuteMs;
 
 /**

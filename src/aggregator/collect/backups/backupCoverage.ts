@@ -17,7 +17,7 @@ import { type BackupCandidate, type ScheduledJob, selectsGuest } from './schedul
 
 const hourMs = 3_600_000;
 
-/** A task hangs once it has run for this long, and for several times as long as any successful task of its node. */
+/** A task counts as stalled after this long, if it has also taken twice as long as any successful task on its node. */
 const hangingAfterMs = 12 * hourMs;
 const hangingFactor = 2;
 
@@ -46,7 +46,7 @@ export class BackupCoverage {
   readonly #inputs: CoverageInputs;
   readonly #hanging: readonly HangingBackup[];
   readonly #evaluators: ReadonlyMap<ScheduledJob, JobEvaluator>;
-  /** Why a guest that no job is known to select may be in one. */
+  /** Why job membership is uncertain for guests that no known job selects; `null` if it is certain. */
   readonly #selectionProblem: string | null;
   #guests: readonly { readonly guest: BackupCandidate; readonly coverage: JobCoverage }[] | null = null;
 
@@ -125,7 +125,7 @@ export class BackupCoverage {
     const problems = [
       jobsProblem,
       this.#selectionProblem,
-      // The nodes of covered guests add those that are offline.
+      // Include the nodes of covered guests, because `nodes` omits those that are offline.
       ...[...new Set([...nodes, ...covered.flatMap(({ guest }) => guest.node ?? [])])].map(
         (node) => nodeState(node).problem,
       ),
@@ -153,7 +153,7 @@ export class BackupCoverage {
     return this.#guests;
   }
 
-  /** A task whose log has not been read may be a newer backup. */
+  /** Returns whether a guest's last backup is too old. False while an unread task log could contain a newer backup. */
   #isTooOld({ node }: BackupCandidate, lastSuccessMs: number | null): boolean {
     const { maxAgeHours, nodeState } = this.#inputs;
     if (maxAgeHours === null || lastSuccessMs === null || node === null) return false;
@@ -209,7 +209,7 @@ function summarizeJob(
   };
 }
 
-/** Returns a node's oldest running task if it hangs. Newer ones are waiting for its lock. */
+/** Returns a node's oldest running task if it is stalled. Newer tasks are only waiting for its lock. */
 function hangingBackups(index: BackupIndex, node: string, knownUntilMs: number | null): HangingBackup[] {
   const { history, guests, nowMs } = index.sources;
   const runs = history.runsOn(node);

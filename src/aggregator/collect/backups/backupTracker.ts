@@ -276,7 +276,9 @@ export class BackupTracker implements Disposable {
     return { readAtMs };
   }
 
-  /** Without the privilege, Proxmox silently lists only the caller's own tasks. */
+  /**
+   * Returns whether a node's tasks are visible. Without Sys.Audit, Proxmox silently lists only the caller's own tasks.
+   */
   #canSeeTasks(node: string): boolean {
     return this.#mayHavePrivilege(`/nodes/${node}`, 'Sys.Audit');
   }

@@ -54,9 +54,9 @@ export class JobEvaluator {
   readonly #lastRuns = new Map<string, BackupRun>();
   /** The errors of the unresolved failures on the job's storage, by VMID. */
   readonly #errors = new Map<number, string>();
-  /** The same for tasks whose guests are unknown, by node. */
+  /** The errors of failed tasks whose guests are unknown, by node. */
   readonly #nodeErrors = new Map<string, string>();
-  /** Most guests of a node share their last run, and schedules are slow to evaluate. */
+  /** Caches the schedule check by node and last run, because schedules are slow to evaluate. */
   readonly #verdicts = new Map<string, Verdict>();
 
   constructor(inputs: JobStateInputs, job: ScheduledJob) {

@@ -82,7 +82,10 @@ export function startedOnSchedule(
   return dueMs !== null && startMs - dueMs <= maxStartDelayMs;
 }
 
-/** Returns the tasks of a node in which a job's last run is searched. Frequent jobs push that of a rare one far back. */
+/**
+ * Returns the tasks of a node that may be a job's last run. It includes older tasks that started on schedule, because
+ * frequent jobs push the runs of an infrequent job far down the list.
+ */
 export function possibleRuns(
   job: ScheduledJob,
   runs: readonly BackupRun[],
@@ -148,7 +151,7 @@ export function nextRun(
   return { dueMs, missedMs: lastMs + intervalMs + graceMs(intervalMs) };
 }
 
-/** Returns the same for a job that was created, enabled or rescheduled at `sinceMs`. */
+/** Like {@link nextRun}, for the first run of a job that was created, enabled or rescheduled at `sinceMs`. */
 export function firstRun(
   event: CalendarEvent,
   timeZone: string,

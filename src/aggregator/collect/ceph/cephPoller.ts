@@ -32,8 +32,8 @@ export interface CephPollerOptions {
 }
 
 /**
- * Reads the state of Ceph beside the polling rounds, which never wait for it. A cluster without a Ceph storage gets no
- * requests, unless the credential may be hiding one.
+ * Reads the state of Ceph in parallel with the polling rounds, which never wait for it. No requests are sent for a
+ * cluster without Ceph storage, unless the credential may lack the privilege to see that storage.
  */
 export class CephPoller implements Disposable {
   readonly #clock: Clock;
@@ -111,7 +111,7 @@ export class CephPoller implements Disposable {
     this.#rebuild();
   }
 
-  /** Makes everything due, because the user may have just changed it. */
+  /** Marks all Ceph data for reloading, because the user may have just changed it. */
   invalidate(): void {
     this.#requests.reset();
     this.#reads.invalidateAll();
@@ -168,7 +168,7 @@ export class CephPoller implements Disposable {
     return [
       ...(['pools', 'crush', 'monitors'] as const),
       ...(usesCephFs ? (['filesystems', 'metadataServers'] as const) : []),
-      // The OSD list comes late, because it hangs without a manager.
+      // The OSD list is read after the others, because its request hangs when no Ceph manager is running.
       'osds',
       ...(hasRenamedHost === true ? (['osdHosts'] as const) : []),
     ];

@@ -35,7 +35,7 @@ const parts: {
   osdHosts: { intervalMs: 10 * minuteMs, read: (api) => api.read('/cluster/ceph/metadata', parseOsdHosts) },
 };
 
-/** The delay after a failure. A lasting one is retried rarely. */
+/** The retry delay for each kind of failure. Persistent failures are retried rarely. */
 const retryMs: Readonly<Record<CephFailure['kind'], number>> = {
   connection: 5_000,
   timeout: 15_000,
@@ -48,7 +48,7 @@ const retryMs: Readonly<Record<CephFailure['kind'], number>> = {
 /** The parts that are read again as soon as the status changes. */
 const statusDependentParts = ['osds', 'pools', 'metadataServers'] as const;
 
-/** Keeps the last result of each Ceph request, and knows when each is due. */
+/** Keeps the last result of each Ceph request, and tracks when each is due. */
 export class CephReads {
   readonly values: { -readonly [Part in CephPart]?: CephValues[Part] } = {};
   readonly failures: Partial<Record<CephPart, CephFailure>> = {};

@@ -6,7 +6,7 @@ import { collectMessages } from '../collectMessages.ts';
 
 /** Sends Ceph requests to a node that has Ceph installed. */
 
-/** Proxmox waits 5s for the monitors and then reports why it gave up, so the deadline must be longer. */
+/** The request timeout. It exceeds the 5s that Proxmox waits for the monitors, so that its error is received. */
 const deadlineMs = 12_000;
 
 /** How long a node without Ceph is skipped. */
@@ -47,7 +47,7 @@ export class CephRequests {
     this.#nodePrefixes = names.map((name) => `/nodes/${encodeURIComponent(name)}/ceph`);
   }
 
-  /** Forgets which nodes had no Ceph. */
+  /** Clears the cached failures, so that all nodes are tried again. */
   reset(): void {
     this.#absent.clear();
     this.#failing.clear();

@@ -26,7 +26,7 @@ import { overwriteMessages } from './overwriteMessages.ts';
 
 /** The guarded action that restores a backup over an existing guest. */
 
-/** The calls that passed a check, by the guest state that was checked. Nothing is read between that and sending. */
+/** The validated restore call for each checked guest state, so that no further read is needed before it is sent. */
 const checkedCalls = new WeakMap<LiveGuest, RestoreCall>();
 
 /** Identifies the content of a backup, because a file can be replaced under the same name. */
@@ -37,7 +37,7 @@ function fingerprintOf({ listed, config }: InspectedBackup): string {
     .digest('hex');
 }
 
-/** Opens the backup of a request and checks the restore. `backup` is `null` unless it is the requested one. */
+/** Reads the backup of a request and validates the restore. `backup` is `null` if it is unreadable or has changed. */
 async function inspect(
   { vmid, node, kind, target: requested }: ActionSubject,
   live: LiveGuest,

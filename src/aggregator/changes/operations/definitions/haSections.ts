@@ -33,7 +33,7 @@ function sameNodes(text: string | null, nodes: Nodes): boolean {
   );
 }
 
-/** Converts flags and texts to Proxmox parameters. Those that were set and no longer are go into `delete`. */
+/** Converts flags and texts to Proxmox parameters. Options that are being cleared are listed in `delete`. */
 function optionalParams(
   desired: Readonly<Record<string, boolean | string | undefined>>,
   entry: Readonly<Record<string, unknown>> | null,

@@ -34,7 +34,7 @@ function isShuttingDown(guest: GuestSubject, api: ClusterApi): Promise<boolean> 
   return hasRunningTask(guest, api, 'qmshutdown', 'vzshutdown');
 }
 
-/** Whether HA is going to stop the guest: by its requested state, or by a request that the manager has not read yet. */
+/** Returns whether the requested HA state of the guest is `stopped` or `disabled`. */
 async function isStopRequested(guest: GuestSubject, api: ClusterApi): Promise<boolean> {
   if (guest.isManaged !== true) return false;
   const path = `/cluster/ha/resources/${haSid(guest.kind, guest.vmid)}`;
