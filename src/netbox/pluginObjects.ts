@@ -296,7 +296,7 @@ const backupFormats: ReadonlyMap<string, string> = new Map([
 ]);
 
 function toField(name: string, value: FieldValue, overwrite: OverwriteFlags): DesiredField {
-  // Each configuration may reach the cluster at another address.
+  // The link is set only once, because two aggregators may reach the same cluster at different addresses.
   if (name === 'proxmox_link') return onCreate(value);
   if (optionalGuestFields.includes(name) && !overwrite.vm_custom_fields) return onCreate(value);
   // NetBox trims text, and Proxmox ends descriptions with a line break.

@@ -24,7 +24,7 @@ import { findStaleRecords } from './staleRecords.ts';
 import { withRecordedColors, withSyncedColor } from './tagColors.ts';
 import { VlanMatching } from './vlanMatching.ts';
 
-/** Compares the desired objects with NetBox. Each possible match includes the changes that adopting would cause. */
+/** Compares the desired objects with NetBox. Each possible match includes the changes that adopting it causes. */
 export function reconcile(desired: DesiredObjects, actual: ActualObjects, options: MatchOptions): NetBoxPlan {
   const plan = new Reconciler(desired, actual, options).plan();
   if (plan.possibleMatches.length === 0) return plan;

@@ -8,7 +8,7 @@ import { discoveryTags, syncTag } from './sharedObjects.ts';
  * on.
  */
 export function selectChanges(plan: NetBoxPlan, subjects: ReadonlySet<string>): NetBoxPlan {
-  // Selecting an address, as its possible match does, selects its guest.
+  // A possible match for an address is selected by the address's key, which selects the whole guest.
   const selected = new Set([
     ...subjects,
     ...plan.changes.flatMap(({ key, subject }) => (subjects.has(key) ? (subject ?? []) : [])),

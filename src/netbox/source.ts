@@ -36,7 +36,7 @@ export interface GuestNic {
 export interface AgentInterface {
   readonly name: string;
   readonly mac: string | null;
-  /** With their prefix length, excluding loopback and link-local addresses. */
+  /** The addresses with their prefix length, excluding loopback and link-local addresses. */
   readonly addresses: readonly string[];
 }
 
@@ -76,7 +76,7 @@ export interface GuestParts {
   readonly isUnprivileged: boolean;
   /** The guest's notes, unmodified. */
   readonly notes: string | null;
-  /** `null` if they were not read. */
+  /** `null` if the snapshots were not read. */
   readonly snapshots: readonly GuestSnapshot[] | null;
 }
 
@@ -100,7 +100,7 @@ export interface ClusterExtras {
     | null;
   /** The backups that the token can see. */
   readonly backups: readonly GuestBackup[];
-  /** Whether that list is complete. */
+  /** Whether `backups` is complete. */
   readonly hasAllBackups: boolean;
   /** The most recent finished tasks. */
   readonly tasks: readonly GuestTask[] | null;
@@ -162,7 +162,7 @@ export interface NodeInterface {
   readonly active: boolean;
   /** Its VLAN ID. */
   readonly vlan: number | null;
-  /** With their prefix length. */
+  /** The addresses with their prefix length. */
   readonly addresses: readonly string[];
 }
 
@@ -174,9 +174,9 @@ export interface ReadFailure {
 /** The input for building the desired objects. */
 export interface FleetSource {
   readonly records: FleetRecords;
-  /** By id of the guest's record. */
+  /** The parts of each guest, by the ID of its record. */
   readonly guests: ReadonlyMap<string, GuestParts | ReadFailure>;
-  /** By id of the node's record. */
+  /** The interfaces of each node, by the ID of its record. */
   readonly nodes: ReadonlyMap<string, readonly NodeInterface[] | ReadFailure>;
   /** By cluster key. Empty if the plugin is not installed. */
   readonly extras: ReadonlyMap<string, ClusterExtras>;

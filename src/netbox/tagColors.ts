@@ -10,7 +10,7 @@ import { defaultTagColor, tagDescription, tagKey } from './sharedObjects.ts';
  * that its tags had in Proxmox.
  */
 
-/** Updates a tag's color if NetBox still has the color that a cluster recorded, and that cluster now has the new one. */
+/** Updates a tag's color if NetBox still has the color that a cluster recorded, and Proxmox has a new color. */
 export function withSyncedColor(
   tag: DesiredObject,
   actual: ActualObject | null,
@@ -33,8 +33,8 @@ export function withSyncedColor(
 }
 
 /**
- * Returns the cluster with the tag colors to record. A tag that is not compared now, or has no color now, keeps its
- * recorded one.
+ * Returns the cluster with the tag colors to record. A tag that this sync does not compare, or that has no color
+ * in Proxmox anymore, keeps its recorded color.
  */
 export function withRecordedColors(
   cluster: DesiredObject,

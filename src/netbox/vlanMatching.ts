@@ -38,7 +38,7 @@ export class VlanMatching {
 
   /** Searches for a VLAN. Clusters and devices must be matched first. */
   search(vlan: DesiredObject): Match {
-    // Every interface has its VLAN already.
+    // The VLAN list is not requested if every interface already has its VLAN.
     if (!this.#actual.wasRequested('vlan')) return { state: 'deferred' };
     const vid = vlan.fields.vid?.value;
     const location = this.#locationOf(vlan);

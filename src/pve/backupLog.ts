@@ -19,7 +19,7 @@ export interface BackupLog {
 
 const jobStartPrefix = 'INFO: starting new backup job: vzdump ';
 
-/** Each guest produces about a hundred lines. */
+/** The page size for reading the log. Each guest produces about a hundred lines. */
 const linesPerCall = 5_000;
 const maxLines = 200_000;
 const maxWarnings = 3;
@@ -41,7 +41,7 @@ export async function readBackupLog(
     const rows = await get(`${path}?start=${start}&limit=${linesPerCall}`);
     if (!Array.isArray(rows)) return null;
     for (const row of rows) {
-      // Most lines report progress, so they are not worth a schema.
+      // Rows are not validated with a schema, because a log has thousands of progress lines.
       const line: string = isJsonObject(row) && typeof row.t === 'string' ? row.t : '';
       if (line.startsWith(jobStartPrefix)) command ??= parseVzdumpCommand(line.slice(jobStartPrefix.length));
       const [, savedVmid] = /^INFO: Finished Backup of VM (\d+)/.exec(line) ?? [];

@@ -118,7 +118,7 @@ export function isTimeZone(name: string): boolean {
   return formatFor(name) !== null;
 }
 
-/** The offsets at midnight UTC, by time zone and day. `Intl` is too slow to ask for every task. */
+/** The offsets at midnight UTC, by time zone and day. `Intl` is too slow to call for every task. */
 const dailyOffsetsMs = new Map<string, number>();
 const maxCachedOffsets = 10_000;
 

@@ -20,7 +20,7 @@ export interface PveGuestRow {
   readonly node: string | null;
   readonly name: string | null;
   readonly status: string | null;
-  /** Present exactly if the guest is managed by HA. `null` if the value is invalid. */
+  /** Present only if the guest is managed by HA. `null` if the value is invalid. */
   readonly hastate: string | null | undefined;
   readonly template: boolean | null;
   readonly lock: string | null;
@@ -56,7 +56,7 @@ function parseGuestValues(row: RowValues): PveGuestRow | null {
   };
 }
 
-/** Load fluctuates constantly, and every change beyond this many steps is sent to all clients. */
+/** Load changes within this many rounding steps are ignored, because every change is sent to all clients. */
 const hysteresisSteps = 2;
 
 /**

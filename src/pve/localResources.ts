@@ -128,7 +128,7 @@ function addVolume(resources: LocalResourceList, value: string, key: string): bo
   const volume = head ?? pairs.get('file') ?? pairs.get('volume');
   if (volume === undefined || volume === '') return false;
   if (volume === 'none') return true;
-  // The physical drive of whichever node runs the guest.
+  // `cdrom` is the physical drive of the node that runs the guest.
   if (volume === 'cdrom') return addUnmigratable(resources, value, key);
   const markedShared = /^(?:1|on|yes|true)$/i.test(pairs.get('shared') ?? '');
   if (volume.startsWith('/')) {

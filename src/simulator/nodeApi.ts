@@ -22,8 +22,8 @@ const maxBodyBytes = 512 * 1024;
 const maxCacheEntries = 400;
 
 /**
- * Only the long lists of large fleets are worth caching. All other responses reflect a change to the world at once,
- * also one that a test makes between two steps.
+ * Only the long lists of large fleets are worth caching. All other responses reflect a change immediately, even
+ * one that a test makes between two simulation steps.
  */
 const minCachedLength = 100_000;
 const perlSourceLocation = '/usr/share/perl5/PVE/APIServer/AnyEvent.pm line 934.';

@@ -1,7 +1,7 @@
 import type { FleetConnection } from '../client/connection.ts';
 import type { ModelConnection } from '../domain/model/connectedRecords.ts';
 
-/** Returns the full connection behind an entry of the model. The extension adds no other kind of source to its model. */
+/** Casts a model's connection to `FleetConnection`, the only kind that the extension adds to its model. */
 export function fleetConnectionOf({ connection }: ModelConnection): FleetConnection {
   return connection as FleetConnection;
 }

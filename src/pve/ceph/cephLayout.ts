@@ -14,7 +14,7 @@ export interface PveOsd {
   /** Whether CRUSH places data on it: it is in, and has a weight. */
   readonly isIn: boolean;
   readonly deviceClass: string | null;
-  /** From the root down. An OSD below several roots is listed once for each. */
+  /** Its CRUSH buckets, from the root down. An OSD below several roots is listed once for each. */
   readonly buckets: readonly CrushBucket[];
 }
 

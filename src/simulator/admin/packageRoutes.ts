@@ -3,14 +3,12 @@ import { WorldCommandError } from '../world/behavior.ts';
 import { installUpdates, offerUpdates } from '../world/packages.ts';
 import { type AdminRoute, post, runCommand } from './adminRoute.ts';
 
-/** The admin route that offers or installs updates on a simulated node, or pins its kernel. */
-
 const packageChangeSchema = z.strictObject({
   /** `pin` pins the running kernel. */
   action: z.enum(['offer', 'offerKernel', 'install', 'pin', 'unpin']),
 });
 
-/** The admin route that offers or installs updates on a node, or pins its kernel. */
+/** The admin route that makes updates available on a node, installs them, or pins its kernel. */
 export const packageAdminRoutes: readonly AdminRoute[] = [
   post('/clusters/{name}/nodes/{node}/packages', packageChangeSchema, (services, segments, { action }) =>
     runCommand(services, segments, () => {

@@ -9,7 +9,7 @@ import { get, type Route, reply } from './route.ts';
 
 const permanentFlags = ['sortbitwise', 'recovery_deletes', 'purged_snapdirs', 'pglog_hardlimit'];
 
-/** What a call needs in order to return before Proxmox's timeout of 5 seconds. */
+/** The Ceph daemons that a call needs. Without them, the call times out after 5 seconds. */
 type Requirement = 'nothing' | 'monitors' | 'manager';
 
 function cephRoute(

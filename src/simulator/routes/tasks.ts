@@ -12,6 +12,7 @@ import {
 
 /** Routes for task lists, task status and task logs. */
 
+/** The number of tasks per node in the cluster-wide list. */
 const tasksPerNode = 25;
 /** Syslog priorities. */
 const [errorPriority, infoPriority] = [3, 6];

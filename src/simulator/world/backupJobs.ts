@@ -9,10 +9,10 @@ const dayMs = 24 * 3_600_000;
 /** How long a run of the job takes. */
 const runMs = 1_640_000;
 
-/** The target of a job in a cluster without a backup server, whose simulated storages are too small for its backups. */
+/** The backup target in a cluster without a backup server. The simulated storages are too small for backups. */
 export const dumpDirectory = '/mnt/backup';
 
-/** What goes wrong in a run. */
+/** The failures to simulate in one run of the job. */
 export interface RunFaults {
   /** The error by VMID. */
   readonly errors?: ReadonlyMap<number, string>;

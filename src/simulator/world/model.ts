@@ -23,7 +23,7 @@ export interface ManagerStatus extends Omit<ManagerRecord, 'node_request'> {
   node_request?: ManagerRecord['node_request'];
 }
 
-/** The status file of one node's local resource manager, with its own key names; `timestamp` in seconds. */
+/** The status file of one node's local resource manager, with Proxmox's key names. `timestamp` is in seconds. */
 export type LrmStatus = Required<LrmRecord>;
 
 /** A section of the HA resources file. Options that are not set are absent. */
@@ -69,7 +69,7 @@ export type HaRule =
 
 /** The content of the cluster file system. An isolated node keeps a frozen copy. */
 export interface ClusterStore {
-  /** Absent until HA was used once. */
+  /** `null` if HA has never been used. */
   managerStatus: ManagerStatus | null;
   /** By node name. */
   lrmStatus: Map<string, LrmStatus>;
@@ -195,7 +195,7 @@ export interface GuestBroadcast {
   readonly diskread: number;
   readonly diskwrite: number;
   readonly uptime: number;
-  /** Since release 9. */
+  /** The memory used on the host (Proxmox VE 9 and later). */
   readonly memhost?: number;
 }
 
@@ -320,11 +320,11 @@ export interface SimCluster {
   /** Null if no storage uses a Ceph cluster on its own nodes. */
   readonly ceph: SimCeph | null;
   readonly pools: ReadonlyMap<string, string>;
-  /** Initially empty. The jobs copy nothing; tests set their status. */
+  /** The replication jobs. They copy no data, and only their status is simulated. */
   readonly replications: SimReplicationJob[];
   /** `null` if no storage accepts backups. */
   backupJob: SimBackupJob | null;
-  /** Index over the live store's guest locations; {@link moveGuest} keeps both. */
+  /** The guests by node. {@link moveGuest} keeps this index in sync with `store.guestNodes`. */
   readonly guestsByNode: Map<string, Set<SimGuest>>;
   readonly tasks: TaskStore;
   readonly store: ClusterStore;
@@ -374,7 +374,7 @@ export function moveGuest(cluster: SimCluster, guest: SimGuest, node: string): v
   guests.add(guest);
 }
 
-/** What is wrong with a node's disks. */
+/** The simulated faults of a node's disks. */
 export interface DiskFaults {
   /** The state of its ZFS pools, such as `DEGRADED`. */
   readonly poolHealth?: string;

@@ -7,14 +7,14 @@ export function qdeviceVotes(nodeCount: number): number {
   return nodeCount % 2 === 0 ? 1 : nodeCount - 1;
 }
 
-/** Votes needed: more than half of what is expected. */
+/** Returns the votes needed for quorum: more than half of the expected votes. */
 export function neededVotes(cluster: SimCluster): number {
   let expected = cluster.qdevice === 'none' ? 0 : qdeviceVotes(cluster.nodes.size);
   for (const node of cluster.nodes.values()) expected += node.votes;
   return Math.floor(expected / 2) + 1;
 }
 
-/** True when the main partition's votes are enough. A standalone node always is quorate. */
+/** Whether the main partition has enough votes for quorum. A standalone node is always quorate. */
 export function isMainPartitionQuorate(cluster: SimCluster): boolean {
   if (cluster.standalone) return true;
   let votes = cluster.qdevice === 'connected' ? qdeviceVotes(cluster.nodes.size) : 0;

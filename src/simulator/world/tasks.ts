@@ -22,7 +22,7 @@ export interface Task {
 
 const maxTasksPerNode = 1000;
 
-/** Tasks by node, newest first, bounded. */
+/** Stores a limited number of tasks per node, newest first. */
 export class TaskStore {
   readonly #byNode = new Map<string, Task[]>();
   readonly #byUpid = new Map<string, Task>();

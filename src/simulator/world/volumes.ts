@@ -56,7 +56,7 @@ export interface NewVolume {
   readonly parent?: Volume;
   /** The requested format, if the storage supports several. */
   readonly format?: string;
-  /** Name in place of the next free `…-disk-n`. */
+  /** The end of the volume name, such as `cloudinit`. Defaults to the next free `disk-N`. */
   readonly suffix?: string;
 }
 
@@ -228,7 +228,7 @@ function keyOf(node: string, volid: string): string {
   return `${node} ${volid}`;
 }
 
-/** A linked clone's name ends in its own file name. */
+/** Returns a volume's storage and file name, without the base volume that a linked clone's ID starts with. */
 function baseName({ storage, volid }: Volume): string {
   return `${storage} ${volid.slice(Math.max(volid.lastIndexOf('/'), volid.indexOf(':')) + 1)}`;
 }

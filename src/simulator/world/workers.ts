@@ -134,7 +134,7 @@ export class Workers {
     for (const job of [...this.#running.values()]) this.#advance(job, nowMs);
   }
 
-  /** Tries to acquire the task's guests, and fails the task after the lock timeout. */
+  /** Tries to lock the task's guests, and fails the task after the lock timeout. */
   #acquireGuests(job: RunningTask, nowMs: number): boolean {
     if (job.lockDeadlineMs === null) return true;
     const busy = job.lockedVmids.find((lockedVmid) => this.isLocked(lockedVmid));

@@ -46,7 +46,7 @@ export interface WorldOptions {
   readonly calm: boolean;
 }
 
-/** How late a step may be before a request runs it. */
+/** If a simulation step is overdue by this long, the next request runs it. */
 const maxStepDelayMs = 250;
 
 /** All clusters of a simulation, advanced by a clock. */

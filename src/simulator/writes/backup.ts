@@ -13,7 +13,7 @@ import type { Stage } from '../world/workers.ts';
 import { storageId } from './formats.ts';
 import { guestTypeLabel, requirePrivileges, type WriteContext, type WriteRoute } from './writeContext.ts';
 
-/** `POST /nodes/{node}/vzdump`: backs up guests. */
+/** Simulates backups that are started through the API. */
 
 const gib = 1024 ** 3;
 const progressLines = 9;

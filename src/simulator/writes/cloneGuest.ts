@@ -58,7 +58,7 @@ interface ClonePlan {
   /** The configuration to copy: the current one or a snapshot's. */
   readonly config: ReadonlyMap<string, string>;
   readonly newid: number;
-  /** Node that makes the copy. */
+  /** The node that makes the copy. */
   readonly node: string;
   /** The node that receives the clone. */
   readonly target: string;

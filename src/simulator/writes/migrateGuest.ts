@@ -56,7 +56,7 @@ const rules: Readonly<Record<GuestType, Rules>> = {
 
 /**
  * `POST …/migrate`: migrates a guest, directly or through HA. Like Proxmox, it does not check free space on the
- * target.
+ * target before starting the task.
  */
 export const migrateRoutes = forBothTypes((type) => [
   {
@@ -73,7 +73,7 @@ interface Migration {
   readonly guest: SimGuest;
   readonly source: string;
   readonly target: string;
-  /** The guest runs and keeps running. */
+  /** Whether a VM keeps running during the migration. */
   readonly isLive: boolean;
   /** A container that is stopped, moved and started again. */
   readonly isRestartMigration: boolean;
@@ -300,7 +300,7 @@ function volumeBlockers(
   { target, isLive, local, storageFor }: Migration,
 ): string[] {
   const isAllowed = !isLive || params['with-local-disks'] === '1';
-  // Generated volumes are copied without the option.
+  // Cloud-init and TPM state volumes are copied even without `with-local-disks`.
   const blocked = local.filter(
     ({ key, volid, isImage }) => isImage || !(isAllowed || isCloudInit(volid) || key === 'tpmstate0'),
   );

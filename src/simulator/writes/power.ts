@@ -90,7 +90,7 @@ function requestHaAction(
   return requestHaStop(context, guest, action === 'stop' ? 0 : Number(params.timeout ?? defaultTimeoutS));
 }
 
-/** Returns the guest, or a failing task for actions that look the guest up only in their task. */
+/** Returns the guest, or the ID of a failed task if it is missing and the action looks it up in its task. */
 function findGuest(context: WriteContext, action: Action): SimGuest | string {
   const { parameters, view, live, user } = context;
   const isVm = parameters.type === 'qemu';

@@ -10,7 +10,7 @@ import { alarmViewMessages as messages } from './alarmViewMessages.ts';
 
 /** The parts that the tables of active and past alarms share. */
 
-/** The number of guests that the details name. The rest are counted. */
+/** The maximum number of guests listed by name in an alarm's details. The rest are only counted. */
 const maxNamedGuests = 50;
 
 const severityStyles: Readonly<Record<AlarmSeverity, readonly [Tone, icon: string]>> = {

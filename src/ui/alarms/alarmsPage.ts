@@ -27,7 +27,7 @@ import { silenceBlocks } from './silenceBlocks.ts';
 
 const tabNames = ['active', 'history', 'silences'] as const;
 const rowsPerPage = 200;
-/** A longer table leaves the explanations to the expanded rows, so that an incident's alarms fit on one screen. */
+/** Longer tables show explanations only in expanded rows, so that an incident's alarms fit on one screen. */
 const maxRowsWithExplanations = 4;
 const historyIntervalMs = 15_000;
 const timeframeHours: Readonly<Record<LoadTimeframe, number>> = {
@@ -82,7 +82,7 @@ class AlarmsPage extends BasePage implements PageController {
     return this.#filter.scope;
   }
 
-  /** Shows the active alarms of a scope. A link from another page named the first one, so that one is expanded. */
+  /** Shows the active alarms of a scope. For a cluster or a record, the first alarm is expanded. */
   navigateTo(pageKey: string): void {
     const scope = pageKey === '' ? allClusters : pageKey;
     this.#filter = { ...noFilter, scope };

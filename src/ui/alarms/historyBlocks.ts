@@ -28,7 +28,7 @@ interface HistoryEntry extends PastAlarm {
   readonly connection: ModelConnection;
   /** The name of its cluster or server. */
   readonly source: string;
-  /** The current version of an alarm that is still active. The history has each alarm at its worst. */
+  /** The current version of an alarm that is still active. The history stores it at its peak severity. */
   readonly active: Alarm | undefined;
 }
 
@@ -100,7 +100,7 @@ function entriesOf(
   }));
 }
 
-/** Applies the filters that the server does not. */
+/** Whether an entry passes the filters that are applied on the client: node, storage, guest and text. */
 function matches(model: FleetModel, entry: HistoryEntry, { scope, text: searchText }: AlarmFilter): boolean {
   const { source, subject, summary, explanation, kind, guests, active } = entry;
   const name = (model.node(scope) ?? model.storage(scope))?.name;
@@ -157,7 +157,7 @@ function outcomeOf(
       note: step === '' ? null : messages.nextStepLine({ step }),
     };
   }
-  // The alarm of an offline node replaces that of its degraded Ceph.
+  // While a node is offline, the node's alarm replaces the alarm about degraded Ceph.
   const id = clusterId ?? '';
   const ceph = kind === 'cephDegraded' && model.staleReason(id) === null ? model.cluster(id)?.ceph : null;
   const offline = model.offlineNodes(id);

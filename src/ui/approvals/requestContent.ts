@@ -56,7 +56,7 @@ export interface RequestPageInput {
   readonly runningGuest?: string | null;
   /** The guest's node if it is offline. */
   readonly offlineNode?: string | null;
-  /** Links to the cluster and the guest, as far as they exist. */
+  /** Links to the cluster and the guest, if they still exist. */
   readonly breadcrumb?: PageHead['breadcrumb'];
 }
 
@@ -146,7 +146,7 @@ export function isOpen(request: ApprovalRequest | null): boolean {
   return request?.state === 'pending' || request?.state === 'approved';
 }
 
-/** The impact is recorded with the request, in the future tense. */
+/** Returns the title of the HA section. Unless the request is open, it says that the impact was a prediction. */
 function haTitle({ state }: ApprovalRequest): string {
   return state === 'pending' || state === 'approved'
     ? requestPageMessages.haTitle()
@@ -191,7 +191,7 @@ function decisionButtons(
     obstacle: string | null,
   ): ActionButton => {
     const denial = disabledReason(permissionFor(request, name));
-    // A banner describes the obstacle.
+    // A banner already explains the blocker, so the button only needs to explain a missing permission.
     return { ...pageButton(name, label, denial ?? obstacle), isReasonShown: denial === null };
   };
   const approve = button(
@@ -230,7 +230,7 @@ function approvalObstacle(result: ComparisonResult): string | null {
   return live === 'changed' && material === true ? requestPageMessages.guestChanged() : null;
 }
 
-/** Offers the safe way forward for a guest without a backup. */
+/** Returns the Back Up First button if the request is open and the guest has no backup. */
 function backUpButton({ request, comparison, guest }: RequestPageInput): ActionButton | null {
   if (!isOpen(request) || guest === undefined || backupStateOf(comparison) !== 'none_visible') return null;
   return {

@@ -82,7 +82,7 @@ export function haImpactLines(request: ApprovalRequest): string[] {
   return [isDone ? requestPageMessages.wasNotManaged() : requestPageMessages.noHaImpact()];
 }
 
-/** The server's own text is in the future tense. */
+/** Describes an HA change that has already happened. The server's own text is in the future tense. */
 function pastConsequenceText(consequence: HaConsequence): string {
   const { subject, effect } = consequence;
   if (subject === 'unknown' || effect === 'unknown') return haConsequenceText(consequence);

@@ -52,7 +52,7 @@ export const requestPageMessages = defineMessages('requestPage', {
   nodeOfflineExplanation:
     'The guest cannot be checked for changes, so the request cannot be approved or executed.',
   nodeOfflineNextStep: 'Bring {node} back online before you continue.',
-  haComment: 'Comment of the HA resource: "{comment}"',
+  haComment: 'HA resource comment: "{comment}"',
   backUpFirst: 'Back Up First…',
   noBackupRisk: 'The deleted data cannot be restored unless a backup exists elsewhere.',
   backupUnknownRisk: 'The guest might have no backup. Check before you continue.',
@@ -62,7 +62,7 @@ export const requestPageMessages = defineMessages('requestPage', {
   disksExcludedRisk:
     'The data on {count:this disk|these disks} cannot be restored from a backup of the guest.',
   disksExcludedNextStep: 'Copy any data that you still need before you continue.',
-  haCommentNextStep: 'If it says why the guest is kept, ask the requester before you continue.',
+  haCommentNextStep: 'If the comment gives a reason to keep the guest, ask the requester before you continue.',
   checkingBackups: 'Checking for backups…',
   waitForBackups: 'Wait for the result before you continue.',
   lastBackup: 'Last backup: {age} ago on {storage}',

@@ -70,7 +70,7 @@ export function alarmAnnouncement(model: FleetModel, clusters: readonly ClusterE
   );
 }
 
-/** An outage of the whole cluster leads on every tab, because it makes the data stale and blocks other remedies. */
+/** Returns the alarm to show. A cluster-wide outage takes precedence on every tab, because it blocks other fixes. */
 function leadingAlarm(alarms: readonly Alarm[], tabKinds: readonly AlarmKind[]): Alarm | undefined {
   const urgent = alarms.filter(needsAttention);
   const [worst] = urgent;

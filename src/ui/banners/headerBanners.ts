@@ -8,7 +8,7 @@ import { emptyConnectionBanners } from './pageBanners.ts';
 
 /**
  * Returns the alarm line for a page with a cluster selector, such as Capacity or Timeline. It omits the
- * explanation, because these pages have other subjects.
+ * explanation, because alarms are not the subject of these pages.
  *
  * @param selected the id of the cluster, or {@link allClusters}.
  * @param vmid the guest that the page is limited to; alarms of other guests are then omitted.

@@ -98,7 +98,7 @@ export function enableWritesConfirmation(
       expected,
     }),
     expected,
-    // Earlier releases asked for the phrase, and runbooks may still give it.
+    // Earlier releases asked for a fixed phrase, which runbooks may still contain.
     alternative: enableWritesPhrase,
     mismatchMessage: changeTextMessages.clusterNameMismatch(),
   };

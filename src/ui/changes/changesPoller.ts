@@ -44,7 +44,7 @@ const idleIntervalMs = 30_000;
 /** Maximum length of each list. Open requests have a separate, higher limit, so that closed ones cannot displace them. */
 const maxRows = 100;
 const maxOpenRequests = 500;
-/** A rolling update lists all guests of its cluster. */
+/** The limit is low because each rolling update lists all guests of its cluster. */
 const maxRollingUpdates = 5;
 
 const openStates = ['pending', 'approved', 'executing'];

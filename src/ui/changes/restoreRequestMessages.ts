@@ -6,8 +6,8 @@ export const restoreRequestMessages = defineMessages('restoreRequest', {
   title: 'Restore request {id}',
   command: 'Overwrite {guest}',
   progress: 'Restoring {guest}',
-  approveTitle: 'Approve Overwriting {guest}',
-  rejectTitle: 'Reject Overwriting {guest}',
+  approveTitle: 'Approve Overwrite of {guest}',
+  rejectTitle: 'Reject Overwrite of {guest}',
   requested: '{requester} requested approval to overwrite {guest} with a backup.',
   approvedNotification:
     'The restore of {guest} was approved. The guest will be overwritten when the request is executed.',

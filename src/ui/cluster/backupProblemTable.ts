@@ -15,7 +15,7 @@ import { type BackupRemedy, backupRemedies } from '../text/backupRemedies.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { clusterPageMessages as messages } from './clusterPageMessages.ts';
 
-/** Builds the table of failed, hanging, missed, missing and outdated backups. */
+/** Lists a cluster's backup problems for the Backups tab. */
 
 /** A backup problem of one guest, or of a task whose guests are unknown. */
 interface BackupProblem extends BackupRemedy {

@@ -21,7 +21,7 @@ import { guestLink } from './recordLinks.ts';
 
 /** The Backups tab of the cluster page. */
 
-/** Further guests without a job are listed in the guest table. */
+/** The maximum number of guests without a backup job to list by name. A link leads to the rest. */
 const maxNamedGuests = 5;
 
 /** The inputs that open the Guests page, named after its presets. */

@@ -13,7 +13,7 @@ export function parseClusterTab(name: unknown): ClusterTab | undefined {
   return clusterTabs.find((tab) => tab === name);
 }
 
-/** Returns the page key. That of the HA tab is the cluster's ID, which released versions saved for the HA status page. */
+/** Returns the page key. For the HA tab, it is the cluster ID, which earlier releases saved for the HA status page. */
 export function clusterPageKey({ clusterId, tab }: ClusterPageParams): string {
   return tab === 'ha' ? clusterId : `${tab} ${clusterId}`;
 }

@@ -81,7 +81,7 @@ export const clusterPageMessages = defineMessages('clusterPage', {
   inJob: 'Guests in a backup job',
   withoutJob: 'Guests without a job',
   oldestBackup: 'Oldest last backup',
-  coverage: 'Coverage (without templates)',
+  coverage: 'Coverage (excluding templates)',
   showWithoutBackup: 'Show Guests Without Backup',
   backupProblems: 'Backup problems',
   backupProblemsIncomplete:

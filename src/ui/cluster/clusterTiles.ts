@@ -153,7 +153,7 @@ function toleranceTile(model: FleetModel, { entry, context }: ClusterView): Tile
   return { label, value: [{ toned: commonMessages.unknown(), tone, hint: explanation }], detail };
 }
 
-/** The tolerance ignores the guests that HA does not restart, whereas What If counts them as down. */
+/** Describes what the tolerance check covers. Unlike What If, it ignores guests that HA does not restart. */
 function toleranceScope(model: FleetModel, clusterId: string): Line {
   const count = countUnprotected(model, clusterId);
   const scope = count === 0 ? messages.anyOnlineNode() : messages.exceptUnmanaged({ count });

@@ -63,7 +63,7 @@ export function nodesTab({ model, run }: PageServices, clusterId: string): Clust
   };
 }
 
-/** The explanation of a figure is its tooltip, unless it describes a problem. */
+/** Converts a table cell to a fact. Its hint is a tooltip, or a visible note if it describes a problem. */
 function cellFact(label: string, { text, tone, hint = '' }: Cell): Fact | LineFact {
   return tone === undefined
     ? { label, value: text, hint }
@@ -122,7 +122,7 @@ function downCells(model: FleetModel, entry: ClusterEntry, nodeId: string): Reco
   return count === 0 ? {} : { guests: { text: messages.guestsDown({ count }), sort: count } };
 }
 
-/** Without quorum, the guests that are or may be down matter more than the total. */
+/** Without quorum, shows the number of guests that are or may be down instead of the total. */
 function outageCells(model: FleetModel, entry: ClusterEntry, node: ClusterNode): Record<string, Cell> {
   const outages = outagesOnNode(model, entry.id, node.name);
   const [counted] = outageCounts(outages);

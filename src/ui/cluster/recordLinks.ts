@@ -4,7 +4,7 @@ import { nameText } from '../../domain/text/labels.ts';
 import { changeLabel } from '../changes/planText.ts';
 import { linkTo } from '../pages/blocks.ts';
 
-/** Links to the nodes and guests of a cluster. One that is not loaded has no page, and is plain text. */
+/** Links to the nodes and guests of a cluster. A node or guest that is not loaded is shown as plain text. */
 
 /** Links to a node by its name. */
 export function nodeLink(model: FleetModel, clusterId: string, name: string): Span {

@@ -21,7 +21,7 @@ const lateLabels: Readonly<Record<LateReplication['problem'], string>> = {
   unknown: commonMessages.unknown(),
 };
 
-/** Further jobs are only counted. */
+/** The maximum number of jobs to list. The rest are only counted. */
 const maxJobs = 200;
 
 /** Shows the age of the copies on each target node, and the jobs that fail or are late. */

@@ -23,7 +23,7 @@ export interface IntentDiagnostic {
   readonly path: SourcePath;
   readonly range: SourceRange;
   /**
-   * An editor with the JSON schema also reports `syntax` and `schema` problems. Only this extension reports `meaning`
+   * An editor with the JSON schema also reports `syntax` and `schema` problems. Only this extension reports the other
    * problems.
    */
   readonly origin: 'syntax' | 'schema' | 'meaning';

@@ -19,7 +19,7 @@ export const draftMessages = defineMessages('draft', {
   savedComment: 'Select Plan above to check this document against the cluster.',
   passwordOmitted: 'The root password was left out because documents must not contain passwords.',
   secretInNotes:
-    'The notes seem to contain a password or key, so they were not saved as a document. Remove the secret, or apply the plan directly.',
+    'The notes appear to contain a password or key, so they were not saved as a document. Remove the secret, or apply the plan directly.',
   applyingToClusters: 'Applying changes to {count} clusters',
   appliedToClusters: 'Applied {count} {count:change|changes} to {clusters} clusters.',
   failedOnClusters: 'Applied {count} of {total} changes. {problems}',

@@ -16,7 +16,7 @@ export const editMessages = defineMessages('guestEdit', {
   resizeLink: 'Resize…',
   selectGuest: 'Select a guest to edit',
   loadingSettings: 'Loading the settings for {guest}',
-  tooManyGuests: 'The tags of at most {max} guests can be edited at once. Select fewer guests.',
+  tooManyGuests: 'You can edit tags for up to {max} guests at once. Select fewer guests.',
 
   name: 'Name',
   onboot: 'Start at boot',
@@ -49,7 +49,7 @@ export const editMessages = defineMessages('guestEdit', {
   diskPrompt: 'Enter the new size of {key} in GiB, or an increase, such as +10.',
   noDisks: '{guest} has no disk that can be resized. Add one in Proxmox, or with an intent document.',
 
-  notesFile: 'Notes of {guest}',
+  notesFile: 'Notes for {guest}',
   applyNotes: 'Apply Notes to {guest}…',
   applyNotesTooltip: 'Plan the change and confirm it. You can also save the document to do this.',
   notesTooLong: 'The notes have {length} characters, but Proxmox allows only {max}. Shorten them.',

@@ -73,7 +73,7 @@ export function placementRequest(guest: NewGuest): PlacementRequest {
   };
 }
 
-/** Fills in the VMID and the node that the user left open. Returns `null` if the server listed no node. */
+/** Fills in the VMID and the node if the user did not choose them. Returns `null` if the server listed no node. */
 export function placeGuest(guest: NewGuest, { vmid, nodes }: PlacementSuggestion): PlacedGuest | null {
   const node = guest.node === undefined ? nodes[0] : nodes.find(({ value }) => value === guest.node);
   return node === undefined ? null : { guest, vmid: guest.vmid ?? vmid, node, nodes };

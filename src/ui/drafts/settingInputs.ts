@@ -7,7 +7,7 @@ import {
 } from '../../contract/intent/guestPayload.ts';
 import { draftMessages as messages } from './draftMessages.ts';
 
-/** Parses what the user types for a setting. The limits are those of a plan. */
+/** Parses what the user types for a setting. The limits match the server's validation of a plan. */
 
 /** A value, or why the text is invalid. */
 export type ParseResult<T> = { readonly value: T } | { readonly error: string };

@@ -147,7 +147,7 @@ export class NodeEnvironment implements HaEnvironment {
 
   setServiceState(sid: string, state: string): void {
     const requestState = requestStates.find((value) => value === state);
-    if (requestState === undefined) throw new RoundError(`${state} is no state to ask for`);
+    if (requestState === undefined) throw new RoundError(`${state} is not a valid request state`);
     this.#resource(sid).state = requestState;
   }
 
@@ -164,7 +164,7 @@ export class NodeEnvironment implements HaEnvironment {
     if (guest !== undefined) guest.lock = null;
   }
 
-  /** Takes a guest from a fenced node, where it is known to be stopped. */
+  /** Moves a guest's configuration off a fenced node, where the guest is known to be stopped. */
   moveService(sid: string, from: string, to: string): void {
     const store = this.#writableStore;
     const guest = guestOfSid(this.#cluster, sid);
@@ -292,7 +292,7 @@ export class NodeEnvironment implements HaEnvironment {
   }
 
   get #writableStore(): ClusterStore {
-    if (!this.isQuorate()) throw new StoreError('the cluster filesystem takes no changes without quorum');
+    if (!this.isQuorate()) throw new StoreError('the cluster file system is read-only without quorum');
     return this.#cluster.store;
   }
 
