@@ -16,7 +16,7 @@ export class ActivityCounter {
     return work;
   }
 
-  /** Resolves when no work is running, and the last result has not started any more. */
+  /** Resolves when no work is running, including follow-up work that the finished work has started. */
   async whenIdle(clock: Clock): Promise<void> {
     do {
       if (this.#running > 0) await new Promise<void>((resolve) => this.#waiters.push(resolve));

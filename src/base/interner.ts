@@ -3,7 +3,7 @@ class Interner<T> {
   readonly #values = new Map<string, T>();
   readonly #maxSize: number;
 
-  /** @param maxSize the number of distinct values after which it starts over. */
+  /** @param maxSize the number of distinct values at which the cache is cleared. */
   constructor(maxSize = 5_000) {
     this.#maxSize = maxSize;
   }

@@ -6,7 +6,7 @@ import { classifySecretSuffix, isSecretSetting, replaceValues } from './secretNa
 
 const placeholder = '[redacted]';
 
-/** Every form of a secret contains one of these, so most comments need no further search. */
+/** A quick pre-check. Every recognized secret matches this pattern, so most comments need no further search. */
 const secretHintPattern = /[=:|$_-]|bearer|basic/i;
 
 /** The value after `password=` and similar names, as in QEMU `args`. Boolean values such as `on` are not secrets. */
@@ -48,8 +48,8 @@ export function redactFreeText(text: string): string {
 }
 
 /**
- * Returns the text to write to Proxmox for one that a client sent, which may be the redacted copy it was shown. Lines that the
- * client left unchanged get their secrets back. Returns `null` if a placeholder would still replace a secret.
+ * Restores the secrets in a text that a client edited from a redacted copy. Lines that the client left unchanged get
+ * their secrets back. Returns `null` if a placeholder would still replace a secret.
  *
  * @param stored the unredacted text that Proxmox has now.
  */

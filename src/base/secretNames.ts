@@ -24,7 +24,10 @@ const possibleSecretSuffix = new RegExp(
   'i',
 );
 
-/** A shorter secret could be an ordinary word, and redacting every occurrence would damage unrelated text. */
+/**
+ * The minimum length of a secret that is redacted by value. A shorter one could be an ordinary word, and redacting
+ * every occurrence would damage unrelated text.
+ */
 export const minSecretLength = 8;
 
 /** Returns whether a value stored under this name is a secret. */

@@ -25,7 +25,10 @@ export function capitalize(text: string): string {
   return `${text.slice(0, 1).toUpperCase()}${text.slice(1)}`;
 }
 
-/** Turns a clause, such as the cause of an error, into a sentence. A sentence is kept, as it may start with a name. */
+/**
+ * Turns a clause, such as the cause of an error, into a sentence. Text that ends with a period is returned unchanged,
+ * because it may start with a lowercase name.
+ */
 export function toSentence(clause: string): string {
   return clause.endsWith('.') ? clause : `${capitalize(clause)}.`;
 }

@@ -39,7 +39,7 @@ import { type EventsFilter, type EventsQuery, exportEvents, readEvents } from '.
 
 /** Keeps a `FleetStore` in sync with an aggregator by streaming or polling, and reconnects after failures. */
 
-/** If processing a stream chunk takes longer than this, reading pauses for the same time. Milliseconds. */
+/** If processing a stream chunk takes longer than this, reading pauses for this long. */
 const yieldMs = 6;
 
 export interface FleetConnectionOptions {
@@ -222,7 +222,7 @@ class StreamedConnection implements FleetConnection {
     this.#timer = null;
   }
 
-  /** @param isRetry keeps the failure as the state until the attempt has a result, so that its alarm stays steady. */
+  /** @param isRetry keeps the failed state until the attempt has a result, so that the alarm does not flicker. */
   #connect(isRetry = false): void {
     this.#stop();
     const generation = this.#generation;

@@ -135,7 +135,7 @@ export interface IntentClient {
   checkSteps(cluster: string, steps: readonly OperateStep[]): Promise<readonly StepCheck[]>;
   /** Returns the steps that would drain a node, without changing anything. */
   drainPlan(cluster: string, node: string): Promise<DrainPlan>;
-  /** Lists the backups that can be restored. Supported by servers that report the guarded action `restore`. */
+  /** Lists the backups that can be restored. Requires a server that lists `restore` in `guarded_actions`. */
   backups(cluster: string, query: BackupQuery): Promise<BackupList>;
   /** Suggests a target for a restore and checks it, without changing anything. */
   restorePreview(request: RestorePreviewRequest): Promise<RestorePreview>;

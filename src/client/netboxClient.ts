@@ -20,7 +20,7 @@ export interface NetBoxClient {
   update(request: NetBoxUpdate): Promise<NetBoxState>;
 }
 
-/** A comparison reads the whole fleet from both Proxmox and NetBox. Milliseconds. */
+/** The timeout of a comparison. It is long because a comparison reads the whole fleet from both Proxmox and NetBox. */
 const comparisonDeadlineMs = 600_000;
 const readDeadlineMs = 120_000;
 

@@ -21,6 +21,8 @@ import {
 } from './proxboxApiResponses.ts';
 import { proxboxApiToFleet } from './proxboxApiToFleet.ts';
 
+/** Polls a proxbox-api server, which has no fleet stream, and builds fleet snapshots from its responses. */
+
 const deadlineMs = 15_000;
 
 export interface PollResult {

@@ -136,7 +136,10 @@ function haStatusOf(
 type HaListName = 'resources' | 'groups' | 'rules';
 type HaRow<List extends HaListName> = NonNullable<SummaryLists[List]>['rows'][number];
 
-/** A server without error entries returns an empty list on failure. A failed HA status reveals that case. */
+/**
+ * Extracts one HA list of a cluster. A server that does not report errors returns an empty list on failure, so an empty
+ * list counts as failed if the HA status has failed too.
+ */
 function haListOf<List extends HaListName>(
   list: List,
   name: string,

@@ -4,6 +4,8 @@ import { ClientError, errorFromResponse } from './clientError.ts';
 import { parse } from './contractCalls.ts';
 import type { HttpClient } from './httpClient.ts';
 
+/** Calls the aggregator's GET routes and parses their responses. */
+
 const readDeadlineMs = 15_000;
 
 /**

@@ -66,7 +66,7 @@ export const endpointConfigSchema = z
       ([endpoint.password, endpoint.passwordEnv].filter((value) => value !== undefined).length === 1),
     { error: configSchemaMessages.onePassword() },
   )
-  // A pin is meant to keep the credential from other servers, which plain HTTP cannot do.
+  // Plain HTTP has no certificate to check, so a pinned fingerprint would not protect the credential.
   .refine((endpoint) => endpoint.fingerprint === undefined || !/^http:/i.test(endpoint.url), {
     path: ['fingerprint'],
     error: configSchemaMessages.pinRequiresHttps(),

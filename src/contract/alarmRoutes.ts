@@ -4,6 +4,8 @@ import { alarmSeverities } from './model/alarmSeverity.ts';
 import { fleetAlarmSchema } from './model/fleetAlarm.ts';
 import { noParams, route, segment } from './routes.ts';
 
+/** Route definitions for the current alarms and the alarm history. */
+
 const epochMs = z.coerce.number().int().min(0);
 
 const alarmFilters = {

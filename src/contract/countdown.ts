@@ -10,7 +10,7 @@ export interface CountdownMark {
   /** Epoch milliseconds on the host's clock. */
   readonly atMs: number;
   /**
-   * `latest`: the start was not observed, so the event may come earlier. `about`: it depends on the HA manager's
+   * `atMost`: the start was not observed, so the event may come earlier. `approximate`: it depends on the HA manager's
    * cycle.
    */
   readonly certainty: 'about' | 'latest' | 'exact';

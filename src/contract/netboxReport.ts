@@ -37,7 +37,7 @@ export const netboxPossibleMatchSchema = z.object({
   url: lenientText,
   /** Display text about the object's origin. */
   origin: z.string().catch(netboxContractMessages.defaultOrigin()),
-  /** The number of objects that wait for its adoption. */
+  /** The number of objects that cannot be synced until the user accepts or rejects this match. */
   waiting: z.number().catch(0),
   /** `name` of a possible match that has to be adopted first, or together with this one. */
   after: lenientText.optional(),
@@ -57,9 +57,9 @@ export const netboxOrphanSchema = z.object({
   status: z.string(),
   /** Whether an earlier sweep marked it. */
   isMarked: z.boolean().catch(false),
-  /** Everything that NetBox would delete along with it. In dry runs, and for marked VMs. */
+  /** The objects that NetBox would delete along with the VM. Listed in dry runs and for marked VMs. */
   deletes: z.array(z.string()).catch([]).optional(),
-  /** Its addresses with user data, which a deletion unassigns and keeps. */
+  /** The VM's IP addresses that have user-entered data. Deleting the VM only unassigns them. */
   keeps: z.array(z.string()).catch([]).optional(),
 });
 

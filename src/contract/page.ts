@@ -40,15 +40,15 @@ export type Span =
   | { readonly meter: number; readonly tone?: Tone }
   /** Recent values from 0 to 1, oldest first. `null` leaves a gap. */
   | { readonly sparkline: readonly (number | null)[] }
-  /** One small mark per object. `label` summarizes them for screen readers. */
+  /** One small status marker per object. `label` summarizes them for screen readers. */
   | { readonly squares: readonly Square[]; readonly label: string }
   /** A live elapsed time in its largest unit, such as "14m". */
   | { readonly ageSinceMs: number }
   /** A live elapsed time. */
   | { readonly sinceMs: number }
   /**
-   * A countdown to the next of these deadlines. Screen readers announce each one when it is reached. `about`
-   * identifies their subject.
+   * A countdown to the next of these deadlines. Screen readers announce each one when it is reached. `subject` names
+   * the object that they apply to.
    */
   | { readonly marks: readonly CountdownMark[]; readonly about: string }
   /** A live countdown. Like all times here, it is in epoch milliseconds on the extension's clock. */
@@ -59,7 +59,7 @@ export type Span =
   | { readonly ratio: number; readonly label: string }
   /** An additional sentence on its own line. */
   | { readonly note: string }
-  /** `about` describes the link's target for screen readers. */
+  /** A link. `accessibleLabel` describes its target for screen readers. */
   | { readonly link: string; readonly about?: string; readonly action: PageAction };
 
 export interface Square {
@@ -183,7 +183,7 @@ export interface TableChange {
   readonly patch: TablePatch;
 }
 
-/** The rows in view of a table that is too long to send. The host sorts, filters and selects them. */
+/** The visible rows of a table that is too long to send in full. The host sorts, filters and selects them. */
 export interface GridBlock {
   readonly kind: 'grid';
   /** The prefix of its inputs, which are named `<name>.<GridInput>`. */
@@ -246,7 +246,7 @@ export interface ToolbarBlock {
   readonly tableButtons: readonly ActionButton[];
 }
 
-/** States over time, a strip per subject. */
+/** A state timeline with one horizontal strip per object. */
 export interface StripsBlock {
   readonly kind: 'strips';
   readonly fromMs: number;

@@ -113,7 +113,7 @@ export interface Banner {
   readonly buttons: readonly ActionButton[];
   /** Start time of the elapsed-time label. */
   readonly sinceMs: number | null;
-  /** `what` with the time since `sinceMs`. Defaults to `defaultTimedText(what)`. */
+  /** `summary` with the time since `sinceMs`. Defaults to `defaultTimedText(summary)`. */
   readonly timedCondition?: TimedText;
   /** Keeps the banner on one line, or on a few if it reports a problem, and shows its buttons as links. */
   readonly isOneLine?: boolean;

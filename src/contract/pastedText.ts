@@ -2,7 +2,7 @@ import { pastedTextMessages as messages } from './pastedTextMessages.ts';
 
 /** Finds the characters that copying from formatted text leaves in YAML or JSON. */
 
-/** A piece of text that is probably not what its author sees. */
+/** An invisible or lookalike character, or a code fence, that was probably pasted by accident. */
 export interface PasteArtifact {
   /** UTF-16 offsets. The end is exclusive. */
   readonly start: number;

@@ -91,8 +91,8 @@ export function showNotificationUntil(
   end: Promise<void>,
 ): Thenable<void> {
   const title = `${escapeEditorMessage(text)} ${links.join(' · ')}`;
-  // "Cancel" would seem to stop what the text describes. The API declares only a boolean, but VS Code uses a string as
-  // the button's label, and a version that does not treats it as true.
+  // Relabel the Cancel button, which only dismisses the notification. The API declares a boolean, but VS Code uses a
+  // string as the label. Versions without that feature treat it as true.
   const cancellable = extensionMessages.dismiss() as unknown as boolean;
   const options = { location: vscode.ProgressLocation.Notification, title, cancellable };
   return vscode.window.withProgress(options, (progress, token) => {

@@ -66,7 +66,7 @@ export interface HaEnvironment extends LoadMetrics {
   /**
    * Returns the shared manager record. Callers must copy it before changing it.
    *
-   * @throws StoreFailure, like all of the read and write methods below.
+   * @throws StoreError, like all of the read and write methods below.
    */
   readManager(): StoredManagerRecord;
   writeManager(record: ManagerRecord): void;
@@ -79,7 +79,7 @@ export interface HaEnvironment extends LoadMetrics {
   setServiceFailback(sid: string, failback: boolean): void;
   removeServiceGroup(sid: string): void;
   removeServiceLock(sid: string): void;
-  /** Changes the configured node. @throws RoundFailure if the current node is no longer `from`. */
+  /** Changes the configured node. @throws RoundError if the current node is no longer `from`. */
   moveService(sid: string, from: string, to: string): void;
   readRules(): Section[];
   writeRules(rules: readonly Section[]): void;

@@ -34,7 +34,7 @@ export class Lrm {
   #isExitRequested = false;
   #stateSinceS = 0;
 
-  /** @param hasAnyWritten returns whether any LRM in the cluster has ever written its record. */
+  /** @param hasAnyLrmRecord returns whether any LRM in the cluster has ever written its record. */
   constructor(env: HaEnvironment, hasAnyLrmRecord: () => boolean) {
     this.#env = env;
     this.#hasAnyLrmRecord = hasAnyLrmRecord;

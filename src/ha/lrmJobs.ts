@@ -34,7 +34,7 @@ export class JobQueue {
   readonly #inProgress = new Map<string, Job>();
   readonly #retries = new Map<string, number>();
   readonly #results = new Map<string, JobResult>();
-  /** A service could not be stopped for the shutdown. */
+  /** Whether a service could not be stopped for the shutdown. */
   hasFailedStop = false;
 
   constructor(env: HaEnvironment) {
@@ -71,7 +71,7 @@ export class JobQueue {
    * Collects the results of finished jobs and runs all queued ones.
    *
    * @param records the latest service records. Results for other services are dropped.
-   * @throws StoreFailure if the configuration cannot be read.
+   * @throws StoreError if the configuration cannot be read.
    */
   run(records: StoredManagerRecord['service_status']): void {
     // Read even if the queue is empty, because a read failure must abort the round.

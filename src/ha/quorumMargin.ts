@@ -7,7 +7,7 @@ export function votesForQuorum(expectedVotes: number): number {
  * Returns how many voters can fail in the worst case, counting those with the most votes first. If quorum is already
  * lost, returns the number of missing votes, negated.
  *
- * @param present the votes of each online node and quorum device.
+ * @param onlineVotes the votes of each online node and quorum device.
  * @param spareVotes the number of votes above the quorum threshold.
  */
 export function quorumMargin(present: readonly number[], spareVotes: number): number {

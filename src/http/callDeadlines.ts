@@ -6,7 +6,7 @@ import type { Disposable } from '../base/lifecycle.ts';
 /** Interval between checks for event loop stalls, in milliseconds. */
 const checkIntervalMs = 100;
 
-/** A check that is later than this counts as a stall. Smaller delays are normal in a busy process. Milliseconds. */
+/** A check delayed by more than this many milliseconds is a stall. Smaller delays are normal in a busy process. */
 const stallThresholdMs = 50;
 
 /** Minimum time to read a pending response after a stall, in milliseconds. */

@@ -22,7 +22,7 @@ export interface HttpConnectionOptions {
   readonly maxSockets: number;
   /** Maximum size of a response body, in bytes. */
   readonly maxBodyBytes: number;
-  /** How long to keep an idle socket, for servers that close theirs sooner than usual. Milliseconds. */
+  /** How long to keep an idle socket, in milliseconds. Set it for servers that close idle sockets early. */
   readonly idleMs?: number;
   /**
    * Whether the server keeps a connection open despite a forwarded `Connection: close`. See {@link
@@ -39,7 +39,7 @@ export interface RawRequest {
   readonly path: string;
   readonly headers: Readonly<Record<string, string>>;
   readonly body?: string;
-  /** Covers connecting, headers and body. Milliseconds. */
+  /** Time limit for connecting and receiving the whole response, in milliseconds. */
   readonly deadlineMs: number;
 }
 

@@ -19,7 +19,7 @@ export interface ResponseCollectorOptions {
   readonly createTooLargeError: () => Error;
 }
 
-/** Collects a response in memory. Wrapping it in a stream would cost more than a short response does. */
+/** Collects a response in memory. For short responses, the overhead of a stream would dominate. */
 export class ResponseCollector implements Dispatcher.DispatchHandler {
   /** Rejects if the request fails or the response is cut off. */
   readonly received: Promise<ReceivedReply>;

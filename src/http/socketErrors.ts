@@ -30,7 +30,7 @@ const socketErrors: ReadonlyMap<string, SocketError> = new Map([
   ['UND_ERR_CONNECT_TIMEOUT', timeout],
 ]);
 
-/** Returns the socket error that has a code of Node or its HTTP client, if it is a common one. */
+/** Looks up an error code of Node or undici. Returns `undefined` for uncommon codes. */
 export function socketErrorOf(systemCode: string): SocketError | undefined {
   return socketErrors.get(systemCode);
 }

@@ -64,7 +64,7 @@ export function createConnector(
   const verifiers = verifiersOf(trust);
   /** The verifier that last succeeded is tried first. */
   let preferredIndex = 0;
-  /** A certificate that all verifiers rejected. For a while, only the first verifier is tried on it. */
+  /** A certificate that all verifiers rejected. For one minute, only the first verifier is tried on it. */
   let lastRejected: { readonly fingerprint: string; readonly untilMs: number } | null = null;
   return (options, callback) => {
     const { hostname, protocol } = options;

@@ -10,7 +10,7 @@ import { CertificateRejectedError, type TlsTrust } from './tlsConnect.ts';
  * Converts any socket or library error to an {@link HttpFailure}.
  *
  * @param endpoint the `host:port` of the request.
- * @param trust how its certificate was to be verified.
+ * @param trust how the server's certificate is verified.
  */
 export function toHttpFailure(error: unknown, endpoint: string, trust: TlsTrust): HttpFailure {
   if (error instanceof HttpFailure) return error;

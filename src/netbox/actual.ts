@@ -130,7 +130,7 @@ export function customValuesOf({ row }: ActualObject): Readonly<Record<string, u
   return isRecord(row.custom_fields) ? row.custom_fields : {};
 }
 
-/** The device or VM that a part belongs to. */
+/** The device or VM that a disk, interface or address belongs to. */
 export interface Assignee {
   readonly kind: 'device' | 'vm';
   readonly id: number;

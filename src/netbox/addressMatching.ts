@@ -168,7 +168,7 @@ export class AddressMatching {
       : { state: 'possibleMatch', object, reason };
   }
 
-  /** NetBox accepts no single address within a range that is marked as populated, such as a DHCP pool. */
+  /** Skips a new address in a range that is marked as populated, such as a DHCP pool. NetBox would reject it. */
   #matchNew(address: DesiredObject, vrf: VrfId): Match {
     const host = parseNetwork(String(address.fields.address?.value));
     const range = this.#actual

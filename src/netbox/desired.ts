@@ -77,13 +77,13 @@ export interface DesiredObject {
   readonly tagUpdatePolicy: UpdatePolicy;
   /** Only on clusters, devices and virtual machines. */
   readonly sourceInfo: SourceInfo | null;
-  /** `null` where it is unknown. */
+  /** `null` if the object's identifiers are unknown. */
   readonly identity: Identity | null;
   /** For an address: the configured VRF, or `null` for the global table. */
   readonly vrfName?: string | null;
   /** Values of other custom fields. */
   readonly customFields: Readonly<Record<string, Scalar>>;
-  /** The kinds of parts that are listed completely. Any other synced part of these kinds is obsolete. */
+  /** The child kinds, such as disks, that Proxmox listed completely. Unlisted synced children are obsolete. */
   readonly completeKinds: readonly NetBoxKind[];
   /** Created only if another change refers to it. */
   readonly isOnDemand: boolean;

@@ -48,7 +48,7 @@ export function verdictAfterMove({ uuid, mac, name }: Similarity): Verdict {
 /**
  * Evaluates a VM whose cluster was not read, so the guest may have moved or may be a copy.
  *
- * @param hasSameVmid clusters built from one image share VMIDs and UUIDs, so the name must match too
+ * @param hasSameVmid if true, the name must match too, because clusters built from one image share VMIDs and UUIDs
  */
 export function verdictForUnavailableCluster({ uuid, mac, name }: Similarity, hasSameVmid: boolean): Verdict {
   const isSimilar = uuid === true || (uuid === null && mac === true);

@@ -118,7 +118,7 @@ export class GuestRecords {
             : { mac_address: authoritativeField(mac ?? '') }),
         },
       });
-      // NetBox has only the addresses of virtual NICs.
+      // Addresses are synced to NetBox only for interfaces that belong to a virtual NIC.
       for (const host of nicRef === null
         ? []
         : addresses.map(hostOf).filter((candidate) => !this.#objects.isExcluded(candidate))) {

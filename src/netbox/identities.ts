@@ -141,7 +141,7 @@ function namesInSyncStates(
   });
 }
 
-/** Earlier versions of the plugin stored the VMID on the VM itself. */
+/** Returns the VMID that earlier versions of the plugin stored in a custom field of the VM. */
 function legacyVmidOf({ row }: ActualObject): string | undefined {
   const vmid = isRecord(row.custom_fields) ? row.custom_fields[vmidField] : null;
   return typeof vmid === 'number' ? String(vmid) : undefined;

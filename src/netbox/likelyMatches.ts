@@ -82,8 +82,8 @@ export function matchRulesFor(kind: 'cluster' | 'device' | 'vm', sources: MatchS
 }
 
 /**
- * Returns the names under which a user may have entered an object. A standalone node's cluster is often named as in
- * the configuration.
+ * Returns the names under which a user may have entered an object. A standalone node's cluster is often named after
+ * its key in the configuration.
  */
 export function namesOf({ kind, label, sourceInfo }: DesiredObject): string[] {
   const other = kind === 'cluster' ? sourceInfo?.id : sourceInfo?.name;

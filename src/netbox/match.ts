@@ -8,7 +8,7 @@ export type Match =
   | {
       readonly state: 'found';
       readonly object: ActualObject;
-      /** True if a user entered the object and adopts it in this run. */
+      /** True if the object was entered manually and is adopted in this run. */
       readonly isAdopted: boolean;
       /** The object's origin, if the match results from an adoption decision. */
       readonly adoptionOrigin?: string;
@@ -18,7 +18,7 @@ export type Match =
       /** The remark to report instead of a failure if NetBox rejects the new object as a duplicate. */
       readonly rejectionRemark?: string;
     }
-  /** NetBox has a likely match. Nothing is written or derived until a user decides. */
+  /** NetBox has a likely match. The object and its dependents are not written until a user decides. */
   | { readonly state: 'possibleMatch'; readonly object: ActualObject; readonly reason: string }
   /** The object cannot be written until a user resolves the problem. */
   | { readonly state: 'blocked'; readonly reason: Message }

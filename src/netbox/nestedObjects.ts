@@ -67,7 +67,10 @@ export function isListNeeded(
     );
 }
 
-/** Defaults of users' custom fields are set on new objects, and do not count as user data. */
+/**
+ * Whether objects have user-defined custom fields. Their definitions must then be read, because their defaults are
+ * set on new objects and do not count as user data.
+ */
 function hasForeignFields(actual: ActualObjects): boolean {
   return [...kindsByObjectType.values()].some((kind) => {
     const [object] = actual.all(kind);
@@ -79,8 +82,8 @@ function hasForeignFields(actual: ActualObjects): boolean {
 }
 
 /**
- * Nested tags do not show whether they are allowed on VMs (unless a VM has them), or whether the sync created a gray
- * one.
+ * Whether the tag list must be read. Nested tags do not show whether a tag that no VM has is allowed on VMs, or
+ * whether a tag with the default color was created by the sync.
  */
 function needsTagDetails(desired: DesiredObjects, actual: ActualObjects): boolean {
   const colors = new Map(

@@ -109,8 +109,8 @@ export class ObjectDiff {
       ...tags.changes,
     ];
     const record = this.#buildOwnership(object, ownership, writable, tags.ownedTagKeys);
-    // Only a decision justifies a separate write. Everything else is recorded with the next change, so an upgrade
-    // writes nothing.
+    // The ownership record is written by itself only for a new origin, UUID or attempted address. Other differences
+    // are saved with the next change, so that an upgrade causes no writes.
     const needsSeparateWrite =
       record.origin !== before.origin ||
       (before.uuid !== undefined && record.uuid !== before.uuid) ||
@@ -246,7 +246,7 @@ export class ObjectDiff {
     return hasOwnershipRecord(kind) && this.#isAvailable(ownershipField) ? { [ownershipField]: record } : {};
   }
 
-  /** Adds missing tags and removes those that the sync added and Proxmox no longer has. Parts that users entered get none. */
+  /** Adds missing tags and removes synced tags that Proxmox no longer has. Skips manually entered parts. */
   #tagUpdate(object: DesiredObject, actual: ActualObject, ownership: Ownership) {
     const ownedTags = (ownership.tags ?? []).map((slug) => `tag:${slug}`);
     const isManualPart = ownership.origin !== 'created' && object.sourceInfo === null;
@@ -313,7 +313,7 @@ export class ObjectDiff {
     return this.#matching.get(`customField:${customField}`).state !== 'blocked';
   }
 
-  /** NetBox applies the defaults of custom fields only to a new object that is sent without any custom field. */
+  /** Returns the defaults of user-defined custom fields, which NetBox omits if a request sets any custom field. */
   #defaultsOf({ kind }: DesiredObject): Values {
     if (!hasOwnershipRecord(kind)) return {};
     return Object.fromEntries(

@@ -22,7 +22,10 @@ export interface ObsoleteParts {
   readonly remarks: readonly Remark[];
 }
 
-/** Finds parts of guests that Proxmox no longer has. Only parts that the sync created, and that hold no user data, are removed. */
+/**
+ * Finds parts of guests that no longer exist in Proxmox. Only parts that the sync created and that hold no user data
+ * are removed.
+ */
 export function findObsoleteParts(
   desired: DesiredObjects,
   actual: ActualObjects,
@@ -99,8 +102,8 @@ function ownerOf(kind: PartKind, object: ActualObject, desired: DesiredObjects, 
 }
 
 /**
- * A guest that reports no address of a family may be waiting for DHCP or a router advertisement, so that family is
- * treated as unknown.
+ * Whether the owner's list of such parts is complete. A guest that reports no IPv4 or no IPv6 address may be waiting
+ * for DHCP or a router advertisement, so that address family is treated as unknown.
  */
 function isFullyReported(
   kind: PartKind,

@@ -6,8 +6,8 @@ import type { Scalar } from './desired.ts';
  * How the sync came to manage an object.
  *
  * - `created`: the sync created it. Authoritative fields and overwrite flags apply, and it may be deleted.
- * - `adopted`: a user entered and adopted it. Only authoritative fields are updated.
- * - `linked`: a user entered it and did not adopt it. Only empty authoritative fields are filled in.
+ * - `adopted`: a user entered it and let the sync adopt it. Only authoritative fields are updated.
+ * - `linked`: a user entered it and it was not adopted. Only empty authoritative fields are filled in.
  */
 export type Origin = 'created' | 'adopted' | 'linked';
 

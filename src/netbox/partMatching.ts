@@ -76,7 +76,7 @@ export class PartMatching {
     );
   }
 
-  /** NetBox adds up a VM's disks, so none is added next to unmatched disks that may describe the same storage. */
+  /** Skips a new disk that may duplicate a manually entered one, because NetBox would count its size twice. */
   #matchNewDisk(
     desired: DesiredObject,
     manualParts: readonly ActualObject[],
@@ -106,7 +106,7 @@ function nameOf({ fields }: DesiredObject): string {
   return String(fields.name?.value);
 }
 
-/** Users enter 32 GiB as 32,768 or as 32,000 MB. */
+/** Whether a disk has this size. Users may enter 32 GiB as either 32,768 MB or 32,000 MB. */
 function hasSize(disk: ActualObject, megabytes: unknown): boolean {
   const size = Number(fieldOf(disk, 'size'));
   return size === megabytes || (size * 1024) / 1000 === megabytes;

@@ -36,7 +36,7 @@ export interface Change {
   readonly fields: readonly FieldChange[];
   /** The remark to report instead of a failure if NetBox rejects the object as a duplicate. */
   readonly rejectionRemark?: string;
-  /** Keys of changes without which a removal would lose data. */
+  /** Keys of the changes that must succeed before this removal, which would otherwise lose data. */
   readonly prerequisiteKeys?: readonly string[];
 }
 
@@ -49,7 +49,7 @@ export interface PossibleMatch {
   readonly label: string;
   /** Display text about the object's origin, such as `entered manually`. */
   readonly origin: string;
-  /** The number of other objects that depend on the answer. */
+  /** The number of objects that cannot be synced until the user accepts or rejects this match. */
   readonly waiting: number;
   /** Key of a possible match that has to be adopted first. */
   readonly after: string | null;

@@ -101,7 +101,7 @@ export const featureFields: readonly string[] = [
   ...Object.keys(tuningDefaults),
 ];
 
-/** Returns the value that applies to an endpoint: its own where it has one, else that of the plugin's settings. */
+/** Returns an endpoint's value for a setting, falling back to the plugin's global value. */
 export function effectiveSetting(endpoint: Row, globalSettings: Row, name: string): unknown {
   const endpointValue = endpoint[name];
   const value =
@@ -111,7 +111,7 @@ export function effectiveSetting(endpoint: Row, globalSettings: Row, name: strin
   return isRecord(value) ? value.value : value;
 }
 
-/** Returns the features of an endpoint. Its own list of tenant rules replaces the general one, even when it is empty. */
+/** Returns the features of an endpoint. Its own list of tenant rules replaces the global one, even when it is empty. */
 export function featuresOf(endpoint: Row, globalSettings: Row): PluginFeatures {
   const setting = (name: string): unknown => effectiveSetting(endpoint, globalSettings, name);
   const differs = (name: string, defaultValue: unknown): boolean => {

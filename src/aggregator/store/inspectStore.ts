@@ -7,7 +7,7 @@ import type { ResolvedStore, StoreOptions } from './store.ts';
 
 /** Opens a store for inspection, without creating or migrating it. */
 
-/** A store as it is now. */
+/** The location and schema state of a store, and its connection if it exists. */
 export type InspectedStore = { readonly location: string } & (
   | { readonly schema: 'missing' }
   | { readonly schema: SchemaState; readonly db: Kysely<StoreSchema> }

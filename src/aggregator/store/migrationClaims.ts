@@ -1,6 +1,8 @@
 import type { Kysely } from 'kysely';
 import type { IntentRunItemRow, StoreSchema } from '../database/schema.ts';
 
+/** Prevents concurrent migrations of the same guest. */
+
 type Step = Pick<IntentRunItemRow, 'run_uuid' | 'item_index'>;
 
 /** Lets one step at a time migrate a guest, across all processes that share the store. */

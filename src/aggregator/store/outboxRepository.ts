@@ -18,7 +18,7 @@ import { parseStoredJson } from './storedJson.ts';
 
 type Database = Kysely<StoreSchema>;
 
-/** Creates the store of the notification channels for a database. */
+/** Stores the pending notifications, incidents and lease of each notification channel. */
 export function outboxRepository(db: Database, clock: Clock): OutboxStore {
   const ownRow = (tx: Database, channel: string, owner: string) =>
     tx.updateTable('notification_channels').where('channel', '=', channel).where('lease_owner', '=', owner);

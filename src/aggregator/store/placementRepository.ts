@@ -4,7 +4,7 @@ import type { PlacementRepository } from '../placement/placementRepository.ts';
 
 /** Stores the last known guest requirements and node capabilities for placement checks. */
 
-/** Keeps statements short, because SQLite blocks the process while one runs. */
+/** The number of rows per statement. It is small because SQLite blocks the process while one runs. */
 const batchSize = 100;
 
 /** Creates the repository for a database. */

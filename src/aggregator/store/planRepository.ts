@@ -6,7 +6,7 @@ import type { IntentPlanRow, StoreSchema } from '../database/schema.ts';
 /** Expired plans are kept for this long, so that a late apply gets "expired" instead of "unknown". */
 const retentionMs = 24 * 3600_000;
 
-/** The newest plans are kept regardless of age, in case the clock is wrong. */
+/** This many of the newest plans are kept regardless of age, in case the clock is wrong. */
 const minRetained = 100;
 
 export type PlanStore = ReturnType<typeof planRepository>;

@@ -82,7 +82,7 @@ export function rollingRepository(db: Kysely<StoreSchema>) {
       return result.numUpdatedRows === 1n;
     },
 
-    /** Moves the end of a lease that has not expired. */
+    /** Extends a lease, unless it has expired. */
     async renewLease(uuid: string, owner: string, nowMs: number, untilMs: number): Promise<void> {
       await db
         .updateTable('rolling_updates')

@@ -3,7 +3,7 @@ import type { Disposable } from '../../base/lifecycle.ts';
 
 /** A clock that follows the database server's time. */
 
-/** A slower response is too imprecise to synchronize with. */
+/** The longest round trip that is precise enough to synchronize the clock. */
 const maxRoundTripMs = 2_000;
 
 /**

@@ -7,13 +7,18 @@ import { isStoreUnreachable } from './storeUnreachableError.ts';
 
 /** Checks whether the database accepts writes. */
 
-/** `/health` requires no key, so callers must not be able to cause more than one write in this time. */
+/**
+ * How long a probe result is cached. `/health` requires no key, so callers must not be able to cause a write per
+ * request.
+ */
 const maxAgeMs = 5_000;
-/** NetBox's plugin waits five seconds for `/health`. */
+/** The probe timeout. It is below the five seconds that the NetBox plugin waits for `/health`. */
 const timeoutMs = 3_000;
 
 const smallProbeBytes = 8;
-/** A full store can still overwrite a few bytes in place. Recovery is proven by a write that needs new pages. */
+/**
+ * The size of the probe after a failure. It must need new pages, because a full store can still overwrite a few bytes.
+ */
 const largeProbeBytes = 128 * 1024;
 
 /** Checks whether the store accepts writes, by writing to it. */

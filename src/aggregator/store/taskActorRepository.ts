@@ -7,7 +7,7 @@ import type { StoreSchema } from '../database/schema.ts';
 export interface TaskReference {
   readonly upid: string;
   readonly vmid: number | null;
-  /** By the node's clock. */
+  /** The start time, by the node's clock. */
   readonly startMs: number;
   readonly isConsole: boolean;
 }

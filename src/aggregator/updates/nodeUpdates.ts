@@ -14,7 +14,10 @@ import { parsePackages } from '../details/nodeParts.ts';
 
 /** Reads a node's package versions, pending updates and reboot state. */
 
-/** Proxmox loads APT's cache for each package list, which takes seconds on a busy node. */
+/**
+ * The request timeout. It is long because Proxmox loads APT's cache for each package list, which takes seconds on a
+ * busy node.
+ */
 const deadlineMs = 20_000;
 
 /** The dpkg states of a package that is completely installed or removed. */
@@ -127,7 +130,7 @@ function toPending({ name, installedVersion, candidateVersion }: NodePackage): P
   return { name, installedVersion, candidateVersion };
 }
 
-/** @param installed oldest first. Without a pin, Proxmox boots the last one. */
+/** @param installed the installed kernels, oldest first. Without a pin, Proxmox boots the last one. */
 function rebootState(running: string | null, installed: readonly string[]): NodeUpdates['reboot'] {
   const newest = installed.at(-1);
   // A custom kernel cannot be compared with Proxmox's.

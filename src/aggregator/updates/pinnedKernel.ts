@@ -2,7 +2,7 @@ import type { NodeUpdates } from '../../contract/model/updateStatus.ts';
 
 /** Recognizes pinned kernels, which Proxmox does not report. */
 
-/** A boot time is derived from the uptime, so it varies with the latency of the response. */
+/** The tolerance for comparing boot times. They are derived from the uptime, so they vary with the response latency. */
 const bootTimeToleranceMs = 30_000;
 
 /** A node that ran an old kernel while a newer one was installed. */
@@ -20,7 +20,7 @@ export interface KernelObservations {
   set(cluster: string, node: string, observation: KernelObservation | null): Promise<void>;
 }
 
-/** Creates the observations of an aggregator without a store. */
+/** Creates an in-memory repository of observations, for an aggregator without a store. */
 export function createMemoryKernelObservations(): KernelObservations {
   const observations = new Map<string, KernelObservation | null>();
   return {

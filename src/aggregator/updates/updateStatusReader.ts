@@ -16,11 +16,11 @@ import { type KernelObservations, withPinnedKernel } from './pinnedKernel.ts';
 
 /** Reads and caches the update status of a cluster's nodes. */
 
-/** How long a request waits for Proxmox. What arrives later is in the next response. */
+/** How long a request waits for Proxmox. Data that arrives later is included in the next response. */
 const timeoutMs = 4_000;
 /** A node whose read failed is read again after this long. */
 const retryMs = 15_000;
-/** The requests pass through one node of the cluster, which also serves the polling. */
+/** How many nodes are read at once. It is low because all requests pass through the node that is also polled. */
 const concurrentNodes = 2;
 
 export interface UpdateStatusOptions {
@@ -91,7 +91,7 @@ export class UpdateStatusReader {
         const status = cache.nodes.get(node.name);
         const problem = error ?? offlineError(node);
         if (problem === null) return status ?? unknownNodeUpdates(node.name, null);
-        // The versions remain useful, but the rest would be a verdict on a node that cannot be checked.
+        // Keep the last known versions. Report the update and reboot status as unknown, because it cannot be verified.
         const { managerVersion = null, runningKernel = null, readAtMs = null } = status ?? {};
         return { ...unknownNodeUpdates(node.name, problem), managerVersion, runningKernel, readAtMs };
       })

@@ -76,7 +76,7 @@ export const requestBackupSchema = z.object({
   verification: lenientText,
   /** The guest's name in the backup. */
   guest_name: lenientText,
-  /** Whether it appears to be of another guest that had the same VMID. */
+  /** Whether the backup appears to come from a different guest that had the same VMID. */
   is_of_other_guest: lenientFlag,
   /** The storage for all disks; `null` if each disk returns to the storage that it was on. */
   target_storage: lenientText,
@@ -218,7 +218,7 @@ export type ApprovalRequestInput = z.input<typeof newApprovalRequestSchema>;
 
 /** Body of approve and execute. It repeats the target of the request, and a mismatch returns 409. */
 export const confirmedTargetSchema = z.strictObject({
-  /** Additive; required for any action other than a deletion. */
+  /** Not in proxbox-api: required for any action other than a deletion. */
   action: z.enum(requestActions).optional(),
   snapshot: snapshotName.optional(),
   backup: backupVolumeSchema.optional(),

@@ -44,7 +44,7 @@ export const placementRequestSchema = z.strictObject({
 });
 export type PlacementRequest = z.infer<typeof placementRequestSchema>;
 
-/** A node for a new guest, with what it offers. */
+/** A candidate node for a new guest, with its storages and bridges. */
 export const nodeSuggestionSchema = z.object({
   ...optionChoiceSchema.shape,
   /** The storage that was checked; `null` if the template's storage is used, or if the node has no suitable one. */
@@ -57,7 +57,7 @@ export type NodeSuggestion = z.infer<typeof nodeSuggestionSchema>;
 export const placementSuggestionSchema = z.object({
   /** The cluster's next free VMID. It is not reserved. */
   vmid: z.number(),
-  /** Best first. */
+  /** The candidate nodes, best first. */
   nodes: lenientRows(nodeSuggestionSchema),
 });
 export type PlacementSuggestion = z.infer<typeof placementSuggestionSchema>;
@@ -70,7 +70,7 @@ export const guestSettingsSchema = z.object({
   description: z.string(),
   tags: z.array(z.string()),
   onboot: z.boolean(),
-  /** Per socket. `null` for a container without a limit. */
+  /** The cores per socket. `null` for a container without a limit. */
   cores: z.number().nullable(),
   sockets: z.number(),
   memory_mib: z.number(),

@@ -50,12 +50,12 @@ export const backupJobSchema = z.object({
   missedAtMs: lenientNumber,
   /** The guests that were backed up to the job's storage, which now lists no backup of them. */
   missingVmids: vmids,
-  /** Whether the storage's content is known, so that no backup is missing besides those of `missingVmids`. */
+  /** Whether the storage's content has been listed, so that `missingVmids` is complete. */
   isStorageChecked: z.boolean().catch(false).default(false),
 });
 export type BackupJob = z.infer<typeof backupJobSchema>;
 
-/** A backup task that has been running for too long. It blocks all other backups on its node. */
+/** A stalled backup task, which has been running for too long. It blocks all other backups on its node. */
 export const hangingBackupSchema = z.object({
   upid: z.string(),
   node: z.string(),

@@ -51,7 +51,7 @@ export const cephStatusSchema = z.object({
   osdCount: lenientNumber,
   osdsUp: lenientNumber,
   osdsIn: lenientNumber,
-  /** In stretch mode, Ceph lowers `min_size` by itself when a site fails. */
+  /** Whether Ceph is in stretch mode, in which it lowers `min_size` automatically when a site fails. */
   isStretched: z.boolean().catch(false),
 });
 export type CephStatus = z.infer<typeof cephStatusSchema>;
@@ -71,13 +71,13 @@ export const cephOsdGroupSchema = z.object({
   deviceClass: lenientText,
   /** The buckets that contain them, from the root down. */
   buckets: z.array(z.object({ type: z.string(), name: z.string() })),
-  /** In and up. */
+  /** The number of OSDs that are in and up. */
   up: z.number(),
-  /** In and down. Their copies are missing until Ceph marks them out. */
+  /** The number of OSDs that are in and down. Their copies are missing until Ceph marks them out. */
   down: z.number(),
-  /** The numbers of those OSDs. Omitted if there are none, and by older servers. */
+  /** The IDs of the OSDs that are down. Omitted if there are none, and by older servers. */
   downIds: z.array(z.number()).optional().catch(undefined),
-  /** Out or without weight, but up. They hold copies until backfill has finished. */
+  /** The number of OSDs that are up, but out or without weight. They hold copies until backfill has finished. */
   leaving: z.number(),
 });
 export type CephOsdGroup = z.infer<typeof cephOsdGroupSchema>;
@@ -119,7 +119,7 @@ export const cephSchema = z.object({
    * - `read`: `status` is current
    * - `never`: the first request has just been sent
    * - `pending`: the response is late, and `status` is missing or old
-   * - `absent`: Ceph is not set up on any online node
+   * - `notInstalled`: Ceph is not set up on any online node
    * - `forbidden`: the credential lacks the privilege
    * - `failed`: it timed out or failed, and `status` is the last known one
    */
@@ -133,7 +133,7 @@ export const cephSchema = z.object({
   pools: listOrNull(cephPoolSchema),
   /** Empty if no storage uses CephFS or Proxmox does not list them. */
   metadataServers: listOrNull(cephMetadataServerSchema),
-  /** The other requests that have failed, with Proxmox's messages. */
+  /** The Ceph requests other than the status request that have failed, with Proxmox's messages. */
   gaps: z
     .array(
       z.object({

@@ -27,7 +27,7 @@ export const cpuTypeFeatures: ReadonlyMap<string, readonly string[]> = new Map([
   ['x86-64-v4', level4Features],
 ]);
 
-/** The CPU flags that are kept of the hundreds that a node reports. */
+/** The CPU flags that are stored. A node reports hundreds, and the rest are discarded. */
 export const comparedCpuFeatures: readonly string[] = level4Features;
 
 /** The CPU of a node. */

@@ -41,7 +41,7 @@ const nodeStatusSchema = z.object({
   isSecureBoot: lenientFlag,
   cpuModel: lenientText,
   sockets: lenientNumber,
-  /** Over 1, 5 and 15 minutes. */
+  /** The load averages over 1, 5 and 15 minutes. */
   loadAverage: lenientRows(z.number()),
   swapBytes: lenientNumber,
   maxSwapBytes: lenientNumber,

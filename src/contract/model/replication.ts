@@ -41,7 +41,7 @@ export const lateReplicationSchema = z.object({
   vmid: z.number(),
   target: z.string(),
   /**
-   * `stale`: a sync is overdue. `hanging`: a sync has been running for too long. `neverCompleted`: there is no copy
+   * `stale`: a sync is overdue. `stalled`: a sync has been running for too long. `neverCompleted`: there is no copy
    * yet. `unknown`: neither Proxmox nor the schedule gives a time for the next sync.
    */
   problem: openEnum(['stale', 'hanging', 'neverCompleted']),

@@ -15,7 +15,7 @@ export function mayHoldDisks({ content }: Pick<ClusterStorage, 'content'>): bool
   return content.length === 0 || content.includes('images') || content.includes('rootdir');
 }
 
-/** Returns whether every disk on a storage has all of its space from the start, as on thick LVM, so writes never run out of it. */
+/** Returns whether a storage is thick-provisioned, like LVM, so that existing disks cannot run out of space. */
 export function isPreallocated({ type }: ClusterStorage): boolean {
   return type === 'lvm';
 }

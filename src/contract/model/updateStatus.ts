@@ -36,7 +36,7 @@ const nodeUpdatesSchema = z.object({
    * prove that a node is up to date.
    */
   pendingScope: openEnum(['all', 'main']),
-  /** As of the node's last refresh of its package lists. */
+  /** The pending updates, as of the node's last refresh of its package lists. */
   pending: lenientRows(pendingUpdateSchema),
   /** Why the scope is not `all`. The code is `forbidden` if the token lacks Sys.Modify on the node. */
   pendingError: optionalError,
@@ -52,7 +52,7 @@ const clusterUpdatesSchema = z.object({
   cluster: z.string(),
   /** Why the nodes of the cluster are not known. */
   error: optionalError,
-  /** Whether some nodes are still being read. Ask again to get them. */
+  /** Whether some nodes are still being read. Repeat the request to get their status. */
   isLoading: z.boolean().catch(false).default(false),
   /** What differs between the nodes that were read. Each component lists its versions, newest first. */
   differences: lenientRows(

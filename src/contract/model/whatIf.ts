@@ -31,7 +31,10 @@ export const resourceOutcomeSchema = z.object({
 });
 export type ResourceOutcome = z.infer<typeof resourceOutcomeSchema>;
 
-/** A remaining node with its predicted load. The ZFS cache that gives way does not count. An incoming VM counts with its full memory, and a container with its usage. */
+/**
+ * A remaining node with its predicted load. The reclaimable ZFS cache is not counted. An incoming VM counts with its
+ * full memory, and a container with its usage.
+ */
 export const targetNodeSchema = z.object({
   node: z.string(),
   /** The number of HA resources that move to it and run there. */

@@ -48,7 +48,7 @@ export const pluginNetBoxSchema = z.object({
   name: text.min(1),
   ...address,
   port,
-  /** Also selects HTTPS, as port 443 does. */
+  /** If true, HTTPS is used. Port 443 also selects HTTPS. */
   verify_ssl: z.boolean().optional(),
   enabled: z.boolean().optional(),
   token_version: z.enum(['v1', 'v2']),

@@ -11,7 +11,7 @@ import {
 /** Schemas of a rolling update that has been started. Times are in epoch seconds. */
 
 /**
- * - `waiting`: a gate is closed. The run continues by itself when it opens.
+ * - `waiting`: a precondition is not met. The run continues automatically once it is.
  * - `waiting_for_user`: see `manual_step`.
  * - `paused`: the run continues only when a user resumes it. Operations in progress still finish.
  * - `cancelling`: operations in progress are finishing.
@@ -42,7 +42,7 @@ export const rollingStepSchema = plannedStepSchema.extend({
 export type RollingStep = z.infer<typeof rollingStepSchema>;
 
 export const rollingGuestSchema = plannedGuestSchema.extend({
-  /** `away`: on another node, or shut down. `left`: the run did not bring the guest back. */
+  /** `evacuated`: on another node, or shut down. `not_returned`: the run did not bring the guest back. */
   state: openEnum(['pending', 'leaving', 'away', 'returning', 'returned', 'left']),
   /** The run of the guest's latest operation, for `GET /intent/runs/{run_uuid}`. */
   operation_run_uuid: lenientText,
@@ -68,7 +68,7 @@ export const manualStepSchema = z.object({
 });
 export type ManualStep = z.infer<typeof manualStepSchema>;
 
-/** Something that the run has changed and that is not back to normal. */
+/** A temporary change that the run has not reverted. */
 export const leftoverSchema = z.object({
   kind: openEnum(['ceph_flag', 'maintenance', 'node_down', 'guest_moved', 'guest_stopped']),
   /** For a guest, the node that it came from. */

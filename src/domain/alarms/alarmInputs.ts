@@ -60,11 +60,14 @@ function diskInputs(isRead: (health: DiskHealth) => boolean): AlarmInputs {
   };
 }
 
-/** Ceph's alarms end only once it reports current placement groups again, or no storage uses it any more. */
+/** Ceph alarms end only when Ceph reports current placement groups again, or no storage uses Ceph anymore. */
 const isCephKnown = ({ cluster: { ceph } }: InputContext): boolean =>
   ceph === null || (ceph.state === 'read' && ceph.status?.pgs != null);
 const cephInputs: AlarmInputs = { sections: ['status', 'resources'], isKnown: isCephKnown };
-/** A node's outage replaces the alarm while Ceph is still degraded. A node that is intentionally off may never return. */
+/**
+ * While Ceph is degraded, a node alarm can replace this alarm, so its absence does not mean recovery. The exception is
+ * Ceph hosts that are intentionally off, because they may never return.
+ */
 const cephDegradedInputs: AlarmInputs = {
   ...cephInputs,
   isKnown: (context) => {
@@ -79,7 +82,9 @@ const cephDegradedInputs: AlarmInputs = {
     );
   },
 };
-/** The layout is judged only while Ceph is intact, and the rule needs the disks of the HA guests. */
+/**
+ * Ceph's redundancy is evaluated only while Ceph is not degraded or blocked, and the disks of the HA guests are known.
+ */
 const cephNoSpareInputs: AlarmInputs = {
   sections: guestSections,
   isKnown: (context) => {
@@ -239,7 +244,7 @@ function nodeOf(source: AlarmSource, recordId: string | null): string | null {
 function isGuestReported(context: InputContext, vmid: number): boolean {
   const { source, clusterId, cluster, nowMs } = context;
   const id = source.guestId(clusterId, vmid);
-  // The rules wait before they report such a guest.
+  // The rules delay the alarm for an unexplained or possibly transient stop, so its absence proves nothing.
   if (cluster.unexplainedStops.includes(vmid) || mayBeTransient(source.transitionOf(id), nowMs)) return false;
   return isReported(context, id) && !source.isOffline(clusterId, nodeOf(source, id));
 }

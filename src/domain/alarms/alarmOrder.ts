@@ -13,7 +13,7 @@ function rankOf(alarm: Alarm): number {
   return alarmSeverities.indexOf(severity) * alarmKinds.length + (kindRanks.get(alarm.kind) ?? 0);
 }
 
-/** The ids in each alarm's list of guests. Every view sorts the alarms again after every change. */
+/** Caches the ids in each alarm's guest list, because every view sorts the alarms again after every change. */
 const guestIds = new WeakMap<Alarm['guests'], ReadonlySet<string>>();
 
 /** Counts the guests that are down in each cluster. A guest that several alarms name counts once. */

@@ -115,7 +115,7 @@ function degradedAlarms(input: AlarmContext, ceph: Ceph): Alarm[] {
     hosts.length > 0 && hosts.every((host) => [...offline, ...planned].includes(host ?? ''));
   const hasSpare =
     requiredNodes.length === 0 && ceph.osds !== null && ceph.pools?.every(({ rule }) => rule !== null);
-  // The node has its own alarm, and Ceph could lose another one.
+  // Skip the alarm if a node's alarm explains the degradation and Ceph can tolerate another node failure.
   if ((isExplained || isExpected) && hasSpare === true) return [];
   return [
     cephAlarm(input, isExpected ? 'cephNotice' : 'cephDegraded', state, isExpected ? 'degraded' : null, {
@@ -132,8 +132,8 @@ function degradedAlarms(input: AlarmContext, ceph: Ceph): Alarm[] {
 }
 
 /**
- * Returns a warning if the layout of Ceph lets one node freeze HA guests, which Ceph itself reports as healthy. While
- * Ceph is degraded, that alarm names the nodes instead.
+ * Returns a warning if the failure of one node would block Ceph I/O for HA guests, although Ceph reports itself as
+ * healthy. While Ceph is degraded, the `cephDegraded` alarm names those nodes instead.
  */
 function noSpareAlarms(input: AlarmContext, ceph: Ceph): Alarm[] {
   const { source, entry } = input;
@@ -172,7 +172,7 @@ export function describeCephWithout({ entry: { record } }: AlarmContext, node: s
   return hosts?.includes(node) === true ? messages.degradedByNode() : null;
 }
 
-/** A node stops its Ceph daemons while it is still a member of the cluster. */
+/** Whether a node is shutting down or in maintenance. Its Ceph daemons stop before it leaves the cluster. */
 function isAboutToLeave(node: ClusterNode): boolean {
   return node.online === true && (node.shutdownSinceMs !== null || isMaintenanceRequested(node));
 }

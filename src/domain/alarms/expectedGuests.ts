@@ -11,12 +11,18 @@ import { toAlarmGuests } from './guestNames.ts';
 /** The guests of some nodes, without templates. */
 interface Selection {
   readonly guests: readonly AlarmGuest[];
-  /** The ids of those that are stopped, by node. Only for these does the result depend on more than the index. */
+  /**
+   * The ids of those that are stopped, by node. Only these need data beyond the index to decide whether they should be
+   * running.
+   */
   readonly stopped: ReadonlyMap<string, readonly string[]>;
   last: { readonly excluded: readonly string[]; readonly guests: readonly AlarmGuest[] } | null;
 }
 
-/** Rules run several times per poll, and an alarm can name thousands of guests that rarely change. */
+/**
+ * Caches the guest lists, because rules run several times per poll and an alarm can name thousands of guests that
+ * rarely change.
+ */
 const selections = new RevisionCache<Selection>();
 
 /**

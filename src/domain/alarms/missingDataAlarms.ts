@@ -97,7 +97,7 @@ function guestStatusAlarm(input: AlarmContext): Alarm | null {
     });
   }
   const { tallies } = source.index(entry.id);
-  // A token that may see only some guests is a choice. One that sees none monitors nothing.
+  // Limiting a token to some guests can be intentional, so the alarm is raised only if it sees no guests at all.
   const hidden = tallies.guest.total === 0 ? explainHiddenData(entry.record, 'guests') : null;
   if (hidden !== null) return alarm([], { explanation: hidden, nextStep: messages.grantPrivilege() });
   const unknown = tallies.guest.count('unknown') === 0 ? [] : guestsWithoutStatus(input);

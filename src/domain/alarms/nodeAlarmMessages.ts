@@ -49,7 +49,7 @@ export const nodeAlarmMessages = defineMessages('nodeAlarm', {
   noLrmStatus: 'not reporting its LRM status',
   statusUnknown: 'status unknown',
   drainBlocked: 'drain blocked ({blocked} of {count} HA {count:resource|resources})',
-  lostLock: 'without its agent lock',
+  lostLock: 'missing its agent lock',
   lrmUnresponsive: 'LRM not responding',
   clockDrift: 'clock out of sync',
   otherState: '({state})',

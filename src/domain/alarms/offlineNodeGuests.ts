@@ -171,7 +171,7 @@ interface UnmovedGuest extends AlarmGuest {
   readonly status: string | null;
 }
 
-/** The rules run at every tick for as long as a node is offline. */
+/** Caches the guests of each offline node, because the rules run at every tick during an outage. */
 const unmovedByNode = new RevisionCache<ReadonlyMap<string, UnmovedGuest>>();
 
 /** Returns the guests that are listed on a node by id, without templates and those that HA has moved. */

@@ -44,7 +44,7 @@ function splitAlarm(input: AlarmContext): Alarm {
   const isolated = expectedGuests(input, [...minority, ...missing]);
   // Without data from the quorate partition, the status of every guest is unknown.
   const guests = context.staleReason === null ? isolated : expectedGuests(input);
-  // Without current data, this is the cluster's only alarm, so it must not wait.
+  // The alarm is delayed only while the data is current. Otherwise it is the cluster's only alarm.
   const isJoining =
     context.staleReason === null && minority.length > 0 && minority.every((node) => isBooting(input, node));
   const common = {
@@ -79,7 +79,10 @@ function splitAlarm(input: AlarmContext): Alarm {
 /** How long a node that has just booted may respond without quorum before it has joined its cluster. */
 const joinMs = 30_000;
 
-/** Whether a node that responds without quorum may be shutting down or booting, because its outage is not new. */
+/**
+ * Whether a node that responds without quorum is probably booting or shutting down: it has announced a shutdown, or has
+ * been offline for a while.
+ */
 function isBooting({ source, entry, nowMs }: AlarmContext, node: string): boolean {
   const id = source.nodeId(entry.id, node);
   return source.nodeShutdown(id) !== undefined || nowMs - (source.outageOf(id)?.seenMs ?? nowMs) > joinMs;

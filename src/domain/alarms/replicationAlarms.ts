@@ -121,7 +121,10 @@ function alarmsByTarget<T extends Job>(
     });
 }
 
-/** Jobs fail while their target reboots, and Proxmox retries them only after several minutes. */
+/**
+ * Whether a target node is rebooting or has just returned. Jobs fail meanwhile, and Proxmox retries them only after
+ * several minutes.
+ */
 function isRecovering({ source, entry }: AlarmContext, target: string): boolean {
   const nodeId = source.nodeId(entry.id, target);
   return source.nodeShutdown(nodeId) !== undefined || source.returnOf(nodeId) !== undefined;

@@ -22,7 +22,10 @@ import { nodeAlarmMessages } from './nodeAlarmMessages.ts';
 
 /** How long HA may be on standby before a master takes over, as after it was armed or the master shut down. */
 const takeoverMs = 30_000;
-/** HA can report a failed node before the membership does, which looks like a rejoining node with a current LRM status. */
+/**
+ * The delay of the "rejoining" alarm. HA can report a failed node before the member list does, which briefly looks like
+ * a node that is rejoining.
+ */
 const membershipLagMs = 15_000;
 /** How long a node may stay online after its LRM has stopped for a shutdown. */
 const slowShutdownMs = 2 * 60_000;

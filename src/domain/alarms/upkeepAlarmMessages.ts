@@ -29,12 +29,12 @@ export const upkeepAlarmMessages = defineMessages('upkeepAlarm', {
   syncOverdue: 'A scheduled sync is overdue, but no error was reported.',
   schedulerNextStep:
     'Run "pvesr status" and "systemctl status pvescheduler" on the nodes that host these guests.',
-  replicationHanging: 'hanging',
+  replicationHanging: 'stalled',
   syncRunningSince:
     'A replication job has been running since {time} and is blocking the other jobs on its node.',
   replicationHangingNextStep:
     'Check the job log, the connection between the nodes, and "zpool status" on both nodes.',
-  replicationUnknown: 'has no known next sync',
+  replicationUnknown: 'has no sync scheduled',
   noNextSync:
     "Proxmox reports no next sync, and the job's schedule either cannot be interpreted or never triggers again.",
   noNextSyncNextStep: 'Check the schedule in Proxmox (Datacenter > Replication).',

@@ -30,7 +30,7 @@ export function selectedClusters(model: FleetModel, selected: string): readonly 
   return selected === allClusters ? clusters : clusters.filter(({ id }) => id === selected);
 }
 
-/** Pages name every cluster, so searching the list for each would take quadratic time. */
+/** An index of the clusters by name. Pages name every cluster, so searching the list would take quadratic time. */
 const clustersByName = new WeakMap<readonly ClusterEntry[], Map<string, ClusterEntry[]>>();
 
 function clustersNamed(model: FleetModel, name: string): readonly ClusterEntry[] {

@@ -16,7 +16,7 @@ export type FieldSelector = (record: FleetRecord) => unknown;
 export class RecordChangeDetector {
   readonly #model: FleetModel;
   readonly #fieldsOf: FieldSelector;
-  /** By cluster id and fleet id. */
+  /** The last seen version of each record, by cluster id and fleet id. */
   readonly #seen = new Map<string, Map<string, FleetRecord>>();
 
   constructor(model: FleetModel, fieldsOf: FieldSelector) {

@@ -12,7 +12,7 @@ interface Task {
 export interface TimeBudget {
   /** The long-term share of the time, from 0 to 1. */
   readonly timeFraction: number;
-  /** How much time may be used at once after a quiet period, in milliseconds. */
+  /** How much time may be used at once after an idle period, in milliseconds. */
   readonly burstMs: number;
 }
 
@@ -27,7 +27,7 @@ export class BackgroundQueue implements Disposable {
   #due: Task[] = [];
   #yieldTimer: Disposable | null = null;
   #budgetTimer: Disposable | null = null;
-  /** The time on the monotonic clock by which the budget will have paid for all tasks so far. */
+  /** When the time that tasks have used so far will have been replenished, on the monotonic clock. */
   #budgetUsedUntilMs = Number.NEGATIVE_INFINITY;
 
   constructor(clock: Clock, budget: TimeBudget | null = null) {

@@ -57,7 +57,10 @@ export class ClusterIndex {
   readonly guestCounts = { managed: 0, notManaged: 0, unknown: 0, templates: 0 };
   /** Increases whenever a record is added, removed or renamed, or its indexed fields change. */
   revision = 0;
-  /** The values of each `RevisionCache`. In a `WeakMap`, they would be traced while garbage collection blocks the thread. */
+  /**
+   * The values of each `RevisionCache`. They are stored here because a `WeakMap` would lengthen garbage collection
+   * pauses.
+   */
   readonly caches = new Map<object, { readonly revision: number; readonly values: Map<string, unknown> }>();
   readonly #fields = new Map<string, IndexedFields>();
   readonly #health = new Map<string, Health>();
@@ -66,7 +69,7 @@ export class ClusterIndex {
   readonly #guestGroups = new Map<GuestGroupKind, Map<string, Set<string>>>();
   /** One health object for all records in the same unremarkable state, by its explanation. */
   readonly #sharedHealth = new Map<string, Health>();
-  /** By node. */
+  /** Recently used field objects by node, which records with equal fields share. */
   readonly #recentFields = new Map<string | null, readonly IndexedFields[]>();
   readonly #rulesBySid = new Map<string, Set<string>>();
 
@@ -183,7 +186,10 @@ export class ClusterIndex {
     return groups;
   }
 
-  /** Searches a short list of recent values, which is faster than building a key. */
+  /**
+   * Returns a shared object with equal fields. It searches a short list of recent ones, which is faster than building a
+   * key.
+   */
   #sharedFields(fields: IndexedFields): IndexedFields {
     const recent = this.#recentFields.get(fields.node) ?? [];
     const known = recent.find((other) => haveSameFields(other, fields));

@@ -26,7 +26,7 @@ export class GuestTransitionTracker {
   /**
    * Records the current state of a guest. While its status is unknown, the previous one is kept.
    *
-   * @param previous how old the previous knowledge about the guest is.
+   * @param previous whether the previous observation of the guest is missing, stale or current.
    */
   observe(
     id: string,
@@ -67,7 +67,9 @@ const unlockedGraceMs = 20_000;
 /** A lock usually belongs to a running task, but a task that died leaves its lock behind. */
 const lockedGraceMs = 5 * 60_000;
 
-/** Whether a guest may be stopped or paused only in passing, as during a reboot, a migration, a clone or a rollback. */
+/**
+ * Whether a guest may be stopped or paused only temporarily, as during a reboot, a migration, a clone or a rollback.
+ */
 export function mayBeTransient(transition: GuestTransition | undefined, nowMs: number): boolean {
   if (transition?.sinceMs == null || transition.isPersistent) return false;
   const { sinceMs, isLocked, unlockedMs } = transition;

@@ -18,7 +18,7 @@ export const stableAfterMs = 30 * 60_000;
 
 /** The departures of a node, and its last return. */
 export interface TrackedDepartures extends NodeDepartures {
-  /** `null` while the node is away. */
+  /** When the node last rejoined; `null` while it is offline. */
   readonly returnedMs: number | null;
 }
 
@@ -32,7 +32,7 @@ export class NodeDepartureTracker {
     return nowMs - (known?.returnedMs ?? nowMs) < stableAfterMs ? known : undefined;
   }
 
-  /** @param hasLeft whether the node is away without a clean shutdown; `null` if that is unknown. */
+  /** @param hasLeft whether the node has left without a clean shutdown; `null` if that is unknown. */
   observe(id: string, hasLeft: boolean | null, nowMs: number): void {
     const known = this.#departures.get(id);
     if (hasLeft === null || hasLeft === (known?.returnedMs === null)) return;

@@ -7,7 +7,9 @@ import type { Notification } from './notificationTypes.ts';
 const readingTimeMs = 30_000;
 const pollMs = 1_000;
 
-/** The transitions that report a recovery, which has no end. */
+/**
+ * The transitions that report a recovery. Their notifications are dismissed after a delay, because no alarm ends them.
+ */
 export const recoveries: ReadonlySet<Notification['transition']> = new Set(['quorumRegained', 'nodeFenced']);
 
 /**

@@ -4,6 +4,8 @@ import { expectedGuests } from '../alarms/expectedGuests.ts';
 import type { FleetModel } from '../fleet/fleetModel.ts';
 import type { ClusterIndex } from '../model/clusterIndex.ts';
 
+/** Precomputes each cluster's list of guests that should be running. */
+
 const pauseMs = 20;
 
 /**

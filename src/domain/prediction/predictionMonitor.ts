@@ -25,8 +25,8 @@ const debounceMs = 2_000;
 const backoffFactor = 5;
 
 /**
- * In a fleet of at most this many clusters, the first simulations of a cluster wait for neither the backoff nor the time
- * budget until one has a result, because its inputs arrive one after another.
+ * In a fleet of at most this many clusters, the first simulations of each cluster skip the backoff and the time budget
+ * until one is conclusive. Several may be needed, because the inputs arrive one after another.
  */
 const smallFleetSize = 10;
 const startupSimulations = 4;
@@ -48,7 +48,10 @@ function isLoadingLargeCluster({ cluster, resources }: ClusterSnapshot): boolean
   return resources.length > largeClusterSize && (isLoading || cluster.configProgress !== undefined);
 }
 
-/** Whether Ceph is being loaded for the first time. The OSDs are read last. A part that could not be read is listed as a gap. */
+/**
+ * Whether Ceph is being loaded for the first time. The OSDs are read last. A part that could not be read is listed in
+ * `readErrors`.
+ */
 export function isLoadingCeph({ state, status, osds, gaps }: Ceph): boolean {
   if (status === null) return state === 'never' || state === 'pending';
   return state === 'read' && osds === null && gaps.length === 0;

@@ -13,7 +13,7 @@ import { stateView, worstState } from './states.ts';
 
 /** The states of a Ceph cluster. Each function returns `null` if its condition does not hold. */
 
-/** Stands for the storages that the credential cannot see. */
+/** A placeholder for the storages that the credential cannot see. */
 const hiddenStorage: CephStorage = {
   name: '',
   type: 'rbd',

@@ -19,8 +19,8 @@ export interface GuestContext {
 }
 
 /**
- * States of guests that are stopped although no user or task stopped them: after running (`wentOff`), or since their
- * node booted (`notStarted`).
+ * States of guests that are stopped although no user or task stopped them: after running (`stoppedUnexpectedly`), or
+ * since their node booted (`notStarted`).
  */
 export const unexpectedStopStates = {
   wentOff: stateView(

@@ -22,7 +22,10 @@ export interface ResourceContext {
   readonly inactiveStatus?: InactiveStatus | null;
   /** The predicted reason why no node can recover it while its node is offline; `null` or omitted if one can. */
   readonly noNodeReason?: string | null;
-  /** Whether its guest counted as down before. It then does until it runs, even while HA starts or moves it. */
+  /**
+   * Whether its guest already counted as down. If so, it counts as down until it runs, even while HA starts or moves
+   * it.
+   */
   readonly wasDown?: boolean;
 }
 

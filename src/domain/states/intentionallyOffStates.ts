@@ -2,7 +2,7 @@ import type { StateView } from '../../contract/stateView.ts';
 import { intentionallyOffMessages as messages } from './intentionallyOffMessages.ts';
 import { stateView } from './states.ts';
 
-/** Returns the state of a node or a storage that is off, as its mark allows. */
+/** Returns the state of a node or a storage that is off and marked as intentionally off. */
 export function intentionallyOffState(explanation: string): StateView {
   return stateView(messages.label, 'off', 'circle-slash', explanation);
 }

@@ -23,7 +23,7 @@ export type ShutdownMode = 'failover' | 'freeze';
 export interface NodeContext {
   /** Set while the node is offline as planned, after a clean shutdown or in maintenance mode. */
   readonly shutdown?: ShutdownMode | null;
-  /** Whether the node is offline as its mark allows, with no guest down. */
+  /** Whether the node is offline and marked as intentionally off, with no guest down. */
   readonly isIntentionallyOff?: boolean;
   /** The number of HA resources that the CRM still places on this node. */
   readonly resources: number;

@@ -94,7 +94,7 @@ export function groupState({ restricted }: HaGroup, isMigratedToRule: boolean): 
 }
 
 /**
- * Describes the constraint of a rule: "Keep separate", "Prefer pve1, then pve2", "Never on pve4".
+ * Describes the constraint of a rule: "Keep apart", "Prefer pve1, then pve2", "Never on pve4".
  *
  * @param nodesText replaces the list of nodes.
  */

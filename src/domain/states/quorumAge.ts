@@ -3,8 +3,8 @@ import { type ConnectionStatus, classifyAge, type DataAge, dataAge } from './fre
 
 /**
  * Classifies the age of the quorum status, which can be newer than the rest of the data because other lists may fail
- * independently. A loss of quorum takes the age of the most recently loaded section, because either may have reported
- * it. A healthy quorum takes the age of the section that reported it.
+ * independently. For a loss of quorum, it uses the newer of the cluster status and the HA status, because either can
+ * report it. For a healthy quorum, it uses the one that reported it.
  */
 export function quorumAge(cluster: Cluster, connection: ConnectionStatus, nowMs: number): DataAge {
   const { quorum, sections } = cluster;

@@ -95,7 +95,7 @@ export function worstState(first: StateView, ...others: readonly StateView[]): S
   );
 }
 
-/** The precision of an elapsed time: its largest unit (`age`) or its two largest units (`stopwatch`). */
+/** The precision of an elapsed time: its largest unit (`age`) or its two largest units (`duration`). */
 export type AgeFormat = 'age' | 'stopwatch';
 
 /** Returns the label of a state, split around its elapsed time. */

@@ -115,7 +115,8 @@ export class FleetStore {
   /**
    * Replaces all records. Records that are equal to the stored ones are not reported as changed.
    *
-   * @param unreadable the ids of records that could not be parsed. Their stored versions are kept and marked as outdated.
+   * @param unparsedIds the ids of records that could not be parsed. Their stored versions are kept and marked as
+   * outdated.
    */
   applySnapshot(snapshot: FleetSnapshot, nowMs: number, unparsedIds: readonly string[] = []): void {
     this.#reset(snapshot, nowMs);
@@ -130,10 +131,10 @@ export class FleetStore {
   }
 
   /**
-   * Starts a snapshot that arrives cluster by cluster. Clusters that it does not list are removed immediately. The others keep
-   * their records until their parts arrive.
+   * Starts a snapshot that arrives cluster by cluster. Clusters that it does not list are removed immediately. The
+   * others keep their records until their parts arrive.
    *
-   * @param unreadable the ids of clusters that could not be parsed. They still count as listed.
+   * @param unparsedIds the ids of clusters that could not be parsed. They still count as listed.
    */
   beginParts(begin: FleetBegin, nowMs: number, unparsedIds: readonly string[] = []): void {
     this.#reset(begin, nowMs);

@@ -94,7 +94,7 @@ function appliesToEndpoint(verb: ConnectionAction): boolean {
   return verb === 'disableVerify' || verb === 'reviewCertificate';
 }
 
-/** Describes an error in one paragraph: "prod-api: The server rejected the key. … Enter the current key." */
+/** Describes an error in one paragraph: "prod-api: The server rejected the key. … Enter a valid key." */
 export function formatFleetError(error: FleetError, context: ErrorContext): string {
   const { source, summary, cause, nextStep } = explainFleetError(error, context);
   return [`${source}: ${summary}`, cause, nextStep].filter((part) => part !== null).join(' ');

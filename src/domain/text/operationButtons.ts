@@ -3,6 +3,8 @@ import type { ActionButton } from '../../contract/panels.ts';
 import { operationLabelMessages } from './operationLabelMessages.ts';
 import { operationLabels } from './operationLabels.ts';
 
+/** Creates the buttons that run operations from pages and alarms. */
+
 const immediateOperations: readonly OperationName[] = ['start', 'resume', 'wake_node', 'arm_ha'];
 
 /**

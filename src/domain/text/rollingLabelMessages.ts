@@ -8,7 +8,7 @@ export const rollingLabelMessages = defineMessages('rollingLabel', {
   readyWithDowntime: 'Ready to start. {count} {count:guest|guests} will have downtime.',
   cannotStart: 'The run cannot start.',
   changesNotReverted: 'Changes not reverted',
-  noLeftovers: 'The run left no flags set and no guests moved or stopped.',
+  noLeftovers: 'All flags have been cleared, and no guests were left moved or stopped.',
 
   check: 'Check cluster health',
   drain: 'Migrate guests',
@@ -20,7 +20,7 @@ export const rollingLabelMessages = defineMessages('rollingLabel', {
   recover: 'Wait for recovery',
   clearNoout: 'Clear Ceph noout',
   leaveMaintenance: 'Leave HA maintenance mode',
-  returnGuests: 'Return guests',
+  returnGuests: 'Bring guests back',
   unknownStep: 'Unknown step',
   manualStep: '{step} (manual)',
 
@@ -37,7 +37,7 @@ export const rollingLabelMessages = defineMessages('rollingLabel', {
   done: 'Done',
   skipped: 'Skipped',
 
-  guestLeaving: 'Leaving',
+  guestLeaving: 'Evacuating',
   guestAway: 'Moved or shut down',
   guestReturning: 'Returning',
   guestReturned: 'Returned',
@@ -50,9 +50,9 @@ export const rollingLabelMessages = defineMessages('rollingLabel', {
   restartDowntime: 'Restarts twice',
   rebootDowntime: 'Down during the reboot',
 
-  holds: 'Holds',
+  holds: 'Maintained',
   lost: 'Lost',
-  quorumHolds: 'Holds ({votes} {votes:vote|votes}, {needed} needed)',
+  quorumHolds: 'Maintained ({votes} {votes:vote|votes}, {needed} needed)',
   quorumLost: 'Lost ({votes} {votes:vote|votes}, {needed} needed)',
   notUsed: 'Not used',
   blocked: 'I/O blocked',

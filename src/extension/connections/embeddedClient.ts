@@ -10,6 +10,8 @@ import type {
 import type { EmbeddedAggregator } from '../aggregatorHost.ts';
 import { extensionMessages } from '../extensionMessages.ts';
 
+/** Runs an embedded aggregator on demand and forwards HTTP requests to it. */
+
 interface RunningAggregator {
   readonly server: EmbeddedAggregator;
   readonly client: HttpClient;

@@ -15,6 +15,8 @@ import { tlsPromptMessages } from './tlsPromptMessages.ts';
 import { confirmAuthority, confirmFingerprints } from './trustCertificate.ts';
 import { type PickItem, type StepPosition, showPickStep } from './wizardSteps.ts';
 
+/** The connection wizard step that discovers the other nodes of a cluster and trusts their certificates. */
+
 type Choice = 'authority' | 'eachNode' | 'typed';
 
 /**

@@ -12,7 +12,7 @@ import { consoleTabMessages } from './consoleTabMessages.ts';
 const keepAliveIntervalMs = 30_000;
 
 export interface TerminalOptions {
-  /** Typed without a line break at the first root prompt, which follows the user's login. */
+  /** A command to type, but not run, at the first root prompt after the user has logged in. */
   readonly preparedCommand?: string;
   readonly preserveFocus?: boolean;
 }
@@ -43,7 +43,7 @@ export class TerminalConsole implements vscode.Pseudoterminal {
   #state: 'open' | 'opening' | 'ended' | 'closed' = 'open';
   #keepAliveTimer: Disposable | null = null;
   #preparedCommand: string | undefined;
-  /** The end of the output, while a command waits for the prompt. */
+  /** The tail of the output, which is searched for a shell prompt while the prepared command is pending. */
   #recentOutput = '';
 
   readonly onDidWrite = this.#writeEmitter.event;

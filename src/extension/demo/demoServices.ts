@@ -16,7 +16,7 @@ export interface DemoServices {
   stop(): Promise<void>;
 }
 
-/** Two users, so that requesting, rejecting, approving and executing can all be tried. */
+/** The demo has two users, so that requesting, rejecting, approving and executing can all be tried. */
 const demoActors = ['mira', 'tom'] as const;
 
 const simulatorReadySchema = z.object({

@@ -10,8 +10,8 @@ export interface IntentDocument {
   readonly draft?: DraftOptions;
 }
 
-/** What a guided flow adds to its document. */
+/** Additional options of a document that a guided flow created. */
 export interface DraftOptions extends Required<Pick<IntentSessionOptions, 'addSecrets'>> {
-  /** Further buttons for the plan page. */
+  /** Additional buttons for the plan page. */
   readonly actions: readonly PlanAction[];
 }

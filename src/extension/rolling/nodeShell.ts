@@ -8,7 +8,8 @@ import { openConsole } from '../consoles/openConsole.ts';
 import { rollingCommandMessages as messages } from './rollingCommandMessages.ts';
 
 /**
- * Opens a terminal with a command for a node, typed but not run. The user logs in, so no login is stored.
+ * Opens a terminal with a command for a node, typed but not run. The user logs in manually, so no credentials are
+ * stored.
  *
  * @param preserveFocus keeps a terminal that the user did not ask for from receiving an Enter meant for something else.
  */

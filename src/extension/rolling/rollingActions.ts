@@ -14,6 +14,8 @@ import { showModal } from '../dialogs.ts';
 import { openNodeShell } from './nodeShell.ts';
 import { rollingCommandMessages as messages } from './rollingCommandMessages.ts';
 
+/** Confirmation dialogs for starting, canceling and skipping steps of a rolling update. */
+
 const maxListedNames = 20;
 
 /** Creates the dialogs and terminals behind the pages of a rolling update. */

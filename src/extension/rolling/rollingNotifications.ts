@@ -35,7 +35,7 @@ export async function announceRollingEvent(
     .find(({ connection, record }) => connection.id === connectionId && record.key === run.cluster);
   if (step !== null && entry !== undefined && isStartedHere) {
     const via = entry.connection.kind === 'demo' ? 'console' : 'ssh';
-    // The page shows the reason if the user tries again there.
+    // A failure is only logged. The page shows the error if the user retries from there.
     void openNodeShell(
       context,
       { clusterId: entry.id, node: step.node, command: step.command, via },

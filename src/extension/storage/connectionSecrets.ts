@@ -21,7 +21,7 @@ export class ConnectionSecrets {
   readonly #writeGuard: SecretWriteGuard | null;
 
   /**
-   * @param known receives every secret that is read or stored, so that the log can redact it.
+   * @param knownSecrets receives every secret that is read or stored, so that the log can redact it.
    * @param writeGuard guards against windows overwriting each other's secrets. `null` if VS Code prevents that itself.
    */
   constructor(

@@ -3,11 +3,11 @@ import { groupByBucket, type OsdTally, selectedOsds } from './survivingCopies.ts
 
 /**
  * Estimates how likely a placement group is to lose its copies. CRUSH places each group pseudo-randomly and independently
- * of the others. A set of buckets is taken to be chosen in proportion to the product of their OSD counts, which is exact
- * for buckets of one size.
+ * of the others. A set of buckets is assumed to be chosen in proportion to the product of their OSD counts, which is
+ * exact for buckets of equal size.
  */
 
-/** The weight of each number of surviving copies, which is the index. */
+/** Probability weights, indexed by the number of surviving copies. */
 type Distribution = readonly number[];
 
 /** Returns the chance that one placement group keeps fewer than `needed` of its `size` copies. */
@@ -29,7 +29,10 @@ export function chanceOfTooFewCopies(
   return sum(surviving.slice(0, needed)) / sum(surviving);
 }
 
-/** Returns the chances for up to `maxCopies` copies that these steps place. All counts of the steps are absolute. */
+/**
+ * Returns the distribution of survivors among the copies (at most `maxCopies`) that these steps place. The step counts
+ * must be absolute.
+ */
 function survivorsOf(
   [step, ...remainingSteps]: CrushSelection['steps'],
   maxCopies: number,
@@ -42,7 +45,8 @@ function survivorsOf(
   const perBucket = remainingSteps.reduce((product, { count }) => product * Math.max(1, count), 1);
   const copies = Math.min(maxCopies, perBucket * Math.max(0, Math.min(step.count, buckets.length)));
   const rest = copies % perBucket;
-  // By the number of buckets chosen so far. The second list also has the bucket that gets the remaining copies.
+  // Both lists are indexed by the number of full buckets chosen so far. The second also includes the bucket that gets
+  // the remaining copies.
   let [fullBucketsOnly, withPartialBucket]: [Distribution[], Distribution[]] = [[[1]], []];
   const fullBucketCount = (copies - rest) / perBucket;
   for (const members of buckets) {

@@ -34,7 +34,7 @@ const harmlessCodes: ReadonlySet<string> = new Set([
 
 const harmlessFlags: ReadonlySet<string> = new Set(['noout', 'noscrub', 'nodeep-scrub', 'notieragent']);
 
-/** Missing daemons and copies. Ceph has one `OSD_…_DOWN` code for each bucket type. */
+/** Checks that report missing daemons or copies. Ceph has one `OSD_…_DOWN` code for each bucket type. */
 const redundancyPattern = /^(OSD_(\w+_)?DOWN|MON_DOWN|PG_DEGRADED)$/;
 
 /** Causes and symptoms of blocked I/O. */

@@ -14,10 +14,12 @@ import {
 import { countPgs } from './pgStates.ts';
 import { concernsPool, type HostLossPredicate, PoolIo } from './poolIo.ts';
 
+/** Predicts whether I/O on Ceph storages continues when nodes fail. */
+
 /** The checks that Ceph raises while a CephFS has a rank without a metadata server. */
 const filesystemDownChecks: ReadonlySet<string> = new Set(['MDS_ALL_DOWN', 'FS_WITH_FAILED_MDS']);
 
-/** Stands for the pools of a storage while the list of pools is missing. */
+/** A placeholder for a storage's pools while the pool list is unavailable. */
 const anyPool: CephPool = {
   name: '?',
   type: 'unknown',
@@ -38,7 +40,7 @@ export function cephIoOf(ceph: Ceph): CephIo {
   return model;
 }
 
-/** Judges whether the storages of a Ceph cluster serve I/O, now and without a set of nodes. */
+/** Determines whether the storages of a Ceph cluster serve I/O, now and without a set of nodes. */
 export class CephIo {
   readonly #ceph: Ceph;
   readonly #pools: PoolIo | null;
@@ -109,7 +111,7 @@ export class CephIo {
     return result;
   }
 
-  /** Returns whether Ceph has a problem now, or cannot spare one of these nodes. */
+  /** Returns whether Ceph has a problem now, or cannot tolerate losing one of these nodes. */
   putsGuestsAtRisk(nodes: Iterable<string>): boolean {
     const { status, storages } = this.#ceph;
     if (status === null || !storages.some(({ holdsDisks, isExternal }) => holdsDisks && isExternal !== true))

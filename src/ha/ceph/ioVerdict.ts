@@ -3,7 +3,9 @@ import { cephMessages } from './cephMessages.ts';
 
 /** The result of predicting whether I/O on a Ceph storage continues, and helpers to build it. */
 
-/** Whether I/O continues. `why` explains any other result. With `continues`, it is a caveat or `null`. */
+/**
+ * Whether I/O continues. `why` explains a result other than `continues`. For `continues`, it is an optional caveat.
+ */
 export interface IoVerdict {
   readonly io: CephPrediction['io'];
   readonly why: string | null;
@@ -24,7 +26,7 @@ const negligibleChance = 0.001;
  * Returns the verdict for a pool that blocks if any of its placement groups is affected.
  *
  * @param chance the chance that one group is affected.
- * @param certain the reason if the block is certain.
+ * @param certainBlockReason the reason if the block is certain.
  */
 export function verdictForBlockChance(
   chance: number,

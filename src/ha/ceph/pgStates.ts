@@ -15,7 +15,7 @@ export interface PgCounts {
   readonly recovering: number;
   /** The recovering groups that have fewer OSDs than the pool's size. */
   readonly undersizedRecovering: number;
-  /** Groups that are stored on other OSDs than CRUSH selects. */
+  /** Groups that are stored on OSDs other than those that CRUSH selects. */
   readonly remapped: number;
 }
 

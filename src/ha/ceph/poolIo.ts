@@ -23,7 +23,7 @@ export type HostLossPredicate = (node: string | null) => boolean;
 const noHostLost: HostLossPredicate = () => false;
 
 /**
- * Judges the I/O of the pools of one Ceph cluster, now and without some nodes. Ceph's overall health is ignored,
+ * Evaluates the I/O of the pools of one Ceph cluster, now and without some nodes. Ceph's overall health is ignored,
  * because it can be just `HEALTH_WARN` even when all I/O hangs.
  */
 export class PoolIo {
@@ -106,7 +106,7 @@ export class PoolIo {
   }
 
   /**
-   * Judges a pool that needs every remaining copy. Unfinished recovery means that one of them is incomplete.
+   * Evaluates a pool that needs every remaining copy. Unfinished recovery means that one of them is incomplete.
    *
    * @param chanceIfUndersized returns the chance that a group that lacks a copy will have too few.
    */

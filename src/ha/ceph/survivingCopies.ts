@@ -1,8 +1,8 @@
 import type { CephOsdGroup, CrushSelection } from '../../contract/model/ceph.ts';
 
 /**
- * Counts the copies that the unluckiest placement group of a pool keeps. Proxmox does not report where each group is
- * stored, so every placement that the CRUSH rule allows is considered. A guest's disk is spread over all groups.
+ * Counts the copies that a placement group of a pool keeps in the worst case. Proxmox does not report where each group
+ * is stored, so every placement that the CRUSH rule allows is considered. A guest's disk is spread over all groups.
  */
 
 /** The OSDs of one group that hold data, split into those that serve I/O and those that do not. */
@@ -17,7 +17,7 @@ export function isUsedByRule(rule: readonly CrushSelection[], group: OsdTally['g
   return rule.some((selection) => isSelected(selection, group));
 }
 
-/** Returns whether some OSDs hold data of a pool whatever its rule is, because no rule for several hosts can avoid them. */
+/** Returns whether some OSDs hold data of every pool, because any rule that spans several hosts must select them. */
 export function isUsedByAnyRule(subset: readonly CephOsdGroup[], all: readonly CephOsdGroup[]): boolean {
   const scopeOf = ({ buckets, deviceClass }: CephOsdGroup): string =>
     JSON.stringify([deviceClass, buckets.filter(({ type }) => type !== 'host')]);
@@ -61,7 +61,7 @@ export function survivingCopies(
   return surviving;
 }
 
-/** Returns for each copy whether it is alive, in the order that is worst if the list is cut short. */
+/** Returns for each copy whether it is alive, sorted worst first because the caller may truncate the list. */
 function worstPlacement(
   [step, ...remainingSteps]: CrushSelection['steps'],
   size: number,

@@ -8,6 +8,8 @@ import { formatNames, sanitizeName } from './formatNames.ts';
 import type { ResourceActivity } from './resourceActivity.ts';
 import { type RuleAnalysis, ruleLabel } from './ruleAnalysis.ts';
 
+/** Checks that running HA resources satisfy their resource affinity rules. */
+
 const maxListedNodes = 4;
 
 /** Finds resources that violate a resource affinity rule: together when they must be apart, or the reverse. */

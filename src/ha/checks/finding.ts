@@ -46,7 +46,7 @@ export interface Finding {
   /** Stable for as long as the problem lasts. */
   readonly id: string;
   readonly code: FindingCode;
-  /** The values in the title. */
+  /** The parameters of the title message. */
   readonly params: MessageParams;
   readonly severity: FindingSeverity;
   readonly title: string;

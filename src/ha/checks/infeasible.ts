@@ -7,6 +7,8 @@ import { type Finding, subjectsOf, titleFields } from './finding.ts';
 import { formatNames, sanitizeName } from './formatNames.ts';
 import { type RuleAnalysis, ruleSubject } from './ruleAnalysis.ts';
 
+/** Reports HA rules that cannot be satisfied. */
+
 interface ConflictTexts {
   readonly title: { message(params: { rules: string; sids: string; count: number }): Message };
   readonly reason: () => string;

@@ -6,7 +6,7 @@ import { notCheckedMessages } from './notCheckedMessages.ts';
 
 /** Explains why HA checks could not run. */
 
-/** Further reasons are only counted. */
+/** The maximum number of reasons to list. The rest are summarized as a count. */
 const maxListedReasons = 5;
 
 /** Explanations of why no check can run on a cluster. */

@@ -51,7 +51,7 @@ export function analyzeRules(snapshot: ClusterSnapshot): RuleAnalysis {
   );
   return {
     activeRules,
-    // An additional rule could add nodes and so pass this check. It cannot resolve the other conflicts.
+    // A rule that is not understood could add nodes and so resolve `apartOnTooFewNodes`, but no other conflict.
     conflicts: conflicts.filter(
       ({ check, resources }) =>
         check !== 'apartOnTooFewNodes' || !resources.some((sid) => unpredictable.has(sid)),

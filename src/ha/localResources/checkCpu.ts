@@ -62,12 +62,12 @@ function checkRequiredFeatures(
   to: NodeCpu | null,
   params: { readonly type: string; readonly node: string },
 ): PlacementFinding[] {
-  // Every server of the last 15 years supports the second level, which is the default for new VMs.
+  // Every server of the last 15 years supports x86-64-v2, which is the default for new VMs.
   if (to?.features == null)
     return params.type.startsWith('x86-64-v2')
       ? []
       : [finding('unknown', 'cpu', messages.cpuMissing(params))];
-  // The guest runs on its own node, so a feature that this node does not report either cannot be required.
+  // The guest already runs on the source node, so ignore features that the source does not report either.
   const unreported = from === null ? [] : missingFeatures(from, required);
   const unsupported = missingFeatures(to, required).filter((feature) => !unreported.includes(feature));
   if (unsupported.length === 0) return [];

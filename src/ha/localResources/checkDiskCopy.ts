@@ -39,7 +39,7 @@ function checkStorageType(storage: GuestStorage, query: PlacementQuery): Placeme
   const { mode, guest, target } = query;
   const { name } = storage;
   const type = storageOf(target, name)?.type;
-  // The storage check reports a storage that the target lacks.
+  // If the target lacks the storage, `checkStorages` reports that.
   if (type === undefined) return null;
   if (type === null) return finding('unknown', 'diskCopy', messages.storageTypeMissing({ storage: name }));
   if (!migratableTypes.has(type))
@@ -50,7 +50,7 @@ function checkStorageType(storage: GuestStorage, query: PlacementQuery): Placeme
   const level = guest.needs.storages?.some(({ shared, use }) => shared !== false && use === 'disk')
     ? 'unknown'
     : 'blocker';
-  // A running VM can take its snapshots along only through a replication job.
+  // A running VM with snapshots can be migrated only if its disks are replicated to the target.
   if (isVm && mode === 'migrate') {
     const params = { storages: name, node: target.name };
     const isReplicable = snapshotMigratableTypes.has(type) && storage.skipsReplication !== true;

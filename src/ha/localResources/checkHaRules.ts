@@ -18,7 +18,7 @@ export function checkHaRules({
   const priority = priorities.get(node);
   if (priority === undefined) return [finding('blocker', 'haRule', messages.nodeNotAllowed({ node, rule }))];
   if (!hasFailback || source === null) return [];
-  // A guest returns to its own node, unless that node is in maintenance.
+  // HA would move the guest back to its current node or, if that is in maintenance, to any preferred node.
   const preferredNode = (source.isInMaintenance === true ? nodes : [source]).find(
     ({ name, isOnline, isInMaintenance }) =>
       isOnline !== false && isInMaintenance !== true && (priorities.get(name) ?? priority) > priority,

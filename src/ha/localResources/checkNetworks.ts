@@ -8,8 +8,8 @@ import {
 } from './placementQuery.ts';
 
 /**
- * Checks that the target has the guest's bridges and SDN vnets. Proxmox does not: it stops a container, moves it and
- * then fails to start it.
+ * Checks that the target has the guest's bridges and SDN vnets. Proxmox does not check this: it stops a container,
+ * moves it and then fails to start it.
  */
 export function checkNetworks(query: PlacementQuery): PlacementFinding[] {
   const { mode, guest, target } = query;

@@ -10,6 +10,8 @@ import { checkStorages } from './checkStorages.ts';
 import { localResourceMessages as messages } from './localResourceMessages.ts';
 import { finding, type PlacementFinding, type PlacementQuery } from './placementQuery.ts';
 
+/** The entry point of the placement check, which combines the individual checks in this folder. */
+
 const checks: readonly ((query: PlacementQuery) => PlacementFinding[])[] = [
   checkReplicas,
   checkStorages,
@@ -23,7 +25,7 @@ const checks: readonly ((query: PlacementQuery) => PlacementFinding[])[] = [
 
 /**
  * Checks whether a guest can run on, or move to, a node. What If, maintenance readiness, migrations, drains and plans
- * all ask this function, and differ only in where their data comes from. No findings means yes.
+ * all call this function with data from different sources. An empty result means that the placement is possible.
  */
 export function checkPlacement(query: PlacementQuery): PlacementFinding[] {
   const { guest, target } = query;
@@ -62,7 +64,7 @@ export function toVerdict(findings: readonly PlacementFinding[]): PlacementVerdi
   };
 }
 
-/** Further findings are only counted. */
+/** The maximum number of findings to list. The rest are summarized as a count. */
 const maxListedFindings = 2;
 
 /** Joins the first findings into one text. */

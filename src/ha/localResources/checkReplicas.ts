@@ -9,8 +9,8 @@ import { finding, type PlacementFinding, type PlacementQuery } from './placement
 const replicableTypes: ReadonlySet<string> = new Set(['zfspool', 'btrfs']);
 
 /**
- * Checks that a guest whose node has failed finds a completed copy of every local disk on the target, and states how
- * much data it loses.
+ * For a recovery after a node failure, checks that the target has a complete replica of every local disk, and reports
+ * the expected data loss.
  */
 export function checkReplicas(query: PlacementQuery): PlacementFinding[] {
   if (query.mode !== 'recover') return [];

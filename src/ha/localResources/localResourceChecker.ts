@@ -62,7 +62,7 @@ export class LocalResourceChecker {
   /**
    * Checks whether HA could migrate a running guest to a node: a VM live, a container with a restart.
    *
-   * @param reserved what earlier migrations occupy. This one is added to it unless it is blocked.
+   * @param reserved the memory and space reserved by earlier migrations. This one is added unless it is blocked.
    */
   move(sid: string, node: string, reserved?: Reservations): PlacementVerdict {
     const query = this.#query('migrate', sid, node);

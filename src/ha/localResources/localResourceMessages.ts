@@ -82,7 +82,7 @@ export const localResourceMessages = defineMessages('haLocalResource', {
   exceedsNodeMemory: 'It needs {memory} of memory, but {node} has only {available}.',
   memoryShort: '{node} may need {size} more memory to run this guest.',
 
-  keptApart: '{node} hosts {sids}, which an HA rule requires to be kept apart from this guest.',
+  keptApart: 'An HA rule keeps this guest apart from {sids} on {node}.',
   nodeNotAllowed: '{node} is not allowed by {rule}, so HA would move the guest back.',
   lowerPriority: '{node} has a lower priority than {preferred} in {rule}, so HA would move the guest back.',
 });

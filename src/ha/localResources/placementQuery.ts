@@ -44,7 +44,7 @@ export interface PlacementNode extends Partial<NodeCapabilities> {
   /** The number of logical CPUs. */
   readonly cpuCount?: number | null;
   readonly maxMemoryBytes?: number | null;
-  /** Includes the part of the ZFS cache that gives way to guests. */
+  /** Includes the part of the ZFS cache that can be reclaimed for guests. */
   readonly freeMemoryBytes?: number | null;
 }
 
@@ -60,7 +60,7 @@ export interface HaConstraints {
   readonly apart: ReadonlyMap<string, string>;
 }
 
-/** The question whether a guest can run on, or move to, a node. */
+/** The input for checking whether a guest can run on, or move to, a node. */
 export interface PlacementQuery {
   readonly mode: PlacementMode;
   readonly guest: PlacedGuest;
@@ -72,7 +72,7 @@ export interface PlacementQuery {
   readonly ha?: HaConstraints | null;
   /** The memory and space that earlier steps of the same plan will occupy. */
   readonly reserved?: Reservations;
-  /** The time at which the source node stops, for the age of a replica. */
+  /** The time at which the source node fails, which is used to calculate a replica's age. */
   readonly failedAtMs?: number | null;
 }
 

@@ -2,7 +2,7 @@ import type { NodeStorage } from '../../contract/model/guestLocalResources.ts';
 
 type StorageName = Pick<NodeStorage, 'name' | 'shared'>;
 
-/** The memory and storage space that the steps of one plan will occupy, so that guests also fit together. */
+/** The memory and storage space that the steps of one plan will occupy, so that their combined size is checked. */
 export class Reservations {
   readonly #memory = new Map<string, number>();
   readonly #space = new Map<string, number>();

@@ -99,7 +99,7 @@ export class Round {
    * Changes a service's state. Only its node, failed nodes and maintenance node are kept. The parameters are applied,
    * the usage is updated, and a new uid invalidates older results.
    *
-   * @throws RoundFailure if the service is already in that state.
+   * @throws RoundError if the service is already in that state.
    */
   changeState(sid: string, state: ServiceState, parameters: ChangeParameters = {}): void {
     const before = this.records[sid];

@@ -16,7 +16,7 @@ export interface ClusterSnapshot {
   readonly rules: readonly HaRule[];
   readonly resources: readonly HaResource[];
   readonly guests: readonly Guest[];
-  /** Without these, free space is not checked. */
+  /** If omitted, free space is not checked. */
   readonly storages?: readonly ClusterStorage[];
 }
 

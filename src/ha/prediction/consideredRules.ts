@@ -15,7 +15,7 @@ export interface ConsideredSource {
   readonly entry: ConsideredRule;
   readonly rule: HaRule | null;
   readonly group: HaGroup | null;
-  /** The listed resources through which it applies: the resource itself, or one that is kept together with it. */
+  /** The members that make the rule or group apply: the resource itself, or resources kept together with it. */
   readonly via: readonly string[];
 }
 

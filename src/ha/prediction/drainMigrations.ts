@@ -10,7 +10,7 @@ import { predictMigration } from './predictMigration.ts';
 import { readinessMessages } from './readinessMessages.ts';
 import type { SimulatedRound } from './simulatedRound.ts';
 
-/** Predicts the migrations that HA starts for a node in maintenance, which share the space on their targets. */
+/** Predicts the migrations that HA starts for a node in maintenance, including their combined use of each target. */
 export class DrainMigrations {
   /** One sentence for each live migration that can crash its guest. */
   readonly risks: string[] = [];
@@ -30,8 +30,8 @@ export class DrainMigrations {
   }
 
   /**
-   * Predicts the migration to the node that HA selects. HA never tries another node, so a blocked outcome names those
-   * to which the user can migrate the guest.
+   * Predicts the migration to the node that HA selects. HA never tries another node, so a blocked outcome lists the
+   * nodes to which the user can migrate the guest manually.
    */
   predict(
     outcome: ResourceOutcome,
@@ -100,7 +100,7 @@ export class DrainMigrations {
     return checkHaRules({ ha, source, target: { name: node }, nodes: this.#nodes }).length === 0;
   }
 
-  /** Returns the node of a guest, or `null` if it is stopped or already on the node `except`. */
+  /** Returns the node of a guest, or `null` if it is stopped or already on `excludedNode`. */
   #runningOn(sid: string, except?: string): string | null {
     const guest = this.#checker.guestOf(sid);
     return guest === undefined || guest.status === 'stopped' || guest.node === except ? null : guest.node;

@@ -10,7 +10,7 @@ export const explanationMessages = defineMessages('haExplanation', {
     'The placement of {sid} cannot be explained because a rule or group could not be interpreted.',
   stateMissing: 'The placement of {sid} cannot be explained because its state or node was not reported.',
   requestStateMissing: 'The requested state of {sid} was not reported.',
-  bestNodeUnknown: 'The best node among {nodes} cannot be determined.',
+  bestNodeUnknown: 'Cannot determine which of {nodes} HA would select.',
   basedOnPartialData: 'Based on incomplete data: {explanation}',
 
   migrating: '{sid} is being migrated from {node} to {target}.',

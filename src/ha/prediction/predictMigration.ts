@@ -7,7 +7,7 @@ import { predictionMessages } from './predictionMessages.ts';
  * Predicts the outcome when HA migrates a running resource. If local disks or devices block the migration, HA keeps
  * retrying and the resource stays on its node.
  *
- * @param blocked the outcome to report for a resource that cannot move.
+ * @param blockedOutcome the outcome to report for a resource that cannot move.
  */
 export function predictMigration(
   outcome: ResourceOutcome,

@@ -36,7 +36,7 @@ function predictStart(
   let previous: { readonly node: string; readonly reason: string } | null = null;
   for (;;) {
     const { isPossible, reason: verdictReason, notes } = localResources.start(sid, to);
-    // The same reason for two nodes is given only once.
+    // If both nodes fail for the same reason, the reason is shown only once.
     const previousFailure: string =
       previous === null
         ? ''

@@ -33,7 +33,7 @@ export function loadMetrics({ nodes, guests }: ClusterSnapshot): LoadMetrics {
   };
 }
 
-/** Returns the reasons why the predicted load comparison may differ from HA's. It is exact if there are none. */
+/** Returns the reasons why the predicted load comparison may differ from HA's. The list is empty if it is exact. */
 export function loadCaveats(snapshot: ClusterSnapshot): string[] {
   const { scheduler } = snapshot.cluster.master;
   if (snapshot.resources.length === 0) return [];

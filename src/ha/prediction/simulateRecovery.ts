@@ -26,7 +26,7 @@ export interface RecoveryPlacement {
  * nodes.
  *
  * @param services the reported services of the cluster.
- * @param lost names of the nodes that fail.
+ * @param failedNodes names of the nodes that fail.
  */
 export function simulateRecovery(
   reported: ClusterSnapshot,

@@ -22,7 +22,7 @@ export class SimulatedRound {
   readonly configs: Readonly<Record<string, ServiceConfig>>;
   readonly rules: CompiledRules;
   readonly usage: UsageModel;
-  /** Services that may move. This excludes the majority, which run on an available node and have no rules. */
+  /** Services that may move. Most services run on an available node and have no rules, so they are excluded. */
   readonly movable: readonly string[];
   readonly reported: ReportedServices;
   readonly #records: Record<string, ServiceRecord>;

@@ -9,7 +9,7 @@ import type { ClusterSnapshot } from './clusterSnapshot.ts';
 import { sidOf } from './guestIds.ts';
 import { storageOutageMessages } from './storageOutageMessages.ts';
 
-/** Predicts what stopping nodes does to Ceph, and through it to guests. HA itself does not look at storage. */
+/** Predicts how stopping nodes affects Ceph and the guests that use it. HA itself does not check storage. */
 
 /** The effect of stopping a set of nodes on Ceph storages. */
 export interface StorageOutage {
@@ -26,8 +26,8 @@ type Snapshot = Pick<ClusterSnapshot, 'cluster' | 'nodes' | 'guests'>;
 
 /**
  * Prepares a snapshot once, and returns a function that predicts the outage for any set of nodes. Nodes that are
- * offline count as stopped, because Ceph takes about 20 seconds to notice them. `migrated` has the IDs of the guests
- * that leave those nodes beforehand, and that therefore freeze like any other.
+ * offline count as stopped, because Ceph takes about 20 seconds to notice them. `migratedSids` lists the guests
+ * that leave those nodes first. They keep running, so they can freeze too.
  */
 export function createOutagePredictor({
   cluster: { ceph },
@@ -110,7 +110,7 @@ export function applyOutage(
     : { ...outcome, fate: 'unknown', why: storageOutageMessages.storageUncertain(params) };
 }
 
-/** Names the guests that will freeze. Returns no sentence if there are none. */
+/** Returns a sentence that lists the guests that will freeze, or an empty array if there are none. */
 export function describeFrozen(
   frozen: readonly FrozenGuest[],
   format: (params: { count: number; guests: string }) => string = storageOutageMessages.guestsFreeze,
@@ -120,7 +120,7 @@ export function describeFrozen(
   return [format({ count: frozen.length, guests })];
 }
 
-/** What speaks against powering off a node, as sentences. */
+/** The reasons not to power off a node, as complete sentences. */
 export interface PowerOffConcerns {
   readonly blockers: readonly string[];
   readonly uncertainties: readonly string[];
@@ -153,7 +153,7 @@ export function powerOffConcerns(
 /**
  * Returns every concern and caveat about Ceph for powering off a node, most severe first.
  *
- * @param migrated the IDs of the guests that leave the node first.
+ * @param migratedSids the IDs of the guests that leave the node first.
  */
 export function powerOffWarnings(snapshot: Snapshot, node: string, migrated?: ReadonlySet<string>): string[] {
   const outage = createOutagePredictor(snapshot)([node], migrated);

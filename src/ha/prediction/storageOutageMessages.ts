@@ -1,6 +1,6 @@
 import { defineMessages } from '../../base/messageCatalog.ts';
 
-/** The effects of a storage outage on guests. They are separate from Ceph's reasons, which load at activation. */
+/** Texts on how a storage outage affects guests. Unlike `cephMessages`, they are not loaded at activation. */
 export const storageOutageMessages = defineMessages('storageOutage', {
   storageBlocks: 'It cannot start because I/O on storage {storage} will block. {reason}',
   storageUncertain: 'It is unknown whether storage {storage} will accept I/O. {reason}',

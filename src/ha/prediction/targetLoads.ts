@@ -60,7 +60,7 @@ export function predictTargetLoads(
         cpuBefore: cpuRatio,
         cpuAfter: finiteOrNull((cpuRatio ?? Number.NaN) + added.cores / (maxCpu ?? Number.NaN)),
       };
-      // A node that is already overcommitted stays so, whatever else arrives.
+      // A known memory shortage is still reported, because additional guests can only make it worse.
       return hasUnknownTargets && !isShortOfMemory(target)
         ? { ...target, arriving: null, afterBytes: null, cpuAfter: null }
         : target;

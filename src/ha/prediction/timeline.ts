@@ -14,7 +14,7 @@ export interface TimelineInput {
   /** Names of the nodes that self-fence without quorum. */
   readonly resets: readonly string[];
   readonly isDisarmed: boolean;
-  /** What happens to storage as soon as the nodes fail, as sentences. */
+  /** The immediate effects of the failure on storage, as complete sentences. */
   readonly storageEvents: readonly string[];
   readonly outcomes: readonly ResourceOutcome[];
 }

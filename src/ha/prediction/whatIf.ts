@@ -26,7 +26,7 @@ import { outcomeWithoutQuorum, quorumLoss } from './withoutQuorum.ts';
  * Predicts the effect of node failures: whether the cluster keeps quorum, where HA recovers each resource, and which
  * guests stay down. Missing data is reported, never guessed.
  *
- * @param lost node names. Names that are not in the cluster are reported in `unknowns`.
+ * @param failedNodes node names. Names that are not in the cluster are reported in `unknowns`.
  */
 export function whatIf(reported: ClusterSnapshot, lost: readonly string[]): WhatIf {
   return createFailurePredictor(reported)(lost);

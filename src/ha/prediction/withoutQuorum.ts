@@ -11,11 +11,11 @@ import { predictionMessages } from './predictionMessages.ts';
 export interface QuorumLoss {
   /** Names of the nodes that self-fence, because their LRM has an active watchdog. */
   readonly resets: ReadonlySet<string>;
-  /** Names of the nodes for which too little was reported to decide. */
+  /** Names of the nodes that might self-fence, because their state was not fully reported. */
   readonly uncertain: ReadonlySet<string>;
 }
 
-/** Predicts which of the remaining nodes self-fence when the loss of the `lost` nodes ends quorum. */
+/** Predicts which of the remaining nodes self-fence when the cluster loses quorum because of the failed nodes. */
 export function quorumLoss(snapshot: ClusterSnapshot, lost: ReadonlySet<string>): QuorumLoss {
   const resets = new Set<string>();
   const uncertain = new Set<string>();
@@ -52,7 +52,7 @@ function selfFences({ name, lrm }: ClusterNode, resources: readonly HaResource[]
   }
 }
 
-/** Predicts the outcome for a resource after quorum is lost. A resource that stops then stays down. */
+/** Predicts the outcome for a resource after quorum is lost. HA cannot restart it without quorum. */
 export function outcomeWithoutQuorum(
   resource: HaResource,
   lost: ReadonlySet<string>,

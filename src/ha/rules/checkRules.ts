@@ -40,7 +40,7 @@ export function findInfeasibleRules(rules: readonly AffinityRule[], nodeCount: n
 /**
  * Runs the feasibility checks of Proxmox VE 9. Every check sees the full set of rules.
  *
- * @param nodeCount the number of nodes that the manager knows.
+ * @param nodeCount the number of nodes in the manager's record.
  */
 export function findConflicts(rules: readonly AffinityRule[], nodeCount: number): RuleConflict[] {
   const rulesByResource = byResource(rules.filter((rule) => rule.kind === 'node'));

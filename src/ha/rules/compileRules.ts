@@ -17,7 +17,7 @@ import type { Section } from './sections.ts';
 
 /** Rules indexed by service for placement. */
 export interface CompiledRules {
-  /** Nodes of a service with their priorities; a service without entry may run anywhere. */
+  /** The allowed nodes of each service, with their priorities. A service without an entry can run on any node. */
   readonly nodes: ReadonlyMap<string, ReadonlyMap<string, number>>;
   readonly together: ReadonlyMap<string, ReadonlySet<string>>;
   readonly apart: ReadonlyMap<string, ReadonlySet<string>>;
@@ -30,7 +30,7 @@ const unlistedPriority = -1;
  * Checks and compiles rules as Proxmox VE 9 does. All conflicting rules are dropped, and the rest go through {@link
  * compileFeasible}.
  *
- * @param nodes the nodes that the manager knows.
+ * @param nodes the nodes in the manager's record.
  */
 export function compileRules(
   sections: readonly Section[],
@@ -50,7 +50,7 @@ export function compileRules(
  * Merges and compiles feasible rules. Positive rules that share a service are merged. A service that is kept apart
  * from one member of a merged group is kept apart from all, and the group inherits the node affinity of any member.
  *
- * @param nodes the nodes that the manager knows.
+ * @param nodes the nodes in the manager's record.
  */
 export function compileFeasible(feasible: readonly AffinityRule[], nodes: readonly string[]): CompiledRules {
   const positives = mergePositives(feasible.filter(isPositive));

@@ -71,7 +71,7 @@ export class LoadScheduler implements Scheduler {
     for (const node of nodes) {
       const { maxcpu, maxmem } = metrics.capacityOf(node);
       if (mode === 'static' && (maxcpu === null || maxmem === null)) return null;
-      // Cores count as whole numbers.
+      // A fractional core count is rounded down.
       capacity.set(node, { cpu: Math.trunc(maxcpu ?? assumedCores), mem: maxmem ?? assumedMemory });
     }
     const base = new Map(nodes.map((node) => [node, { cpu: 0, mem: 0 }]));

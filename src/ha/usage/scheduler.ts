@@ -11,6 +11,6 @@ export interface Scheduler {
   readonly mode: 'basic' | 'static' | 'dynamic';
   /** Sets or replaces the nodes that a service occupies. */
   set(sid: string, used: UsedNodes, isRunning: boolean): void;
-  /** Score of every node for a service to be placed; lower is better. */
+  /** Returns each node's score for placing a service. Lower is better. */
   scores(sid: string): ReadonlyMap<string, number>;
 }

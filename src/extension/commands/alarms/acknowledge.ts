@@ -23,7 +23,7 @@ import { type Note, promptForNote } from './promptForNote.ts';
 /**
  * Prompts for an alarm, a duration and a comment, and acknowledges the alarm.
  *
- * @param argument the id of an alarm, or a row whose alarms are offered.
+ * @param argument the id of an alarm, or a row whose alarms the user can choose from.
  */
 export async function acknowledgeAlarm(
   services: Services,
@@ -38,7 +38,7 @@ export async function acknowledgeAlarm(
   const title = messages.acknowledgeTitle({ alarm: labelOf(model, alarm) });
   const note = await promptForNote(title, { label: messages.untilAlarmEnds(), isDefault: true });
   if (note === undefined) return;
-  // The user must not acknowledge more than the prompts showed.
+  // The alarm may have worsened while the prompts were open. Acknowledge only what the user saw.
   const current = model.alarms
     .all()
     .find((other) => isWithinAcknowledged(acknowledgedScopeOf(alarm), acknowledgedScopeOf(other)));

@@ -11,7 +11,9 @@ import { demoConnectionId, postToSimulator, querySimulator } from './simulatorAd
 
 /** The Run Scenario and Simulate Failure commands of the demo. */
 
-/** The simulator's response. `playing` is the current scenario, `isOver` means finished, and `said` is its narration so far. */
+/**
+ * The scenario status. `playing` is the current scenario, `isOver` means finished, and `said` is its narration so far.
+ */
 const scenarioStatusSchema = z.object({
   scenarios: z.array(
     z.object({ id: z.string(), title: z.string(), description: z.string(), clusters: z.array(z.string()) }),

@@ -19,7 +19,7 @@ export interface PlannedDraft extends ReviewedPlan {
 }
 
 /**
- * Applies one plan per cluster, with one progress notification and one result. No cluster waits for another. Resolves to
+ * Applies one plan per cluster, with one progress notification and one result. The plans run in parallel. Resolves to
  * whether every change was made.
  */
 export async function applyToClusters(planned: readonly PlannedDraft[]): Promise<boolean> {

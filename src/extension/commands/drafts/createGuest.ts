@@ -37,7 +37,7 @@ import { Draft, withDrafts } from './draft.ts';
 import { promptForValue, readForPrompt } from './prompts.ts';
 import { reviewDrafts } from './reviewDrafts.ts';
 
-/** Create VM and Create Container: a source, a name, and then a plan with suggested settings that the user can change. */
+/** The Create VM and Create Container commands. They prompt for a source and a name, then show an editable plan. */
 
 /** The cluster that a guest is created on. */
 interface Target {
@@ -113,7 +113,10 @@ async function pickSource(
   return (await showQuickPick(items, { title, placeHolder, matchOnDescription: true }))?.source;
 }
 
-/** Alternates between the plan and the settings until the user applies, saves or leaves. The plan page can resume it. */
+/**
+ * Alternates between the plan and the settings until the user applies, saves or cancels. The plan page can resume the
+ * flow.
+ */
 class CreationFlow {
   readonly #target: Target;
   readonly #draft: Draft;
@@ -131,7 +134,7 @@ class CreationFlow {
     return withDrafts([this.#draft], async () => {
       for (let shouldShowSettings = startsWithSettings; ; shouldShowSettings = true) {
         if (shouldShowSettings && !(await this.#changeSettings())) return;
-        // Asking again at the last moment makes it unlikely that the suggested VMID has been taken.
+        // Request the placement again just before planning, so that the suggested VMID is most likely still free.
         const placed = await this.#place();
         await Promise.all([
           this.#draft.plan([creationEntry(placed)], placed.guest.password),

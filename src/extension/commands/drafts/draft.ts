@@ -65,7 +65,7 @@ export class Draft {
   }
 }
 
-/** Keeps drafts while `body` runs. After that, a draft lasts as long as its page or its run. */
+/** Keeps drafts alive while `body` runs. After that, a draft lasts as long as its page or its run. */
 export async function withDrafts<T>(drafts: readonly Draft[], body: () => Promise<T>): Promise<T> {
   const references = new DisposableStore();
   for (const draft of drafts) references.add(draft.workbench.documents.retain(draft.document));

@@ -33,7 +33,7 @@ export function draftCommands(
     const ids = selected.length > 0 ? selected : [(await chooseGuest(argument)) ?? []].flat();
     await (await import('./editTags.ts')).editTags(...(await load()), [...new Set(ids)]);
   };
-  // The document of the notes runs the same command with its URI.
+  // The notes editor runs this command with its document URI to apply the changes.
   const editNotes: CommandHandler = async (argument) => {
     if (argument instanceof vscode.Uri && argument.scheme === notesScheme)
       return (await loadNotesEditor()).apply(argument);

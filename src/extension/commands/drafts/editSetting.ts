@@ -19,7 +19,7 @@ import { UserFacingError } from '../commandRegistry.ts';
 import { beginEdit, type EditedFields, type EditedGuest, finishEdit } from './editedGuest.ts';
 import { promptForValue } from './prompts.ts';
 
-/** The commands that edit one value of one guest. Each sends the value that the user saw, so that it overwrites no other. */
+/** Commands that edit one setting of a guest. Each also sends the old value, so that concurrent edits are detected. */
 
 interface Edit {
   readonly fields: EditedFields;
@@ -47,7 +47,7 @@ export async function editSetting(
   if (edited === null || edit === null) return;
   await finishEdit(workbench, edited, edit.fields, (codes) => ({
     summary: edit.summary,
-    // Only this button asks for a pending change.
+    // The button label makes it clear that the change will be saved as pending.
     ...(codes.includes('saved_as_pending') ? { applyButton: messages.saveAsPending() } : {}),
   }));
 }
@@ -56,7 +56,7 @@ function describe(label: string, before: string | null, after: string): string {
   return draftMessages.settingChange({ label, before: plainText(before ?? messages.notSet(), 100), after });
 }
 
-/** Lets the plan offer a pending change for a VM that is running. */
+/** Returns the fields that allow a change to a running VM to be saved as pending. */
 function pendingFields({ settings: { kind, status } }: EditedGuest): EditedFields {
   return kind === 'qemu' && status !== 'stopped' ? { allow_pending: true } : {};
 }

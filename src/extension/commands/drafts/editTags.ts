@@ -16,7 +16,7 @@ import { beginEdit, type EditedFields, finishEdit, updateEntry } from './editedG
 import { promptForValue } from './prompts.ts';
 import { reviewDrafts } from './reviewDrafts.ts';
 
-/** Edit Tags. It sends the tags to add and remove instead of a list, so that each guest keeps its other tags. */
+/** The Edit Tags command. It sends only the added and removed tags, so that each guest keeps its other tags. */
 
 /** Edits the tags of guests in any number of clusters, with one plan per cluster and one confirmation. */
 export async function editTags(
@@ -69,7 +69,7 @@ async function editMultipleGuests(
   });
 }
 
-/** Plans an edit, and again without the guests that block it, such as a locked one. Returns a line for each of those. */
+/** Plans an edit, leaving out blocked guests such as locked ones. Returns a message for each skipped guest. */
 async function planWithoutBlocked(
   draft: Draft,
   guests: readonly Guest[],

@@ -20,7 +20,7 @@ import { NotesFiles } from './notesFiles.ts';
 interface OpenNotes {
   readonly uri: vscode.Uri;
   readonly edited: EditedGuest;
-  /** The notes in Proxmox that the user has seen. */
+  /** The version of the notes that the user last saw, which is used to detect concurrent edits. */
   baseline: string;
 }
 
@@ -95,7 +95,7 @@ export class NotesEditor implements Disposable {
     if (result === 'applied') notes.baseline = redactFreeText(description);
   }
 
-  /** Shows the current notes next to the user's. The user has then seen them, and the next plan may replace them. */
+  /** Shows the current notes next to the user's. They become the new baseline, so the next plan can overwrite them. */
   async #compare(notes: OpenNotes): Promise<void> {
     const { edited, uri } = notes;
     const { description } = await readSettings(edited.access, edited.guest);

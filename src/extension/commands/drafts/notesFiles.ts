@@ -2,6 +2,8 @@ import * as vscode from 'vscode';
 import { systemClock } from '../../../base/clock.ts';
 import { editMessages } from '../../../ui/drafts/editMessages.ts';
 
+/** An in-memory file system for the guest notes that are being edited. */
+
 interface NotesFile {
   readonly content: Uint8Array;
   readonly writtenAtMs: number;
@@ -30,7 +32,7 @@ export class NotesFiles implements vscode.FileSystemProvider {
   }
 
   writeFile(uri: vscode.Uri, content: Uint8Array): void {
-    // The editor expects a later time after each write.
+    // VS Code expects the modification time to increase with each write.
     const writtenAtMs = Math.max(systemClock.now(), this.#find(uri).writtenAtMs + 1);
     this.#files.set(uri.toString(), { content, writtenAtMs });
   }

@@ -8,6 +8,8 @@ import { showQuickPick } from '../../quickPick.ts';
 import { UserFacingError } from '../commandRegistry.ts';
 import { intentCommandMessages } from './intentCommandMessages.ts';
 
+/** Determines which intent document a command applies to. */
+
 const maxFiles = 200;
 
 /**

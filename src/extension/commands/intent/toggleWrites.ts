@@ -38,7 +38,10 @@ export async function turnOnWrites(
   await (await intent.load()).replanVisible(chosen.setting.id);
 }
 
-/** Turns off writes for one cluster or the whole server. This is the safe direction, so nothing must be typed. */
+/**
+ * Turns off writes for one cluster or the whole server. This is the safe direction, so no typed confirmation is
+ * required.
+ */
 export async function turnOffWrites(
   services: Services,
   intent: IntentFeature,

@@ -29,13 +29,13 @@ import { type RunRequest, startAndTrackRun } from './trackRun.ts';
 
 /** Commands that run an operation, such as start or migrate, on one or more guests. */
 
-/** From this many guests, an operation that normally runs at once asks for confirmation. */
+/** An operation that normally needs no confirmation asks for one if at least this many guests are selected. */
 const largeBatchGuests = 10;
 
-/** What the runs of one command share. */
+/** State that is shared by the per-cluster runs of one command. */
 interface Batch {
   readonly guestCount: number;
-  /** The editor shows one prompt at a time, and a new one would dismiss that of another cluster. */
+  /** Serializes the prompts, because VS Code would dismiss one cluster's prompt when it shows the next. */
   readonly prompts: KeyedQueue;
   /** Canceling the prompt for one cluster also skips the clusters that follow. */
   isCanceled: boolean;

@@ -38,7 +38,7 @@ export async function restoreBackup(views: ChangeViews, argument: unknown): Prom
   const storage = model.storage(knownRecordId(model, argument) ?? '');
   const query: BackupQuery = {
     ...(guest === undefined ? {} : { vmid: guest.vmid }),
-    // On a storage for disks, the user wants a backup from any storage.
+    // Filter by the selected storage only if it can hold backups.
     ...(storage?.content.includes('backup') === true
       ? { storage: storage.name, ...(storage.node === null ? {} : { node: storage.node }) }
       : {}),

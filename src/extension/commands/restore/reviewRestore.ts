@@ -102,7 +102,7 @@ async function runRestore(
     cluster: access.cluster,
     targetLabel: changeLabel({ kind: backup.kind, vmid, name }),
   };
-  // A separate run, because after a failed restore the VMID may belong to another guest.
+  // The guest is started in a separate run, because the VMID may belong to another guest if the restore fails.
   const start = (): Promise<void> =>
     startAndTrackRun(views, {
       ...target,

@@ -6,6 +6,8 @@ import { rowIdsOf } from '../commandRegistry.ts';
 import { editorCommandMessages } from '../editorCommandMessages.ts';
 import { pickClusterId } from '../pickCluster.ts';
 
+/** Commands that copy rows and cluster summaries to the clipboard. */
+
 export type CopyFormat = 'id' | 'name' | 'markdown' | 'json';
 
 /** Copies the selected rows to the clipboard, as one line or one JSON document each. */

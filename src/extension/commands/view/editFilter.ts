@@ -4,6 +4,8 @@ import type { Services } from '../../services.ts';
 import { editorCommandMessages } from '../editorCommandMessages.ts';
 import { setFilter } from './setFilter.ts';
 
+/** The command that edits the filter of the Clusters view. */
+
 type Flag = 'problemsOnly' | 'haOnly' | 'showTemplates';
 
 const flagLabels: readonly { readonly flag: Flag; readonly label: string }[] = [
