@@ -20,12 +20,12 @@ export function renderBanners(
   if (banners.length === 0) return nothing;
   const criticalCount = banners.findLastIndex(({ tone }) => tone === 'fail') + 1;
   const visibleCount = Math.min(Math.max(criticalCount, minVisibleBanners), maxVisibleBanners);
-  const hidden = banners.length - visibleCount;
+  const hiddenCount = banners.length - visibleCount;
   return html`<section class="banners" aria-label=${webviewMessages.messages()}>
     ${(expanded ? banners : banners.slice(0, visibleCount)).map(renderBanner)}
     ${
-      hidden > 0
-        ? html`<vscode-button appearance="secondary" aria-expanded=${expanded} @click=${toggle}>${expanded ? webviewMessages.showFewer() : webviewMessages.showMore({ count: hidden })}</vscode-button>`
+      hiddenCount > 0
+        ? html`<vscode-button appearance="secondary" aria-expanded=${expanded} @click=${toggle}>${expanded ? webviewMessages.showFewer() : webviewMessages.showMore({ count: hiddenCount })}</vscode-button>`
         : nothing
     }
   </section>`;
@@ -34,7 +34,7 @@ export function renderBanners(
 /** Renders one banner. */
 export function renderBanner(banner: Banner): TemplateResult {
   const { tone, icon, summary, timedCondition, sinceMs, reason, nextStep, buttons, isOneLine } = banner;
-  const statement =
+  const summaryContent =
     sinceMs === null ? summary : withAge(timedCondition ?? defaultTimedText(summary), stopwatch(sinceMs));
   const actions =
     isOneLine === true
@@ -45,7 +45,7 @@ export function renderBanner(banner: Banner): TemplateResult {
   // A one-line banner is truncated at the end, so its next step comes first.
   return html`<div class="banner edge-${tone} ${isOneLine === true ? 'one-line' : ''}">
     ${toneIcon(icon, tone)}
-    <p title=${isOneLine === true ? [summary, reason, nextStep].filter((part) => part !== null).join('\n') : nothing}><strong>${statement}</strong>
+    <p title=${isOneLine === true ? [summary, reason, nextStep].filter((part) => part !== null).join('\n') : nothing}><strong>${summaryContent}</strong>
       ${isOneLine === true ? html`${nextStepSpan} ${reasonSpan}` : html`${reasonSpan} ${nextStepSpan}`}</p>
     <div class="actions">${actions}</div>
   </div>`;

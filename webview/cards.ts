@@ -4,8 +4,8 @@ import type { Card, Fact } from '../src/contract/panels.ts';
 import { renderButtons } from './button.ts';
 import { heading } from './heading.ts';
 import { sendAction } from './host.ts';
-import { renderLine } from './line.ts';
 import { actionLink } from './links.ts';
+import { renderLine } from './richText.ts';
 import { stateBadge, toneIcon } from './stateBadge.ts';
 
 /** Renders cards and their lists of labeled values. */

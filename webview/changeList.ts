@@ -1,6 +1,6 @@
 import { html, type TemplateResult } from 'lit';
 import type { ChangeLine, ChangesBlock } from '../src/contract/page.ts';
-import { renderLine } from './line.ts';
+import { renderLine } from './richText.ts';
 
 /** Renders changes as in a diff: one line each, with its sign in front. */
 export function renderChanges({ caption, changes }: ChangesBlock): TemplateResult {

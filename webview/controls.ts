@@ -7,9 +7,9 @@ import { sendAction } from './host.ts';
 /** The form controls whose values go to the page's controller. */
 
 /** Renders a dropdown, radio buttons or checkboxes. The user's selection is shown until the extension sends an update. */
-export function renderChoices({ name, legend, form, options }: ChoicesBlock): TemplateResult {
+export function renderChoices({ name, legend, control, options }: ChoicesBlock): TemplateResult {
   const choose = (value: string): void => sendAction({ kind: 'input', name, value });
-  if (form === 'list')
+  if (control === 'list')
     return html`<span class="choice-list"><label for=${`choice-${name}`}>${legend}</label>
       <select id=${`choice-${name}`} name=${name} @change=${({ target }: Event) => {
         if (target instanceof HTMLSelectElement) choose(target.value);
@@ -19,7 +19,7 @@ export function renderChoices({ name, legend, form, options }: ChoicesBlock): Te
       )}</select></span>`;
   return html`<fieldset class="choices"><legend>${legend}</legend>${options.map(
     ({ value, label, isSelected }) =>
-      html`<label><input type=${form === 'single' ? 'radio' : 'checkbox'} name=${name} .checked=${live(isSelected)}
+      html`<label><input type=${control === 'single' ? 'radio' : 'checkbox'} name=${name} .checked=${live(isSelected)}
         @change=${() => choose(value)}>${label}</label>`,
   )}</fieldset>`;
 }

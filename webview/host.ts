@@ -45,7 +45,7 @@ function saveState(next: PersistedState): void {
 export function listen(show: (message: HostToPageMessage) => void): void {
   window.addEventListener('message', ({ data }: MessageEvent<HostToPageMessage | null>) => {
     if (data?.type !== 'show') return;
-    saveState({ ...state, about: data.about });
+    saveState({ ...state, about: data.pageKey });
     try {
       show(data);
       setStaleWarning(false);

@@ -39,17 +39,19 @@ render(
 );
 
 let areBannersExpanded = false;
-let blocks: readonly ShownBlock[] = [];
+let blocks: readonly RenderedBlock[] = [];
 let isRequestPending = false;
 
 /** The last version of a block. For a table, this can be a patch. */
-type ShownBlock = Exclude<HostToPageMessage['blocks'][number], { readonly kind: 'same' }>;
+type RenderedBlock = Exclude<HostToPageMessage['blocks'][number], { readonly kind: 'same' }>;
 
 function show(message: HostToPageMessage): void {
   setHostClock(message.nowMs);
   if (message.head !== null) showHead(message.head);
-  const known = new Map(blocks.map((block) => [block.id, block]));
-  blocks = message.blocks.flatMap((block) => (block.kind === 'same' ? (known.get(block.id) ?? []) : block));
+  const blocksById = new Map(blocks.map((block) => [block.id, block]));
+  blocks = message.blocks.flatMap((block) =>
+    block.kind === 'same' ? (blocksById.get(block.id) ?? []) : block,
+  );
   draw(
     'blocks',
     html`${repeat(

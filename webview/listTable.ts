@@ -2,7 +2,7 @@ import { html, nothing, type TemplateResult } from 'lit';
 import { repeat } from 'lit/directives/repeat.js';
 import type { Block, ListBlock, ListColumn, ListRow } from '../src/contract/page.ts';
 import { sendAction } from './host.ts';
-import { renderLine } from './line.ts';
+import { renderLine } from './richText.ts';
 import { rowContext } from './rowContext.ts';
 import { webviewMessages } from './webviewMessages.ts';
 

@@ -1,5 +1,5 @@
 import { html, svg, type TemplateResult } from 'lit';
-import type { Square } from '../src/contract/page.ts';
+import type { StatusMarker } from '../src/contract/page.ts';
 import type { Tone } from '../src/contract/stateView.ts';
 import { sendAction } from './host.ts';
 
@@ -29,7 +29,7 @@ export function sparkline(values: readonly (number | null)[]): TemplateResult {
 }
 
 /** Renders one square per object. Shape and fill repeat the tone, so that color is not needed to read them. */
-export function squares(list: readonly Square[], label: string): TemplateResult {
+export function statusMarkers(list: readonly StatusMarker[], label: string): TemplateResult {
   return html`<span class="squares" role="img" aria-label=${label}>${list.map(
     ({ tone, hint, action }) =>
       html`<span class="square tone-${tone}" title=${hint} @click=${() => action !== undefined && sendAction(action)}></span>`,

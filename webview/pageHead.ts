@@ -5,10 +5,10 @@ import type { Tone } from '../src/contract/stateView.ts';
 import { renderButtons } from './button.ts';
 import { renderChoices, renderFilter } from './controls.ts';
 import { sendAction } from './host.ts';
-import { renderLine } from './line.ts';
 import { actionLink } from './links.ts';
 import { renderMenu } from './menuButton.ts';
 import { moveFocus } from './moveFocus.ts';
+import { renderLine } from './richText.ts';
 import { toneIcon } from './stateBadge.ts';
 import { webviewMessages } from './webviewMessages.ts';
 
@@ -21,9 +21,9 @@ export function renderTitleBar(head: PageHead): TemplateResult {
   const badges = head.banners.flatMap(({ badge, summary, reason }): Span[] =>
     badge === undefined ? [] : [{ badge, tone: 'busy', hint: joinSentences(summary, reason) }],
   );
-  const dropdowns = choices.filter(({ form }) => form === 'list').map(renderChoices);
+  const dropdowns = choices.filter(({ control }) => control === 'list').map(renderChoices);
   // Dropdowns share the title's line only if the actions still fit.
-  const place = links.length > 0 ? 'above' : dropdowns.length > 2 ? 'below' : 'beside';
+  const dropdownPosition = links.length > 0 ? 'above' : dropdowns.length > 2 ? 'below' : 'beside';
   return html`<header class="page-head">
     ${
       links.length === 0
@@ -34,11 +34,11 @@ export function renderTitleBar(head: PageHead): TemplateResult {
     ${subtitle === '' ? nothing : html`<span class="subtitle">${subtitle}</span>`}
     <span class="head-state">${renderLine(state)}${renderLine(badges)}</span>
     <span class="spacer"></span>
-    ${place === 'beside' ? dropdowns : nothing}
+    ${dropdownPosition === 'beside' ? dropdowns : nothing}
     ${filter === undefined ? nothing : renderFilter(filter)}
     <span class="head-actions">${renderButtons(buttons)}${menus.map(renderMenu)}</span>
-    ${place === 'below' ? html`<div class="head-row">${dropdowns}</div>` : nothing}
-    ${choices.filter(({ form }) => form !== 'list').map(renderChoices)}
+    ${dropdownPosition === 'below' ? html`<div class="head-row">${dropdowns}</div>` : nothing}
+    ${choices.filter(({ control }) => control !== 'list').map(renderChoices)}
   </header>`;
 }
 
@@ -50,11 +50,11 @@ export function renderTabs({ tabs }: PageHead): TemplateResult | typeof nothing 
   return html`<div class="page-tabs" role="tablist" @keydown=${handleKey}>${tabs.options.map(
     ({ value, label, isSelected, tone }) =>
       html`<button type="button" role="tab" aria-selected=${isSelected} aria-controls="blocks" tabindex=${isSelected ? 0 : -1}
-        @click=${() => sendAction({ kind: 'input', name: tabs.name, value })}>${label}${tone === undefined ? nothing : problemMark(tone)}</button>`,
+        @click=${() => sendAction({ kind: 'input', name: tabs.name, value })}>${label}${tone === undefined ? nothing : problemIcon(tone)}</button>`,
   )}</div>`;
 }
 
-function problemMark(tone: Tone): TemplateResult {
+function problemIcon(tone: Tone): TemplateResult {
   const [icon, label] =
     tone === 'fail' ? ['error', webviewMessages.hasCritical()] : ['warning', webviewMessages.hasWarning()];
   return html`<span class="state" role="img" aria-label=${label} title=${label}>${toneIcon(icon, tone)}</span>`;

@@ -74,7 +74,7 @@ export class StripChart extends HTMLElement {
           : html`<button @click=${() => sendAction(action)} title=${webviewMessages.showOnlyGuest()}>${strip.label}</button>`
       }</span>
       <svg role="img" aria-label=${strip.text} width=${this.#width} height=${rowPx} viewBox=${`0 0 ${this.#width} ${rowPx}`}>
-        ${view.marks.map(({ atMs }) => svg`<line class="grid" x1=${x(atMs)} x2=${x(atMs)} y1="0" y2=${rowPx}></line>`)}
+        ${view.ticks.map(({ atMs }) => svg`<line class="grid" x1=${x(atMs)} x2=${x(atMs)} y1="0" y2=${rowPx}></line>`)}
         ${strip.segments.map((segment) => bar(segment, x))}
       </svg>
     </li>`;
@@ -96,8 +96,8 @@ function bar(segment: StripSegment, x: (atMs: number) => number): TemplateResult
 
 function axis(view: StripsBlock, x: (atMs: number) => number, width: number): TemplateResult {
   // A label at the very end would be cut off.
-  const shown = view.marks.filter(({ atMs }) => x(atMs) < width - 40);
-  return html`<svg width=${width} height="18" viewBox=${`0 0 ${width} 18`}>${shown.map(
+  const visibleTicks = view.ticks.filter(({ atMs }) => x(atMs) < width - 40);
+  return html`<svg width=${width} height="18" viewBox=${`0 0 ${width} 18`}>${visibleTicks.map(
     ({ atMs, label }) => svg`<text x=${x(atMs) + 2} y="13">${label}</text>`,
   )}</svg>`;
 }

@@ -1,7 +1,7 @@
 import { html, nothing, type TemplateResult } from 'lit';
 import type { Tile } from '../src/contract/page.ts';
-import { renderLine } from './line.ts';
 import { renderChart } from './lineChart.ts';
+import { renderLine } from './richText.ts';
 
 /** Renders a row of summary tiles. */
 export function renderTiles(tiles: readonly Tile[]): TemplateResult {

@@ -1,6 +1,6 @@
 import { html, type TemplateResult } from 'lit';
 import { formatAge, formatDuration } from '../src/base/format.ts';
-import { type CountdownMark, countdownText, nextMark } from '../src/contract/countdown.ts';
+import { type CountdownMilestone, countdownText, nextMilestone } from '../src/contract/countdown.ts';
 import type { TimedText } from '../src/contract/timedText.ts';
 
 /** Ages and countdowns that update every second. */
@@ -20,7 +20,7 @@ function hostNow(): number {
 class TickingText extends HTMLElement {
   #read = (): string => '';
   /** The texts to announce when they are reached, and the subject to announce before them. */
-  due: { readonly subject: string; readonly texts: readonly string[] } | null = null;
+  announcement: { readonly subject: string; readonly texts: readonly string[] } | null = null;
 
   set read(read: () => string) {
     this.#read = read;
@@ -31,9 +31,9 @@ class TickingText extends HTMLElement {
   refresh(): string | null {
     const text = this.#read();
     if (text === this.textContent) return null;
-    const shouldAnnounce = this.textContent !== '' && this.due?.texts.includes(text) === true;
+    const shouldAnnounce = this.textContent !== '' && this.announcement?.texts.includes(text) === true;
     this.textContent = text;
-    return shouldAnnounce ? `${this.due?.subject}: ${text}.` : null;
+    return shouldAnnounce ? `${this.announcement?.subject}: ${text}.` : null;
   }
 }
 customElements.define('ticking-text', TickingText);
@@ -41,8 +41,10 @@ customElements.define('ticking-text', TickingText);
 /** Updates all timers every second, and calls `announce` when a deadline is reached. */
 export function startTicking(announce: (text: string) => void): void {
   setInterval(() => {
-    const due = [...document.querySelectorAll<TickingText>('ticking-text')].map((timer) => timer.refresh());
-    const announcements = due.filter((text) => text !== null);
+    const refreshResults = [...document.querySelectorAll<TickingText>('ticking-text')].map((timer) =>
+      timer.refresh(),
+    );
+    const announcements = refreshResults.filter((text) => text !== null);
     if (announcements.length > 0) announce(announcements.join(' '));
   }, 1_000);
 }
@@ -71,13 +73,13 @@ export function countdown(untilMs: number): TemplateResult {
  * Renders a countdown to the next deadline. If a subject is given, screen readers announce each deadline when it is
  * reached.
  */
-export function deadlineTimer(marks: readonly CountdownMark[], subject = ''): TemplateResult {
+export function deadlineTimer(marks: readonly CountdownMilestone[], subject = ''): TemplateResult {
   const next = (): string => {
     const now = hostNow();
-    const mark = nextMark(marks, now);
+    const mark = nextMilestone(marks, now);
     return mark === undefined ? '' : countdownText(mark, now);
   };
-  const due: TickingText['due'] =
+  const announcement: TickingText['announcement'] =
     subject === '' ? null : { subject, texts: marks.map((mark) => mark.dueText) };
-  return html`<ticking-text role="timer" aria-live="off" .due=${due} .read=${next}></ticking-text>`;
+  return html`<ticking-text role="timer" aria-live="off" .due=${announcement} .read=${next}></ticking-text>`;
 }

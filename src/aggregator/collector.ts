@@ -113,7 +113,7 @@ export interface FleetCollector extends Disposable {
   /** Stores acknowledgements, silences and intentionally-off marks in a cluster's record. */
   setSuppressions(clusterKey: string, suppressions: Suppressions): void;
   /** Stores a stopped rolling update, which needs the user's attention, in a cluster's record, or removes it. */
-  setStoppedRollingUpdate(clusterKey: string, run: Cluster['stoppedRollingUpdate']): void;
+  setBlockedRollingUpdate(clusterKey: string, run: Cluster['blockedRollingUpdate']): void;
   /**
    * Reads a guest's details from the node in its record, so call `ensureFresh` first. Returns `null` for an unknown
    * key.

@@ -61,7 +61,7 @@ import type { Store } from './store/store.ts';
 import { isStoreFailure } from './store/storeFailure.ts';
 import { StoreHealth } from './store/storeHealth.ts';
 import { isStoreUnreachable } from './store/storeUnreachableError.ts';
-import { createMemoryKernelObservations } from './updates/pinnedKernel.ts';
+import { createInMemoryKernelObservationStore } from './updates/pinnedKernel.ts';
 import { UpdateStatusReader } from './updates/updateStatusReader.ts';
 
 /** Builds the aggregator's HTTP server and registers its routes. */
@@ -255,7 +255,7 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
   }
   const addressIndex = new FleetAddressIndex(collector);
   const backups = new FleetBackupReader(collector, options.backupTracker ?? (() => null), clock);
-  const kernels = writeServices?.store.kernels ?? createMemoryKernelObservations();
+  const kernels = writeServices?.store.kernels ?? createInMemoryKernelObservationStore();
   registerDetailRoutes(registrar, {
     collector,
     addressIndex,

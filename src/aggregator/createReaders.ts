@@ -47,7 +47,13 @@ export function createReaders(
           const { callDeadlineMs: deadlineMs } = config;
           if (credential.kind === 'missing')
             throw new HttpFailure('secretUnavailable', `${url.hostname}:${port}`, collectMessages.noToken());
-          return new PveClient({ origin, trust: trust(readCaFile), credential, clock, deadlineMs });
+          return new PveClient({
+            origin,
+            trust: trust(readCaFile),
+            credential,
+            clock,
+            timeoutMs: deadlineMs,
+          });
         }),
       };
     });

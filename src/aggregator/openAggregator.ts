@@ -334,7 +334,7 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
       writeServices?.keyRing.dispose();
       writeServices?.bootstrapSecret?.dispose();
       await history.dispose();
-      await cleaner?.settled();
+      await cleaner?.waitForDeletions();
       suppressions.dispose();
       await alarmService.dispose();
       collector.dispose();

@@ -10,8 +10,8 @@ class Interner<T> {
 
   /** Returns the value that was stored for a key, and otherwise stores this one. Values must never be modified. */
   intern(key: string, value: T): T {
-    const known = this.#values.get(key);
-    if (known !== undefined) return known;
+    const existing = this.#values.get(key);
+    if (existing !== undefined) return existing;
     if (this.#values.size >= this.#maxSize) this.#values.clear();
     this.#values.set(key, value);
     return value;

@@ -19,14 +19,14 @@ export class MultiStringReplacer {
     }[] = [];
     for (const text of patterns) {
       let state = 0;
-      for (let at = 0; at < text.length; at += 1) {
-        const codeUnit = text.charCodeAt(at);
+      for (let index = 0; index < text.length; index += 1) {
+        const codeUnit = text.charCodeAt(index);
         const parent = state;
         state = this.#next.get(keyOf(parent, codeUnit)) ?? this.#matchLength.length;
         if (state < this.#matchLength.length) continue;
         this.#next.set(keyOf(parent, codeUnit), state);
         this.#matchLength.push(0);
-        states.push({ state, parent, codeUnit, depth: at + 1 });
+        states.push({ state, parent, codeUnit, depth: index + 1 });
       }
       if (text.length > 0) this.#matchLength[state] = text.length;
     }
@@ -44,16 +44,16 @@ export class MultiStringReplacer {
     if (this.#next.size === 0) return text;
     const matches: { from: number; readonly to: number }[] = [];
     let state = 0;
-    for (let at = 0; at < text.length; at += 1) {
-      state = this.#step(state, text.charCodeAt(at));
+    for (let index = 0; index < text.length; index += 1) {
+      state = this.#step(state, text.charCodeAt(index));
       const length = this.#matchLength[state] ?? 0;
       if (length === 0) continue;
-      let from = at + 1 - length;
+      let from = index + 1 - length;
       for (let last = matches.at(-1); last !== undefined && last.to > from; last = matches.at(-1)) {
         from = Math.min(from, last.from);
         matches.pop();
       }
-      matches.push({ from, to: at + 1 });
+      matches.push({ from, to: index + 1 });
     }
     let result = '';
     let copiedUpTo = 0;

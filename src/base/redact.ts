@@ -37,10 +37,10 @@ const secretPatterns: readonly (readonly [RegExp, string])[] = [
 
 /** Patterns for the value after a name. Values that are already redacted are skipped. */
 const notRedacted = String.raw`(?!["']?\[redacted)`;
-const afterEquals = new RegExp(`${notRedacted}(?:${quotedValue}|[^\\s&"',;]+)`, 'y');
+const valueAfterEqualsPattern = new RegExp(`${notRedacted}(?:${quotedValue}|[^\\s&"',;]+)`, 'y');
 const quotedValuePattern = new RegExp(`${notRedacted}(?:${quotedValue})`, 'y');
 /** A public key is prefixed with its type. */
-const afterColon = new RegExp(
+const valueAfterColonPattern = new RegExp(
   `${notRedacted}(?:${quotedValue}|(?:(?:ssh|ecdsa|sk)-[\\w@.-]+\\s+)?[^\\s"',;]+)`,
   'y',
 );
@@ -65,11 +65,11 @@ function redactOptionValues(text: string): string {
 }
 
 function valuePatternFor({ name, isQuoted, separator }: Setting): RegExp | null {
-  if (separator === '=') return isSecretName(name) ? afterEquals : null;
+  if (separator === '=') return isSecretName(name) ? valueAfterEqualsPattern : null;
   const certainty = classifySecretSuffix(name);
   if (certainty === null) return null;
   if (isQuoted) return quotedValuePattern;
-  return certainty === 'definite' ? afterColon : randomTokenPattern;
+  return certainty === 'definite' ? valueAfterColonPattern : randomTokenPattern;
 }
 
 /**

@@ -53,15 +53,15 @@ export function redactFreeText(text: string): string {
  *
  * @param stored the unredacted text that Proxmox has now.
  */
-export function restoreRedacted(sent: string, stored: string | null | undefined): string | null {
-  if (stored == null || !isRedacted(sent) || sent.trim() === stored.trim()) return sent;
+export function restoreRedacted(editedText: string, stored: string | null | undefined): string | null {
+  if (stored == null || !isRedacted(editedText) || editedText.trim() === stored.trim()) return editedText;
   const redacted = redactFreeText(stored);
-  if (redacted === stored) return sent;
-  if (sent.trim() === redacted.trim()) return stored;
+  if (redacted === stored) return editedText;
+  if (editedText.trim() === redacted.trim()) return stored;
   const [storedLines, redactedLines] = [stored.split('\n'), redacted.split('\n')];
   // If a secret spans several lines, the lines cannot be matched up.
   if (storedLines.length !== redactedLines.length) return null;
-  const lines = sent.split('\n').map((line) => {
+  const lines = editedText.split('\n').map((line) => {
     if (!isRedacted(line)) return line;
     const [original, ...others] = new Set(storedLines.filter((_, index) => redactedLines[index] === line));
     return others.length === 0 ? original : undefined;

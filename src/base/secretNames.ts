@@ -13,11 +13,11 @@ const headerTerms = 'authorization|cookie|ticket';
 /** Terms that count only as a whole name or as its last part: `db_pw`, but not `passthrough`. */
 const shortTerms = 'pw|pwd|pass|otp';
 
-const anySecret = new RegExp(
+const secretNamePattern = new RegExp(
   `${nameTerms}|${sentenceTerms}|${headerTerms}|(?:^|[-_.])(?:${shortTerms})$`,
   'i',
 );
-const anySetting = new RegExp(`${nameTerms}|${sentenceTerms}|(?:^|[-_.])(?:${shortTerms})$`, 'i');
+const secretSettingPattern = new RegExp(`${nameTerms}|${sentenceTerms}|(?:^|[-_.])(?:${shortTerms})$`, 'i');
 const definiteSecretSuffix = new RegExp(`(?:${nameTerms}|(?:^|[-_.])(?:pw|pwd))s?$`, 'i');
 const possibleSecretSuffix = new RegExp(
   `(?:${sentenceTerms}|${headerTerms}|(?:^|[-_.])(?:pass|otp))s?$`,
@@ -32,12 +32,12 @@ export const minSecretLength = 8;
 
 /** Returns whether a value stored under this name is a secret. */
 export function isSecretName(name: string): boolean {
-  return anySecret.test(name);
+  return secretNamePattern.test(name);
 }
 
 /** Like {@link isSecretName}, but ignores header names, which are common in text written by users. */
 export function isSecretSetting(name: string): boolean {
-  return anySetting.test(name);
+  return secretSettingPattern.test(name);
 }
 
 /**

@@ -8,7 +8,7 @@ import {
 import { routePath } from '../contract/routes.ts';
 import { toFleetError } from './clientError.ts';
 import { clientMessages } from './clientMessages.ts';
-import { contractCalls, longDeadlineMs, ServerRejectionError } from './contractCalls.ts';
+import { contractCalls, longTimeoutMs, ServerRejectionError } from './contractCalls.ts';
 import type { HttpClient, SocketCloseEvent } from './httpClient.ts';
 
 /** Opens guest and node consoles through the aggregator. */
@@ -45,7 +45,7 @@ export function createConsoleClient(client: () => Promise<HttpClient>): ConsoleC
         console_id,
         join_within_s: _,
         ...console
-      } = await call(consoleRoutes.openConsole, { body: request, deadlineMs: longDeadlineMs });
+      } = await call(consoleRoutes.openConsole, { body: request, timeoutMs: longTimeoutMs });
       const pending: ((listeners: ConsoleListeners) => void)[] = [];
       let listeners: ConsoleListeners | null = null;
       let isClosed = false;

@@ -25,8 +25,8 @@ export class ServerRejectionError extends Error {
 }
 
 /** Timeouts in milliseconds: the short one for database reads, the long one for requests that make many Proxmox calls. */
-const shortDeadlineMs = 15_000;
-export const longDeadlineMs = 60_000;
+const shortTimeoutMs = 15_000;
+export const longTimeoutMs = 60_000;
 
 type AnyRoute = Route<z.ZodType, z.ZodType, z.ZodType, z.ZodType>;
 
@@ -34,7 +34,7 @@ interface CallOptions {
   readonly params?: Readonly<Record<string, string | number>>;
   readonly query?: Readonly<Record<string, string | number | undefined>>;
   readonly body?: unknown;
-  readonly deadlineMs?: number;
+  readonly timeoutMs?: number;
 }
 
 /** Returns whether an error means that the server lacks a route, because it is older or the feature is disabled. */
@@ -67,7 +67,7 @@ export function contractCalls(client: () => Promise<HttpClient>): ContractCalls 
       method: route.method,
       path: routePath(route.path, options.params),
       query: toQueryParams(options.query),
-      deadlineMs: options.deadlineMs ?? shortDeadlineMs,
+      timeoutMs: options.timeoutMs ?? shortTimeoutMs,
       ...(options.body === undefined ? {} : { body: JSON.stringify(options.body) }),
     });
     if (reply.status < 200 || reply.status > 299) throw toRequestError(reply);

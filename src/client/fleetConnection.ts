@@ -71,7 +71,7 @@ const fatalErrorCodes: ReadonlySet<FleetErrorCode> = new Set([
 const heartbeatTimeoutMs = 30_000;
 /** How long the stream stays open after the last watcher is disposed. */
 const lingerMs = 5_000;
-const requestDeadlineMs = 15_000;
+const requestTimeoutMs = 15_000;
 const backoff = { baseMs: 1_000, maxMs: 60_000 };
 /**
  * The backoff for a server that was live and now returns unexpected responses, for example from a proxy in front of
@@ -153,7 +153,7 @@ class StreamedConnection implements FleetConnection {
     const reply = await client.request({
       method: 'POST',
       path: routes.fleetRefresh.path,
-      deadlineMs: requestDeadlineMs,
+      timeoutMs: requestTimeoutMs,
     });
     const failure = errorFromResponse(reply, '');
     if (failure !== null) throw new ClientError(failure);
@@ -174,11 +174,11 @@ class StreamedConnection implements FleetConnection {
   }
 
   async read<Reply extends z.ZodType>(
-    row: Route<z.ZodType, z.ZodType, Reply, z.ZodType>,
+    route: Route<z.ZodType, z.ZodType, Reply, z.ZodType>,
     params: Readonly<Record<string, string | number>> = {},
     query: Readonly<Record<string, string>> = {},
   ): Promise<z.output<Reply>> {
-    return readRoute(await this.#fleetClient(), row, params, query);
+    return readRoute(await this.#fleetClient(), route, params, query);
   }
 
   async addresses(cluster: string): Promise<ClusterAddresses> {
@@ -354,14 +354,14 @@ class StreamedConnection implements FleetConnection {
 
   /** Returns whether a snapshot has a supported format and version. Fails the connection if it does not. */
   #checkSnapshotVersion<Header extends { readonly schemaVersion: number }>(
-    head: Header | undefined,
+    header: Header | undefined,
     generation: number,
-  ): head is Header {
-    if (head !== undefined && head.schemaVersion <= fleetSchemaVersion) return true;
+  ): header is Header {
+    if (header !== undefined && header.schemaVersion <= fleetSchemaVersion) return true;
     const problem =
-      head === undefined
+      header === undefined
         ? clientMessages.invalidSnapshot()
-        : clientMessages.newerSchema({ serverVersion: head.schemaVersion, ownVersion: fleetSchemaVersion });
+        : clientMessages.newerSchema({ serverVersion: header.schemaVersion, ownVersion: fleetSchemaVersion });
     this.#fail(generation, new ClientError(fleetError('unexpectedShape', problem)));
     return false;
   }
@@ -457,13 +457,17 @@ function withStartTime(error: FleetError, previousState: ConnectionState, nowMs:
 }
 
 /** Returns the IDs of the records that were dropped because they could not be parsed. */
-function unreadableIds(data: unknown, field: 'upserted' | 'records' | null, read: FleetRecords): string[] {
+function unreadableIds(
+  data: unknown,
+  field: 'upserted' | 'records' | null,
+  parsedRecords: FleetRecords,
+): string[] {
   const lists = field === null ? data : fieldOf(data, field);
   return fleetListNames.flatMap((name) => {
     const reported = fieldOf(lists, name);
     // Most messages have no dropped records, so the search is usually skipped.
-    if (!Array.isArray(reported) || reported.length === read[name].length) return [];
-    const known = new Set<string>(read[name].map(({ id }) => id));
+    if (!Array.isArray(reported) || reported.length === parsedRecords[name].length) return [];
+    const known = new Set<string>(parsedRecords[name].map(({ id }) => id));
     return reported.flatMap((row: unknown) => {
       const id = fieldOf(row, 'id');
       return typeof id === 'string' && !known.has(id) ? [id] : [];

@@ -10,7 +10,7 @@ export interface HttpRequest {
   /** JSON. */
   readonly body?: string;
   /** Covers connecting, headers and body. Milliseconds. */
-  readonly deadlineMs: number;
+  readonly timeoutMs: number;
 }
 
 export interface HttpReply {

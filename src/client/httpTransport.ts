@@ -33,7 +33,7 @@ export interface HttpTransportOptions {
 }
 
 const maxBodyBytes = 64 * 1_048_576;
-const streamOpenDeadlineMs = 10_000;
+const streamOpenTimeoutMs = 10_000;
 
 /**
  * Creates the HTTP client for one aggregator. This module is loaded with the first connection, because undici is
@@ -79,7 +79,7 @@ export function createHttpTransport(options: HttpTransportOptions): HttpClient {
             ...(request.body === undefined ? {} : { 'content-type': 'application/json' }),
           },
           ...(request.body === undefined ? {} : { body: request.body }),
-          deadlineMs: request.deadlineMs,
+          timeoutMs: request.timeoutMs,
         });
         log(`${status} ${body.length} B`);
         return { status, headers: withDate(headers, options.clock.now()), contentType, body };
@@ -92,7 +92,7 @@ export function createHttpTransport(options: HttpTransportOptions): HttpClient {
     async openSocket(path, protocol, handlers) {
       try {
         const headers = { [apiKeyHeader]: await options.apiKey() };
-        return await http.openSocket({ path, protocol, headers, deadlineMs: streamOpenDeadlineMs }, handlers);
+        return await http.openSocket({ path, protocol, headers, timeoutMs: streamOpenTimeoutMs }, handlers);
       } catch (error) {
         throw await diagnose(error);
       }
@@ -127,7 +127,7 @@ function openStream(
     inner = http.stream(
       path,
       { accept: 'text/event-stream', [apiKeyHeader]: apiKey, ...headers },
-      streamOpenDeadlineMs,
+      streamOpenTimeoutMs,
       {
         onOpen(reply) {
           if (reply.status !== 200)
@@ -198,7 +198,7 @@ async function supportsTls(baseUrl: string): Promise<boolean> {
     maxBodyBytes: 0,
   });
   try {
-    await probe.request({ method: 'GET', path: '/', headers: {}, deadlineMs: 3_000 });
+    await probe.request({ method: 'GET', path: '/', headers: {}, timeoutMs: 3_000 });
     return false;
   } catch (error) {
     return error instanceof HttpFailure && error.code === 'tlsFingerprintMismatch';

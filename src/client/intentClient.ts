@@ -58,7 +58,7 @@ import type {
   RestorePreviewRequest,
 } from '../contract/operate/restore.ts';
 import { routePath } from '../contract/routes.ts';
-import { contractCalls, longDeadlineMs, parse, ServerRejectionError } from './contractCalls.ts';
+import { contractCalls, longTimeoutMs, parse, ServerRejectionError } from './contractCalls.ts';
 import { EventStreamParser } from './eventStream.ts';
 import type { HttpClient } from './httpClient.ts';
 import { createRollingClient, type RollingClient } from './rollingClient.ts';
@@ -93,7 +93,7 @@ export interface IntentClient {
   /** Removes the acknowledgment made at `atMs`. */
   endAcknowledgement(
     cluster: string | null,
-    ended: Pick<SharedAcknowledgement, 'alarm' | 'atMs'>,
+    acknowledgement: Pick<SharedAcknowledgement, 'alarm' | 'atMs'>,
   ): Promise<void>;
   silence(cluster: string, request: SilenceRequest): Promise<Silence>;
   endSilence(cluster: string, id: string): Promise<void>;
@@ -199,13 +199,12 @@ export function createIntentClient(client: () => Promise<HttpClient>): IntentCli
     },
     settings: () => call(settingsRoutes.intentSettings),
     changeSettings: (patch) => call(settingsRoutes.changeIntentSettings, { body: patch }),
-    plan: (cluster, diffs) =>
-      call(intentRoutes.plan, { body: { cluster, diffs }, deadlineMs: longDeadlineMs }),
+    plan: (cluster, diffs) => call(intentRoutes.plan, { body: { cluster, diffs }, timeoutMs: longTimeoutMs }),
     apply: (cluster, { runUuid, diffs, planHash }) =>
       call(intentRoutes.apply, {
         query: { cluster, wait: 'false' },
         body: { run_uuid: runUuid, diffs, plan_hash: planHash },
-        deadlineMs: longDeadlineMs,
+        timeoutMs: longTimeoutMs,
       }),
     operate: (cluster, { runUuid, steps, concurrency: maxConcurrent, drainNode }) =>
       call(operateRoutes.operate, {
@@ -218,22 +217,22 @@ export function createIntentClient(client: () => Promise<HttpClient>): IntentCli
         },
       }),
     drainPlan: (cluster, node) =>
-      call(operateRoutes.drainPlan, { params: { cluster, node }, deadlineMs: longDeadlineMs }),
+      call(operateRoutes.drainPlan, { params: { cluster, node }, timeoutMs: longTimeoutMs }),
     backups: (cluster, query) =>
-      call(operateRoutes.backups, { params: { cluster }, query, deadlineMs: longDeadlineMs }),
-    restorePreview: (body) => call(operateRoutes.restorePreview, { body, deadlineMs: longDeadlineMs }),
+      call(operateRoutes.backups, { params: { cluster }, query, timeoutMs: longTimeoutMs }),
+    restorePreview: (body) => call(operateRoutes.restorePreview, { body, timeoutMs: longTimeoutMs }),
     creationSources: (cluster, kind) =>
       call(guidedChangeRoutes.creationSources, {
         params: { cluster },
         query: { kind },
-        deadlineMs: longDeadlineMs,
+        timeoutMs: longTimeoutMs,
       }),
     suggestPlacement: (cluster, body) =>
-      call(guidedChangeRoutes.suggestPlacement, { params: { cluster }, body, deadlineMs: longDeadlineMs }),
+      call(guidedChangeRoutes.suggestPlacement, { params: { cluster }, body, timeoutMs: longTimeoutMs }),
     guestSettings: (cluster, vmid) =>
-      call(guidedChangeRoutes.guestSettings, { params: { cluster, vmid }, deadlineMs: longDeadlineMs }),
+      call(guidedChangeRoutes.guestSettings, { params: { cluster, vmid }, timeoutMs: longTimeoutMs }),
     checkSteps: async (cluster, steps) =>
-      (await call(operateRoutes.check, { body: { cluster, steps }, deadlineMs: longDeadlineMs })).results,
+      (await call(operateRoutes.check, { body: { cluster, steps }, timeoutMs: longTimeoutMs })).results,
     optionChoices: ({ cluster, vmid }, verb, option, chosen = {}) =>
       call(operateRoutes.optionChoices, { params: { cluster, vmid, verb, option }, query: chosen }),
     async run(runUuid) {
@@ -258,7 +257,7 @@ export function createIntentClient(client: () => Promise<HttpClient>): IntentCli
       });
       return { rows: requests, nextBefore };
     },
-    requestApproval: (body) => call(intentRoutes.createApprovalRequest, { body, deadlineMs: longDeadlineMs }),
+    requestApproval: (body) => call(intentRoutes.createApprovalRequest, { body, timeoutMs: longTimeoutMs }),
     approvalRequest: (id) => call(intentRoutes.approvalRequest, { params: { id } }),
     compareRequest: (id) => call(intentRoutes.compareRequest, { params: { id } }),
     approveRequest: (id, target) => call(intentRoutes.approveRequest, { params: { id }, body: target }),
@@ -267,7 +266,7 @@ export function createIntentClient(client: () => Promise<HttpClient>): IntentCli
       await call(intentRoutes.executeRequest, {
         params: { id },
         body: target,
-        deadlineMs: longDeadlineMs,
+        timeoutMs: longTimeoutMs,
       });
     },
     taskLog: (cluster, upid) => call(intentRoutes.taskLog, { params: { cluster, upid } }),
@@ -275,9 +274,9 @@ export function createIntentClient(client: () => Promise<HttpClient>): IntentCli
       const { entries, next_before: nextBefore } = await call(auditRoutes.audit, { query });
       return { rows: entries, nextBefore };
     },
-    verifyAudit: () => call(auditRoutes.auditVerify, { deadlineMs: longDeadlineMs }),
+    verifyAudit: () => call(auditRoutes.auditVerify, { timeoutMs: longTimeoutMs }),
     exportAudit: (format) =>
-      callText(auditRoutes.auditExport, { query: { format }, deadlineMs: longDeadlineMs }),
+      callText(auditRoutes.auditExport, { query: { format }, timeoutMs: longTimeoutMs }),
   };
 }
 

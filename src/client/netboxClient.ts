@@ -21,8 +21,8 @@ export interface NetBoxClient {
 }
 
 /** The timeout of a comparison. It is long because a comparison reads the whole fleet from both Proxmox and NetBox. */
-const comparisonDeadlineMs = 600_000;
-const readDeadlineMs = 120_000;
+const comparisonTimeoutMs = 600_000;
+const readTimeoutMs = 120_000;
 
 /**
  * Creates the client. `client` is called for each request, because the HTTP client is replaced after a key change or
@@ -40,8 +40,8 @@ export function createNetBoxClient(client: () => Promise<HttpClient>): NetBoxCli
         throw error;
       }
     },
-    difference: () => call(netboxRoutes.netboxDifference, { deadlineMs: comparisonDeadlineMs }),
-    objects: async () => (await call(netboxRoutes.netboxObjects, { deadlineMs: readDeadlineMs })).objects,
+    difference: () => call(netboxRoutes.netboxDifference, { timeoutMs: comparisonTimeoutMs }),
+    objects: async () => (await call(netboxRoutes.netboxObjects, { timeoutMs: readTimeoutMs })).objects,
     update: (request) => call(netboxRoutes.updateNetBox, { body: request }),
   };
 }

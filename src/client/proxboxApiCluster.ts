@@ -88,7 +88,7 @@ export function toCluster(
     missedStarts: [],
     ceph: null,
     failedReplications: null,
-    lateReplications: null,
+    delayedReplications: null,
     replicationTargets: [],
     replicationError: null,
     certificateEndMs: null,
@@ -186,7 +186,7 @@ function toFencing(row: HaStatusItem | undefined, previous: Cluster | undefined,
     return { state: 'notOffered', resourceMode: null, rawStatus: null, sinceMs: null, lastArmedMs: null };
   const keyword = row.armed_state ?? /^\w+/.exec(row.status ?? '')?.[0] ?? '';
   const state =
-    (['armed', 'standby', 'disarming', 'disarmed'] as const).find((previous) => previous === keyword) ??
+    (['armed', 'standby', 'disarming', 'disarmed'] as const).find((candidate) => candidate === keyword) ??
     'unknown';
   const mode = row.resource_mode ?? /resource mode: (\w+)/.exec(row.status ?? '')?.[1] ?? null;
   return {

@@ -14,7 +14,7 @@ const endpointSchema = z.object({ id: z.number(), name: lenientText, enabled: le
 const originSchema = z.object({ name: z.string(), db_endpoint_id: lenientNumber });
 
 const endpointsPath = '/proxmox/endpoints';
-const deadlineMs = 15_000;
+const requestTimeoutMs = 15_000;
 /** Number of endpoints probed concurrently. Each probe makes the server log in again. */
 const concurrency = 4;
 
@@ -87,7 +87,11 @@ export class ProxboxApiEndpoints {
   }
 
   async #probe(client: HttpClient, shouldProbe: (id: number) => boolean): Promise<void> {
-    const response = await client.request({ method: 'GET', path: endpointsPath, deadlineMs });
+    const response = await client.request({
+      method: 'GET',
+      path: endpointsPath,
+      timeoutMs: requestTimeoutMs,
+    });
     const failure = errorFromResponse(response, '');
     if (failure !== null) throw new ClientError(failure);
     const { rows } = parseRows(endpointSchema, parseJson(response));
@@ -105,7 +109,7 @@ export class ProxboxApiEndpoints {
     const path = routes.clusterStatus.path;
     const query = { proxmox_endpoint_ids: String(id) };
     try {
-      const reply = await client.request({ method: 'GET', path, query, deadlineMs });
+      const reply = await client.request({ method: 'GET', path, query, timeoutMs: requestTimeoutMs });
       const failure = errorFromResponse(reply, '');
       if (failure !== null) throw new ClientError(failure);
       this.#failing.delete(id);

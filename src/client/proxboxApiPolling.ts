@@ -23,7 +23,7 @@ import { proxboxApiToFleet } from './proxboxApiToFleet.ts';
 
 /** Polls a proxbox-api server, which has no fleet stream, and builds fleet snapshots from its responses. */
 
-const deadlineMs = 15_000;
+const requestTimeoutMs = 15_000;
 
 export interface PollResult {
   readonly snapshot: FleetSnapshot;
@@ -176,7 +176,7 @@ async function get(client: HttpClient, { path, query }: RouteRequest): Promise<u
     method: 'GET',
     path,
     ...(query === undefined ? {} : { query }),
-    deadlineMs,
+    timeoutMs: requestTimeoutMs,
   });
   const failure = errorFromResponse(reply, '');
   if (failure !== null) throw new ClientError(failure);

@@ -6,7 +6,7 @@ import type { HttpClient } from './httpClient.ts';
 
 /** Calls the aggregator's GET routes and parses their responses. */
 
-const readDeadlineMs = 15_000;
+const readTimeoutMs = 15_000;
 
 /**
  * Returns the raw body of a GET route. Rejects with `ClientError`, with the code `notOffered` if the route does not
@@ -16,9 +16,9 @@ export async function readText(
   client: HttpClient,
   path: string,
   query: Readonly<Record<string, string>> = {},
-  deadlineMs = readDeadlineMs,
+  timeoutMs = readTimeoutMs,
 ): Promise<string> {
-  const reply = await client.request({ method: 'GET', path, query, deadlineMs });
+  const reply = await client.request({ method: 'GET', path, query, timeoutMs });
   const failure = errorFromResponse(reply, '');
   if (failure !== null) throw new ClientError(failure);
   return reply.body;

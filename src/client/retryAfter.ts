@@ -15,10 +15,10 @@ type Headers = Readonly<Record<string, string | undefined>>;
 export function retryAfterS(headers: Headers): number | null {
   const text = headers['retry-after']?.trim() ?? '';
   if (/^\d+$/.test(text)) return Math.min(Number(text), maxRetryAfterS);
-  const untilMs = parseHttpDate(text);
+  const retryAtMs = parseHttpDate(text);
   const sentMs = parseHttpDate(headers.date ?? '');
-  if (untilMs === null || sentMs === null) return null;
-  return Math.min(Math.max(0, (untilMs - sentMs) / 1000), maxRetryAfterS);
+  if (retryAtMs === null || sentMs === null) return null;
+  return Math.min(Math.max(0, (retryAtMs - sentMs) / 1000), maxRetryAfterS);
 }
 
 /** Adds the time of receipt as the `Date` header if the server sent no valid one (RFC 9110, 6.6.1). */

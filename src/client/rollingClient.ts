@@ -6,7 +6,7 @@ import {
   rollingRoutes,
 } from '../contract/rolling/rollingRoutes.ts';
 import type { RollingUpdate } from '../contract/rolling/rollingUpdate.ts';
-import { contractCalls, longDeadlineMs } from './contractCalls.ts';
+import { contractCalls, longTimeoutMs } from './contractCalls.ts';
 import type { HttpClient } from './httpClient.ts';
 
 /** The client for rolling updates. Its promises reject like those of {@link contractCalls}. */
@@ -26,8 +26,8 @@ export interface RollingClient {
 export function createRollingClient(client: () => Promise<HttpClient>): RollingClient {
   const { call } = contractCalls(client);
   return {
-    preview: (body) => call(rollingRoutes.preview, { body, deadlineMs: longDeadlineMs }),
-    start: (body) => call(rollingRoutes.start, { body, deadlineMs: longDeadlineMs }),
+    preview: (body) => call(rollingRoutes.preview, { body, timeoutMs: longTimeoutMs }),
+    start: (body) => call(rollingRoutes.start, { body, timeoutMs: longTimeoutMs }),
     list: async (query) => (await call(rollingRoutes.list, { query: { ...query } })).rolling_updates,
     get: (runUuid) => call(rollingRoutes.get, { params: { run_uuid: runUuid } }),
     control: (runUuid, action) => call(rollingRoutes[action], { params: { run_uuid: runUuid } }),

@@ -20,7 +20,7 @@ export interface EventsQuery extends EventsFilter {
   readonly before?: string;
 }
 
-const exportDeadlineMs = 60_000;
+const exportTimeoutMs = 60_000;
 
 /**
  * Returns one page of a server's timeline, newest first. Rejects with `ClientError` (`notOffered` if there is no
@@ -50,7 +50,7 @@ export function exportEvents(
     client,
     routes.fleetEventsExport.path,
     { ...toQueryParams(filter), format },
-    exportDeadlineMs,
+    exportTimeoutMs,
   );
 }
 

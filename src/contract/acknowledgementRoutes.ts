@@ -22,7 +22,7 @@ export const silencePermissions = ['operate_guests', 'operate_nodes', 'manage_ha
 
 const alarm = z.string().min(1).max(600);
 const time = z.number().int().min(0).max(Date.UTC(9999, 0));
-const note = {
+const commentAndExpiryFields = {
   comment: z
     .string()
     .trim()
@@ -33,7 +33,7 @@ const note = {
   expiresAtMs: time.nullish(),
 };
 const markedObject = { type: z.enum(intentionallyOffTypes), name: objectNameSchema };
-const ended = z.object({ ended: z.boolean() });
+const endedReplySchema = z.object({ ended: z.boolean() });
 const clusterRouteDefaults = {
   isPublic: false,
   scope: 'cluster',
@@ -55,7 +55,7 @@ const acknowledgeRequestSchema = z.strictObject({
   alarm,
   /** The affected guests that the user has seen. Default: all that are affected now. */
   guests: z.array(vmid).max(10_000).optional(),
-  ...note,
+  ...commentAndExpiryFields,
 });
 export type AcknowledgeRequest = z.infer<typeof acknowledgeRequestSchema>;
 
@@ -66,11 +66,11 @@ const silenceRequestSchema = z.strictObject({
   kind: z.string().min(1).max(60).nullish(),
   /** Default: now. */
   startsAtMs: time.nullish(),
-  ...note,
+  ...commentAndExpiryFields,
 });
 export type SilenceRequest = z.infer<typeof silenceRequestSchema>;
 
-const intentionallyOffRequestSchema = z.strictObject({ ...markedObject, ...note });
+const intentionallyOffRequestSchema = z.strictObject({ ...markedObject, ...commentAndExpiryFields });
 export type IntentionallyOffRequest = z.infer<typeof intentionallyOffRequestSchema>;
 
 export const acknowledgementRoutes = {
@@ -95,7 +95,7 @@ export const acknowledgementRoutes = {
     path: '/fleet/clusters/{cluster}/acknowledgements/end',
     summary: 'Removes the acknowledgment of an alarm; with atMs, only if it was made at that time',
     body: endAcknowledgementRequestSchema,
-    reply: ended,
+    reply: endedReplySchema,
   }),
   listAggregatorAcknowledgements: route({
     ...aggregatorRouteDefaults,
@@ -118,7 +118,7 @@ export const acknowledgementRoutes = {
     path: '/fleet/acknowledgements/end',
     summary: 'Removes the acknowledgment of an alarm about the aggregator',
     body: endAcknowledgementRequestSchema,
-    reply: ended,
+    reply: endedReplySchema,
   }),
   listSilences: route({
     ...clusterRouteDefaults,
@@ -143,7 +143,7 @@ export const acknowledgementRoutes = {
     oneOf: silencePermissions,
     summary: 'Removes a silence',
     body: z.strictObject({ id: z.uuid() }),
-    reply: ended,
+    reply: endedReplySchema,
   }),
   listIntentionallyOff: route({
     ...clusterRouteDefaults,
@@ -168,6 +168,6 @@ export const acknowledgementRoutes = {
     oneOf: silencePermissions,
     summary: 'Removes the mark of a node or a storage',
     body: z.strictObject(markedObject),
-    reply: ended,
+    reply: endedReplySchema,
   }),
 } as const;

@@ -3,6 +3,6 @@ import { defineMessages } from '../base/messageCatalog.ts';
 /** Texts of countdowns. */
 export const countdownMessages = defineMessages('countdown', {
   exact: '{event} in {duration}',
-  about: '{event} in about {duration}',
-  latest: '{event} in at most {duration}',
+  approximate: '{event} in about {duration}',
+  atMost: '{event} in at most {duration}',
 });

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { CountdownMark } from './countdown.ts';
+import type { CountdownMilestone } from './countdown.ts';
 import type { GridColumn } from './grid.ts';
 import {
   type ActionButton,
@@ -24,7 +24,7 @@ export type Span =
   | string
   | { readonly strong: string }
   /** De-emphasized text. */
-  | { readonly quiet: string }
+  | { readonly muted: string }
   /** A de-emphasized explanation that is set apart from the text before it. */
   | { readonly aside: string }
   | { readonly code: string }
@@ -33,7 +33,12 @@ export type Span =
   /** A badge in the color of its tone. */
   | { readonly badge: string; readonly tone: Tone; readonly hint?: string; readonly action?: PageAction }
   /** Text in the color of a tone. The text itself must say what is wrong. */
-  | { readonly toned: string; readonly tone: Tone; readonly hint?: string; readonly action?: PageAction }
+  | {
+      readonly coloredText: string;
+      readonly tone: Tone;
+      readonly hint?: string;
+      readonly action?: PageAction;
+    }
   /** A codicon in the color of a tone. `label` is its tooltip and its text for screen readers; empty if decorative. */
   | { readonly icon: string; readonly tone: Tone; readonly label: string }
   /** A usage bar from 0 to 1. The line must also state the value. */
@@ -41,7 +46,7 @@ export type Span =
   /** Recent values from 0 to 1, oldest first. `null` leaves a gap. */
   | { readonly sparkline: readonly (number | null)[] }
   /** One small status marker per object. `label` summarizes them for screen readers. */
-  | { readonly squares: readonly Square[]; readonly label: string }
+  | { readonly statusMarkers: readonly StatusMarker[]; readonly label: string }
   /** A live elapsed time in its largest unit, such as "14m". */
   | { readonly ageSinceMs: number }
   /** A live elapsed time. */
@@ -50,7 +55,7 @@ export type Span =
    * A countdown to the next of these deadlines. Screen readers announce each one when it is reached. `subject` names
    * the object that they apply to.
    */
-  | { readonly marks: readonly CountdownMark[]; readonly about: string }
+  | { readonly milestones: readonly CountdownMilestone[]; readonly subject: string }
   /** A live countdown. Like all times here, it is in epoch milliseconds on the extension's clock. */
   | { readonly untilMs: number }
   /** A date and time. */
@@ -60,9 +65,9 @@ export type Span =
   /** An additional sentence on its own line. */
   | { readonly note: string }
   /** A link. `accessibleLabel` describes its target for screen readers. */
-  | { readonly link: string; readonly about?: string; readonly action: PageAction };
+  | { readonly link: string; readonly accessibleLabel?: string; readonly action: PageAction };
 
-export interface Square {
+export interface StatusMarker {
   readonly tone: Tone;
   readonly hint: string;
   readonly action?: PageAction;
@@ -199,7 +204,7 @@ export interface GridBlock {
   readonly rows: readonly GridRow[];
   readonly selectedCount: number;
   /** The text shown instead of rows. */
-  readonly empty: string;
+  readonly emptyText: string;
   /** Why the rows may be stale or incomplete. */
   readonly notices: readonly Line[];
 }
@@ -252,7 +257,7 @@ export interface StripsBlock {
   readonly fromMs: number;
   readonly toMs: number;
   /** Ticks of the time axis. */
-  readonly marks: readonly { readonly atMs: number; readonly label: string }[];
+  readonly ticks: readonly { readonly atMs: number; readonly label: string }[];
   readonly strips: readonly Strip[];
 }
 
@@ -284,7 +289,7 @@ export interface ChoicesBlock {
   readonly name: string;
   readonly legend: string;
   /** Radio buttons, checkboxes or a drop-down list. */
-  readonly form: 'single' | 'multiple' | 'list';
+  readonly control: 'single' | 'multiple' | 'list';
   readonly options: readonly Choice[];
 }
 
@@ -448,7 +453,7 @@ export interface HostToPageMessage {
   /** The host's time, so that elapsed times are correct if the browser's clock differs. */
   readonly nowMs: number;
   /** Identifies the page's subject. The webview saves it across window reloads. */
-  readonly about: string;
+  readonly pageKey: string;
   /** `null` if unchanged. */
   readonly head: PageHead | null;
   /** Every block of the page, in order. */

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { CountdownMark } from './countdown.ts';
+import type { CountdownMilestone } from './countdown.ts';
 import { operationNames } from './operate/operationNames.ts';
 import type { StateView, Tone } from './stateView.ts';
 import type { TimedText } from './timedText.ts';
@@ -135,7 +135,7 @@ export interface Cell {
   /** `text` with the time since `sinceMs`. Defaults to `defaultTimedText(text)`. */
   readonly timedText?: TimedText;
   /** Deadlines. A countdown to the next one is shown. */
-  readonly marks?: readonly CountdownMark[];
+  readonly milestones?: readonly CountdownMilestone[];
   readonly action?: PageAction;
   /** 0…1, drawn as a bar behind the text. */
   readonly ratio?: number;
@@ -153,11 +153,11 @@ export interface TableRow {
   /** Fleet record id, or that of an event. */
   readonly id: string;
   /** The record that the row's menu applies to, if it differs from `id`. `null` if there is none. */
-  readonly about?: string | null;
+  readonly recordId?: string | null;
   /** Operations that do not apply in the record's current state and are hidden from its menu: "start resume". */
   readonly menuTags?: string;
   /** The ID of the parent row that summarizes this one. */
-  readonly partOf?: string;
+  readonly parentId?: string;
   /** The row's most severe tone, used for sorting and for the border color. */
   readonly tone: Tone;
   /** The row's value for each grouping: cluster, node, state. */
@@ -166,9 +166,9 @@ export interface TableRow {
   readonly cells: Readonly<Record<string, Cell>>;
   /** The action for Enter and click. */
   readonly open?: PageAction;
-  readonly problem: boolean;
+  readonly hasProblem: boolean;
   /** Lowercase text that the filter searches. */
-  readonly haystack: string;
+  readonly searchText: string;
 }
 
 export interface TableModel {
@@ -177,7 +177,7 @@ export interface TableModel {
   readonly columns: readonly Column[];
   readonly rows: readonly TableRow[];
   /** The text shown when the table is empty. */
-  readonly empty: string;
+  readonly emptyText: string;
   /** Why the rows may be stale or incomplete, or `null` if they are current. */
   readonly notice: string | null;
   /** The number of rows still to come, because a long table is sent in parts. Omitted if it is complete. */
@@ -218,7 +218,7 @@ export interface TablePatch {
   readonly removed: readonly string[];
   /** The removed rows still exist but are no longer requested. They are removed once the user leaves the table. */
   readonly deferRemoval?: boolean;
-  readonly empty: string;
+  readonly emptyText: string;
   readonly notice: string | null;
   /** As in {@link TableModel}. */
   readonly pendingRows?: number;

@@ -61,7 +61,7 @@ export function sizeLimitsOf(schema: z.ZodType): SizeLimits {
 }
 
 /** Returns the message for a list or an object that exceeds its limit, in the same form as zod's own. */
-export function tooManyText(kind: 'items' | 'fields', maximum: number): string {
+export function sizeLimitMessage(kind: 'items' | 'fields', maximum: number): string {
   return `Too big: expected at most ${maximum} ${kind}`;
 }
 
@@ -85,7 +85,7 @@ function findOversizedList(
       origin: 'array',
       maximum,
       path: [...path],
-      message: tooManyText('items', maximum),
+      message: sizeLimitMessage('items', maximum),
     };
   for (const [key, inner] of Array.isArray(value) ? value.entries() : Object.entries(value)) {
     const issue =

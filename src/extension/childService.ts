@@ -67,7 +67,7 @@ function waitForReadyLine(child: ChildProcess, options: ChildServiceOptions): Pr
   return new Promise((resolve, reject) => {
     const name = options.label;
     const fail = (message: string): void => reject(new Error(message));
-    const deadline = setTimeout(
+    const startTimer = setTimeout(
       () => fail(childServiceMessages.startTimeout({ name, seconds: options.readyTimeoutMs / 1000 })),
       options.readyTimeoutMs,
     );
@@ -81,7 +81,7 @@ function waitForReadyLine(child: ChildProcess, options: ChildServiceOptions): Pr
     );
     if (child.stdout === null) return fail(childServiceMessages.noOutput({ name }));
     createInterface({ input: child.stdout }).once('line', (line) => {
-      clearTimeout(deadline);
+      clearTimeout(startTimer);
       try {
         resolve(JSON.parse(line));
       } catch {

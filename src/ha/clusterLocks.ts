@@ -12,29 +12,30 @@ export function agentLock(node: string): string {
 }
 
 /** A cluster filesystem lock expires after this many seconds without renewal. */
-const lockTimeoutS = 120;
+const lockTimeoutSeconds = 120;
 
 /**
  * Simulates the locks of the cluster filesystem. Each has one holder, which must renew it. Times are seconds on any
  * clock.
  */
 export class ClusterLocks {
-  readonly #locks = new Map<string, { readonly holder: string; timeS: number }>();
+  readonly #locks = new Map<string, { readonly holder: string; renewedAtSeconds: number }>();
 
   /** Acquires or renews a lock. Returns `taken` if it was free or had expired. */
-  acquire(name: string, holder: string, nowS: number): 'taken' | 'renewed' | 'refused' {
+  acquire(name: string, holder: string, nowSeconds: number): 'taken' | 'renewed' | 'refused' {
     const lock = this.#locks.get(name);
-    if (lock !== undefined && nowS - lock.timeS <= lockTimeoutS) {
+    if (lock !== undefined && nowSeconds - lock.renewedAtSeconds <= lockTimeoutSeconds) {
       if (lock.holder !== holder) return 'refused';
-      lock.timeS = nowS;
+      lock.renewedAtSeconds = nowSeconds;
       return 'renewed';
     }
-    this.#locks.set(name, { holder, timeS: nowS });
+    this.#locks.set(name, { holder, renewedAtSeconds: nowSeconds });
     return 'taken';
   }
 
-  release(name: string, holder: string, nowS: number): void {
+  release(name: string, holder: string, nowSeconds: number): void {
     const lock = this.#locks.get(name);
-    if (lock?.holder === holder && nowS - lock.timeS <= lockTimeoutS) this.#locks.delete(name);
+    if (lock?.holder === holder && nowSeconds - lock.renewedAtSeconds <= lockTimeoutSeconds)
+      this.#locks.delete(name);
   }
 }

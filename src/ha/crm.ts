@@ -50,17 +50,17 @@ export class Crm {
   #transition(isUpdated: boolean): void {
     switch (this.#state) {
       case 'wait_for_quorum':
-        if (this.#canBecomeActive(isUpdated)) this.#setState(this.#takeLock() ? 'master' : 'slave');
+        if (this.#canBecomeActive(isUpdated)) this.#setState(this.#acquireLock() ? 'master' : 'slave');
         return;
       case 'slave':
         if (!this.#canBecomeActive(isUpdated)) this.#setState('wait_for_quorum');
-        else if (this.#takeLock()) this.#setState('master');
+        else if (this.#acquireLock()) this.#setState('master');
         return;
       case 'lost_manager_lock':
-        if (this.#readRecordIfHealthy(isUpdated) !== null && this.#takeLock()) this.#setState('master');
+        if (this.#readRecordIfHealthy(isUpdated) !== null && this.#acquireLock()) this.#setState('master');
         return;
       case 'master':
-        if (!this.#takeLock()) this.#setState('lost_manager_lock');
+        if (!this.#acquireLock()) this.#setState('lost_manager_lock');
         else this.#countIdleRound(isUpdated);
         return;
       default:
@@ -172,7 +172,7 @@ export class Crm {
     return this.#serviceCount() === 0 && Object.keys(record.service_status).length === 0;
   }
 
-  #takeLock(): boolean {
+  #acquireLock(): boolean {
     if (!this.#env.acquire(managerLock)) return false;
     if (this.#watchdog !== null) this.#env.refreshWatchdog(this.#watchdog);
     else if (!this.#isDisarmed) {

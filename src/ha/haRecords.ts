@@ -110,7 +110,7 @@ export function sortedKeys(entries: Readonly<Record<string, unknown>>): string[]
 }
 
 /** Returns the configured services that have no manager record, in processing order. */
-export function unrecordedServices(
+export function servicesWithoutRecord(
   services: Readonly<Record<string, unknown>>,
   records: Readonly<Record<string, unknown>>,
 ): string[] {

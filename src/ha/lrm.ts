@@ -13,7 +13,7 @@ export type ShutdownKind = 'shutdown' | 'reboot';
 /** The lock is released after this many rounds without a service. */
 const maxIdleRounds = 60;
 /** How long a restarting LRM tries to regain its lock before it exits, in seconds. */
-const restartTimeoutS = 90;
+const restartTimeoutSeconds = 90;
 
 const noJobStates = new Set<ServiceState>(['recovery', 'freeze', 'request_start']);
 
@@ -32,7 +32,7 @@ export class Lrm {
   #watchdog: number | null = null;
   #idleCount = 0;
   #isExitRequested = false;
-  #stateSinceS = 0;
+  #stateSinceSeconds = 0;
 
   /** @param hasAnyLrmRecord returns whether any LRM in the cluster has ever written its record. */
   constructor(env: HaEnvironment, hasAnyLrmRecord: () => boolean) {
@@ -111,10 +111,11 @@ export class Lrm {
       case 'wait_for_agent_lock':
         if (this.#mode === 'disarm' || this.#isFenceRequested() || !this.#isBusy() || !this.#env.isQuorate())
           return;
-        if (this.#takeLock()) this.#setState('active');
+        if (this.#acquireLock()) this.#setState('active');
         return;
       case 'lost_agent_lock':
-        if (!this.#isFenceRequested() && this.#env.isQuorate() && this.#takeLock()) this.#setState('active');
+        if (!this.#isFenceRequested() && this.#env.isQuorate() && this.#acquireLock())
+          this.#setState('active');
         return;
       case 'active':
         this.#transitionActive();
@@ -132,7 +133,7 @@ export class Lrm {
       this.#setState('lost_agent_lock');
       return;
     }
-    if (!this.#takeLock()) {
+    if (!this.#acquireLock()) {
       this.#setState('lost_agent_lock');
       return;
     }
@@ -142,7 +143,7 @@ export class Lrm {
     }
     if (this.#mode === 'disarm') {
       this.#jobs.run(this.#services);
-      if (this.#jobs.isWorking) return;
+      if (this.#jobs.hasJobsInProgress) return;
       this.#releaseLock();
       this.#setState('wait_for_agent_lock');
       return;
@@ -154,7 +155,7 @@ export class Lrm {
     }
     this.#jobs.run(this.#services);
     this.#idleCount += 1;
-    if (this.#idleCount <= maxIdleRounds || this.#jobs.isWorking) return;
+    if (this.#idleCount <= maxIdleRounds || this.#jobs.hasJobsInProgress) return;
     this.#idleCount = 0;
     this.#releaseLock();
     this.#setState('wait_for_agent_lock');
@@ -168,17 +169,17 @@ export class Lrm {
     }
     if (this.#mode === 'disarm' && !this.#isBusy()) {
       this.#jobs.run(this.#services);
-      if (this.#jobs.isWorking) return;
+      if (this.#jobs.hasJobsInProgress) return;
       this.#releaseLock();
       this.#setState('wait_for_agent_lock');
       return;
     }
     // The state does not change while services are active here, even if maintenance has been canceled.
     if (this.#isBusy()) {
-      if (!this.#takeLock()) this.#setState('lost_agent_lock');
+      if (!this.#acquireLock()) this.#setState('lost_agent_lock');
       return;
     }
-    if (this.#mode !== 'maintenance') this.#setState(this.#takeLock() ? 'active' : 'lost_agent_lock');
+    if (this.#mode !== 'maintenance') this.#setState(this.#acquireLock() ? 'active' : 'lost_agent_lock');
   }
 
   #work(isUpdated: boolean): boolean {
@@ -216,7 +217,7 @@ export class Lrm {
 
   #tryExit(): boolean {
     this.#jobs.run(this.#services);
-    if (this.#jobs.isWorking) return false;
+    if (this.#jobs.hasJobsInProgress) return false;
     if (this.#mode === 'restart') {
       if (this.#isBusy()) return false;
       this.#releaseLock();
@@ -231,7 +232,8 @@ export class Lrm {
     if (!this.#isExitRequested) return false;
     if (this.#isBusy()) {
       this.#env.err();
-      if (this.#mode !== 'restart' || this.#env.now() - this.#stateSinceS <= restartTimeoutS) return false;
+      if (this.#mode !== 'restart' || this.#env.now() - this.#stateSinceSeconds <= restartTimeoutSeconds)
+        return false;
       this.#env.err();
       return true;
     }
@@ -293,7 +295,7 @@ export class Lrm {
     return agentLock(this.#env.node);
   }
 
-  #takeLock(): boolean {
+  #acquireLock(): boolean {
     if (!this.#env.acquire(this.#lock)) return false;
     if (this.#watchdog === null) this.#watchdog = this.#env.openWatchdog();
     else this.#env.refreshWatchdog(this.#watchdog);
@@ -314,6 +316,6 @@ export class Lrm {
     if (state === this.#state) return;
     this.#env.emit('agent-state', { from: this.#state, to: state });
     this.#state = state;
-    this.#stateSinceS = this.#env.now();
+    this.#stateSinceSeconds = this.#env.now();
   }
 }

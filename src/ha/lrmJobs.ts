@@ -47,7 +47,7 @@ export class JobQueue {
   }
 
   /** Whether any job is in progress. */
-  get isWorking(): boolean {
+  get hasJobsInProgress(): boolean {
     return this.#inProgress.size > 0;
   }
 
@@ -104,8 +104,8 @@ export class JobQueue {
       if (code !== 0) this.hasFailedStop = true;
       return;
     }
-    const final = state === 'started' ? this.#restartPolicy(sid, code, config) : code;
-    if (final !== 2) this.#results.set(uid, { sid, state, exit_code: final });
+    const finalCode = state === 'started' ? this.#restartPolicy(sid, code, config) : code;
+    if (finalCode !== 2) this.#results.set(uid, { sid, state, exit_code: finalCode });
   }
 
   /** Retries a failed start on this node up to the limit. After that, the manager decides. */

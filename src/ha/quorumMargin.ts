@@ -10,11 +10,11 @@ export function votesForQuorum(expectedVotes: number): number {
  * @param onlineVotes the votes of each online node and quorum device.
  * @param spareVotes the number of votes above the quorum threshold.
  */
-export function quorumMargin(present: readonly number[], spareVotes: number): number {
+export function quorumMargin(onlineVotes: readonly number[], spareVotes: number): number {
   if (spareVotes < 0) return spareVotes;
   let spare = spareVotes;
   let margin = 0;
-  for (const votes of [...present].sort((a, b) => b - a)) {
+  for (const votes of [...onlineVotes].sort((a, b) => b - a)) {
     spare -= votes;
     if (spare < 0) break;
     margin += 1;

@@ -7,11 +7,11 @@ export function loadCaFile(caFile: string, read: (path: string) => Uint8Array, a
   try {
     return parseCaCertificates(read(caFile));
   } catch (error) {
-    const unreadable =
+    const readErrorText =
       error instanceof Error && 'code' in error
         ? httpMessages.caUnreadableWithCode({ code: String(error.code) })
         : httpMessages.caUnreadable();
-    const reason = error instanceof InvalidCaError ? error.message : unreadable;
+    const reason = error instanceof InvalidCaError ? error.message : readErrorText;
     throw new HttpFailure('tlsUntrusted', address, httpMessages.invalidCaFile({ file: caFile, reason }));
   }
 }

@@ -25,7 +25,7 @@ export interface CallDeadline extends Disposable {
 export class CallDeadlines {
   readonly #clock: Clock;
   /** Number of open deadlines. This is a counter rather than a Set to save memory; `SingleFlight` explains why. */
-  #open = 0;
+  #openCount = 0;
   #stallTimer: Disposable | null = null;
   #checkedAtMs = 0;
   #stalledMs = 0;
@@ -36,7 +36,7 @@ export class CallDeadlines {
 
   /** Starts a deadline. The caller must dispose it when the call ends. */
   start(limitMs: number): CallDeadline {
-    const abort = new AbortController();
+    const controller = new AbortController();
     if (this.#stallTimer === null) this.#scheduleStallCheck();
     const startedMs = this.#clock.monotonicMs();
     const stalledBeforeMs = this.#totalStalledMs();
@@ -47,7 +47,7 @@ export class CallDeadlines {
       hardDeadlineMs ??= nowMs + Math.max(limitMs, catchUpMs);
       const stalledMs = this.#totalStalledMs() - stalledBeforeMs;
       if (stalledMs <= compensatedMs || nowMs >= hardDeadlineMs) {
-        abort.abort();
+        controller.abort();
         return;
       }
       compensatedMs = stalledMs;
@@ -59,14 +59,14 @@ export class CallDeadlines {
     };
     let timer = this.#clock.setTimeout(check, limitMs);
     let isOpen = true;
-    this.#open += 1;
+    this.#openCount += 1;
     return {
-      signal: abort.signal,
+      signal: controller.signal,
       dispose: () => {
         timer.dispose();
-        if (isOpen) this.#open -= 1;
+        if (isOpen) this.#openCount -= 1;
         isOpen = false;
-        if (this.#open > 0) return;
+        if (this.#openCount > 0) return;
         this.#stallTimer?.dispose();
         this.#stallTimer = null;
       },

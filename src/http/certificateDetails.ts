@@ -16,8 +16,10 @@ export function certificateDetails(certificate: tls.PeerCertificate): PresentedC
 }
 
 function distinguishedNameText(name: tls.Certificate | undefined): string {
-  const common = name?.CN ?? name?.O ?? name?.OU;
-  return Array.isArray(common) ? common.join(', ') : (common ?? httpMessages.unnamedCertificate());
+  const commonName = name?.CN ?? name?.O ?? name?.OU;
+  return Array.isArray(commonName)
+    ? commonName.join(', ')
+    : (commonName ?? httpMessages.unnamedCertificate());
 }
 
 /** A certificate parsed from PEM text rather than from a handshake. */

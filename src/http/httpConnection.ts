@@ -23,7 +23,7 @@ export interface HttpConnectionOptions {
   /** Maximum size of a response body, in bytes. */
   readonly maxBodyBytes: number;
   /** How long to keep an idle socket, in milliseconds. Set it for servers that close idle sockets early. */
-  readonly idleMs?: number;
+  readonly idleTimeoutMs?: number;
   /**
    * Whether the server keeps a connection open despite a forwarded `Connection: close`. See {@link
    * ignoreForwardedClose}.
@@ -40,7 +40,7 @@ export interface RawRequest {
   readonly headers: Readonly<Record<string, string>>;
   readonly body?: string;
   /** Time limit for connecting and receiving the whole response, in milliseconds. */
-  readonly deadlineMs: number;
+  readonly timeoutMs: number;
 }
 
 export interface RawReply {
@@ -71,7 +71,7 @@ export interface RawSocketRequest {
   readonly protocol: string;
   readonly headers: Readonly<Record<string, string>>;
   /** Time limit for opening the socket, in milliseconds. */
-  readonly deadlineMs: number;
+  readonly timeoutMs: number;
 }
 
 export interface RawSocketHandlers {
@@ -84,7 +84,7 @@ export interface RawSocketHandlers {
  * How long to keep an idle connection. pveproxy closes it silently after 5s, regardless of the announced keep-alive
  * time, and a request sent at that moment is lost.
  */
-const defaultIdleMs = 4_000;
+const defaultIdleTimeoutMs = 4_000;
 
 /** Shared by all connections, because an event loop stall affects all of them. */
 const deadlines = new CallDeadlines();
@@ -109,8 +109,8 @@ export class HttpConnection implements Disposable {
       connect: options.forwardsConnectionClose === true ? ignoreForwardedClose(connect) : connect,
       connections: options.maxSockets,
       pipelining: 1,
-      keepAliveTimeout: options.idleMs ?? defaultIdleMs,
-      keepAliveMaxTimeout: options.idleMs ?? defaultIdleMs,
+      keepAliveTimeout: options.idleTimeoutMs ?? defaultIdleTimeoutMs,
+      keepAliveMaxTimeout: options.idleTimeoutMs ?? defaultIdleTimeoutMs,
       // Timeouts are set per request. Streams have no timeout and rely on heartbeats.
       headersTimeout: 0,
       bodyTimeout: 0,
@@ -119,13 +119,13 @@ export class HttpConnection implements Disposable {
 
   /** Resolves for any HTTP status. Rejects with an {@link HttpFailure} only if there is no response. */
   async request(request: RawRequest): Promise<RawReply> {
-    const deadline = deadlines.start(request.deadlineMs);
+    const deadline = deadlines.start(request.timeoutMs);
     const { signal } = deadline;
     try {
       return await this.#execute(request, signal);
     } catch (error) {
       throw signal.aborted
-        ? new HttpFailure('timeout', this.endpoint, timeoutText(request.deadlineMs))
+        ? new HttpFailure('timeout', this.endpoint, timeoutText(request.timeoutMs))
         : toHttpFailure(error, this.endpoint, this.#options.trust);
     } finally {
       deadline.dispose();
@@ -156,12 +156,12 @@ export class HttpConnection implements Disposable {
   stream(
     path: string,
     headers: Readonly<Record<string, string>>,
-    openDeadlineMs: number,
+    openTimeoutMs: number,
     handlers: RawStreamHandlers,
   ): Disposable {
     const abort = new AbortController();
     let ended = false;
-    const openDeadline = deadlines.start(openDeadlineMs);
+    const openDeadline = deadlines.start(openTimeoutMs);
     const end = (failure: HttpFailure | null): void => {
       openDeadline.dispose();
       if (ended) return;
@@ -190,7 +190,7 @@ export class HttpConnection implements Disposable {
       (error: unknown) =>
         end(
           openDeadline.signal.aborted
-            ? new HttpFailure('timeout', this.endpoint, timeoutText(openDeadlineMs))
+            ? new HttpFailure('timeout', this.endpoint, timeoutText(openTimeoutMs))
             : toHttpFailure(error, this.endpoint, this.#options.trust),
         ),
     );
@@ -205,7 +205,7 @@ export class HttpConnection implements Disposable {
 
   /** Opens a binary WebSocket on its own connection. Rejects with an {@link HttpFailure}. */
   openSocket(
-    { path, protocol, headers, deadlineMs }: RawSocketRequest,
+    { path, protocol, headers, timeoutMs }: RawSocketRequest,
     { onBytes, onEnd }: RawSocketHandlers,
   ): Promise<Disposable & { send(bytes: Uint8Array): void }> {
     const socket = new WebSocket(`${this.#options.origin.replace(/^http/, 'ws')}${path}`, {
@@ -216,13 +216,13 @@ export class HttpConnection implements Disposable {
     socket.binaryType = 'arraybuffer';
     return new Promise((resolve, reject) => {
       let isOpen = false;
-      const deadline = deadlines.start(deadlineMs);
+      const deadline = deadlines.start(timeoutMs);
       const fail = (failure: HttpFailure): void => {
         deadline.dispose();
         reject(failure);
       };
       deadline.signal.addEventListener('abort', () => {
-        fail(new HttpFailure('timeout', this.endpoint, timeoutText(deadlineMs)));
+        fail(new HttpFailure('timeout', this.endpoint, timeoutText(timeoutMs)));
         socket.close();
       });
       socket.addEventListener('open', () => {
@@ -258,9 +258,9 @@ export class HttpConnection implements Disposable {
     } catch (error) {
       if (signal.aborted || first.hasStarted) throw error;
       // If this process was too busy to send in time, the server may have closed even a new connection as idle.
-      const arrivedLate = performance.now() - sentMs > (this.#options.idleMs ?? defaultIdleMs);
+      const wasDelayed = performance.now() - sentMs > (this.#options.idleTimeoutMs ?? defaultIdleTimeoutMs);
       const wasClosed =
-        arrivedLate && toHttpFailure(error, this.endpoint, this.#options.trust).code === 'connectionReset';
+        wasDelayed && toHttpFailure(error, this.endpoint, this.#options.trust).code === 'connectionReset';
       if (!wasClosed && !this.#sockets.wasOpenAt(sentMs, error)) throw error;
     }
     return this.#dispatch(options, signal).received;
@@ -323,8 +323,8 @@ function toReplyHead(reply: UndiciHead): ReplyHead {
   };
 }
 
-function timeoutText(deadlineMs: number): string {
+function timeoutText(timeoutMs: number): string {
   return httpMessages.timedOut({
-    duration: deadlineMs % 1000 === 0 ? `${deadlineMs / 1000}s` : `${deadlineMs}ms`,
+    duration: timeoutMs % 1000 === 0 ? `${timeoutMs / 1000}s` : `${timeoutMs}ms`,
   });
 }

@@ -53,9 +53,9 @@ function parseNetworks(entries: readonly string[]): net.BlockList {
   for (const entry of entries) {
     const [, address = '', prefix] = /^([^/]+)(?:\/(\d+))?$/.exec(entry) ?? [];
     if (net.isIP(address) === 0) continue;
-    const allBits = net.isIPv6(address) ? 128 : 32;
-    const bits = Number(prefix ?? allBits);
-    if (bits <= allBits) list.addSubnet(address, bits, familyOf(address));
+    const maxBits = net.isIPv6(address) ? 128 : 32;
+    const bits = Number(prefix ?? maxBits);
+    if (bits <= maxBits) list.addSubnet(address, bits, familyOf(address));
   }
   return list;
 }

@@ -65,7 +65,7 @@ export function createConnector(
   /** The verifier that last succeeded is tried first. */
   let preferredIndex = 0;
   /** A certificate that all verifiers rejected. For one minute, only the first verifier is tried on it. */
-  let lastRejected: { readonly fingerprint: string; readonly untilMs: number } | null = null;
+  let lastRejected: { readonly fingerprint: string; readonly expiresAtMs: number } | null = null;
   return (options, callback) => {
     const { hostname, protocol } = options;
     const secure = protocol === 'https:';
@@ -78,7 +78,7 @@ export function createConnector(
       );
       return;
     }
-    const handshake = (context: tls.SecureContext, done: HandshakeDone): void => {
+    const handshake = (context: tls.SecureContext, done: HandshakeCallback): void => {
       const connectOver = (tunnel: net.Socket | null): void => {
         const socket = tls.connect({
           host,
@@ -101,10 +101,10 @@ export function createConnector(
           .then(connectOver)
           .catch((error: Error) => done(error, null));
     };
-    const attempt = (tried: number, rejection: CertificateRejectedError | null): void => {
-      const index = (preferredIndex + tried) % verifiers.length;
+    const attempt = (attemptCount: number, rejection: CertificateRejectedError | null): void => {
+      const index = (preferredIndex + attemptCount) % verifiers.length;
       const verifier = verifiers[index];
-      if (verifier === undefined || tried === verifiers.length) {
+      if (verifier === undefined || attemptCount === verifiers.length) {
         callback(
           rejection ?? new CertificateRejectedError('untrusted', httpMessages.certificateUntrusted(), null),
           null,
@@ -113,7 +113,7 @@ export function createConnector(
       }
       const context = verifier.context();
       if (context === null) {
-        attempt(tried + 1, rejection);
+        attempt(attemptCount + 1, rejection);
         return;
       }
       handshake(context, (...[error, socket]) => {
@@ -130,18 +130,20 @@ export function createConnector(
         socket.destroy();
         const fingerprint = verifyError.certificate?.fingerprint256 ?? '';
         const wasRecentlyRejected =
-          lastRejected?.fingerprint === fingerprint && performance.now() < lastRejected.untilMs;
-        if (tried + 1 === verifiers.length)
-          lastRejected = { fingerprint, untilMs: performance.now() + 60_000 };
+          lastRejected?.fingerprint === fingerprint && performance.now() < lastRejected.expiresAtMs;
+        if (attemptCount + 1 === verifiers.length)
+          lastRejected = { fingerprint, expiresAtMs: performance.now() + 60_000 };
         // The first error is reported, because it concerns the configured CA.
-        attempt(wasRecentlyRejected ? verifiers.length : tried + 1, rejection ?? verifyError);
+        attempt(wasRecentlyRejected ? verifiers.length : attemptCount + 1, rejection ?? verifyError);
       });
     };
     attempt(0, null);
   };
 }
 
-type HandshakeDone = (...result: [error: null, socket: tls.TLSSocket] | [error: Error, socket: null]) => void;
+type HandshakeCallback = (
+  ...result: [error: null, socket: tls.TLSSocket] | [error: Error, socket: null]
+) => void;
 
 /** One way to verify a server's certificate. */
 interface Verifier {

@@ -15,7 +15,7 @@ export interface WebSocketRequest {
   readonly headers: Readonly<Record<string, string>>;
   readonly protocol: string;
   /** Time limit for opening the socket, in milliseconds. */
-  readonly deadlineMs: number;
+  readonly timeoutMs: number;
   /** Maximum message size, in bytes. */
   readonly maxMessageBytes: number;
 }
@@ -29,10 +29,10 @@ export function openWebSocket(options: WebSocketRequest): Promise<WebSocket> {
   const url = new URL(options.origin);
   const port = url.port || (url.protocol === 'https:' ? '443' : '80');
   const endpoint = `${url.hostname}:${port}`;
-  const connect = createConnector(options.trust, options.deadlineMs);
+  const connect = createConnector(options.trust, options.timeoutMs);
   const socket = new WebSocket(`${options.origin.replace(/^http/, 'ws')}${options.path}`, options.protocol, {
     headers: { ...options.headers },
-    handshakeTimeout: options.deadlineMs,
+    handshakeTimeout: options.timeoutMs,
     maxPayload: options.maxMessageBytes,
     perMessageDeflate: false,
     createConnection: ((_options: unknown, onConnect: (error: Error | null, stream?: Duplex) => void) => {

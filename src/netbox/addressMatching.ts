@@ -101,9 +101,9 @@ export class AddressMatching {
     );
     if (shared !== undefined)
       return { state: 'skipped', reason: netboxFindingMessages.sharedAddress.message() };
-    const free =
+    const available =
       assignedTo === undefined ? duplicates.find((object) => this.#isAvailable(object)) : undefined;
-    if (free !== undefined) return this.#claim(address, free);
+    if (available !== undefined) return this.#claim(address, available);
     const [duplicate] = duplicates;
     if (duplicate === undefined && assignedTo === undefined) return null;
     const assignee = duplicate === undefined ? null : assigneeOf(duplicate);
@@ -157,8 +157,8 @@ export class AddressMatching {
     const details = [textOf(object, 'status'), textOf(object, 'dns_name'), textOf(object, 'description')];
     const format =
       origin === 'created'
-        ? netboxChangeMessages.originAddressEdited
-        : netboxChangeMessages.originAddressEntered;
+        ? netboxChangeMessages.originEditedAddress
+        : netboxChangeMessages.originManualAddress;
     const reason = format({
       address: textOf(object, 'address'),
       details: details.filter((text) => text !== '').join(', '),

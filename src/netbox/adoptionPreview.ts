@@ -17,7 +17,7 @@ export function withAdoptionPreview(
   const all = new Map(
     [...possibleMatches, ...plan.possibleMatches].map((possibleMatch) => [possibleMatch.key, possibleMatch]),
   );
-  const open = new Set(plan.possibleMatches.map(({ key }) => key));
+  const pendingKeys = new Set(plan.possibleMatches.map(({ key }) => key));
   const findEnclosingMatch = (start: string | null | undefined): string | null => {
     for (let key = start ?? null; key !== null; key = desired.get(key)?.parent ?? null)
       if (all.has(key)) return key;
@@ -25,7 +25,7 @@ export function withAdoptionPreview(
   };
   const planned = new Set(plan.changes.map(signatureOf));
   const changesByMatch = new MultiMap<string | undefined, Change>();
-  const listed = [...all.values()];
+  const allMatches = [...all.values()];
   for (const change of changes.filter((candidate) => !planned.has(signatureOf(candidate)))) {
     // A change can also result from adopting a related object, as with a VM's primary address or a new
     // cluster's site.
@@ -33,17 +33,17 @@ export function withAdoptionPreview(
       findEnclosingMatch(change.key) ??
       findEnclosingMatch(change.subject) ??
       (
-        listed.find(({ key }) => desired.subjectOf(key) === change.subject) ??
-        listed.find(({ cluster }) => cluster === change.cluster) ??
-        listed[0]
+        allMatches.find(({ key }) => desired.subjectOf(key) === change.subject) ??
+        allMatches.find(({ cluster }) => cluster === change.cluster) ??
+        allMatches[0]
       )?.key;
     changesByMatch.add(cause, change);
   }
   return {
     ...plan,
-    possibleMatches: listed.map((possibleMatch) => ({
+    possibleMatches: allMatches.map((possibleMatch) => ({
       ...possibleMatch,
-      after: open.has(possibleMatch.key)
+      prerequisiteKey: pendingKeys.has(possibleMatch.key)
         ? null
         : (findEnclosingMatch(desired.get(possibleMatch.key)?.parent) ??
           plan.possibleMatches.find(

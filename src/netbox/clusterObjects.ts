@@ -37,7 +37,7 @@ export function addCluster(
   const { overwrite } = settings;
   const endpoint = settings.endpoints?.get(cluster.key);
   const tenant = settings.tenants?.get(cluster.key) ?? endpoint?.tenantId;
-  const owner: DesiredCluster['owner'] = tenant == null ? {} : { tenant: onCreate(tenant) };
+  const tenantField: DesiredCluster['tenantField'] = tenant == null ? {} : { tenant: onCreate(tenant) };
   const siteSlug = settings.sites.get(cluster.key) ?? endpoint?.siteSlug ?? undefined;
   const site = siteSlug === undefined ? shared.defaultSite(cluster.name) : shared.existingSite(siteSlug);
   const isStandalone = cluster.mode === 'standalone';
@@ -63,7 +63,7 @@ export function addCluster(
       status: onCreate('active'),
       scope_type: onCreate('dcim.site'),
       scope_id: onCreate(site),
-      ...owner,
+      ...tenantField,
       description: overwritableField(
         overwrite.cluster_description,
         isStandalone ? 'Proxmox node on its own' : 'Proxmox cluster',
@@ -77,14 +77,14 @@ export function addCluster(
         node.name,
         addNode(
           node,
-          { key: cluster.key, ref, site, owner, label: deviceName(node, cluster, endpoint) },
+          { key: cluster.key, ref, site, tenantField, label: deviceName(node, cluster, endpoint) },
           source,
           objects,
           shared,
           settings,
         ),
       );
-  return { cluster, key: cluster.key, ref, site, owner, devices };
+  return { cluster, key: cluster.key, ref, site, tenantField, devices };
 }
 
 /** Applies the plugin's name template to a node. Returns `null` if the template is unknown. */
@@ -120,14 +120,14 @@ function addNode(
   const key = `device:${id}`;
   const label = scope.label ?? node.name;
   const interfaces = source.nodes.get(node.id);
-  const isRead = interfaces !== undefined && !('readError' in interfaces);
+  const hasInterfaces = interfaces !== undefined && !('readError' in interfaces);
   if (interfaces !== undefined && 'readError' in interfaces)
     objects.addProblem(
       node.cluster,
       node.name,
       netboxFindingMessages.nodeInterfacesUnreadable.message({ reason: interfaces.readError }),
     );
-  const addresses = isRead
+  const addresses = hasInterfaces
     ? interfaces.flatMap((nic) =>
         addInterface(nic, node, addVlan(nic.vlan, scope, objects), objects, settings),
       )
@@ -145,7 +145,7 @@ function addNode(
     identity: { macs: [], hosts: node.ip === null ? [] : [node.ip] },
     fields: {
       name: authoritativeField(label),
-      ...scope.owner,
+      ...scope.tenantField,
       device_type: overwritableField(overwrite.device_type, shared.deviceType()),
       role: overwritableField(overwrite.device_role, shared.nodeRole()),
       site: onCreate(scope.site),

@@ -48,7 +48,7 @@ export function memberSite(key: string, desired: DesiredObjects, matching: Match
 /** Returns a cluster, device or VM with the site and tenant that the existing NetBox objects imply. */
 export function withPlacement(
   object: DesiredObject,
-  found: ActualObject | null,
+  actualObject: ActualObject | null,
   desired: DesiredObjects,
   matching: MatchResults,
 ): DesiredObject {
@@ -66,7 +66,7 @@ export function withPlacement(
       ...object.fields,
       ...(object.kind === 'device'
         ? { site: onCreate(deviceSite(object, desired, matching)) }
-        : fieldsForMovedVm(object, found, desired, matching)),
+        : fieldsForMovedVm(object, actualObject, desired, matching)),
     },
   };
 }
@@ -101,31 +101,31 @@ export function deferUndecidedSites(desired: DesiredObjects, subjects: SubjectMa
 /** Returns the site and device of a VM that moves. NetBox rejects values that conflict with the new cluster or device. */
 function fieldsForMovedVm(
   vm: DesiredObject,
-  found: ActualObject | null,
+  actualObject: ActualObject | null,
   desired: DesiredObjects,
   matching: MatchResults,
 ): Record<string, DesiredField> {
-  if (found === null) return {};
+  if (actualObject === null) return {};
   const ref = vm.fields.device?.value;
   // Only description metadata gives a VM a site.
   if (vm.fields.site !== undefined) {
     const cluster = vm.fields.cluster?.value;
     const clusterId = isRef(cluster) ? matching.idOf(cluster.ref) : cluster;
-    const isMoved = fieldOf(found, 'cluster') !== clusterId || fieldOf(found, 'device') !== ref;
+    const isMoved = fieldOf(actualObject, 'cluster') !== clusterId || fieldOf(actualObject, 'device') !== ref;
     return isMoved ? { site: authoritativeField(vm.fields.site.value) } : {};
   }
   const node =
     isRef(ref) && ['found', 'missing'].includes(matching.get(ref.ref).state)
       ? desired.get(ref.ref)
       : undefined;
-  const changesCluster = fieldOf(found, 'cluster') !== matching.idOf(vm.parent ?? '');
+  const changesCluster = fieldOf(actualObject, 'cluster') !== matching.idOf(vm.parent ?? '');
   const site =
     node === undefined
       ? clusterSite(vm.parent ?? '', desired, matching)
       : deviceSite(node, desired, matching);
-  const changesDevice = node !== undefined && fieldOf(found, 'device') !== matching.idOf(node.key);
+  const changesDevice = node !== undefined && fieldOf(actualObject, 'device') !== matching.idOf(node.key);
   return {
-    ...((changesCluster || changesDevice) && fieldOf(found, 'site') !== null
+    ...((changesCluster || changesDevice) && fieldOf(actualObject, 'site') !== null
       ? { site: authoritativeField(site) }
       : {}),
     ...(changesCluster && node === undefined ? { device: authoritativeField(null) } : {}),
@@ -139,8 +139,10 @@ function deviceSite(node: DesiredObject, desired: DesiredObjects, matching: Matc
 
 function commonSite(key: string, desired: DesiredObjects, matching: MatchResults): number | null {
   const sites = deviceSites(key, desired, matching);
-  const [only = null, other] = new Set(sites);
-  return other === undefined && (sites.length > 1 || nodesOf(key, desired).length === 1) ? only : null;
+  const [firstSite = null, secondSite] = new Set(sites);
+  return secondSite === undefined && (sites.length > 1 || nodesOf(key, desired).length === 1)
+    ? firstSite
+    : null;
 }
 
 function deviceSites(key: string, desired: DesiredObjects, matching: MatchResults): number[] {

@@ -56,7 +56,7 @@ export class DeletionPreviews {
           .filter(({ id }) => id === fieldOf(vm, field))
           .map(({ id }) => ({ kind: 'vm' as const, id: vm.id, field, addressId: id })),
       ),
-      rejection: isComplete ? null : netboxFindingMessages.deletionUnsafe.message(),
+      blockedReason: isComplete ? null : netboxFindingMessages.deletionUnsafe.message(),
     };
   }
 

@@ -26,18 +26,18 @@ export function buildDesiredObjects(source: FleetSource, globalSettings: NetBoxS
       );
       continue;
     }
-    const selected = globalSettings.endpoints?.get(cluster.key)?.syncOptions?.overwrite;
-    const settings = { ...globalSettings, overwrite: { ...globalSettings.overwrite, ...selected } };
+    const endpointOverwrite = globalSettings.endpoints?.get(cluster.key)?.syncOptions?.overwrite;
+    const settings = { ...globalSettings, overwrite: { ...globalSettings.overwrite, ...endpointOverwrite } };
     const scope = addCluster(cluster, source, objects, shared, settings);
     const guests = source.records.guests
       .filter((guest) => guest.cluster === cluster.key)
       .sort((a, b) => a.vmid - b.vmid);
     const endpoint = settings.endpoints?.get(cluster.key);
     const records =
-      endpoint === undefined || !settings.withRecords
+      endpoint === undefined || !settings.syncsPluginRecords
         ? null
         : new PluginRecords(scope, endpoint.id, objects, settings.overwrite);
-    if (records === null && settings.withRecords && settings.endpoints !== null)
+    if (records === null && settings.syncsPluginRecords && settings.endpoints !== null)
       objects.addFinding(cluster.key, cluster.name, netboxFindingMessages.noPluginEndpoint.message());
     if (endpoint?.settingsError != null)
       objects.addFinding(
@@ -71,6 +71,6 @@ export function unavailableReason(cluster: Cluster): string | null {
   return freshness.lastSuccessMs === null ||
     sections.status.state !== 'read' ||
     sections.resources.state !== 'read'
-    ? netboxFindingMessages.clusterNotRead()
+    ? netboxFindingMessages.clusterNotPolled()
     : null;
 }

@@ -32,8 +32,8 @@ export function addGuest(
   settings: NetBoxSettings,
 ): Ref | null {
   const { kind } = guest;
-  const knownParts = parts === undefined || 'readError' in parts ? null : parts;
-  const configuredName = knownParts?.name ?? guest.name;
+  const loadedParts = parts === undefined || 'readError' in parts ? null : parts;
+  const configuredName = loadedParts?.name ?? guest.name;
   const name = configuredName ?? defaultGuestName(guest.vmid);
   if (kind === 'unknown') {
     objects.addFinding(guest.cluster, name, netboxFindingMessages.unknownGuestType.message());
@@ -49,7 +49,7 @@ export function addGuest(
       netboxFindingMessages.guestConfigUnreadable.message({ reason: parts.readError }),
     );
   const device = guest.node === null ? undefined : desiredCluster.devices.get(guest.node);
-  const platform = platformOf(knownParts?.osType ?? null);
+  const platform = platformOf(loadedParts?.osType ?? null);
   const proxmoxTags = overwrite.vm_proxmox_tags ? guest.tags : [];
   const endpoint = settings.endpoints?.get(guest.cluster);
   const role = endpoint?.nodeRoles.get(guest.node ?? '')?.[kind] ?? endpoint?.roles[kind] ?? null;
@@ -63,16 +63,16 @@ export function addGuest(
     tagUpdatePolicy: overwrite.vm_tags ? 'always' : 'once',
     sourceInfo: { id, name: configuredName ?? '' },
     identity:
-      knownParts === null
+      loadedParts === null
         ? null
-        : { ...identityOf(knownParts.nics), uuid: knownParts.uuid ?? null, isContainer: kind === 'lxc' },
+        : { ...identityOf(loadedParts.nics), uuid: loadedParts.uuid ?? null, isContainer: kind === 'lxc' },
     customFields: { [vmidField]: guest.vmid },
     completeKinds:
-      knownParts === null ? [] : knownParts.disks === null ? ['vmInterface'] : ['vmInterface', 'disk'],
+      loadedParts === null ? [] : loadedParts.disks === null ? ['vmInterface'] : ['vmInterface', 'disk'],
     fields: {
       name: authoritativeField(name),
       cluster: authoritativeField(desiredCluster.ref),
-      ...desiredCluster.owner,
+      ...desiredCluster.tenantField,
       ...(device === undefined ? {} : { device: authoritativeField(device) }),
       status: statusOf(guest),
       ...typeAndRole(kind, role, shared, settings),
@@ -81,10 +81,10 @@ export function addGuest(
       ...(platform === null
         ? {}
         : { platform: overwritableField(overwrite.vm_platform, shared.platform(platform)) }),
-      ...(knownParts === null ? {} : configFields(guest, knownParts, overwrite.vm_description)),
-      ...(knownParts === null
+      ...(loadedParts === null ? {} : configFields(guest, loadedParts, overwrite.vm_description)),
+      ...(loadedParts === null
         ? {}
-        : addParts({ guest, name, key, desiredCluster, parts: knownParts }, objects, settings)),
+        : addParts({ guest, name, key, desiredCluster, parts: loadedParts }, objects, settings)),
     },
   });
 }
@@ -134,14 +134,15 @@ function configFields(
   parts: GuestParts,
   shouldOverwrite: boolean,
 ): Record<string, DesiredField> {
-  const { title, rest } = notesOf(parts.notes);
+  const { title, fullText } = notesOf(parts.notes);
   return {
     start_on_boot: authoritativeField(parts.startsOnBoot ? 'on' : 'off'),
     description: overwritableField(
       shouldOverwrite,
       title === '' ? descriptionWithoutNotes(guest.node) : title,
     ),
-    comments: shouldOverwrite || rest === null ? ownedUntilEditedField(rest ?? '') : onCreate(rest),
+    comments:
+      shouldOverwrite || fullText === null ? ownedUntilEditedField(fullText ?? '') : onCreate(fullText),
   };
 }
 

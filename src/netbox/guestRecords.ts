@@ -102,7 +102,7 @@ export class GuestRecords {
   addAgentInterfaces(): void {
     const claimed = new Set<string>();
     for (const { name, mac, addresses } of this.#parts.agentInterfaces ?? []) {
-      const nic = this.#parts.nics.find((nicRef) => mac !== null && nicRef.mac === mac);
+      const nic = this.#parts.nics.find((candidate) => mac !== null && candidate.mac === mac);
       const nicRef = nic === undefined ? null : this.#interfaceRef(nic.name);
       const linkedNic = nicRef === null || claimed.has(nicRef.ref) ? null : nicRef;
       if (linkedNic !== null) claimed.add(linkedNic.ref);

@@ -80,10 +80,10 @@ export function withoutVlan(nic: DesiredObject): DesiredObject {
 /** Clears the VLAN of an interface that has no tag in Proxmox, unless a user assigned that VLAN. */
 export function withVlanCleared(
   nic: DesiredObject,
-  found: ActualObject,
+  actualNic: ActualObject,
   ownership: Ownership,
 ): DesiredObject {
-  if (!ownsField(ownership, found, 'untagged_vlan')) return nic;
+  if (!ownsField(ownership, actualNic, 'untagged_vlan')) return nic;
   return {
     ...nic,
     fields: { ...nic.fields, mode: ownedUntilEditedField(null), untagged_vlan: ownedUntilEditedField(null) },

@@ -40,9 +40,9 @@ function parseIpv4(text: string): bigint | null {
 }
 
 function parseIpv6(text: string): bigint | null {
-  const [, start = text, dotted] = /^(.*:)(\d+\.[\d.]+)$/.exec(text) ?? [];
-  const embedded = dotted === undefined ? 0n : parseIpv4(dotted);
-  const halves = (dotted === undefined ? text : `${start}0:0`).split('::');
+  const [, start = text, ipv4Suffix] = /^(.*:)(\d+\.[\d.]+)$/.exec(text) ?? [];
+  const embedded = ipv4Suffix === undefined ? 0n : parseIpv4(ipv4Suffix);
+  const halves = (ipv4Suffix === undefined ? text : `${start}0:0`).split('::');
   const [head = [], tail = []] = halves.map((half) => (half === '' ? [] : half.split(':')));
   const omitted = 8 - head.length - tail.length;
   if (embedded === null || halves.length > 2 || (halves.length === 1 ? omitted !== 0 : omitted < 1))

@@ -23,7 +23,10 @@ export function inferredOwnership(object: ActualObject, dnsNames: ReadonlySet<un
   const sourceInfo = sourceInfoOf(object);
   const isSynced = sourceInfo !== null || hasSyncTag(object);
   const origin = sourceInfo?.adopted === true ? 'adopted' : isSynced ? 'created' : 'linked';
-  const values = { ...(origin === 'created' ? writtenValues(object, dnsNames) : {}), ...vlanValues(object) };
+  const values = {
+    ...(origin === 'created' ? inferSyncedValues(object, dnsNames) : {}),
+    ...vlanValues(object),
+  };
   const { tags } = legacySourceInfo(object);
   return {
     origin,
@@ -32,7 +35,7 @@ export function inferredOwnership(object: ActualObject, dnsNames: ReadonlySet<un
   };
 }
 
-function writtenValues(object: ActualObject, dnsNames: ReadonlySet<unknown>): Record<string, unknown> {
+function inferSyncedValues(object: ActualObject, dnsNames: ReadonlySet<unknown>): Record<string, unknown> {
   const ownedField = (name: string, isOwned: (text: string) => boolean): Record<string, string> => {
     const text = textOf(object, name);
     return text !== '' && isOwned(text) ? { [name]: text } : {};

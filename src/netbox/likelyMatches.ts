@@ -73,7 +73,7 @@ export function matchRulesFor(kind: 'cluster' | 'device' | 'vm', sources: MatchS
     describe: netboxChangeMessages.originSameMac,
     find: ({ identity }) =>
       matchIndex
-        .withMacs(identity?.macs ?? [])
+        .findByMacs(identity?.macs ?? [])
         .flatMap(({ id }) => actual.get('vm', id) ?? [])
         .filter(isUntracked),
   };
@@ -131,7 +131,7 @@ function clustersWithMembers(cluster: DesiredObject, sources: MatchSources): Act
     for (const member of members) {
       const candidates = [
         ...namesOf(member).flatMap((name) => matchIndex.findByName(kind, name)),
-        ...matchIndex.withMacs(member.identity?.macs ?? []).flatMap(({ id }) => actual.get('vm', id) ?? []),
+        ...matchIndex.findByMacs(member.identity?.macs ?? []).flatMap(({ id }) => actual.get('vm', id) ?? []),
         ...(kind === 'device' ? ownersOfAddresses(member, null, sources) : []),
       ];
       for (const id of new Set(candidates.map((candidate) => fieldOf(candidate, 'cluster'))))

@@ -179,12 +179,12 @@ export function ownersOfUnloadedParts(
   actual: ActualObjects,
 ): number[] {
   const { ownerKind, count, owner } = partCountFields[kind];
-  const read = new Map<unknown, number>();
+  const loadedCounts = new Map<unknown, number>();
   for (const part of actual.all(kind)) {
     const id = fieldOf(part, owner);
-    read.set(id, (read.get(id) ?? 0) + 1);
+    loadedCounts.set(id, (loadedCounts.get(id) ?? 0) + 1);
   }
   return owners[ownerKind].filter(
-    (id) => Number(actual.get(ownerKind, id)?.row[count]) > (read.get(id) ?? 0),
+    (id) => Number(actual.get(ownerKind, id)?.row[count]) > (loadedCounts.get(id) ?? 0),
   );
 }

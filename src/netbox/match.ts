@@ -50,7 +50,7 @@ export function willBeCreated(match: Match): boolean {
  *
  * @param isPrompted false if the object is not offered as a possible match, in which case it must be adopted by name
  */
-export type AdoptionPredicate = (key: string, isPrompted: boolean) => boolean;
+export type AdoptionPredicate = (key: string, isSuggested: boolean) => boolean;
 
 /** The value of a mapping that rejects every likely match. */
 export const createNewMapping = 'new';
@@ -61,7 +61,7 @@ export interface MatchOptions {
   /** ID or name of the NetBox object, or {@link createNewMapping}, by the name of a cluster, node or guest (`prod/pve1`). */
   readonly mappings: ReadonlyMap<string, number | string>;
   /** Keys of the clusters whose guests and nodes are all known. */
-  readonly readClusters: ReadonlySet<string>;
+  readonly loadedClusters: ReadonlySet<string>;
 }
 
 /** Converts a plan key to the name that users type: `prod/105`, `prod/105/scsi0` or `prod/105/net0/10.0.0.5`. */

@@ -48,7 +48,7 @@ export class MatchIndex {
   }
 
   /** VMs that have one of these MAC addresses. */
-  withMacs(macs: readonly string[]): Assignee[] {
+  findByMacs(macs: readonly string[]): Assignee[] {
     return macs.flatMap((mac) => this.#byMac.get(mac));
   }
 

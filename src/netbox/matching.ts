@@ -48,8 +48,8 @@ export class Matching implements MatchResults {
    * @param search the search function for kinds that have their own rules
    */
   find(object: DesiredObject, search = (desired: DesiredObject): Match => this.#search(desired)): Match {
-    const known = this.#matches.get(object.key);
-    if (known !== undefined) return known;
+    const cached = this.#matches.get(object.key);
+    if (cached !== undefined) return cached;
     const isDeferred = this.#actual.readErrors.has(object.kind) || !isWritable(this.get(object.parent ?? ''));
     const match = isDeferred ? deferred : (this.#blockedBySourceField(object) ?? search(object));
     this.#matches.set(object.key, match);
@@ -159,8 +159,8 @@ export class Matching implements MatchResults {
 
   /** Returns the objects whose field has this value, ignoring case, ordered by ID. */
   #findByText(kind: NetBoxKind, field: string, text: string): readonly ActualObject[] {
-    let known = this.#textIndexes.get(`${kind} ${field}`);
-    if (known === undefined) {
+    let cached = this.#textIndexes.get(`${kind} ${field}`);
+    if (cached === undefined) {
       const objects = new Map<string, ActualObject[]>();
       for (const object of this.#actual.all(kind)) {
         const key = textOf(object, field).toLowerCase();
@@ -168,10 +168,10 @@ export class Matching implements MatchResults {
         if (others === undefined) objects.set(key, [object]);
         else others.push(object);
       }
-      known = objects;
-      this.#textIndexes.set(`${kind} ${field}`, known);
+      cached = objects;
+      this.#textIndexes.set(`${kind} ${field}`, cached);
     }
-    return known.get(text.toLowerCase()) ?? [];
+    return cached.get(text.toLowerCase()) ?? [];
   }
 
   /** Matches a plugin record by its key fields. */
@@ -197,8 +197,8 @@ export class Matching implements MatchResults {
   }
 
   #recordsOf(kind: NetBoxKind, keyFields: readonly string[]): ReadonlyMap<string, ActualObject> {
-    const known = this.#records.get(kind);
-    if (known !== undefined) return known;
+    const cached = this.#records.get(kind);
+    if (cached !== undefined) return cached;
     const records = new Map(
       this.#actual
         .all(kind)
@@ -242,8 +242,8 @@ export class Matching implements MatchResults {
   #matchMacAddress(desired: DesiredObject): Match {
     const owner = this.get(desired.parent ?? '');
     if (owner.state !== 'found') return missing;
-    const { mac_addresses: listed, primary_mac_address: primary } = owner.object.row;
-    const addresses = (Array.isArray(listed) ? listed : []).filter(isRecord);
+    const { mac_addresses: macAddresses, primary_mac_address: primary } = owner.object.row;
+    const addresses = (Array.isArray(macAddresses) ? macAddresses : []).filter(isRecord);
     const isOwned = ownsField(this.ownership(owner.object), owner.object, 'primary_mac_address');
     const row =
       addresses.find(({ mac_address }) => mac_address === desired.fields.mac_address?.value) ??

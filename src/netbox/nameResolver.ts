@@ -86,8 +86,8 @@ export class NameResolver {
     const scope = field === undefined ? undefined : desired.fields[field]?.value;
     const id = isRef(scope) ? this.#matching.idOf(scope.ref) : (scope ?? null);
     const key = id ?? (isRef(scope) ? scope.ref : '');
-    const known = this.#usedNames.get(`${desired.kind} ${key}`);
-    if (known !== undefined) return known;
+    const cached = this.#usedNames.get(`${desired.kind} ${key}`);
+    if (cached !== undefined) return cached;
     const names = new Set(
       this.#actual
         .all(desired.kind)

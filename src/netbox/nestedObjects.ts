@@ -14,7 +14,7 @@ import { customFieldNames, defaultTagColor, discoveryTags, orphanTag } from './s
 /** Reuses the tags, types and roles that are nested in NetBox responses, to save requests. */
 
 /** The fields whose nested objects contain everything that the sync compares, by the nested object's kind. */
-const nestingFields = {
+const nestedFieldsByKind = {
   tag: 'tags',
   deviceType: 'device_type',
   role: 'role',
@@ -22,7 +22,7 @@ const nestingFields = {
 } as const satisfies Partial<Record<NetBoxKind, string>>;
 
 /** The kinds whose rows contain nested tags, types and roles. */
-const nestingKinds = ['cluster', 'device', 'vm', 'deviceInterface', 'vmInterface', 'disk'] as const;
+const kindsWithNestedObjects = ['cluster', 'device', 'vm', 'deviceInterface', 'vmInterface', 'disk'] as const;
 
 /** The kinds that have the sync's custom fields, by NetBox object type. */
 const kindsByObjectType = new Map<string, NetBoxKind>(
@@ -31,8 +31,8 @@ const kindsByObjectType = new Map<string, NetBoxKind>(
 
 /** Collects nested tags, types and roles from the rows that were read, which avoids requesting their lists. */
 export function collectNestedObjects(actual: ActualObjects): void {
-  const rows = nestingKinds.flatMap((kind) => actual.all(kind).map(({ row }) => row));
-  for (const [kind, field] of Object.entries(nestingFields))
+  const rows = kindsWithNestedObjects.flatMap((kind) => actual.all(kind).map(({ row }) => row));
+  for (const [kind, field] of Object.entries(nestedFieldsByKind))
     actual.addNested(
       kind as NetBoxKind,
       rows.flatMap((row) => row[field]),
@@ -41,14 +41,14 @@ export function collectNestedObjects(actual: ActualObjects): void {
 
 /** Whether the list of a kind must be read, because a desired object is not among the nested ones. */
 export function isListNeeded(
-  kind: keyof typeof nestingFields | 'customField',
+  kind: keyof typeof nestedFieldsByKind | 'customField',
   desired: DesiredObjects,
   actual: ActualObjects,
 ): boolean {
   if (actual.wasRequested(kind)) return false;
   if (kind === 'customField')
     return (
-      hasForeignFields(actual) ||
+      hasUserDefinedFields(actual) ||
       !desired.listByKind(kind).every((field) => isCustomFieldInUse(field, actual))
     );
   if (kind === 'tag' && needsTagDetails(desired, actual)) return true;
@@ -71,7 +71,7 @@ export function isListNeeded(
  * Whether objects have user-defined custom fields. Their definitions must then be read, because their defaults are
  * set on new objects and do not count as user data.
  */
-function hasForeignFields(actual: ActualObjects): boolean {
+function hasUserDefinedFields(actual: ActualObjects): boolean {
   return [...kindsByObjectType.values()].some((kind) => {
     const [object] = actual.all(kind);
     return (

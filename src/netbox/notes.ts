@@ -28,11 +28,11 @@ export function splitNotes(notes: string | null): SplitNotes {
 }
 
 /** Returns the first line of a guest's notes, and the full text if there is more. Both exclude metadata blocks. */
-export function notesOf(notes: string | null): { readonly title: string; readonly rest: string | null } {
+export function notesOf(notes: string | null): { readonly title: string; readonly fullText: string | null } {
   const text = splitNotes(notes).text;
   const [firstLine = ''] = text.split('\n', 1);
   const title = plainText(firstLine.trim(), maxDescriptionLength).trim();
-  return { title, rest: title === text ? null : text };
+  return { title, fullText: title === text ? null : text };
 }
 
 /** Description of a guest without notes. */

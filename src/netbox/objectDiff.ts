@@ -23,7 +23,7 @@ import { isReassigned } from './movedAddresses.ts';
 import { netboxFindingMessages } from './netboxFindingMessages.ts';
 import { isBlank, mayWrite, needsFingerprint } from './ownership.ts';
 import type { Ownership } from './ownershipRecord.ts';
-import type { Change, FieldChange, WrittenValue } from './plan.ts';
+import type { Change, FieldChange, ValueToWrite } from './plan.ts';
 import { customFieldNames, orphanTag, ownershipField, sourceInfoField, syncTag } from './sharedObjects.ts';
 import { fingerprintOf, naturalKeys } from './valueFingerprint.ts';
 import { valueText } from './valueText.ts';
@@ -295,13 +295,13 @@ export class ObjectDiff {
   /** Returns the desired custom field values and the source info, except for fields that NetBox does not accept. */
   #customValues(
     { sourceInfo, customFields }: DesiredObject,
-    last: SourceInfo | null,
+    previous: SourceInfo | null,
     isAdopted: boolean,
   ): Values {
-    const label = sourceInfo?.label ?? last?.label;
+    const label = sourceInfo?.label ?? previous?.label;
     const sourceValue = sourceInfo && {
       ...sourceInfo,
-      name: sourceInfo.name === '' ? (last?.name ?? '') : sourceInfo.name,
+      name: sourceInfo.name === '' ? (previous?.name ?? '') : sourceInfo.name,
       ...(label === undefined ? {} : { label }),
       ...(isAdopted ? { adopted: true } : {}),
     };
@@ -326,7 +326,7 @@ export class ObjectDiff {
   }
 
   /** @param before `undefined` for an object that is created */
-  #fieldChange(object: DesiredObject, field: string, before: unknown, after: WrittenValue): FieldChange {
+  #fieldChange(object: DesiredObject, field: string, before: unknown, after: ValueToWrite): FieldChange {
     const target = isRef(after) ? this.#desired.get(after.ref) : undefined;
     return {
       field,

@@ -89,9 +89,9 @@ export function addressesByInterface(actual: ActualObjects): MultiMap<unknown, A
 }
 
 /** Whether an interface has addresses that were not read. Deleting the interface would delete them without a preview. */
-export function hasUnloadedAddresses(nic: ActualObject, read: readonly ActualObject[]): boolean {
+export function hasUnloadedAddresses(nic: ActualObject, loadedAddresses: readonly ActualObject[]): boolean {
   const count = fieldOf(nic, 'count_ipaddresses');
-  return typeof count !== 'number' || count > read.length;
+  return typeof count !== 'number' || count > loadedAddresses.length;
 }
 
 function ownerOf(kind: PartKind, object: ActualObject, desired: DesiredObjects, matching: MatchResults) {

@@ -21,9 +21,9 @@ export function findOrphanedVms(actual: ActualObjects, matching: Matching): Orph
   const addressRecords = addressRecordsByVm(actual);
   const previews = new DeletionPreviews(actual, matching);
   return actual.all('vm').flatMap((vm): OrphanedVm[] => {
-    const orphans = matching.subjects.orphanInfo(vm);
-    const guest = { cluster: orphans?.cluster ?? '', vmid: Number(orphans?.name) };
-    if (orphans === null || !Number.isInteger(guest.vmid)) return [];
+    const orphanInfo = matching.subjects.orphanInfo(vm);
+    const guest = { cluster: orphanInfo?.cluster ?? '', vmid: Number(orphanInfo?.name) };
+    if (orphanInfo === null || !Number.isInteger(guest.vmid)) return [];
     const status = String(fieldOf(vm, 'status'));
     const tags = tagsOf(vm);
     const isMarked = status === orphanStatus && orphanTagId !== undefined && tags.includes(orphanTagId);
@@ -32,7 +32,7 @@ export function findOrphanedVms(actual: ActualObjects, matching: Matching): Orph
       removalOf(record, owner, netboxChangeMessages.guestDeleted()),
     );
     const label = textOf(vm, 'name');
-    const { isReplaced } = orphans;
+    const { isReplaced } = orphanInfo;
     return [
       {
         id: vm.id,
@@ -55,14 +55,14 @@ export function findOrphanedVms(actual: ActualObjects, matching: Matching): Orph
  */
 export function reportOrphanedDevices(actual: ActualObjects, matching: Matching): Remark[] {
   return actual.all('device').flatMap((device): Remark[] => {
-    const orphans = matching.subjects.orphanInfo(device);
-    if (orphans === null || fieldOf(device, 'cluster') === null) return [];
-    const message = orphans.isReplaced
-      ? netboxFindingMessages.deviceReplaced.message({ node: orphans.name, id: device.id })
+    const orphanInfo = matching.subjects.orphanInfo(device);
+    if (orphanInfo === null || fieldOf(device, 'cluster') === null) return [];
+    const message = orphanInfo.isReplaced
+      ? netboxFindingMessages.deviceReplaced.message({ node: orphanInfo.name, id: device.id })
       : netboxFindingMessages.nodeRemoved.message({ id: device.id });
     return [
       {
-        cluster: orphans.cluster,
+        cluster: orphanInfo.cluster,
         label: textOf(device, 'name'),
         ...message,
       },
@@ -80,7 +80,7 @@ export function sweepPlan(
   plan: NetBoxPlan,
 ): NetBoxPlan {
   const marked = orphans.filter(({ isMarked }) => shouldDelete && isMarked);
-  const deleted = marked.filter(({ deletion }) => deletion.rejection === null);
+  const deleted = marked.filter(({ deletion }) => deletion.blockedReason === null);
   const changes = orphans.flatMap((guest): Change[] => {
     const common = {
       kind: 'vm',
@@ -135,8 +135,8 @@ export function sweepPlan(
     primaryIpsToClear: deleted.flatMap(({ deletion }) => deletion.primaryIpsToClear),
     problems: [
       ...plan.problems,
-      ...marked.flatMap(({ cluster, label, deletion: { rejection } }) =>
-        rejection === null ? [] : [{ cluster, label, ...rejection }],
+      ...marked.flatMap(({ cluster, label, deletion: { blockedReason } }) =>
+        blockedReason === null ? [] : [{ cluster, label, ...blockedReason }],
       ),
     ],
   };

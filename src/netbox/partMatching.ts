@@ -37,10 +37,10 @@ export class PartMatching {
     if (ownerId === null) return missing;
     const all = this.#parts.get(`${kind}:${ownerId}`).filter((part) => !this.#matching.isClaimed(part));
     const name = nameOf(desired);
-    const known =
+    const nameMatch =
       all.find((part) => textOf(part, 'name') === name) ??
       all.find((part) => this.#matching.ownership(part).part === name);
-    if (known !== undefined) return this.#matching.matchExistingPart(desired, known);
+    if (nameMatch !== undefined) return this.#matching.matchExistingPart(desired, nameMatch);
     if (kind === 'deviceInterface') return missing;
     const siblings = this.#desiredParts.get(`${kind}:${parent}`);
     const names: unknown[] = siblings.map(nameOf);

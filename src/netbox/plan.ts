@@ -5,14 +5,14 @@ import type { NetBoxKind } from './kinds.ts';
 /** Types of a NetBox plan: the changes that make NetBox match Proxmox. */
 
 /** A value to write to NetBox. References in it are replaced by IDs at write time. */
-export type WrittenValue = FieldValue | readonly (Ref | number)[] | Readonly<Record<string, unknown>>;
+export type ValueToWrite = FieldValue | readonly (Ref | number)[] | Readonly<Record<string, unknown>>;
 
 export interface FieldChange {
   readonly field: string;
   /** The current value as display text, or `null` for a new object. */
   readonly before: string | null;
   /** The value to write. */
-  readonly after: WrittenValue;
+  readonly after: ValueToWrite;
   /** The value to write, as display text. */
   readonly afterText: string;
   /** True if the value refers to an object that is written later, so the field is set afterward. */
@@ -50,9 +50,9 @@ export interface PossibleMatch {
   /** Display text about the object's origin, such as `entered manually`. */
   readonly origin: string;
   /** The number of objects that cannot be synced until the user accepts or rejects this match. */
-  readonly waiting: number;
+  readonly dependentCount: number;
   /** Key of a possible match that has to be adopted first. */
-  readonly after: string | null;
+  readonly prerequisiteKey: string | null;
   /** The changes that adopting would cause. */
   readonly changes: readonly Change[];
 }
@@ -84,7 +84,7 @@ export interface DeletionPreview {
   readonly keptAddresses: readonly { readonly id: number; readonly address: string }[];
   readonly primaryIpsToClear: readonly PrimaryIpToClear[];
   /** The reason why the VM cannot be deleted safely, or `null` if it can. */
-  readonly rejection: Message | null;
+  readonly blockedReason: Message | null;
 }
 
 /** A primary address field to clear. NetBox does not reassign an address while it is a primary address. */
@@ -110,5 +110,5 @@ export interface NetBoxPlan {
   /** NetBox IDs of the existing objects by key, for resolving references. */
   readonly ids: ReadonlyMap<string, number>;
   /** The number of objects that are up to date. */
-  readonly unchanged: number;
+  readonly unchangedCount: number;
 }

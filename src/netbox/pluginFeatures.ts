@@ -18,7 +18,7 @@ export interface PluginFeatures {
   /** In order of precedence; empty when the feature is off. */
   readonly tenantRules: readonly TenantRule[];
   readonly assignsTenantByTag: boolean;
-  readonly assignsTenantOfCluster: boolean;
+  readonly inheritsClusterTenant: boolean;
   readonly parsesMetadata: boolean;
   readonly discoversHardware: boolean;
   readonly discoversMacs: boolean;
@@ -128,7 +128,7 @@ export function featuresOf(endpoint: Row, globalSettings: Row): PluginFeatures {
         typeof pattern === 'string' && typeof tenantSlug === 'string' ? { pattern, tenantSlug } : [],
       ),
     assignsTenantByTag: setting('enable_tenant_tag_assignment') === true,
-    assignsTenantOfCluster: setting('enable_tenant_from_cluster') === true,
+    inheritsClusterTenant: setting('enable_tenant_from_cluster') === true,
     parsesMetadata: setting('parse_description_metadata') === true,
     discoversHardware: setting('hardware_discovery_enabled') === true,
     discoversMacs: setting('hardware_discovery_sync_nic_macs') === true,

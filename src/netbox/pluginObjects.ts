@@ -28,7 +28,7 @@ export class PluginRecords {
   readonly #endpoint: number;
   readonly #overwrite: OverwriteFlags;
   /** Names of the nodes whose interfaces were read. */
-  readonly #readNodes = new Set<string | null>();
+  readonly #nodesWithInterfaces = new Set<string | null>();
   readonly #nodes = new Map<string, Ref>();
   readonly #storages = new Map<string, Ref>();
   readonly #guests = new Map<number, { readonly ref: Ref; readonly guest: Guest }>();
@@ -75,7 +75,7 @@ export class PluginRecords {
       proxmox_cluster_name: name,
     });
     for (const node of nodes) {
-      if (Array.isArray(source.nodes.get(node.id))) this.#readNodes.add(node.name);
+      if (Array.isArray(source.nodes.get(node.id))) this.#nodesWithInterfaces.add(node.name);
       const device = this.#scope.devices.get(node.name);
       // The plugin requires an address for each node.
       if (device === undefined || node.ip === null) continue;
@@ -142,7 +142,7 @@ export class PluginRecords {
     const records = new GuestRecords(guest, vm, parts, this.#objects);
     records.addCloudInit(this.#overwrite);
     if (this.#storages.size > 0) records.addStorages(this.#storages);
-    if (this.#readNodes.has(node)) records.addBridges(this.#overwrite);
+    if (this.#nodesWithInterfaces.has(node)) records.addBridges(this.#overwrite);
     records.addAgentInterfaces();
     // The plugin finds the snapshots of a cluster by their storage.
     const storage = this.#storages.get(parts.disks?.[0]?.storage ?? '');

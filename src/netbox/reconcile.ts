@@ -115,7 +115,7 @@ class Reconciler {
           return id === null ? [] : [[key, id]];
         }),
       ),
-      unchanged: this.#unchanged,
+      unchangedCount: this.#unchanged,
     };
   }
 
@@ -190,7 +190,10 @@ class Reconciler {
     for (let key = object.parent; key !== null; key = this.#desired.get(key)?.parent ?? null) {
       const possibleMatch = this.#possibleMatches.get(key);
       if (possibleMatch !== undefined)
-        this.#possibleMatches.set(key, { ...possibleMatch, waiting: possibleMatch.waiting + 1 });
+        this.#possibleMatches.set(key, {
+          ...possibleMatch,
+          dependentCount: possibleMatch.dependentCount + 1,
+        });
     }
   }
 
@@ -243,7 +246,7 @@ function toPossibleMatch(
   { id }: ActualObject,
   origin: string,
 ): PossibleMatch {
-  return { kind, key, id, cluster, label, origin, waiting: 0, after: null, changes: [] };
+  return { kind, key, id, cluster, label, origin, dependentCount: 0, prerequisiteKey: null, changes: [] };
 }
 
 function reasonOf({ sourceInfo }: DesiredObject, actual: ActualObject, isAdopted: boolean): string {

@@ -6,7 +6,7 @@ import { isWritable, nameOfKey } from './match.ts';
 import type { Matching } from './matching.ts';
 import { netboxChangeMessages } from './netboxChangeMessages.ts';
 import { netboxFindingMessages } from './netboxFindingMessages.ts';
-import type { Change, FieldChange, WrittenValue } from './plan.ts';
+import type { Change, FieldChange, ValueToWrite } from './plan.ts';
 import { sourceInfoField, vmidField } from './sharedObjects.ts';
 
 /**
@@ -57,7 +57,7 @@ export function detachReplacedObjects(actual: ActualObjects, matching: Matching)
   });
 }
 
-function clearingChange(field: string, after: WrittenValue): FieldChange {
+function clearingChange(field: string, after: ValueToWrite): FieldChange {
   return { field, before: null, after, afterText: netboxChangeMessages.noValue(), isDeferred: false };
 }
 

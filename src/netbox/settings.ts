@@ -46,5 +46,5 @@ export interface NetBoxSettings
   /** Each cluster's Proxmox endpoint in the plugin; `null` where NetBox has no plugin. */
   readonly endpoints: ReadonlyMap<string, PluginEndpoint> | null;
   /** Whether to sync the plugin's records for clusters that have an endpoint. */
-  readonly withRecords: boolean;
+  readonly syncsPluginRecords: boolean;
 }

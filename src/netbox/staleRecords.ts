@@ -8,7 +8,7 @@ import type { Change } from './plan.ts';
 /** Finds the NetBox plugin's records whose Proxmox objects no longer exist. */
 
 /** The plugin records that can become stale, with their name field and owner field. */
-const expirableRecords = {
+const recordKinds = {
   snapshot: { name: 'name', ownerField: 'virtual_machine' },
   backup: { name: 'volume_id', ownerField: 'virtual_machine' },
   replication: { name: 'replication_id', ownerField: 'endpoint' },
@@ -25,16 +25,16 @@ export function findStaleRecords(
   matching: Matching,
 ): Change[] {
   const clusters = desired.listByKind('pluginCluster');
-  const ownerOf = (kind: keyof typeof expirableRecords, object: ActualObject): DesiredObject | undefined => {
-    const id = fieldOf(object, expirableRecords[kind].ownerField);
-    if (expirableRecords[kind].ownerField === 'endpoint')
+  const ownerOf = (kind: keyof typeof recordKinds, object: ActualObject): DesiredObject | undefined => {
+    const id = fieldOf(object, recordKinds[kind].ownerField);
+    if (recordKinds[kind].ownerField === 'endpoint')
       return clusters.find(({ fields }) => fields.endpoint?.value === id);
     const vm = desired.get(matching.keyOf('vm', Number(id)) ?? '');
     return kind === 'snapshot'
       ? desired.get(`vmState:${vm?.sourceInfo?.id}`)
       : clusters.find(({ cluster }) => cluster === vm?.cluster);
   };
-  return (Object.keys(expirableRecords) as (keyof typeof expirableRecords)[]).flatMap((kind) =>
+  return (Object.keys(recordKinds) as (keyof typeof recordKinds)[]).flatMap((kind) =>
     actual.all(kind).flatMap((object): Change[] => {
       if (matching.keyOf(kind, object.id) !== null || fieldOf(object, 'status') === 'stale') return [];
       const owner = ownerOf(kind, object);
@@ -48,7 +48,7 @@ export function findStaleRecords(
           id: object.id,
           cluster: owner.cluster,
           subject: desired.subjectOf(owner.key),
-          label: textOf(object, expirableRecords[kind].name),
+          label: textOf(object, recordKinds[kind].name),
           reason: netboxChangeMessages.deletedInProxmox(),
           fields: isRemoved
             ? []

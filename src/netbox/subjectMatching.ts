@@ -108,7 +108,7 @@ export class SubjectMatching {
     object: ActualObject,
   ): { readonly cluster: string; readonly name: string; readonly isReplaced: boolean } | null {
     const name = this.identities.nameOf(object);
-    const cluster = this.#clustersOf(object).find((key) => this.#options.readClusters.has(key));
+    const cluster = this.#clustersOf(object).find((key) => this.#options.loadedClusters.has(key));
     if (name === null || cluster === undefined || this.#claimed.has(object)) return null;
     const wasReplaced = isReplaced(object) || this.#displaced.get(object)?.isReplaced === true;
     return !wasReplaced && this.#exists(`${object.kind}:${cluster}/${name}`)
@@ -232,19 +232,19 @@ export class SubjectMatching {
     const byUuid = new MultiMap<unknown, ActualObject>();
     for (const vm of this.#actual.all('vm')) byUuid.add(recordedOwnership(vm)?.uuid, vm);
     const isCandidate = (vm: ActualObject): boolean => sourceInfoOf(vm) !== null && this.#isUnclaimed(vm);
-    const withVerdict = (guest: DesiredObject, verdict: Verdict): ActualObject | undefined =>
+    const findByVerdict = (guest: DesiredObject, verdict: Verdict): ActualObject | undefined =>
       [
         ...byUuid.get(guest.identity?.uuid ?? null),
         ...this.matchIndex
-          .withMacs(guest.identity?.macs ?? [])
+          .findByMacs(guest.identity?.macs ?? [])
           .flatMap(({ id }) => this.#actual.get('vm', id) ?? []),
       ].find((vm) => isCandidate(vm) && this.#verdictForMovedGuest(guest, vm) === verdict);
     step((guest) => {
-      const vm = withVerdict(guest, 'same');
+      const vm = findByVerdict(guest, 'same');
       return vm === undefined ? null : toMatch(vm);
     });
     step((guest) => {
-      const vm = withVerdict(guest, 'likely');
+      const vm = findByVerdict(guest, 'likely');
       if (vm !== undefined)
         return this.#requestAdoption(
           guest,
@@ -263,7 +263,7 @@ export class SubjectMatching {
   #verdictForMovedGuest(guest: DesiredObject, vm: ActualObject): Verdict {
     const similarity = this.#compare(guest, vm);
     if (isReplaced(vm) || this.orphanInfo(vm) !== null) return verdictAfterMove(similarity);
-    if (this.#clustersOf(vm).some((key) => this.#options.readClusters.has(key))) return 'different';
+    if (this.#clustersOf(vm).some((key) => this.#options.loadedClusters.has(key))) return 'different';
     return verdictForUnavailableCluster(similarity, this.identities.nameOf(vm) === localName(guest.key));
   }
 
@@ -289,7 +289,7 @@ export class SubjectMatching {
   inferredOwners({ kind, label, identity }: DesiredObject) {
     const macs = identity?.macs ?? [];
     return [
-      ...this.matchIndex.withMacs(macs),
+      ...this.matchIndex.findByMacs(macs),
       ...this.matchIndex
         .syncedOwners(kind, label)
         .filter(({ id }) =>
@@ -336,6 +336,6 @@ export class SubjectMatching {
 
 /** Returns the preferred objects among the candidates, or all candidates if there are none. */
 function narrowTo(candidates: readonly ActualObject[], preferred: readonly ActualObject[]) {
-  const both = candidates.filter((object) => preferred.includes(object));
-  return both.length > 0 ? both : candidates;
+  const intersection = candidates.filter((object) => preferred.includes(object));
+  return intersection.length > 0 ? intersection : candidates;
 }

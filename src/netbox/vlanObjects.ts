@@ -9,7 +9,7 @@ export interface VlanScope {
   readonly ref: Ref;
   readonly site: Ref;
   /** The tenant field for new objects in the cluster. */
-  readonly owner: Readonly<Record<string, DesiredField>>;
+  readonly tenantField: Readonly<Record<string, DesiredField>>;
 }
 
 /** Adds the desired VLAN of an interface. Returns the field that refers to it, or no field for an untagged interface. */
@@ -33,7 +33,7 @@ export function addVlan(
       name: onCreate(`VLAN ${vid}`),
       status: onCreate('active'),
       site: onCreate(scope.site),
-      ...scope.owner,
+      ...scope.tenantField,
     },
   });
   return { untagged_vlan: authoritativeField(vlan) };

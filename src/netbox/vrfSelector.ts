@@ -61,16 +61,18 @@ export class VrfSelector {
     const containingPrefixes = this.#prefixes
       .filter(({ network }) => contains(network, host))
       .map(({ object }) => object);
-    const used = containingPrefixes.filter((prefix) => fieldOf(prefix, 'status') !== 'container');
-    const prefixes = used.length > 0 ? used : containingPrefixes;
-    const [only, other] = new Set(prefixes.map(vrfOf));
-    if (only !== undefined && other === undefined) return only;
+    const nonContainerPrefixes = containingPrefixes.filter(
+      (prefix) => fieldOf(prefix, 'status') !== 'container',
+    );
+    const prefixes = nonContainerPrefixes.length > 0 ? nonContainerPrefixes : containingPrefixes;
+    const [firstVrf, other] = new Set(prefixes.map(vrfOf));
+    if (firstVrf !== undefined && other === undefined) return firstVrf;
     // Without a matching prefix, an unassigned address in a VRF may be the intended one.
-    const free = existing.filter(
+    const unassigned = existing.filter(
       (object) => vrfOf(object) !== null && fieldOf(object, 'assigned_object_id') === null,
     );
-    if (only === undefined && free.length === 0) return null;
-    const tables = [...new Set([...prefixes, ...free].map(tableName))].join(', ');
+    if (firstVrf === undefined && unassigned.length === 0) return null;
+    const tables = [...new Set([...prefixes, ...unassigned].map(tableName))].join(', ');
     return {
       state: 'skipped',
       reason: netboxFindingMessages.vrfUndetermined.message({ tables }),

@@ -57,11 +57,11 @@ export function parseCalendarEvent(text: string): CalendarEvent | null {
   if (!weekday || !year || !month || !day || !hour || !minute || !parseValues(secondText, 0, 59)) return null;
   return {
     isUtc,
-    matchesDay: (at) =>
-      weekday(at.getUTCDay()) &&
-      day(at.getUTCDate()) &&
-      month(at.getUTCMonth() + 1) &&
-      year(at.getUTCFullYear()),
+    matchesDay: (dayStart) =>
+      weekday(dayStart.getUTCDay()) &&
+      day(dayStart.getUTCDate()) &&
+      month(dayStart.getUTCMonth() + 1) &&
+      year(dayStart.getUTCFullYear()),
     minutes: Array.from({ length: 24 * 60 }, (_, index) => index).filter(
       (index) => hour(Math.floor(index / 60)) && minute(index % 60),
     ),
@@ -88,10 +88,10 @@ function parseValues(text: string, min: number, max: number): Matcher | null {
   for (const item of text.split(',')) {
     const match = /^(?:\*|(\d+)(?:\.\.(\d+))?)(?:\/(\d+))?$/.exec(item);
     if (match === null) return null;
-    const [, from, to, every] = match;
+    const [, from, to, interval] = match;
     const first = from === undefined ? min : Number(from);
-    const last = to !== undefined ? Number(to) : from === undefined || Number(every) > 0 ? max : first;
-    const step = Number(every) || 1;
+    const last = to !== undefined ? Number(to) : from === undefined || Number(interval) > 0 ? max : first;
+    const step = Number(interval) || 1;
     if (first > last || last > max) return null;
     matchers.push((value) => value >= first && value <= last && (value - first) % step === 0);
   }

@@ -181,9 +181,9 @@ export interface PveResources {
   readonly nodes: PveRows<PveNodeRow>;
   readonly storages: PveRows<PveStorageRow>;
   /** Number of rows of types that the product does not use. */
-  readonly others: number;
+  readonly otherCount: number;
   /** Number of entries without a type. */
-  readonly untyped: number;
+  readonly untypedCount: number;
 }
 
 const allFields: Record<
@@ -235,16 +235,16 @@ export class ResourceRows implements RowCollector<PveResources> {
   readonly #guests = new RowList(parseGuestValues);
   readonly #nodes = new RowList(parseNodeValues);
   readonly #storages = new RowList(parseStorageValues);
-  #others = 0;
-  #untyped = 0;
+  #otherCount = 0;
+  #untypedCount = 0;
 
   add(row: RowValues): void {
     const type = row[column.type];
     if (type === 'qemu' || type === 'lxc') this.#guests.add(row);
     else if (type === 'node') this.#nodes.add(row);
     else if (type === 'storage') this.#storages.add(row);
-    else if (typeof type === 'string') this.#others += 1;
-    else this.#untyped += 1;
+    else if (typeof type === 'string') this.#otherCount += 1;
+    else this.#untypedCount += 1;
   }
 
   get result(): PveResources {
@@ -252,8 +252,8 @@ export class ResourceRows implements RowCollector<PveResources> {
       guests: this.#guests.result,
       nodes: this.#nodes.result,
       storages: this.#storages.result,
-      others: this.#others,
-      untyped: this.#untyped,
+      otherCount: this.#otherCount,
+      untypedCount: this.#untypedCount,
     };
   }
 }

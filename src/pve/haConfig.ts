@@ -93,13 +93,15 @@ export const pveHaGroup = z.object({
 });
 export type PveHaGroup = z.infer<typeof pveHaGroup>;
 
-const unreadable = pveMessages.unreadableRuleConflict();
+const unreadableConflictText = pveMessages.unreadableRuleConflict();
 
 /** Returns a rule's conflict descriptions. A conflict in an unknown format still counts as a conflict. */
 function conflictTexts(value: unknown): string[] {
   const reported: readonly unknown[] = Array.isArray(value) ? value : [value];
-  const texts = reported.map((text) => (typeof text === 'string' && text !== '' ? text : unreadable));
-  return texts.length === 0 ? [unreadable] : texts;
+  const texts = reported.map((text) =>
+    typeof text === 'string' && text !== '' ? text : unreadableConflictText,
+  );
+  return texts.length === 0 ? [unreadableConflictText] : texts;
 }
 
 /** The errors that make HA ignore a rule, by field. Errors without a field are listed under `rule`. */

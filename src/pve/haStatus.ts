@@ -122,8 +122,8 @@ export interface HaStatusText {
 export function parseHaStatusText(text: string): HaStatusText | null {
   const match = /^(\S+) \(([^()]*)\)(.*)$/.exec(text);
   if (match === null) return null;
-  const [, node = '', inside = '', rest = ''] = match;
-  const parts = inside.split(', ');
+  const [, node = '', parenthesized = '', rest = ''] = match;
+  const parts = parenthesized.split(', ');
   const watchdog = parts.find((part) => part.startsWith('watchdog '));
   return {
     node,

@@ -23,7 +23,7 @@ export interface NodeCertificates {
   /** The certificate that the API presents. */
   readonly presented: z.infer<typeof pveCertificateFile> | null;
   /** Whether a custom certificate replaces the one issued by the cluster CA. */
-  readonly isReplaced: boolean;
+  readonly isCustom: boolean;
 }
 
 /**
@@ -37,7 +37,7 @@ export function parseNodeCertificates(data: unknown): NodeCertificates {
   return {
     authority: fileOf('pve-root-ca.pem'),
     presented: customCertificate ?? fileOf('pve-ssl.pem'),
-    isReplaced: customCertificate !== null,
+    isCustom: customCertificate !== null,
   };
 }
 

@@ -30,7 +30,7 @@ export interface PveClientOptions {
   readonly credential: PveCredential;
   readonly clock: Clock;
   /** Timeout of one call, in milliseconds. */
-  readonly deadlineMs: number;
+  readonly timeoutMs: number;
 }
 
 /** Parses a raw response. Returns `null` if it cannot handle the format. */
@@ -43,10 +43,10 @@ export interface PveReader extends Disposable {
   /**
    * Returns the `data` of a GET below `/api2/json`. Rejects with {@link HttpFailure}.
    *
-   * @param deadlineMs overrides the default timeout.
+   * @param timeoutMs overrides the default timeout.
    * @param scan a faster parser for a long response. Its result is used as the `data` unless it is `null`.
    */
-  get(path: string, deadlineMs?: number, scan?: ResponseScanner): Promise<unknown>;
+  get(path: string, timeoutMs?: number, scan?: ResponseScanner): Promise<unknown>;
 }
 
 /** Parameters of a write, in the order they are sent. */
@@ -91,14 +91,14 @@ const maxBodyBytes = 64 * 1_048_576;
 
 interface CallOptions {
   readonly body?: string;
-  readonly deadlineMs?: number | undefined;
+  readonly timeoutMs?: number | undefined;
   readonly scan?: ResponseScanner | undefined;
 }
 
 interface Ticket {
   readonly value: string;
   readonly csrfToken: string;
-  readonly untilMs: number;
+  readonly expiresAtMs: number;
 }
 
 /** Client for the API of one Proxmox node. */
@@ -107,7 +107,7 @@ export class PveClient implements PveEndpoint {
   readonly #options: PveClientOptions;
   #ticket: Ticket | null = null;
   #login: Promise<Ticket> | null = null;
-  #loginFailure: { readonly failure: HttpFailure; readonly untilMs: number } | null = null;
+  #loginFailure: { readonly failure: HttpFailure; readonly expiresAtMs: number } | null = null;
 
   constructor(options: PveClientOptions) {
     this.#options = options;
@@ -125,8 +125,8 @@ export class PveClient implements PveEndpoint {
     return this.#http.endpoint;
   }
 
-  get(path: string, deadlineMs?: number, scan?: ResponseScanner): Promise<unknown> {
-    return this.#call('GET', path, { deadlineMs, scan });
+  get(path: string, timeoutMs?: number, scan?: ResponseScanner): Promise<unknown> {
+    return this.#call('GET', path, { timeoutMs, scan });
   }
 
   write(method: 'POST' | 'PUT', path: string, params: PveParams): Promise<unknown> {
@@ -173,7 +173,7 @@ export class PveClient implements PveEndpoint {
   async #callOnce(
     method: RawRequest['method'],
     path: string,
-    { body, deadlineMs = this.#options.deadlineMs, scan }: CallOptions,
+    { body, timeoutMs = this.#options.timeoutMs, scan }: CallOptions,
   ): Promise<unknown> {
     const headers = await this.#authHeaders(method);
     const reply = await this.#http.request({
@@ -182,7 +182,7 @@ export class PveClient implements PveEndpoint {
       headers:
         body === undefined ? headers : { ...headers, 'content-type': 'application/x-www-form-urlencoded' },
       ...(body === undefined ? {} : { body }),
-      deadlineMs,
+      timeoutMs,
     });
     const scanned = reply.status === 200 ? scan?.(reply.chunks) : null;
     return scanned ?? this.#parseData(reply);
@@ -198,7 +198,7 @@ export class PveClient implements PveEndpoint {
   }
 
   #currentTicket(credential: Extract<PveCredential, { kind: 'password' }>): Promise<Ticket> {
-    if (this.#ticket !== null && this.#ticket.untilMs > this.#options.clock.monotonicMs())
+    if (this.#ticket !== null && this.#ticket.expiresAtMs > this.#options.clock.monotonicMs())
       return Promise.resolve(this.#ticket);
     const loginFailure = this.#cachedLoginFailure();
     if (loginFailure !== null) return Promise.reject(loginFailure);
@@ -217,12 +217,12 @@ export class PveClient implements PveEndpoint {
         username: credential.username,
         password: credential.password,
       }).toString(),
-      deadlineMs: this.#options.deadlineMs,
+      timeoutMs: this.#options.timeoutMs,
     });
     try {
       const ticket = {
         ...this.#parseTicket(this.#parseData(reply)),
-        untilMs: this.#options.clock.monotonicMs() + ticketLifetimeMs,
+        expiresAtMs: this.#options.clock.monotonicMs() + ticketLifetimeMs,
       };
       this.#loginFailure = null;
       this.#ticket = ticket;
@@ -231,13 +231,13 @@ export class PveClient implements PveEndpoint {
       if (error instanceof HttpFailure && error.code === 'unauthorized')
         this.#loginFailure = {
           failure: error,
-          untilMs: this.#options.clock.monotonicMs() + loginRetryDelayMs,
+          expiresAtMs: this.#options.clock.monotonicMs() + loginRetryDelayMs,
         };
       throw error;
     }
   }
 
-  #parseTicket(data: unknown): Omit<Ticket, 'untilMs'> {
+  #parseTicket(data: unknown): Omit<Ticket, 'expiresAtMs'> {
     const fields: Readonly<Record<string, unknown>> =
       typeof data === 'object' && data !== null ? { ...data } : {};
     // With two-factor authentication, Proxmox returns a partial ticket that every call rejects.
@@ -252,7 +252,7 @@ export class PveClient implements PveEndpoint {
   /** Returns the cached login failure with its remaining wait time, or `null` once that has passed. */
   #cachedLoginFailure(): HttpFailure | null {
     if (this.#loginFailure === null) return null;
-    const remainingMs = this.#loginFailure.untilMs - this.#options.clock.monotonicMs();
+    const remainingMs = this.#loginFailure.expiresAtMs - this.#options.clock.monotonicMs();
     if (remainingMs <= 0) return null;
     const { failure } = this.#loginFailure;
     return new HttpFailure('unauthorized', this.endpoint, failure.message, {

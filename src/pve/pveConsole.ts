@@ -56,7 +56,7 @@ const consoleTicketSchema = z.object({
 type ConsoleTicket = z.output<typeof consoleTicketSchema>;
 
 /** How long Proxmox waits for the WebSocket, in milliseconds. */
-const deadlineMs = 10_000;
+const connectTimeoutMs = 10_000;
 const maxMessageBytes = 16 * 1_048_576;
 const greeting = 'OK';
 
@@ -83,7 +83,7 @@ export async function connectToConsole(
       ...host,
       path: `/api2/json${path}/vncwebsocket?${query}`,
       protocol: 'binary',
-      deadlineMs,
+      timeoutMs: connectTimeoutMs,
       maxMessageBytes,
     });
   } catch (error) {
@@ -94,7 +94,7 @@ export async function connectToConsole(
         httpStatus: 401,
       });
     if (error instanceof HttpFailure && error.httpStatus !== null) throw error;
-    throw closed(host.endpoint, error);
+    throw closedEarlyError(host.endpoint, error);
   }
   const messages = new MessageBuffer(socket);
   if (proxy === 'termproxy') {
@@ -102,7 +102,9 @@ export async function connectToConsole(
     const received = await messages.first(greeting.length);
     if (received?.toString('latin1') !== greeting) {
       socket.terminate();
-      throw user.includes('!') ? new TokenTerminalError(host.endpoint) : closed(host.endpoint, null);
+      throw user.includes('!')
+        ? new TokenTerminalError(host.endpoint)
+        : closedEarlyError(host.endpoint, null);
     }
   }
   socket.pause();
@@ -133,7 +135,7 @@ class MessageBuffer {
 
   /** Reads the first bytes. Returns `null` if the socket closes or times out first. */
   async first(length: number): Promise<Buffer | null> {
-    const signal = AbortSignal.any([AbortSignal.timeout(deadlineMs), closeSignal(this.#socket)]);
+    const signal = AbortSignal.any([AbortSignal.timeout(connectTimeoutMs), closeSignal(this.#socket)]);
     while (this.#buffer.length < length) {
       if (signal.aborted) return null;
       await once(this.#socket, 'message', { signal }).catch(() => undefined);
@@ -151,11 +153,11 @@ class MessageBuffer {
 
 /** Returns a signal that aborts when the socket closes. */
 function closeSignal(socket: WebSocket): AbortSignal {
-  const closed = new AbortController();
-  socket.once('close', () => closed.abort());
-  return closed.signal;
+  const closeController = new AbortController();
+  socket.once('close', () => closeController.abort());
+  return closeController.signal;
 }
 
-function closed(endpoint: string, cause: unknown): HttpFailure {
+function closedEarlyError(endpoint: string, cause: unknown): HttpFailure {
   return new HttpFailure('nodeUnreachable', endpoint, pveMessages.consoleClosedEarly(), { cause });
 }

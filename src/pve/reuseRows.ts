@@ -21,35 +21,35 @@ export function reuseRows<T extends object>(
 ): PveRows<T> {
   if (previous === undefined)
     return { rows: current.rows.map((row) => reuse(row, undefined)), dropped: current.dropped };
-  const old = previous.rows;
-  const reused = new Array<T | undefined>(old.length).fill(undefined);
+  const previousRows = previous.rows;
+  const reused = new Array<T | undefined>(previousRows.length).fill(undefined);
   const added: T[] = [];
-  let found = 0;
+  let reusedCount = 0;
   // The index is built only if a row has changed position.
   let indexes: ReadonlyMap<unknown, number> | null = null;
-  let changed = previous.dropped !== current.dropped || old.length !== current.rows.length;
+  let changed = previous.dropped !== current.dropped || previousRows.length !== current.rows.length;
   // An index loop, because `entries()` would allocate an object per row.
   for (let index = 0; index < current.rows.length; index += 1) {
     const row = current.rows[index] as T;
     const key = keyOf(row);
     let position: number | undefined = index;
-    let previousRow = old[index];
+    let previousRow = previousRows[index];
     if (previousRow === undefined || keyOf(previousRow) !== key) {
-      indexes ??= indexByKey(old, keyOf);
+      indexes ??= indexByKey(previousRows, keyOf);
       position = indexes.get(key);
-      previousRow = position === undefined ? undefined : old[position];
+      previousRow = position === undefined ? undefined : previousRows[position];
     }
     const next = reuse(row, previousRow);
     // A duplicate key is appended as a new row.
     if (position === undefined || reused[position] !== undefined) added.push(next);
     else {
       reused[position] = next;
-      found += 1;
+      reusedCount += 1;
     }
     changed ||= next !== previousRow;
   }
   if (!changed && added.length === 0) return previous;
-  const hasSameKeys = found === old.length && added.length === 0;
+  const hasSameKeys = reusedCount === previousRows.length && added.length === 0;
   const rows = hasSameKeys ? (reused as T[]) : [...reused.filter((row) => row !== undefined), ...added];
   if (indexes !== null && hasSameKeys) indexCache.set(rows, indexes);
   return { rows, dropped: current.dropped };
@@ -62,9 +62,9 @@ function indexByKey<T extends object>(
   rows: readonly T[],
   keyOf: (row: T) => unknown,
 ): ReadonlyMap<unknown, number> {
-  const previousRow = indexCache.get(rows);
-  if (previousRow !== undefined) return previousRow;
-  const indexes = new Map(rows.map((row, at) => [keyOf(row), at]));
+  const cachedIndexes = indexCache.get(rows);
+  if (cachedIndexes !== undefined) return cachedIndexes;
+  const indexes = new Map(rows.map((row, position) => [keyOf(row), position]));
   indexCache.set(rows, indexes);
   return indexes;
 }

@@ -169,7 +169,7 @@ export class RowScanner {
         entry = entries[entry] as number;
       const position = entry === 0 ? this.#registerName(at) : (entries[entry + 1] as number);
       at = entry === 0 ? this.#offset : at + (entries[entry + 2] as number);
-      const valueAt = at;
+      const valueStart = at;
       let byte = body[at] as number;
       if (byte === quote) {
         at += 1;
@@ -187,34 +187,34 @@ export class RowScanner {
             byte = body[at] as number;
           }
         if (byte !== quote) {
-          const value = this.#escapedString(valueAt);
+          const value = this.#escapedString(valueStart);
           if (position !== -1) values[position] = value;
           at = this.#offset;
         } else {
-          if (position !== -1) values[position] = this.#internedString(valueAt + 1, at, hash);
+          if (position !== -1) values[position] = this.#internedString(valueStart + 1, at, hash);
           at += 1;
         }
       } else {
         // Parsed in two 32-bit halves, because arithmetic on larger numbers is several times slower.
         let high = 0;
-        while (isDigit(byte) && at < valueAt + int32Digits) {
+        while (isDigit(byte) && at < valueStart + int32Digits) {
           high = (Math.imul(high, 10) + (byte - zero)) | 0;
           at += 1;
           byte = body[at] as number;
         }
         const middle = at;
         let low = 0;
-        while (isDigit(byte) && at < valueAt + safeIntegerDigits) {
+        while (isDigit(byte) && at < valueStart + safeIntegerDigits) {
           low = (Math.imul(low, 10) + (byte - zero)) | 0;
           at += 1;
           byte = body[at] as number;
         }
-        const isInteger = (byte === comma || byte === closeBrace) && at > valueAt;
-        if (isInteger && (body[valueAt] !== zero || at === valueAt + 1)) {
+        const isInteger = (byte === comma || byte === closeBrace) && at > valueStart;
+        if (isInteger && (body[valueStart] !== zero || at === valueStart + 1)) {
           if (position !== -1)
             values[position] = at === middle ? high : high * (powers[at - middle] as number) + low;
         } else {
-          const value = this.#parseOtherValue(valueAt);
+          const value = this.#parseOtherValue(valueStart);
           if (position !== -1) values[position] = value;
           at = this.#offset;
         }
@@ -277,24 +277,24 @@ export class RowScanner {
   #parseOtherValue(start: number): unknown {
     const body = this.#body;
     let at = body[start] === minus ? start + 1 : start;
-    const digitsAt = at;
+    const digitsStart = at;
     let digits = 0;
     while (isDigit(body[at] as number)) {
       digits = digits * 10 + ((body[at] as number) - zero);
       at += 1;
     }
-    const pointAt = at;
+    const pointOffset = at;
     if (body[at] === point) at += 1;
     while (isDigit(body[at] as number)) {
       digits = digits * 10 + ((body[at] as number) - zero);
       at += 1;
     }
-    const decimals = at - pointAt - 1;
-    const isSimple = pointAt === digitsAt + 1 && decimals > 0 && decimals < powers.length;
+    const decimals = at - pointOffset - 1;
+    const isSimple = pointOffset === digitsStart + 1 && decimals > 0 && decimals < powers.length;
     if (isSimple && digits <= Number.MAX_SAFE_INTEGER && (body[at] === comma || body[at] === closeBrace)) {
       this.#offset = at;
       const value = digits / (powers[decimals] as number);
-      return digitsAt === start ? value : -value;
+      return digitsStart === start ? value : -value;
     }
     while (isLiteralByte[body[at] as number] === 1) at += 1;
     this.#offset = at;

@@ -36,9 +36,9 @@ export class RowList<T> implements RowCollector<PveRows<T>> {
   }
 
   add(row: RowValues): void {
-    const read = this.#read(row);
-    if (read === null) this.#dropped += 1;
-    else this.#rows.push(read);
+    const parsed = this.#read(row);
+    if (parsed === null) this.#dropped += 1;
+    else this.#rows.push(parsed);
   }
 
   get result(): PveRows<T> {

@@ -84,8 +84,8 @@ export function parsePveRows<T>(parser: z.ZodType<T> | RowReader<T>, rows: reado
   const parsed: T[] = [];
   for (const row of rows) {
     if (typeof parser === 'function') {
-      const read = isJsonObject(row) ? parser(row) : null;
-      if (read !== null) parsed.push(read);
+      const parsedRow = isJsonObject(row) ? parser(row) : null;
+      if (parsedRow !== null) parsed.push(parsedRow);
     } else {
       const result = parser.safeParse(row);
       if (result.success) parsed.push(result.data);

@@ -188,7 +188,7 @@ function state({ world, clusters }: AdminServices): unknown {
       ha: [...cluster.store.resources.values()].map((resource) => ({
         sid: resource.sid,
         // The requested state of the resource.
-        wanted: resource.state ?? null,
+        requestedState: resource.state ?? null,
         crmState: cluster.store.managerStatus?.service_status[resource.sid]?.state ?? null,
         node: cluster.store.managerStatus?.service_status[resource.sid]?.node ?? null,
       })),

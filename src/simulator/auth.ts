@@ -90,8 +90,9 @@ export class AccessControl {
 
   /** Checks a user's password (or a still valid ticket in its place) and issues a ticket. */
   issueTicket(user: string, password: string, nowMs: number): TicketReply {
-    const renewed = this.#tickets.get(password);
-    const isRenewal = renewed !== undefined && renewed.user === user && this.#isFresh(renewed, nowMs);
+    const previousTicket = this.#tickets.get(password);
+    const isRenewal =
+      previousTicket !== undefined && previousTicket.user === user && this.#isFresh(previousTicket, nowMs);
     const expected = this.#passwords.get(user);
     if (!isRenewal && (expected === undefined || !constantTimeEquals(expected, password))) {
       throw new PveError(401, 'authentication failure\n');

@@ -170,7 +170,7 @@ export class NodeApi {
     }
     const isPartitioned = node.isolated || this.node.isolated;
     if (node.power !== 'on' || isPartitioned) throw this.#unreachable(node, view);
-    return view.from(node);
+    return view.fromNode(node);
   }
 
   /** Returns pveproxy's error for an unreachable node: a connection timeout at first, and "no route to host" later. */

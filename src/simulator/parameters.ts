@@ -74,8 +74,8 @@ export function checkParams(provided: Params, rules: Rules): Record<string, stri
       continue;
     }
     const stored = rule.type === 'boolean' ? flagValue(value) : value;
-    const invalid = validationError(value, rule, name);
-    if (invalid !== null) errors[name] = invalid;
+    const message = validationError(value, rule, name);
+    if (message !== null) errors[name] = message;
     else if (stored !== null) checked[name] = stored;
   }
   for (const [name, rule] of Object.entries(rules)) {
@@ -107,8 +107,8 @@ export function validationError(value: string, rule: Rule, name: string): string
   if (rule.type === 'boolean') return flagValue(value) === null ? typeError('boolean', value) : null;
   if (rule.type === 'integer' && !/^-?\d+$/.test(value)) return typeError('integer', value);
   if (rule.type === 'number' && !/^-?\d+(?:\.\d+)?$/.test(value)) return typeError('number', value);
-  const invalid = rule.format?.(value, name) ?? null;
-  if (invalid !== null) return `invalid format - ${invalid}\n`;
+  const message = rule.format?.(value, name) ?? null;
+  if (message !== null) return `invalid format - ${message}\n`;
   if (rule.type === 'integer' || rule.type === 'number') {
     if (rule.minimum !== undefined && Number(value) < rule.minimum)
       return `value must have a minimum value of ${rule.minimum}`;

@@ -184,7 +184,7 @@ export class NodeListener {
       this.#connections.reset(request.socket);
       return;
     }
-    const isLost = fault?.kind === 'lostReply' && method !== 'GET';
+    const dropsResponse = fault?.kind === 'lostReply' && method !== 'GET';
     const delayMs = latencyMs + (fault?.delayMs ?? (fault?.kind === 'slow' ? defaultSlowMs : 0));
     void this.#api.handle({ request, method, path, target, fault }).then((reply) => {
       const waitMs =
@@ -196,9 +196,9 @@ export class NodeListener {
           endpoint: this.index,
           method,
           path: `${path ?? ''}${target.search}`,
-          status: isLost ? 0 : reply.status,
+          status: dropsResponse ? 0 : reply.status,
         });
-        if (isLost) this.#connections.reset(request.socket);
+        if (dropsResponse) this.#connections.reset(request.socket);
         else this.#send(request, response, reply, fault);
       };
       if (waitMs === 0) {

@@ -126,7 +126,7 @@ export async function startSimulator(options: SimulatorOptions = {}): Promise<Si
     speed: options.speed ?? 1,
     calm: options.calm ?? false,
   });
-  const clusterParts = new Map<
+  const clusterServices = new Map<
     string,
     AdminCluster & { readonly token: string; readonly password: string }
   >();
@@ -138,7 +138,7 @@ export async function startSimulator(options: SimulatorOptions = {}): Promise<Si
   const scenario = new ScenarioRunner(world);
   const admin = new AdminServer({
     world,
-    clusters: clusterParts,
+    clusters: clusterServices,
     scenario,
     token: adminToken,
     updateListeners,
@@ -172,10 +172,10 @@ export async function startSimulator(options: SimulatorOptions = {}): Promise<Si
         const host = options.ownAddresses === true ? node.ip : (options.host ?? loopback);
         clusterListeners.push(new NodeListener(index, node, host, certificate, services));
       }
-      clusterParts.set(name, { ...services, listeners: clusterListeners, token, password });
+      clusterServices.set(name, { ...services, listeners: clusterListeners, token, password });
       listeners.push(...clusterListeners);
     }
-    await listen([...clusterParts.values()], admin, options);
+    await listen([...clusterServices.values()], admin, options);
     if (options.scenario !== undefined) scenario.start(options.scenario);
     world.onDidChange = () => {
       scenario.step();
@@ -183,7 +183,7 @@ export async function startSimulator(options: SimulatorOptions = {}): Promise<Si
       updateListeners().catch(() => undefined);
     };
     return {
-      clusters: [...clusterParts].map(([name, { listeners: clusterListeners, token, password }]) => {
+      clusters: [...clusterServices].map(([name, { listeners: clusterListeners, token, password }]) => {
         const { world: cluster } = world.cluster(name);
         const endpoints = clusterListeners.map((listener) => ({
           url: listener.url,
@@ -205,8 +205,8 @@ export async function startSimulator(options: SimulatorOptions = {}): Promise<Si
       }),
       admin: { url: admin.url, token: adminToken },
       world,
-      requests: new Map([...clusterParts].map(([name, part]) => [name, part.requests])),
-      faults: new Map([...clusterParts].map(([name, part]) => [name, part.faults])),
+      requests: new Map([...clusterServices].map(([name, part]) => [name, part.requests])),
+      faults: new Map([...clusterServices].map(([name, part]) => [name, part.faults])),
       updateListeners,
       async close() {
         world.dispose();
@@ -226,15 +226,15 @@ export async function startSimulator(options: SimulatorOptions = {}): Promise<Si
  */
 async function issueCertificates(
   cluster: SimCluster,
-  reachable: readonly SimNode[],
+  listeningNodes: readonly SimNode[],
   host: string | undefined,
 ): Promise<ReadonlyMap<string, Certificate>> {
   for (const node of cluster.nodes.values())
     node.fingerprint = randomBytes(32).toString('hex').toUpperCase().match(/../g)?.join(':') ?? '';
-  if (reachable.length === 0) return new Map();
+  if (listeningNodes.length === 0) return new Map();
   const authority = await createAuthority(randomUUID());
   cluster.authority = authority.cert;
-  const created = reachable.map(async (node): Promise<[string, Certificate]> => {
+  const created = listeningNodes.map(async (node): Promise<[string, Certificate]> => {
     const hosts = host === undefined ? [node.ip] : [node.ip, host];
     const certificate = await createNodeCertificate(authority, node.name, hosts);
     node.certificate = certificate.cert;
@@ -246,16 +246,16 @@ async function issueCertificates(
 
 /** Opens each cluster's first listener, then the admin listener, then the remaining ones. */
 async function listen(
-  clusterParts: readonly { readonly listeners: readonly NodeListener[] }[],
+  clusterServices: readonly { readonly listeners: readonly NodeListener[] }[],
   admin: AdminServer,
   options: SimulatorOptions,
 ): Promise<void> {
   const first = options.port ?? 0;
   let next = first;
   const nextPort = (): number => (first === 0 ? 0 : next++);
-  for (const { listeners } of clusterParts) await listeners[0]?.start(nextPort());
+  for (const { listeners } of clusterServices) await listeners[0]?.start(nextPort());
   await admin.start(options.adminPort ?? nextPort());
-  for (const { listeners } of clusterParts) {
+  for (const { listeners } of clusterServices) {
     const sharedPort = options.ownAddresses === true ? listeners[0]?.port : undefined;
     for (const listener of listeners.slice(1)) await listener.start(sharedPort ?? nextPort());
   }
@@ -279,9 +279,10 @@ function withOwnAddresses(spec: ClusterSpec, index: number): ClusterSpec {
 function selectSpecs(options: SimulatorOptions): readonly ClusterSpec[] {
   if (options.specs !== undefined) return options.specs;
   const { clusters } = options;
-  const isSized = options.nodes !== undefined || options.guests !== undefined || options.ha !== undefined;
+  const hasCustomSize =
+    options.nodes !== undefined || options.guests !== undefined || options.ha !== undefined;
   const defaults = defaultClusterSpecs(options.hostileNames ?? false);
-  if (!isSized) {
+  if (!hasCustomSize) {
     if (clusters === undefined) return defaults;
     if (typeof clusters === 'number' && clusters <= defaults.length) return defaults.slice(0, clusters);
     if (

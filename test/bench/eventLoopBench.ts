@@ -8,7 +8,7 @@ import { openGuestsPage } from '../../src/ui/guestTable/guestsPage.ts';
 import { openOverviewPage } from '../../src/ui/overview/overviewPage.ts';
 import type { OpenPage } from '../../src/ui/pages/pageController.ts';
 import { PageDiffer } from '../../src/ui/pages/pageDiffer.ts';
-import { followPage } from '../../src/ui/pages/pageUpdates.ts';
+import { watchPage } from '../../src/ui/pages/pageUpdates.ts';
 import { buildError, buildOfflineNode } from '../support/fleetBuilders.ts';
 import { watchEventLoop } from './eventLoopWatch.ts';
 import type { Figure } from './figure.ts';
@@ -22,8 +22,9 @@ function showPage(open: OpenPage, pageKey: string, model: FleetModel, disposable
   const page = open(pageKey, { model, clock: systemClock, run: async () => {}, copy: async () => {} });
   if (page === null) throw new Error(`The page key ${pageKey} is invalid.`);
   const differ = new PageDiffer();
-  const send = (): unknown => JSON.stringify(differ.next(page.about, page.build(Date.now()), Date.now()));
-  disposables.add(followPage(disposables.add(page), model.background, send));
+  const send = (): unknown =>
+    JSON.stringify(differ.computeUpdate(page.pageKey, page.build(Date.now()), Date.now()));
+  disposables.add(watchPage(disposables.add(page), model.background, send));
   page.setVisible?.(true);
   send();
 }

@@ -59,7 +59,7 @@ async function measure(
   const differ = new PageDiffer();
   const pending: string[] = [];
   const send = (): void => {
-    const message = differ.next(page.about, page.build(Date.now()), Date.now());
+    const message = differ.computeUpdate(page.pageKey, page.build(Date.now()), Date.now());
     if (message !== null) pending.push(JSON.stringify(message));
   };
   const draw = async (): Promise<number> => {
@@ -78,7 +78,7 @@ async function measure(
   page.onDidChange(send);
   const preparationMs = await timed(() => {
     page.setVisible?.(true);
-    differ.next(page.about, page.build(Date.now()), Date.now());
+    differ.computeUpdate(page.pageKey, page.build(Date.now()), Date.now());
     differ.reset();
   });
   const firstRowsMs = await timed(send);

@@ -20,7 +20,7 @@ export async function timeNodeSwitch(
     trust: fingerprint === null ? { mode: 'verified' } : { mode: 'pinned', fingerprint },
     credential: { kind: 'token', token },
     clock: systemClock,
-    deadlineMs: 10_000,
+    timeoutMs: 10_000,
   });
   const isReported = async (): Promise<boolean> => {
     const rows = (await client.get('/cluster/status')) as { name: string; online?: number }[];

@@ -39,7 +39,8 @@ export async function measureOverview(): Promise<Figure[]> {
       copy: async () => undefined,
     });
     const differ = new PageDiffer();
-    const nextUpdate = () => JSON.stringify(differ.next(page.about, page.build(clock.now()), clock.now()));
+    const nextUpdate = () =>
+      JSON.stringify(differ.computeUpdate(page.pageKey, page.build(clock.now()), clock.now()));
     const render = async (update: string): Promise<number> => {
       await shown.page.evaluate(`window.update = ${update}; undefined`);
       return (await shown.page.evaluate(rendering)) as number;

@@ -223,7 +223,7 @@ describe('intent documents in a real extension host', () => {
     const now = await session();
     await eventually(
       'the plan to be marked',
-      () => (now.status().kind === 'unreadable' ? true : undefined),
+      () => (now.status().kind === 'documentErrors' ? true : undefined),
       () => now.status(),
     );
     assert.ok(now.plan);

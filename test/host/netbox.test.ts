@@ -78,7 +78,7 @@ describe('NetBox in a real extension host', () => {
     await vscode.commands.executeCommand('proxbox.netbox.focus');
     const difference = await eventually(
       'a comparison',
-      () => snapshot()?.difference ?? undefined,
+      () => snapshot()?.driftReport ?? undefined,
       () => snapshot(),
     );
     assert.ok(difference.changes.some(({ subject }) => subject === 'vm:lab/101'));
@@ -139,7 +139,7 @@ describe('NetBox in a real extension host', () => {
   /** Compares again, runs a command, confirms its dialog and waits for the update. Resolves to the dialog's text. */
   const runAndConfirm = async (command: string, button: string): Promise<string> => {
     const target = { connectionId: 'kept', subjects: [] };
-    const isIdle = () => (snapshot()?.difference == null || snapshot()?.isComparing ? undefined : true);
+    const isIdle = () => (snapshot()?.driftReport == null || snapshot()?.isComparing ? undefined : true);
     await eventually('the comparison after the last update', isIdle, snapshot);
     await vscode.commands.executeCommand('proxbox.netbox.compare', target);
     const before = snapshot()?.state.lastUpdate?.run;

@@ -23,7 +23,7 @@ describe('pages in a real extension host', () => {
     const { services } = await access();
     const warnings: unknown[] = [];
     const page: PageController = {
-      about: 'test',
+      pageKey: 'test',
       onDidChange: new Emitter<void>().event,
       // An invalid block, as a bug in the extension would send it.
       build: () => ({ ...content, blocks: [{ id: 'x', kind: 'list' } as never] }),

@@ -183,7 +183,7 @@ describe("an operator's day", function () {
     ]);
     await shows(node, startsWith(nodeStateMessages.maintenance()));
     assert.deepEqual(await runCommand('proxbox.node.wake', node), [
-      `${changeTextMessages.node({ name: 'pve1' })}: ${operationStepMessages.nodeWoken()}\n`,
+      `${changeTextMessages.node({ name: 'pve1' })}: ${operationStepMessages.nodePoweredOn()}\n`,
     ]);
     await shell('proxbox.node.leaveMaintenance');
     await showsRunningOn(101, 'pve1');

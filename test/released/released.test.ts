@@ -46,7 +46,7 @@ function restoreApprovedGuest(simulator: Simulator, request: unknown): void {
   if (target !== undefined && snapshot?.taken_at != null)
     guest.snapshots.set(snapshot.name, {
       ...target,
-      takenAtS: snapshot.taken_at,
+      takenAtSeconds: snapshot.taken_at,
       config: new Map([...target.config, ...identity]),
     });
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { waitUntil } from '../../scripts/lib/processes.ts';
-import { channelAlarm } from '../../src/aggregator/notifications/ownAlarms.ts';
+import { channelAlarm } from '../../src/aggregator/notifications/deliveryAlarms.ts';
 import { systemClock } from '../../src/base/clock.ts';
 import { nullLogger } from '../../src/base/logger.ts';
 import { createFleetConnection } from '../../src/client/fleetConnection.ts';

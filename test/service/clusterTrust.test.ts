@@ -169,7 +169,7 @@ describe("a cluster's CA", () => {
       const origin = `https://127.0.0.2:${port}`;
       const connection = new HttpConnection({ origin, trust, maxSockets: 1, maxBodyBytes: 100 });
       try {
-        const request = { method: 'GET', path: '/', headers: {}, deadlineMs: 5_000 } as const;
+        const request = { method: 'GET', path: '/', headers: {}, timeoutMs: 5_000 } as const;
         return (await connection.request(request)).status;
       } finally {
         connection.dispose();

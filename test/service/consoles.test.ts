@@ -333,7 +333,7 @@ describe('consoles of guests and nodes', () => {
         },
         onEnd: (reason) => ends.push(reason),
       });
-    assert.equal((await http.request({ method: 'GET', path: '/version', deadlineMs: 5_000 })).status, 200);
+    assert.equal((await http.request({ method: 'GET', path: '/version', timeoutMs: 5_000 })).status, 200);
     for (const frame of inputFrames('mira\r')) consoles[7]?.send(frame);
     await until(() => texts[7]?.includes('Password: ') === true);
     assert.ok(!texts[0]?.includes('Password: '));

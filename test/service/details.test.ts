@@ -83,7 +83,7 @@ describe('guest, storage and task details', () => {
     const unlisted = await ask('/fleet/clusters/lab/guests/9999/snapshots/first', guestSnapshotSchema);
     assert.deepEqual([unlisted.config, unlisted.error?.httpStatus], [null, 404]);
     guest.config.set('cipassword', 'hunter2');
-    createSnapshot(guest, 'first', { takenAtS: 1_700_000_000, description: '', withMemory: false });
+    createSnapshot(guest, 'first', { takenAtSeconds: 1_700_000_000, description: '', withMemory: false });
     const { config, error } = await ask(`${path}/first`, guestSnapshotSchema);
     assert.equal(error, null);
     assert.equal(config?.memory, guest.config.get('memory'));

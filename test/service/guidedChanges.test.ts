@@ -74,7 +74,7 @@ describe('the routes behind the guided flows', () => {
     assert.equal(verdict, 'warning');
     assert.match(
       findings.find(({ code }) => code === 'failover_capacity')?.message ?? '',
-      messagePattern(planFindingMessages.usesFailoverCapacity, { failed: 'pve1', node: 'pve2' }),
+      messagePattern(planFindingMessages.usesFailoverCapacity, { failedNode: 'pve1', node: 'pve2' }),
     );
   });
 });

@@ -52,7 +52,7 @@ describe('requests to an aggregator', () => {
   const send = async (
     baseUrl: string,
     tls: { verify: boolean; fingerprint: string | null } = { verify: true, fingerprint: null },
-    deadlineMs = 5_000,
+    timeoutMs = 5_000,
   ) => {
     const client = createHttpTransport({
       baseUrl,
@@ -62,7 +62,7 @@ describe('requests to an aggregator', () => {
       logger: nullLogger,
     });
     try {
-      return await client.request({ method: 'GET', path: '/version', deadlineMs });
+      return await client.request({ method: 'GET', path: '/version', timeoutMs });
     } finally {
       client.dispose();
     }
@@ -94,7 +94,7 @@ describe('requests to an aggregator', () => {
       logger: nullLogger,
     });
     const waits = async () => {
-      const reply = await client.request({ method: 'GET', path: '/version', deadlineMs: 5_000 });
+      const reply = await client.request({ method: 'GET', path: '/version', timeoutMs: 5_000 });
       const streamEnd = await new Promise((onEnd) =>
         client.stream('/fleet/stream', {}, { onOpen: () => undefined, onText: () => undefined, onEnd }),
       );
@@ -203,7 +203,7 @@ describe('requests to an aggregator', () => {
       });
       afterEach(() => connection.dispose());
       const send = (method: 'GET' | 'POST') =>
-        connection.request({ method, path: '/', headers: {}, deadlineMs: 5_000 });
+        connection.request({ method, path: '/', headers: {}, timeoutMs: 5_000 });
 
       it('are retried once if they only read', async () => {
         await send('GET');

@@ -159,7 +159,7 @@ describe('the real receivers', () => {
     await channel.send(messageOf(worse));
     const [before] = await alertmanager.read();
     await clock.advance(60_000);
-    await channel.prepareRepeat?.([worse.incident], false)?.();
+    await channel.prepareResend?.([worse.incident], false)?.();
     assert.deepEqual(await active(), [['prod', 'critical']]);
     const [after] = await alertmanager.read();
     assert.equal(Date.parse(after?.endsAt ?? '') - Date.parse(before?.endsAt ?? ''), 60_000);
@@ -167,7 +167,7 @@ describe('the real receivers', () => {
     assert.deepEqual(await active(), []);
     // The repeated end of the first incident must not resolve the second.
     await channel.send(messageOf(eventOf(hostile)));
-    await channel.prepareRepeat?.([worse.incident], false)?.();
+    await channel.prepareResend?.([worse.incident], false)?.();
     assert.deepEqual(await active(), [['prod', 'critical']]);
   });
 

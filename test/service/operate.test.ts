@@ -235,7 +235,7 @@ describe('guest and node operations on a simulated cluster', () => {
     assert.deepEqual([refused.status, refused.reason], ['failed', 'disk_in_snapshot']);
     await operate('delete_snapshot', vmid, { options: { name: 'then' } });
     const targets = await choicesFor(vmid, 'move_disk/storage?disk=scsi0');
-    assert.equal(targets.at(-1)?.obstacle, guestStepMessages.storageChoiceCurrent());
+    assert.equal(targets.at(-1)?.obstacle, guestStepMessages.storageAlreadyHasDisk());
     assert.equal(targets.find(({ value }) => value === 'nas')?.obstacle, null);
     const moved = await operate('move_disk', vmid, { options });
     assert.deepEqual(
@@ -321,12 +321,12 @@ describe('guest and node operations on a simulated cluster', () => {
     const up = await runOf([{ verb: 'wake_node', node: 'pve3' }]);
     assert.deepEqual(
       [up.results[0]?.status, up.results[0]?.message],
-      ['succeeded', operationStepMessages.nodeWoken()],
+      ['succeeded', operationStepMessages.nodePoweredOn()],
     );
     const unknownNodeResult = await runOf([{ verb: 'reboot_node', node: 'pve9' }]);
     assert.equal(
       unknownNodeResult.results[0]?.message,
-      `${operationStepMessages.subjectGone({ subject: operationStepMessages.nodeLabel({ node: 'pve9' }), cluster: 'lab' })} ${changeServiceMessages.stepChangedNothing()}`,
+      `${operationStepMessages.subjectNotFound({ subject: operationStepMessages.nodeLabel({ node: 'pve9' }), cluster: 'lab' })} ${changeServiceMessages.stepChangedNothing()}`,
     );
   });
 

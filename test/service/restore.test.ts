@@ -175,7 +175,7 @@ describe('restoring backups', () => {
       );
       assert.equal(await reasonOf({ backup: backedUp({}, { hostpci0: '0000:01:00' }).backup }), 'root_only');
       world.volumes.free(volumeOf(backup));
-      assert.equal(await reasonOf({ backup }), 'backup_gone');
+      assert.equal(await reasonOf({ backup }), 'backup_not_found');
     });
 
     it('leaves a guest alone that takes the VMID just before the call', async () => {
@@ -227,7 +227,10 @@ describe('restoring backups', () => {
         const volume = addDisk(guest, key);
         const target = targetOf(saved);
         const { id, backup, snapshot } = approvalRequestSchema.parse((await request(target)).body);
-        assert.deepEqual([backup?.volume, backup?.is_of_other_guest, snapshot], [saved.backup, false, null]);
+        assert.deepEqual(
+          [backup?.volume, backup?.is_from_different_guest, snapshot],
+          [saved.backup, false, null],
+        );
         const losses = new Map(await lossesOf(id));
         const format =
           type === 'qemu' ? overwriteMessages.unsavedDiskDetached : overwriteMessages.unsavedVolumeDeleted;
@@ -290,7 +293,7 @@ describe('restoring backups', () => {
             : ['net0', 'name=eth0,hwaddr=BC:24:11:FF:FF:FF'];
         saved.guest.config.set(key, value);
         assert.equal(
-          approvalRequestSchema.parse((await request(targetOf(saved))).body).backup?.is_of_other_guest,
+          approvalRequestSchema.parse((await request(targetOf(saved))).body).backup?.is_from_different_guest,
           true,
         );
       });
@@ -308,7 +311,7 @@ describe('restoring backups', () => {
     });
 
     const changes: Readonly<Record<string, (saved: ReturnType<typeof backedUp>) => unknown>> = {
-      backup_gone: ({ backup }) => world.volumes.free(volumeOf(backup)),
+      backup_not_found: ({ backup }) => world.volumes.free(volumeOf(backup)),
       backup_changed: ({ backup }) => Object.assign(volumeOf(backup), { sizeBytes: 4096 }),
       backup_corrupt: ({ backup }) => damage(backup, 'verification'),
       guest_changed: ({ guest }) => addDisk(guest, 'scsi1'),

@@ -108,7 +108,7 @@ describe('rolling back a snapshot with two people', () => {
     );
     const previous = world().snapshots.get('before-upgrade');
     assert.ok(previous);
-    world().snapshots.set('before-upgrade', { ...previous, takenAtS: previous.takenAtS + 60 });
+    world().snapshots.set('before-upgrade', { ...previous, takenAtSeconds: previous.takenAtSeconds + 60 });
     const executed = await send('tom', 'POST', `/${id}/execute`, target);
     assert.equal(executed.status, 409);
     assert.match(
@@ -124,7 +124,11 @@ describe('rolling back a snapshot with two people', () => {
     const found = [...service.simulator.world.clusters.values()][0]?.world.guests.get(110);
     assert.ok(found);
     for (const [index, name] of ['older', 'newer'].entries())
-      createSnapshot(found, name, { takenAtS: 1_700_000_000 + index, description: '', withMemory: false });
+      createSnapshot(found, name, {
+        takenAtSeconds: 1_700_000_000 + index,
+        description: '',
+        withMemory: false,
+      });
     const target = { vmid: 110, node: 'pve2', kind: 'qemu', cluster: 'lab', action: 'rollback' };
     const refused = await send('mira', 'POST', '', { ...target, snapshot: 'older' });
     assert.match(
@@ -169,7 +173,7 @@ describe('rolling back a snapshot with two people', () => {
   ) => {
     const found = [...service.simulator.world.clusters.values()][0]?.world.guests.get(vmid);
     assert.ok(found);
-    createSnapshot(found, 'good', { takenAtS: 1_700_000_000, description: '', withMemory });
+    createSnapshot(found, 'good', { takenAtSeconds: 1_700_000_000, description: '', withMemory });
     if (isOff) stopGuest(found);
     const target = { vmid, node, kind, action: 'rollback', snapshot: 'good' };
     const filed = await send('mira', 'POST', '', { ...target, cluster: 'lab' });

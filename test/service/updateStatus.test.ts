@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { fleetUpdatesSchema } from '../../src/contract/model/updateStatus.ts';
-import { bootKernel, installUpdates, offerUpdates } from '../../src/simulator/world/packages.ts';
+import { bootKernel, installUpdates, publishUpdates } from '../../src/simulator/world/packages.ts';
 import { serviceKey } from './harness.ts';
 import { startTwoClusters, type TwoClusterService } from './twoClusterHarness.ts';
 
@@ -31,7 +31,7 @@ describe('GET /fleet/updates', () => {
       assert.deepEqual([status.error, status.pendingScope, status.hasRefreshFailed], [null, 'all', false]);
       return [status.pending.length, status.reboot, differences.map(({ component }) => component)];
     };
-    offerUpdates(packages, { withKernel: true });
+    publishUpdates(packages, { withKernel: true });
     assert.deepEqual(await summary(), [6, 'notNeeded', []]);
     installUpdates(packages);
     assert.deepEqual(await summary(), [0, 'needed', ['manager']]);

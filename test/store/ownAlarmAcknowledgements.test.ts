@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { channelAlarmId } from '../../src/aggregator/notifications/ownAlarms.ts';
+import { channelAlarmId } from '../../src/aggregator/notifications/deliveryAlarms.ts';
 import type { ResolvedStore } from '../../src/aggregator/store/store.ts';
 import { limitedKeyReason } from '../../src/contract/clusterLimit.ts';
 import { fleetAlarmSchema } from '../../src/contract/model/fleetAlarm.ts';

@@ -9,6 +9,6 @@ export function clusterClient({ url, fingerprint, token }: SimulatedCluster): Pv
     trust: { mode: 'pinned', fingerprint: fingerprint ?? '' },
     credential: { kind: 'token', token },
     clock: systemClock,
-    deadlineMs: 20_000,
+    timeoutMs: 20_000,
   });
 }

@@ -146,7 +146,7 @@ export function buildCluster(key = 'prod', overrides: ClusterOverrides = {}): Cl
     missedStarts: [],
     ceph: null,
     failedReplications: null,
-    lateReplications: null,
+    delayedReplications: null,
     replicationTargets: [],
     replicationError: null,
     certificateEndMs: null,

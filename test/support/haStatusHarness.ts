@@ -75,7 +75,7 @@ export class HaStatusHarness {
 
   /** Returns the next raw message. */
   send(nowMs: number): HostToPageMessage | null {
-    return this.#changes.next(this.page.about, this.page.build(nowMs), nowMs);
+    return this.#changes.computeUpdate(this.page.pageKey, this.page.build(nowMs), nowMs);
   }
 
   /** Returns the updates that the page receives until it has all rows. */
@@ -90,7 +90,7 @@ export class HaStatusHarness {
     const model = this.#model;
     const { title, state, banners, summary } = this.page.build(nowMs);
     const [first] = state;
-    const [entry, context] = [model.clusterEntry(this.page.about), model.context(this.page.about, nowMs)];
+    const [entry, context] = [model.clusterEntry(this.page.pageKey), model.context(this.page.pageKey, nowMs)];
     return {
       title,
       health: typeof first === 'object' && 'state' in first ? first.state : undefined,

@@ -48,8 +48,8 @@ const partData: Readonly<Record<string, unknown>> = {
       ...{
         memoryBytes: 61 * gib,
         maxMemoryBytes: 100 * gib,
-        netInBytesPerS: 4e6 * wave,
-        netOutBytesPerS: 1e6,
+        netInBytesPerSecond: 4e6 * wave,
+        netOutBytesPerSecond: 1e6,
       },
     };
   }),

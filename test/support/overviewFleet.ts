@@ -46,7 +46,7 @@ export function buildBackups(overrides: Partial<BackupStatus> = {}): BackupStatu
         isStorageChecked: true,
       },
     ],
-    hanging: [],
+    stalled: [],
     tooOldVmids: [],
     oldestSuccessMs: builtAtMs - 3_600_000,
     uncoveredCount: 0,

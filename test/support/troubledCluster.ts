@@ -46,7 +46,7 @@ export function buildTroubledFleet(overrides: ClusterOverrides = {}, guestName =
         lastSyncMs: builtAtMs - 3 * hourMs,
       },
     ],
-    lateReplications: [],
+    delayedReplications: [],
     replicationTargets: [
       { target: 'pve2', oldestSyncMs: builtAtMs - 3 * hourMs },
       { target: 'pve3', oldestSyncMs: builtAtMs - 60_000 },

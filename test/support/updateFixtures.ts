@@ -111,7 +111,7 @@ export function buildRollingUpdate(fields: Record<string, unknown> = {}): Rollin
       state: stateAt(index, 1),
       guests: guests.map((guest) => ({
         ...guest,
-        state: index === 0 ? 'returned' : guest.action === 'migrate' ? 'away' : 'pending',
+        state: index === 0 ? 'returned' : guest.action === 'migrate' ? 'evacuated' : 'pending',
       })),
       steps: steps.map((step, offset) => {
         const position = index * steps.length + offset;

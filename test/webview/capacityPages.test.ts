@@ -6,7 +6,7 @@ import { guestTaskMessages } from '../../src/ui/changes/guestTaskMessages.ts';
 import { openGuestPage } from '../../src/ui/guest/guestPage.ts';
 import { guestPageMessages } from '../../src/ui/guest/guestPageMessages.ts';
 import type { OpenPage, PageController } from '../../src/ui/pages/pageController.ts';
-import { failedTasksPageKey, openTasksPage } from '../../src/ui/tasks/tasksPage.ts';
+import { failedTasksPageKey, openFailedTasksPage } from '../../src/ui/tasks/failedTasksPage.ts';
 import { inOrder } from '../support/expectedTexts.ts';
 import { settle } from '../support/fakeClock.ts';
 import {
@@ -100,7 +100,7 @@ const pages: Readonly<Record<string, readonly [OpenPage, about: string, expected
     messagePattern(capacityMessages.fullInDays, { days: /\d+/ }),
   ],
   failedTasks: [
-    openTasksPage,
+    openFailedTasksPage,
     failedTasksPageKey(null),
     messagePattern(guestTaskMessages.failed, { error: 'job errors' }),
   ],

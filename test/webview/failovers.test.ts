@@ -70,7 +70,7 @@ describe('countdowns on the HA status page', () => {
     );
     assert.match(
       await row(hostile).innerText(),
-      messagePattern(countdownMessages.latest, { event: recoveryMessages.fencing(), duration: /2\ds/ }),
+      messagePattern(countdownMessages.atMost, { event: recoveryMessages.fencing(), duration: /2\ds/ }),
     );
     assert.match(await row('pve4').innerText(), messagePattern(nodeStateMessages.offline));
     assert.equal(await row('pve4').getByRole('timer').count(), 0);
@@ -110,7 +110,7 @@ describe('countdowns on the HA status page', () => {
     await advance(3);
     await row('pve2')
       .getByText(
-        messagePattern(countdownMessages.about, {
+        messagePattern(countdownMessages.approximate, {
           event: recoveryMessages.earliestRecovery(),
           duration: /5\ds/,
         }),

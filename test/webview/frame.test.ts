@@ -21,11 +21,14 @@ const row = (id: string, isExpanded: boolean): ListRow => ({
     [{ icon: 'warning', tone: 'warn', label: 'Warning' }, ' ', { link: id, action: input('open') }],
     [
       {
-        squares: (['ok', 'warn', 'fail', 'held', 'unknown'] as const).map((tone) => ({ tone, hint: tone })),
+        statusMarkers: (['ok', 'warn', 'fail', 'held', 'unknown'] as const).map((tone) => ({
+          tone,
+          hint: tone,
+        })),
         label: '5 nodes',
       },
     ],
-    [{ toned: 'A long explanation. '.repeat(12), tone: 'fail' }],
+    [{ coloredText: 'A long explanation. '.repeat(12), tone: 'fail' }],
     [{ sparkline: wave }, '50%'],
     [{ meter: 0.9, tone: 'warn' }, '90%'],
   ],
@@ -57,7 +60,7 @@ const content = (filter = ''): PageContent => ({
       'figures',
       { label: 'CPU', value: '50%', chart: chart('percent', 100) },
       { label: 'Network', value: '4 MiB/s', chart: chart('bytesPerSecond', 5e6) },
-      { label: 'Guests', value: '12', detail: [{ toned: '4 down', tone: 'fail' }] },
+      { label: 'Guests', value: '12', detail: [{ coloredText: '4 down', tone: 'fail' }] },
     ),
     columns(
       'facts',

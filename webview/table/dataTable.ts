@@ -107,7 +107,7 @@ export class DataTable {
         problems:
           model.id === 'resources' &&
           model.rows.length > shortTableRows &&
-          model.rows.some((row) => row.problem),
+          model.rows.some((row) => row.hasProblem),
       };
     this.#deleted.clear();
     this.#pendingRemoval.clear();
@@ -119,8 +119,8 @@ export class DataTable {
   patch(patch: TablePatch): void {
     if (this.#model === null) return;
     const { pendingRows: previousPendingRows = 0, ...model } = this.#model;
-    const { pendingRows = 0, empty, notice } = patch;
-    this.#model = { ...model, empty, notice, pendingRows };
+    const { pendingRows = 0, emptyText, notice } = patch;
+    this.#model = { ...model, emptyText, notice, pendingRows };
     const changed: string[] = [];
     for (const row of patch.upserted) {
       const before = this.#rows.get(row.id);
@@ -165,8 +165,8 @@ export class DataTable {
     const columns = this.#model?.columns;
     if (body === null || columns === undefined) return;
     const { from, to, beforePx, afterPx } = this.#window.visibleRange();
-    const shown = this.#drawItems(columns, this.#items.slice(from, to), from, isScrollOnly);
-    render(html`${spacer(beforePx, columns.length)}${shown}${spacer(afterPx, columns.length)}`, body);
+    const renderedRows = this.#drawItems(columns, this.#items.slice(from, to), from, isScrollOnly);
+    render(html`${spacer(beforePx, columns.length)}${renderedRows}${spacer(afterPx, columns.length)}`, body);
   }
 
   #drawItems(
@@ -209,8 +209,8 @@ export class DataTable {
 
   /** Starts from the previous order, because a nearly sorted list sorts faster. */
   #sortedOrder(): string[] {
-    const known = this.#order.flatMap((id) => this.#rows.get(id) ?? []);
-    return sortedIds(new Set([...known, ...this.#rows.values()]), this.#layout);
+    const previousRows = this.#order.flatMap((id) => this.#rows.get(id) ?? []);
+    return sortedIds(new Set([...previousRows, ...this.#rows.values()]), this.#layout);
   }
 
   #applyAndDraw(): void {
@@ -225,10 +225,10 @@ export class DataTable {
       this.#setOrder(sorted);
       return;
     }
-    const known = new Set(this.#order);
+    const previousIds = new Set(this.#order);
     const order = [
       ...this.#order.filter((id) => this.#rows.has(id)),
-      ...sorted.filter((id) => !known.has(id)),
+      ...sorted.filter((id) => !previousIds.has(id)),
     ];
     this.#setOrder(order, order.filter((id, index) => sorted[index] !== id).length);
   }
@@ -342,14 +342,14 @@ export class DataTable {
     const index = this.#indexOf(rowElement.dataset.id ?? '');
     const item = this.#items[index];
     const isOpen = this.#isOpen(item);
-    const page = 15;
+    const pageSize = 15;
     const targetIndexByKey: Readonly<Record<string, number>> = {
       ArrowDown: index + 1,
       ArrowUp: index - 1,
       Home: 0,
       End: this.#items.length - 1,
-      PageDown: index + page,
-      PageUp: index - page,
+      PageDown: index + pageSize,
+      PageUp: index - pageSize,
     };
     const target = targetIndexByKey[event.key];
     if (target !== undefined) {

@@ -25,8 +25,8 @@ export class GridElement extends HTMLElement {
   #heightPx = Math.max(minHeightPx, window.innerHeight);
   /** Until the user scrolls or moves in a long list, only the visible rows are drawn, which keeps typing fast. */
   #isAtStart = true;
-  #requested = '';
-  #isHeld = false;
+  #pendingRequest = '';
+  #isOrderFrozen = false;
   #hoveredCell: Element | null = null;
   readonly #resizeObserver = new ResizeObserver(() => requestAnimationFrame(() => this.#fit()));
   readonly #onResize = (): void => this.#fit();
@@ -39,7 +39,7 @@ export class GridElement extends HTMLElement {
     this.addEventListener('keydown', (event) => this.#onKey(event));
     this.addEventListener('pointerover', ({ target }) => this.#showTooltip(target));
     for (const type of ['pointerover', 'pointerleave', 'focusin', 'focusout'])
-      this.addEventListener(type, () => this.#updateHold());
+      this.addEventListener(type, () => this.#updateOrderFreeze());
   }
 
   connectedCallback(): void {
@@ -53,19 +53,21 @@ export class GridElement extends HTMLElement {
   }
 
   set block(grid: GridBlock) {
-    const before = this.#grid;
-    if (grid === before) return;
+    const previousGrid = this.#grid;
+    if (grid === previousGrid) return;
     this.#grid = grid;
-    const isNewView = grid.view !== before?.view;
-    const activeId = before?.rows[this.#active - before.firstRow]?.id;
+    const isNewView = grid.view !== previousGrid?.view;
+    const activeId = previousGrid?.rows[this.#active - previousGrid.firstRow]?.id;
     const offset = grid.rows.findIndex(({ id }) => id === activeId);
-    const moved = isNewView ? 0 : offset === -1 ? this.#active : grid.firstRow + offset;
-    if (moved !== this.#active || isNewView) this.#anchor = moved;
-    this.#active = Math.max(0, Math.min(moved, grid.rowCount - 1));
+    const activeIndex = isNewView ? 0 : offset === -1 ? this.#active : grid.firstRow + offset;
+    if (activeIndex !== this.#active || isNewView) this.#anchor = activeIndex;
+    this.#active = Math.max(0, Math.min(activeIndex, grid.rowCount - 1));
     if (isNewView) this.#isAtStart = true;
     this.#draw();
     if (isNewView)
-      this.#scrollToStart(grid.columns.some(({ order }, index) => order !== before?.columns[index]?.order));
+      this.#scrollToStart(
+        grid.columns.some(({ order }, index) => order !== previousGrid?.columns[index]?.order),
+      );
     this.#requestRows();
   }
 
@@ -126,7 +128,7 @@ export class GridElement extends HTMLElement {
   /** Scrolls to the first row. After a new sort, also reveals the sort column, which a narrow page may hide. */
   #scrollToStart(isNewOrder: boolean): void {
     const scroller = this.#scroller;
-    this.#requested = '';
+    this.#pendingRequest = '';
     if (scroller === null) return;
     scroller.scrollTop = 0;
     if (!isNewOrder) return;
@@ -146,17 +148,17 @@ export class GridElement extends HTMLElement {
       firstRow <= Math.max(0, top - margin) &&
       firstRow + rows.length >= Math.min(rowCount, top + visibleRowCount + margin);
     const request = `${Math.max(0, top - overscanRows)},${Math.min(gridRowLimits.max, visibleRowCount + 2 * overscanRows)}`;
-    if (hasRows) this.#requested = '';
-    else if (request !== this.#requested) {
-      this.#requested = request;
+    if (hasRows) this.#pendingRequest = '';
+    else if (request !== this.#pendingRequest) {
+      this.#pendingRequest = request;
       this.#send('scroll', request);
     }
   }
 
-  #updateHold(): void {
-    const isHeld = this.querySelector('tbody:hover, table:focus') !== null;
-    if (isHeld !== this.#isHeld) this.#send('hold', String(isHeld));
-    this.#isHeld = isHeld;
+  #updateOrderFreeze(): void {
+    const isFrozen = this.querySelector('tbody:hover, table:focus') !== null;
+    if (isFrozen !== this.#isOrderFrozen) this.#send('hold', String(isFrozen));
+    this.#isOrderFrozen = isFrozen;
   }
 
   #rowAt(index: number): GridRow | undefined {
@@ -193,26 +195,26 @@ export class GridElement extends HTMLElement {
   }
 
   #onKey(event: KeyboardEvent): void {
-    if (!(event.target instanceof HTMLTableElement) || event.altKey || !this.#runKey(event)) return;
+    if (!(event.target instanceof HTMLTableElement) || event.altKey || !this.#handleKey(event)) return;
     event.preventDefault();
     // VS Code would also run its own command for the key.
     event.stopPropagation();
   }
 
   /** Returns whether the key was handled. */
-  #runKey({ key, shiftKey, ctrlKey, metaKey }: KeyboardEvent): boolean {
+  #handleKey({ key, shiftKey, ctrlKey, metaKey }: KeyboardEvent): boolean {
     const active = this.#active;
     const row = this.#rowAt(active);
     if (ctrlKey || metaKey) {
       if (key === 'a') this.#send('selectAll', 'true');
       return key === 'a';
     }
-    const page = Math.max(1, Math.floor((this.#scroller?.clientHeight ?? 0) / this.#rowPx) - 2);
+    const pageSize = Math.max(1, Math.floor((this.#scroller?.clientHeight ?? 0) / this.#rowPx) - 2);
     const target = {
       ArrowDown: active + 1,
       ArrowUp: active - 1,
-      PageDown: active + page,
-      PageUp: active - page,
+      PageDown: active + pageSize,
+      PageUp: active - pageSize,
       Home: 0,
       End: Number.POSITIVE_INFINITY,
     }[key];

@@ -3,7 +3,7 @@ import { live } from 'lit/directives/live.js';
 import { repeat } from 'lit/directives/repeat.js';
 import type { GridColumn, GridInput } from '../../src/contract/grid.ts';
 import type { GridBlock, GridRow } from '../../src/contract/page.ts';
-import { renderLine } from '../line.ts';
+import { renderLine } from '../richText.ts';
 import { rowContext } from '../rowContext.ts';
 import { toneIcon } from '../stateBadge.ts';
 import { webviewMessages } from '../webviewMessages.ts';
@@ -24,7 +24,7 @@ export interface GridState {
 
 /** Renders the loaded rows of a grid, with spacers for the others. */
 export function gridTemplate(grid: GridBlock, { active, rowPx, send }: GridState): TemplateResult {
-  const { name, caption, columns, rowCount, firstRow, rows, selectedCount, empty, notices } = grid;
+  const { name, caption, columns, rowCount, firstRow, rows, selectedCount, emptyText, notices } = grid;
   const activeRow = rows[active - firstRow];
   const widthEm = columns.reduce((sum, column) => sum + column.widthEm, checkboxEm);
   // The content security policy forbids style attributes, but allows setting the property.
@@ -44,7 +44,7 @@ export function gridTemplate(grid: GridBlock, { active, rowPx, send }: GridState
       </table>
     </div>
     <div class="grid-notes">
-      ${rowCount === 0 ? html`<p class="grid-empty">${empty}</p>` : nothing}
+      ${rowCount === 0 ? html`<p class="grid-empty">${emptyText}</p>` : nothing}
       ${notices.map((notice) => html`<p>${toneIcon('info', 'unknown')}<span>${renderLine(notice)}</span></p>`)}
     </div>`;
 }

@@ -34,12 +34,12 @@ export function tableFrame(model: TableModel, frameState: FrameState, actions: F
   const { pendingRows = 0 } = model;
   const { problems } = ordered;
   const total = ordered.rows.length + pendingRows;
-  const shown = items.filter((item) => item.kind === 'row' && item.depth === 0).length;
+  const visibleCount = items.filter((item) => item.kind === 'row' && item.depth === 0).length;
   const canExpand = items.some((item) => item.kind === 'group' || item.isExpanded !== null);
   // Short tables need no controls, except to undo a choice that was made while the table was longer.
   const isLong = rowCount + pendingRows > shortTableRows;
   return html`<div class="table-head">
-      <h2 id=${`${model.id}-title`}>${model.title} ${total === 0 ? nothing : html`<span class="count">${shown === total ? total : webviewMessages.rowCount({ shown, total })}</span>`}</h2>
+      <h2 id=${`${model.id}-title`}>${model.title} ${total === 0 ? nothing : html`<span class="count">${visibleCount === total ? total : webviewMessages.rowCount({ shown: visibleCount, total })}</span>`}</h2>
       ${
         problems > 0 && total > problems && (isLong || layout.problems === true)
           ? html`<div class="tabs" role="group" aria-label=${webviewMessages.rowsToShow()}>
@@ -108,7 +108,7 @@ export function onHeaderKeyDown(event: KeyboardEvent): void {
 function emptyText(model: TableModel, { rowCount, layout }: FrameState): string {
   if (model.pendingRows !== undefined && model.pendingRows > 0)
     return webviewMessages.loadingRows({ count: model.pendingRows });
-  if (rowCount === 0) return model.empty;
+  if (rowCount === 0) return model.emptyText;
   return layout.filter === ''
     ? webviewMessages.noProblems()
     : webviewMessages.noMatches({ filter: layout.filter });

@@ -55,12 +55,12 @@ export interface OrderedRows {
 /** Arranges rows in the given order. The result does not depend on the filter, so it is reused while the user types. */
 export function orderedRows(order: readonly string[], byId: ReadonlyMap<string, TableRow>): OrderedRows {
   const all = order.flatMap((id) => byId.get(id) ?? []);
-  const rows = all.filter(({ partOf }) => partOf === undefined);
+  const rows = all.filter(({ parentId }) => parentId === undefined);
   const childrenByParent = Map.groupBy(
-    all.filter(({ partOf }) => partOf !== undefined),
-    ({ partOf = '' }) => partOf,
+    all.filter(({ parentId }) => parentId !== undefined),
+    ({ parentId = '' }) => parentId,
   );
-  return { rows, childrenByParent, problems: rows.filter(({ problem }) => problem).length };
+  return { rows, childrenByParent, problems: rows.filter(({ hasProblem }) => hasProblem).length };
 }
 
 /**
@@ -79,7 +79,7 @@ export function visibleItems(
     .split(/\s+/)
     .filter((term) => term !== '');
   const problemsOnly = layout.problems === true && problems > 0;
-  const matches = (row: TableRow): boolean => terms.every((term) => row.haystack.includes(term));
+  const matches = (row: TableRow): boolean => terms.every((term) => row.searchText.includes(term));
   const hasMatch = (row: TableRow): boolean =>
     matches(row) || (childrenByParent.get(row.id)?.some(hasMatch) ?? false);
   const items: Item[] = [];
@@ -89,17 +89,17 @@ export function visibleItems(
       items.push({ kind: 'row', row, depth, isExpanded: null });
       return;
     }
-    const shown = !matches(row) ? children.filter(hasMatch) : toggled.has(row.id) ? children : [];
-    items.push({ kind: 'row', row, depth, isExpanded: shown.length > 0 });
-    for (const child of shown) add(child, depth + 1);
+    const visibleChildren = !matches(row) ? children.filter(hasMatch) : toggled.has(row.id) ? children : [];
+    items.push({ kind: 'row', row, depth, isExpanded: visibleChildren.length > 0 });
+    for (const child of visibleChildren) add(child, depth + 1);
   };
-  const found = rows.filter((row) => (!problemsOnly || row.problem) && hasMatch(row));
+  const matchingRows = rows.filter((row) => (!problemsOnly || row.hasProblem) && hasMatch(row));
   const { group } = layout;
   if (group === null) {
-    for (const row of found) add(row, 0);
+    for (const row of matchingRows) add(row, 0);
     return items;
   }
-  const groups = Map.groupBy(found, (row) => row.groups[group] ?? '');
+  const groups = Map.groupBy(matchingRows, (row) => row.groups[group] ?? '');
   for (const [key, list] of [...groups].sort(([a], [b]) => collator.compare(a, b))) {
     items.push({ kind: 'group', key, count: list.length });
     if (!toggled.has(`group ${key}`)) for (const row of list) add(row, 0);

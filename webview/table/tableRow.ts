@@ -35,7 +35,7 @@ export interface RowActions {
 }
 
 /** The longest name of a row that stays on one line in a wide table. */
-const maxOneLineName = 28;
+const maxOneLineNameLength = 28;
 
 /** Renders a group header, which expands and collapses the group. */
 export function groupRow(
@@ -65,12 +65,13 @@ export function tableRow(
 ): TemplateResult {
   const { deleted } = position;
   const classes = `edge-${row.tone}${deleted ? ' gone' : ''}${position.changed ? ' changed' : ''}${position.active ? ' active' : ''}`;
-  const about = row.about === undefined ? row.id : row.about;
+  const recordId = row.recordId === undefined ? row.id : row.recordId;
   const context =
-    deleted || about === null
+    deleted || recordId === null
       ? deletedRowContext
-      : rowContext(about, {
-          hasGuest: /^(ha|guest):/.test(about) && (row.about !== undefined || row.open?.kind === 'open'),
+      : rowContext(recordId, {
+          hasGuest:
+            /^(ha|guest):/.test(recordId) && (row.recordId !== undefined || row.open?.kind === 'open'),
           hasNode: isOnNode(row),
           menuTags: row.menuTags,
           hideDefaultItems: true,
@@ -87,15 +88,15 @@ export function tableRow(
           }${
             row.open === undefined
               ? renderCell(cell)
-              : html`<a href="#" tabindex="-1" class=${cell.text.length <= maxOneLineName ? 'name' : nothing} @click=${(event: Event) => onLinkClick(event, row, actions)}>${renderCell(cell)}</a>`
+              : html`<a href="#" tabindex="-1" class=${cell.text.length <= maxOneLineNameLength ? 'name' : nothing} @click=${(event: Event) => onLinkClick(event, row, actions)}>${renderCell(cell)}</a>`
           }${deleted ? html` <span class="word">${webviewMessages.removed()}</span>` : nothing}${position.isWide ? nothing : secondLine(columns, row)}</th>`
-        : html`<td class=${classNames}>${linked(cell, renderCell(cell, row.cells[columns[0]?.id ?? '']?.text))}</td>`;
+        : html`<td class=${classNames}>${withLink(cell, renderCell(cell, row.cells[columns[0]?.id ?? '']?.text))}</td>`;
     })}
   </tr>`;
 }
 
 /** Makes a cell with an action a link. It is not a tab stop, because the arrow keys move through the rows. */
-function linked({ action }: Cell, content: TemplateResult): TemplateResult {
+function withLink({ action }: Cell, content: TemplateResult): TemplateResult {
   return action === undefined ? content : actionLink(content, () => sendAction(action), false);
 }
 
@@ -145,9 +146,9 @@ function hasContent(cell: Cell | undefined): boolean {
 }
 
 /** @param rowLabel the row's name, for announcing a deadline to screen readers. Empty for a repeated cell. */
-function renderCellContent(cell: Cell | undefined, about = ''): TemplateResult {
+function renderCellContent(cell: Cell | undefined, rowLabel = ''): TemplateResult {
   return html`${cell === undefined ? nothing : renderCellText(cell)}${
-    cell?.marks === undefined ? nothing : html` · ${deadlineTimer(cell.marks, about)}`
+    cell?.milestones === undefined ? nothing : html` · ${deadlineTimer(cell.milestones, rowLabel)}`
   }`;
 }
 
@@ -156,11 +157,11 @@ function renderCellText({ text, timedText, sinceMs }: Cell): TemplateResult | st
 }
 
 /** Short names such as px-04 must not wrap at their hyphens. Long ones may. */
-const shortName = /^\S{1,20}$/;
+const shortNamePattern = /^\S{1,20}$/;
 
-function renderCell(cell: Cell, about = ''): TemplateResult {
-  const content = renderCellContent(cell, about);
-  const isNoWrap = shortName.test(cell.text);
+function renderCell(cell: Cell, rowLabel = ''): TemplateResult {
+  const content = renderCellContent(cell, rowLabel);
+  const isNoWrap = shortNamePattern.test(cell.text);
   const hint = cell.hint ?? nothing;
   // Use a single element for plain text. A long table has hundreds of such cells, and extra elements slow down
   // filtering.

@@ -3,8 +3,8 @@ import type { ToolbarBlock } from '../../src/contract/page.ts';
 import { renderButtons } from '../button.ts';
 import { renderFilter } from '../controls.ts';
 import { sendAction } from '../host.ts';
-import { renderLine } from '../line.ts';
 import { renderMenu } from '../menuButton.ts';
+import { renderLine } from '../richText.ts';
 import { toneIcon } from '../stateBadge.ts';
 import { webviewMessages } from '../webviewMessages.ts';
 

@@ -59,9 +59,9 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
   readonly #clusters = new Map<string, ClusterAlarmState>();
   /** Caches the fleet ID of each cluster by key, because every evaluation needs all of them. */
   readonly #clusterIds = new Map<string, string>();
-  readonly #own = new OwnAlarmState();
+  readonly #ownAlarms = new OwnAlarmState();
   #storedStarts: ReadonlyMap<string, number> = new Map();
-  #all: readonly FleetAlarm[] | null = null;
+  #sortedAlarms: readonly FleetAlarm[] | null = null;
   /** `null` while the collector is idle. */
   #session: PollingSession | null = null;
   #batchTimer: Disposable | null = null;
@@ -97,15 +97,15 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
   }
 
   all(): readonly FleetAlarm[] {
-    this.#all ??= sortBySeverity([
+    this.#sortedAlarms ??= sortBySeverity([
       ...[...this.#clusters.values()].flatMap(({ alarms }) => alarms),
-      ...this.#own.alarms,
+      ...this.#ownAlarms.alarms,
     ]);
-    return this.#all;
+    return this.#sortedAlarms;
   }
 
   updates(): AlarmUpdate[] {
-    return [...[...this.#clusters.values()].map(({ update }) => update), this.#own.update].filter(
+    return [...[...this.#clusters.values()].map(({ update }) => update), this.#ownAlarms.update].filter(
       (update) => update !== null,
     );
   }
@@ -128,13 +128,13 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
   }
 
   setOwnAlarms(component: string, alarms: readonly FleetAlarm[]): void {
-    this.#own.raised.set(component, alarms);
+    this.#ownAlarms.alarmsByComponent.set(component, alarms);
     this.#evaluateOwn();
   }
 
   /** Replaces the acknowledgements of the alarms about the aggregator. */
   setOwnAcknowledgements(acknowledgements: readonly SharedAcknowledgement[]): void {
-    this.#own.acknowledgements = acknowledgements;
+    this.#ownAlarms.acknowledgements = acknowledgements;
     this.#evaluateOwn();
   }
 
@@ -157,7 +157,7 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
    */
   observedAtMs(key: string): number | null {
     const entry = this.model.clusterEntry(this.clusterId(key));
-    if (entry === undefined || this.#session === null || this.#isUnread(entry)) return null;
+    if (entry === undefined || this.#session === null || this.#isAwaitingFirstPoll(entry)) return null;
     return entry.record.freshness.lastAttemptMs;
   }
 
@@ -174,11 +174,11 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
     if (this.#session?.isStarting === true) {
       await Promise.all(selected().map(({ record }) => this.#session?.loadBackgroundData(record)));
       this.model.flushChanges();
-      const computed = selected().flatMap(({ id }) => [
+      const computations = selected().flatMap(({ id }) => [
         this.#findings.ensure(id),
         this.#predictions.ensure(id),
       ]);
-      await waitWithTimeout(Promise.all(computed), clock, predictionTimeoutMs);
+      await waitWithTimeout(Promise.all(computations), clock, predictionTimeoutMs);
     }
     this.#evaluate();
   }
@@ -191,13 +191,14 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
   async read(clusterKey?: string): Promise<readonly FleetAlarm[]> {
     await this.ensureCurrent(clusterKey);
     const sinceMs = this.#session?.startedMs ?? this.#options.clock.now();
-    const unread = this.#entries().flatMap((entry) => {
-      if (this.#isUnread(entry)) return notReadAlarm(entry.record, 'cluster', sinceMs);
+    const notReadAlarms = this.#entries().flatMap((entry) => {
+      if (this.#isAwaitingFirstPoll(entry)) return notReadAlarm(entry.record, 'cluster', sinceMs);
       const nodes = [...this.model.index(entry.id).ids.node].flatMap((id) => this.model.node(id) ?? []);
       const part = pendingPart(entry.record, nodes, this.#session?.isStarting === true);
       return part === null ? [] : notReadAlarm(entry.record, part, sinceMs);
     });
-    const alarms = unread.length === 0 ? this.all() : sortBySeverity([...this.all(), ...unread]);
+    const alarms =
+      notReadAlarms.length === 0 ? this.all() : sortBySeverity([...this.all(), ...notReadAlarms]);
     return clusterKey === undefined ? alarms : alarms.filter(({ cluster }) => cluster === clusterKey);
   }
 
@@ -249,10 +250,10 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
   }
 
   /** Whether a cluster's data is missing or old only because its first round has not ended yet. */
-  #isUnread({ id, record }: ClusterEntry): boolean {
+  #isAwaitingFirstPoll({ id, record }: ClusterEntry): boolean {
     if (record.freshness.lastAttemptMs === null) return true;
     const staleReason = this.model.staleReason(id);
-    const isOld = staleReason === 'stale' || staleReason === 'neverRead';
+    const isOld = staleReason === 'stale' || staleReason === 'neverLoaded';
     return isOld && this.#session?.isFirstRoundPending(record) === true;
   }
 
@@ -267,23 +268,23 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
     if (entries === null) return;
     const keys = new Set(entries.map(({ record }) => record.key));
     for (const key of this.#clusters.keys())
-      if (!keys.has(key) && this.#clusters.delete(key)) this.#all = null;
-    if (updates.length > 0) this.#all = null;
+      if (!keys.has(key) && this.#clusters.delete(key)) this.#sortedAlarms = null;
+    if (updates.length > 0) this.#sortedAlarms = null;
     for (const update of updates) this.#updated.fire(update);
     this.#changed.fire();
   }
 
   #evaluateOwn(): void {
-    const update = this.#own.evaluate(this.#options.clock.now());
+    const update = this.#ownAlarms.evaluate(this.#options.clock.now());
     if (update === null) return;
-    this.#all = null;
+    this.#sortedAlarms = null;
     this.#updated.fire(update);
     this.#changed.fire();
   }
 
   /** Returns the cluster's alarms if they have changed, and otherwise `null`. */
   #evaluateCluster(entry: ClusterEntry): AlarmUpdate | null {
-    if (this.#isUnread(entry)) return null;
+    if (this.#isAwaitingFirstPoll(entry)) return null;
     const state = this.#clusters.get(entry.record.key) ?? new ClusterAlarmState();
     this.#clusters.set(entry.record.key, state);
     // The first message about an offline node must already say what HA will do.
@@ -293,7 +294,7 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
     }
     const hasChanged = state.apply({
       entry,
-      found: this.model.alarms.forCluster(entry.id),
+      ruleAlarms: this.model.alarms.forCluster(entry.id),
       storedStarts: this.#storedStarts,
       hasEnded: (alarm) => this.#hasEvidence(entry, alarm),
       nowMs: this.#options.clock.now(),

@@ -2,13 +2,14 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 
 /** Alarms that the aggregator raises about its own evaluation. */
 export const alarmEngineMessages = defineMessages('alarmEngine', {
-  notRead: 'Not polled yet',
-  notReadExplanation: 'The cluster has not responded yet, so its alarms are unknown.',
-  backupsNotRead: 'Backups not loaded yet',
-  backupsNotReadExplanation: 'The backup jobs and tasks are still loading, so backup alarms may be missing.',
-  cephNotRead: 'Ceph not polled yet',
-  cephNotReadExplanation: 'Ceph has not responded yet, so Ceph alarms may be missing.',
-  disksNotRead: 'Disks not loaded yet',
-  disksNotReadExplanation: 'The disks and ZFS pools are still loading, so disk alarms may be missing.',
-  notReadNextStep: 'Try again in a few seconds.',
+  notPolled: 'Not polled yet',
+  notPolledExplanation: 'The cluster has not responded yet, so its alarms are unknown.',
+  backupsNotLoaded: 'Backups not loaded yet',
+  backupsNotLoadedExplanation:
+    'The backup jobs and tasks are still loading, so backup alarms may be missing.',
+  cephNotPolled: 'Ceph not polled yet',
+  cephNotPolledExplanation: 'Ceph has not responded yet, so Ceph alarms may be missing.',
+  disksNotLoaded: 'Disks not loaded yet',
+  disksNotLoadedExplanation: 'The disks and ZFS pools are still loading, so disk alarms may be missing.',
+  retryHint: 'Try again in a few seconds.',
 });

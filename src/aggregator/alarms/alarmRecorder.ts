@@ -46,16 +46,16 @@ export class AlarmRecorder {
   readonly #subscription: Disposable;
   readonly #createdMs: number;
   /** The open occurrences as of the last load, by alarm id. */
-  #open = new Map<string, AlarmOccurrence>();
+  #openOccurrences = new Map<string, AlarmOccurrence>();
   /** The rows whose alarms this aggregator has raised. */
-  readonly #raised = new Set<number>();
+  readonly #raisedRows = new Set<number>();
   /** When this aggregator first saw each open row's alarm as inactive. */
   readonly #absentSince = new Map<number, number>();
   #starts: ReadonlyMap<string, number> = new Map();
   /** When each periodic task last ran, on the monotonic clock. */
   readonly #lastRunMs = new Map<'refresh' | 'ruleState' | 'prune', number>();
   #timer: Disposable | null = null;
-  #writing: Promise<void> = Promise.resolve();
+  #writeQueue: Promise<void> = Promise.resolve();
   #isFailing = false;
   #isDisposed = false;
 
@@ -83,7 +83,7 @@ export class AlarmRecorder {
     this.#subscription.dispose();
     this.#timer?.dispose();
     this.#lastRunMs.delete('ruleState');
-    await (this.#isFailing ? this.#writing : this.flush());
+    await (this.#isFailing ? this.#writeQueue : this.flush());
   }
 
   #schedule(): void {
@@ -99,7 +99,7 @@ export class AlarmRecorder {
   }
 
   #enqueue(work: Write): Promise<void> {
-    this.#writing = this.#writing.then(work).then(
+    this.#writeQueue = this.#writeQueue.then(work).then(
       () => {
         this.#isFailing = false;
       },
@@ -108,7 +108,7 @@ export class AlarmRecorder {
         this.#isFailing = true;
       },
     );
-    return this.#writing;
+    return this.#writeQueue;
   }
 
   async #write(): Promise<void> {
@@ -131,10 +131,10 @@ export class AlarmRecorder {
 
   async #load(): Promise<void> {
     const open = await this.store.listOpen();
-    this.#open = new Map(open.map((occurrence) => [occurrence.alarm.id, occurrence]));
+    this.#openOccurrences = new Map(open.map((occurrence) => [occurrence.alarm.id, occurrence]));
     const rows = new Set(open.map(({ row }) => row));
-    for (const known of [this.#raised, this.#absentSince])
-      for (const row of known.keys()) if (!rows.has(row)) known.delete(row);
+    for (const trackedRows of [this.#raisedRows, this.#absentSince])
+      for (const row of trackedRows.keys()) if (!rows.has(row)) trackedRows.delete(row);
     this.#publishStarts();
   }
 
@@ -144,7 +144,7 @@ export class AlarmRecorder {
     const currentIds = new Set(current.map(({ id }) => id));
     const writes = [
       ...current.flatMap((alarm) => this.#writesForActive(alarm)),
-      ...[...this.#open.values()].flatMap((open) =>
+      ...[...this.#openOccurrences.values()].flatMap((open) =>
         currentIds.has(open.alarm.id) ? [] : this.#writesForAbsent(open),
       ),
     ];
@@ -153,8 +153,8 @@ export class AlarmRecorder {
   }
 
   #writesForActive(alarm: FleetAlarm): Write[] {
-    const open = this.#open.get(alarm.id);
-    const isStored = open !== undefined && this.#raised.has(open.row) && !this.#absentSince.has(open.row);
+    const open = this.#openOccurrences.get(alarm.id);
+    const isStored = open !== undefined && this.#raisedRows.has(open.row) && !this.#absentSince.has(open.row);
     const observedAtMs = isStored && !isWorse(alarm, open.alarm) ? null : this.#observedAtMs(alarm);
     if (observedAtMs === null) return [];
     const start = (): Promise<void> => this.store.open({ ...alarm, acknowledgement: null }, observedAtMs);
@@ -165,7 +165,7 @@ export class AlarmRecorder {
     if (absentSinceMs !== undefined && open.seenMs < this.#createdMs)
       return [() => this.store.end(open.row, absentSinceMs), start];
     this.#absentSince.delete(open.row);
-    this.#raised.add(open.row);
+    this.#raisedRows.add(open.row);
     if (!isWorse(alarm, open.alarm)) return [];
     const sinceMs = Math.min(alarm.sinceMs, open.alarm.sinceMs);
     return [() => this.store.replace(open.row, { ...alarm, sinceMs, acknowledgement: null })];
@@ -174,11 +174,11 @@ export class AlarmRecorder {
   #writesForAbsent({ row, alarm, seenMs }: AlarmOccurrence): Write[] {
     const observedAtMs = this.#observedAtMs(alarm);
     if (observedAtMs === null || !this.#options.engine.canConfirmEnd(alarm)) return [];
-    const knownMs = this.#absentSince.get(row);
-    const endedMs = knownMs === undefined || knownMs < seenMs ? observedAtMs : knownMs;
+    const firstAbsentMs = this.#absentSince.get(row);
+    const endedMs = firstAbsentMs === undefined || firstAbsentMs < seenMs ? observedAtMs : firstAbsentMs;
     this.#absentSince.set(row, endedMs);
     const isAbandoned = Math.abs(observedAtMs - seenMs) > abandonedMs;
-    return this.#raised.has(row) || isAbandoned
+    return this.#raisedRows.has(row) || isAbandoned
       ? [() => this.store.end(row, Math.max(endedMs, alarm.sinceMs))]
       : [];
   }
@@ -190,13 +190,15 @@ export class AlarmRecorder {
   #activeRows(): number[] {
     return this.#options.engine
       .all()
-      .flatMap((alarm) => (this.#observedAtMs(alarm) === null ? [] : (this.#open.get(alarm.id)?.row ?? [])));
+      .flatMap((alarm) =>
+        this.#observedAtMs(alarm) === null ? [] : (this.#openOccurrences.get(alarm.id)?.row ?? []),
+      );
   }
 
   #publishStarts(): void {
-    const ongoing = [...this.#open.values()].filter(({ row }) => !this.#absentSince.has(row));
-    const isKnown = ({ alarm }: AlarmOccurrence): boolean => this.#starts.get(alarm.id) === alarm.sinceMs;
-    if (ongoing.length === this.#starts.size && ongoing.every(isKnown)) return;
+    const ongoing = [...this.#openOccurrences.values()].filter(({ row }) => !this.#absentSince.has(row));
+    const isPublished = ({ alarm }: AlarmOccurrence): boolean => this.#starts.get(alarm.id) === alarm.sinceMs;
+    if (ongoing.length === this.#starts.size && ongoing.every(isPublished)) return;
     this.#starts = new Map(ongoing.map(({ alarm }) => [alarm.id, alarm.sinceMs]));
     this.#options.engine.setStoredStarts(this.#starts);
   }
@@ -210,8 +212,8 @@ export class AlarmRecorder {
   }
 }
 
-function isWorse(alarm: FleetAlarm, before: FleetAlarm): boolean {
-  return alarm.severity === before.severity
-    ? alarm.guests.length > before.guests.length
-    : isAtLeast(alarm.severity, before.severity);
+function isWorse(alarm: FleetAlarm, previous: FleetAlarm): boolean {
+  return alarm.severity === previous.severity
+    ? alarm.guests.length > previous.guests.length
+    : isAtLeast(alarm.severity, previous.severity);
 }

@@ -15,7 +15,7 @@ import { ownStorages } from '../../domain/states/cephStates.ts';
 export interface ClusterEvaluation {
   readonly entry: ClusterEntry;
   /** The result of the rules. It keeps its identity until the cluster changes. */
-  readonly found: readonly Alarm[];
+  readonly ruleAlarms: readonly Alarm[];
   /** The start times in the store, by alarm id. The map is replaced when one of them changes. */
   readonly storedStarts: ReadonlyMap<string, number>;
   /** Returns whether an alarm that was not found has ended. */
@@ -41,9 +41,9 @@ export class ClusterAlarmState {
   isIncomplete = false;
   #alarms: readonly FleetAlarm[] = [];
   #update: AlarmUpdate | null = null;
-  #inputs: Pick<ClusterEvaluation, 'found' | 'storedStarts'> | null = null;
+  #inputs: Pick<ClusterEvaluation, 'ruleAlarms' | 'storedStarts'> | null = null;
   /** The last version of each alarm that has not ended, including those that cannot be evaluated now. */
-  readonly #open = new Map<string, FleetAlarm>();
+  readonly #openAlarms = new Map<string, FleetAlarm>();
   #firstEvaluationMs: number | null = null;
 
   get alarms(): readonly FleetAlarm[] {
@@ -56,24 +56,28 @@ export class ClusterAlarmState {
   }
 
   /** Whether the alarms reflect this result of the rules. */
-  isBasedOn(found: readonly Alarm[] | undefined): boolean {
-    return found !== undefined && found === this.#inputs?.found;
+  isBasedOn(ruleAlarms: readonly Alarm[] | undefined): boolean {
+    return ruleAlarms !== undefined && ruleAlarms === this.#inputs?.ruleAlarms;
   }
 
   /** Applies an evaluation, and returns whether the alarms changed. */
-  apply({ entry, found, storedStarts, hasEnded, nowMs }: ClusterEvaluation): boolean {
+  apply({ entry, ruleAlarms, storedStarts, hasEnded, nowMs }: ClusterEvaluation): boolean {
     this.statusReadAtMs = entry.record.sections.status.readAtMs;
     this.isIncomplete = isLoadingImpactData(entry.record);
-    const before = this.#inputs;
-    this.#inputs = { found, storedStarts };
-    if (found === before?.found && this.#haveSameStarts(before.storedStarts, storedStarts)) return false;
+    const previousInputs = this.#inputs;
+    this.#inputs = { ruleAlarms, storedStarts };
+    if (
+      ruleAlarms === previousInputs?.ruleAlarms &&
+      this.#haveSameStarts(previousInputs.storedStarts, storedStarts)
+    )
+      return false;
     this.#firstEvaluationMs ??= nowMs;
     const firstEvaluationMs = this.#firstEvaluationMs;
-    const rows = found.map((alarm) => {
+    const rows = ruleAlarms.map((alarm) => {
       const id = withoutConnection(alarm.id, alarm.connectionId);
       // The system clock may have been set back, so no start is later than now.
       const firstSeenMs = Math.min(
-        this.#open.get(id)?.sinceMs ?? nowMs,
+        this.#openAlarms.get(id)?.sinceMs ?? nowMs,
         storedStarts.get(id) ?? nowMs,
         nowMs,
       );
@@ -85,7 +89,8 @@ export class ClusterAlarmState {
       };
     });
     const current = new Set(rows.map(({ alarm }) => alarm.id));
-    for (const [id, alarm] of this.#open) if (!current.has(id) && hasEnded(alarm)) this.#open.delete(id);
+    for (const [id, alarm] of this.#openAlarms)
+      if (!current.has(id) && hasEnded(alarm)) this.#openAlarms.delete(id);
     const update: AlarmUpdate = {
       cluster: entry.record.key,
       utcOffsetMinutes: utcOffsetMinutes(nowMs),
@@ -94,7 +99,7 @@ export class ClusterAlarmState {
     if (deepEqual(update, this.#update)) return false;
     this.#update = update;
     this.#alarms = rows.map(({ alarm }) => alarm);
-    for (const alarm of this.#alarms) this.#open.set(alarm.id, alarm);
+    for (const alarm of this.#alarms) this.#openAlarms.set(alarm.id, alarm);
     return true;
   }
 

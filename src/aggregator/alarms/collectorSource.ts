@@ -74,10 +74,10 @@ export class CollectorSource implements FleetSource, Disposable {
       (nodes.some(({ online }) => online === false) ||
         nowMs - (this.#loadAppliedMs.get(key) ?? Number.NEGATIVE_INFINITY) >= guestLoadMaxAgeMs);
     if (isDue) this.#loadAppliedMs.set(key, nowMs);
-    const known = this.store.list('guests');
+    const storedGuests = this.store.list('guests');
     const applied = isDue
       ? (this.#collector.records(key)?.guests ?? guests)
-      : guests.filter((guest) => !differsOnlyInLoad(known.get(guest.id), guest));
+      : guests.filter((guest) => !differsOnlyInLoad(storedGuests.get(guest.id), guest));
     return { ...delta, upserted: { ...delta.upserted, guests: applied } };
   }
 

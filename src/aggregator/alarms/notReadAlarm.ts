@@ -8,10 +8,10 @@ import { alarmEngineMessages as messages } from './alarmEngineMessages.ts';
 /** Builds the alarm for a cluster whose data has not been loaded yet. */
 
 const texts = {
-  cluster: [messages.notRead, messages.notReadExplanation],
-  ceph: [messages.cephNotRead, messages.cephNotReadExplanation],
-  disks: [messages.disksNotRead, messages.disksNotReadExplanation],
-  backups: [messages.backupsNotRead, messages.backupsNotReadExplanation],
+  cluster: [messages.notPolled, messages.notPolledExplanation],
+  ceph: [messages.cephNotPolled, messages.cephNotPolledExplanation],
+  disks: [messages.disksNotLoaded, messages.disksNotLoadedExplanation],
+  backups: [messages.backupsNotLoaded, messages.backupsNotLoadedExplanation],
 } as const;
 type Part = keyof typeof texts;
 
@@ -32,8 +32,8 @@ export function pendingPart(
 }
 
 function isCephPending(ceph: Ceph, isStarting: boolean): boolean {
-  const isAwaited = ceph.state === 'never' || ceph.state === 'pending';
-  return isAwaited && (isStarting || ceph.status === null) && ownStorages(ceph).length > 0;
+  const isLoading = ceph.state === 'never' || ceph.state === 'pending';
+  return isLoading && (isStarting || ceph.status === null) && ownStorages(ceph).length > 0;
 }
 
 function areDisksPending({ online, diskHealth }: ClusterNode): boolean {
@@ -54,7 +54,7 @@ export function notReadAlarm(cluster: Cluster, part: Part, sinceMs: number): Fle
     subject: cluster.name,
     summary: summary(),
     explanation: explanation(),
-    nextStep: messages.notReadNextStep(),
+    nextStep: messages.retryHint(),
     guests: [],
     sinceMs,
     acknowledgement: null,

@@ -4,13 +4,13 @@ import type { SharedAcknowledgement } from '../../contract/model/acknowledgement
 import type { AlarmUpdate } from '../../contract/model/alarmUpdate.ts';
 import type { AlarmAcknowledgement, FleetAlarm } from '../../contract/model/fleetAlarm.ts';
 import { hasExpired } from '../../contract/model/suppressionScope.ts';
-import { isWithinAcknowledged } from '../../domain/alarms/acknowledgement.ts';
+import { isCoveredByAcknowledgement } from '../../domain/alarms/acknowledgement.ts';
 import { actorName } from '../../domain/text/actorName.ts';
 
 /** Holds the alarms about the aggregator itself, and applies their acknowledgements. */
 export class OwnAlarmState {
   /** The alarms that each component has raised. */
-  readonly raised = new Map<string, readonly FleetAlarm[]>();
+  readonly alarmsByComponent = new Map<string, readonly FleetAlarm[]>();
   acknowledgements: readonly SharedAcknowledgement[] = [];
   #alarms: readonly FleetAlarm[] = [];
   #update: AlarmUpdate | null = null;
@@ -27,7 +27,7 @@ export class OwnAlarmState {
 
   /** Returns the alarms for the stream if they have changed, and otherwise `null`. */
   evaluate(nowMs: number): AlarmUpdate | null {
-    const alarms = [...this.raised.values()]
+    const alarms = [...this.alarmsByComponent.values()]
       .flat()
       .map((alarm) => ({ ...alarm, acknowledgement: this.#acknowledgementOf(alarm, nowMs) }));
     if (deepEqual(alarms, this.#alarms)) return null;
@@ -43,7 +43,8 @@ export class OwnAlarmState {
   #acknowledgementOf(alarm: FleetAlarm, nowMs: number): AlarmAcknowledgement | null {
     const current = { ...alarm, guests: alarm.guests.map(({ vmid }) => vmid) };
     const found = this.acknowledgements.find(
-      (entry) => !hasExpired(entry, nowMs) && isWithinAcknowledged({ ...entry, id: entry.alarm }, current),
+      (entry) =>
+        !hasExpired(entry, nowMs) && isCoveredByAcknowledgement({ ...entry, id: entry.alarm }, current),
     );
     if (found === undefined) return null;
     const { by, atMs, comment, expiresAtMs } = found;

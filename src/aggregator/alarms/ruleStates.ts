@@ -87,7 +87,7 @@ export interface RuleStatesOptions {
 export class RuleStates implements Disposable {
   readonly #options: RuleStatesOptions;
   /** The states of clusters that have not been added to the collector yet, by key. */
-  readonly #unclaimed = new Map<string, RuleState>();
+  readonly #statesToRestore = new Map<string, RuleState>();
   /** The last saved state of each cluster, without its time. */
   readonly #saved = new Map<string, { readonly json: string; readonly atMs: number }>();
   readonly #subscription: Disposable;
@@ -103,7 +103,7 @@ export class RuleStates implements Disposable {
   async restore(): Promise<void> {
     for (const [key, stored] of await this.#options.store.ruleStates()) {
       const { data } = ruleStateSchema.safeParse(stored);
-      if (data !== undefined) this.#unclaimed.set(key, data);
+      if (data !== undefined) this.#statesToRestore.set(key, data);
     }
     for (const { key } of this.#options.collector.readers) this.#restoreCluster(key);
   }
@@ -132,9 +132,9 @@ export class RuleStates implements Disposable {
   }
 
   #restoreCluster(key: string): void {
-    const state = this.#unclaimed.get(key);
+    const state = this.#statesToRestore.get(key);
     if (state === undefined) return;
-    this.#unclaimed.delete(key);
+    this.#statesToRestore.delete(key);
     const { collector, engine, clock } = this.#options;
     const { savedAtMs, guests, nodes } = state;
     const running = Math.abs(clock.now() - savedAtMs) < runningGuestsMaxAgeMs ? guests.running : [];

@@ -12,7 +12,7 @@ export const changeServiceMessages = defineMessages('changeService', {
   notSet: 'not set',
   checkGuest: 'Check the guest and its tasks before you try again.',
   taskWarnings: 'The task finished with {count} {count:warning|warnings}. See the task log.',
-  guestGone: 'Guest {vmid} no longer exists in {cluster}.',
+  guestNoLongerExists: 'Guest {vmid} no longer exists in {cluster}.',
   haTaskFailed: 'The task on {node} failed: {error}.',
   templateHasClones:
     'Template {vmid} has linked clones that depend on its disks: {clones}. Delete them first.',
@@ -32,8 +32,8 @@ export const changeServiceMessages = defineMessages('changeService', {
   auditLogUnavailable:
     'The audit journal could not be written, so nothing was changed. Contact the aggregator administrator.',
   orphanedEntry: 'The result of this action was never recorded.',
-  orphanedEntryNotDone: 'The result of this action was never recorded. The action was not performed.',
-  orphanedEntryDone: 'The action completed, but its result was not recorded at the time.',
+  orphanedEntryNotPerformed: 'The result of this action was never recorded. The action was not performed.',
+  orphanedEntrySucceeded: 'The action completed, but its result was not recorded at the time.',
   orphanedEntryUnknown:
     'The result of this action was never recorded. Check the state of the affected object.',
   taskLogUnreadable:

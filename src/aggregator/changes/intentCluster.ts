@@ -4,8 +4,8 @@ import type { PveDestroyer, PveParams } from '../../pve/pveClient.ts';
 
 /** Reads and changes one cluster through any reachable endpoint. Methods reject with `HttpFailure`. */
 export interface ClusterApi {
-  /** @param deadlineMs overrides the timeout for slow requests */
-  get(path: string, deadlineMs?: number): Promise<unknown>;
+  /** @param timeoutMs overrides the timeout for slow requests */
+  get(path: string, timeoutMs?: number): Promise<unknown>;
   write(method: 'POST' | 'PUT', path: string, params: PveParams): Promise<unknown>;
 }
 

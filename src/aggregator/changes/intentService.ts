@@ -198,7 +198,7 @@ export class IntentService {
       cluster,
       actor,
       settings,
-      openRequest: (vmid) => store.approvalRequests.findOpen(cluster.key, vmid),
+      findOpenRequest: (vmid) => store.approvalRequests.findOpen(cluster.key, vmid),
       readSnapshot: this.readSnapshot,
     });
     const createdMs = clock.now();

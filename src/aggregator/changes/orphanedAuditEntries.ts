@@ -21,9 +21,15 @@ export interface EntryResult {
 /** Extracts the run that an entry belongs to, or `null`. */
 const runSchema = z.object({ run_uuid: z.string().nullable().catch(null) }).catch({ run_uuid: null });
 
-const notDone: EntryResult = { result: 'failed', message: changeServiceMessages.orphanedEntryNotDone() };
-const done: EntryResult = { result: 'succeeded', message: changeServiceMessages.orphanedEntryDone() };
-const unknown: EntryResult = {
+const notPerformedResult: EntryResult = {
+  result: 'failed',
+  message: changeServiceMessages.orphanedEntryNotPerformed(),
+};
+const succeededResult: EntryResult = {
+  result: 'succeeded',
+  message: changeServiceMessages.orphanedEntrySucceeded(),
+};
+const unknownResult: EntryResult = {
   result: 'outcome_unknown',
   message: changeServiceMessages.orphanedEntryUnknown(),
 };
@@ -36,20 +42,22 @@ const unknown: EntryResult = {
 export async function orphanedEntryResult(entry: AuditRow, store: IntentStore): Promise<EntryResult | null> {
   const { entry_id: id, action, details_json: details } = entry;
   const { run_uuid: runUuid } = runSchema.parse(JSON.parse(details));
-  if (/^(key|settings)_/.test(action)) return notDone;
+  if (/^(key|settings)_/.test(action)) return notPerformedResult;
   if (action === 'intent_run_cancel')
-    return runUuid !== null && (await store.runs.find(runUuid))?.run.cancel_requested === 1 ? done : notDone;
-  if (/^intent_run_(?:pause|resume)$/.test(action)) return unknown;
+    return runUuid !== null && (await store.runs.find(runUuid))?.run.cancel_requested === 1
+      ? succeededResult
+      : notPerformedResult;
+  if (/^intent_run_(?:pause|resume)$/.test(action)) return unknownResult;
   if (/^(?:intent|operate)(?:_|$)/.test(action)) return runEntryResult(id, runUuid, store);
-  if (!/^deletion_request_(create|approve|reject|execute)$/.test(action)) return unknown;
+  if (!/^deletion_request_(create|approve|reject|execute)$/.test(action)) return unknownResult;
   const step = await store.approvalRequests.findStep(id);
-  if (step === undefined) return notDone;
-  if (step.to_state !== 'executing') return done;
+  if (step === undefined) return notPerformedResult;
+  if (step.to_state !== 'executing') return succeededResult;
   const request = await store.approvalRequests.find(step.request_id);
   // An execution that did not reach Proxmox is reset together with its entry ID.
-  if (request !== null && request.audit_entry_id !== id) return notDone;
+  if (request !== null && request.audit_entry_id !== id) return notPerformedResult;
   const state = request?.state;
-  return state === 'executing' ? null : state === 'succeeded' ? done : unknown;
+  return state === 'executing' ? null : state === 'succeeded' ? succeededResult : unknownResult;
 }
 
 /** Derives the result of the entry for a run or one of its items. */
@@ -59,18 +67,18 @@ async function runEntryResult(
   { runs }: IntentStore,
 ): Promise<EntryResult | null> {
   const found = runUuid === null ? null : await runs.find(runUuid);
-  if (found === null) return runUuid === null ? unknown : notDone;
+  if (found === null) return runUuid === null ? unknownResult : notPerformedResult;
   const { run, items } = found;
   if (run.audit_entry_id === id)
-    return run.state === 'running' ? null : run.overall === 'succeeded' ? done : unknown;
+    return run.state === 'running' ? null : run.overall === 'succeeded' ? succeededResult : unknownResult;
   const item = items.find((candidate) => candidate.audit_entry_id === id);
-  if (item === undefined) return notDone;
+  if (item === undefined) return notPerformedResult;
   return item.ended_at_ms === null ? null : itemEntryResult(item);
 }
 
 function itemEntryResult({ status, message }: RunItemRecord): EntryResult {
-  if (status === 'succeeded') return done;
+  if (status === 'succeeded') return succeededResult;
   return status === 'failed'
     ? { result: 'failed', message: `${changeServiceMessages.orphanedEntry()} ${message ?? ''}`.trim() }
-    : unknown;
+    : unknownResult;
 }

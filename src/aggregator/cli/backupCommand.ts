@@ -27,23 +27,23 @@ export async function runBackupCommand(args: readonly string[]): Promise<number>
   if (config.store === null) throw new CommandError(cliMessages.storeRequired());
   const file = targetOf(options.output, config.store);
   const secrets = secretsOf(config);
-  const partial = `${file}.${randomBytes(4).toString('hex')}.partial`;
+  const partialFile = `${file}.${randomBytes(4).toString('hex')}.partial`;
   requireAbsent(file);
-  const descriptor = createPrivateFile(partial, file);
+  const descriptor = createPrivateFile(partialFile, file);
   try {
     const { backupStore } = await import('../store/backupStore.ts');
     const logger = createCliLogger(secrets, 'error');
-    await backupStore(config.store, partial, { clock: systemClock, logger, secrets });
+    await backupStore(config.store, partialFile, { clock: systemClock, logger, secrets });
     fsyncSync(descriptor);
     requireAbsent(file);
-    renameSync(partial, file);
+    renameSync(partialFile, file);
   } catch (error) {
     if (!(error instanceof StoreError)) throw error;
     warn(error.message);
     return 1;
   } finally {
     closeSync(descriptor);
-    rmSync(partial, { force: true });
+    rmSync(partialFile, { force: true });
   }
   print(file);
   return 0;
@@ -61,9 +61,9 @@ function requireAbsent(file: string): void {
   if (existsSync(file)) throw new CommandError(backupMessages.outputExists({ file }));
 }
 
-function createPrivateFile(partial: string, file: string): number {
+function createPrivateFile(partialFile: string, file: string): number {
   try {
-    return openSync(partial, 'wx', 0o600);
+    return openSync(partialFile, 'wx', 0o600);
   } catch (error) {
     throw new CommandError(cliMessages.cannotCreate({ file, code: codeOf(error) }));
   }

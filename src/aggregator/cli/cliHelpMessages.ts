@@ -29,7 +29,7 @@ export const cliHelpMessages = defineMessages('cliHelp', {
   label: 'label for the new key (bootstrap, create)',
   expiresInDays: 'lifetime of the new key (create)',
   id: 'ID of the key (rotate, revoke)',
-  evenLast: 'allow revoking the last admin key (revoke)',
+  allowLastAdminKey: 'allow revoking the last admin key (revoke)',
   actionsHeading: 'Actions:',
   list: 'list all keys',
   bootstrap: 'create the first key (default permissions: view,admin); works only once',

@@ -73,7 +73,7 @@ export function readKeysCommand(args: readonly string[]): KeysCommand | null {
     .option('--label <TEXT>', help.label())
     .option('--expires-in-days <N>', help.expiresInDays())
     .option('--id <ID>', help.id())
-    .option('--even-last', help.evenLast())
+    .option('--even-last', help.allowLastAdminKey())
     .addHelpText('after', helpSection(help.actionsHeading(), actionHelp))
     .addHelpText('after', `\n${help.permissionList({ permissions: permissions.join(', ') })}`);
   const values = parseOptions<KeysOptions>(command, args);

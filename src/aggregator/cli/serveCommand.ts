@@ -28,7 +28,7 @@ interface StartOptions {
 }
 
 /** If shutdown takes longer than this, the process exits anyway. */
-const stopDeadlineMs = 3_000;
+const shutdownTimeoutMs = 3_000;
 
 /** How long an embedded aggregator keeps working on active runs after its parent has exited, in milliseconds. */
 const activeRunsTimeoutMs = 30 * 60_000;
@@ -37,8 +37,8 @@ const activeRunsTimeoutMs = 30 * 60_000;
 export async function serve(args: readonly string[]): Promise<void> {
   const flags = readServeArguments(args);
   if (flags === null) return;
-  const plan = flags.embedded === true ? await optionsFromInput(flags) : optionsFromFile(flags);
-  await run(plan, flags.embedded === true);
+  const startOptions = flags.embedded === true ? await optionsFromInput(flags) : optionsFromFile(flags);
+  await run(startOptions, flags.embedded === true);
 }
 
 function optionsFromFile(flags: ServeOptions): StartOptions {
@@ -99,21 +99,21 @@ function readLogLevel(flags: ServeOptions): LogLevel {
   return level;
 }
 
-async function run(plan: StartOptions, isEmbedded: boolean): Promise<void> {
+async function run(startOptions: StartOptions, isEmbedded: boolean): Promise<void> {
   // By default, a large heap doubles before the next garbage collection.
   setFlagsFromString('--heap-growing-percent=15');
   // Some Proxmox rows are long-lived, so V8 would allocate all of them in the old generation and then need a full
   // garbage collection every few seconds.
   setFlagsFromString('--no-allocation-site-pretenuring');
-  const { config, readConfig } = plan;
+  const { config, readConfig } = startOptions;
   const secrets = secretsOf(config);
-  const logger = createCliLogger(secrets, plan.logLevel);
+  const logger = createCliLogger(secrets, startOptions.logLevel);
   exitOnUncaughtErrors(logger);
-  const isLoopback = isLoopbackHost(plan.host);
+  const isLoopback = isLoopbackHost(startOptions.host);
   const hostPolicyOf = ({ publicUrl, allowedHosts }: ResolvedConfig): HostPolicy =>
-    createHostPolicy(plan.host, isLoopback, publicUrl, allowedHosts);
+    createHostPolicy(startOptions.host, isLoopback, publicUrl, allowedHosts);
   const hostPolicy = hostPolicyOf(config);
-  const opening = openAggregator({
+  const aggregatorPromise = openAggregator({
     config,
     secrets,
     clock: systemClock,
@@ -126,15 +126,15 @@ async function run(plan: StartOptions, isEmbedded: boolean): Promise<void> {
     stateFolder: (process.env.STATE_DIRECTORY ?? process.env.RUNTIME_DIRECTORY)?.split(':')[0],
   });
   // Without a handler, a SIGHUP during a long database migration would end the process.
-  if (readConfig !== null) reloadOnSignal(async () => (await opening).reload(readConfig()), logger);
-  const aggregator = await opening;
+  if (readConfig !== null) reloadOnSignal(async () => (await aggregatorPromise).reload(readConfig()), logger);
+  const aggregator = await aggregatorPromise;
 
   let isStopping = false;
   const stop = (reason: string): void => {
     if (isStopping) return;
     isStopping = true;
     logger.info('stopping', { reason });
-    setTimeout(() => process.exit(1), stopDeadlineMs).unref();
+    setTimeout(() => process.exit(1), shutdownTimeoutMs).unref();
     void aggregator.dispose().then(
       () => process.exit(0),
       () => process.exit(1),
@@ -156,16 +156,18 @@ async function run(plan: StartOptions, isEmbedded: boolean): Promise<void> {
   }
 
   try {
-    await aggregator.app.listen({ host: plan.host, port: plan.port });
+    await aggregator.app.listen({ host: startOptions.host, port: startOptions.port });
   } catch (error) {
     await aggregator.dispose();
     throw new CommandError(
-      cliMessages.cannotListen({ host: plan.host, port: plan.port, code: codeOf(error) }),
+      cliMessages.cannotListen({ host: startOptions.host, port: startOptions.port, code: codeOf(error) }),
     );
   }
   const url = urlOf(aggregator.app.server.address() as AddressInfo);
   if (!isLoopback) {
-    logger.warn('serving plain HTTP on a network address; use a TLS reverse proxy', { host: plan.host });
+    logger.warn('serving plain HTTP on a network address; use a TLS reverse proxy', {
+      host: startOptions.host,
+    });
   }
   if (config.apiKeys.length === 0 && aggregator.writeServices?.keyRing.isConfigured !== true)
     logger.warn('no API key is configured, so every request will be rejected');
@@ -185,13 +187,13 @@ function urlOf({ address, family, port }: AddressInfo): string {
 
 /** Logs uncaught errors and exits. Node's default handler would print them without redaction. */
 function exitOnUncaughtErrors(logger: Logger): void {
-  const end = (error: unknown): void => {
+  const logAndExit = (error: unknown): void => {
     logger.error('exiting because of an unexpected error', {
       cause: error instanceof Error ? error.message : String(error),
       stack: error instanceof Error ? error.stack : undefined,
     });
     process.exit(1);
   };
-  process.on('uncaughtException', end);
-  process.on('unhandledRejection', end);
+  process.on('uncaughtException', logAndExit);
+  process.on('unhandledRejection', logAndExit);
 }

@@ -64,7 +64,7 @@ export class ServerConnection implements Disposable {
   async request(
     method: 'GET' | 'POST',
     path: string,
-    deadlineMs: number,
+    timeoutMs: number,
     body?: unknown,
   ): Promise<ServerReply> {
     try {
@@ -76,7 +76,7 @@ export class ServerConnection implements Disposable {
           [apiKeyHeader]: this.#key,
           ...(body === undefined ? {} : { 'content-type': 'application/json' }),
         },
-        deadlineMs,
+        timeoutMs,
         ...(body === undefined ? {} : { body: JSON.stringify(body) }),
       });
       return { status: reply.status, json: parseStoredJson(reply.body) };

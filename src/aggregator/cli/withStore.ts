@@ -13,10 +13,10 @@ import { CommandError } from './commandLine.ts';
 /** Helpers for the CLI commands that open the store directly. */
 
 /** Creates a logger for standard error that redacts the secrets. The array may grow. */
-export function createCliLogger(secrets: readonly string[], minimum: LogLevel): Logger {
+export function createCliLogger(secrets: readonly string[], minLevel: LogLevel): Logger {
   return createJsonLogger({
     clock: systemClock,
-    minimum,
+    minLevel,
     secrets,
     writeLine: (line) => process.stderr.write(`${line}\n`),
   });

@@ -3,7 +3,7 @@ import type { Disposable } from '../../base/lifecycle.ts';
 import type { PveListName } from '../../pve/clusterLists.ts';
 import type { ClusterList, ClusterReader, EndpointAddress, ListResult, ListTiming } from '../collector.ts';
 import type { ListReadEvent, PveClusterReader } from './clusterReader.ts';
-import { counterparts, extendedAbsenceTtlMs, VerifiedReader } from './verifiedReader.ts';
+import { alternateHaLists, extendedAbsenceTtlMs, VerifiedReader } from './verifiedReader.ts';
 
 /** Serves Proxmox lists from the latest polling round while they are still valid. */
 
@@ -37,7 +37,7 @@ const stalledFactor = 4;
 interface CacheEntry {
   readonly list: ClusterList;
   /** When the entry expires, on the monotonic clock. */
-  untilMs: number;
+  expiresAtMs: number;
   cached: CachedResult | null;
 }
 
@@ -54,7 +54,7 @@ interface CachedResult {
  */
 export class CachedReader implements ClusterReader, Disposable {
   readonly #reader: PveClusterReader;
-  readonly #verified: VerifiedReader;
+  readonly #verifiedReader: VerifiedReader;
   readonly #clock: Clock;
   readonly #schedule: PollSchedule;
   readonly #entries = new Map<PveListName, CacheEntry>();
@@ -63,7 +63,7 @@ export class CachedReader implements ClusterReader, Disposable {
 
   constructor(reader: PveClusterReader, clock: Clock, schedule: PollSchedule) {
     this.#reader = reader;
-    this.#verified = new VerifiedReader(reader, clock);
+    this.#verifiedReader = new VerifiedReader(reader, clock);
     this.#clock = clock;
     this.#schedule = schedule;
     reader.onDidRead((event) => this.#recordResult(event));
@@ -87,7 +87,7 @@ export class CachedReader implements ClusterReader, Disposable {
    */
   timing(list: ClusterList): ListTiming {
     const timing = this.#reader.timing(list);
-    const other = counterparts[list];
+    const other = alternateHaLists[list];
     const wasRequested = timing.typicalMs !== null || timing.inFlightMs !== null;
     return wasRequested || other === undefined ? timing : this.#reader.timing(other);
   }
@@ -100,7 +100,7 @@ export class CachedReader implements ClusterReader, Disposable {
       return cached.result as ListResult<List>;
     // A request that was sent before the last write may not reflect it.
     if (this.#predatesLastWrite(list)) await this.#reader.read(list);
-    return this.#verified.read(list);
+    return this.#verifiedReader.read(list);
   }
 
   dispose(): void {
@@ -109,8 +109,8 @@ export class CachedReader implements ClusterReader, Disposable {
   }
 
   #touch(list: ClusterList): CacheEntry {
-    const entry = this.#entries.get(list) ?? { list, untilMs: 0, cached: null };
-    entry.untilMs = this.#clock.monotonicMs() + retentionMs;
+    const entry = this.#entries.get(list) ?? { list, expiresAtMs: 0, cached: null };
+    entry.expiresAtMs = this.#clock.monotonicMs() + retentionMs;
     this.#entries.set(list, entry);
     this.#schedulePrefetch();
     return entry;
@@ -131,7 +131,7 @@ export class CachedReader implements ClusterReader, Disposable {
       !this.#isStalled(list) &&
       cached.source === endpoints.source &&
       cached.sentAtMs > endpoints.changedAtMs &&
-      this.#verified.wasVerifiedAt(cached.sentAtMs) &&
+      this.#verifiedReader.wasVerifiedAt(cached.sentAtMs) &&
       (this.#isFresh(cached) || this.#isStillAbsent(list, cached))
     );
   }
@@ -142,7 +142,7 @@ export class CachedReader implements ClusterReader, Disposable {
 
   /** A cached "not available" result for HA rules stays valid while HA groups can be read, and vice versa. */
   #isStillAbsent(list: ClusterList, { result, sentAtMs }: CachedResult): boolean {
-    const other = counterparts[list];
+    const other = alternateHaLists[list];
     const counterpart = other === undefined ? null : (this.#entries.get(other)?.cached ?? null);
     return (
       result.state !== 'read' &&
@@ -172,9 +172,9 @@ export class CachedReader implements ClusterReader, Disposable {
   #prefetch(): void {
     this.#prefetchTimer = null;
     const nowMs = this.#clock.monotonicMs();
-    for (const { list, untilMs } of this.#entries.values()) {
-      if (untilMs <= nowMs) this.#entries.delete(list);
-      else if (this.#shouldPrefetch(list)) void this.#verified.read(list);
+    for (const { list, expiresAtMs } of this.#entries.values()) {
+      if (expiresAtMs <= nowMs) this.#entries.delete(list);
+      else if (this.#shouldPrefetch(list)) void this.#verifiedReader.read(list);
     }
     if (this.#entries.size > 0) this.#schedulePrefetch();
   }

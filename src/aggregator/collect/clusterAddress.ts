@@ -105,9 +105,9 @@ export class ClusterAddress<Reader extends PveReader> {
   }
 
   /** Sends a GET request for any path except the cluster status. */
-  async get(path: string, deadlineMs?: number, scan?: ResponseScanner): Promise<unknown> {
+  async get(path: string, timeoutMs?: number, scan?: ResponseScanner): Promise<unknown> {
     if (this.#wrongClusterFailure !== null) throw this.#wrongClusterFailure;
-    const data = await this.track(path, this.config.reader.get(path, deadlineMs, scan));
+    const data = await this.track(path, this.config.reader.get(path, timeoutMs, scan));
     // A concurrent status request may have detected another cluster.
     if (this.#wrongClusterFailure !== null) throw this.#wrongClusterFailure;
     return data;
@@ -117,10 +117,10 @@ export class ClusterAddress<Reader extends PveReader> {
    * Reads the cluster status. The address fails if it reports another cluster, whose rows would be mistaken for this
    * one's, or if the response is not a Proxmox status.
    */
-  getStatus(deadlineMs?: number): Promise<StatusResponse> {
+  getStatus(timeoutMs?: number): Promise<StatusResponse> {
     const { reader } = this.config;
     const request = async (): Promise<StatusResponse> => {
-      const data = await reader.get(statusPath, deadlineMs);
+      const data = await reader.get(statusPath, timeoutMs);
       const list = readPveList('status', data);
       if (list === null || list.parsed.rows.length === 0)
         throw new HttpFailure(

@@ -53,7 +53,7 @@ export async function readClusterAddresses(endpoints: EndpointSet, clock: Clock)
         member,
         joinInfo,
         readCertificate(certificate?.presented?.pem ?? ''),
-        certificate?.isReplaced === true,
+        certificate?.isCustom === true,
         authority,
       );
     }),

@@ -74,7 +74,7 @@ export class ClusterCollector {
   #records: FleetRecords;
   #areBackgroundReadsEnabled = false;
   /** The pending rebuild after background reads. */
-  #rebuild: Disposable | null = null;
+  #rebuildTimer: Disposable | null = null;
   /** While a user waits for a prediction, its inputs are read concurrently. */
   #waitingPredictions = 0;
   #isDisposed = false;
@@ -113,14 +113,14 @@ export class ClusterCollector {
       internalError: (error) => this.#recordInternalError(error),
     });
     this.freshness = this.#rounds.freshness;
-    const getImmediately = (path: string, deadlineMs?: number): Promise<unknown> =>
-      reader.endpoints.getWithoutFailover(path, deadlineMs);
-    const get: typeof getImmediately = (path, deadlineMs) =>
+    const getImmediately = (path: string, timeoutMs?: number): Promise<unknown> =>
+      reader.endpoints.getWithoutFailover(path, timeoutMs);
+    const get: typeof getImmediately = (path, timeoutMs) =>
       isLargeFleet() && this.#waitingPredictions === 0
         ? reader.endpoints.backgroundReads.track(
-            reader.queue.runInBackground(() => getImmediately(path, deadlineMs)),
+            reader.queue.runInBackground(() => getImmediately(path, timeoutMs)),
           )
-        : getImmediately(path, deadlineMs);
+        : getImmediately(path, timeoutMs);
     this.guestConfigs = new GuestConfigCache({ get, getImmediately, clock, random, throttle });
     this.localResources = new LocalResourceTracker(this.guestConfigs, {
       onGuestsChanged: () => {
@@ -185,9 +185,9 @@ export class ClusterCollector {
   }
 
   /** Sets the rolling update that is waiting for user action. It persists across rounds. Returns whether it has changed. */
-  setStoppedRollingUpdate(stoppedRollingUpdate: Cluster['stoppedRollingUpdate']): boolean {
-    if (deepEqual(this.#records.clusters[0]?.stoppedRollingUpdate, stoppedRollingUpdate)) return false;
-    this.#updateCluster({ stoppedRollingUpdate });
+  setBlockedRollingUpdate(blockedRollingUpdate: Cluster['blockedRollingUpdate']): boolean {
+    if (deepEqual(this.#records.clusters[0]?.blockedRollingUpdate, blockedRollingUpdate)) return false;
+    this.#updateCluster({ blockedRollingUpdate });
     return true;
   }
 
@@ -254,8 +254,8 @@ export class ClusterCollector {
       const offline = this.#records.nodes.filter(({ online }) => online === false).map(({ name }) => name);
       if (record === null || !cephIoOf(record).dependsOnNodes([...lostNodes, ...offline])) return;
       this.localResources.trackRunningGuests(this.#records);
-      const unread = this.#records.guests.filter(({ ties }) => ties === null).map(({ vmid }) => vmid);
-      await this.localResources.ensure(unread, timeoutMs);
+      const vmidsToLoad = this.#records.guests.filter(({ ties }) => ties === null).map(({ vmid }) => vmid);
+      await this.localResources.ensure(vmidsToLoad, timeoutMs);
     };
     this.#waitingPredictions += 1;
     await Promise.all([
@@ -267,7 +267,7 @@ export class ClusterCollector {
     ]).finally(() => {
       this.#waitingPredictions -= 1;
     });
-    if (this.#rebuild === null) this.#applyLocalResources();
+    if (this.#rebuildTimer === null) this.#applyLocalResources();
     else this.#rebuildNow();
   }
 
@@ -326,7 +326,7 @@ export class ClusterCollector {
 
   dispose(): void {
     this.#isDisposed = true;
-    this.#rebuild?.dispose();
+    this.#rebuildTimer?.dispose();
     this.ceph.dispose();
     this.guestConfigs.dispose();
     this.localResources.dispose();
@@ -347,15 +347,15 @@ export class ClusterCollector {
   /** Publishes the results of background reads without waiting for the next round. */
   #scheduleRebuild(): void {
     if (this.#isDisposed) return;
-    this.#rebuild ??= this.#clock.setTimeout(() => {
+    this.#rebuildTimer ??= this.#clock.setTimeout(() => {
       this.#rebuildNow();
       this.#events.changed();
     }, rebuildDelayMs);
   }
 
   #rebuildNow(): void {
-    this.#rebuild?.dispose();
-    this.#rebuild = null;
+    this.#rebuildTimer?.dispose();
+    this.#rebuildTimer = null;
     try {
       this.#records = this.#build();
       // Start tracking the guests on any node with an unhealthy pool.
@@ -427,7 +427,7 @@ export class ClusterCollector {
         duplicateOf: this.#duplicateOf,
         ceph: this.ceph.record,
         localResources: this.localResources.known,
-        disks: this.disks.known,
+        disks: this.disks.disksByNode,
         metadata: { ...this.metadata.known, missedStarts: this.#missedStarts.list },
       },
       this.#records,

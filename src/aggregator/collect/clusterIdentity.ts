@@ -65,17 +65,17 @@ export class ClusterIdentity<Address> {
    * @returns that description while the address is alternating.
    */
   #trackMismatch(address: Address, otherCluster: string | null): string | null {
-    const before = this.#mismatches.get(address);
+    const previous = this.#mismatches.get(address);
     if (otherCluster !== null) {
-      const count = before === undefined ? 1 : before.isMismatching ? before.count : before.count + 1;
+      const count = previous === undefined ? 1 : previous.isMismatching ? previous.count : previous.count + 1;
       this.#mismatches.set(address, { count, otherCluster, isMismatching: true, consecutiveMatches: 0 });
       return count > 1 ? otherCluster : null;
     }
-    if (before === undefined) return null;
-    const consecutiveMatches = before.consecutiveMatches + 1;
+    if (previous === undefined) return null;
+    const consecutiveMatches = previous.consecutiveMatches + 1;
     if (consecutiveMatches >= matchesToTrust) this.#mismatches.delete(address);
-    else this.#mismatches.set(address, { ...before, isMismatching: false, consecutiveMatches });
-    return before.count > 1 && consecutiveMatches < matchesToTrust ? before.otherCluster : null;
+    else this.#mismatches.set(address, { ...previous, isMismatching: false, consecutiveMatches });
+    return previous.count > 1 && consecutiveMatches < matchesToTrust ? previous.otherCluster : null;
   }
 }
 
@@ -114,9 +114,9 @@ function isPlausibleSuccessor(known: Identity, reported: Identity): boolean {
  */
 function sharesMember(known: Identity, reported: Identity, byAddress: boolean): boolean {
   return [...reported.members].some(([name, ip]) => {
-    const before = known.members.get(name);
-    if (before === undefined) return false;
-    return !byAddress || before === null || ip === null || before === ip;
+    const previous = known.members.get(name);
+    if (previous === undefined) return false;
+    return !byAddress || previous === null || ip === null || previous === ip;
   });
 }
 

@@ -70,7 +70,7 @@ export class PveClusterReader implements ClusterReader {
   /** Periodic requests take turns in this queue, because opening another connection costs more than a request. */
   readonly queue: SerialQueue;
   readonly #clock: Clock;
-  readonly #flights: SingleFlight<ListResult>;
+  readonly #singleFlight: SingleFlight<ListResult>;
   readonly #standaloneGuard = new StandaloneNodeGuard();
   #name: string | null = null;
   /** The number of responses so far, including errors. */
@@ -92,7 +92,7 @@ export class PveClusterReader implements ClusterReader {
     this.endpoints = options.endpoints;
     this.queue = new SerialQueue(queueWaitMs, options.clock);
     this.#clock = options.clock;
-    this.#flights = new SingleFlight();
+    this.#singleFlight = new SingleFlight();
     this.#timings = new ListTimings(options.clock, options.callDeadlineMs);
   }
 
@@ -117,7 +117,7 @@ export class PveClusterReader implements ClusterReader {
 
   read<List extends PveListName>(list: List): Promise<ListResult<List>> {
     // The cast is safe because requests are keyed by list name.
-    return this.#flights.run(list, () => this.#readTimed(list)) as Promise<ListResult<List>>;
+    return this.#singleFlight.run(list, () => this.#readTimed(list)) as Promise<ListResult<List>>;
   }
 
   async #readTimed<List extends PveListName>(list: List): Promise<ListResult<List>> {
@@ -154,7 +154,7 @@ export class PveClusterReader implements ClusterReader {
   async #request<List extends PveListName>(list: List): Promise<PveList<List> | null> {
     // `ClusterAddress` also inspects the status, so it is parsed there.
     if (list === 'status') return this.#requestStatus() as Promise<PveList<List>>;
-    const data = await this.endpoints.get(paths[list], this.#timings.deadlineMs(list), (chunks) =>
+    const data = await this.endpoints.get(paths[list], this.#timings.timeoutMs(list), (chunks) =>
       scanPveList(list, chunks, this.#lastParsed[list]),
     );
     const response = readPveList(list, data, this.#lastParsed[list]);
@@ -164,7 +164,7 @@ export class PveClusterReader implements ClusterReader {
 
   /** Reads the status and takes the cluster name from it, unless the status is implausible. */
   async #requestStatus(): Promise<PveList<'status'>> {
-    const response = await this.endpoints.getStatus(this.#timings.deadlineMs('status'));
+    const response = await this.endpoints.getStatus(this.#timings.timeoutMs('status'));
     const { rows, dropped } = response.parsed;
     const problem = this.#standaloneGuard.verify(rows, dropped);
     if (problem !== null) throw this.#malformedResponse('status', problem);

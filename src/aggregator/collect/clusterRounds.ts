@@ -53,7 +53,7 @@ const maxAttemptsPerList = 4;
 const taskListTimeoutMs = 500;
 
 /** The owner of the records that the rounds feed. */
-export interface RoundHost {
+export interface RoundsOwner {
   records(): FleetRecords;
   /** Reads the metadata that is due, and resolves when the privileges are known. */
   readMetadata(): Promise<void>;
@@ -74,7 +74,7 @@ export class ClusterRounds {
   readonly shutdowns = new ShutdownDetector();
   readonly #reader: PveClusterReader;
   readonly #clock: Clock;
-  readonly #host: RoundHost;
+  readonly #owner: RoundsOwner;
   readonly #loadBalancer: LoadBalancerDetector;
   readonly #partitions: PartitionFilter;
   readonly #clockJumps: ClockJumpDetector;
@@ -89,10 +89,10 @@ export class ClusterRounds {
   /** The endpoint that reported the version. */
   #versionSource: string | null = null;
 
-  constructor(reader: PveClusterReader, clock: Clock, intervalMs: () => number, host: RoundHost) {
+  constructor(reader: PveClusterReader, clock: Clock, intervalMs: () => number, host: RoundsOwner) {
     this.#reader = reader;
     this.#clock = clock;
-    this.#host = host;
+    this.#owner = host;
     this.freshness = new FreshnessTracker(clock);
     this.#loadBalancer = new LoadBalancerDetector(clock);
     this.#partitions = new PartitionFilter(clock, intervalMs);
@@ -153,8 +153,8 @@ export class ClusterRounds {
     const isFullRound = this.#round % fullRoundInterval === 0 || hasEndpointChanged;
     const due = dueSections({
       parts: this.#parts,
-      records: this.#host.records(),
-      late: this.#lateSections,
+      records: this.#owner.records(),
+      lateSections: this.#lateSections,
       pveVersion: this.#pveVersion,
       isFullRound,
       hasEndpointChanged,
@@ -169,7 +169,7 @@ export class ClusterRounds {
     const tasks = this.#hasNodeLeftUnexpectedly(reads.results)
       ? waitWithTimeout(this.#reader.read('tasks'), this.#clock, taskListTimeoutMs)
       : null;
-    const privileges = this.#host.readMetadata();
+    const privileges = this.#owner.readMetadata();
     // The first round waits for the privileges, because an empty list is ambiguous without them.
     await waitWithTimeout(
       Promise.all([reads.all, version, isFirst ? privileges : null]),
@@ -179,7 +179,7 @@ export class ClusterRounds {
     if (tasks !== null) await tasks;
     if (reads.pending.size > 0) {
       this.#applyResults(reads);
-      this.#host.publish();
+      this.#owner.publish();
       await waitWithTimeout(reads.all, this.#clock, lateAfterMs);
     }
     this.#round += 1;
@@ -189,7 +189,7 @@ export class ClusterRounds {
     if (this.freshness.error !== null) {
       // Rebuild, so that the records never show an error with a failure count of zero.
       this.freshness.countFailure();
-      this.#host.listsChanged();
+      this.#owner.listsChanged();
     }
     reads.onLate((name) => this.#applyLateResult(reads, name));
     this.#settled = Promise.all([this.#settled, reads.all]).then(() => undefined);
@@ -234,7 +234,7 @@ export class ClusterRounds {
     return status.parsed.rows.some(
       ({ name, online }) =>
         online === false &&
-        this.#host.records().nodes.some((node) => node.name === name && node.online === true) &&
+        this.#owner.records().nodes.some((node) => node.name === name && node.online === true) &&
         this.shutdowns.sinceMs(name ?? '') === null,
     );
   }
@@ -262,7 +262,7 @@ export class ClusterRounds {
     if (results.status?.state === 'read') this.shutdowns.recordMembers(this.#parts, nowMs);
     this.#loadBalancer.recordGuests(this.#parts.guests ?? []);
     const outcome = this.#evaluate(nowMs, reads.pending);
-    this.#host.listsChanged();
+    this.#owner.listsChanged();
     return outcome;
   }
 
@@ -273,18 +273,18 @@ export class ClusterRounds {
     const shift = shiftBy(-jumpMs);
     this.#parts = { ...this.#parts, sections: shiftSections(this.#parts.sections, shift) };
     this.freshness.shift(-jumpMs);
-    this.#host.onClockSetBack(jumpMs);
+    this.#owner.onClockSetBack(jumpMs);
   }
 
   #applyLateResult(reads: RoundReads, name: SectionName): void {
     try {
       this.#lateSections.delete(name);
       this.#applyResults(reads);
-      this.#host.lateListApplied();
+      this.#owner.lateListApplied();
     } catch (error) {
-      this.#host.internalError(error);
+      this.#owner.internalError(error);
     }
-    this.#host.publish();
+    this.#owner.publish();
   }
 
   async #readVersion(): Promise<void> {

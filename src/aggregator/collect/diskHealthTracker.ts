@@ -25,12 +25,12 @@ const minuteMs = 60_000;
 
 /** Proxmox runs `smartctl` for each disk, which is slow and can wake a disk from standby. */
 const disksIntervalMs = 60 * minuteMs;
-const disksDeadlineMs = 30_000;
+const disksTimeoutMs = 30_000;
 /** The timeout for a pool's devices. It is short because it delays the pool's alarm, and `zpool status` can hang. */
-const poolDevicesDeadlineMs = 5_000;
+const poolDevicesTimeoutMs = 5_000;
 
 /** At or above this memory usage, the ZFS cache size affects alarms and predictions, so it is read more often. */
-const busyMemoryRatio = 0.8;
+const highMemoryRatio = 0.8;
 
 /** The key of the storage configuration, which is the same on every node. */
 const clusterKey = 'cluster';
@@ -58,13 +58,13 @@ export class DiskHealthTracker {
   readonly #thinPools: KeyedPoller<ReadonlyMap<string, number>>;
   readonly #disks: KeyedPoller<NonNullable<DiskHealth['disks']>>;
   #nodes: ReadonlyMap<string, ClusterNode> = new Map();
-  #known: ReadonlyMap<string, KnownNodeDisks> | null = null;
+  #disksByNode: ReadonlyMap<string, KnownNodeDisks> | null = null;
 
   constructor({ get, clock, changed }: DiskHealthTrackerOptions) {
     const common = {
       clock,
       changed: (): void => {
-        this.#known = null;
+        this.#disksByNode = null;
         changed();
       },
     };
@@ -74,7 +74,7 @@ export class DiskHealthTracker {
     const withFailedMembers = async (node: string, pool: ZfsPoolRow): Promise<PoolHealth> => {
       if (!['degraded', 'failed'].includes(zfsPoolCondition(pool.health))) return pool;
       const path = disksPath(node, `zfs/${encodeURIComponent(pool.name)}`);
-      const failedMembers = await get(path, poolDevicesDeadlineMs).then(readFailedZfsMembers, () => []);
+      const failedMembers = await get(path, poolDevicesTimeoutMs).then(readFailedZfsMembers, () => []);
       return failedMembers.length === 0 ? pool : { ...pool, failedMembers };
     };
     this.#locations = new KeyedPoller({
@@ -97,7 +97,7 @@ export class DiskHealthTracker {
     this.#zfsCache = new KeyedPoller({
       ...common,
       read: (node) => get(zfsCachePath(node)).then(readZfsCache),
-      intervalMs: ({ bytes }, node) => (this.#isMemoryBusy(node) ? (bytes ? 3 : 10) : 30) * minuteMs,
+      intervalMs: ({ bytes }, node) => (this.#isMemoryUsageHigh(node) ? (bytes ? 3 : 10) : 30) * minuteMs,
     });
     this.#thinPools = new KeyedPoller({
       ...common,
@@ -107,7 +107,7 @@ export class DiskHealthTracker {
     this.#disks = new KeyedPoller({
       ...common,
       read: async (node) => {
-        const disks = readDisks(await get(disksPath(node, 'list'), disksDeadlineMs));
+        const disks = readDisks(await get(disksPath(node, 'list'), disksTimeoutMs));
         return disks === null ? null : summarizeDisks(disks);
       },
       intervalMs: () => disksIntervalMs,
@@ -116,9 +116,9 @@ export class DiskHealthTracker {
   }
 
   /** What has been read, by node name. The same map is returned until something is read again. */
-  get known(): ReadonlyMap<string, KnownNodeDisks> {
-    this.#known ??= new Map([...this.#nodes.keys()].map((node) => [node, this.#describe(node)]));
-    return this.#known;
+  get disksByNode(): ReadonlyMap<string, KnownNodeDisks> {
+    this.#disksByNode ??= new Map([...this.#nodes.keys()].map((node) => [node, this.#describe(node)]));
+    return this.#disksByNode;
   }
 
   /** Reads what is due on the online nodes. Never rejects. */
@@ -154,7 +154,7 @@ export class DiskHealthTracker {
   #setNodes({ nodes }: FleetRecords): string[] {
     for (const { name, online, storages } of nodes) {
       const before = this.#nodes.get(name);
-      if (before === undefined) this.#known = null;
+      if (before === undefined) this.#disksByNode = null;
       // A restart empties the cache, and disks are often replaced while a node is off.
       else if (online === true && before.online === false) this.invalidate(name);
       else if (storages?.length !== before.storages?.length) {
@@ -166,9 +166,9 @@ export class DiskHealthTracker {
     return nodes.filter(({ online }) => online === true).map(({ name }) => name);
   }
 
-  #isMemoryBusy(name: string): boolean {
+  #isMemoryUsageHigh(name: string): boolean {
     const node = this.#nodes.get(name);
-    return (node?.memoryBytes ?? 0) >= (node?.maxMemoryBytes ?? Number.POSITIVE_INFINITY) * busyMemoryRatio;
+    return (node?.memoryBytes ?? 0) >= (node?.maxMemoryBytes ?? Number.POSITIVE_INFINITY) * highMemoryRatio;
   }
 
   #describe(node: string): KnownNodeDisks {

@@ -9,7 +9,7 @@ export interface RoundContext {
   readonly parts: ClusterParts;
   readonly records: FleetRecords;
   /** Lists from earlier rounds that are still in flight. */
-  readonly late: ReadonlySet<SectionName>;
+  readonly lateSections: ReadonlySet<SectionName>;
   readonly pveVersion: string | null;
   /** Whether this round also reads the lists that rarely change. */
   readonly isFullRound: boolean;
@@ -59,8 +59,8 @@ function mayHaveGroups({ parts, hasEndpointChanged }: RoundContext): boolean {
  * `/cluster/resources` has included HA node states since 8.3. On older versions, and while that list is late or failing, only the
  * manager status has them. It is also the only source of the node that a resource returns to after maintenance.
  */
-function needsManagerStatus({ parts, records, late, pveVersion }: RoundContext): boolean {
-  if (late.has('resources') || parts.sections.resources.state === 'failed') return true;
+function needsManagerStatus({ parts, records, lateSections, pveVersion }: RoundContext): boolean {
+  if (lateSections.has('resources') || parts.sections.resources.state === 'failed') return true;
   const { nodes, resources } = records;
   if (nodes.some(({ haState, lrm }) => haState === 'maintenance' || lrm?.state === 'maintenance'))
     return true;

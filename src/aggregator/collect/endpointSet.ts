@@ -69,19 +69,19 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
   /** The duration of the last critical request. It starts high because the first requests must open connections. */
   #typicalMs = failoverDelayMs;
   /** Paths that fail at every address, with the end of their failover backoff on the monotonic clock. */
-  readonly #failingPaths = new Map<string, { readonly failures: number; readonly untilMs: number }>();
+  readonly #failingPaths = new Map<string, { readonly failures: number; readonly retryAtMs: number }>();
   #pendingWork: Promise<unknown> | null = null;
   #changedAtMs = Number.NEGATIVE_INFINITY;
-  readonly #written = new Emitter<string>();
+  readonly #writeEvents = new Emitter<string>();
   /** Fires with the path of each write that Proxmox has accepted. */
-  readonly onDidWrite = this.#written.event;
+  readonly onDidWrite = this.#writeEvents.event;
   /**
    * The client for code that changes the cluster. That code polls until its change completes, so each read
    * invalidates cached responses. Only these responses keep secrets in notes and comments, because a change must
    * compare and preserve the original.
    */
   readonly changeClient: Pick<PveEndpoint, 'get' | 'write'> = {
-    get: (path, deadlineMs) => this.#getUnredacted(path, deadlineMs).finally(() => this.#recordWrite()),
+    get: (path, timeoutMs) => this.#getUnredacted(path, timeoutMs).finally(() => this.#recordWrite()),
     write: (method, path, params) => this.write(method, path, params),
   };
 
@@ -100,38 +100,38 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
    * an abandoned endpoint are discarded, so the data never mixes several views. Rejects with the preferred endpoint's
    * error if no other responds. Secrets in notes, comments and task results are redacted.
    *
-   * @param deadlineMs overrides the timeout of each request.
+   * @param timeoutMs overrides the timeout of each request.
    * @param scan see {@link PveEndpoint}.
    */
-  async get(path: string, deadlineMs?: number, scan?: ResponseScanner): Promise<unknown> {
-    return redactResponse(await this.#getUnredacted(path, deadlineMs, scan));
+  async get(path: string, timeoutMs?: number, scan?: ResponseScanner): Promise<unknown> {
+    return redactResponse(await this.#getUnredacted(path, timeoutMs, scan));
   }
 
-  async #getUnredacted(path: string, deadlineMs?: number, scan?: ResponseScanner): Promise<unknown> {
-    if (path === statusPath) return (await this.#getStatus(deadlineMs)).data;
-    return this.#read(path, (address) => address.get(path, deadlineMs, scan));
+  async #getUnredacted(path: string, timeoutMs?: number, scan?: ResponseScanner): Promise<unknown> {
+    if (path === statusPath) return (await this.#getStatus(timeoutMs)).data;
+    return this.#read(path, (address) => address.get(path, timeoutMs, scan));
   }
 
   /** Reads and parses the cluster status, with failover. */
-  async getStatus(deadlineMs?: number): Promise<PveList<'status'>> {
-    return (await this.#getStatus(deadlineMs)).list;
+  async getStatus(timeoutMs?: number): Promise<PveList<'status'>> {
+    return (await this.#getStatus(timeoutMs)).list;
   }
 
   /**
    * Sends a GET request to the preferred endpoint without affecting its health. Supplementary data must not decide
    * which endpoint is used.
    */
-  getWithoutFailover(path: string, deadlineMs?: number): Promise<unknown> {
+  getWithoutFailover(path: string, timeoutMs?: number): Promise<unknown> {
     const { config, wrongClusterError } = this.#preferred;
     return wrongClusterError === null
-      ? this.backgroundReads.track(config.reader.get(path, deadlineMs).then(redactResponse))
+      ? this.backgroundReads.track(config.reader.get(path, timeoutMs).then(redactResponse))
       : Promise.reject(wrongClusterError);
   }
 
   /** Sends a write to the preferred endpoint. It fails over only if the write certainly had no effect. */
   async write(method: 'POST' | 'PUT', path: string, params: PveParams): Promise<unknown> {
     const data = await this.#sendWrite(path, (endpoint) => endpoint.write(method, path, params));
-    this.#written.fire(path);
+    this.#writeEvents.fire(path);
     return data;
   }
 
@@ -222,8 +222,8 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
     this.#changedAtMs = this.#clock.monotonicMs();
   }
 
-  #getStatus(deadlineMs?: number): Promise<StatusResponse> {
-    return this.#read(statusPath, (address) => address.getStatus(deadlineMs));
+  #getStatus(timeoutMs?: number): Promise<StatusResponse> {
+    return this.#read(statusPath, (address) => address.getStatus(timeoutMs));
   }
 
   async #read<T>(path: string, send: (address: Address) => Promise<T>): Promise<T> {
@@ -247,7 +247,7 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
    * Awaits the response of the preferred address, or resolves with `null` as soon as another address takes over. A
    * slow critical request triggers probes, because a powered-off node would not fail until the timeout.
    */
-  #awaitResponse<T>(path: string, sent: Promise<T>): Promise<{ readonly data: T } | null> {
+  #awaitResponse<T>(path: string, request: Promise<T>): Promise<{ readonly data: T } | null> {
     const startedMs = this.#clock.monotonicMs();
     return new Promise((resolve, reject) => {
       let isOverdue = false;
@@ -272,7 +272,7 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
         resolve(null);
       };
       this.#pendingRequests.add(abandon);
-      sent.then(
+      request.then(
         (data) => {
           if (failoverTimer !== null)
             this.#typicalMs = Math.min(failoverDelayMs, this.#clock.monotonicMs() - startedMs);
@@ -320,14 +320,14 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
       this.#election = this.#startElection(failed, null, { onlyDue: isUnauthorized });
       return this.#election;
     }
-    const known = this.#failingPaths.get(path);
+    const backoff = this.#failingPaths.get(path);
     const nowMs = this.#clock.monotonicMs();
-    if (known !== undefined && nowMs < known.untilMs) return null;
+    if (backoff !== undefined && nowMs < backoff.retryAtMs) return null;
     this.#election = this.#startElection(failed, path);
     const elected = await this.#election;
-    const failures = (known?.failures ?? 0) + 1;
+    const failures = (backoff?.failures ?? 0) + 1;
     if (elected === null)
-      this.#failingPaths.set(path, { failures, untilMs: nowMs + probeBackoffMs(failures) });
+      this.#failingPaths.set(path, { failures, retryAtMs: nowMs + probeBackoffMs(failures) });
     else if (elected !== failed) failed.recordPathFailure(path, error);
     return elected;
   }

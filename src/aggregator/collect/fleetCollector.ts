@@ -66,7 +66,7 @@ const slackMs = 1_000;
 const metadataTimeoutMs = 1_000;
 
 /** In a larger fleet, guest configurations are left to the throttled background reads. */
-const maxGuestsReadAtOnce = 500;
+const maxGuestsForImmediateLoad = 500;
 
 /**
  * With this many clusters or more, requests to each cluster are sent one at a time. Concurrent requests would each open
@@ -77,12 +77,12 @@ const largeFleetSize = 11;
 interface Member {
   readonly collector: ClusterCollector;
   /** Serves requests for individual lists. */
-  readonly lists: CachedReader;
+  readonly cachedReader: CachedReader;
   /** The records that were last published to listeners. */
-  published: FleetRecords;
+  publishedRecords: FleetRecords;
   readonly loop: ClusterLoop;
   readonly lastRound: { durationMs: number };
-  readonly tasks: ConfigChangeDetector;
+  readonly configChanges: ConfigChangeDetector;
   readonly apiClient: ClusterApiClient;
   /** Changes when the cluster must be checked for duplicates again. */
   duplicateKey: string;
@@ -139,10 +139,10 @@ export function createFleetCollector(options: FleetCollectorOptions): MutableFle
 
   /** Emits the changes of a cluster since it was last published. */
   const publish = (member: Member): void => {
-    const before = member.published;
+    const before = member.publishedRecords;
     const { records } = member.collector;
     if (disposed || before === records || !members.includes(member)) return;
-    member.published = records;
+    member.publishedRecords = records;
     emitDelta(before, records);
   };
 
@@ -214,18 +214,18 @@ export function createFleetCollector(options: FleetCollectorOptions): MutableFle
     const { records } = collector;
     const member: Member = {
       collector,
-      lists: new CachedReader(reader, clock, {
+      cachedReader: new CachedReader(reader, clock, {
         intervalMs: () => pollInterval.intervalMs,
         maxAgeMs: () => expectedAgeMs(lastRound),
         isPolling: () => loop.isEnabled,
       }),
-      published: records,
+      publishedRecords: records,
       loop,
       lastRound,
-      tasks: new ConfigChangeDetector(),
+      configChanges: new ConfigChangeDetector(),
       apiClient: {
         key: reader.key,
-        get: (path, deadlineMs) => reader.endpoints.getWithoutFailover(path, deadlineMs),
+        get: (path, timeoutMs) => reader.endpoints.getWithoutFailover(path, timeoutMs),
       },
       duplicateKey: '',
     };
@@ -238,7 +238,7 @@ export function createFleetCollector(options: FleetCollectorOptions): MutableFle
         Math.min(staggerMs, options.pollIntervalMs / options.readers.length),
     ),
   );
-  const readers = members.map(({ lists }) => lists);
+  const readers = members.map(({ cachedReader }) => cachedReader);
 
   const memberOf = (key: string): Member | undefined =>
     members.find(({ collector }) => collector.reader.key === key);
@@ -259,9 +259,9 @@ export function createFleetCollector(options: FleetCollectorOptions): MutableFle
     active.guestConfigs = isActive;
     for (const { collector } of members) collector.setBackgroundReadsEnabled(isActive);
   });
-  const finish = ({ collector, loop, lists }: Member): void => {
+  const finish = ({ collector, loop, cachedReader }: Member): void => {
     loop.dispose();
-    lists.dispose();
+    cachedReader.dispose();
     collector.dispose();
   };
 
@@ -283,8 +283,8 @@ export function createFleetCollector(options: FleetCollectorOptions): MutableFle
     add(reader, position = members.length) {
       const member = createMember(reader, 0);
       members.splice(position, 0, member);
-      readers.splice(position, 0, member.lists);
-      member.published = emptyRecords();
+      readers.splice(position, 0, member.cachedReader);
+      member.publishedRecords = emptyRecords();
       publish(member);
       if (active.loops) member.loop.setEnabled(true);
       if (active.guestConfigs) member.collector.setBackgroundReadsEnabled(true);
@@ -293,9 +293,9 @@ export function createFleetCollector(options: FleetCollectorOptions): MutableFle
       const member = memberOf(clusterKey);
       if (member === undefined) return;
       members.splice(members.indexOf(member), 1);
-      readers.splice(readers.indexOf(member.lists), 1);
+      readers.splice(readers.indexOf(member.cachedReader), 1);
       finish(member);
-      emitDelta(member.published, emptyRecords());
+      emitDelta(member.publishedRecords, emptyRecords());
       markDuplicates(null);
     },
     setThresholds(next) {
@@ -349,12 +349,12 @@ export function createFleetCollector(options: FleetCollectorOptions): MutableFle
       const due = selectMembers(clusterKey).filter((member) => !isFresh(member));
       const rounds = due.flatMap((member) => {
         const { collector, loop } = member;
-        const failing = collector.records.clusters[0]?.freshness.error !== null;
+        const isFailing = collector.records.clusters[0]?.freshness.error !== null;
         // Subtract the time that the round has already been running, so that a hanging cluster does not delay every
         // caller.
         const remainingMs = waitMs - (loop.inFlightMs ?? 0);
         const run = loop.runIfDue();
-        return failing || remainingMs <= 0 ? [] : [{ member, run, remainingMs }];
+        return isFailing || remainingMs <= 0 ? [] : [{ member, run, remainingMs }];
       });
       if (rounds.length > 0) await waitForRounds(rounds, isFresh, clock);
     },
@@ -371,13 +371,13 @@ export function createFleetCollector(options: FleetCollectorOptions): MutableFle
       const member = memberOf(clusterKey);
       if (member === undefined || disposed) return;
       const guestCount = members.reduce((sum, { collector }) => sum + collector.records.guests.length, 0);
-      await member.collector.loadBackgroundData(guestCount <= maxGuestsReadAtOnce, waitMs);
+      await member.collector.loadBackgroundData(guestCount <= maxGuestsForImmediateLoad, waitMs);
       publish(member);
     },
     recordTasks(clusterKey, result) {
       const member = memberOf(clusterKey);
       if (member === undefined || result.state !== 'read') return;
-      member.collector.localResources.invalidate(member.tasks.detect(result.rows));
+      member.collector.localResources.invalidate(member.configChanges.detect(result.rows));
       member.collector.metadata.recordTasks(toClusterTasks(result.rows), clock.now());
     },
     setSuppressions(clusterKey, suppressions) {
@@ -386,9 +386,9 @@ export function createFleetCollector(options: FleetCollectorOptions): MutableFle
       member.collector.setSuppressions(suppressions);
       publish(member);
     },
-    setStoppedRollingUpdate(clusterKey, run) {
+    setBlockedRollingUpdate(clusterKey, run) {
       const member = memberOf(clusterKey);
-      if (member?.collector.setStoppedRollingUpdate(run) === true) publish(member);
+      if (member?.collector.setBlockedRollingUpdate(run) === true) publish(member);
     },
     async guestDetail(clusterKey, vmid, timeframe) {
       const member = memberOf(clusterKey);
@@ -434,24 +434,24 @@ function waitForRounds(
 ): Promise<void> {
   return new Promise((resolve) => {
     const pending = new Set(rounds);
-    let grace: Disposable | null = null;
+    let graceTimer: Disposable | null = null;
     const finish = (): void => {
-      limit.dispose();
-      grace?.dispose();
+      timeoutTimer.dispose();
+      graceTimer?.dispose();
       pending.clear();
       resolve();
     };
-    const limit = clock.setTimeout(finish, Math.max(...rounds.map(({ remainingMs }) => remainingMs)));
-    for (const wait of rounds)
-      void wait.run.then(() => {
-        if (!pending.delete(wait)) return;
+    const timeoutTimer = clock.setTimeout(finish, Math.max(...rounds.map(({ remainingMs }) => remainingMs)));
+    for (const round of rounds)
+      void round.run.then(() => {
+        if (!pending.delete(round)) return;
         if (pending.size === 0) finish();
-        else if (isFresh(wait.member)) {
-          grace?.dispose();
+        else if (isFresh(round.member)) {
+          graceTimer?.dispose();
           const isFirst = [...pending].some(
             ({ member }) => member.collector.freshness.lastSuccessMs === null,
           );
-          grace = clock.setTimeout(finish, isFirst ? firstGraceMs : graceMs);
+          graceTimer = clock.setTimeout(finish, isFirst ? firstGraceMs : graceMs);
         }
       });
   });

@@ -30,19 +30,20 @@ export function thresholdsOf({ global, byCluster }: FleetThresholds, clusterKey:
   return byCluster.get(clusterKey) ?? global;
 }
 
-function override(inherited: Thresholds, own: ThresholdsConfig = {}): Thresholds {
+function override(inherited: Thresholds, overrides: ThresholdsConfig = {}): Thresholds {
   return {
-    storage: overrideLevels(inherited.storage, own.storage),
-    memory: overrideLevels(inherited.memory, own.memory),
-    cpu: overrideLevels(inherited.cpu, own.cpu),
-    backupAgeHours: own.backupAgeHours === undefined ? inherited.backupAgeHours : own.backupAgeHours,
+    storage: overrideLevels(inherited.storage, overrides.storage),
+    memory: overrideLevels(inherited.memory, overrides.memory),
+    cpu: overrideLevels(inherited.cpu, overrides.cpu),
+    backupAgeHours:
+      overrides.backupAgeHours === undefined ? inherited.backupAgeHours : overrides.backupAgeHours,
   };
 }
 
 /** Overrides inherited levels. An inherited level is adjusted if needed, so that `warning` never exceeds `critical`. */
-function overrideLevels(inherited: UsageLevels, own: UsageLevelsConfig = {}): UsageLevels {
-  const warning = own.warning ?? Math.min(inherited.warning, own.critical ?? 100);
+function overrideLevels(inherited: UsageLevels, overrides: UsageLevelsConfig = {}): UsageLevels {
+  const warning = overrides.warning ?? Math.min(inherited.warning, overrides.critical ?? 100);
   const critical =
-    own.critical ?? (inherited.critical === null ? null : Math.max(inherited.critical, warning));
+    overrides.critical ?? (inherited.critical === null ? null : Math.max(inherited.critical, warning));
   return { warning, critical };
 }

@@ -15,7 +15,7 @@ const minTypicalMs = 50;
 const slowFailureMs = 400;
 
 /** The timeout is this multiple of the last duration. */
-const deadlineFactor = 3;
+const timeoutFactor = 3;
 
 /**
  * The maximum timeout as a multiple of the configured one. The limit is lower when the whole cluster is unresponsive,
@@ -25,7 +25,7 @@ const maxListFactor = 6;
 const maxClusterFactor = 2;
 
 /** The upper limit for extended timeouts. Only the configured timeout can exceed it. */
-const maxDeadlineMs = 30_000;
+const maxTimeoutMs = 30_000;
 
 /** How many consecutive timeouts an unresponsive cluster has before its timeout is extended. */
 const timeoutsBeforeExtension = 2;
@@ -65,7 +65,7 @@ export class ListTimings {
   }
 
   /** Returns the current timeout for a list: the configured one, or more if the list is typically slow. */
-  deadlineMs(list: PveListName): number {
+  timeoutMs(list: PveListName): number {
     return this.#extendedTimeouts.get(list) ?? this.#callDeadlineMs;
   }
 
@@ -98,7 +98,7 @@ export class ListTimings {
     this.#typicalMs.set(list, Math.min(durationMs, 2 * Math.max(minTypicalMs, typicalMs)));
     this.#timeoutCounts.delete(list);
     // A single fast response at most halves the timeout.
-    this.#extend(list, Math.max(deadlineFactor * durationMs, this.deadlineMs(list) / 2), maxListFactor);
+    this.#extend(list, Math.max(timeoutFactor * durationMs, this.timeoutMs(list) / 2), maxListFactor);
   }
 
   /** Clears the failures of all lists after the cluster has recovered. */
@@ -109,15 +109,15 @@ export class ListTimings {
   #extendAfterTimeout(list: PveListName, othersResponded: boolean): void {
     const timeouts = othersResponded ? 0 : (this.#timeoutCounts.get(list) ?? 0) + 1;
     this.#timeoutCounts.set(list, timeouts);
-    if (othersResponded) this.#extend(list, 2 * this.deadlineMs(list), maxListFactor);
+    if (othersResponded) this.#extend(list, 2 * this.timeoutMs(list), maxListFactor);
     else if (timeouts >= timeoutsBeforeExtension)
-      this.#extend(list, 2 * this.deadlineMs(list), maxClusterFactor);
+      this.#extend(list, 2 * this.timeoutMs(list), maxClusterFactor);
   }
 
   #extend(list: PveListName, desiredMs: number, maxFactor: number): void {
     // Timers require whole milliseconds.
-    const deadlineMs = Math.ceil(Math.min(desiredMs, maxFactor * this.#callDeadlineMs, maxDeadlineMs));
-    if (deadlineMs > this.#callDeadlineMs) this.#extendedTimeouts.set(list, deadlineMs);
+    const timeoutMs = Math.ceil(Math.min(desiredMs, maxFactor * this.#callDeadlineMs, maxTimeoutMs));
+    if (timeoutMs > this.#callDeadlineMs) this.#extendedTimeouts.set(list, timeoutMs);
     else this.#extendedTimeouts.delete(list);
   }
 }

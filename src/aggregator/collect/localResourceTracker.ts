@@ -75,7 +75,7 @@ export class LocalResourceTracker implements Disposable {
     });
     this.#configs = cache.backgroundView({
       refreshAfterMs,
-      changed: () => {
+      onDidChange: () => {
         this.#save();
         this.#readCapabilities();
         events.onGuestsChanged();
@@ -134,10 +134,10 @@ export class LocalResourceTracker implements Disposable {
   /** Selects the guests to track from the cluster's latest records. */
   update(records: FleetRecords): void {
     const { clusters, nodes, guests, storages } = records;
-    const online = new Set(nodes.filter((node) => node.online === true).map(({ name }) => name));
-    const isReadable = clusters[0]?.freshness.error === null && online.size > 0;
+    const onlineNodes = new Set(nodes.filter((node) => node.online === true).map(({ name }) => name));
+    const isReadable = clusters[0]?.freshness.error === null && onlineNodes.size > 0;
     this.#records = records;
-    this.#onlineNodes = online;
+    this.#onlineNodes = onlineNodes;
     this.#isReadable = isReadable;
     this.replication.update(isReadable);
     const thresholds = clusters[0]?.thresholds ?? defaultThresholds;
@@ -145,13 +145,13 @@ export class LocalResourceTracker implements Disposable {
     const ceph = clusters[0]?.ceph ?? null;
     if (
       this.#clock.monotonicMs() < this.#trackAllUntilMs ||
-      (ceph && cephIoOf(ceph).putsGuestsAtRisk(online))
+      (ceph && cephIoOf(ceph).putsGuestsAtRisk(onlineNodes))
     )
-      for (const node of online) atRisk.add(node);
+      for (const node of onlineNodes) atRisk.add(node);
     const tracked = guests.filter((guest) => isTracked(guest, atRisk));
     this.#haGuests = tracked.filter(({ haManaged }) => haManaged === 'managed');
     this.#restore();
-    this.#configs.setGuests(tracked, { online, isReadable }, this.#unreadHaGuests());
+    this.#configs.setGuests(tracked, { onlineNodes, isReadable }, this.#unloadedHaGuests());
     this.#readCapabilities();
     if (this.#clock.monotonicMs() - this.#savedAtMs >= saveIntervalMs) this.#save();
   }
@@ -209,7 +209,7 @@ export class LocalResourceTracker implements Disposable {
   }
 
   /** Running guests come first, because the failure tolerance depends on them. */
-  #unreadHaGuests(): number[] {
+  #unloadedHaGuests(): number[] {
     return this.#haGuests
       .filter(({ vmid, node }) => !this.#configs.entries.has(vmid) && this.#onlineNodes.has(node ?? ''))
       .sort((a, b) => Number(a.status === 'stopped') - Number(b.status === 'stopped'))

@@ -86,7 +86,7 @@ export class MissedStartDetector {
     if (guests.length > 0)
       this.#restored = this.#restored.filter((vmid) => stopped.some((guest) => guest.vmid === vmid));
     this.#view.setGuests(stopped, {
-      online: new Set(this.#bootTimes.keys()),
+      onlineNodes: new Set(this.#bootTimes.keys()),
       isReadable: clusters[0]?.freshness.error === null,
     });
     // Uptimes are a few seconds old, so the computed boot time drifts. A real reboot moves it much further.

@@ -94,12 +94,12 @@ export class PartitionFilter {
 
   #recordView(endpoint: string, node: string, quorate: boolean): void {
     const key = `${endpoint} ${node}`;
-    const known = this.#views.get(key);
+    const previous = this.#views.get(key);
     const seenMs = this.#clock.monotonicMs();
     this.#views.set(key, {
       view: { endpoint, node, quorate, atMs: this.#clock.now(), error: null },
       seenMs,
-      sinceMs: known?.view.quorate === quorate ? known.sinceMs : seenMs,
+      sinceMs: previous?.view.quorate === quorate ? previous.sinceMs : seenMs,
     });
   }
 
@@ -113,17 +113,17 @@ export class PartitionFilter {
 
   /** Discards the views with quorum if all of them predate its loss, because the whole cluster has lost it then. */
   #discardUnconfirmedQuorum(): void {
-    const seen = [...this.#views];
-    const without = seen.filter(([, { view }]) => view.quorate === false);
-    if (without.some(([, { view }]) => this.#offline.has(view.node))) return;
-    const lostMs = Math.min(...without.map(([, { sinceMs }]) => sinceMs));
+    const allViews = [...this.#views];
+    const inquorateViews = allViews.filter(([, { view }]) => view.quorate === false);
+    if (inquorateViews.some(([, { view }]) => this.#offline.has(view.node))) return;
+    const lostMs = Math.min(...inquorateViews.map(([, { sinceMs }]) => sinceMs));
     const confirmMs = Math.max(minConfirmMs, confirmRounds * this.#intervalMs());
     if (this.#clock.monotonicMs() - lostMs < confirmMs) return;
-    const quorate = seen.filter(([, { view }]) => view.quorate === true);
+    const quorate = allViews.filter(([, { view }]) => view.quorate === true);
     if (quorate.some(([, { seenMs }]) => seenMs >= lostMs)) return;
     for (const [key] of quorate) this.#views.delete(key);
     // These nodes have to rejoin before quorum returns.
-    this.#offline = new Set(without.map(([, { view }]) => view.node));
+    this.#offline = new Set(inquorateViews.map(([, { view }]) => view.node));
   }
 
   /** Discards the views that a change of membership has outdated. */

@@ -5,8 +5,8 @@ import type { Disposable } from '../../base/lifecycle.ts';
 import { Poller } from '../../base/poller.ts';
 import type { FailedReplication } from '../../contract/model/failedReplication.ts';
 import type {
+  DelayedReplication,
   DisabledReplication,
-  LateReplication,
   Replica,
   ReplicationTarget,
 } from '../../contract/model/replication.ts';
@@ -48,8 +48,8 @@ export interface KnownReplication {
   readonly replicas: ReadonlyMap<number, readonly Replica[]> | null;
   /** The jobs whose last attempt failed. `null` if none is known to fail but some have no report yet. */
   readonly failed: readonly FailedReplication[] | null;
-  /** The stale, hanging and never completed jobs. `null` if there are none but some jobs have no report yet. */
-  readonly late: readonly LateReplication[] | null;
+  /** The stale, stalled and never completed jobs. `null` if there are none but some jobs have no report yet. */
+  readonly late: readonly DelayedReplication[] | null;
   readonly disabled: readonly DisabledReplication[];
   readonly targets: readonly ReplicationTarget[];
   /** Why the jobs, or the states on an online node, could not be read. */
@@ -217,7 +217,7 @@ export class ReplicationPoller implements Disposable {
     const replicas = new Map<number, Replica[]>();
     const reports = new Map<string, Report>();
     const failed: FailedReplication[] = [];
-    const late: LateReplication[] = [];
+    const late: DelayedReplication[] = [];
     let isComplete = true;
     for (const { id, guest: vmid, target, disable } of jobs) {
       const key = copyKey(vmid, target);

@@ -1,4 +1,4 @@
-import type { LateReplication, Replica, ReplicationTarget } from '../../contract/model/replication.ts';
+import type { DelayedReplication, Replica, ReplicationTarget } from '../../contract/model/replication.ts';
 import { nextOccurrence, parseCalendarEvent } from '../../pve/calendarEvent.ts';
 import type { ReplicationState } from '../../pve/clusterRecords.ts';
 
@@ -15,11 +15,11 @@ const utcOffsetsMs = Array.from({ length: 105 }, (_, step) => (step / 4 - 12) * 
 const graceMs = hourMs / 2;
 
 /** A sync counts as stalled after this long, if it has also taken three times as long as the previous one. */
-const hangingAfterMs = hourMs;
-const hangingFactor = 3;
+const stalledAfterMs = hourMs;
+const stalledFactor = 3;
 
 /** The limit for the first sync, which is longer because it copies whole disks. */
-const firstSyncHangingAfterMs = 24 * hourMs;
+const firstSyncStalledAfterMs = 24 * hourMs;
 
 /** Converts a time in a job's state to epoch milliseconds. Proxmox uses zero for "never". */
 export function toSyncMs(timeS: number | null): number | null {
@@ -38,7 +38,7 @@ export function isFailing({ fail_count, disable }: ReplicationState): boolean {
  *
  * @param nowMs when the state was read.
  */
-export function lateReplication(state: ReplicationState, nowMs: number): LateReplication | null {
+export function lateReplication(state: ReplicationState, nowMs: number): DelayedReplication | null {
   const { id, guest, target, pid, last_try, last_sync, next_sync, duration, disable } = state;
   if (disable === true || last_sync === null) return null;
   const lastSyncMs = toSyncMs(last_sync);
@@ -46,9 +46,9 @@ export function lateReplication(state: ReplicationState, nowMs: number): LateRep
   const job = { id, vmid: guest, target, lastSyncMs, runningSinceMs };
   const maxRunMs =
     lastSyncMs === null
-      ? firstSyncHangingAfterMs
-      : Math.max(hangingAfterMs, hangingFactor * (duration ?? 0) * 1000);
-  if (runningSinceMs !== null && nowMs - runningSinceMs > maxRunMs) return { ...job, problem: 'hanging' };
+      ? firstSyncStalledAfterMs
+      : Math.max(stalledAfterMs, stalledFactor * (duration ?? 0) * 1000);
+  if (runningSinceMs !== null && nowMs - runningSinceMs > maxRunMs) return { ...job, problem: 'stalled' };
   if (isFailing(state)) return null;
   if (lastSyncMs === null) return { ...job, problem: 'neverCompleted' };
   const dueMs = toSyncMs(next_sync);
@@ -84,10 +84,12 @@ function hasSkippedSync(schedule: string | null, lastSyncMs: number, nowMs: numb
 export function summarizeTargets(replicas: readonly Replica[]): ReplicationTarget[] {
   const oldest = new Map<string, number | null>();
   for (const { target, isReported, lastSyncMs } of replicas.filter(({ isEnabled }) => isEnabled)) {
-    const known = oldest.get(target);
+    const oldestSoFar = oldest.get(target);
     oldest.set(
       target,
-      known === null || !isReported ? null : Math.min(known ?? Number.POSITIVE_INFINITY, lastSyncMs ?? 0),
+      oldestSoFar === null || !isReported
+        ? null
+        : Math.min(oldestSoFar ?? Number.POSITIVE_INFINITY, lastSyncMs ?? 0),
     );
   }
   return [...oldest].map(([target, oldestSyncMs]) => ({ target, oldestSyncMs }));

@@ -4,11 +4,11 @@ import type { ClusterParts } from '../model/clusterParts.ts';
 /** Detects clean shutdowns and reboots of nodes in clusters that do not use HA. */
 
 /** How long after it has stopped its guests a node may take to leave the cluster. */
-const afterStopAllMs = 2 * 60_000;
+const stopAllTimeoutMs = 2 * 60_000;
 /** How long after a request a node may take to leave the cluster, unless its `stopall` task is seen. */
-const afterRequestMs = 5 * 60_000;
+const requestTimeoutMs = 5 * 60_000;
 /** The maximum age of the reported uptime from which a boot time is computed. */
-const uptimeAgeMs = 10_000;
+const maxUptimeAgeMs = 10_000;
 
 /** Evidence that a node is shutting down. Times are epoch milliseconds. */
 interface ShutdownEvidence {
@@ -38,7 +38,7 @@ export class ShutdownDetector {
 
   /** Records that the aggregator has requested a node's reboot or shutdown. */
   recordRequest(node: string, nowMs: number): void {
-    this.#evidenceByNode.set(node, { sinceMs: nowMs, expiresMs: nowMs + afterRequestMs, hasLeft: false });
+    this.#evidenceByNode.set(node, { sinceMs: nowMs, expiresMs: nowMs + requestTimeoutMs, hasLeft: false });
   }
 
   /** Processes the cluster's task list. */
@@ -57,7 +57,7 @@ export class ShutdownDetector {
     for (const [node, { upid, startMs, endMs }] of newest) {
       if (this.#finishedTasks.get(node) === upid || startMs < (this.#upSinceMs.get(node) ?? 0)) continue;
       if (endMs !== null) this.#finishedTasks.set(node, upid);
-      const expiresMs = Math.min(endMs ?? nowMs, nowMs) + afterStopAllMs;
+      const expiresMs = Math.min(endMs ?? nowMs, nowMs) + stopAllTimeoutMs;
       if (expiresMs <= nowMs) continue;
       const { sinceMs = Math.min(startMs, nowMs), hasLeft = false } = this.#evidenceByNode.get(node) ?? {};
       this.#evidenceByNode.set(node, { sinceMs, expiresMs, hasLeft });
@@ -75,12 +75,12 @@ export class ShutdownDetector {
       if (type !== 'node' || name === null) continue;
       const uptimeS = uptimes.get(name) ?? null;
       const evidence = this.#evidenceByNode.get(name);
-      const bootMs = online === true && uptimeS !== null ? readAtMs - uptimeS * 1000 - uptimeAgeMs : 0;
+      const bootMs = online === true && uptimeS !== null ? readAtMs - uptimeS * 1000 - maxUptimeAgeMs : 0;
       const hasRebooted = online === true && uptimeS !== null && this.#recordUptime(name, uptimeS * 1000);
       // A node can reboot between two rounds, and is then never seen offline.
       const hasReturned =
         evidence !== undefined &&
-        (evidence.hasLeft || (hasRebooted && bootMs + 2 * uptimeAgeMs > evidence.sinceMs));
+        (evidence.hasLeft || (hasRebooted && bootMs + 2 * maxUptimeAgeMs > evidence.sinceMs));
       const upSinceMs = online === true && hasReturned ? nowMs : bootMs;
       this.#upSinceMs.set(name, Math.min(nowMs, Math.max(upSinceMs, this.#upSinceMs.get(name) ?? 0)));
       if (evidence === undefined) continue;
@@ -94,6 +94,6 @@ export class ShutdownDetector {
   #recordUptime(node: string, uptimeMs: number): boolean {
     const previousMs = this.#uptimesMs.get(node) ?? 0;
     this.#uptimesMs.set(node, uptimeMs);
-    return uptimeMs < previousMs - uptimeAgeMs;
+    return uptimeMs < previousMs - maxUptimeAgeMs;
   }
 }

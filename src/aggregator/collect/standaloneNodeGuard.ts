@@ -17,16 +17,16 @@ export class StandaloneNodeGuard {
   /**
    * Returns an error message if the status is implausible, otherwise `null`.
    *
-   * @param dropped the number of malformed rows in the response.
+   * @param droppedRowCount the number of malformed rows in the response.
    */
-  verify(rows: readonly PveClusterStatusRow[], dropped: number): string | null {
+  verify(rows: readonly PveClusterStatusRow[], droppedRowCount: number): string | null {
     const hasClusterRow = rows.some((row) => row.type === 'cluster');
     if (hasClusterRow || rows.length !== 1 || !this.#hasSeenCluster) {
       this.#hasSeenCluster ||= hasClusterRow;
       this.#confirmations = 0;
       return null;
     }
-    if (!isStandalone(rows, dropped)) return collectMessages.incompleteStatus();
+    if (!isStandalone(rows, droppedRowCount)) return collectMessages.incompleteStatus();
     this.#confirmations += 1;
     if (this.#confirmations < requiredConfirmations) return collectMessages.unexpectedlyStandalone();
     this.#hasSeenCluster = false;

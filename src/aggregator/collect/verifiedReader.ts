@@ -34,7 +34,7 @@ interface CachedAbsence {
 }
 
 /** A cluster uses either HA groups or HA rules. Maps each of these lists to the other. */
-export const counterparts: Partial<Record<ClusterList, ClusterList>> = {
+export const alternateHaLists: Partial<Record<ClusterList, ClusterList>> = {
   haGroups: 'haRules',
   haRules: 'haGroups',
 };
@@ -80,7 +80,7 @@ export class VerifiedReader {
     const ageMs = this.#clock.monotonicMs() - atMs;
     if (this.#reader.clusterFailure !== null || this.#reader.endpoints.source !== source) return false;
     if (ageMs < absenceTtlMs) return true;
-    const other = counterparts[list];
+    const other = alternateHaLists[list];
     if (ageMs >= extendedAbsenceTtlMs || other === undefined || !(await this.#isBeingRead(other)))
       return false;
     return (await this.#reader.read(other)).state === 'read';

@@ -27,14 +27,17 @@ export async function readStorageBackups(
   const locations = storages
     .filter(({ content, disable }) => disable !== true && content?.split(',').includes('backup') === true)
     .flatMap(({ name, shared, type, nodes: allowedNodes }) => {
-      const withStorage = nodes.filter(
+      const nodesWithStorage = nodes.filter(
         (node) => allowedNodes === null || allowedNodes.split(',').includes(node.name),
       );
-      const reachable = withStorage.filter(({ online }) => online === true);
-      const queried = shared === true || type === 'pbs' ? reachable.slice(0, 1) : reachable;
-      if (queried.length === 0 || (queried === reachable && reachable.length < withStorage.length))
+      const reachable = nodesWithStorage.filter(({ online }) => online === true);
+      const nodesToQuery = shared === true || type === 'pbs' ? reachable.slice(0, 1) : reachable;
+      if (
+        nodesToQuery.length === 0 ||
+        (nodesToQuery === reachable && reachable.length < nodesWithStorage.length)
+      )
         hasAllBackups = false;
-      return queried.map((node) => ({ name, node: node.name }));
+      return nodesToQuery.map((node) => ({ name, node: node.name }));
     });
   const backups = new Map<string, GuestBackup>();
   await forEachBounded(locations, inFlightLimit, async ({ name, node }) => {

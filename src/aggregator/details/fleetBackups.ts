@@ -64,11 +64,11 @@ export class FleetBackupReader implements Disposable {
       const coverage = readers.tracker.coverage();
       const { jobs, unknown } = coverage.status();
       const problem = clusterProblem(records);
-      const hidden = coverage.index.sources.hasAllGuests ? [] : [backupMessages.guestsHidden()];
+      const hiddenGuestNotes = coverage.index.sources.hasAllGuests ? [] : [backupMessages.guestsHidden()];
       result.clusters.push({
         cluster: key,
         jobs: problem === null ? jobs : (jobs?.map((job) => downgradeHealthyState(job, problem)) ?? null),
-        unknown: [...(problem === null ? [] : [problem]), ...hidden, ...unknown],
+        unknown: [...(problem === null ? [] : [problem]), ...hiddenGuestNotes, ...unknown],
       });
       const guests = records.guests.filter(({ vmid }) => query.vmid === undefined || vmid === query.vmid);
       for (const guest of guests.sort((a, b) => a.vmid - b.vmid))
@@ -146,12 +146,14 @@ export class FleetBackupReader implements Disposable {
           ? snapshots.map((snapshot) => ({
               ...snapshot,
               ageS:
-                snapshot.takenMs === null ? null : Math.max(0, Math.round((nowMs - snapshot.takenMs) / 1000)),
+                snapshot.takenAtMs === null
+                  ? null
+                  : Math.max(0, Math.round((nowMs - snapshot.takenAtMs) / 1000)),
             }))
           : null,
       detailsReason:
         details === undefined
-          ? backupMessages.configNotRead()
+          ? backupMessages.configNotLoaded()
           : typeof snapshots === 'string'
             ? backupMessages.snapshotsUnreadable({ reason: snapshots })
             : null,
@@ -166,16 +168,16 @@ function storagesOf(
   { index }: BackupCoverage,
   { tracker: { content, permissions } }: ClusterReaders,
 ): GuestBackupStorage[] {
-  const saved = index.savedBackups(vmid);
-  const used = new Set([...jobs, ...saved].flatMap(({ storage }) => storage ?? []));
-  return [...new Set([...used, ...content.storages])].sort().flatMap((storage) => {
+  const savedBackups = index.successfulBackups(vmid);
+  const usedStorages = new Set([...jobs, ...savedBackups].flatMap(({ storage }) => storage ?? []));
+  return [...new Set([...usedStorages, ...content.storages])].sort().flatMap((storage) => {
     const found = content.guestBackups(storage, vmid, permissions);
     const isOutdated = jobs.some((job) => job.storage === storage && job.presence === 'outdated');
     const listed: GuestBackupStorage = isOutdated
-      ? { ...found, content: 'unknown', reason: backupMessages.contentNotRead({ storage }), count: null }
+      ? { ...found, content: 'unknown', reason: backupMessages.contentNotLoaded({ storage }), count: null }
       : found;
-    const times = saved.map((backup) => (backup.storage === storage ? backup.run.startMs : null));
-    return listed.count === 0 && !used.has(storage)
+    const times = savedBackups.map((backup) => (backup.storage === storage ? backup.run.startMs : null));
+    return listed.count === 0 && !usedStorages.has(storage)
       ? []
       : [{ ...listed, lastSuccessMs: latest([listed.lastSuccessMs, ...times]) }];
   });
@@ -184,7 +186,7 @@ function storagesOf(
 function clusterProblem({ clusters: [cluster] }: FleetRecords): string | null {
   const error = cluster?.freshness.error ?? cluster?.sections.resources.error ?? null;
   if (error !== null) return backupMessages.clusterUnreadable({ reason: error.message });
-  return cluster?.sections.resources.readAtMs == null ? backupMessages.notRead() : null;
+  return cluster?.sections.resources.readAtMs == null ? backupMessages.jobsNotLoaded() : null;
 }
 
 /** Keeps a known problem, but reports a good state as unknown while the data is not current. */

@@ -20,7 +20,7 @@ interface IndexEntry {
 }
 
 /** How long the index keeps updating after the last search, and how long it is retained afterward. */
-const activeForMs = 60_000;
+const idleTimeoutMs = 60_000;
 const retentionMs = 60 * 60_000;
 
 const refreshAfterMs = 30 * 60_000;
@@ -63,7 +63,7 @@ export class GuestAddressIndex implements Disposable {
     this.#idleTimer = clock.setTimeout(() => {
       this.#view.setEnabled(false);
       this.#idleTimer = clock.setTimeout(() => this.#onExpired(), retentionMs);
-    }, activeForMs);
+    }, idleTimeoutMs);
   }
 
   /** Resolves when every guest was attempted or the timeout expires. */
@@ -78,17 +78,17 @@ export class GuestAddressIndex implements Disposable {
 
   #update({ clusters, nodes, guests }: FleetRecords): void {
     this.#lastGuests = guests;
-    const located = guests.filter(
+    const locatedGuests = guests.filter(
       (guest): guest is Guest & GuestLocation => guest.kind !== 'unknown' && guest.node !== null,
     );
     const changed: number[] = [];
-    for (const { vmid, status } of located) {
+    for (const { vmid, status } of locatedGuests) {
       if (this.#statuses.get(vmid) === status) continue;
       this.#statuses.set(vmid, status);
       if (this.entries.has(vmid)) changed.push(vmid);
     }
-    this.#view.setGuests(located, {
-      online: new Set(nodes.flatMap(({ name, online }) => (online === true ? [name] : []))),
+    this.#view.setGuests(locatedGuests, {
+      onlineNodes: new Set(nodes.flatMap(({ name, online }) => (online === true ? [name] : []))),
       isReadable: clusters[0]?.freshness.error === null,
     });
     this.#view.invalidate(changed);

@@ -23,7 +23,7 @@ const perGuestMs = 1_000;
 export interface BackupDetails {
   readonly excludedDisks: readonly ExcludedDisk[];
   /** The snapshots, oldest first, or why they could not be read. */
-  readonly snapshots: readonly { readonly name: string; readonly takenMs: number | null }[] | string;
+  readonly snapshots: readonly { readonly name: string; readonly takenAtMs: number | null }[] | string;
 }
 
 /** Reads the excluded disks and the snapshots of a cluster's guests. This takes two requests per guest, so it is on demand. */
@@ -64,7 +64,7 @@ export class GuestBackupDetails implements Disposable {
         (guest): guest is Guest & GuestLocation => guest.kind !== 'unknown' && guest.node !== null,
       ),
       {
-        online: new Set(nodes.flatMap(({ name, online }) => (online === true ? [name] : []))),
+        onlineNodes: new Set(nodes.flatMap(({ name, online }) => (online === true ? [name] : []))),
         isReadable: clusters[0]?.freshness.error === null,
       },
     );
@@ -89,8 +89,8 @@ async function readSnapshots(
   try {
     return (
       parseSnapshots(await get(`${guestPath}/snapshot`))
-        ?.map(({ name, snaptime }) => ({ name, takenMs: snaptime === null ? null : snaptime * 1000 }))
-        .sort((a, b) => (a.takenMs ?? 0) - (b.takenMs ?? 0)) ?? collectMessages.unexpectedFormat()
+        ?.map(({ name, snaptime }) => ({ name, takenAtMs: snaptime === null ? null : snaptime * 1000 }))
+        .sort((a, b) => (a.takenAtMs ?? 0) - (b.takenAtMs ?? 0)) ?? collectMessages.unexpectedFormat()
     );
   } catch (error) {
     return toFleetError(error, clock.now(), null).message;

@@ -11,7 +11,7 @@ import { readStorageBackups } from './backups.ts';
 const backupLimit = 100;
 
 /** The timeout is long because a backup server scans all its backups to list those of one guest. */
-const deadlineMs = 12_000;
+const timeoutMs = 12_000;
 
 /**
  * Reads the newest backups of a guest. Never rejects. If a storage cannot be read, the result is marked as
@@ -24,7 +24,7 @@ export async function readGuestBackups(
   clock: Clock,
 ): Promise<GuestBackups> {
   const read = async <T>(path: string, parse: (data: unknown) => T | null): Promise<T | null> =>
-    get(path, deadlineMs).then(parse, () => null);
+    get(path, timeoutMs).then(parse, () => null);
   const storages = await read('/storage', readStorages);
   const found = storages === null ? null : await readStorageBackups(storages, nodes, read, vmid);
   const guestBackups = found?.backups

@@ -15,7 +15,7 @@ export interface GuestRuntimeInfo {
   readonly nics: readonly (GuestNic & Omit<ConfiguredNic, 'staticAddresses'>)[];
   readonly agent: GuestFacts['agent'];
   /** All interfaces under the guest's own names. `null` if they were not reported. */
-  readonly reported: readonly ReportedInterface[] | null;
+  readonly reportedInterfaces: readonly ReportedInterface[] | null;
 }
 
 /**
@@ -33,11 +33,11 @@ export async function readGuestRuntimeInfo(
 ): Promise<GuestRuntimeInfo> {
   const toInfo = (
     agent: GuestRuntimeInfo['agent'],
-    reported: readonly ReportedInterface[] | null,
+    reportedInterfaces: readonly ReportedInterface[] | null,
   ): GuestRuntimeInfo => ({
     agent,
-    reported,
-    nics: hardware.nics.map((nic) => withAddresses(nic, reported)),
+    reportedInterfaces,
+    nics: hardware.nics.map((nic) => withAddresses(nic, reportedInterfaces)),
   });
   if (kind === 'lxc') {
     const response = isRunning ? await get(`${path}/interfaces`).catch(() => null) : null;
@@ -46,8 +46,8 @@ export async function readGuestRuntimeInfo(
   if (!hardware.hasAgent) return toInfo('off', null);
   if (!isRunning) return toInfo('stopped', null);
   try {
-    const reported = agentInterfaces(await get(`${path}/agent/network-get-interfaces`));
-    return toInfo(reported === null ? 'unknown' : 'answering', reported);
+    const reportedInterfaces = agentInterfaces(await get(`${path}/agent/network-get-interfaces`));
+    return toInfo(reportedInterfaces === null ? 'unknown' : 'answering', reportedInterfaces);
   } catch (error) {
     return toInfo(agentStateAfterError(error), null);
   }
@@ -79,8 +79,8 @@ const internalInterface =
  * Returns a guest's network devices, followed by its other interfaces that have an address, such as a bridge or bond
  * with a MAC address of its own, or a tunnel.
  */
-export function allInterfaces({ nics, reported }: GuestRuntimeInfo): GuestNic[] {
-  const others = (reported ?? []).filter(
+export function allInterfaces({ nics, reportedInterfaces }: GuestRuntimeInfo): GuestNic[] {
+  const others = (reportedInterfaces ?? []).filter(
     ({ name, mac, addresses }) =>
       addresses.length > 0 &&
       !internalInterface.test(name) &&
@@ -96,10 +96,10 @@ export function allInterfaces({ nics, reported }: GuestRuntimeInfo): GuestNic[] 
 /** Matches the guest's interfaces by MAC address, which VLANs and most bridges share with their network device. */
 function withAddresses(
   { staticAddresses, ...nic }: ConfiguredNic,
-  reported: readonly ReportedInterface[] | null,
+  reportedInterfaces: readonly ReportedInterface[] | null,
 ): GuestRuntimeInfo['nics'][number] {
   const { mac } = nic;
-  const live = mac === null ? [] : (reported ?? []).filter((iface) => iface.mac === mac);
+  const live = mac === null ? [] : (reportedInterfaces ?? []).filter((iface) => iface.mac === mac);
   const found = [...new Set(live.flatMap((iface) => iface.addresses))];
   const addresses = live.length > 0 ? found : staticAddresses.length > 0 ? [...staticAddresses] : null;
   return { ...nic, addresses };

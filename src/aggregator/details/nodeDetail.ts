@@ -15,7 +15,7 @@ import { type NodePart, type NodePartOptions, nodeParts } from './nodeParts.ts';
  * The timeout is long because Proxmox runs `smartctl` for each disk and loads APT's cache. It must stay below the 15
  * seconds that the extension waits for the whole response.
  */
-const deadlineMs = 12_000;
+const timeoutMs = 12_000;
 
 /** Reads the requested parts of a node's details in parallel. Never rejects; each part has its own error. */
 export async function readNodeDetail(
@@ -38,7 +38,7 @@ export async function readNodeDetail(
         fleetError('nodeUnreachable', collectMessages.nodeOffline({ node: name }), { sinceMs: lostSinceMs }),
       );
     try {
-      const response = await get(`/nodes/${encodeURIComponent(name)}${part.path(options)}`, deadlineMs);
+      const response = await get(`/nodes/${encodeURIComponent(name)}${part.path(options)}`, timeoutMs);
       const parsed = part.parse(response, options);
       return parsed === null
         ? failed(fleetError('unexpectedShape', detailReadMessages.malformedResponse()))

@@ -102,8 +102,8 @@ export const nodeParts: { readonly [Name in NodePartName]: NodePart<NodePartData
       ioWaitRatio: row.iowait,
       memoryBytes: row.memused,
       maxMemoryBytes: row.memtotal,
-      netInBytesPerS: row.netin,
-      netOutBytesPerS: row.netout,
+      netInBytesPerSecond: row.netin,
+      netOutBytesPerSecond: row.netout,
     })),
   },
   disks: {

@@ -31,7 +31,7 @@ export interface ViewDefinition<T> {
   readonly currentOnly?: boolean;
   readonly refreshAfterMs: number | ((value: T) => number);
   /** Called after a batch of values was updated. */
-  readonly changed?: () => void;
+  readonly onDidChange?: () => void;
 }
 
 /**
@@ -89,13 +89,13 @@ export class GuestConfigCache implements Disposable {
     throttle: GuestReadThrottle,
     schedule: SharedReadSchedule,
   ): GuestConfigView<T> {
-    const { derive, currentOnly = false, refreshAfterMs, changed = () => undefined } = definition;
+    const { derive, currentOnly = false, refreshAfterMs, onDidChange = () => undefined } = definition;
     const view = new GuestConfigView<T>({
       clock: this.clock,
       random: this.#random,
       schedule,
       refreshAfterMs,
-      changed,
+      onDidChange,
       read: async (path, guest) => {
         const config = await get(`${path}/config${currentOnly ? '?current=1' : ''}`);
         const value = await derive(config, guest, path);

@@ -22,7 +22,7 @@ export interface GuestConfigViewOptions<T> {
   /**
    * Called after a batch of values was updated. A read that returns the identical value does not count as an update.
    */
-  readonly changed: () => void;
+  readonly onDidChange: () => void;
   /** The approximate time after which a guest is read again. */
   readonly refreshAfterMs: number | ((value: T) => number);
   /** Shared by the background views of one cluster. */
@@ -45,7 +45,7 @@ export function createSharedReadSchedule(): SharedReadSchedule {
 /** The availability of a cluster and its nodes, which determines the guests that can be read. */
 export interface ClusterAvailability {
   /** The names of the online nodes. */
-  readonly online: ReadonlySet<string>;
+  readonly onlineNodes: ReadonlySet<string>;
   /** Whether the cluster is reachable. */
   readonly isReadable: boolean;
 }
@@ -271,7 +271,7 @@ export class GuestConfigView<T> implements Disposable {
       this.#notifyTimer = null;
       if (this.#isReading) return;
       this.#hasUnreportedChanges = false;
-      this.#options.changed();
+      this.#options.onDidChange();
     }, notifyDelayMs);
   }
 

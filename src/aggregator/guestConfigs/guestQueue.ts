@@ -32,7 +32,7 @@ interface Entry {
 
 interface Backoff {
   failures: number;
-  untilMs: number;
+  expiresAtMs: number;
 }
 
 /**
@@ -53,7 +53,7 @@ export class GuestQueue {
   #urgent = new Set<Entry>();
   /** Backoffs by node name. The empty string is the key for the whole cluster. */
   readonly #backoffs = new Map<string, Backoff>();
-  #online: ReadonlySet<string> = new Set();
+  #onlineNodes: ReadonlySet<string> = new Set();
   #isReadable = false;
   #generation = 0;
 
@@ -69,9 +69,9 @@ export class GuestQueue {
    */
   setGuests(
     guests: readonly GuestLocation[],
-    availability: { readonly online: ReadonlySet<string>; readonly isReadable: boolean },
+    availability: { readonly onlineNodes: ReadonlySet<string>; readonly isReadable: boolean },
   ): number[] {
-    this.#online = availability.online;
+    this.#onlineNodes = availability.onlineNodes;
     this.#isReadable = availability.isReadable;
     const nowMs = this.#clock.monotonicMs();
     const removed: number[] = [];
@@ -169,7 +169,7 @@ export class GuestQueue {
     this.#collectDue(nowMs);
     let next = this.#nextScanMs;
     for (const entry of this.#due) {
-      if (entry.isInFlight || !this.#online.has(entry.guest.node)) continue;
+      if (entry.isInFlight || !this.#onlineNodes.has(entry.guest.node)) continue;
       next = Math.min(next, Math.max(this.#backoffEndMs(entry.guest.node), this.#backoffEndMs(''), nowMs));
       if (next === nowMs) break;
     }
@@ -201,11 +201,11 @@ export class GuestQueue {
     const nowMs = this.#clock.monotonicMs();
     if (scope !== 'guest') {
       const name = scope === 'node' ? guest.node : '';
-      const backoff = this.#backoffs.get(name) ?? { failures: 0, untilMs: 0 };
+      const backoff = this.#backoffs.get(name) ?? { failures: 0, expiresAtMs: 0 };
       // Requests that fail together count as one failure.
-      if (backoff.untilMs <= nowMs) {
+      if (backoff.expiresAtMs <= nowMs) {
         backoff.failures += 1;
-        backoff.untilMs = nowMs + backoffMs(backoff.failures, scope);
+        backoff.expiresAtMs = nowMs + backoffMs(backoff.failures, scope);
       }
       this.#backoffs.set(name, backoff);
     }
@@ -255,13 +255,13 @@ export class GuestQueue {
   #canReach({ guest }: Entry, nowMs: number): boolean {
     return (
       this.#isReadable &&
-      this.#online.has(guest.node) &&
+      this.#onlineNodes.has(guest.node) &&
       this.#backoffEndMs(guest.node) <= nowMs &&
       this.#backoffEndMs('') <= nowMs
     );
   }
 
   #backoffEndMs(name: string): number {
-    return this.#backoffs.get(name)?.untilMs ?? 0;
+    return this.#backoffs.get(name)?.expiresAtMs ?? 0;
   }
 }

@@ -7,7 +7,7 @@ const defaultClusterIntervalMs = 40;
 const fleetIntervalMs = 10;
 
 /** Above this share of a CPU core, reads slow down proportionally so that polling rounds take priority. */
-const slowdownLoad = 0.15;
+const cpuLoadThreshold = 0.15;
 
 /**
  * The maximum interval during a slowdown. A longer pause would let the connection expire, and opening one costs more
@@ -36,7 +36,7 @@ export class GuestReadThrottle {
 
   /** The current minimum interval between two reads for each active cluster. */
   get intervalMs(): number {
-    const slowdown = Math.max(1, this.#load() / slowdownLoad);
+    const slowdown = Math.max(1, this.#load() / cpuLoadThreshold);
     const sharedMs = fleetIntervalMs * this.#activeReaders.size;
     return Math.max(this.#clusterIntervalMs, sharedMs, Math.min(sharedMs * slowdown, maxSlowIntervalMs));
   }

@@ -43,7 +43,7 @@ export class ClusterEventRecorder implements Disposable {
   };
   #cluster: Cluster | null = null;
   #lastStates: KnownStates | null = null;
-  #loading: Promise<void> | null = null;
+  #pendingLoad: Promise<void> | null = null;
   /** Whether the next comparison must cover every record. */
   #isDirty = true;
   #completenessKey = '';
@@ -51,7 +51,7 @@ export class ClusterEventRecorder implements Disposable {
   #lastSuccessMs: number | null = null;
   #lastHeartbeatMs = 0;
   #pending: StateChange[] = [];
-  #writing: Promise<void> | null = null;
+  #pendingWrite: Promise<void> | null = null;
   #retry: Disposable | null = null;
   #isDisposed = false;
 
@@ -96,8 +96,8 @@ export class ClusterEventRecorder implements Disposable {
 
   /** Resolves when all queued changes were written or the write has failed. */
   async flush(): Promise<void> {
-    await this.#loading;
-    await this.#writing;
+    await this.#pendingLoad;
+    await this.#pendingWrite;
   }
 
   dispose(): void {
@@ -107,8 +107,8 @@ export class ClusterEventRecorder implements Disposable {
 
   #startLoading(): void {
     if (this.#retry !== null) return;
-    this.#loading ??= this.#load().finally(() => {
-      this.#loading = null;
+    this.#pendingLoad ??= this.#load().finally(() => {
+      this.#pendingLoad = null;
     });
   }
 
@@ -158,8 +158,8 @@ export class ClusterEventRecorder implements Disposable {
     const isPollSuccessful = freshness.error === null && freshness.lastSuccessMs !== null;
     if (isPollSuccessful) this.#lastSuccessMs = freshness.lastSuccessMs;
     if (this.#retry !== null && this.#pending.length > maxPending) this.#discardPending();
-    this.#writing ??= this.#write(isPollSuccessful, changes.length > 0).finally(() => {
-      this.#writing = null;
+    this.#pendingWrite ??= this.#write(isPollSuccessful, changes.length > 0).finally(() => {
+      this.#pendingWrite = null;
       if (this.#pending.length > 0 && this.#retry === null && !this.#isDisposed) this.#recordPendingChanges();
     });
   }
@@ -215,10 +215,10 @@ export class ClusterEventRecorder implements Disposable {
 
   /** Adopts the stored states. If another aggregator has changed one, the next comparison covers every record. */
   #mergeStored(lastStates: readonly LastState[]): void {
-    const waiting = new Set(this.#pending.map(({ subject }) => subject));
+    const pendingSubjects = new Set(this.#pending.map(({ subject }) => subject));
     for (const stored of lastStates) {
       const local = this.#lastStates?.get(stored.subject);
-      if (waiting.has(stored.subject)) continue;
+      if (pendingSubjects.has(stored.subject)) continue;
       if (local === undefined || !isSameState(local, stored)) this.#isDirty = true;
       this.#lastStates?.set(stored);
     }

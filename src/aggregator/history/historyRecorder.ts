@@ -48,14 +48,14 @@ export function recordHistory(options: HistoryRecorderOptions): HistoryRecorder 
     recorders.set(key, recorder);
     return recorder;
   };
-  let closing: Promise<unknown> = Promise.resolve();
+  let pendingFlushes: Promise<unknown> = Promise.resolve();
   /** Removing a cluster from the aggregator must not be recorded as the removal of its nodes and guests. */
   const close = (key: string): void => {
     const recorder = recorders.get(key);
     if (recorder === undefined) return;
     recorders.delete(key);
     recorder.dispose();
-    closing = Promise.all([closing, recorder.flush()]);
+    pendingFlushes = Promise.all([pendingFlushes, recorder.flush()]);
   };
   const apply = (records: FleetRecords, removed: readonly string[]): void => {
     const parts = groupByCluster(records, removed);
@@ -96,7 +96,7 @@ export function recordHistory(options: HistoryRecorderOptions): HistoryRecorder 
   prune();
 
   const flush = async (): Promise<void> => {
-    await Promise.all([closing, ...[...recorders.values()].map((recorder) => recorder.flush())]);
+    await Promise.all([pendingFlushes, ...[...recorders.values()].map((recorder) => recorder.flush())]);
   };
   return {
     store,

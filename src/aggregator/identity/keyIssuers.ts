@@ -30,8 +30,8 @@ export function issuersOf(key: StoredKey, all: Iterable<StoredKey>): string[] {
     // The time is part of the key, because a person's keys can have other issuers at other times.
     if (seen.has(`${untilMs} ${person}`)) continue;
     seen.add(`${untilMs} ${person}`);
-    for (const used of adminKeys.get(person) ?? [])
-      for (const { to, atMs } of findKeyHolders(used, untilMs)) pending.push({ name: to, untilMs: atMs });
+    for (const adminKey of adminKeys.get(person) ?? [])
+      for (const { to, atMs } of findKeyHolders(adminKey, untilMs)) pending.push({ name: to, untilMs: atMs });
   }
   return [...issuers.values()];
 }

@@ -28,9 +28,9 @@ export class KeyRing implements ApiKeyVerifier, Disposable {
   readonly #options: KeyRingOptions;
   readonly #keysById = new Map<string, StoredKey>();
   readonly #usedIds = new Set<string>();
-  readonly #expired = new Set<string>();
-  readonly #revoked = new Emitter<string>();
-  readonly #added = new Emitter<string>();
+  readonly #expiredIds = new Set<string>();
+  readonly #revokeEmitter = new Emitter<string>();
+  readonly #addEmitter = new Emitter<string>();
   #usageFlushedAtMs: number;
   /** The reload in progress, and the one queued after it for callers that arrived in the meantime. */
   #currentRead: Promise<void> = Promise.resolve();
@@ -49,12 +49,12 @@ export class KeyRing implements ApiKeyVerifier, Disposable {
   }
 
   get onDidRevoke(): Event<string> {
-    return this.#revoked.event;
+    return this.#revokeEmitter.event;
   }
 
   /** Fires with the ID of each new key, including keys that another process stored. */
   get onDidAdd(): Event<string> {
-    return this.#added.event;
+    return this.#addEmitter.event;
   }
 
   /** Loads the keys and starts reloading them periodically. @throws if the store cannot be read. */
@@ -111,16 +111,16 @@ export class KeyRing implements ApiKeyVerifier, Disposable {
 
   dispose(): void {
     this.#poller.dispose();
-    this.#revoked.dispose();
-    this.#added.dispose();
+    this.#revokeEmitter.dispose();
+    this.#addEmitter.dispose();
   }
 
   #update(stored: StoredKey): void {
     const before = this.#keysById.get(stored.id);
     this.#keysById.set(stored.id, stored);
-    if (before === undefined) this.#added.fire(stored.id);
+    if (before === undefined) this.#addEmitter.fire(stored.id);
     if (before === undefined || before.revokedAtMs !== null) return;
-    if (stored.revokedAtMs !== null || stored.digest !== before.digest) this.#revoked.fire(stored.id);
+    if (stored.revokedAtMs !== null || stored.digest !== before.digest) this.#revokeEmitter.fire(stored.id);
   }
 
   async #poll(): Promise<void> {
@@ -146,10 +146,10 @@ export class KeyRing implements ApiKeyVerifier, Disposable {
   #revokeExpired(): void {
     const nowMs = this.#options.clock.now();
     for (const { id, expiresAtMs } of this.#keysById.values()) {
-      if (expiresAtMs === null || expiresAtMs > nowMs) this.#expired.delete(id);
-      else if (!this.#expired.has(id)) {
-        this.#expired.add(id);
-        this.#revoked.fire(id);
+      if (expiresAtMs === null || expiresAtMs > nowMs) this.#expiredIds.delete(id);
+      else if (!this.#expiredIds.has(id)) {
+        this.#expiredIds.add(id);
+        this.#revokeEmitter.fire(id);
       }
     }
   }

@@ -46,16 +46,16 @@ const haStates = ['started', 'stopped', 'disabled', 'ignored', 'migrate', 'fence
 
 /** Counts the guests that an outage alarm names and that are not running on an online node. */
 function countGuestsDown({ id, model, list }: ScrapedCluster): number {
-  const named = new Set(
+  const affectedVmids = new Set(
     model.alarms
       .forCluster(id)
       .flatMap(({ kind, guests }) => (alarmKind(kind).hasGuestsDown === true ? guests : []))
       .map((guest) => model.guest(guest.id)?.vmid),
   );
-  if (named.size === 0) return 0;
+  if (affectedVmids.size === 0) return 0;
   const offline = new Set(model.offlineNodes(id));
   return list('guests').filter(
-    ({ vmid, status, node }) => named.has(vmid) && (status !== 'running' || offline.has(node ?? '')),
+    ({ vmid, status, node }) => affectedVmids.has(vmid) && (status !== 'running' || offline.has(node ?? '')),
   ).length;
 }
 

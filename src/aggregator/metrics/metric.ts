@@ -27,16 +27,16 @@ export class Scrape {
     labelsOf: (input: Input) => Labels = () => ({}),
   ): void {
     for (const { name, help, samples } of metrics) {
-      const known = inputs.flatMap((input) =>
+      const knownSamples = inputs.flatMap((input) =>
         samples(input).flatMap(([labels, value]) =>
           value == null ? [] : [{ labels: { ...labelsOf(input), ...labels }, value: Number(value) }],
         ),
       );
-      if (known.length === 0) continue;
-      const labelNames = [...new Set(known.flatMap(({ labels }) => Object.keys(labels)))];
+      if (knownSamples.length === 0) continue;
+      const labelNames = [...new Set(knownSamples.flatMap(({ labels }) => Object.keys(labels)))];
       const options = { name, help, labelNames, registers: [this.#registry] };
       const metric = name.endsWith('_total') ? new Counter(options) : new Gauge(options);
-      for (const { labels, value } of known)
+      for (const { labels, value } of knownSamples)
         if (metric instanceof Gauge) metric.set(labels, value);
         else metric.inc(labels, value);
     }

@@ -1,6 +1,6 @@
-import { backupMetrics } from './backupMetrics.ts';
 import { cephMetrics } from './cephMetrics.ts';
 import { onlyIfCurrent, type ScrapedCluster } from './clusterMetrics.ts';
+import { backupMetrics } from './diskAndBackupMetrics.ts';
 import type { Metric } from './metric.ts';
 
 /** The Prometheus metrics of a cluster's storages, Ceph, replication and backups. */

@@ -43,15 +43,15 @@ export interface CephInput {
   /** The parts whose last request failed. */
   readonly failures: Partial<Record<CephPart, CephFailure>>;
   /** Whether the OSD list was read before the current status. */
-  readonly areOsdsOlder: boolean;
+  readonly isOsdListStale: boolean;
   readonly isStatusOutdated: boolean;
   /** Whether the first responses are overdue. */
-  readonly isLate: boolean;
+  readonly isOverdue: boolean;
   readonly storages: readonly Pick<ClusterStorage, 'name' | 'type' | 'content'>[];
   readonly nodes: readonly Pick<ClusterNode, 'name' | 'ip'>[];
 }
 
-const gapParts = [
+const optionalParts = [
   'storages',
   'osds',
   'pools',
@@ -82,7 +82,7 @@ export function buildCeph(input: CephInput): Ceph {
   const { status, pools, metadataServers } = values;
   // If this Proxmox version has no API for the CRUSH map, only Ceph's default rule is known.
   const rules = values.crush ?? (failures.crush?.kind === 'notOffered' ? defaultCrushRules : undefined);
-  const needsServers =
+  const needsMetadataServers =
     input.storages.some(({ type }) => type === 'cephfs') && failures.metadataServers?.kind !== 'notOffered';
   return {
     state: stateOf(input),
@@ -108,8 +108,8 @@ export function buildCeph(input: CephInput): Ceph {
         .map(({ host, state }) => ({
           node: findNodeByHost(nodes, host) ?? host,
           isStandby: state?.includes('standby') === true,
-        })) ?? (needsServers ? null : []),
-    gaps: gapParts.flatMap((part) => {
+        })) ?? (needsMetadataServers ? null : []),
+    readErrors: optionalParts.flatMap((part) => {
       const failure = failures[part];
       return failure === undefined ? [] : { part, error: failure.error };
     }),
@@ -119,10 +119,10 @@ export function buildCeph(input: CephInput): Ceph {
 function stateOf({
   values,
   failures: { status: failure },
-  isLate,
+  isOverdue,
   isStatusOutdated,
 }: CephInput): Ceph['state'] {
-  if (failure === undefined && values.status === undefined) return isLate ? 'pending' : 'never';
+  if (failure === undefined && values.status === undefined) return isOverdue ? 'pending' : 'never';
   if (failure === undefined) return isStatusOutdated ? 'pending' : 'read';
   if (failure.kind === 'forbidden') return 'forbidden';
   // If Ceph was read before, `absent` means that the nodes that run it are offline, which counts as a failure.
@@ -133,8 +133,13 @@ function buildStorage(storage: CephInput['storages'][number], input: CephInput):
   const { storages, filesystems = [] } = input.values;
   const options = storages?.find(({ name }) => name === storage.name);
   const type = storage.type === 'cephfs' ? 'cephfs' : 'rbd';
-  const named = filesystems.filter(({ name }) => name === (options?.filesystem ?? name));
-  const pools = type === 'rbd' ? options?.pools : named.length === 1 ? named[0]?.pools : undefined;
+  const matchingFilesystems = filesystems.filter(({ name }) => name === (options?.filesystem ?? name));
+  const pools =
+    type === 'rbd'
+      ? options?.pools
+      : matchingFilesystems.length === 1
+        ? matchingFilesystems[0]?.pools
+        : undefined;
   return {
     name: storage.name,
     type,
@@ -161,13 +166,13 @@ function buildStatus(
   status: PveCephStatus,
   { pools = [], filesystems = [] }: CephInput['values'],
 ): CephStatus {
-  const { health, osdCount, osdsUp, osdsIn, isStretched } = status;
+  const { health, osdCount, osdsUp, osdsIn, isStretchMode } = status;
   return {
     health,
     osdCount,
     osdsUp,
     osdsIn,
-    isStretched,
+    isStretchMode,
     flags: [...status.flags],
     pgs: status.pgs?.slice() ?? null,
     checks: status.checks.map(
@@ -196,10 +201,10 @@ function buildMonitors({ values: { status, monitors }, nodes }: CephInput): Ceph
   return (
     (status?.monitors ?? monitors)?.map(({ name, address }) => {
       const host = monitors?.find((monitor) => monitor.name === name)?.host ?? null;
-      const atAddress = nodes.find(({ ip }) => address !== null && ip === hostOfAddress(address));
+      const nodeByAddress = nodes.find(({ ip }) => address !== null && ip === hostOfAddress(address));
       return {
         name,
-        node: findNodeByHost(nodes, host ?? name) ?? atAddress?.name ?? host ?? (monitors ? name : null),
+        node: findNodeByHost(nodes, host ?? name) ?? nodeByAddress?.name ?? host ?? (monitors ? name : null),
         isInQuorum: status?.quorumNames?.includes(name) ?? null,
       };
     }) ?? null
@@ -235,9 +240,9 @@ function buildOsdGroups(input: CephInput): CephOsdGroup[] | null {
  * Returns the OSDs, or `null` if an older list cannot be reconciled with the status. Proxmox needs a manager to list
  * OSDs, but the status names the ones that are down even without it.
  */
-function currentOsds({ values: { status, osds }, areOsdsOlder }: CephInput): readonly PveOsd[] | null {
+function currentOsds({ values: { status, osds }, isOsdListStale }: CephInput): readonly PveOsd[] | null {
   if (osds === undefined || (osds.length === 0 && status?.osdCount !== 0)) return null;
-  if (status === undefined || !areOsdsOlder) return osds;
+  if (status === undefined || !isOsdListStale) return osds;
   const down = new Set(status.checks.find(({ code }) => code === 'OSD_DOWN')?.osdIds);
   const updated = osds.map((osd) => (osd.isIn ? { ...osd, isUp: !down.has(osd.id) } : osd));
   const upCount = new Set(updated.filter(({ isUp }) => isUp).map(({ id }) => id)).size;

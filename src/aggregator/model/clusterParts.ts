@@ -39,7 +39,7 @@ export interface ClusterParts {
 
 const olderNodeError = fleetError('httpError', clusterRecordMessages.olderNode(), { httpStatus: 501 });
 
-export const neverRead: Section = { state: 'never', readAtMs: null, error: null, droppedRows: 0 };
+export const notLoadedSection: Section = { state: 'never', readAtMs: null, error: null, droppedRows: 0 };
 
 export const emptyParts: ClusterParts = {
   status: null,
@@ -57,15 +57,15 @@ export const emptyParts: ClusterParts = {
   managerNodes: null,
   managerServices: null,
   sections: {
-    status: neverRead,
-    resources: neverRead,
-    haStatus: neverRead,
-    haResources: neverRead,
-    haGroups: neverRead,
-    haRules: neverRead,
-    configNodes: neverRead,
-    qdevice: neverRead,
-    managerStatus: neverRead,
+    status: notLoadedSection,
+    resources: notLoadedSection,
+    haStatus: notLoadedSection,
+    haResources: notLoadedSection,
+    haGroups: notLoadedSection,
+    haRules: notLoadedSection,
+    configNodes: notLoadedSection,
+    qdevice: notLoadedSection,
+    managerStatus: notLoadedSection,
   },
 };
 
@@ -110,8 +110,12 @@ export function applyRound(known: ClusterParts, results: RoundResults, nowMs: nu
       return [];
     }
     const { rows, dropped }: PveRows<RowOf<Name>> = result.parsed;
-    const usable = isUsable(rows) ? rows.length : 0;
-    const reason = unusableReason(usable, dropped + rows.length - usable, !neverEmptySections.includes(name));
+    const usableCount = isUsable(rows) ? rows.length : 0;
+    const reason = unusableReason(
+      usableCount,
+      dropped + rows.length - usableCount,
+      !neverEmptySections.includes(name),
+    );
     if (reason !== null) {
       parts.sections[name] = failedSection(
         known.sections[name],
@@ -146,7 +150,7 @@ export function applyRound(known: ClusterParts, results: RoundResults, nowMs: nu
 
 /** Clears the manager status. It is read only while needed, so its old rows and errors must not linger. */
 export function clearManagerStatus(parts: ClusterParts): ClusterParts {
-  const sections = { ...parts.sections, managerStatus: neverRead };
+  const sections = { ...parts.sections, managerStatus: notLoadedSection };
   return { ...parts, managerNodes: null, managerServices: null, sections };
 }
 
@@ -154,8 +158,8 @@ export function clearManagerStatus(parts: ClusterParts): ClusterParts {
 const neverEmptySections: readonly SectionName[] = ['status', 'haStatus'];
 
 /** Returns why a response is unusable, or `null` if it is usable. A legitimately empty list is usable. */
-function unusableReason(usable: number, dropped: number, mayBeEmpty: boolean): string | null {
-  if (usable > 0) return null;
+function unusableReason(usableCount: number, dropped: number, mayBeEmpty: boolean): string | null {
+  if (usableCount > 0) return null;
   if (dropped > 0) return clusterRecordMessages.noValidRows({ count: dropped });
   return mayBeEmpty ? null : clusterRecordMessages.emptyResponse();
 }
@@ -182,14 +186,14 @@ function mergeResources(
         : { state: result.state, readAtMs: nowMs, error: null, droppedRows: 0 };
     return;
   }
-  const { guests, nodes, storages, others, untyped } = result.parsed;
-  const droppedRows = guests.dropped + nodes.dropped + storages.dropped + untyped;
-  const usable = guests.rows.length + nodes.rows.length + storages.rows.length + others;
+  const { guests, nodes, storages, otherCount, untypedCount } = result.parsed;
+  const droppedRows = guests.dropped + nodes.dropped + storages.dropped + untypedCount;
+  const usableCount = guests.rows.length + nodes.rows.length + storages.rows.length + otherCount;
   // A row without a type could be of either kind.
   const reasonOf = ({ rows, dropped }: PveRows<unknown>): string | null =>
-    unusableReason(rows.length, dropped + untyped, true);
-  const reason = unusableReason(usable, droppedRows, false) ?? reasonOf(guests) ?? reasonOf(nodes);
-  const hasUsableRows = (rows: PveRows<unknown>): boolean => usable > 0 && reasonOf(rows) === null;
+    unusableReason(rows.length, dropped + untypedCount, true);
+  const reason = unusableReason(usableCount, droppedRows, false) ?? reasonOf(guests) ?? reasonOf(nodes);
+  const hasUsableRows = (rows: PveRows<unknown>): boolean => usableCount > 0 && reasonOf(rows) === null;
   if (hasUsableRows(guests)) parts.guests = guests.rows;
   if (hasUsableRows(nodes)) parts.nodeRows = nodes.rows;
   // Malformed storages do not fail the list or affect the other kinds.

@@ -93,10 +93,10 @@ function createResources(
     const state = row?.state ?? null;
     const group = row?.group ?? config?.group ?? null;
     const setting = <T>(
-      inRow: T | null | undefined,
-      inConfig: T | null | undefined,
+      statusValue: T | null | undefined,
+      configValue: T | null | undefined,
       defaultValue: T,
-    ): T | null => resolveSetting([inRow, inConfig], config === undefined ? null : defaultValue);
+    ): T | null => resolveSetting([statusValue, configValue], config === undefined ? null : defaultValue);
     return reuseIfEqual<HaResource>(known, {
       id: `ha:${context.key}/${sid}`,
       cluster: context.key,
@@ -141,10 +141,10 @@ function resolveSetting<T>(reported: readonly (T | null | undefined)[], defaultV
 function createFailbackResolver({
   groups,
   areGroupsComplete: isComplete,
-}: ResourceSources): (group: string | null, own: boolean | null) => boolean | null {
-  return (group, own) =>
+}: ResourceSources): (group: string | null, resourceFailback: boolean | null) => boolean | null {
+  return (group, resourceFailback) =>
     group === null || isComplete || groups.some(({ name }) => name === group)
-      ? reportedFailback({ group, failback: own }, groups)
+      ? reportedFailback({ group, failback: resourceFailback }, groups)
       : null;
 }
 
@@ -197,7 +197,7 @@ export function buildGuests(
     if (
       changedVmids !== null &&
       rowsBefore[index] === row &&
-      guestLookup.areInPlace &&
+      guestLookup.isOrderUnchanged &&
       !changedVmids.has(row.vmid)
     ) {
       guests.push(previous.guests[index] as Guest);
@@ -254,7 +254,7 @@ export function buildGuests(
     return previous.guests;
   }
   // If every VMID kept its position, the list is still free of duplicates.
-  if (!guestLookup.areInPlace) return uniqueByVmid(guests);
+  if (!guestLookup.isOrderUnchanged) return uniqueByVmid(guests);
   guestSourcesCache.set(guests, sources);
   return guests;
 }
@@ -288,7 +288,7 @@ function nameOf(row: PveGuestRow, known: Guest | undefined): string | null {
 function createGuestLookup(guests: readonly Guest[]): {
   find(vmid: number, index: number): Guest | undefined;
   /** Whether every guest so far was at its expected index. */
-  readonly areInPlace: boolean;
+  readonly isOrderUnchanged: boolean;
 } {
   let byVmid: Map<number, Guest> | null = null;
   return {
@@ -298,7 +298,7 @@ function createGuestLookup(guests: readonly Guest[]): {
       byVmid ??= new Map(guests.map((entry) => [entry.vmid, entry]));
       return byVmid.get(vmid);
     },
-    get areInPlace() {
+    get isOrderUnchanged() {
       return byVmid === null;
     },
   };

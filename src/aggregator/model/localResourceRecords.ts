@@ -9,8 +9,8 @@ import type {
   NodeStorage,
 } from '../../contract/model/guestLocalResources.ts';
 import type {
+  DelayedReplication,
   DisabledReplication,
-  LateReplication,
   Replica,
   ReplicationTarget,
 } from '../../contract/model/replication.ts';
@@ -37,7 +37,7 @@ export interface KnownLocalResources {
   readonly replicas: ReadonlyMap<number, readonly Replica[]> | null;
   /** The failing replication jobs. `null` if their states are unknown. */
   readonly failed?: readonly FailedReplication[] | null;
-  readonly late?: readonly LateReplication[] | null;
+  readonly late?: readonly DelayedReplication[] | null;
   readonly disabled?: readonly DisabledReplication[];
   readonly targets?: readonly ReplicationTarget[];
   /** Why the replication jobs or their states could not be read. */

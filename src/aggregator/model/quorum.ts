@@ -101,13 +101,15 @@ function countVotes(input: QuorumInput, device: Quorum['device']): Votes {
   const { members } = input;
   if (input.mode !== 'cluster' || members === null || members.length === 0) return unknownVotes;
   if (device.state === 'unknown' || device.votes === null) return unknownVotes;
-  const counted = members.flatMap(({ votes, online }) => (votes === 'unreadable' ? [] : [{ votes, online }]));
-  if (counted.length < members.length) return unknownVotes;
-  const expectedVotes = counted.reduce((sum, member) => sum + member.votes, 0) + device.votes;
+  const votingMembers = members.flatMap(({ votes, online }) =>
+    votes === 'unreadable' ? [] : [{ votes, online }],
+  );
+  if (votingMembers.length < members.length) return unknownVotes;
+  const expectedVotes = votingMembers.reduce((sum, member) => sum + member.votes, 0) + device.votes;
   const neededVotes = votesForQuorum(expectedVotes);
-  if (counted.some((member) => member.online === null))
+  if (votingMembers.some((member) => member.online === null))
     return { ...unknownVotes, expectedVotes, neededVotes };
-  const present = counted.flatMap(({ votes, online }) => (online === true ? [votes] : []));
+  const present = votingMembers.flatMap(({ votes, online }) => (online === true ? [votes] : []));
   if (device.state === 'connected') present.push(device.votes);
   const votes = present.reduce((sum, count) => sum + count, 0);
   return { votes, expectedVotes, neededVotes, margin: quorumMargin(present, votes - neededVotes) };

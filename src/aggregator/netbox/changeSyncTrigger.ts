@@ -23,7 +23,7 @@ export interface ChangeSyncTriggerOptions {
    *
    * @param isSnapshotFresh true if the clusters do not need to be polled again
    */
-  readonly update: (request: TriggeredRequest, isSnapshotFresh: boolean) => boolean;
+  readonly startSync: (request: TriggeredRequest, isSnapshotFresh: boolean) => boolean;
 }
 
 /** If more guests and nodes change at once, a full sync is run instead. */
@@ -70,7 +70,7 @@ export class ChangeSyncTrigger implements Disposable {
       collector.watch(),
       collector.onDidChange(({ upserted: { nodes, guests }, removed }) => {
         this.#recordChanges({ nodes, guests: guests.map((guest) => this.#guestPoller.latest(guest)) });
-        if (this.#signatures.forget(removed)) this.#scheduleFullSync();
+        if (this.#signatures.remove(removed)) this.#scheduleFullSync();
       }),
     );
     this.#guestPoller.start();
@@ -114,18 +114,18 @@ export class ChangeSyncTrigger implements Disposable {
   }
 
   #startSync(): boolean {
-    const { config, collector, update } = this.#options;
+    const { config, collector, startSync } = this.#options;
     const changed = [...new Set([...this.#changed, ...this.#ownChanges])];
     const isIncremental = !this.#isFullSyncDue && changed.length <= maxIncrementalChanges;
     const isPolled = collector
       .snapshot()
       .clusters.every(({ freshness }) => freshness.lastSuccessMs !== null || freshness.error !== null);
     const hasStarted = config.followChanges
-      ? update(
+      ? startSync(
           { ...(isIncremental ? { changed } : {}), startedBy: 'a change in Proxmox' },
           isPolled && this.#ownChanges.size === 0,
         )
-      : update({ subjects: changed, startedBy: 'a change by this server' }, false);
+      : startSync({ subjects: changed, startedBy: 'a change by this server' }, false);
     if (!hasStarted) return false;
     this.#changed.clear();
     this.#ownChanges.clear();

@@ -94,7 +94,7 @@ export async function compareWithNetBox(options: ComparisonOptions): Promise<Com
   });
   const release = await readRelease(client);
   // Both sides are slow and mostly independent, so they are read in parallel.
-  const [allRecords, registered, tenants] = await allSettledOrThrow([
+  const [allRecords, registeredEndpoints, tenants] = await allSettledOrThrow([
     fleet.refresh(),
     readPluginEndpoints(client, actual, config.readsSyncOptions === true),
     readTenants(client, config.tenants ?? {}),
@@ -112,20 +112,24 @@ export async function compareWithNetBox(options: ComparisonOptions): Promise<Com
     includeTemplates: config.includeTemplates ?? true,
     hasVmTypes: release.hasVmTypes,
     endpoints:
-      registered === null ? null : await matchClusterEndpoints(client, registered, allRecords, actual),
-    withRecords: changed === null,
+      registeredEndpoints === null
+        ? null
+        : await matchClusterEndpoints(client, registeredEndpoints, allRecords, actual),
+    syncsPluginRecords: changed === null,
   };
   const isCompared = (cluster: (typeof clusters)[number]): boolean =>
     isComplete(cluster) && typeof tenants.get(cluster.key) !== 'string';
   const matchOptions = {
     shouldAdopt: options.shouldAdopt,
     mappings: new Map(Object.entries(config.mappings ?? {})),
-    readClusters: new Set(changedSubjects === null ? clusters.filter(isCompared).map(({ key }) => key) : []),
+    loadedClusters: new Set(
+      changedSubjects === null ? clusters.filter(isCompared).map(({ key }) => key) : [],
+    ),
   };
   const emptySource = { guests: new Map(), nodes: new Map(), extras: new Map(), tagColors: new Map() };
   const sourcePromise = fleet.readDetails(
     records,
-    changed === null && registered !== null && registered.length > 0,
+    changed === null && registeredEndpoints !== null && registeredEndpoints.length > 0,
   );
   const desiredPromise = sourcePromise.then((source) => {
     onProgress({ step: 'netbox', done: 0, total: null });
@@ -154,10 +158,10 @@ export async function compareWithNetBox(options: ComparisonOptions): Promise<Com
     return reason === null ? [] : [{ cluster: cluster.key, reason }];
   });
   const draft = reconcile(desired, actual, matchOptions);
-  const deletable = draft.orphans
+  const deletableVmIds = draft.orphans
     .filter(({ isMarked }) => isMarked || options.shouldPreviewAllOrphans === true)
     .map(({ id }) => id);
-  const plan = (await readDeletionCascade(client, actual, draft, deletable))
+  const plan = (await readDeletionCascade(client, actual, draft, deletableVmIds))
     ? reconcile(desired, actual, matchOptions)
     : draft;
   const templates = new Set(records.guests.filter(({ template }) => template).map(subjectOfGuest));

@@ -29,7 +29,7 @@ export class FleetSignatures {
   }
 
   /** Removes records by ID, and returns whether any of them was tracked. */
-  forget(removed: readonly string[]): boolean {
+  remove(removed: readonly string[]): boolean {
     return removed.filter((id) => this.#signatures.delete(id)).length > 0;
   }
 }

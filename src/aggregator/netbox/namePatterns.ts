@@ -7,9 +7,9 @@ import { createContext, Script } from 'node:vm';
  * The timeout of one matching attempt. A name is skipped as too slow once it has used half of that in CPU time. After
  * a few slow names, the shorter timeout applies, so that a bad pattern cannot stall the aggregator.
  */
-const firstBudgetMs = 200;
-const laterBudgetMs = 20;
-const maxTimeoutsWithFirstBudget = 3;
+const initialTimeoutMs = 200;
+const reducedTimeoutMs = 20;
+const maxSlowNames = 3;
 
 const script = new Script('run()');
 
@@ -48,19 +48,19 @@ export async function testNames(pattern: RegExp, names: readonly string[]): Prom
     },
   });
   let spentMs = 0;
-  for (let slow = 0; results.length < names.length; ) {
+  for (let slowNameCount = 0; results.length < names.length; ) {
     const before = results.length;
-    const budgetMs = slow < maxTimeoutsWithFirstBudget ? firstBudgetMs : laterBudgetMs;
+    const timeoutMs = slowNameCount < maxSlowNames ? initialTimeoutMs : reducedTimeoutMs;
     const started = process.cpuUsage();
     try {
-      script.runInContext(context, { timeout: budgetMs });
+      script.runInContext(context, { timeout: timeoutMs });
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') throw error;
       // The timeout is wall time. A name counts as slow by the CPU time that it alone used, so a busy machine changes no result.
       spentMs = results.length === before ? spentMs + process.cpuUsage(started).user / 1000 : 0;
-      if (spentMs >= budgetMs / 2) {
+      if (spentMs >= timeoutMs / 2) {
         results.push(null);
-        slow += 1;
+        slowNameCount += 1;
         spentMs = 0;
       }
       await yieldToEventLoop();

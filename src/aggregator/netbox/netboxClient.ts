@@ -17,7 +17,7 @@ export interface NetBoxClientOptions {
   readonly token: string;
   readonly trust: TlsTrust;
   /** Timeout of one request. A batch of 100 objects can take NetBox many seconds. */
-  readonly deadlineMs: number;
+  readonly timeoutMs: number;
   /** Maximum number of concurrent requests. */
   readonly maxConcurrency: number;
 }
@@ -56,7 +56,7 @@ export class NetBoxClient implements Disposable {
   readonly #http: HttpConnection;
   readonly #options: NetBoxClientOptions;
   readonly #base: string;
-  readonly #waiting: (() => void)[] = [];
+  readonly #waiters: (() => void)[] = [];
   #inFlight = 0;
   /** Resolves when the next write may begin. */
   #nextWriteSlot: Promise<unknown> = Promise.resolve();
@@ -74,7 +74,7 @@ export class NetBoxClient implements Disposable {
       trust: options.trust,
       maxSockets: options.maxConcurrency,
       maxBodyBytes,
-      idleMs,
+      idleTimeoutMs: idleMs,
     });
   }
 
@@ -147,7 +147,7 @@ export class NetBoxClient implements Disposable {
 
   async #call(method: RawRequest['method'], path: string, body?: string): Promise<unknown> {
     while (this.#inFlight >= this.#options.maxConcurrency)
-      await new Promise<void>((resolve) => this.#waiting.push(resolve));
+      await new Promise<void>((resolve) => this.#waiters.push(resolve));
     this.#inFlight += 1;
     if (method === 'GET') this.requestCounts.reads += 1;
     else this.requestCounts.writes += 1;
@@ -162,13 +162,13 @@ export class NetBoxClient implements Disposable {
           ...(body === undefined ? {} : { 'content-type': 'application/json', connection: 'close' }),
         },
         ...(body === undefined ? {} : { body }),
-        deadlineMs: this.#options.deadlineMs,
+        timeoutMs: this.#options.timeoutMs,
       });
       this.#apiVersion = reply.headers['api-version'] ?? this.#apiVersion;
       return this.#parseReply(reply);
     } finally {
       this.#inFlight -= 1;
-      this.#waiting.shift()?.();
+      this.#waiters.shift()?.();
     }
   }
 

@@ -87,7 +87,7 @@ export async function runNetBoxSync(options: RunOptions): Promise<NetBoxReport> 
   const run = randomBytes(4).toString('hex');
   const outcome = request.isDryRun
     ? null
-    : await withNetBoxError(client, netboxSyncMessages.partiallyWritten(), () =>
+    : await withNetBoxError(client, netboxSyncMessages.syncIncomplete(), () =>
         writePlan(plan, client, {
           clock,
           message: `Proxbox run ${run}, started by ${request.startedBy}`,

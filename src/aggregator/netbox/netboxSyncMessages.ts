@@ -4,7 +4,7 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 export const netboxSyncMessages = defineMessages('netboxSync', {
   runFailed: 'NetBox at {endpoint}: {cause}.',
   connectionFailed: 'Cannot connect to NetBox: {cause}',
-  partiallyWritten: 'The changes written so far are kept, and the next sync will continue from there.',
+  syncIncomplete: 'The changes written so far are kept, and the next sync will continue from there.',
   unexpectedError: 'unexpected error',
   busy: 'Another sync to this NetBox instance is running.',
   lockTimeout: 'Timed out waiting for another sync to this NetBox instance to finish.',
@@ -42,7 +42,7 @@ export const netboxSyncMessages = defineMessages('netboxSync', {
 
   noResult: 'NetBox returned no result for this object.',
   deletedDuringSync: 'The object was deleted in NetBox during the sync. The next sync will create it again.',
-  partlyWritten: 'The object was only partially written: {reason}',
+  objectPartiallyWritten: 'The object was only partially written: {reason}',
   removalFailed: 'The object could not be removed: {reason}',
   removalUnsafe: 'The object was not removed because NetBox would also delete an address that must be kept.',
   dependencyFailed: 'The object was skipped because its {field} could not be written.',

@@ -45,9 +45,9 @@ export class NetBoxSyncService implements Disposable {
   readonly #changeTrigger: ChangeSyncTrigger;
   /** The clients that are in use. */
   readonly #clients = new Set<NetBoxClient>();
-  #comparison: Promise<NetBoxReport> | null = null;
-  #objects: Promise<readonly NetBoxObject[]> | null = null;
-  #running: SyncProgress | null = null;
+  #pendingComparison: Promise<NetBoxReport> | null = null;
+  #pendingObjects: Promise<readonly NetBoxObject[]> | null = null;
+  #progress: SyncProgress | null = null;
   #lastUpdate: NetBoxReport | null = null;
   #lastError: string | null = null;
   #nextUpdateAtMs: number | null = null;
@@ -58,12 +58,12 @@ export class NetBoxSyncService implements Disposable {
     this.#options = options;
     this.#changeTrigger = new ChangeSyncTrigger({
       ...options,
-      update: (request, isSnapshotFresh) => this.#trySync(request, isSnapshotFresh),
+      startSync: (request, isSnapshotFresh) => this.#trySync(request, isSnapshotFresh),
     });
   }
 
   get state(): NetBoxState {
-    const progress = this.#running;
+    const progress = this.#progress;
     return {
       url: this.#options.config.url,
       running: progress === null ? null : { step: progress.step, done: progress.done, of: progress.total },
@@ -81,20 +81,21 @@ export class NetBoxSyncService implements Disposable {
 
   /** Returns the changes that a sync would write now. Concurrent callers share one comparison. */
   compare(): Promise<NetBoxReport> {
-    this.#comparison ??= this.#run({ ...fullSync, isDryRun: true, startedBy: '' }, () => undefined).finally(
-      () => {
-        this.#comparison = null;
-      },
-    );
-    return this.#comparison;
+    this.#pendingComparison ??= this.#run(
+      { ...fullSync, isDryRun: true, startedBy: '' },
+      () => undefined,
+    ).finally(() => {
+      this.#pendingComparison = null;
+    });
+    return this.#pendingComparison;
   }
 
   /** Returns the synced clusters, nodes and guests from NetBox. Concurrent callers share one read. */
   objects(): Promise<readonly NetBoxObject[]> {
-    this.#objects ??= this.#readObjects().finally(() => {
-      this.#objects = null;
+    this.#pendingObjects ??= this.#readObjects().finally(() => {
+      this.#pendingObjects = null;
     });
-    return this.#objects;
+    return this.#pendingObjects;
   }
 
   /**
@@ -106,14 +107,14 @@ export class NetBoxSyncService implements Disposable {
    */
   update(request: Omit<RunRequest, 'isDryRun'>, isSnapshotFresh = false): Promise<void> {
     const { clock, config, logger } = this.#options;
-    const lock = this.#running === null ? tryAcquireSyncLock(config.url, clock) : null;
+    const lock = this.#progress === null ? tryAcquireSyncLock(config.url, clock) : null;
     if (lock === null) throw new NetBoxBusyError(netboxSyncMessages.busy());
     const startedMs = clock.monotonicMs();
-    let comparedMs: number | null = null;
-    this.#running = { step: 'clusters', done: 0, total: null };
+    let comparisonEndMs: number | null = null;
+    this.#progress = { step: 'clusters', done: 0, total: null };
     const onProgress = (progress: SyncProgress): void => {
-      this.#running = progress;
-      if (progress.step === 'writing') comparedMs ??= clock.monotonicMs();
+      this.#progress = progress;
+      if (progress.step === 'writing') comparisonEndMs ??= clock.monotonicMs();
     };
     return this.#run({ ...request, isDryRun: false }, onProgress, isSnapshotFresh)
       .then(
@@ -133,8 +134,8 @@ export class NetBoxSyncService implements Disposable {
         },
       )
       .finally(() => {
-        this.#running = null;
-        this.#changeTrigger.recordComparison((comparedMs ?? clock.monotonicMs()) - startedMs);
+        this.#progress = null;
+        this.#changeTrigger.recordComparison((comparisonEndMs ?? clock.monotonicMs()) - startedMs);
         lock.dispose();
       });
   }

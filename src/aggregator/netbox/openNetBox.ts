@@ -15,7 +15,7 @@ export function openNetBox(config: ResolvedNetBox, readCaFile: (path: string) =>
     url: config.url,
     token: config.token,
     trust: trustOf(config, readCaFile),
-    deadlineMs: config.callDeadlineMs,
+    timeoutMs: config.callDeadlineMs,
     maxConcurrency: config.maxRequestsAtOnce,
   });
 }

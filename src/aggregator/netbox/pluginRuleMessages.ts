@@ -7,7 +7,7 @@ export const pluginRuleMessages = defineMessages('pluginRule', {
     'The pattern "{pattern}" was skipped because it is invalid or uses unsupported syntax. Correct it in the plugin settings.',
   patternTooSlow:
     'No tenant was assigned because the pattern "{pattern}" takes too long to match against this name. Simplify the pattern.',
-  severalTenantTags:
+  multipleTenantTags:
     'No tenant was assigned because the guest has multiple {prefix} tags. Remove all but one.',
   tenantsForbidden:
     'No tenant was assigned because the NetBox token cannot view tenants. Grant the token that permission.',

@@ -51,11 +51,11 @@ export async function applyPluginRules(desired: DesiredObjects, options: PluginR
     warnings.map((message) => [JSON.stringify(message.params), message]),
   ).values())
     desired.addFinding(null, pluginSettingMessages.label(), warning);
-  const synced = new Map<string, ActualObject>();
+  const syncedObjects = new Map<string, ActualObject>();
   for (const object of (['cluster', 'device', 'vm'] as const).flatMap((kind) => actual.all(kind)))
-    synced.set(`${object.kind}:${sourceInfoOf(object)?.id}`, object);
+    syncedObjects.set(`${object.kind}:${sourceInfoOf(object)?.id}`, object);
   const relatedId = (key: string, field: string): number | null => {
-    const object = synced.get(key);
+    const object = syncedObjects.get(key);
     const id = object === undefined ? null : fieldOf(object, field);
     return typeof id === 'number' ? id : null;
   };
@@ -115,22 +115,24 @@ async function applyMetadata(
       ...settings.overwrite,
       ...settings.endpoints?.get(guest.cluster)?.syncOptions?.overwrite,
     };
-    const invalid = [...errors, ...(placement === null ? [] : applyPlacement(vm, ids, placement))];
+    const errorMessages = [...errors, ...(placement === null ? [] : applyPlacement(vm, ids, placement))];
     for (const [field, id] of ids) {
       const target = metadataFields.get(field);
       if (placementFields.includes(field)) continue;
-      if (target === undefined) invalid.push(pluginRuleMessages.unsupportedKey({ key: field.slice(0, 40) }));
-      else if (!existing.has(`${field}:${id}`)) invalid.push(pluginRuleMessages.idNotFound({ field, id }));
+      if (target === undefined)
+        errorMessages.push(pluginRuleMessages.unsupportedKey({ key: field.slice(0, 40) }));
+      else if (!existing.has(`${field}:${id}`))
+        errorMessages.push(pluginRuleMessages.idNotFound({ field, id }));
       else {
         const updatePolicy = target.flag === undefined || overwrite[target.flag] ? 'ifOwned' : 'once';
         desired.setFields(vm.key, { [field]: { value: id, updatePolicy, isAuthoritative: true } });
       }
     }
-    if (invalid.length > 0)
+    if (errorMessages.length > 0)
       desired.addProblem(
         guest.cluster,
         vm.label,
-        pluginRuleMessages.metadataInvalid.message({ errors: plainText(invalid.join(' '), 300) }),
+        pluginRuleMessages.metadataInvalid.message({ errors: plainText(errorMessages.join(' '), 300) }),
       );
   }
 }

@@ -118,7 +118,7 @@ async function readGuest(
     ...hardware,
     hostName: await readHostName(path, hardware, agentData, get),
     nics: agentData.nics,
-    agentInterfaces: kind === 'qemu' ? agentData.reported : null,
+    agentInterfaces: kind === 'qemu' ? agentData.reportedInterfaces : null,
     snapshots: withSnapshots ? await readGuestSnapshots(path, get) : null,
   };
 }

@@ -47,7 +47,7 @@ class ObjectReader {
     this.#actual = actual;
   }
 
-  async all(kind: NetBoxKind, filter: Filter = []): Promise<void> {
+  async readAll(kind: NetBoxKind, filter: Filter = []): Promise<void> {
     const { path, readFields } = kindDefinitions[kind];
     try {
       this.#actual.add(
@@ -66,22 +66,22 @@ class ObjectReader {
   }
 
   /** Reads the objects that match any of the values, splitting long queries. */
-  async byValues(kind: NetBoxKind, filter: string, values: readonly (string | number)[]): Promise<void> {
-    await Promise.all(queryChunks(filter, values).map((chunk) => this.all(kind, chunk)));
+  async readByValues(kind: NetBoxKind, filter: string, values: readonly (string | number)[]): Promise<void> {
+    await Promise.all(queryChunks(filter, values).map((chunk) => this.readAll(kind, chunk)));
   }
 
   /** Reads objects by ID, unless they were read already. */
-  async byId(kind: NetBoxKind, ids: readonly number[]): Promise<void> {
+  async readByIds(kind: NetBoxKind, ids: readonly number[]): Promise<void> {
     const missingIds = ids.filter((id) => this.#actual.get(kind, id) === undefined);
-    await this.byValues(kind, 'id', missingIds);
+    await this.readByValues(kind, 'id', missingIds);
     this.#actual.recordRequested(kind, missingIds);
   }
 
   /** Reads the disks and interfaces of these owners that the lists by tag and cluster did not contain. */
-  async parts(owners: Parameters<typeof ownersOfUnloadedParts>[1]): Promise<void> {
+  async readParts(owners: Parameters<typeof ownersOfUnloadedParts>[1]): Promise<void> {
     await Promise.all(
       (['disk', 'vmInterface', 'deviceInterface'] as const).map((kind) =>
-        this.byValues(
+        this.readByValues(
           kind,
           kind === 'deviceInterface' ? 'device_id' : 'virtual_machine_id',
           ownersOfUnloadedParts(kind, owners, this.#actual),
@@ -91,39 +91,39 @@ class ObjectReader {
   }
 
   /** Reads the VRFs, prefixes and ranges that determine where new addresses go. */
-  async ipam(desired: DesiredObjects, hosts: readonly string[]): Promise<void> {
+  async readIpam(desired: DesiredObjects, hosts: readonly string[]): Promise<void> {
     const isVrfConfigured = desired.listByKind('ipAddress').some(({ vrfName }) => vrfName != null);
     await Promise.all([
-      hosts.length > 0 || isVrfConfigured ? this.all('vrf') : null,
-      hosts.length > 0 ? this.all('ipRange', [['mark_populated', 'true']]) : null,
+      hosts.length > 0 || isVrfConfigured ? this.readAll('vrf') : null,
+      hosts.length > 0 ? this.readAll('ipRange', [['mark_populated', 'true']]) : null,
     ]);
     if (hosts.length === 0 || (this.#actual.all('vrf').length === 0 && !this.#actual.readErrors.has('vrf')))
       return;
     // The `contains` filter accepts only one address per request.
-    if (hosts.length > maxSingleLookups) await this.all('prefix');
-    else await Promise.all(hosts.map((host) => this.all('prefix', [['contains', host]])));
+    if (hosts.length > maxSingleLookups) await this.readAll('prefix');
+    else await Promise.all(hosts.map((host) => this.readAll('prefix', [['contains', host]])));
   }
 
   /** Reads the plugin's records that can exist, given the objects read so far. */
-  async records(desired: DesiredObjects): Promise<void> {
+  async readPluginRecords(desired: DesiredObjects): Promise<void> {
     await Promise.all(
       recordKindsToQuery(desired, this.#actual).map((kind) =>
-        kind === 'task' ? this.#tasks(desired.listByKind('task')) : this.all(kind),
+        kind === 'task' ? this.#readTasks(desired.listByKind('task')) : this.readAll(kind),
       ),
     );
   }
 
   /** Reads the desired VLANs, and the groups and sites that determine their scope. */
-  async vlans(desired: DesiredObjects, subjects: SubjectMatching): Promise<void> {
+  async readVlans(desired: DesiredObjects, subjects: SubjectMatching): Promise<void> {
     const actual = this.#actual;
-    await this.byValues('vlan', 'vid', vidsToQuery(desired, actual, subjects));
+    await this.readByValues('vlan', 'vid', vidsToQuery(desired, actual, subjects));
     const groups = actual
       .all('vlan')
       .flatMap((vlan) => (fieldOf(vlan, 'site') === null ? [fieldOf(vlan, 'group')] : []))
       .filter((group) => typeof group === 'number');
     await Promise.all([
-      this.byValues('vlanGroup', 'id', [...new Set(groups)]),
-      groups.length === 0 || actual.wasRequested('site') ? null : this.all('site'),
+      this.readByValues('vlanGroup', 'id', [...new Set(groups)]),
+      groups.length === 0 || actual.wasRequested('site') ? null : this.readAll('site'),
     ]);
   }
 
@@ -131,14 +131,14 @@ class ObjectReader {
    * Reads only the desired tasks, because the history is long. They are queried by start time, which needs half the
    * space in a URL. The rest are queried by UPID, because another backend may have stored a different time.
    */
-  async #tasks(tasks: readonly DesiredObject[]): Promise<void> {
+  async #readTasks(tasks: readonly DesiredObject[]): Promise<void> {
     for (const field of ['start_time', 'upid']) {
       const found = new Set<unknown>(this.#actual.all('task').map((task) => textOf(task, 'upid')));
       const values = tasks
         .filter(({ fields }) => !found.has(fields.upid?.value))
         .map(({ fields }) => fields[field]?.value)
         .filter((value) => typeof value === 'string');
-      await this.byValues('task', field, [...new Set(values)]);
+      await this.readByValues('task', field, [...new Set(values)]);
     }
   }
 }
@@ -149,14 +149,14 @@ export async function readRecords(
   actual: ActualObjects,
   kind: 'pluginCluster' | 'pluginNode',
 ): Promise<readonly ActualObject[]> {
-  if (!actual.wasRequested(kind)) await new ObjectReader(client, actual).all(kind);
+  if (!actual.wasRequested(kind)) await new ObjectReader(client, actual).readAll(kind);
   return actual.all(kind);
 }
 
 /** Reads NetBox's clusters, which every comparison begins with. */
 export async function readClusters(client: NetBoxClient): Promise<ActualObjects> {
   const actual = new ActualObjects();
-  await new ObjectReader(client, actual).all('cluster');
+  await new ObjectReader(client, actual).readAll('cluster');
   collectNestedObjects(actual);
   return actual;
 }
@@ -174,8 +174,8 @@ export async function readFilters(
 ): Promise<void> {
   const reader = new ObjectReader(client, actual);
   await Promise.all([
-    isSyncTagKnown(actual) ? null : reader.all('tag'),
-    forSingleGuests ? reader.all('customField') : null,
+    isSyncTagKnown(actual) ? null : reader.readAll('tag'),
+    forSingleGuests ? reader.readAll('customField') : null,
   ]);
 }
 
@@ -202,13 +202,13 @@ export async function readClusterMembers(
   const syncTags = isSyncTagKnown(actual) ? [syncTagSlug] : [];
   // The slowest requests start first, so that none is left running alone at the end.
   await Promise.all([
-    reader.byValues('vmInterface', 'cluster_id', clusters),
-    reader.byValues('vm', 'cluster_id', clusters),
-    reader.byValues('ipAddress', 'tag', syncTags),
-    reader.byValues('disk', 'tag', syncTags),
-    reader.byValues('device', 'cluster_id', clusters),
-    reader.byValues('deviceInterface', 'tag', syncTags),
-    reader.records(desired),
+    reader.readByValues('vmInterface', 'cluster_id', clusters),
+    reader.readByValues('vm', 'cluster_id', clusters),
+    reader.readByValues('ipAddress', 'tag', syncTags),
+    reader.readByValues('disk', 'tag', syncTags),
+    reader.readByValues('device', 'cluster_id', clusters),
+    reader.readByValues('deviceInterface', 'tag', syncTags),
+    reader.readPluginRecords(desired),
   ]);
 }
 
@@ -218,7 +218,7 @@ export async function readRelocatedVms(client: NetBoxClient, actual: ActualObjec
   const reader = new ObjectReader(client, actual);
   const ids = actual.all('cluster').flatMap((cluster) => (sourceInfoOf(cluster) === null ? cluster.id : []));
   await Promise.all(
-    queryChunks('cluster_id', ids).map((chunk) => reader.all('vm', [['tag', syncTagSlug], ...chunk])),
+    queryChunks('cluster_id', ids).map((chunk) => reader.readAll('vm', [['tag', syncTagSlug], ...chunk])),
   );
 }
 
@@ -228,7 +228,7 @@ export function readDevices(
   actual: ActualObjects,
   ids: readonly number[],
 ): Promise<void> {
-  return new ObjectReader(client, actual).byId('device', ids);
+  return new ObjectReader(client, actual).readByIds('device', ids);
 }
 
 /** Whether NetBox has the custom fields that are needed to query single guests. */
@@ -257,18 +257,19 @@ export async function readGuests(
   const guests = desired.listByKind('vm');
   const vmids = guests.map(({ customFields }) => Number(customFields[vmidField]));
   await Promise.all([
-    reader.byValues('device', 'cluster_id', clusters),
-    reader.byValues('vm', `cf_${vmidField}`, vmids),
-    reader.byValues('vm', 'name__isw', [...new Set(guests.map(({ label }) => label.slice(0, 50)))]),
+    reader.readByValues('device', 'cluster_id', clusters),
+    reader.readByValues('vm', `cf_${vmidField}`, vmids),
+    reader.readByValues('vm', 'name__isw', [...new Set(guests.map(({ label }) => label.slice(0, 50)))]),
   ]);
-  if (findUntracked('vm', desired, actual).length > 0) await reader.byValues('vm', 'cluster_id', clusters);
+  if (findUntracked('vm', desired, actual).length > 0)
+    await reader.readByValues('vm', 'cluster_id', clusters);
   const vmIds = matchedIdsOf('vm');
   await Promise.all([
-    reader.byValues('vmInterface', 'virtual_machine_id', vmIds),
-    reader.byValues('ipAddress', 'virtual_machine_id', vmIds),
-    reader.byValues('disk', 'virtual_machine_id', vmIds),
-    reader.byValues('guestAddress', 'virtual_machine', hasRecords ? vmIds : []),
-    reader.byValues('deviceInterface', 'device_id', matchedIdsOf('device')),
+    reader.readByValues('vmInterface', 'virtual_machine_id', vmIds),
+    reader.readByValues('ipAddress', 'virtual_machine_id', vmIds),
+    reader.readByValues('disk', 'virtual_machine_id', vmIds),
+    reader.readByValues('guestAddress', 'virtual_machine', hasRecords ? vmIds : []),
+    reader.readByValues('deviceInterface', 'device_id', matchedIdsOf('device')),
   ]);
 }
 
@@ -298,76 +299,78 @@ export async function readMatchCandidates(
   const knownClusters = clusterIds(desired, actual);
   collectNestedObjects(actual);
   let subjects = tentativeMatches(desired, actual, options);
-  const unknown = (kind: TrackedKind): DesiredObject[] => findUnidentified(kind, desired, subjects);
-  const hasUnknown = trackedKinds.some((kind) => unknown(kind).length > 0);
+  const unidentified = (kind: TrackedKind): DesiredObject[] => findUnidentified(kind, desired, subjects);
+  const hasUnidentified = trackedKinds.some((kind) => unidentified(kind).length > 0);
   const hosts = addressesToQuery(desired, actual, subjects).map(({ fields }) =>
     hostOf(String(fields.address?.value)),
   );
-  const nodeHosts = unknown('device').flatMap(({ identity }) => identity?.hosts ?? []);
+  const nodeHosts = unidentified('device').flatMap(({ identity }) => identity?.hosts ?? []);
   await Promise.all([
     ...(['tag', 'role', 'vmType', 'customField'] as const)
       .filter((kind) => isListNeeded(kind, desired, actual))
-      .map((kind) => reader.all(kind)),
-    reader.byValues(
+      .map((kind) => reader.readAll(kind)),
+    reader.readByValues(
       'deviceType',
       'slug',
       isListNeeded('deviceType', desired, actual) ? slugsOf('deviceType', desired) : [],
     ),
     ...(['device', 'vm'] as const).flatMap((kind) => {
-      const targets = unknown(kind).flatMap(
+      const targets = unidentified(kind).flatMap(
         ({ sourceInfo }) => options.mappings.get(sourceInfo?.id ?? '') ?? [],
       );
       const names = [
-        ...unknown(kind).flatMap(namesOf),
+        ...unidentified(kind).flatMap(namesOf),
         ...targets.filter((target) => typeof target === 'string' && target !== createNewMapping),
       ];
       return [
-        reader.byValues(kind, 'name__isw', [
+        reader.readByValues(kind, 'name__isw', [
           ...new Set(names.map((name) => shortName(String(name)).slice(0, 64))),
         ]),
-        reader.byId(kind, [
+        reader.readByIds(kind, [
           ...(kind === 'device' ? linkedIds(kind, desired, actual) : []),
           ...targets.filter((target) => typeof target === 'number'),
         ]),
       ];
     }),
-    reader.byValues('macAddress', 'mac_address', [
-      ...new Set(unknown('vm').flatMap(({ identity }) => identity?.macs ?? [])),
+    reader.readByValues('macAddress', 'mac_address', [
+      ...new Set(unidentified('vm').flatMap(({ identity }) => identity?.macs ?? [])),
     ]),
-    reader.byValues('ipAddress', 'address', [...new Set([...hosts, ...nodeHosts])]),
-    reader.ipam(desired, [...new Set(hosts)]),
+    reader.readByValues('ipAddress', 'address', [...new Set([...hosts, ...nodeHosts])]),
+    reader.readIpam(desired, [...new Set(hosts)]),
     ...(needsReferenceLists(desired, actual, subjects)
       ? [
-          reader.byValues('manufacturer', 'slug', slugsOf('manufacturer', desired)),
-          reader.all('site'),
-          reader.all('platform'),
-          reader.all('clusterType'),
+          reader.readByValues('manufacturer', 'slug', slugsOf('manufacturer', desired)),
+          reader.readAll('site'),
+          reader.readAll('platform'),
+          reader.readAll('clusterType'),
         ]
       : []),
   ]);
-  if (hasUnknown) {
+  if (hasUnidentified) {
     subjects = tentativeMatches(desired, actual, options);
     await Promise.all(
       (['device', 'vm'] as const).map((kind) =>
-        reader.byId(kind, inferredOwnerIds(kind, desired, actual, subjects)),
+        reader.readByIds(kind, inferredOwnerIds(kind, desired, actual, subjects)),
       ),
     );
     subjects = tentativeMatches(desired, actual, options);
     const clusters = matchedIds('cluster', desired, subjects).filter((id) => !knownClusters.includes(id));
     await Promise.all(
-      (['vmInterface', 'vm', 'device'] as const).map((kind) => reader.byValues(kind, 'cluster_id', clusters)),
+      (['vmInterface', 'vm', 'device'] as const).map((kind) =>
+        reader.readByValues(kind, 'cluster_id', clusters),
+      ),
     );
     if (clusters.length > 0) subjects = tentativeMatches(desired, actual, options);
   }
   await Promise.all([
-    reader.records(desired),
-    reader.parts({
+    reader.readPluginRecords(desired),
+    reader.readParts({
       vm: matchedIds('vm', desired, subjects),
       device: matchedIds('device', desired, subjects),
     }),
   ]);
   collectNestedObjects(actual);
-  await reader.vlans(desired, subjects);
+  await reader.readVlans(desired, subjects);
 }
 
 /**
@@ -383,8 +386,8 @@ export async function readDeletionCascade(
 ): Promise<boolean> {
   const reader = new ObjectReader(client, actual);
   await Promise.all([
-    reader.parts({ vm: vms, device: [] }),
-    reader.byValues('ipAddress', 'virtual_machine_id', vms),
+    reader.readParts({ vm: vms, device: [] }),
+    reader.readByValues('ipAddress', 'virtual_machine_id', vms),
   ]);
   const changes = [
     ...plan.changes,

@@ -30,7 +30,7 @@ export function toReport({ comparison, outcome, url, ...run }: RunResult): NetBo
     dryRun: outcome === null,
     netboxVersion: version,
     changes: (outcome?.written ?? plan.changes).map((change) => toChange(change, url)),
-    unchanged: plan.unchanged,
+    unchanged: plan.unchangedCount,
     failed: [
       ...plan.problems.map(({ label, cluster, text }) => ({ object: label, cluster, why: text })),
       ...(outcome?.failed ?? []).map(({ change, message: reason }) => ({
@@ -39,17 +39,19 @@ export function toReport({ comparison, outcome, url, ...run }: RunResult): NetBo
         why: reason,
       })),
     ],
-    questions: plan.possibleMatches.map(({ kind, key, label, id, origin, waiting, after, changes }) => ({
-      name: nameOfKey(key),
-      subject: key,
-      object: label,
-      netboxId: id,
-      url: objectUrl(url, kind, id),
-      origin,
-      waiting,
-      after: after === null ? null : nameOfKey(after),
-      changes: changes.map((change) => toChange(change, url)),
-    })),
+    questions: plan.possibleMatches.map(
+      ({ kind, key, label, id, origin, dependentCount, prerequisiteKey, changes }) => ({
+        name: nameOfKey(key),
+        subject: key,
+        object: label,
+        netboxId: id,
+        url: objectUrl(url, kind, id),
+        origin,
+        waiting: dependentCount,
+        after: prerequisiteKey === null ? null : nameOfKey(prerequisiteKey),
+        changes: changes.map((change) => toChange(change, url)),
+      }),
+    ),
     gone: plan.orphans.map(({ id, cluster, vmid, label, status, isMarked, deletion }) => ({
       netboxId: id,
       url: objectUrl(url, 'vm', id),
@@ -69,7 +71,9 @@ export function toReport({ comparison, outcome, url, ...run }: RunResult): NetBo
     unreadClusters: unavailableClusters.map(({ cluster, reason }) => ({ cluster, why: reason })),
     remarks: [
       ...plan.remarks.map(({ label, text }) => `${label}: ${text}`),
-      ...(outcome?.declined ?? []).map(({ label, rejectionRemark }) => `${label}: ${rejectionRemark}`),
+      ...(outcome?.rejectedDuplicates ?? []).map(
+        ({ label, rejectionRemark }) => `${label}: ${rejectionRemark}`,
+      ),
     ],
   };
 }
@@ -88,10 +92,10 @@ function toChange(change: Change, url: string): NetBoxChange {
     fields: change.fields.flatMap((fieldChange) => {
       const { field, before, afterText } = fieldChange;
       if (field !== 'custom_fields') return [{ field, before, after: afterText }];
-      const displayed = formatCustomValues(fieldChange.after);
-      return displayed === '' && change.fields.length > 1
+      const displayText = formatCustomValues(fieldChange.after);
+      return displayText === '' && change.fields.length > 1
         ? []
-        : [{ field, before: null, after: displayed === '' ? internalFieldLabel(change) : displayed }];
+        : [{ field, before: null, after: displayText === '' ? internalFieldLabel(change) : displayText }];
     }),
   };
 }

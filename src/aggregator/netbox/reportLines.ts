@@ -56,12 +56,12 @@ function summaryLine({
   const count = (action: NetBoxChange['action']): number =>
     changes.filter((change) => change.action === action).length;
   const counts = { created: count('create'), updated: count('update'), removed: count('remove'), unchanged };
-  const written =
+  const syncSummary =
     branch === null
       ? syncReportMessages.summary(counts)
       : syncReportMessages.branchSummary({ ...counts, branch });
   return joinSentences(
-    dryRun ? syncReportMessages.dryRunSummary(counts) : written,
+    dryRun ? syncReportMessages.dryRunSummary(counts) : syncSummary,
     failed.length > 0 ? syncReportMessages.failures({ count: failed.length }) : null,
     syncReportMessages.requests({ ...requests, seconds: (durationMs / 1000).toFixed(1) }),
   );
@@ -76,7 +76,7 @@ function possibleMatchLines(possibleMatch: NetBoxPossibleMatch, withChanges: boo
   const { name, object, netboxId, origin, waiting, after, changes = [] } = possibleMatch;
   return [
     joinSentences(
-      `? ${syncReportMessages.question({ object, id: netboxId, origin, name })}`,
+      `? ${syncReportMessages.possibleMatch({ object, id: netboxId, origin, name })}`,
       after == null ? null : syncReportMessages.adoptFirst({ name: after }),
       waiting > 0 ? syncReportMessages.dependents({ count: waiting }) : null,
     ),

@@ -10,7 +10,7 @@ export const syncReportMessages = defineMessages('syncReport', {
   failures: '{count} {count:object|objects} could not be synced.',
   requests: '{reads} {reads:read|reads} and {writes} {writes:write|writes} in {seconds}s.',
   clusterSkipped: '{cluster} was skipped: {reason}',
-  question:
+  possibleMatch:
     '{object} already exists in NetBox (ID {id}, {origin}). If it is the same object, run again with --adopt {name}.',
   adoptFirst: 'This also requires --adopt {name}.',
   dependents: '{count} {count:object depends|objects depend} on this match.',

@@ -54,13 +54,13 @@ export async function assignTenants(
     desired.addProblem(cluster, label, reason);
   let unassigned = guests;
   for (const { pattern, tenantSlug } of unassigned.length === 0 ? [] : features.tenantRules) {
-    const displayed = plainText(pattern, 80);
+    const patternText = plainText(pattern, 80);
     const compiled = tryCompile(pattern);
     if (compiled === null) {
       desired.addProblem(
         guests[0]?.guest.cluster ?? null,
         pluginRuleMessages.tenantRules(),
-        pluginRuleMessages.patternInvalid.message({ pattern: displayed }),
+        pluginRuleMessages.patternInvalid.message({ pattern: patternText }),
       );
       continue;
     }
@@ -71,18 +71,18 @@ export async function assignTenants(
     for (const [index, { vm }] of unassigned.entries()) {
       if (results[index] === true) slugs.set(vm, tenantSlug);
       if (results[index] === null)
-        report(vm, pluginRuleMessages.patternTooSlow.message({ pattern: displayed }));
+        report(vm, pluginRuleMessages.patternTooSlow.message({ pattern: patternText }));
     }
     unassigned = unassigned.filter((_guest, index) => results[index] === false);
   }
   for (const { guest, vm } of unassigned) {
     const [slug, other] = features.assignsTenantByTag ? taggedTenants(guest) : [];
     if (other !== undefined)
-      report(vm, pluginRuleMessages.severalTenantTags.message({ prefix: tenantTagPrefix }));
+      report(vm, pluginRuleMessages.multipleTenantTags.message({ prefix: tenantTagPrefix }));
     else if (slug !== undefined) {
       slugs.set(vm, slug);
       taggedVms.add(vm);
-    } else if (features.assignsTenantOfCluster && clusterTenant !== null)
+    } else if (features.inheritsClusterTenant && clusterTenant !== null)
       desired.setFields(vm.key, { tenant: ifEmpty(clusterTenant) });
   }
   const lists = await nullIfUnavailable(

@@ -67,12 +67,12 @@ export async function forEachInWriteOrder(
       .filter((change) => change.kind === kind)
       .flatMap(({ fields }) => fields.flatMap(({ after }) => (isRef(after) ? kindByKey.get(after.ref) : [])));
     // Disks and interfaces both lock their VM's row, so writing them concurrently gains nothing.
-    const before = new Set([
+    const dependencies = new Set([
       ...prerequisiteKinds(kind),
       ...referenced,
       ...(kind === 'disk' ? (['vmInterface'] as const) : []),
     ]);
-    const completion = Promise.all([...before].map((other) => completions.get(other)))
+    const completion = Promise.all([...dependencies].map((other) => completions.get(other)))
       .then(() => (hasFailed ? undefined : work(kind)))
       .catch((error: unknown) => {
         hasFailed = true;

@@ -8,7 +8,7 @@ import {
   type NetBoxKind,
   netBoxKinds,
 } from '../../netbox/kinds.ts';
-import type { Change, FieldChange, NetBoxPlan, WrittenValue } from '../../netbox/plan.ts';
+import type { Change, FieldChange, NetBoxPlan, ValueToWrite } from '../../netbox/plan.ts';
 import { sourceInfoField } from '../../netbox/sharedObjects.ts';
 import { allSettledOrThrow } from './allSettledOrThrow.ts';
 import { BatchWriter, type WriteFailure } from './batchWriter.ts';
@@ -34,7 +34,7 @@ export interface WriteOutcome {
   readonly written: readonly Change[];
   readonly failed: readonly FailedChange[];
   /** Expected rejections of duplicates. See {@link Change.rejectionRemark}. */
-  readonly declined?: readonly Change[];
+  readonly rejectedDuplicates?: readonly Change[];
   /** NetBox IDs by key, including those of the created objects. */
   readonly ids: ReadonlyMap<string, number>;
 }
@@ -64,7 +64,7 @@ class PlanWriter {
   readonly #ids: Map<string, number>;
   readonly #failed = new Map<Change, WriteFailure>();
   readonly #done = new Set<Change>();
-  readonly #declined = new Set<Change>();
+  readonly #rejectedDuplicates = new Set<Change>();
 
   constructor(plan: NetBoxPlan, client: NetBoxClient, options: WriteOptions) {
     this.#plan = plan;
@@ -115,7 +115,7 @@ class PlanWriter {
         const failure = this.#failed.get(change);
         return failure === undefined ? [] : [{ change, ...failure }];
       }),
-      declined: [...this.#declined],
+      rejectedDuplicates: [...this.#rejectedDuplicates],
       ids: this.#ids,
     };
   }
@@ -148,8 +148,13 @@ class PlanWriter {
         part.change.rejectionRemark !== undefined &&
         response?.message.startsWith('address: ') === true
       )
-        this.#declined.add(part.change);
-      else this.#recordFailure(part.change, response, isDeferred ? netboxSyncMessages.partlyWritten : null);
+        this.#rejectedDuplicates.add(part.change);
+      else
+        this.#recordFailure(
+          part.change,
+          response,
+          isDeferred ? netboxSyncMessages.objectPartiallyWritten : null,
+        );
     }
   }
 
@@ -218,7 +223,8 @@ class PlanWriter {
       }
       const id = this.#ids.get(after.ref);
       if (id !== undefined) body[field] = id;
-      else if ([...this.#declined].some(({ key }) => key === after.ref) && required.has(field)) return null;
+      else if ([...this.#rejectedDuplicates].some(({ key }) => key === after.ref) && required.has(field))
+        return null;
       else if (required.has(field) && (isCreation || field === 'assigned_object_id')) {
         this.#failed.set(change, {
           message: netboxSyncMessages.dependencyFailed({
@@ -232,7 +238,7 @@ class PlanWriter {
   }
 
   /** Omits the custom fields that could not be created. Returns `null` if the source info field is among them. */
-  #customValues(change: Change, values: WrittenValue): Readonly<Record<string, unknown>> | null {
+  #customValues(change: Change, values: ValueToWrite): Readonly<Record<string, unknown>> | null {
     const rejected = new Set([...this.#failed.keys()].map(({ key }) => key));
     const known = Object.entries(isRecord(values) ? values : {}).filter(
       ([name]) => !rejected.has(`customField:${name}`),

@@ -5,13 +5,13 @@ import type { FleetAlarm } from '../../contract/model/fleetAlarm.ts';
 import { ChannelLease } from './channelLease.ts';
 import type { ChannelLedger } from './channelLedger.ts';
 import type { Channel } from './channels/channel.ts';
+import { channelAlarmId } from './deliveryAlarms.ts';
 import { isFlap, isFlappingWarning } from './flaps.ts';
 import { type ChannelFailure, incidentKey } from './incident.ts';
-import { type AlarmView, endSettleMs, IncidentTracker } from './incidentTracker.ts';
+import { type AlarmView, IncidentTracker, resolveDelayMs } from './incidentTracker.ts';
 import { isOutage } from './outages.ts';
 import { OutboxSender } from './outboxSender.ts';
 import type { OutboxStore } from './outboxStore.ts';
-import { channelAlarmId } from './ownAlarms.ts';
 import type { ResolvedChannel } from './resolveNotifications.ts';
 
 /** Turns alarms into the notifications of one channel, while this process holds its lease. */
@@ -57,11 +57,11 @@ export class ChannelWorker {
   #sender: OutboxSender;
   #tracker: IncidentTracker | null = null;
   /** The outages that were seen while another process held the lease, by alarm ID. */
-  readonly #seenOnStandby = new Map<string, ObservedOutage>();
+  readonly #standbyOutages = new Map<string, ObservedOutage>();
   /** Data read before this time may show outages that the previous sender has already reported as resolved. */
   #outdatedBeforeMs = Number.NEGATIVE_INFINITY;
   /** When this process became the sender, on the monotonic clock. */
-  #takenOverMs = Number.NEGATIVE_INFINITY;
+  #takeoverAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(config: ResolvedChannel, options: ChannelWorkerOptions) {
     this.#options = options;
@@ -103,7 +103,7 @@ export class ChannelWorker {
     if (ledger !== null) this.#track(ledger, this.#currentAlarms(ledger));
     else
       for (const alarm of view.all().filter(isOutage))
-        this.#seenOnStandby.set(alarm.id, {
+        this.#standbyOutages.set(alarm.id, {
           alarm,
           lastSeenMs: clock.now(),
           readAtMs: this.#readAtMs(alarm),
@@ -137,19 +137,19 @@ export class ChannelWorker {
    */
   #takeOver(ledger: ChannelLedger, savedAtMs: number | null): void {
     const { view, clock } = this.#options;
-    this.#takenOverMs = clock.monotonicMs();
-    this.#outdatedBeforeMs = Math.min(savedAtMs ?? 0, clock.now()) - endSettleMs(view);
+    this.#takeoverAtMs = clock.monotonicMs();
+    this.#outdatedBeforeMs = Math.min(savedAtMs ?? 0, clock.now()) - resolveDelayMs(view);
     const warnings = view.all().filter(isFlappingWarning);
-    const missed = [...this.#seenOnStandby.values()]
+    const missedOutages = [...this.#standbyOutages.values()]
       .filter(
         ({ lastSeenMs, readAtMs }) => lastSeenMs > (savedAtMs ?? 0) && readAtMs > this.#outdatedBeforeMs,
       )
       .filter(({ alarm, lastSeenMs }) => !isFlap(alarm, lastSeenMs - alarm.sinceMs, warnings))
       .map(({ alarm }) => alarm)
       .filter(({ id }) => !view.all().some((alarm) => alarm.id === id));
-    this.#seenOnStandby.clear();
+    this.#standbyOutages.clear();
     this.#tracker = new IncidentTracker(ledger, view, clock);
-    this.#track(ledger, [...this.#currentAlarms(ledger), ...missed]);
+    this.#track(ledger, [...this.#currentAlarms(ledger), ...missedOutages]);
     this.#sender.wake();
   }
 
@@ -159,7 +159,7 @@ export class ChannelWorker {
    */
   #currentAlarms(ledger: ChannelLedger): readonly FleetAlarm[] {
     const { view, clock } = this.#options;
-    if (clock.monotonicMs() - this.#takenOverMs > maxOutdatedWaitMs) return view.all();
+    if (clock.monotonicMs() - this.#takeoverAtMs > maxOutdatedWaitMs) return view.all();
     const isOutdated = (alarm: FleetAlarm): boolean =>
       isOutage(alarm) &&
       !ledger.incidents.has(incidentKey(alarm)) &&

@@ -1,10 +1,10 @@
 import type { FleetAlarm } from '../../contract/model/fleetAlarm.ts';
-import { fenceTimeS } from '../../ha/prediction/haTimings.ts';
+import { fenceTimeSeconds } from '../../ha/prediction/haTimings.ts';
 
 /** Recognizes the brief outages of a flapping node. They belong to the incident of its flapping warning. */
 
 /** A node that is offline for this long is fenced, so its guests are down. */
-export const maxFlapMs = fenceTimeS * 1_000;
+export const maxFlapMs = fenceTimeSeconds * 1_000;
 
 /** Whether an alarm is the warning about a flapping node. */
 export function isFlappingWarning({ kind }: FleetAlarm): boolean {
@@ -19,12 +19,12 @@ export function isFlappingWarning({ kind }: FleetAlarm): boolean {
  * @param warnings the flapping warnings of all clusters.
  */
 export function isFlap(alarm: FleetAlarm, durationMs: number, warnings: readonly FleetAlarm[]): boolean {
-  const own = warnings.filter(({ cluster }) => cluster === alarm.cluster);
-  if (own.length === 0 || durationMs >= maxFlapMs) return false;
-  if (alarm.kind === 'nodeLost') return own.some(({ subject }) => subject === alarm.subject);
+  const clusterWarnings = warnings.filter(({ cluster }) => cluster === alarm.cluster);
+  if (clusterWarnings.length === 0 || durationMs >= maxFlapMs) return false;
+  if (alarm.kind === 'nodeLost') return clusterWarnings.some(({ subject }) => subject === alarm.subject);
   if (alarm.kind !== 'splitView') return false;
   // The alarm does not list the isolated nodes, so compare its guests instead. If a node without guests is also
   // isolated, it is reported once it appears offline.
-  const vmids = new Set(own.flatMap(({ guests }) => guests.map(({ vmid }) => vmid)));
+  const vmids = new Set(clusterWarnings.flatMap(({ guests }) => guests.map(({ vmid }) => vmid)));
   return alarm.guests.every(({ vmid }) => vmids.has(vmid));
 }

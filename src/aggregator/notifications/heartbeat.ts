@@ -20,7 +20,7 @@ export interface HeartbeatOptions {
 /** The delay after a heartbeat that was withheld or has failed. */
 const retryMs = 2_000;
 /** After this many consecutive failures, the heartbeat raises an alarm and returns to its regular interval. */
-const maxSilentFailures = 3;
+const failureAlarmThreshold = 3;
 
 /** Requests a URL regularly while monitoring works, so that a dead man's switch notices when it does not. */
 export class Heartbeat implements Disposable {
@@ -35,7 +35,7 @@ export class Heartbeat implements Disposable {
   }
 
   get failure(): ChannelFailure | null {
-    return this.#failures !== null && this.#failures.count >= maxSilentFailures ? this.#failures : null;
+    return this.#failures !== null && this.#failures.count >= failureAlarmThreshold ? this.#failures : null;
   }
 
   dispose(): void {
@@ -54,7 +54,7 @@ export class Heartbeat implements Disposable {
     }
     const count = (this.#failures?.count ?? 0) + 1;
     this.#failures = { count, sinceMs: this.#failures?.sinceMs ?? clock.now(), reason: error.message };
-    if (count <= maxSilentFailures) logger.warn('cannot send the heartbeat', { cause: error.message });
-    return count < maxSilentFailures ? retryDelayMs : intervalMs;
+    if (count <= failureAlarmThreshold) logger.warn('cannot send the heartbeat', { cause: error.message });
+    return count < failureAlarmThreshold ? retryDelayMs : intervalMs;
   }
 }

@@ -28,7 +28,7 @@ export interface AlarmView {
 }
 
 /** The longest time for which an alarm must be absent before it is resolved. */
-const maxEndSettleMs = 6_000;
+const maxResolveDelayMs = 6_000;
 /** How long an alarm must have improved before a relapse is sent as a worsened alarm. */
 const improvementSettleMs = 5 * 60_000;
 /** How long an acknowledgement must be gone before a reminder is sent. Replacing one briefly removes it. */
@@ -39,8 +39,8 @@ const partitionSettleMs = 6_000;
 const maxLoadWaitMs = 10_000;
 
 /** Returns how long an alarm must be absent before it is resolved, which covers two polls. */
-export function endSettleMs(view: AlarmView): number {
-  return Math.min(view.pollIntervalMs() + 1_000, maxEndSettleMs);
+export function resolveDelayMs(view: AlarmView): number {
+  return Math.min(view.pollIntervalMs() + 1_000, maxResolveDelayMs);
 }
 
 /** A change of an alarm that must persist for a settle time before it takes effect. */
@@ -66,12 +66,12 @@ export class IncidentTracker {
   /** Updates the ledger's incidents and returns the events to send. */
   evaluate(all: readonly FleetAlarm[], filter: ChannelFilter): IncidentEvent[] {
     const nowMs = this.#clock.monotonicMs();
-    const isCovered = ({ cluster }: FleetAlarm): boolean =>
+    const matchesClusterFilter = ({ cluster }: FleetAlarm): boolean =>
       filter.clusters === null || (cluster !== null && filter.clusters.includes(cluster));
-    const alarms = all.filter(isCovered);
-    const raised = new Map(alarms.map((alarm) => [incidentKey(alarm), alarm]));
+    const alarms = all.filter(matchesClusterFilter);
+    const activeByKey = new Map(alarms.map((alarm) => [incidentKey(alarm), alarm]));
     for (const [key, { alarm }] of this.#ledger.incidents)
-      if (!isCovered(alarm) || (alarm.cluster !== null && !this.#view.hasCluster(alarm.cluster)))
+      if (!matchesClusterFilter(alarm) || (alarm.cluster !== null && !this.#view.hasCluster(alarm.cluster)))
         this.#ledger.setIncident(key, null);
     const open = [...this.#ledger.incidents.values()];
     this.#outages.update(
@@ -83,14 +83,14 @@ export class IncidentTracker {
 
     const before = this.#pending;
     this.#pending = new Map();
-    const wait = (key: string, state: PendingChange): number => {
+    const markPending = (key: string, state: PendingChange): number => {
       const known = before.get(key);
       const sinceMs = known?.state === state ? known.sinceMs : nowMs;
       this.#pending.set(key, { state, sinceMs });
       return sinceMs;
     };
     const events: IncidentEvent[] = [];
-    for (const [key, current] of raised) {
+    for (const [key, current] of activeByKey) {
       // The node failure itself was suppressed as a flap, so send this alarm as critical instead.
       const alarm: FleetAlarm = this.#outages.revealsCrash(current)
         ? { ...current, severity: 'critical' }
@@ -98,7 +98,7 @@ export class IncidentTracker {
       const incident = this.#ledger.incidents.get(key);
       const state = this.#compare(alarm, incident, filter);
       if (state === null) continue;
-      const sinceMs = wait(key, state);
+      const sinceMs = markPending(key, state);
       if (state === 'improved') {
         if (incident !== undefined && nowMs - sinceMs >= improvementSettleMs)
           this.#ledger.setIncident(key, { ...incident, baseline: baselineOf(alarm) });
@@ -106,10 +106,10 @@ export class IncidentTracker {
     }
     for (const incident of open) {
       const { key, alarm } = incident;
-      if (raised.has(key) || this.#outages.replaces(alarm) || isGuestStillDown(alarm, alarms)) continue;
+      if (activeByKey.has(key) || this.#outages.replaces(alarm) || isGuestStillDown(alarm, alarms)) continue;
       const isConfirmed = this.#view.canConfirmEnd(alarm);
       if (!isConfirmed && before.get(key)?.state !== 'resolved') continue;
-      if (this.#hasEnded(wait(key, 'resolved'), nowMs) && isConfirmed)
+      if (this.#hasEnded(markPending(key, 'resolved'), nowMs) && isConfirmed)
         events.push(this.#resolve(incident, alarms));
     }
     for (const { incident } of events) this.#pending.delete(incident.key);
@@ -130,12 +130,12 @@ export class IncidentTracker {
     const meetsMinSeverity = isAtLeast(alarm.severity, minSeverity);
     if (incident === undefined) return meetsMinSeverity ? 'started' : null;
     const { severity, vmids } = incident.baseline;
-    const countsGuests = worsensWithGuests(alarm);
-    const known = new Set(countsGuests ? vmids : []);
-    const hasNewGuests = countsGuests && alarm.guests.some(({ vmid }) => !known.has(vmid));
+    const tracksGuests = worsensWithGuests(alarm);
+    const known = new Set(tracksGuests ? vmids : []);
+    const hasNewGuests = tracksGuests && alarm.guests.some(({ vmid }) => !known.has(vmid));
     if (meetsMinSeverity && (!isAtLeast(severity, alarm.severity) || hasNewGuests)) return 'worsened';
     if (meetsMinSeverity && incident.wasAcknowledged) return 'reminder';
-    return severity !== alarm.severity || (countsGuests && alarm.guests.length < known.size)
+    return severity !== alarm.severity || (tracksGuests && alarm.guests.length < known.size)
       ? 'improved'
       : null;
   }
@@ -160,7 +160,7 @@ export class IncidentTracker {
    */
   #hasEnded(absentSinceMs: number, nowMs: number): boolean {
     const pollMs = this.#view.pollIntervalMs() + 1_000;
-    return nowMs - absentSinceMs >= endSettleMs(this.#view) && nowMs - this.#createdAtMs >= pollMs;
+    return nowMs - absentSinceMs >= resolveDelayMs(this.#view) && nowMs - this.#createdAtMs >= pollMs;
   }
 
   #announce(alarm: FleetAlarm, change: IncidentEvent['change']): IncidentEvent {

@@ -10,13 +10,13 @@ import type { Channel } from './channels/channel.ts';
 import { HttpReceiver } from './channels/httpReceiver.ts';
 import { openChannel } from './channels/openChannel.ts';
 import { type ChannelStatus, ChannelWorker } from './channelWorker.ts';
+import { channelAlarm, heartbeatAlarm } from './deliveryAlarms.ts';
 import { Heartbeat } from './heartbeat.ts';
 import type { AlarmView } from './incidentTracker.ts';
 import { approvalKind } from './notificationRules.ts';
 import type { OutboxStore } from './outboxStore.ts';
-import { channelAlarm, heartbeatAlarm } from './ownAlarms.ts';
+import { PendingApprovalPoller, type PendingApprovalRequest } from './pendingApprovalPoller.ts';
 import type { ResolvedChannel, ResolvedHeartbeat, ResolvedNotifications } from './resolveNotifications.ts';
-import { WaitingApprovals, type WaitingRequest } from './waitingApprovals.ts';
 
 /** Sends the aggregator's alarms through the configured notification channels. */
 
@@ -33,7 +33,7 @@ export interface NotificationServiceOptions {
   readonly polling: FleetPolling;
   readonly store: OutboxStore;
   /** Returns the approval requests that wait for a second person. */
-  readonly listPendingRequests: () => Promise<readonly WaitingRequest[]>;
+  readonly listPendingRequests: () => Promise<readonly PendingApprovalRequest[]>;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly random: () => number;
@@ -54,8 +54,9 @@ export class NotificationService {
   readonly #view: AlarmView;
   #heartbeat: { readonly config: ResolvedHeartbeat; readonly sender: Heartbeat } | null = null;
   /** Everything that runs only while a channel or a heartbeat is configured. */
-  #running: { readonly approvals: WaitingApprovals; readonly disposables: DisposableStore } | null = null;
-  #updating: Promise<void> = Promise.resolve();
+  #running: { readonly approvals: PendingApprovalPoller; readonly disposables: DisposableStore } | null =
+    null;
+  #pendingUpdate: Promise<void> = Promise.resolve();
   #isDisposed = false;
 
   constructor(options: NotificationServiceOptions) {
@@ -81,14 +82,16 @@ export class NotificationService {
 
   /** Starts, changes and stops channels to match a configuration. A channel keeps its state unless it is renamed. */
   update(config: ResolvedNotifications): Promise<void> {
-    this.#updating = this.#updating.then(() => (this.#isDisposed ? undefined : this.#apply(config)));
-    return this.#updating;
+    this.#pendingUpdate = this.#pendingUpdate.then(() =>
+      this.#isDisposed ? undefined : this.#apply(config),
+    );
+    return this.#pendingUpdate;
   }
 
   /** Waits briefly for messages that are being sent, and hands the channels over to other aggregators. */
   async dispose(): Promise<void> {
     this.#isDisposed = true;
-    await this.#updating;
+    await this.#pendingUpdate;
     await this.#apply({ channels: [], heartbeat: null });
   }
 
@@ -122,11 +125,11 @@ export class NotificationService {
     const { alarms, polling, listPendingRequests, clock } = this.#options;
     const disposables = new DisposableStore();
     disposables.add(polling.watch());
-    let evaluated = alarms.all();
+    let lastEvaluatedAlarms = alarms.all();
     disposables.add(
       alarms.onDidChange(() => {
-        if (alarms.all() === evaluated) return;
-        evaluated = alarms.all();
+        if (alarms.all() === lastEvaluatedAlarms) return;
+        lastEvaluatedAlarms = alarms.all();
         this.#evaluate();
       }),
     );
@@ -137,7 +140,7 @@ export class NotificationService {
     });
     disposables.add(ticker).start(tickMs);
     this.#running = {
-      approvals: disposables.add(new WaitingApprovals(listPendingRequests, clock)),
+      approvals: disposables.add(new PendingApprovalPoller(listPendingRequests, clock)),
       disposables,
     };
   }

@@ -32,11 +32,11 @@ export function notificationText(notification: Notification): NotificationText {
       ...remainingLines(events.at(-1) ?? first),
     ]);
   const title = status === 'firing' ? messages.firingDigest : messages.resolvedDigest;
-  const hidden = events.length - maxDigestLines;
+  const omittedCount = events.length - maxDigestLines;
   return toText(title({ count: events.length, headline: headlineOf(first) }), [
     ...(status === 'firing' ? [...detailLines(first), ''] : []),
     ...events.slice(0, maxDigestLines).map((event) => `- ${digestLine(event)}`),
-    ...(hidden > 0 ? [messages.moreAlarms({ count: hidden })] : []),
+    ...(omittedCount > 0 ? [messages.moreAlarms({ count: omittedCount })] : []),
   ]);
 }
 

@@ -12,7 +12,7 @@ const attributionWindowMs = 15 * 60_000;
 /** How long HA may take to restart guests or to elect a master. A critical alarm that lasts longer is sent. */
 const failoverMs = 180_000;
 /** How long an expected outage explains other alarms. A node that is intentionally off may never return. */
-const maxPlannedMs = 30 * 60_000;
+const maxPlannedOutageMs = 30 * 60_000;
 
 /** The maximum delay between detecting a partition and detecting that the isolated nodes are offline. */
 const detectionSkewMs = 20_000;
@@ -41,11 +41,11 @@ const sideEffectKinds = kinds(
   'ruleBroken',
   'ruleIgnored',
   'replicationFailed',
-  'replicationHanging',
+  'replicationStalled',
   'replicationStale',
   'replicationIncomplete',
   'cephDegraded',
-  'cephNoSpare',
+  'cephNoRedundancy',
   'cephWarning',
   'cephNotice',
 );
@@ -61,10 +61,10 @@ export function isPartOfOutage(alarm: FleetAlarm): boolean {
 }
 
 /** Whether a guest of an alarm that has disappeared is still down according to another alarm. */
-export function isGuestStillDown(alarm: FleetAlarm, raised: readonly FleetAlarm[]): boolean {
+export function isGuestStillDown(alarm: FleetAlarm, activeAlarms: readonly FleetAlarm[]): boolean {
   if (isOutage(alarm) || !hasGuestsDown(alarm)) return false;
   const vmids = new Set(alarm.guests.map(({ vmid }) => vmid));
-  return raised.some(
+  return activeAlarms.some(
     (other) =>
       other.cluster === alarm.cluster &&
       hasGuestsDown(other) &&
@@ -93,22 +93,22 @@ export class Outages {
   #byCluster = new Map<string | null, Outage[]>();
 
   /**
-   * @param raised the current alarms.
-   * @param announced the alarms of the open incidents, which may not be raised while a cluster is unreachable.
+   * @param activeAlarms the current alarms.
+   * @param announcedAlarms the alarms of the open incidents, which may not be raised while a cluster is unreachable.
    * @param epochMs the current time on the clock of the alarms' start times.
    */
   update(
-    raised: readonly FleetAlarm[],
-    announced: readonly FleetAlarm[],
+    activeAlarms: readonly FleetAlarm[],
+    announcedAlarms: readonly FleetAlarm[],
     nowMs: number,
     epochMs: number,
   ): void {
-    const warnings = [...announced, ...raised].filter(isFlappingWarning);
+    const warnings = [...announcedAlarms, ...activeAlarms].filter(isFlappingWarning);
     const open = new Map(
-      [...announced, ...raised].filter(isOutage).map((alarm) => [incidentKey(alarm), alarm]),
+      [...announcedAlarms, ...activeAlarms].filter(isOutage).map((alarm) => [incidentKey(alarm), alarm]),
     );
-    const raisedKeys = new Set(raised.filter(isOutage).map(incidentKey));
-    const announcedKeys = new Set(announced.map(incidentKey));
+    const activeKeys = new Set(activeAlarms.filter(isOutage).map(incidentKey));
+    const announcedKeys = new Set(announcedAlarms.map(incidentKey));
     for (const [key, alarm] of open) {
       const previous = this.#byKey.get(key);
       const known = announcedKeys.has(key) || previous?.absentSinceMs === null ? previous : undefined;
@@ -121,7 +121,7 @@ export class Outages {
         firstSeenMs,
         wasAnnounced: announcedKeys.has(key),
         isFlap: !announcedKeys.has(key) && isFlap(alarm, durationMs, warnings),
-        absentSinceMs: raisedKeys.has(key) ? null : (known?.absentSinceMs ?? nowMs),
+        absentSinceMs: activeKeys.has(key) ? null : (known?.absentSinceMs ?? nowMs),
         lastOpenMs: nowMs,
       });
     }
@@ -202,7 +202,7 @@ function isConsequence(alarm: FleetAlarm, outage: Outage, firstSeenMs: number, n
   if (nodeKinds.has(alarm.kind) && nodeOutageKinds.has(cause.kind) && alarm.id.includes(' node:'))
     return false;
   if ((isTransient || alarm.severity === 'critical') && !isFailingOver) return false;
-  if (cause.severity === 'info' && nowMs - outage.firstSeenMs > maxPlannedMs) return false;
+  if (cause.severity === 'info' && nowMs - outage.firstSeenMs > maxPlannedOutageMs) return false;
   return absentSinceMs !== null || alarm.sinceMs <= cause.sinceMs + attributionWindowMs;
 }
 

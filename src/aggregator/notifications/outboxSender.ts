@@ -21,14 +21,14 @@ export interface OutboxSenderOptions {
 }
 
 /** How often open incidents are resent to receivers on which they would otherwise expire. */
-const repeatIntervalMs = 30_000;
+const resendIntervalMs = 30_000;
 const firstRetryMs = 2_000;
 /** The longest pause between attempts. A rejection usually lasts until the configuration is fixed. */
 const maxRetryMs = { temporary: 15_000, rejected: 60_000, invalid: 15_000 } as const;
 const maxRetryAfterMs = 15 * 60_000;
 /** A channel raises an alarm after this many consecutive failures, or if they delay a message by this long. */
-const maxSilentFailures = 3;
-const maxSilentDelayMs = 10_000;
+const failureAlarmThreshold = 3;
+const delayAlarmThresholdMs = 10_000;
 /** After this many attempts, an invalid message is dropped if it blocks another one. */
 const maxInvalidAttempts = 3;
 /** How long to wait at shutdown for a message to be confirmed, which prevents a duplicate after the restart. */
@@ -44,11 +44,11 @@ export class OutboxSender {
   #lastSuccessMs: number | null = null;
   /** The earliest time of the next attempt, on the monotonic clock. */
   #retryAtMs = Number.NEGATIVE_INFINITY;
-  #repeatAtMs: number;
+  #resendAtMs: number;
 
   constructor(options: OutboxSenderOptions) {
     this.#options = options;
-    this.#repeatAtMs = options.clock.monotonicMs() + repeatIntervalMs;
+    this.#resendAtMs = options.clock.monotonicMs() + resendIntervalMs;
     this.#poller = new Poller(options.clock, () => this.#sendNext());
     this.#poller.start();
   }
@@ -74,10 +74,10 @@ export class OutboxSender {
   async #sendNext(): Promise<number> {
     const { lease, clock, channel, logger, name } = this.#options;
     const { ledger } = lease;
-    if (ledger === null) return repeatIntervalMs;
+    if (ledger === null) return resendIntervalMs;
     const nowMs = clock.monotonicMs();
     if (nowMs < this.#retryAtMs) return this.#retryAtMs - nowMs;
-    if (ledger.outbox.length === 0) return this.#repeat(ledger);
+    if (ledger.outbox.length === 0) return this.#resendIncidents(ledger);
     this.#dropBlockingMessage(ledger);
     if (assignedMessage(ledger.outbox) === null) {
       const batch = this.#batcher.next(ledger.outbox, nowMs);
@@ -109,13 +109,13 @@ export class OutboxSender {
     ledger.remove(message.entries);
   }
 
-  async #repeat(ledger: ChannelLedger): Promise<number> {
+  async #resendIncidents(ledger: ChannelLedger): Promise<number> {
     const { channel, clock } = this.#options;
-    const repeat = channel.prepareRepeat?.([...ledger.incidents.values()], ledger.failure !== null) ?? null;
+    const resend = channel.prepareResend?.([...ledger.incidents.values()], ledger.failure !== null) ?? null;
     const nowMs = clock.monotonicMs();
-    if (repeat === null) return repeatIntervalMs;
-    if (nowMs < this.#repeatAtMs) return this.#repeatAtMs - nowMs;
-    if ((await this.#attempt(ledger, repeat)) === null) this.#repeatAtMs = nowMs + repeatIntervalMs;
+    if (resend === null) return resendIntervalMs;
+    if (nowMs < this.#resendAtMs) return this.#resendAtMs - nowMs;
+    if ((await this.#attempt(ledger, resend)) === null) this.#resendAtMs = nowMs + resendIntervalMs;
     return 0;
   }
 
@@ -144,9 +144,9 @@ export class OutboxSender {
       Math.min(error.retryAfterMs, maxRetryAfterMs),
     );
     this.#retryAtMs = clock.monotonicMs() + delayMs;
-    if (count >= maxSilentFailures || clock.now() + delayMs - sinceMs >= maxSilentDelayMs)
+    if (count >= failureAlarmThreshold || clock.now() + delayMs - sinceMs >= delayAlarmThresholdMs)
       ledger.failure = { sinceMs, reason: error.message };
-    logger[count <= maxSilentFailures ? 'warn' : 'debug']('cannot send a notification', {
+    logger[count <= failureAlarmThreshold ? 'warn' : 'debug']('cannot send a notification', {
       channel: name,
       cause: error.message,
       retryInMs: delayMs,

@@ -48,17 +48,17 @@ interface Attempt {
 export class CapabilityTracker {
   readonly #get: GetRequest;
   readonly #clock: Clock;
-  readonly #changed: () => void;
+  readonly #onDidChange: () => void;
   readonly #byNode = new Map<string, NodeCapabilities>();
   readonly #inactiveStorages = new Set<string>();
   readonly #attempts = new Map<string, Attempt>();
   readonly #mappingKinds = new Set<MappingKind>();
   #isDisposed = false;
 
-  constructor(get: GetRequest, clock: Clock, changed: () => void) {
+  constructor(get: GetRequest, clock: Clock, onDidChange: () => void) {
     this.#get = get;
     this.#clock = clock;
-    this.#changed = changed;
+    this.#onDidChange = onDidChange;
   }
 
   get known(): KnownCapabilities {
@@ -121,9 +121,9 @@ export class CapabilityTracker {
       attempt.inFlight ??= read
         .run()
         .catch(() => false)
-        .then((isRead) => {
+        .then((hasSucceeded) => {
           attempt.atMs = this.#clock.monotonicMs();
-          attempt.failures = isRead ? 0 : attempt.failures + 1;
+          attempt.failures = hasSucceeded ? 0 : attempt.failures + 1;
           attempt.inFlight = null;
         });
     await attempt.inFlight;
@@ -169,12 +169,12 @@ export class CapabilityTracker {
 
   /** Returns a read for each storage that can hold guest disks and has no reported state on an online node. */
   #storageReads({ nodes, storages }: FleetRecords): ScheduledRead[] {
-    const reporting = new Set(
+    const reportingNodes = new Set(
       nodes.flatMap(({ name, online, status }) => (online && status === 'online' ? [name] : [])),
     );
     const reads = storages.filter(mayHoldDisks).flatMap(({ name, silentNodes }) =>
       silentNodes
-        .filter((node) => reporting.has(node))
+        .filter((node) => reportingNodes.has(node))
         .map((node): ScheduledRead => {
           const key = `${node}/${name}`;
           const run = async (): Promise<boolean> => {
@@ -194,7 +194,7 @@ export class CapabilityTracker {
     if (this.#inactiveStorages.has(key) === isInactive) return;
     if (isInactive) this.#inactiveStorages.add(key);
     else this.#inactiveStorages.delete(key);
-    this.#changed();
+    this.#onDidChange();
   }
 
   /** Updates a node's capabilities. Returns `false` if `change` is `null`. */
@@ -204,7 +204,7 @@ export class CapabilityTracker {
     const after = { ...before, ...change };
     if (deepEqual(before, after)) return true;
     this.#byNode.set(node, after);
-    this.#changed();
+    this.#onDidChange();
     return true;
   }
 }

@@ -58,10 +58,10 @@ export interface PlacementArchiveOptions {
 export class PlacementArchive {
   readonly #options: PlacementArchiveOptions;
   /** The rows that have been loaded but not yet taken, by subject. */
-  #loaded = new Map<string, PlacementRow>();
+  #loadedRows = new Map<string, PlacementRow>();
   /** The values that are currently stored, by subject. */
-  readonly #saved = new Map<string, { readonly value: unknown; readonly atMs: number }>();
-  #saving: Promise<void> = Promise.resolve();
+  readonly #savedValues = new Map<string, { readonly value: unknown; readonly atMs: number }>();
+  #pendingSave: Promise<void> = Promise.resolve();
 
   constructor(options: PlacementArchiveOptions) {
     this.#options = options;
@@ -72,8 +72,9 @@ export class PlacementArchive {
     const { repository, cluster, clock, logger } = this.#options;
     try {
       const rows = await repository.load(cluster, clock.now() - maxAgeMs);
-      this.#loaded = new Map(rows.map((row) => [row.subject, row]));
-      for (const { subject, readAtMs } of rows) this.#saved.set(subject, { value: null, atMs: readAtMs });
+      this.#loadedRows = new Map(rows.map((row) => [row.subject, row]));
+      for (const { subject, readAtMs } of rows)
+        this.#savedValues.set(subject, { value: null, atMs: readAtMs });
     } catch (error) {
       logger.warn('the stored guest requirements could not be loaded', { cluster, error });
     }
@@ -84,11 +85,11 @@ export class PlacementArchive {
     guests: readonly Guest[],
     nodes: readonly string[],
   ): { guests: Map<number, GuestValue>; nodes: Map<string, NodeCapabilities> } {
-    const taken = { guests: new Map<number, GuestValue>(), nodes: new Map<string, NodeCapabilities>() };
+    const restored = { guests: new Map<number, GuestValue>(), nodes: new Map<string, NodeCapabilities>() };
     // Most guests have one of a few values, so each is validated once.
     const parsed = new Map<string, ConfiguredLocalResources | undefined>();
     for (const guest of guests) {
-      const row = this.#loaded.get(guestSubject(guest));
+      const row = this.#loadedRows.get(guestSubject(guest));
       const stored = row && guestRowSchema.safeParse(row.value).data;
       // The resource list omits these fields while the guest's node is offline.
       if (
@@ -103,15 +104,15 @@ export class PlacementArchive {
       }
       const value = parsed.get(json);
       if (value === undefined) continue;
-      taken.guests.set(guest.vmid, { value, readAtMs: row.readAtMs });
-      this.#saved.set(row.subject, { value, atMs: row.readAtMs });
+      restored.guests.set(guest.vmid, { value, readAtMs: row.readAtMs });
+      this.#savedValues.set(row.subject, { value, atMs: row.readAtMs });
     }
     for (const node of nodes) {
-      const stored = nodeCapabilitiesSchema.safeParse(this.#loaded.get(nodeSubject(node))?.value).data;
-      if (stored !== undefined) taken.nodes.set(node, stored);
+      const stored = nodeCapabilitiesSchema.safeParse(this.#loadedRows.get(nodeSubject(node))?.value).data;
+      if (stored !== undefined) restored.nodes.set(node, stored);
     }
-    this.#loaded.clear();
-    return taken;
+    this.#loadedRows.clear();
+    return restored;
   }
 
   /** Writes the values that have changed, and deletes all others. Never rejects. */
@@ -122,14 +123,14 @@ export class PlacementArchive {
   ): Promise<void> {
     const { repository, cluster, clock, logger } = this.#options;
     const rows: PlacementRow[] = [];
-    const removed = new Set(this.#saved.keys());
+    const removed = new Set(this.#savedValues.keys());
     const include = (subject: string, value: unknown, readAtMs: number, toJson: () => unknown): void => {
       removed.delete(subject);
-      const saved = this.#saved.get(subject);
+      const saved = this.#savedValues.get(subject);
       const isCurrent = saved !== undefined && readAtMs - saved.atMs < rewriteAfterMs;
       if (isCurrent && saved.value === value) return;
       const isSame = isCurrent && deepEqual(saved.value, value);
-      this.#saved.set(subject, { value, atMs: isSame ? saved.atMs : readAtMs });
+      this.#savedValues.set(subject, { value, atMs: isSame ? saved.atMs : readAtMs });
       if (!isSame) rows.push({ subject, readAtMs, value: toJson() });
     };
     for (const guest of guests) {
@@ -138,17 +139,17 @@ export class PlacementArchive {
         include(guestSubject(guest), resources, readAtMs, () => ({ identity: identityOf(guest), resources }));
     }
     for (const [node, value] of nodes) include(nodeSubject(node), value, clock.now(), () => value);
-    for (const subject of removed) this.#saved.delete(subject);
-    if (rows.length + removed.size === 0) return this.#saving;
-    this.#saving = this.#saving
+    for (const subject of removed) this.#savedValues.delete(subject);
+    if (rows.length + removed.size === 0) return this.#pendingSave;
+    this.#pendingSave = this.#pendingSave
       .then(() => repository.save(cluster, rows, [...removed]))
       .catch((error: unknown) => {
         // The next save writes or deletes these rows again.
         for (const subject of [...rows.map((row) => row.subject), ...removed])
-          this.#saved.set(subject, { value: null, atMs: 0 });
+          this.#savedValues.set(subject, { value: null, atMs: 0 });
         logger.debug('the guest requirements could not be stored', { cluster, error });
       });
-    return this.#saving;
+    return this.#pendingSave;
   }
 }
 

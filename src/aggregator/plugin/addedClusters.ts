@@ -22,7 +22,7 @@ export interface AddedClustersOptions {
 export class AddedClusters {
   readonly #options: AddedClustersOptions;
   /** The registration state that each cluster was opened with. */
-  readonly #opened = new Map<string, string>();
+  readonly #stateByCluster = new Map<string, string>();
   /** Key of a cluster that is being probed before its record is saved. */
   probingKey: string | null = null;
 
@@ -39,7 +39,7 @@ export class AddedClusters {
         clusterOf(record, clusters) === record.cluster &&
         !clusters.configuredKeys.has(record.cluster ?? ''),
     );
-    for (const key of this.#opened.keys())
+    for (const key of this.#stateByCluster.keys())
       if (key !== this.probingKey && !desired.some(({ cluster }) => cluster === key)) this.close(key);
     for (const record of desired) this.open(record);
   }
@@ -49,16 +49,16 @@ export class AddedClusters {
     const { clusters, vault, onSecret } = this.#options;
     const key = record.cluster ?? '';
     const state = JSON.stringify([record.sealed, record.fields]);
-    if (this.#opened.get(key) === state) return;
+    if (this.#stateByCluster.get(key) === state) return;
     this.close(key);
     const secrets = secretsOf(record, vault);
     for (const secret of [secrets?.password, secrets?.token_value]) if (secret) onSecret(secret);
     clusters.add(toCluster(record, secrets));
-    this.#opened.set(key, state);
+    this.#stateByCluster.set(key, state);
   }
 
   close(key: string): void {
-    if (this.#opened.delete(key)) this.#options.clusters.remove(key);
+    if (this.#stateByCluster.delete(key)) this.#options.clusters.remove(key);
   }
 }
 

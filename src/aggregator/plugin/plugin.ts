@@ -47,7 +47,7 @@ const nodesWaitMs = 3_000;
 const refreshIntervalMs = 15_000;
 
 /** Timeout of a NetBox lookup during a plugin request. The plugin gives up after 30 seconds. */
-const lookupDeadlineMs = 20_000;
+const lookupTimeoutMs = 20_000;
 
 /** The services with which the aggregator acts as the NetBox plugin's backend. */
 export class Plugin implements Disposable {
@@ -75,7 +75,7 @@ export class Plugin implements Disposable {
       store: store.plugin,
       vault,
       clusters,
-      added: new AddedClusters({ clusters, vault, onSecret }),
+      addedClusters: new AddedClusters({ clusters, vault, onSecret }),
       collector,
       clock,
       previousId: (name) => this.#previousId(name),
@@ -86,7 +86,7 @@ export class Plugin implements Disposable {
         clusterOf: (key) => options.intent.clusterOf(key),
         openNetBox: async () => {
           const config = await this.netbox.resolve();
-          const callDeadlineMs = Math.min(config.callDeadlineMs, lookupDeadlineMs);
+          const callDeadlineMs = Math.min(config.callDeadlineMs, lookupTimeoutMs);
           return openNetBox({ ...config, callDeadlineMs }, readFileSync);
         },
       });

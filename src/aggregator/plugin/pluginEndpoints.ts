@@ -20,7 +20,7 @@ export interface PluginEndpointsOptions {
   /** If `null`, credentials are not stored, so only configured clusters can be registered. */
   readonly vault: CredentialVault | null;
   readonly clusters: ClusterSet;
-  readonly added: AddedClusters;
+  readonly addedClusters: AddedClusters;
   readonly collector: Pick<FleetCollector, 'ensureFresh' | 'refresh' | 'records'>;
   readonly clock: Clock;
   /** Returns the ID that a previous backend used for a cluster, or `null` if there is none or it is unknown. */
@@ -52,7 +52,7 @@ export class PluginEndpoints {
 
   async list(): Promise<PluginRecord[]> {
     const records = await this.#options.store.list('proxmox');
-    this.#options.added.reconcile(records);
+    this.#options.addedClusters.reconcile(records);
     return records;
   }
 
@@ -90,7 +90,7 @@ export class PluginEndpoints {
   }
 
   /** @throws RegistrationError `unknown` when there is no such endpoint */
-  change(
+  update(
     id: number,
     submitted: Partial<PluginProxmox>,
     registrant: RegistrationActor,
@@ -105,7 +105,7 @@ export class PluginEndpoints {
 
   #enqueue<T>(work: () => Promise<T>): Promise<T> {
     const next = this.#queue.then(work).finally(() => {
-      this.#options.added.probingKey = null;
+      this.#options.addedClusters.probingKey = null;
     });
     this.#queue = next.catch(() => undefined);
     return next;
@@ -126,7 +126,7 @@ export class PluginEndpoints {
     if (deepEqual(record, existing)) return record;
     const withId = existing === null ? { ...record, id: await this.#newId(record) } : record;
     await this.#options.store.save(withId, registrant);
-    this.#options.added.probingKey = null;
+    this.#options.addedClusters.probingKey = null;
     await this.list();
     return withId;
   }
@@ -183,7 +183,7 @@ export class PluginEndpoints {
     fields: PluginProxmox,
     provided: EndpointSecrets,
   ): Promise<PluginRecord> {
-    const { vault, added, collector, clock } = this.#options;
+    const { vault, addedClusters, collector, clock } = this.#options;
     const isSameAddress =
       existing !== null && credentialScopeOf(existing.fields) === credentialScopeOf(fields);
     const before = isSameAddress ? secretsOf(existing, vault) : null;
@@ -215,8 +215,8 @@ export class PluginEndpoints {
     if (isUnchanged || fields.enabled === false) return record;
     // A second address of a known cluster can be detected only after both have been polled.
     const key = record.cluster ?? '';
-    added.probingKey = key;
-    added.open(record);
+    addedClusters.probingKey = key;
+    addedClusters.open(record);
     const compare = async (): Promise<void> => {
       for (let round = 0; round < identificationPolls && this.#originalOf(key) === null; round += 1)
         await collector.refresh();

@@ -60,7 +60,7 @@ export function registerPluginRoutes(
     mapRegistrationErrors(async () => toRow(await endpoints.create(body, auditActorOf(request)))),
   );
   registrar.route(pluginRoutes.changeEndpoint, ({ params, body }, request) =>
-    mapRegistrationErrors(async () => toRow(await endpoints.change(params.id, body, auditActorOf(request)))),
+    mapRegistrationErrors(async () => toRow(await endpoints.update(params.id, body, auditActorOf(request)))),
   );
 
   registrar.route(pluginRoutes.pluginNetBox, async () => {

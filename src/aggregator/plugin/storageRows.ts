@@ -16,9 +16,10 @@ export function storageRows(cluster: string, configured: unknown, resources: unk
   return rowsOf(configured).flatMap((storage) => {
     const matching = sizes.filter((row) => row.storage === storage.storage && Number(row.maxdisk) > 0);
     // A shared storage is the same on all nodes. A local one exists once per node.
-    const counted = matching.some(({ shared }) => Number(shared) === 1) ? matching.slice(0, 1) : matching;
-    if (counted.length === 0) return [];
-    const sum = (field: string): number => counted.reduce((total, row) => total + Number(row[field] ?? 0), 0);
+    const rowsToSum = matching.some(({ shared }) => Number(shared) === 1) ? matching.slice(0, 1) : matching;
+    if (rowsToSum.length === 0) return [];
+    const sum = (field: string): number =>
+      rowsToSum.reduce((total, row) => total + Number(row[field] ?? 0), 0);
     return [{ ...storage, cluster, total: sum('maxdisk'), used: sum('disk') }];
   });
 }

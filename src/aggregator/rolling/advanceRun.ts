@@ -65,7 +65,7 @@ export async function advanceRun(context: RunContext): Promise<boolean> {
 async function evaluate(context: StepContext): Promise<StepResult> {
   const { state, node, step } = context;
   if (step.kind === 'return_guests' && state.request?.action === 'skip') {
-    for (const guest of node.guests) if (guest.state !== 'returned') guest.state = 'left';
+    for (const guest of node.guests) if (guest.state !== 'returned') guest.state = 'not_returned';
     return {
       kind: 'skipped',
       message: rollingMessages.skippedByUser.message({ actor: state.request.actor }),

@@ -68,14 +68,14 @@ export function cephHealthWaitReasons(
     return [concern(messages.cephUnknown.message({ error: cephMessages.monitorsMissing() }))];
   const count = pgs.reduce((sum, row) => sum + (isClean(row.state) ? 0 : row.count), 0);
   const paramsOf = ({ message }: PveCephCheck) => ({ check: message });
-  const recovery = [
+  const recoveryMessages = [
     ...checks
       .filter(({ code }) => daemonChecks.test(code))
       .map((check) => messages.cephDaemonsDown.message(paramsOf(check))),
     ...(count === 0 ? [] : [messages.cephRecovering.message({ count })]),
   ];
   // Recovery raises warnings of its own, such as slow operations. Only those that remain afterward need user review.
-  const warnings = recovery.length > 0 ? [] : cephWarnings(result.value);
+  const warnings = recoveryMessages.length > 0 ? [] : cephWarnings(result.value);
   return [
     ...checks
       .filter(({ severity, isMuted }) => severity === 'error' && !isMuted)
@@ -86,7 +86,7 @@ export function cephHealthWaitReasons(
     ...warnings
       .filter(({ key }) => !accepted.includes(key))
       .map(({ key, check }) => concern(messages.cephWarning.message({ check }), key)),
-    ...recovery.map(waitFor),
+    ...recoveryMessages.map(waitFor),
   ];
 }
 
@@ -98,7 +98,7 @@ export async function readCephLayout(cluster: RollingCluster): Promise<Ceph | nu
     get: cluster.getSlow,
     clock: cluster.clock,
     changed: () => undefined,
-    readsWithoutStorage: true,
+    shouldPollWithoutStorage: true,
   });
   poller.observe(
     { clusters: [snapshot.cluster], nodes: [...snapshot.nodes], storages: [...(snapshot.storages ?? [])] },
@@ -123,8 +123,9 @@ export function cephOutageWaitReason(
     isUnknown: true,
   });
   if (ceph === null) return unknown(cephMessages.notLoaded());
-  const gap = explainMissingStatus(ceph) ?? (ceph.pools === null ? cephMessages.poolsMissing() : null);
-  if (gap !== null) return unknown(gap);
+  const missingDataReason =
+    explainMissingStatus(ceph) ?? (ceph.pools === null ? cephMessages.poolsMissing() : null);
+  if (missingDataReason !== null) return unknown(missingDataReason);
   const allPools: CephStorage = {
     name: '',
     type: 'rbd',

@@ -24,19 +24,19 @@ function operationUuid({ operationPrefix, operationCount }: RollingRunState): st
 /**
  * Records the pending operation in the store, then starts the operation.
  *
- * @param record changes the state that is stored before anything is sent.
+ * @param updateState changes the state that is stored before anything is sent.
  */
 export async function startOperation(
   context: StepContext,
   operation: OperateStep,
   message: Message,
-  record: (runUuid: string) => void,
+  updateState: (runUuid: string) => void,
 ): Promise<StepResult> {
   const { state, cluster, intent, node, step } = context;
   const actor = await authorize(context);
   if ('kind' in actor) return actor;
   const runUuid = operationUuid(state);
-  record(runUuid);
+  updateState(runUuid);
   state.operation = { node: node.name, vmid: operation.vmid ?? null };
   state.wait = null;
   step.message = message;

@@ -49,11 +49,11 @@ export async function healthWaitReasons(input: GateInput): Promise<WaitReason[]>
  */
 export async function outageWaitReason(input: GateInput): Promise<WaitReason | null> {
   const { cluster, live, plan, node } = input;
-  const [unhealthy] = await healthWaitReasons(input);
-  if (unhealthy !== undefined) return unhealthy;
-  const votesWithout = await readVotes(cluster.api, live.facts);
+  const [healthReason] = await healthWaitReasons(input);
+  if (healthReason !== undefined) return healthReason;
+  const countVotesWithout = await readVotes(cluster.api, live.facts);
   return (
-    quorumWaitReason(votesWithout(node.name), node.name) ??
+    quorumWaitReason(countVotesWithout(node.name), node.name) ??
     (plan.usesCeph ? cephOutageWaitReason(await readCephLayout(cluster), node.name, plan.offNodes) : null)
   );
 }
@@ -104,12 +104,13 @@ function memberWaitReasons({ cluster, live, plan, node: current }: GateInput): W
   const { quorate, nodes } = live.facts;
   if (quorate === null) return [concern(messages.quorumUnknown.message())];
   if (!quorate) return [concern(messages.noQuorum.message())];
-  const leaving = cluster.records()?.nodes.filter(({ shutdownSinceMs }) => shutdownSinceMs !== null) ?? [];
+  const nodesShuttingDown =
+    cluster.records()?.nodes.filter(({ shutdownSinceMs }) => shutdownSinceMs !== null) ?? [];
   return nodes.flatMap(({ name: node, online }) => {
     if (plan.offNodes.includes(node) && online === false) return [];
     if (online === null) return concern(messages.nodeStateUnknown.message({ node }));
     if (!online) return waitFor(messages.nodeOffline.message({ node }));
-    if (node !== current.name && leaving.some(({ name }) => name === node))
+    if (node !== current.name && nodesShuttingDown.some(({ name }) => name === node))
       return waitFor(messages.nodeShuttingDown.message({ node }));
     const isExpected = node === current.name && current.isMaintenanceRequested;
     return isInMaintenance(live, node) && !isExpected
@@ -133,12 +134,14 @@ function haWaitReasons({ live: { haRows, facts } }: GateInput): WaitReason[] {
       ? []
       : messages.lrmNotReady.message({ node, status: parseHaStatusText(status)?.state ?? '' });
   });
-  const busy = services.flatMap(({ sid, state, crm_state: crmState }) => {
+  const busyMessages = services.flatMap(({ sid, state, crm_state: crmState }) => {
     const unsettled = [crmState, state].find((value) => value !== null && !settledHaStates.has(value));
     return unsettled == null ? [] : messages.haBusy.message({ sid: sid ?? '', state: unsettled });
   });
   const isMasterReady = master === 'active' || master === 'idle';
-  return [...(isMasterReady ? [] : [messages.haMasterNotReady.message()]), ...lrms, ...busy].map(waitFor);
+  return [...(isMasterReady ? [] : [messages.haMasterNotReady.message()]), ...lrms, ...busyMessages].map(
+    waitFor,
+  );
 }
 
 function alarmWaitReasons(alarms: readonly FleetAlarm[], { plan, node }: GateInput): WaitReason[] {

@@ -32,14 +32,14 @@ export async function findLeftovers(
   state: RollingRunState,
   cluster: RollingCluster | null,
 ): Promise<Leftover[]> {
-  const read = cluster === null ? null : await orNull(readLiveState(cluster.api));
+  const liveState = cluster === null ? null : await orNull(readLiveState(cluster.api));
   // A node without quorum reports an outdated state.
-  const live = read?.facts.quorate === true ? read : null;
+  const live = liveState?.facts.quorate === true ? liveState : null;
   const leftovers: Leftover[] = [];
   if (state.noout !== null) {
     const isSet =
       cluster === null || live === null ? null : isNooutSet(await readCephStatus(cluster, live.facts));
-    const message = (isSet === true ? messages.nooutLeft : messages.nooutMayBeLeft).message();
+    const message = (isSet === true ? messages.nooutStillSet : messages.nooutMayBeSet).message();
     // An unconfirmed request may still take effect.
     if (isSet !== false || (state.noout === 'requested' && currentStep(state)?.step.isManual === false))
       leftovers.push({ kind: 'ceph_flag', node: null, vmid: null, message, command: nooutCommand('unset') });
@@ -69,13 +69,13 @@ async function nodeLeftovers(
       message: messages.nodeDown.message(params),
       command: null,
     });
-  const isCertain = live !== null && isInMaintenance(live, node.name);
+  const isConfirmed = live !== null && isInMaintenance(live, node.name);
   // HA takes up to two rounds to show a command that a user has just entered.
   const mayBePending = node.steps.some(
     ({ kind, state }) => kind === 'enter_maintenance' && state === 'active',
   );
-  if (node.isMaintenanceRequested && (isCertain || live === null || mayBePending)) {
-    const message = (isCertain ? messages.maintenanceLeft : messages.maintenanceMayBeLeft).message(params);
+  if (node.isMaintenanceRequested && (isConfirmed || live === null || mayBePending)) {
+    const message = (isConfirmed ? messages.stillInMaintenance : messages.mayBeInMaintenance).message(params);
     leftovers.push({
       kind: 'maintenance',
       ...params,
@@ -101,7 +101,7 @@ async function guestLeftovers(
   });
   return guests.flatMap((guest) => {
     const params = { ...guestParams(guest), node: node.name };
-    const isTouched =
+    const wasAffected =
       guest.state !== 'pending' ||
       (guest.action === 'ha' && (node.isMaintenanceRequested || node.reboot !== null));
     const found = live?.facts.guests.get(guest.vmid);
@@ -112,7 +112,7 @@ async function guestLeftovers(
         'guest_moved',
         messages.guestMoved.message({ ...params, current: found.node }),
       );
-    if (!isTouched || active?.has(guest.vmid) === true) return [];
+    if (!wasAffected || active?.has(guest.vmid) === true) return [];
     if (live === null && guest.action !== 'shutdown')
       return toLeftover(guest, 'guest_moved', messages.guestMayHaveMoved.message(params));
     const message = active === null ? messages.guestMayBeStopped : messages.guestStopped;

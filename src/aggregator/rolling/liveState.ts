@@ -66,7 +66,7 @@ export function isInMaintenance({ facts, haRows }: LiveState, node: string): boo
 export async function readVotes(
   api: ClusterApi,
   { nodes }: ClusterFacts,
-): Promise<(lost: string) => { readonly votes: number | null; readonly neededVotes: number | null }> {
+): Promise<(offlineNode: string) => { readonly votes: number | null; readonly neededVotes: number | null }> {
   const [config, qdevice] = await Promise.all([
     api.get('/cluster/config/nodes'),
     api.get('/cluster/config/qdevice'),
@@ -75,13 +75,13 @@ export async function readVotes(
   const device = pveQdevice.safeParse(qdevice ?? {}).data ?? null;
   const isOnline = (member: string | null): boolean =>
     nodes.some(({ name, online }) => name === member && online === true);
-  return (lost) =>
+  return (offlineNode) =>
     computeQuorum({
       ...{ mode: 'cluster', statusQuorate: null, haQuorate: null, answeringNode: null, views: [], device },
       members:
         dropped > 0
           ? null
-          : rows.map(({ name, votes }) => ({ votes, online: name !== lost && isOnline(name) })),
+          : rows.map(({ name, votes }) => ({ votes, online: name !== offlineNode && isOnline(name) })),
     });
 }
 

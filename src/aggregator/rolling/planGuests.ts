@@ -1,7 +1,7 @@
 import type { DrainStep } from '../../contract/operate/drain.ts';
 import type { ClusterSnapshot } from '../../ha/prediction/clusterSnapshot.ts';
 import { isPlacementConfigMissing } from '../../ha/prediction/missingInputs.ts';
-import { simulateDrain } from '../../ha/prediction/settle.ts';
+import { simulateDrain } from '../../ha/prediction/simulateRounds.ts';
 import { assessDrain } from '../changes/operations/drainPlan.ts';
 import { haSid } from '../changes/preflight/haConsequences.ts';
 import type { RollingCluster } from './liveState.ts';

@@ -66,7 +66,7 @@ export async function planRollingUpdate(
   }
 
   const ceph = 'value' in status ? await readCephLayout(cluster) : null;
-  const votesWithout = await readVotes(cluster.api, live.facts);
+  const countVotesWithout = await readVotes(cluster.api, live.facts);
   const privileges = await live.probe.privileges();
   const canSetFlags = privileges === null || hasPrivilege(privileges, '/', 'Sys.Modify');
   const nodes: PlannedNode[] = [];
@@ -79,7 +79,7 @@ export async function planRollingUpdate(
       .filter(({ isExternal }) => isExternal === true)
       .map(({ name }) => messages.externalCeph.message({ storage: name })),
   ];
-  if (isNooutSet(status) === true) warnings.push(messages.foreignNoout.message());
+  if (isNooutSet(status) === true) warnings.push(messages.nooutSetExternally.message());
   else if (usesCeph && !canSetFlags) warnings.push(messages.manualNoout.message());
 
   for (const name of names) {
@@ -91,7 +91,7 @@ export async function planRollingUpdate(
       isOnline ? cluster.readUpdates(name) : null,
     ]);
     const state = planSteps(name, guests, { mode, shutdownPolicy, ceph, canSetFlags });
-    const votes = votesWithout(name);
+    const votes = countVotesWithout(name);
     const quorum = quorumWaitReason(votes, name);
     const outage = usesCeph ? cephOutageWaitReason(ceph, name, offNodes) : null;
     const keepsQuorum = votes.votes === null || votes.neededVotes === null ? null : quorum === null;
@@ -129,8 +129,8 @@ export async function planRollingUpdate(
       messages.maintenanceNeeded.message({ nodes: inMaintenance.map(({ name }) => name).join(', ') }),
     );
   blockers.unshift(...(await findStartBlockers(cluster, live, plan)));
-  const distinct = [...new Map(blockers.map((blocker) => [blocker.text, blocker])).values()];
-  return { plan, nodes, shutdownPolicy, blockers: distinct, warnings };
+  const uniqueBlockers = [...new Map(blockers.map((blocker) => [blocker.text, blocker])).values()];
+  return { plan, nodes, shutdownPolicy, blockers: uniqueBlockers, warnings };
 }
 
 /** Returns the closed gates and missing privileges that prevent a plan from starting now. */

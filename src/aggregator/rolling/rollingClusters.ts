@@ -5,7 +5,7 @@ import type { IntentService } from '../changes/intentService.ts';
 import type { FleetCollector } from '../collector.ts';
 import { toClusterSnapshot } from '../model/toClusterSnapshot.ts';
 import { readNodeUpdates } from '../updates/nodeUpdates.ts';
-import { type KernelObservations, withPinnedKernel } from '../updates/pinnedKernel.ts';
+import { type KernelObservationStore, withPinnedKernel } from '../updates/pinnedKernel.ts';
 import type { RollingCluster } from './liveState.ts';
 
 /** Provides rolling updates with access to a cluster's API, records, alarms and package updates. */
@@ -15,7 +15,7 @@ export interface RollingClusterSources {
   readonly collector: Pick<FleetCollector, 'apiClient' | 'records'>;
   readonly alarms: Pick<AlarmEngine, 'read'>;
   readonly clock: Clock;
-  readonly kernels: KernelObservations;
+  readonly kernels: KernelObservationStore;
   readonly readSnapshot: (clusterKey: string, node: string) => Promise<ClusterSnapshot | null>;
 }
 

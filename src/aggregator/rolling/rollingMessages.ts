@@ -47,7 +47,7 @@ export const previewMessages = defineMessages('rollingPreview', {
 
   existingAlarm: 'This critical alarm for {subject} is already active and will not pause the run: {summary}',
   existingCephWarning: 'This Ceph warning is already active and will not pause the run: {check}',
-  foreignNoout: 'The Ceph flag "noout" is already set. The run will leave it set.',
+  nooutSetExternally: 'The Ceph flag "noout" is already set. The run will leave it set.',
   manualNoout:
     'The API token lacks Sys.Modify on /, so you will have to set and clear the Ceph flag "noout" in a terminal for each node.',
   externalCeph: 'Storage {storage} is on an external Ceph cluster, so its health cannot be checked.',
@@ -86,9 +86,10 @@ export const rollingMessages = defineMessages('rolling', {
   rebooting: 'Waiting for {node} to reboot.',
   rebooted: '{node} has rebooted.',
   rebootNotNeeded: '{node} does not need a reboot.',
-  foreignNoout: 'The "noout" flag was not set by this run, so it will not be cleared.',
+  nooutSetExternally: 'The "noout" flag was not set by this run, so it will not be cleared.',
   updated: 'No updates are pending on {node}.',
-  updatedMain: 'No Proxmox updates are pending on {node}. Checking other packages requires Sys.Modify.',
+  updatedProxmoxOnly:
+    'No Proxmox updates are pending on {node}. Checking other packages requires Sys.Modify.',
   stillPending:
     '{count} {count:update is|updates are} still pending on {node}: {packages}. Run the command again, or skip this step.',
   updateUnverified:
@@ -129,10 +130,10 @@ export const rollingMessages = defineMessages('rolling', {
   oldKernel:
     '{node} is running kernel {running}, but {newest} is installed. Check whether the kernel is pinned.',
 
-  nooutLeft: 'The Ceph flag "noout" is still set.',
-  nooutMayBeLeft: 'The Ceph flag "noout" may still be set.',
-  maintenanceLeft: '{node} is still in HA maintenance mode.',
-  maintenanceMayBeLeft: '{node} may still be in HA maintenance mode.',
+  nooutStillSet: 'The Ceph flag "noout" is still set.',
+  nooutMayBeSet: 'The Ceph flag "noout" may still be set.',
+  stillInMaintenance: '{node} is still in HA maintenance mode.',
+  mayBeInMaintenance: '{node} may still be in HA maintenance mode.',
   nodeDown: '{node} has not completed its reboot.',
   guestMoved: '{guest} is on {current} instead of {node}.',
   guestMayHaveMoved: '{guest} might not have been migrated back to {node}.',

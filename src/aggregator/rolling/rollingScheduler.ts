@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { type Disposable, toDisposable } from '../../base/lifecycle.ts';
-import { leaseMs, maxInterruptionMs } from '../changes/runs/keepLease.ts';
+import { leaseMs, maxInterruptionMs } from '../changes/runs/runLease.ts';
 import type { FleetCollector } from '../collector.ts';
 import type { RollingRecord } from '../store/rollingRepository.ts';
 import { pauseRun } from './advanceRun.ts';
@@ -12,7 +12,7 @@ import { RollingWorker, type RollingWorkerOptions } from './rollingWorker.ts';
 /** Runs one worker per rolling update across all aggregator processes, using leases. */
 
 export interface RollingSchedulerOptions extends Omit<RollingWorkerOptions, 'onDidSave'> {
-  readonly collector: Pick<FleetCollector, 'readers' | 'watch' | 'setStoppedRollingUpdate'>;
+  readonly collector: Pick<FleetCollector, 'readers' | 'watch' | 'setBlockedRollingUpdate'>;
   /** Identifies this process among those that share the store. */
   readonly owner: string;
 }
@@ -75,13 +75,13 @@ export class RollingScheduler {
     const { store, collector, clock } = this.#options;
     const records = await store.listActive();
     for (const record of records) {
-      const own = this.#workers.get(record.run_uuid)?.worker;
-      if (own === undefined) await this.#takeOver(record);
-      else await store.renewLease(own.uuid, own.owner, clock.now(), clock.now() + leaseMs);
+      const localWorker = this.#workers.get(record.run_uuid)?.worker;
+      if (localWorker === undefined) await this.#takeOver(record);
+      else await store.renewLease(localWorker.uuid, localWorker.owner, clock.now(), clock.now() + leaseMs);
     }
     for (const { key } of collector.readers) {
       const record = records.find(({ cluster }) => cluster === key);
-      collector.setStoppedRollingUpdate(key, record && toStoppedRollingUpdate(record, clock.now()));
+      collector.setBlockedRollingUpdate(key, record && toStoppedRollingUpdate(record, clock.now()));
     }
     return records.length > 0;
   }

@@ -111,7 +111,7 @@ export class RollingService {
     const cluster = this.#clusterOf(request.cluster);
     for (const permission of rollingPermissions) requirePermission(actor, permission);
     const hash = sha256([cluster.key, actor.actor, previewId, allowed]);
-    const findRepeated = async (): Promise<RollingRecord | null> => {
+    const findExistingRun = async (): Promise<RollingRecord | null> => {
       const found = await store.find(uuid);
       if (found !== null && found.request_hash !== hash)
         throw new ChangeRejectedError(409, 'run_uuid_reused', runEngineMessages.uuidReused({ uuid }));
@@ -120,8 +120,8 @@ export class RollingService {
         throw new ChangeRejectedError(409, 'rolling_update_active', alreadyActiveMessage(active).text);
       return active;
     };
-    const repeated = await findRepeated();
-    if (repeated !== null) return repeated;
+    const existingRun = await findExistingRun();
+    if (existingRun !== null) return existingRun;
     requireWrites(await intent.settings(), cluster);
     const plan = await this.#requireStartable(cluster, previewId, allowed);
     const state = initialState(plan, actor, uuid);
@@ -138,7 +138,7 @@ export class RollingService {
     const isCreated = await store.create({ ...record, state_json: JSON.stringify(state) });
     await journal.complete(entry, { result: isCreated ? 'succeeded' : 'skipped' });
     await this.#scheduler.refresh();
-    const started = await findRepeated();
+    const started = await findExistingRun();
     if (started === null) throw new ChangeRejectedError(409, 'rolling_update_active', messages.busy());
     return started;
   }
@@ -156,20 +156,20 @@ export class RollingService {
     const { store, journal, clock } = this.#options;
     const { action, ...details } = control;
     const uuid = found.run_uuid;
-    const changed = (record: RollingRecord): string => {
+    const applyToRecord = (record: RollingRecord): string => {
       const state = parseRunState(record);
       applyControl(state, control, { uuid, actor, nowMs: clock.now() });
       return JSON.stringify(state);
     };
     // An invalid request is rejected before it is journaled.
-    changed(found);
+    applyToRecord(found);
     const entry = await journal.begin({ ...auditFields(actor, action, found.cluster, uuid), details });
     let saved: RollingRecord | null = null;
     try {
       for (let attempt = 0; saved === null; attempt += 1) {
         if (attempt === maxControlAttempts) throw new ChangeRejectedError(503, 'run_busy', messages.busy());
         const record = (await store.find(uuid)) ?? found;
-        saved = await store.update(record, changed(record), null);
+        saved = await store.update(record, applyToRecord(record), null);
       }
     } finally {
       await journal.complete(entry, { result: saved === null ? 'failed' : 'succeeded' });
@@ -194,9 +194,10 @@ export class RollingService {
     const row = await intent.store.plans.find(previewId);
     if (row?.diffs_hash !== previewKind || row.cluster !== cluster.key || row.expires_at_ms <= clock.now())
       throw new ChangeRejectedError(409, 'preview_expired', messages.previewExpired());
-    const { plan, blockers: previewed } = JSON.parse(row.seen_json) as StoredPreview;
+    const { plan, blockers: previewBlockers } = JSON.parse(row.seen_json) as StoredPreview;
     const recheckBlockers = async () => findStartBlockers(cluster, await readLiveState(cluster.api), plan);
-    const blockers = previewed.length > 0 ? previewed : await readOrReject(cluster, recheckBlockers());
+    const blockers =
+      previewBlockers.length > 0 ? previewBlockers : await readOrReject(cluster, recheckBlockers());
     if (blockers.length > 0) {
       const reasons = blockers.map(({ text }) => text).join(' ');
       throw new ChangeRejectedError(409, 'rolling_update_blocked', messages.blocked({ reasons }), {

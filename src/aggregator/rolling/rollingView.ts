@@ -53,7 +53,7 @@ export function toWireRollingUpdate(record: RollingRecord): RollingUpdate {
 export function toStoppedRollingUpdate(
   record: RollingRecord,
   nowMs: number,
-): Cluster['stoppedRollingUpdate'] {
+): Cluster['blockedRollingUpdate'] {
   const state = parseRunState(record);
   const { pause, wait } = state;
   const current = currentStep(state);

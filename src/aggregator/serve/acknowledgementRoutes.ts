@@ -53,14 +53,14 @@ async function acknowledge(
   const current = (await readSuppressions(options, cluster)).acknowledgements;
   const note = readNote(body, clock.now());
   const { alarm } = body;
-  const extent =
+  const scope =
     cluster === null ? ownAlarmScopeOf(options, alarm) : await acknowledgedScopeOf(options, cluster, body);
-  const acknowledgement = { alarm, by: auditActorOf(request).actor, atMs: clock.now(), ...extent, ...note };
+  const acknowledgement = { alarm, by: auditActorOf(request).actor, atMs: clock.now(), ...scope, ...note };
   const replaced = current.filter((existing) => baseAlarmId(existing.alarm) === baseAlarmId(alarm));
   const all = [...current.filter((existing) => !replaced.includes(existing)), acknowledgement];
   // No limit applies to the aggregator's own alarms, because there are few and each must exist to be acknowledged.
   if (cluster !== null && withinLimits(all).length < all.length) throw limitReached(cluster);
-  const details = { guests: extent.guests.length, comment: note.comment, expires_at_ms: note.expiresAtMs };
+  const details = { guests: scope.guests.length, comment: note.comment, expires_at_ms: note.expiresAtMs };
   const action = { action: 'alarm_acknowledge', cluster, target: alarm, details };
   await applyWithAuditEntry(options, request, action, async () => {
     await repository.deleteBefore(clock.now() - retentionMs);
@@ -120,10 +120,10 @@ async function acknowledgedScopeOf(
   const records = collector.records(cluster);
   const known = new Set([...(records?.guests ?? []), ...(alarm?.guests ?? [])].map(({ vmid }) => vmid));
   // A cluster that was never read has no lists to check against.
-  const isRead = (records?.nodes.length ?? 0) > 0;
+  const hasBeenPolled = (records?.nodes.length ?? 0) > 0;
   return {
     severity: alarm?.severity ?? null,
-    guests: [...new Set(guests)].filter((vmid) => !isRead || known.has(vmid)),
+    guests: [...new Set(guests)].filter((vmid) => !hasBeenPolled || known.has(vmid)),
   };
 }
 

@@ -21,9 +21,9 @@ export class ConsoleSockets {
   readonly #server = new WebSocketServer({
     noServer: true,
     maxPayload: maxMessageBytes,
-    handleProtocols: (offered) => (offered.has(consoleProtocol) ? consoleProtocol : false),
+    handleProtocols: (protocols) => (protocols.has(consoleProtocol) ? consoleProtocol : false),
   });
-  readonly #waiting = new WeakMap<
+  readonly #pendingUpgrades = new WeakMap<
     IncomingMessage,
     { readonly socket: Duplex; readonly head: Buffer; readonly response: ServerResponse }
   >();
@@ -38,12 +38,12 @@ export class ConsoleSockets {
   }
 
   /** Upgrades a request to a WebSocket. Returns `false` if it is not an upgrade request. */
-  accept(request: IncomingMessage, opened: (socket: WebSocket) => void): boolean {
-    const waiting = this.#waiting.get(request);
-    if (waiting === undefined) return false;
-    const { socket, head, response } = waiting;
+  accept(request: IncomingMessage, onOpen: (socket: WebSocket) => void): boolean {
+    const pendingUpgrade = this.#pendingUpgrades.get(request);
+    if (pendingUpgrade === undefined) return false;
+    const { socket, head, response } = pendingUpgrade;
     response.detachSocket(socket as Parameters<ServerResponse['detachSocket']>[0]);
-    this.#server.handleUpgrade(request, socket, head, opened);
+    this.#server.handleUpgrade(request, socket, head, onOpen);
     return true;
   }
 
@@ -55,7 +55,7 @@ export class ConsoleSockets {
     response.assignSocket(socket as Parameters<ServerResponse['assignSocket']>[0]);
     // No further requests are read from this connection.
     response.once('finish', () => socket.end());
-    this.#waiting.set(request, { socket, head, response });
+    this.#pendingUpgrades.set(request, { socket, head, response });
     this.#app.routing(request, response);
   }
 }

@@ -38,7 +38,7 @@ export interface DetailRoutesOptions {
 export function registerDetailRoutes(registrar: RouteRegistrar, options: DetailRoutesOptions): void {
   const { collector, addressIndex, backups, updates, addTaskActors, clock, maxAgeMs, waitMs } = options;
 
-  const freshCluster = async (
+  const loadCluster = async (
     key: string,
   ): Promise<{ readonly client: ClusterApiClient; readonly records: FleetRecords }> => {
     const client = collector.apiClient(key);
@@ -50,42 +50,42 @@ export function registerDetailRoutes(registrar: RouteRegistrar, options: DetailR
   };
 
   /** Returns the given cluster, or else all clusters of the request's key, after reading them if necessary. */
-  const freshKeys = async (request: FastifyRequest, cluster: string | undefined): Promise<string[]> => {
-    if (cluster !== undefined) return [(await freshCluster(cluster)).client.key];
+  const loadClusterKeys = async (request: FastifyRequest, cluster: string | undefined): Promise<string[]> => {
+    if (cluster !== undefined) return [(await loadCluster(cluster)).client.key];
     await ensureVisibleFresh(collector, identityOf(request), options);
     return visibleClusters(collector, identityOf(request));
   };
 
   registrar.route(routes.guestFacts, async ({ params }) => {
-    const { client, records } = await freshCluster(params.cluster);
+    const { client, records } = await loadCluster(params.cluster);
     return readGuestFacts(client, records, params.vmid, clock);
   });
 
   registrar.route(routes.guestBackups, async ({ params }) => {
-    const { client, records } = await freshCluster(params.cluster);
-    const [listed, { guests }] = await Promise.all([
+    const { client, records } = await loadCluster(params.cluster);
+    const [backupList, { guests }] = await Promise.all([
       readGuestBackups(client, records, params.vmid, clock),
       backups.read([params.cluster], { vmid: params.vmid, includeContent: false }),
     ]);
     // The storages of the coverage are omitted, because `backups` lists them for this guest.
-    return { ...listed, coverage: guests[0] === undefined ? null : { ...guests[0], storages: [] } };
+    return { ...backupList, coverage: guests[0] === undefined ? null : { ...guests[0], storages: [] } };
   });
 
   registrar.route(routes.fleetBackups, async ({ query }, request) =>
-    backups.read(await freshKeys(request, query.cluster), { vmid: query.vmid }),
+    backups.read(await loadClusterKeys(request, query.cluster), { vmid: query.vmid }),
   );
 
   registrar.route(routes.fleetUpdates, async ({ query: { cluster, maxAgeS = 300 } }, request) =>
-    updates.read(await freshKeys(request, cluster), maxAgeS * 1000),
+    updates.read(await loadClusterKeys(request, cluster), maxAgeS * 1000),
   );
 
   registrar.route(routes.guestSnapshot, async ({ params }) => {
-    const { client, records } = await freshCluster(params.cluster);
+    const { client, records } = await loadCluster(params.cluster);
     return readGuestSnapshot(client, records, params, clock);
   });
 
   registrar.route(routes.nodeDetail, async ({ params, query }) => {
-    const { client, records } = await freshCluster(params.cluster);
+    const { client, records } = await loadCluster(params.cluster);
     const node = records.nodes.find(({ name }) => name === params.node);
     if (node === undefined)
       throw ReplyError.application(
@@ -98,7 +98,7 @@ export function registerDetailRoutes(registrar: RouteRegistrar, options: DetailR
   });
 
   registrar.route(routes.storageDetail, async ({ params, query }) => {
-    const { client, records } = await freshCluster(params.cluster);
+    const { client, records } = await loadCluster(params.cluster);
     const storage = records.storages.find(
       ({ name, node }) => name === params.storage && (node === null || node === query.node),
     );
@@ -144,20 +144,20 @@ export function registerDetailRoutes(registrar: RouteRegistrar, options: DetailR
   };
 
   registrar.route(routes.failedTasks, async ({ query: { cluster, node, since } }, request) =>
-    readTasks(await freshKeys(request, cluster), { failedSinceS: since, node }),
+    readTasks(await loadClusterKeys(request, cluster), { failedSinceS: since, node }),
   );
 
   registrar.route(routes.tasks, async ({ query: { cluster, node } }, request) =>
-    readTasks(await freshKeys(request, cluster), { node }),
+    readTasks(await loadClusterKeys(request, cluster), { node }),
   );
 
   registrar.route(routes.guestAddresses, async ({ params }) => {
-    await freshCluster(params.cluster);
+    await loadCluster(params.cluster);
     return addressIndex.list(params.cluster);
   });
 
   registrar.route(routes.guestSearch, async ({ query }, request) => {
-    const keys = await freshKeys(request, query.cluster);
+    const keys = await loadClusterKeys(request, query.cluster);
     return addressIndex.search(query.address, keys);
   });
 }

@@ -144,7 +144,7 @@ function findOrNull<List extends ClusterList, Row>(
   }
   const failures = responses.flatMap((response) => {
     const reason = incompleteReason(response.results[list], sections[list].idKey);
-    return reason === null ? [] : [{ from: response, reason }];
+    return reason === null ? [] : [{ response, reason }];
   });
   if (failures.length === 0) return null;
   throw unreachableError(failures);

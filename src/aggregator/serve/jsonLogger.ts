@@ -11,7 +11,7 @@ export type LogLevel = (typeof logLevels)[number];
 
 export interface JsonLoggerOptions {
   readonly clock: Clock;
-  readonly minimum: LogLevel;
+  readonly minLevel: LogLevel;
   /** Strings to redact wherever they appear: the configured keys, tokens and passwords. The array may grow. */
   readonly secrets: readonly string[];
   readonly writeLine: (line: string) => void;
@@ -20,17 +20,17 @@ export interface JsonLoggerOptions {
 /** Creates a logger that writes one JSON object per line. Credentials are redacted by field name, format and value. */
 export function createJsonLogger(options: JsonLoggerOptions): Logger {
   const { secrets } = options;
-  let known = { count: 0, masker: new MultiStringReplacer([]) };
+  let cache = { count: 0, masker: new MultiStringReplacer([]) };
   const withoutSecrets = (line: string): string => {
-    if (known.count !== secrets.length) {
+    if (cache.count !== secrets.length) {
       const escaped = secrets
         .filter((secret) => secret.length >= minSecretLength)
         .map((secret) => JSON.stringify(secret).slice(1, -1));
-      known = { count: secrets.length, masker: new MultiStringReplacer(escaped) };
+      cache = { count: secrets.length, masker: new MultiStringReplacer(escaped) };
     }
-    return known.masker.replace(line, '[redacted]');
+    return cache.masker.replace(line, '[redacted]');
   };
-  const minIndex = logLevels.indexOf(options.minimum);
+  const minIndex = logLevels.indexOf(options.minLevel);
   const writer =
     (level: LogLevel): Logger['info'] =>
     (message, data) => {

@@ -29,7 +29,7 @@ export interface QueryOptions<List extends ClusterList> {
 }
 
 /** The grace period for a cluster that is known to be fast. */
-const quickGraceMs = 400;
+const minGraceMs = 400;
 
 /** A cluster is late after this multiple of its typical response time. */
 const graceFactor = 4;
@@ -50,8 +50,8 @@ export async function queryClusters<List extends ClusterList>(
   await new Promise<void>((resolve) => {
     const startGraceTimer = (): void => {
       timers.grace?.dispose();
-      const late = queries.filter((query) => !query.isSettled);
-      const graceMs = Math.max(...late.map((query) => query.graceMs(options.stragglerGraceMs)));
+      const pendingQueries = queries.filter((query) => !query.isSettled);
+      const graceMs = Math.max(...pendingQueries.map((query) => query.graceMs(options.stragglerGraceMs)));
       timers.grace = options.clock.setTimeout(resolve, graceMs);
     };
     const checkDone = (settled?: ClusterQuery<List>): void => {
@@ -129,8 +129,8 @@ class ClusterQuery<List extends ClusterList> {
   }
 
   get isSettled(): boolean {
-    const isNamed = this.#name !== null || (this.#isNameLookupSlow && !this.#awaitsRetries);
-    return isNamed && this.#lists.every((list) => !this.#isAwaited(list));
+    const isNameResolved = this.#name !== null || (this.#isNameLookupSlow && !this.#awaitsRetries);
+    return isNameResolved && this.#lists.every((list) => !this.#isAwaited(list));
   }
 
   #isAwaited(list: List): boolean {
@@ -150,7 +150,7 @@ class ClusterQuery<List extends ClusterList> {
     const pending = this.#lists.filter((list) => this.#isAwaited(list));
     const gracePeriods = pending.map((list) => {
       const { typicalMs } = this.#reader.timing(list);
-      const graceMs = typicalMs === null ? defaultMs : Math.max(quickGraceMs, graceFactor * typicalMs);
+      const graceMs = typicalMs === null ? defaultMs : Math.max(minGraceMs, graceFactor * typicalMs);
       return graceMs - (this.#waitedMs.get(list) ?? 0);
     });
     return gracePeriods.length === 0 ? defaultMs : Math.max(0, ...gracePeriods);

@@ -1,5 +1,10 @@
 import { plainText } from '../../base/text.ts';
-import { defaultLimits, defaultMaxEntries, type SizeLimits, tooManyText } from '../../contract/sizeLimits.ts';
+import {
+  defaultLimits,
+  defaultMaxEntries,
+  type SizeLimits,
+  sizeLimitMessage,
+} from '../../contract/sizeLimits.ts';
 import { apiErrorMessages } from './apiErrorMessages.ts';
 
 /** Parses untrusted JSON request bodies within size and depth limits. */
@@ -34,7 +39,7 @@ interface Level {
   /** The keys seen so far, or `null` in an array. */
   readonly keys: Set<string> | null;
   /** The current key or index. */
-  at: string | number;
+  currentKey: string | number;
   /** Whether the next string is a key. */
   isKeyNext: boolean;
   readonly limits: SizeLimits;
@@ -63,7 +68,7 @@ function check(text: string, limits: SizeLimits): void {
     new JsonError(
       'too_big',
       message,
-      levels.slice(0, -1).map((parent) => parent.at),
+      levels.slice(0, -1).map((parent) => parent.currentKey),
     );
   let containers = 0;
   let entries = 0;
@@ -78,14 +83,14 @@ function check(text: string, limits: SizeLimits): void {
           if (key.length > maxKeyLength)
             throw tooLargeError(apiErrorMessages.fieldNameTooLong({ max: maxKeyLength }));
           if (level.keys.size >= defaultMaxEntries)
-            throw tooLargeError(tooManyText('fields', defaultMaxEntries));
-          level.at = key;
+            throw tooLargeError(sizeLimitMessage('fields', defaultMaxEntries));
+          level.currentKey = key;
           level.isKeyNext = false;
           if (level.keys.has(key))
             throw new JsonError(
               'json_duplicate_key',
               apiErrorMessages.duplicateJsonKey({ key: plainText(key, 80), ...positionOf(text, at) }),
-              levels.map((parent) => parent.at),
+              levels.map((parent) => parent.currentKey),
             );
           level.keys.add(key);
           if (level.limits.rejects(key)) unknownFields += 1;
@@ -93,7 +98,7 @@ function check(text: string, limits: SizeLimits): void {
             throw new JsonError(
               'unrecognized_keys',
               apiErrorMessages.tooManyUnknownFields({ max: maxUnknownFields }),
-              levels.map((parent) => parent.at),
+              levels.map((parent) => parent.currentKey),
             );
         }
         at = end;
@@ -102,10 +107,10 @@ function check(text: string, limits: SizeLimits): void {
       case '{':
       case '[': {
         const isList = text[at] === '[';
-        const inner = level?.limits.child(level.at) ?? limits;
+        const inner = level?.limits.child(level.currentKey) ?? limits;
         levels.push({
           keys: isList ? null : new Set(),
-          at: isList ? 0 : '',
+          currentKey: isList ? 0 : '',
           isKeyNext: !isList,
           limits: inner,
         });
@@ -119,11 +124,11 @@ function check(text: string, limits: SizeLimits): void {
       case ',':
         if (level === undefined) break;
         entries += 1;
-        if (typeof level.at === 'string') level.isKeyNext = true;
+        if (typeof level.currentKey === 'string') level.isKeyNext = true;
         else {
-          level.at += 1;
-          if (level.at >= level.limits.maxItems)
-            throw tooLargeError(tooManyText('items', level.limits.maxItems));
+          level.currentKey += 1;
+          if (level.currentKey >= level.limits.maxItems)
+            throw tooLargeError(sizeLimitMessage('items', level.limits.maxItems));
         }
         break;
     }

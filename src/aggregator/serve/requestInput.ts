@@ -45,14 +45,19 @@ interface PathNode {
 /** Returns the path of a string that contains NUL, which PostgreSQL cannot store, or `null` if there is none. */
 function findNul(input: unknown): (string | number)[] | null {
   // Iterative, because deeply nested input could overflow the stack.
-  const stack: { readonly value: unknown; readonly at: PathNode | null }[] = [{ value: input, at: null }];
+  const stack: { readonly value: unknown; readonly pathNode: PathNode | null }[] = [
+    { value: input, pathNode: null },
+  ];
   for (let next = stack.pop(); next !== undefined; next = stack.pop()) {
-    const { value, at } = next;
-    if (typeof value === 'string' && value.includes('\0')) return pathOf(at);
+    const { value, pathNode } = next;
+    if (typeof value === 'string' && value.includes('\0')) return pathOf(pathNode);
     if (typeof value !== 'object' || value === null) continue;
     for (const [key, child] of Object.entries(value)) {
-      if (key.includes('\0')) return pathOf(at);
-      stack.push({ value: child, at: { key: Array.isArray(value) ? Number(key) : key, parent: at } });
+      if (key.includes('\0')) return pathOf(pathNode);
+      stack.push({
+        value: child,
+        pathNode: { key: Array.isArray(value) ? Number(key) : key, parent: pathNode },
+      });
     }
   }
   return null;
@@ -60,7 +65,7 @@ function findNul(input: unknown): (string | number)[] | null {
 
 function pathOf(location: PathNode | null): (string | number)[] {
   const path: (string | number)[] = [];
-  for (let at = location; at !== null; at = at.parent) path.unshift(at.key);
+  for (let pathNode = location; pathNode !== null; pathNode = pathNode.parent) path.unshift(pathNode.key);
   return path;
 }
 

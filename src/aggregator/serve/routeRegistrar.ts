@@ -42,7 +42,7 @@ export class RouteRegistrar {
   readonly #options: RegistrarOptions;
   readonly #registered: AnyRoute[] = [];
   /** The error code of each list that failed on its last read, by cluster and list. */
-  readonly #failing = new Map<string, string>();
+  readonly #lastErrorCodes = new Map<string, string>();
 
   constructor(options: RegistrarOptions) {
     this.#options = options;
@@ -140,11 +140,11 @@ export class RouteRegistrar {
     for (const { reader, results } of responses) {
       for (const list of lists) {
         const listKey = `${reader.key} ${list}`;
-        const known = this.#failing.get(listKey);
-        this.#failing.delete(listKey);
+        const known = this.#lastErrorCodes.get(listKey);
+        this.#lastErrorCodes.delete(listKey);
         const error = failureOf(results[list]);
         if (error === null) continue;
-        this.#failing.set(listKey, error.code);
+        this.#lastErrorCodes.set(listKey, error.code);
         this.#options.logger[known === error.code ? 'debug' : 'warn']('could not read a cluster list', {
           cluster: reader.key,
           list,
@@ -184,8 +184,9 @@ export class RouteRegistrar {
 function readParams<Params extends z.ZodType>(schema: Params, request: FastifyRequest): z.output<Params> {
   const raw = request.params as Record<string, string>;
   const vmid = raw.vmid;
-  const strict = vmid === undefined || /^-?\d{1,15}$/.test(vmid) ? raw : { ...raw, vmid: 'not a number' };
-  return readInput(schema, 'path', strict) as z.output<Params>;
+  const checkedParams =
+    vmid === undefined || /^-?\d{1,15}$/.test(vmid) ? raw : { ...raw, vmid: 'not a number' };
+  return readInput(schema, 'path', checkedParams) as z.output<Params>;
 }
 
 /** Bodies arrive as bytes regardless of their content type. Only routes with a body schema parse them. */

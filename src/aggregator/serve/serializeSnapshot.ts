@@ -15,10 +15,10 @@ export function* serializeSnapshot({
   resources,
   storages,
   guests,
-  ...head
+  ...header
 }: FleetSnapshot): Generator<string, void> {
   const lists = { clusters, nodes, groups, rules, resources, storages, guests };
-  let text = JSON.stringify(head).slice(0, -1);
+  let text = JSON.stringify(header).slice(0, -1);
   for (const name of fleetListNames) {
     const list: readonly unknown[] = lists[name];
     text += `,"${name}":[`;

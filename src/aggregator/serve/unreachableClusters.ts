@@ -7,9 +7,9 @@ type QueriedCluster = Pick<ClusterResponse<ClusterList>, 'reader' | 'clusterName
 
 /** Returns a 502 that names the unreachable clusters and their errors. */
 export function unreachableError(
-  failures: readonly { readonly from: QueriedCluster; readonly reason: string }[],
+  failures: readonly { readonly response: QueriedCluster; readonly reason: string }[],
 ): ReplyError {
-  const entries = failures.map(({ from, reason }) => ({ name: nameOf(from), reason }));
+  const entries = failures.map(({ response, reason }) => ({ name: nameOf(response), reason }));
   return ReplyError.application(
     502,
     apiErrorMessages.clustersUnreachable({ clusters: entries.map(({ name }) => name).join(', ') }),
@@ -25,9 +25,9 @@ export function rejectIfAllFailed<List extends ClusterList>(
   responses: readonly ClusterResponse<List>[],
   list: NoInfer<List>,
 ): void {
-  const failures = responses.flatMap((from) => {
-    const failure = failureOf(from.results[list]);
-    return failure === null ? [] : [{ from, reason: failure.message }];
+  const failures = responses.flatMap((response) => {
+    const failure = failureOf(response.results[list]);
+    return failure === null ? [] : [{ response, reason: failure.message }];
   });
   if (failures.length > 0 && failures.length === responses.length) throw unreachableError(failures);
 }

@@ -4,7 +4,7 @@ import type { Logger } from '../../base/logger.ts';
 import type { SharedAcknowledgement } from '../../contract/model/acknowledgement.ts';
 import type { FleetAlarm } from '../../contract/model/fleetAlarm.ts';
 import { baseAlarmId, hasExpired } from '../../contract/model/suppressionScope.ts';
-import { isWithinAcknowledged } from '../../domain/alarms/acknowledgement.ts';
+import { isCoveredByAcknowledgement } from '../../domain/alarms/acknowledgement.ts';
 import { alarmKind, alarmKinds } from '../../domain/alarms/alarmKinds.ts';
 import type { AlarmFeed } from '../alarms/alarmFeed.ts';
 import type { Store } from '../store/store.ts';
@@ -62,7 +62,7 @@ export class AcknowledgementCleaner implements Disposable {
   }
 
   /** Resolves when the deletions that have started are finished. */
-  async settled(): Promise<void> {
+  async waitForDeletions(): Promise<void> {
     await Promise.all(this.#deletions);
   }
 
@@ -111,7 +111,7 @@ export class AcknowledgementCleaner implements Disposable {
     if (alarm !== undefined) {
       observation.absentSinceMs = null;
       const guests = alarm.guests.map(({ vmid }) => vmid);
-      if (!isWithinAcknowledged({ ...acknowledgement, id }, { ...alarm, guests }))
+      if (!isCoveredByAcknowledgement({ ...acknowledgement, id }, { ...alarm, guests }))
         return observation.wasCovered ? 'alarm_worsened' : null;
       observation.wasCovered = true;
       return null;

@@ -39,9 +39,9 @@ const reloadIntervalMs = 2_000;
 
 /** Publishes acknowledgements, silences and marks in the cluster records, where the alarm rules and clients read them. */
 export class SuppressionPublisher implements Disposable {
-  readonly #published = new Emitter<readonly SharedAcknowledgement[]>();
+  readonly #publishEmitter = new Emitter<readonly SharedAcknowledgement[]>();
   /** Fires with the acknowledgements of the alarms about the aggregator, which belong to no cluster record. */
-  readonly onDidPublishOwn = this.#published.event;
+  readonly onDidPublishOwn = this.#publishEmitter.event;
   readonly #options: SuppressionPublisherOptions;
   readonly #subscription: Disposable;
   #configured: readonly ConfiguredCluster[];
@@ -117,7 +117,7 @@ export class SuppressionPublisher implements Disposable {
   dispose(): void {
     this.#isDisposed = true;
     this.#subscription.dispose();
-    this.#published.dispose();
+    this.#publishEmitter.dispose();
   }
 
   async #read(): Promise<void> {
@@ -140,7 +140,7 @@ export class SuppressionPublisher implements Disposable {
 
   #publishFor(cluster: string | null): void {
     const suppressions = this.forCluster(cluster);
-    if (cluster === null) this.#published.fire(suppressions.acknowledgements);
+    if (cluster === null) this.#publishEmitter.fire(suppressions.acknowledgements);
     else this.#options.collector.setSuppressions(cluster, suppressions);
   }
 

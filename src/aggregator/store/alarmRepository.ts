@@ -24,7 +24,7 @@ export function alarmRepository(db: Kysely<StoreSchema>): AlarmStore {
     return (await select.limit(1).offset(count).executeTakeFirst())?.id ?? 0;
   };
   /** The open alarms of the last listing, by row. An alarm can name thousands of guests, so parsing it is expensive. */
-  let parsed = new Map<number, { readonly json: string; readonly alarm: FleetAlarm | undefined }>();
+  let parsedAlarms = new Map<number, { readonly json: string; readonly alarm: FleetAlarm | undefined }>();
   return {
     backend: 'store',
 
@@ -34,13 +34,13 @@ export function alarmRepository(db: Kysely<StoreSchema>): AlarmStore {
         .selectAll()
         .where('ended_ms', 'is', null)
         .execute();
-      parsed = new Map(
+      parsedAlarms = new Map(
         rows.map(({ id, alarm_json: json }) => {
-          const known = parsed.get(id);
+          const known = parsedAlarms.get(id);
           return [id, known?.json === json ? known : { json, alarm: parseAlarm(json) }];
         }),
       );
-      return rows.flatMap((row) => toOccurrence(row, parsed.get(row.id)?.alarm));
+      return rows.flatMap((row) => toOccurrence(row, parsedAlarms.get(row.id)?.alarm));
     },
 
     async open(alarm, observedAtMs) {
@@ -55,14 +55,14 @@ export function alarmRepository(db: Kysely<StoreSchema>): AlarmStore {
           .executeTakeFirst();
         if (inserted === undefined) return;
         // Undo the insert if another aggregator ended this alarm after it was observed. Checking first would race.
-        const later = await tx
+        const laterOccurrence = await tx
           .selectFrom('alarm_occurrences')
           .select('id')
           .where('alarm_hash', '=', hash)
           .where('ended_ms', '>', observedAtMs)
           .where('ended_ms', '<', observedAtMs + maxClockSkewMs)
           .executeTakeFirst();
-        if (later !== undefined)
+        if (laterOccurrence !== undefined)
           await tx.deleteFrom('alarm_occurrences').where('id', '=', inserted.id).execute();
       });
     },

@@ -50,9 +50,9 @@ async function copySqlite(source: string, target: string): Promise<void> {
   if (!existsSync(source) || !withDatabase(source, isStore))
     throw new StoreError(storeMessages.nothingToBackUp({ location: source }));
   withDatabase(source, (database) => database.prepare('vacuum into ?').run(target));
-  const verdict = withDatabase(target, (database) => database.prepare('pragma quick_check(1)').get());
-  if (verdict?.quick_check !== 'ok')
-    throw new StoreError(storeMessages.backupFailed({ reason: String(verdict?.quick_check) }));
+  const checkResult = withDatabase(target, (database) => database.prepare('pragma quick_check(1)').get());
+  if (checkResult?.quick_check !== 'ok')
+    throw new StoreError(storeMessages.backupFailed({ reason: String(checkResult?.quick_check) }));
 }
 
 /** Runs `pg_dump`. Passes the password in a private file, because other users can see the arguments of a process. */

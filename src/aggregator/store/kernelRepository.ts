@@ -1,11 +1,11 @@
 import type { Kysely } from 'kysely';
 import type { StoreSchema } from '../database/schema.ts';
-import type { KernelObservations } from '../updates/pinnedKernel.ts';
+import type { KernelObservationStore } from '../updates/pinnedKernel.ts';
 
 /** Stores which nodes were seen running an old kernel while a newer one was installed. */
 
 /** Creates the repository for a database. */
-export function kernelRepository(db: Kysely<StoreSchema>): KernelObservations {
+export function kernelRepository(db: Kysely<StoreSchema>): KernelObservationStore {
   return {
     async get(cluster, node) {
       const row = await db

@@ -20,7 +20,7 @@ type Database = Kysely<StoreSchema>;
 
 /** Stores the pending notifications, incidents and lease of each notification channel. */
 export function outboxRepository(db: Database, clock: Clock): OutboxStore {
-  const ownRow = (tx: Database, channel: string, owner: string) =>
+  const updateOwnedRow = (tx: Database, channel: string, owner: string) =>
     tx.updateTable('notification_channels').where('channel', '=', channel).where('lease_owner', '=', owner);
   return {
     claim: (channel, owner) =>
@@ -44,7 +44,7 @@ export function outboxRepository(db: Database, clock: Clock): OutboxStore {
 
     save: (channel, owner, changes) =>
       db.transaction().execute(async (tx) => {
-        const { numUpdatedRows } = await ownRow(tx, channel, owner)
+        const { numUpdatedRows } = await updateOwnedRow(tx, channel, owner)
           .set({
             lease_expires_at_ms: clock.now() + leaseMs,
             saved_at_ms: clock.now(),
@@ -57,7 +57,9 @@ export function outboxRepository(db: Database, clock: Clock): OutboxStore {
       }),
 
     async release(channel, owner) {
-      await ownRow(db, channel, owner).set({ lease_owner: null, lease_expires_at_ms: null }).execute();
+      await updateOwnedRow(db, channel, owner)
+        .set({ lease_owner: null, lease_expires_at_ms: null })
+        .execute();
     },
 
     async readFailure(channel) {
@@ -69,7 +71,7 @@ export function outboxRepository(db: Database, clock: Clock): OutboxStore {
       return toFailure(row?.failure_json ?? null);
     },
 
-    deleteUnused: (beforeMs, except) =>
+    deleteUnused: (beforeMs, excludedChannels) =>
       db.transaction().execute(async (tx) => {
         const rows = await tx
           .selectFrom('notification_channels')
@@ -77,7 +79,9 @@ export function outboxRepository(db: Database, clock: Clock): OutboxStore {
           .where('saved_at_ms', '<', beforeMs)
           .where(isLeaseExpired(clock.now()))
           .execute();
-        const unused = rows.map(({ channel }) => channel).filter((channel) => !except.includes(channel));
+        const unused = rows
+          .map(({ channel }) => channel)
+          .filter((channel) => !excludedChannels.includes(channel));
         if (unused.length === 0) return;
         for (const table of [
           'notification_channels',

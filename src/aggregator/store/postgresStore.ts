@@ -91,11 +91,11 @@ function withOutageTracking(pool: pg.Pool, outages: OutageLogger, clock: Clock):
 }
 
 /** The error codes of a server that is stopping, starting or unreachable (PostgreSQL manual, appendix A). */
-const unreachableCode = /^(08|57P0)/;
+const unreachableCodePattern = /^(08|57P0)/;
 
 /** An error that did not come from the server is a network error, unless it indicates a bug. */
 function isConnectionError(error: unknown): boolean {
-  if (error instanceof pg.DatabaseError) return unreachableCode.test(error.code ?? '');
+  if (error instanceof pg.DatabaseError) return unreachableCodePattern.test(error.code ?? '');
   return error instanceof Error && !(error instanceof TypeError) && !(error instanceof RangeError);
 }
 

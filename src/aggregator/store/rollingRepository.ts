@@ -75,18 +75,18 @@ export function rollingRepository(db: Kysely<StoreSchema>) {
       stateJson: string,
       owner: string,
       nowMs: number,
-      untilMs: number,
+      leaseExpiresAtMs: number,
     ): Promise<boolean> {
-      const patch = { state_json: stateJson, lease_owner: owner, lease_expires_at_ms: untilMs };
+      const patch = { state_json: stateJson, lease_owner: owner, lease_expires_at_ms: leaseExpiresAtMs };
       const result = await updateIfUnchanged(record, patch).where(isLeaseExpired(nowMs)).executeTakeFirst();
       return result.numUpdatedRows === 1n;
     },
 
     /** Extends a lease, unless it has expired. */
-    async renewLease(uuid: string, owner: string, nowMs: number, untilMs: number): Promise<void> {
+    async renewLease(uuid: string, owner: string, nowMs: number, leaseExpiresAtMs: number): Promise<void> {
       await db
         .updateTable('rolling_updates')
-        .set({ lease_expires_at_ms: untilMs })
+        .set({ lease_expires_at_ms: leaseExpiresAtMs })
         .where((eb) => eb.and({ run_uuid: uuid, lease_owner: owner }))
         .where('lease_expires_at_ms', '>', nowMs)
         .execute();

@@ -150,8 +150,8 @@ export function runRepository(db: Kysely<StoreSchema>) {
         }
         // This may be the retry of a write whose response was lost.
         const items = tx.selectFrom('intent_run_items').selectAll();
-        const written = await items.where((eb) => eb.and({ run_uuid, item_index })).executeTakeFirst();
-        return isDeepStrictEqual(written, item);
+        const storedItem = await items.where((eb) => eb.and({ run_uuid, item_index })).executeTakeFirst();
+        return isDeepStrictEqual(storedItem, item);
       });
     },
 
@@ -202,10 +202,10 @@ export function runRepository(db: Kysely<StoreSchema>) {
     },
 
     /** Takes over a run whose lease has expired. Returns `false` if another process was first. */
-    async takeOver(uuid: string, owner: string, nowMs: number, leaseUntilMs: number): Promise<boolean> {
+    async takeOver(uuid: string, owner: string, nowMs: number, leaseExpiresAtMs: number): Promise<boolean> {
       const { numUpdatedRows } = await db
         .updateTable('intent_runs')
-        .set({ lease_owner: owner, lease_expires_at_ms: leaseUntilMs })
+        .set({ lease_owner: owner, lease_expires_at_ms: leaseExpiresAtMs })
         .where('run_uuid', '=', uuid)
         .where('state', '=', 'running')
         .where(isLeaseExpired(nowMs))

@@ -29,7 +29,7 @@ const busyRetryMs = 10;
 /** SQLITE_BUSY. Extended result codes have it in their lowest byte. */
 const busyCode = 5;
 
-const maxPrepared = 200;
+const maxPreparedStatements = 200;
 
 /**
  * Opens a SQLite file, and creates the file and its folder if necessary. Only the owner can read the file.
@@ -86,10 +86,10 @@ function adapt(database: DatabaseSync): SqliteDatabase {
     prepare(sql) {
       // In some Node versions, a statement prepared before a schema change omits the new columns.
       if (/^\s*(?:alter|create|drop)\b/i.test(sql)) prepared.clear();
-      const known = prepared.get(sql);
-      if (known !== undefined) return known;
+      const cached = prepared.get(sql);
+      if (cached !== undefined) return cached;
       const statement = adaptStatement(database.prepare(sql));
-      if (prepared.size >= maxPrepared) prepared.clear();
+      if (prepared.size >= maxPreparedStatements) prepared.clear();
       prepared.set(sql, statement);
       return statement;
     },

@@ -9,7 +9,7 @@ import type { HistoryStore } from '../history/historyStore.ts';
 import type { KeyRepository } from '../identity/keyRepository.ts';
 import type { OutboxStore } from '../notifications/outboxStore.ts';
 import type { PlacementRepository } from '../placement/placementRepository.ts';
-import type { KernelObservations } from '../updates/pinnedKernel.ts';
+import type { KernelObservationStore } from '../updates/pinnedKernel.ts';
 import type { AcknowledgementRepository } from './acknowledgementRepository.ts';
 import type { IntentStore } from './intentStore.ts';
 import type { PluginRepository } from './pluginRecord.ts';
@@ -44,7 +44,7 @@ export interface Store extends IntentStore {
   readonly history: HistoryStore;
   readonly alarms: AlarmStore;
   readonly placement: PlacementRepository;
-  readonly kernels: KernelObservations;
+  readonly kernels: KernelObservationStore;
   readonly rolling: RollingStore;
   readonly plugin: PluginRepository;
   readonly outbox: OutboxStore;

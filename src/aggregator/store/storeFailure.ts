@@ -6,12 +6,12 @@ import { isStoreUnreachable } from './storeUnreachableError.ts';
  * PostgreSQL error classes: insufficient resources, operator intervention, system error, read-only, authorization and
  * unknown database.
  */
-const postgresClass = /^(53|57|58|25006|28|3D)/;
+const storeFailureCodePattern = /^(53|57|58|25006|28|3D)/;
 
 /** Whether an error is a failure of the store rather than a bug in the aggregator. */
 export function isStoreFailure(error: unknown): boolean {
   if (isStoreUnreachable(error)) return true;
   if (!(error instanceof Error)) return false;
   if ('errcode' in error) return true;
-  return 'code' in error && typeof error.code === 'string' && postgresClass.test(error.code);
+  return 'code' in error && typeof error.code === 'string' && storeFailureCodePattern.test(error.code);
 }

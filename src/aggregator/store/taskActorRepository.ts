@@ -18,7 +18,7 @@ type Database = Kysely<StoreSchema>;
 type Match = { readonly upid: string | null; readonly actor: string | null };
 
 /** The tolerated difference between a node's clock and the store's. It only narrows the search. */
-const clockSlackMs = 10 * 60_000;
+const clockToleranceMs = 10 * 60_000;
 const maxRows = 2_000;
 
 /** Creates the lookup of the people who started Proxmox tasks. Only a recorded UPID counts as a match. */
@@ -28,9 +28,9 @@ export function taskActorRepository(db: Database) {
     async find(cluster: string, tasks: readonly TaskReference[]): Promise<Map<string, string>> {
       const actors = new Map<string, string>();
       for (const search of [findStepActors, findRequestActors, findConsoleActors, findEarlierTaskActors]) {
-        const open = tasks.filter(({ upid }) => !actors.has(upid));
-        if (open.length === 0) break;
-        for (const { upid, actor } of await search(db, cluster, open))
+        const unmatched = tasks.filter(({ upid }) => !actors.has(upid));
+        if (unmatched.length === 0) break;
+        for (const { upid, actor } of await search(db, cluster, unmatched))
           if (upid !== null && actor !== null) actors.set(upid, actor);
       }
       return actors;
@@ -38,7 +38,7 @@ export function taskActorRepository(db: Database) {
   };
 }
 
-function steps(db: Database, cluster: string) {
+function selectSteps(db: Database, cluster: string) {
   return db
     .selectFrom('intent_run_items as item')
     .innerJoin('intent_runs as run', 'run.run_uuid', 'item.run_uuid')
@@ -47,7 +47,10 @@ function steps(db: Database, cluster: string) {
 
 function findStepActors(db: Database, cluster: string, tasks: readonly TaskReference[]): Promise<Match[]> {
   const upids = tasks.map(({ upid }) => upid);
-  return steps(db, cluster).select(['item.upid', 'run.actor']).where('item.upid', 'in', upids).execute();
+  return selectSteps(db, cluster)
+    .select(['item.upid', 'run.actor'])
+    .where('item.upid', 'in', upids)
+    .execute();
 }
 
 function findRequestActors(db: Database, cluster: string, tasks: readonly TaskReference[]): Promise<Match[]> {
@@ -90,7 +93,7 @@ async function findEarlierTaskActors(
 ): Promise<Match[]> {
   const vmids = [...new Set(tasks.flatMap(({ vmid }) => vmid ?? []))];
   if (vmids.length === 0) return [];
-  const candidates = await steps(db, cluster)
+  const candidates = await selectSteps(db, cluster)
     .select(['run.run_uuid', 'run.actor', 'item.vmid', 'item.started_at_ms', 'item.ended_at_ms'])
     .where('item.vmid', 'in', vmids)
     .where('item.upid', 'is not', null)
@@ -102,8 +105,8 @@ async function findEarlierTaskActors(
   for (const { upid, vmid, startMs } of tasks) {
     const runs = candidates.flatMap(({ started_at_ms: fromMs, ended_at_ms: toMs, ...step }) =>
       step.vmid === vmid &&
-      (fromMs ?? 0) - clockSlackMs <= startMs &&
-      startMs - clockSlackMs <= (toMs ?? startMs)
+      (fromMs ?? 0) - clockToleranceMs <= startMs &&
+      startMs - clockToleranceMs <= (toMs ?? startMs)
         ? [step]
         : [],
     );
@@ -123,5 +126,5 @@ async function findEarlierTaskActors(
 }
 
 function earliestMs(tasks: readonly TaskReference[]): number {
-  return Math.min(...tasks.map(({ startMs }) => startMs)) - clockSlackMs;
+  return Math.min(...tasks.map(({ startMs }) => startMs)) - clockToleranceMs;
 }

@@ -18,7 +18,7 @@ import { parsePackages } from '../details/nodeParts.ts';
  * The request timeout. It is long because Proxmox loads APT's cache for each package list, which takes seconds on a
  * busy node.
  */
-const deadlineMs = 20_000;
+const requestTimeoutMs = 20_000;
 
 /** The dpkg states of a package that is completely installed or removed. */
 const settledStates = ['Installed', 'NotInstalled', 'ConfigFiles'];
@@ -58,7 +58,7 @@ export async function readNodeUpdates(
 ): Promise<NodeUpdates> {
   const read = async <T>(path: string, parse: (response: unknown) => T | null): Promise<Result<T>> => {
     try {
-      const data = parse(await get(`/nodes/${encodeURIComponent(node)}${path}`, deadlineMs));
+      const data = parse(await get(`/nodes/${encodeURIComponent(node)}${path}`, requestTimeoutMs));
       return data === null
         ? { data: null, error: fleetError('unexpectedShape', detailReadMessages.malformedResponse()) }
         : { data, error: null };
@@ -66,28 +66,28 @@ export async function readNodeUpdates(
       return { data: null, error: toFleetError(cause, clock.now(), null) };
     }
   };
-  const [status, main, all, refresh] = await Promise.all([
+  const [status, mainPackages, allUpdates, refresh] = await Promise.all([
     read('/status', (response) => parseStatus(response, clock.now())),
     read('/apt/versions', parseAllPackages),
     read('/apt/update', parseAllPackages),
     read('/tasks?typefilter=aptupdate&limit=1', parseRefresh),
   ]);
-  const packages = main.data ?? [];
+  const packages = mainPackages.data ?? [];
   const kernels = packages.flatMap(({ name }) => kernelOfPackage(name) ?? []).sort(compareNatural);
   // Proxmox caches the complete list, and leaves out held packages, so the main packages are added to it.
   const pending = new Map(
-    [...packages.filter(hasUpdate), ...(all.data ?? [])].map((row) => [row.name, toPending(row)]),
+    [...packages.filter(hasUpdate), ...(allUpdates.data ?? [])].map((row) => [row.name, toPending(row)]),
   );
   return {
-    ...unknownNodeUpdates(node, status.error ?? main.error),
+    ...unknownNodeUpdates(node, status.error ?? mainPackages.error),
     ...status.data,
     ...refresh.data,
     readAtMs: clock.now(),
     newestKernel: kernels.at(-1) ?? null,
     reboot: rebootState(status.data?.runningKernel ?? null, kernels),
-    pendingScope: all.data !== null ? 'all' : packages.length > 0 ? 'main' : 'unknown',
+    pendingScope: allUpdates.data !== null ? 'all' : packages.length > 0 ? 'main' : 'unknown',
     pending: [...pending.values()].sort((a, b) => compareNatural(a.name, b.name)),
-    pendingError: all.error,
+    pendingError: allUpdates.error,
     incompletePackages: packages
       .filter(({ state }) => state !== null && !settledStates.includes(state))
       .map(({ name }) => name),

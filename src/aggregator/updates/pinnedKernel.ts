@@ -14,14 +14,14 @@ export interface KernelObservation {
 }
 
 /** Stores one observation per node. */
-export interface KernelObservations {
+export interface KernelObservationStore {
   get(cluster: string, node: string): Promise<KernelObservation | null>;
   /** @param observation `null` deletes the stored one. */
   set(cluster: string, node: string, observation: KernelObservation | null): Promise<void>;
 }
 
 /** Creates an in-memory repository of observations, for an aggregator without a store. */
-export function createMemoryKernelObservations(): KernelObservations {
+export function createInMemoryKernelObservationStore(): KernelObservationStore {
   const observations = new Map<string, KernelObservation | null>();
   return {
     get: async (cluster, node) => observations.get(`${cluster}/${node}`) ?? null,
@@ -35,7 +35,7 @@ export function createMemoryKernelObservations(): KernelObservations {
  * the store fails.
  */
 export async function withPinnedKernel(
-  observations: KernelObservations,
+  observations: KernelObservationStore,
   cluster: string,
   status: NodeUpdates,
 ): Promise<NodeUpdates> {

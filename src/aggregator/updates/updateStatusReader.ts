@@ -12,7 +12,7 @@ import { collectMessages } from '../collect/collectMessages.ts';
 import type { FleetCollector } from '../collector.ts';
 import { detailReadMessages } from '../details/detailReadMessages.ts';
 import { readNodeUpdates, unknownNodeUpdates } from './nodeUpdates.ts';
-import { type KernelObservations, withPinnedKernel } from './pinnedKernel.ts';
+import { type KernelObservationStore, withPinnedKernel } from './pinnedKernel.ts';
 
 /** Reads and caches the update status of a cluster's nodes. */
 
@@ -25,7 +25,7 @@ const concurrentNodes = 2;
 
 export interface UpdateStatusOptions {
   readonly collector: Pick<FleetCollector, 'records' | 'apiClient'>;
-  readonly kernels: KernelObservations;
+  readonly kernels: KernelObservationStore;
   readonly clock: Clock;
   readonly logger: Logger;
 }

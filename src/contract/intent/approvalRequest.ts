@@ -77,7 +77,7 @@ export const requestBackupSchema = z.object({
   /** The guest's name in the backup. */
   guest_name: lenientText,
   /** Whether the backup appears to come from a different guest that had the same VMID. */
-  is_of_other_guest: lenientFlag,
+  is_from_different_guest: lenientFlag,
   /** The storage for all disks; `null` if each disk returns to the storage that it was on. */
   target_storage: lenientText,
   /** Hash of its time, size and saved configuration. The request is executed only if these are unchanged. */

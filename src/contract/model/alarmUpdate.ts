@@ -29,9 +29,9 @@ const alarmDisplaySchema = z.object({
   /** False if `sinceMs` is only the time at which the aggregator found an existing condition. */
   hasStartTime: z.boolean().catch(true),
   /** Whether the condition already existed when it was first observed, so it may have started before `sinceMs`. */
-  mayBeOlder: z.boolean().catch(false),
-  namesGuestInHeadline: z.boolean().catch(false),
-  namesAllGuests: z.boolean().catch(false),
+  mayHaveStartedEarlier: z.boolean().catch(false),
+  headlineIncludesGuest: z.boolean().catch(false),
+  textIncludesAllGuests: z.boolean().catch(false),
   isRecoveryFinished: z.boolean().catch(false),
   actions: lenientRows(z.object({ label: z.string(), action: pageActionSchema })),
 });

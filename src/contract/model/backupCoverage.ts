@@ -41,7 +41,7 @@ export const guestCoverageSchema = z.object({
   name: lenientText,
   node: lenientText,
   /** The worst state of the guest's enabled jobs, `tooOld` if only `backupAgeHours` is exceeded, or `noJob`. */
-  state: openEnum(['failed', 'hanging', 'missed', 'missing', 'tooOld', 'notRun', 'running', 'ok', 'noJob']),
+  state: openEnum(['failed', 'stalled', 'missed', 'missing', 'tooOld', 'notRun', 'running', 'ok', 'noJob']),
   /** The error if the state is `failed`, or why it is `unknown`. */
   reason: lenientText,
   /** The time of the last successful backup on any storage. `null` if none is known. */
@@ -58,7 +58,7 @@ export const guestCoverageSchema = z.object({
     .default(null),
   /** The snapshots, oldest first. `null` until they have been read. */
   snapshots: z
-    .array(z.object({ name: z.string(), takenMs: lenientNumber, ageS: lenientNumber }))
+    .array(z.object({ name: z.string(), takenAtMs: lenientNumber, ageS: lenientNumber }))
     .nullable()
     .catch(null)
     .default(null),

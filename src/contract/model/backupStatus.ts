@@ -9,7 +9,7 @@ import { lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts
  */
 export const backupJobStates = [
   'failed',
-  'hanging',
+  'stalled',
   'missed',
   'missing',
   'unknown',
@@ -21,7 +21,7 @@ export const backupJobStates = [
 export type BackupJobState = (typeof backupJobStates)[number];
 export const backupJobStateSchema = openEnum([
   'failed',
-  'hanging',
+  'stalled',
   'missed',
   'missing',
   'notRun',
@@ -56,20 +56,20 @@ export const backupJobSchema = z.object({
 export type BackupJob = z.infer<typeof backupJobSchema>;
 
 /** A stalled backup task, which has been running for too long. It blocks all other backups on its node. */
-export const hangingBackupSchema = z.object({
+export const stalledBackupSchema = z.object({
   upid: z.string(),
   node: z.string(),
   startMs: z.number(),
   /** The guests on the node that are in the task or in an enabled job. */
   vmids,
 });
-export type HangingBackup = z.infer<typeof hangingBackupSchema>;
+export type StalledBackup = z.infer<typeof stalledBackupSchema>;
 
 export const backupStatusSchema = z.object({
   /** `null` if the jobs could not be read. */
   jobs: z.array(backupJobSchema).nullable().catch(null).default(null),
   /** The backup tasks that have been running for too long. */
-  hanging: lenientRows(hangingBackupSchema),
+  stalled: lenientRows(stalledBackupSchema),
   /** The guests in an enabled job whose last backup is older than the `backupAgeHours` threshold. */
   tooOldVmids: vmids,
   /** The oldest last successful backup of the guests that are in an enabled job and have one. */

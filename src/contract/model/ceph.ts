@@ -52,7 +52,7 @@ export const cephStatusSchema = z.object({
   osdsUp: lenientNumber,
   osdsIn: lenientNumber,
   /** Whether Ceph is in stretch mode, in which it lowers `min_size` automatically when a site fails. */
-  isStretched: z.boolean().catch(false),
+  isStretchMode: z.boolean().catch(false),
 });
 export type CephStatus = z.infer<typeof cephStatusSchema>;
 
@@ -134,7 +134,7 @@ export const cephSchema = z.object({
   /** Empty if no storage uses CephFS or Proxmox does not list them. */
   metadataServers: listOrNull(cephMetadataServerSchema),
   /** The Ceph requests other than the status request that have failed, with Proxmox's messages. */
-  gaps: z
+  readErrors: z
     .array(
       z.object({
         part: openEnum(['storages', 'osds', 'pools', 'monitors', 'crush', 'filesystems', 'metadataServers']),

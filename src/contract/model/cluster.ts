@@ -14,7 +14,11 @@ import { failedBackupSchema } from './failedBackup.ts';
 import { failedReplicationSchema } from './failedReplication.ts';
 import { fleetErrorSchema } from './fleetError.ts';
 import { missingPrivilegeSchema } from './missingPrivilege.ts';
-import { disabledReplicationSchema, lateReplicationSchema, replicationTargetSchema } from './replication.ts';
+import {
+  delayedReplicationSchema,
+  disabledReplicationSchema,
+  replicationTargetSchema,
+} from './replication.ts';
 import { type SectionName, sectionNames } from './sectionNames.ts';
 import { thresholdsSchema } from './thresholds.ts';
 import { unexpectedStopSchema } from './unexpectedStop.ts';
@@ -121,7 +125,7 @@ export const sectionSchema = z.object({
 export type Section = z.infer<typeof sectionSchema>;
 export type { SectionName } from './sectionNames.ts';
 
-const neverRead: Section = { state: 'never', readAtMs: null, error: null, droppedRows: 0 };
+const neverLoaded: Section = { state: 'never', readAtMs: null, error: null, droppedRows: 0 };
 
 /** An endpoint of a cluster and the result of the last request to it. It never contains credentials. */
 export const clusterEndpointSchema = z.object({
@@ -175,7 +179,7 @@ export const clusterSchema = z.object({
       .catch({})
       .transform(
         (sections) =>
-          Object.fromEntries(sectionNames.map((name) => [name, sections[name] ?? neverRead])) as Record<
+          Object.fromEntries(sectionNames.map((name) => [name, sections[name] ?? neverLoaded])) as Record<
             SectionName,
             Section
           >,
@@ -213,8 +217,8 @@ export const clusterSchema = z.object({
   missedStarts: z.array(z.number()).catch([]).default([]),
   /** Failing replication jobs. `null` until their status has been loaded. */
   failedReplications: z.array(failedReplicationSchema).nullable().catch(null).default(null),
-  /** Stale, hanging and never completed replication jobs. `null` until their status has been loaded. */
-  lateReplications: z.array(lateReplicationSchema).nullable().catch(null).default(null),
+  /** Stale, stalled and never completed replication jobs. `null` until their status has been loaded. */
+  delayedReplications: z.array(delayedReplicationSchema).nullable().catch(null).default(null),
   /** Absent if no replication job is disabled. */
   disabledReplications: z.array(disabledReplicationSchema).optional().catch(undefined),
   /** The age of the copies on each target node. */
@@ -230,7 +234,7 @@ export const clusterSchema = z.object({
   /** `null` if the cluster does not use Ceph. */
   ceph: cephSchema.nullable().catch(null).default(null),
   /** Present while a rolling update is paused, or has been waiting for long. */
-  stoppedRollingUpdate: z
+  blockedRollingUpdate: z
     .object({
       runUuid: z.string(),
       node: z.string(),

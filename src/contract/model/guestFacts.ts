@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { lenientFlag, lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
 import { guestCoverageSchema } from './backupCoverage.ts';
 import { fleetErrorSchema } from './fleetError.ts';
-import { lateReplicationSchema } from './replication.ts';
+import { delayedReplicationSchema } from './replication.ts';
 
 /** A guest's addresses, guest agent state, replication jobs and backups. */
 
@@ -43,7 +43,7 @@ export const guestReplicationSchema = z.object({
   /** The error of the latest failure. */
   error: lenientText,
   /** Why the copy is not current although the job has not failed. Omitted by older servers. */
-  problem: lateReplicationSchema.shape.problem.nullable().optional(),
+  problem: delayedReplicationSchema.shape.problem.nullable().optional(),
 });
 export type GuestReplication = z.infer<typeof guestReplicationSchema>;
 

@@ -56,8 +56,8 @@ const nodeLoadPointSchema = z.object({
   ioWaitRatio: lenientNumber,
   memoryBytes: lenientNumber,
   maxMemoryBytes: lenientNumber,
-  netInBytesPerS: lenientNumber,
-  netOutBytesPerS: lenientNumber,
+  netInBytesPerSecond: lenientNumber,
+  netOutBytesPerSecond: lenientNumber,
 });
 export type NodeLoadPoint = z.infer<typeof nodeLoadPointSchema>;
 

@@ -36,7 +36,7 @@ export const disabledReplicationSchema = z.object({ vmid: z.number(), target: z.
 export type DisabledReplication = z.infer<typeof disabledReplicationSchema>;
 
 /** An enabled replication job that has not failed, but does not keep its copy current. */
-export const lateReplicationSchema = z.object({
+export const delayedReplicationSchema = z.object({
   id: z.string(),
   vmid: z.number(),
   target: z.string(),
@@ -44,10 +44,10 @@ export const lateReplicationSchema = z.object({
    * `stale`: a sync is overdue. `stalled`: a sync has been running for too long. `neverCompleted`: there is no copy
    * yet. `unknown`: neither Proxmox nor the schedule gives a time for the next sync.
    */
-  problem: openEnum(['stale', 'hanging', 'neverCompleted']),
+  problem: openEnum(['stale', 'stalled', 'neverCompleted']),
   /** When the last completed sync started, in epoch milliseconds. */
   lastSyncMs: lenientNumber,
   /** When the running sync started, in epoch milliseconds. `null` if none is running. */
   runningSinceMs: lenientNumber,
 });
-export type LateReplication = z.infer<typeof lateReplicationSchema>;
+export type DelayedReplication = z.infer<typeof delayedReplicationSchema>;

@@ -119,7 +119,9 @@ export const rollingRoutes = {
   resume: route(
     control('resume', 'Resumes a rolling update, retries what failed, and accepts the alarms that paused it'),
   ),
-  cancel: route(control('cancel', 'Cancels a rolling update, which then lists the changes that were not reverted')),
+  cancel: route(
+    control('cancel', 'Cancels a rolling update, which then lists the changes that were not reverted'),
+  ),
   confirm: route({
     ...control('confirm', 'Reports that the command of a manual step has finished. The run then verifies it'),
     body: rollingStepRequestSchema,

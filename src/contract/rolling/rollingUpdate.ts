@@ -43,7 +43,7 @@ export type RollingStep = z.infer<typeof rollingStepSchema>;
 
 export const rollingGuestSchema = plannedGuestSchema.extend({
   /** `evacuated`: on another node, or shut down. `not_returned`: the run did not bring the guest back. */
-  state: openEnum(['pending', 'leaving', 'away', 'returning', 'returned', 'left']),
+  state: openEnum(['pending', 'evacuating', 'evacuated', 'returning', 'returned', 'not_returned']),
   /** The run of the guest's latest operation, for `GET /intent/runs/{run_uuid}`. */
   operation_run_uuid: lenientText,
 });

@@ -16,7 +16,7 @@ export interface Acknowledgement {
 }
 
 /** An alarm at one point in time. `Guest` identifies a guest. */
-interface AlarmExtent<Guest> {
+interface AlarmSnapshot<Guest> {
   readonly id: string;
   /** `null` if it was not recorded. */
   readonly severity: AlarmSeverity | null;
@@ -24,9 +24,9 @@ interface AlarmExtent<Guest> {
 }
 
 /** Whether `current` is the acknowledged alarm, and is neither more severe nor affects other guests. */
-export function isWithinAcknowledged<Guest>(
-  acknowledged: AlarmExtent<Guest>,
-  current: AlarmExtent<Guest> & { readonly severity: AlarmSeverity },
+export function isCoveredByAcknowledgement<Guest>(
+  acknowledged: AlarmSnapshot<Guest>,
+  current: AlarmSnapshot<Guest> & { readonly severity: AlarmSeverity },
 ): boolean {
   const isSameAlarm =
     acknowledged.severity === null

@@ -2,7 +2,7 @@ import { Emitter } from '../../base/event.ts';
 import type { SharedAcknowledgement } from '../../contract/model/acknowledgement.ts';
 import type { AlarmSeverity } from '../../contract/model/alarmSeverity.ts';
 import { baseAlarmId, hasExpired } from '../../contract/model/suppressionScope.ts';
-import { type Acknowledgement, isWithinAcknowledged } from './acknowledgement.ts';
+import { type Acknowledgement, isCoveredByAcknowledgement } from './acknowledgement.ts';
 import { type Alarm, severityOf } from './alarm.ts';
 
 /** Tracks which alarms are acknowledged. */
@@ -109,9 +109,9 @@ function covers(acknowledgement: StoredAcknowledgement, alarm: Alarm): boolean {
   if (baseAlarmId(alarmId) !== baseAlarmId(alarm.id)) return false;
   // An alarm that started later is a new occurrence. Start times differ between servers and after a restart, so they
   // are compared only if no server tracks the end of the alarm.
-  const isLater = alarm.sinceMs !== null && alarm.sinceMs > atMs && alarm.mayBeOlder !== true;
+  const isLater = alarm.sinceMs !== null && alarm.sinceMs > atMs && alarm.mayHaveStartedEarlier !== true;
   if (isLater && isEndedByServer !== true) return false;
-  return isWithinAcknowledged(
+  return isCoveredByAcknowledgement(
     { id: alarmId, severity, guests },
     { id: alarm.id, severity: severityOf(alarm), guests: alarm.guests.map(({ id }) => id) },
   );

@@ -77,7 +77,7 @@ export interface Alarm {
   /** How long the condition must last before the alarm is raised. Default: it is raised at once. */
   readonly delayMs?: number;
   /** Whether the condition already existed when it was first observed, so that it may have started before `sinceMs`. */
-  readonly mayBeOlder?: boolean;
+  readonly mayHaveStartedEarlier?: boolean;
   /** The impact in a few words, such as "11 guests down"; `null` if none is known. */
   readonly impact: string | null;
   /** The impact with its code and parameters. */
@@ -88,9 +88,9 @@ export interface Alarm {
   /** The affected guests, sorted by VMID. */
   readonly guests: readonly AlarmGuest[];
   /** Whether the headline names at least one of the guests. */
-  readonly namesGuestInHeadline?: boolean;
+  readonly headlineIncludesGuest?: boolean;
   /** Whether the subject and the explanation together name all of the guests. */
-  readonly namesAllGuests?: boolean;
+  readonly textIncludesAllGuests?: boolean;
   /** Buttons that fix the problem or show details. */
   readonly actions: readonly ActionButton[];
   /** For an offline node: whether HA has recovered all the guests that it can. */

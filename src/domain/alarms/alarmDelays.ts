@@ -17,16 +17,16 @@ export class AlarmDelays {
   isOngoing: (alarmId: string) => boolean = () => false;
 
   /** Returns the alarms of a cluster that are due. A delayed alarm starts when its condition was first seen. */
-  filter(clusterId: string, found: readonly Alarm[], nowMs: number): Alarm[] {
+  filter(clusterId: string, alarms: readonly Alarm[], nowMs: number): Alarm[] {
     const before = this.#conditions.get(clusterId);
     const conditions = new Map<string, Condition>();
     this.#conditions.set(clusterId, conditions);
-    return found.flatMap((alarm) => {
-      const known = before?.get(alarm.id);
+    return alarms.flatMap((alarm) => {
+      const previous = before?.get(alarm.id);
       // The system clock may have been set back.
-      const sinceMs = Math.min(known?.sinceMs ?? nowMs, nowMs);
+      const sinceMs = Math.min(previous?.sinceMs ?? nowMs, nowMs);
       const isRaised =
-        known?.isRaised === true || nowMs - sinceMs >= (alarm.delayMs ?? 0) || this.isOngoing(alarm.id);
+        previous?.isRaised === true || nowMs - sinceMs >= (alarm.delayMs ?? 0) || this.isOngoing(alarm.id);
       conditions.set(alarm.id, { sinceMs, isRaised });
       if (!isRaised) return [];
       return alarm.delayMs === undefined ? alarm : { ...alarm, sinceMs: alarm.sinceMs ?? sinceMs };

@@ -44,9 +44,9 @@ const areBackupsKnown = ({ cluster }: InputContext): boolean => cluster.failedBa
 const areBackupJobsKnown = (context: InputContext): boolean =>
   context.cluster.backups?.isComplete === true && areAllNodesOnline(context);
 const backupJobInputs: AlarmInputs = { sections: ['status', 'resources'], isKnown: areBackupJobsKnown };
-const lateReplicationInputs: AlarmInputs = {
+const delayedReplicationInputs: AlarmInputs = {
   sections: ['status'],
-  isKnown: (context) => context.cluster.lateReplications !== null && areAllNodesOnline(context),
+  isKnown: (context) => context.cluster.delayedReplications !== null && areAllNodesOnline(context),
 };
 
 /** Returns the inputs of a rule that reads a part of its node's disk health. */
@@ -85,13 +85,13 @@ const cephDegradedInputs: AlarmInputs = {
 /**
  * Ceph's redundancy is evaluated only while Ceph is not degraded or blocked, and the disks of the HA guests are known.
  */
-const cephNoSpareInputs: AlarmInputs = {
+const cephNoRedundancyInputs: AlarmInputs = {
   sections: guestSections,
   isKnown: (context) => {
     const { ceph, configProgress } = context.cluster;
     if (ceph === null) return true;
     if (!isCephKnown(context) || configProgress !== undefined) return false;
-    const isLayoutRead = ceph.gaps.length === 0 && ceph.osds !== null && ceph.pools !== null;
+    const isLayoutRead = ceph.readErrors.length === 0 && ceph.osds !== null && ceph.pools !== null;
     return isLayoutRead && degradedState(ceph, []) === null && blockedState(ceph, []) === null;
   },
 };
@@ -127,7 +127,7 @@ const inputsByKind: Partial<Record<AlarmKind, AlarmInputs>> = {
     isKnown: (context) => context.cluster.quorum.margin !== null && areAllNodesOnline(context),
   },
   backupFailed: { sections: [], isKnown: areBackupsKnown },
-  backupHanging: { sections: [], isKnown: areBackupsKnown },
+  backupStalled: { sections: [], isKnown: areBackupsKnown },
   backupMissed: backupJobInputs,
   backupMissing: {
     ...backupJobInputs,
@@ -140,11 +140,11 @@ const inputsByKind: Partial<Record<AlarmKind, AlarmInputs>> = {
   },
   backupTooOld: backupJobInputs,
   noBackupJob: { sections: ['resources'], isKnown: ({ cluster }) => cluster.backups?.uncoveredCount != null },
-  replicationHanging: lateReplicationInputs,
-  replicationStale: lateReplicationInputs,
-  replicationUnknown: lateReplicationInputs,
-  replicationIncomplete: lateReplicationInputs,
-  replicationDisabled: { ...lateReplicationInputs, sections: guestSections },
+  replicationStalled: delayedReplicationInputs,
+  replicationStale: delayedReplicationInputs,
+  replicationUnknown: delayedReplicationInputs,
+  replicationIncomplete: delayedReplicationInputs,
+  replicationDisabled: { ...delayedReplicationInputs, sections: guestSections },
   zfsPoolUnhealthy: diskInputs(({ zfsPools }) => zfsPools !== null),
   diskFailing: diskInputs(({ disks }) => disks !== null),
   diskWornOut: diskInputs(({ disks }) => disks !== null),
@@ -172,7 +172,7 @@ const inputsByKind: Partial<Record<AlarmKind, AlarmInputs>> = {
   cephBlocked: cephInputs,
   cephError: cephInputs,
   cephDegraded: cephDegradedInputs,
-  cephNoSpare: cephNoSpareInputs,
+  cephNoRedundancy: cephNoRedundancyInputs,
   cephWarning: cephInputs,
   cephUnknown: cephStatusInputs,
   cephNotice: cephStatusInputs,

@@ -130,7 +130,7 @@ const definitions = {
   // OSDs or monitors are down, or recovery has not finished.
   cephDegraded: { isRisk: true, isUrgentWarning: true, notification: { kind: 'capacity', settleMs: 30_000 } },
   // Ceph has all its daemons, but the failure of one node would freeze HA guests on all nodes.
-  cephNoSpare: { isRisk: true, channelSettleMs: 60_000 },
+  cephNoRedundancy: { isRisk: true, channelSettleMs: 60_000 },
   cephWarning: { isRisk: true, channelSettleMs: 60_000 },
   // Ceph does not respond, or has no manager.
   cephUnknown: { notification: { kind: 'reading', settleMs: 60_000 } },
@@ -152,14 +152,14 @@ const definitions = {
   tasksUnavailable: { channelSettleMs: 0 },
   backupFailed: { isUrgentWarning: true, notification: { kind: 'backup', settleMs: 5_000 } },
   replicationFailed: { isUrgentWarning: true, notification: { kind: 'backup', settleMs: 5_000 } },
-  backupHanging: dataProtectionProblem,
+  backupStalled: dataProtectionProblem,
   // A scheduled run of a backup job did not start.
   backupMissed: dataProtectionProblem,
   // A job's storage has no backup of a guest that the job has backed up.
   backupMissing: dataProtectionProblem,
   // The last backup of a guest exceeds the `backupAgeHours` threshold.
   backupTooOld: dataProtectionProblem,
-  replicationHanging: dataProtectionProblem,
+  replicationStalled: dataProtectionProblem,
   replicationStale: dataProtectionProblem,
   // Neither Proxmox nor the schedule of a replication job gives a time for the next sync.
   replicationUnknown: dataProtectionProblem,

@@ -22,7 +22,7 @@ export function rowHeadline(alarm: Alarm, nowMs: number): string {
   if (alarm.sinceMs === null) return staticHeadline(alarm);
   const ageMs = nowMs - alarm.sinceMs;
   // "For at least <1m" would be meaningless.
-  if (alarm.mayBeOlder === true && ageMs < minuteMs) return staticHeadline(alarm);
+  if (alarm.mayHaveStartedEarlier === true && ageMs < minuteMs) return staticHeadline(alarm);
   return headlineWithAge(alarm, formatCoarseDuration(ageMs));
 }
 
@@ -69,7 +69,7 @@ export function mergeLeadingAlarms(
   const since = related.flatMap(({ sinceMs }) => sinceMs ?? []);
   const guests = related.flatMap((alarm) => alarm.guests);
   const impact = combinedImpact(related) ?? first.impactMessage;
-  const { timedCondition: _timedCondition, mayBeOlder: _mayBeOlder, ...common } = first;
+  const { timedCondition: _timedCondition, mayHaveStartedEarlier: _mayHaveStartedEarlier, ...common } = first;
   return {
     alarm: {
       ...common,

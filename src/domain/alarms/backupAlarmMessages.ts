@@ -15,10 +15,10 @@ export const backupAlarmMessages = defineMessages('backupAlarm', {
     'The backups succeeded, but {storage} no longer contains any backups of {count:this guest|these guests}.',
   missingNextStep: 'Back up these guests now, and find out what removed their backups.',
 
-  hanging: 'stalled',
-  hangingExplanation:
+  stalled: 'stalled',
+  stalledExplanation:
     'The backup started at {time} and is still running. No other backup can run on this node until it ends.',
-  hangingNextStep: 'Check the task log. If the backup is not making progress, stop the task.',
+  stalledNextStep: 'Check the task log. If the backup is not making progress, stop the task.',
 
   backups: 'Backups',
   tooOld: 'older than {hours}h',

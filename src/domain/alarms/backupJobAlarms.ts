@@ -1,6 +1,6 @@
 import { formatDayAndTime } from '../../base/formatTime.ts';
 import { plainText } from '../../base/text.ts';
-import type { BackupJob, BackupStatus, HangingBackup } from '../../contract/model/backupStatus.ts';
+import type { BackupJob, BackupStatus, StalledBackup } from '../../contract/model/backupStatus.ts';
 import type { ActionButton } from '../../contract/panels.ts';
 import { nameText } from '../text/labels.ts';
 import { operationButton } from '../text/operationButtons.ts';
@@ -16,26 +16,26 @@ export function backupJobAlarms(input: AlarmContext): Alarm[] {
   const { backups } = input.entry.record;
   if (backups === null) return [];
   return [
-    ...backups.hanging.map((task) => hangingAlarm(input, task)),
+    ...backups.stalled.map((task) => stalledAlarm(input, task)),
     ...(backups.jobs ?? []).flatMap((job) => [...missedAlarms(input, job), ...missingAlarms(input, job)]),
     ...tooOldAlarms(input, backups),
     ...uncoveredAlarms(input, backups),
   ];
 }
 
-function hangingAlarm(input: AlarmContext, { upid, node, startMs, vmids }: HangingBackup): Alarm {
+function stalledAlarm(input: AlarmContext, { upid, node, startMs, vmids }: StalledBackup): Alarm {
   const { source, entry } = input;
   const guests = guestsWithVmids(input, vmids);
   return clusterAlarm(entry, {
-    kind: 'backupHanging',
+    kind: 'backupStalled',
     tone: 'warn',
     icon: 'archive',
     recordId: source.nodeId(entry.id, node),
     subject: upkeepAlarmMessages.backupOnNode({ node: nameText(node) }),
-    condition: messages.hanging,
+    condition: messages.stalled,
     impact: guests.length === 0 ? null : upkeepAlarmMessages.maxNotBackedUp.message({ count: guests.length }),
-    explanation: messages.hangingExplanation({ time: timeText(input, startMs) }),
-    nextStep: messages.hangingNextStep(),
+    explanation: messages.stalledExplanation({ time: timeText(input, startMs) }),
+    nextStep: messages.stalledNextStep(),
     guests,
     actions: [{ label: alarmMessages.openTaskLog(), action: { kind: 'taskLog', id: entry.id, upid } }],
   });

@@ -20,7 +20,7 @@ export interface ErrorBannerContext {
   readonly clusterName: string | undefined;
   readonly retryAtMs: number | null;
   readonly nowMs: number;
-  readonly dataFromMs: number | null;
+  readonly dataLoadedAtMs: number | null;
 }
 
 /** Creates the banner for a page's request that failed. */
@@ -39,7 +39,7 @@ export function errorBanner(
     hasFleetApi: context.connection.connection.capabilities?.fleet,
     retryAtMs: context.retryAtMs,
     nowMs: context.nowMs,
-    dataFromMs: context.dataFromMs,
+    dataLoadedAtMs: context.dataLoadedAtMs,
   });
   return {
     id,

@@ -44,7 +44,7 @@ export function cephAlarms(input: AlarmContext): Alarm[] {
   return [
     ...(blocked === null ? [] : [blockedAlarm(input, ceph, blocked.state, blocked.storages)]),
     ...degradedAlarms(input, ceph),
-    ...(blocked === null ? noSpareAlarms(input, ceph) : []),
+    ...(blocked === null ? noRedundancyAlarms(input, ceph) : []),
     ...checkAlarms(input, ceph, blocked !== null),
     ...unknownAlarms(input, ceph),
     ...ceph.storages
@@ -113,10 +113,10 @@ function degradedAlarms(input: AlarmContext, ceph: Ceph): Alarm[] {
       : hosts.every((host) => planned.includes(host ?? ''));
   const isExplained =
     hosts.length > 0 && hosts.every((host) => [...offline, ...planned].includes(host ?? ''));
-  const hasSpare =
+  const canLoseAnotherNode =
     requiredNodes.length === 0 && ceph.osds !== null && ceph.pools?.every(({ rule }) => rule !== null);
   // Skip the alarm if a node's alarm explains the degradation and Ceph can tolerate another node failure.
-  if ((isExplained || isExpected) && hasSpare === true) return [];
+  if ((isExplained || isExpected) && canLoseAnotherNode === true) return [];
   return [
     cephAlarm(input, isExpected ? 'cephNotice' : 'cephDegraded', state, isExpected ? 'degraded' : null, {
       ...guestsAtRiskDetails(input, ownStorages(ceph)),
@@ -135,7 +135,7 @@ function degradedAlarms(input: AlarmContext, ceph: Ceph): Alarm[] {
  * Returns a warning if the failure of one node would block Ceph I/O for HA guests, although Ceph reports itself as
  * healthy. While Ceph is degraded, the `cephDegraded` alarm names those nodes instead.
  */
-function noSpareAlarms(input: AlarmContext, ceph: Ceph): Alarm[] {
+function noRedundancyAlarms(input: AlarmContext, ceph: Ceph): Alarm[] {
   const { source, entry } = input;
   const io = cephIoOf(ceph);
   const nodes = [...source.index(entry.id).ids.node]
@@ -157,9 +157,15 @@ function noSpareAlarms(input: AlarmContext, ceph: Ceph): Alarm[] {
     messages.requiredNodesWarning({ nodes: formatNames(nodes, 'or') }),
     blocks[0]?.reason ?? null,
   );
-  const state = stateView(messages.noSpare, 'warn', 'database', explanation, messages.noSpareNextStep());
+  const state = stateView(
+    messages.noRedundancy,
+    'warn',
+    'database',
+    explanation,
+    messages.noRedundancyNextStep(),
+  );
   return [
-    cephAlarm(input, 'cephNoSpare', state, null, {
+    cephAlarm(input, 'cephNoRedundancy', state, null, {
       ...risk,
       actions: [{ label: alarmMessages.whatIf(), action: { kind: 'whatIf', id: entry.id } }],
     }),
@@ -167,7 +173,7 @@ function noSpareAlarms(input: AlarmContext, ceph: Ceph): Alarm[] {
 }
 
 /** Returns the sentence for the alarm about an offline node that leaves Ceph degraded, or `null` if it does not. */
-export function describeCephWithout({ entry: { record } }: AlarmContext, node: string): string | null {
+export function describeCephImpactOfOutage({ entry: { record } }: AlarmContext, node: string): string | null {
   const hosts = record.ceph === null ? undefined : degradedState(record.ceph, [])?.hosts;
   return hosts?.includes(node) === true ? messages.degradedByNode() : null;
 }

@@ -72,7 +72,7 @@ export function clusterAlarms(source: AlarmSource, clusterId: string, nowMs: num
 /** Drops the note that Ceph would block after a node failure if a warning about Ceph already says so. */
 function withoutRepeatedRisk(source: AlarmSource, clusterId: string, alarms: Alarm[]): Alarm[] {
   const isRepeated =
-    alarms.some(({ kind }) => kind === 'cephNoSpare' || kind === 'cephDegraded') &&
+    alarms.some(({ kind }) => kind === 'cephNoRedundancy' || kind === 'cephDegraded') &&
     source.failureTolerance(clusterId)?.cause === 'ceph';
   return isRepeated ? alarms.filter(({ kind }) => kind !== 'noSpare') : alarms;
 }

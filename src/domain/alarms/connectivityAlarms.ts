@@ -44,7 +44,7 @@ export function connectivityAlarms(input: AlarmContext): Alarm[] {
   if (staleReason === null || staleReason === 'noQuorum' || hasCurrentQuorumFailure) return [];
   if (staleReason === 'quorumUnknown') return [quorumUnknownAlarm(input)];
   const { error, consecutiveFailures } = record.freshness;
-  const isFirstRead = staleReason === 'neverRead' && error === null && consecutiveFailures === 0;
+  const isFirstRead = staleReason === 'neverLoaded' && error === null && consecutiveFailures === 0;
   return isFirstRead ? [] : [plannedUnreachableAlarm(input, error) ?? unreachableAlarm(input, error, false)];
 }
 

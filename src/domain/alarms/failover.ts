@@ -1,5 +1,9 @@
-import { type CountdownMark, countdownText } from '../../contract/countdown.ts';
-import { fenceTimeS, recoveryTimeAfterTakeoverS, recoveryTimeS } from '../../ha/prediction/haTimings.ts';
+import { type CountdownMilestone, countdownText } from '../../contract/countdown.ts';
+import {
+  fenceTimeSeconds,
+  recoveryTimeAfterTakeoverSeconds,
+  recoveryTimeSeconds,
+} from '../../ha/prediction/haTimings.ts';
 import type { ClusterEntry } from '../model/connectedRecords.ts';
 import { isRecoverable } from '../states/haResourceStates.ts';
 import { isMaintenanceRequested, isNodeOffline, isOutageStartKnown } from '../states/nodeStates.ts';
@@ -19,8 +23,8 @@ export interface Failover {
   /** The number of HA resources on the node that are waiting to be recovered. */
   readonly resources: number;
   /** `null` once the HA manager is fencing the node, and after a clean shutdown. */
-  readonly fence: CountdownMark | null;
-  readonly recovery: CountdownMark;
+  readonly fence: CountdownMilestone | null;
+  readonly recovery: CountdownMilestone;
 }
 
 /** The countdown ends when recovery is this long overdue. The states of the resources then show what is blocking it. */
@@ -30,7 +34,7 @@ const maxOverdueMs = 60_000;
  * Seconds from a clean shutdown to the restart of the node's guests. The node has released its locks, so the manager only waits
  * until it has been offline for a minute. The new node then needs one round of its own.
  */
-const recoveryAfterShutdownS = fenceTimeS + 10;
+const recoveryAfterShutdownS = fenceTimeSeconds + 10;
 
 /**
  * Returns the failover of an offline node, or `null` if none is in progress: the outage is expected, HA is disarmed,
@@ -55,7 +59,7 @@ export function failoverOf(model: AlarmSource, entry: ClusterEntry, nodeId: stri
   const { lostSinceMs } = node;
   const sinceMs = lostSinceMs === null ? outage.seenMs : model.toLocalTime(entry.connection.id, lostSinceMs);
   const isStartKnown = isOutageStartKnown(node);
-  const certainty = isStartKnown ? 'about' : 'latest';
+  const certainty = isStartKnown ? 'approximate' : 'atMost';
   const common = { nodeId, node: node.name, sinceMs, isStartKnown, resources };
   if (model.shutdownOf(entry.id, node.name) === 'failover') {
     const atMs = sinceMs + recoveryAfterShutdownS * 1000;
@@ -70,8 +74,9 @@ export function failoverOf(model: AlarmSource, entry: ClusterEntry, nodeId: stri
       },
     };
   }
-  const fenceAtMs = sinceMs + (outage.wasMaster ? recoveryTimeAfterTakeoverS : fenceTimeS) * 1000;
-  const recoveryAtMs = sinceMs + (outage.wasMaster ? recoveryTimeAfterTakeoverS : recoveryTimeS) * 1000;
+  const fenceAtMs = sinceMs + (outage.wasMaster ? recoveryTimeAfterTakeoverSeconds : fenceTimeSeconds) * 1000;
+  const recoveryAtMs =
+    sinceMs + (outage.wasMaster ? recoveryTimeAfterTakeoverSeconds : recoveryTimeSeconds) * 1000;
   return {
     ...common,
     fence:
@@ -93,7 +98,7 @@ export function failoverOf(model: AlarmSource, entry: ClusterEntry, nodeId: stri
 }
 
 /** Returns the countdown marks of a failover, earliest first. */
-export function failoverMarks({ fence, recovery }: Failover): CountdownMark[] {
+export function failoverMilestones({ fence, recovery }: Failover): CountdownMilestone[] {
   return fence === null ? [recovery] : [fence, recovery];
 }
 
@@ -105,6 +110,6 @@ export function isCountdownActive({ recovery }: Failover, nowMs: number): boolea
 /** Formats the countdown: the time until fencing, or once that is due, also the time until recovery. */
 export function failoverCountdowns(failover: Failover, nowMs: number): string[] {
   const { fence } = failover;
-  const marks = fence !== null && fence.atMs > nowMs ? [fence] : failoverMarks(failover);
-  return marks.map((mark) => countdownText(mark, nowMs));
+  const milestones = fence !== null && fence.atMs > nowMs ? [fence] : failoverMilestones(failover);
+  return milestones.map((milestone) => countdownText(milestone, nowMs));
 }

@@ -58,9 +58,9 @@ export function toAlarmDisplay(alarm: Alarm, hasStartTime: boolean): AlarmDispla
     timedCondition: alarm.timedCondition ?? null,
     impact: alarm.impactMessage,
     hasStartTime,
-    mayBeOlder: alarm.mayBeOlder === true,
-    namesGuestInHeadline: alarm.namesGuestInHeadline === true,
-    namesAllGuests: alarm.namesAllGuests === true,
+    mayHaveStartedEarlier: alarm.mayHaveStartedEarlier === true,
+    headlineIncludesGuest: alarm.headlineIncludesGuest === true,
+    textIncludesAllGuests: alarm.textIncludesAllGuests === true,
     isRecoveryFinished: alarm.isRecoveryFinished,
     actions: alarm.actions.flatMap(({ label, action }) => {
       const shared = mapActionIds(action, toRecordId);

@@ -150,7 +150,7 @@ function problemOf(
   }
   const guest = source.guest(id);
   const stopReason = guest === undefined ? null : unexpectedStopReason(guest, entry.record);
-  if (stopReason === 'wentOff') return stoppedUnexpectedly;
+  if (stopReason === 'stoppedUnexpectedly') return stoppedUnexpectedly;
   if (stopReason === 'notStarted') return mayBeTransient(source.transitionOf(id), nowMs) ? null : notStarted;
   switch (guest?.status) {
     case 'io-error':
@@ -250,8 +250,8 @@ function groupAlarm(input: AlarmContext, problem: GuestProblem, affected: readon
       problem === storageError ? storageErrorText(input, affected) : (first?.state.explanation ?? ''),
     nextStep: first?.state.nextStep ?? '',
     guests: affected.map(({ id, label, name }) => ({ id, label, name })),
-    namesGuestInHeadline: true,
-    namesAllGuests: affected.length <= maxNames,
+    headlineIncludesGuest: true,
+    textIncludesAllGuests: affected.length <= maxNames,
     actions: [
       ...(isSingleGuest && first !== undefined
         ? [{ label: alarmMessages.openGuest(), action: { kind: 'open', id: first.id } } as const]

@@ -14,7 +14,7 @@ import { toAlarmGuests } from './guestNames.ts';
 /** How long a list may fail before its data counts as unknown: two polls at the default interval. */
 export const briefFailureMs = 10_000;
 /** How long data may be unavailable before that raises an alarm. */
-const unavailableMs = 60_000;
+const unavailableDelayMs = 60_000;
 
 /** The lists that report nodes and HA resources. */
 const haSections = ['status', 'haStatus', 'haResources'] as const;
@@ -44,7 +44,7 @@ function haStatusAlarm(input: AlarmContext): Alarm | null {
   };
   const missing = describeMissingSections(record, [
     ...haSections.filter((name) => (failingForMs(name) ?? briefFailureMs) >= briefFailureMs),
-    ...configurationSections.filter((name) => (failingForMs(name) ?? 0) >= unavailableMs),
+    ...configurationSections.filter((name) => (failingForMs(name) ?? 0) >= unavailableDelayMs),
   ]);
   const index = source.index(entry.id);
   // Resources on an offline node are unknown for that reason, and the node has its own alarm.
@@ -81,7 +81,7 @@ function guestStatusAlarm(input: AlarmContext): Alarm | null {
       impact: guests.length === 0 ? null : messages.guestsUnknown.message({ count: guests.length }),
       explanation: '',
       nextStep: messages.statusUnavailableNextStep(),
-      delayMs: unavailableMs,
+      delayMs: unavailableDelayMs,
       guests,
       actions: [refreshButton],
       ...details,
@@ -93,7 +93,7 @@ function guestStatusAlarm(input: AlarmContext): Alarm | null {
       condition: messages.statusUnavailable,
       explanation: messages.statusUnavailableExplanation({ error: section.error?.message ?? '' }).trimEnd(),
       sinceMs,
-      delayMs: nowMs - sinceMs >= unavailableMs ? 0 : unavailableMs,
+      delayMs: nowMs - sinceMs >= unavailableDelayMs ? 0 : unavailableDelayMs,
     });
   }
   const { tallies } = source.index(entry.id);
@@ -138,7 +138,7 @@ function taskListAlarm({ source, entry, nowMs }: AlarmContext): Alarm | null {
     icon: 'question',
     condition: messages.tasksUnavailable,
     sinceMs,
-    delayMs: nowMs - sinceMs >= unavailableMs ? 0 : unavailableMs,
+    delayMs: nowMs - sinceMs >= unavailableDelayMs ? 0 : unavailableDelayMs,
     impact: guests.length === 0 ? null : messages.unexplainedStops.message({ count: guests.length }),
     explanation: messages.tasksUnavailableExplanation({ error: error.message }).trimEnd(),
     nextStep: messages.statusUnavailableNextStep(),

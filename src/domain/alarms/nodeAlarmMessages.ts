@@ -11,7 +11,7 @@ export const nodeAlarmMessages = defineMessages('nodeAlarm', {
   guestsDownAndUnknown: '{count} {count:guest|guests} down, {unknown} unknown',
   minimumGuestsDownAndUnknown: 'at least {count} {count:guest|guests} down, {unknown} unknown',
   guestsUnreachable: '{count} {count:guest|guests} unreachable',
-  mayOnlyBeIsolated: 'If only a Corosync link has failed, the guests may still be running.',
+  guestsMayStillBeRunning: 'If only a Corosync link has failed, the guests may still be running.',
   notReturned: 'still offline after a planned outage',
   notReturnedWithAge: 'still offline {age} after a planned shutdown',
   frozenNextStep:

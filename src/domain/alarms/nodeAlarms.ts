@@ -2,8 +2,8 @@ import { formatCoarseDuration } from '../../base/format.ts';
 import { joinSentences } from '../../base/text.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import { timedText } from '../../contract/timedText.ts';
-import { fenceTimeS } from '../../ha/prediction/haTimings.ts';
-import { flappingDepartures, stableAfterMs } from '../model/nodeDepartures.ts';
+import { fenceTimeSeconds } from '../../ha/prediction/haTimings.ts';
+import { flappingThreshold, stableAfterMs } from '../model/nodeDepartures.ts';
 import { isOutagePlanned, type NodeOutage, plannedOutageMs } from '../model/nodeOutages.ts';
 import { isMaintenanceRequested, isNodeOffline, isOutageStartKnown } from '../states/nodeStates.ts';
 import { stateMessages } from '../states/stateMessages.ts';
@@ -12,7 +12,7 @@ import { drainButton, operationButton } from '../text/operationButtons.ts';
 import { type Alarm, type AlarmDetails, clusterAlarm } from './alarm.ts';
 import type { AlarmContext } from './alarmContext.ts';
 import { alarmMessages } from './alarmMessages.ts';
-import { describeCephWithout } from './cephAlarms.ts';
+import { describeCephImpactOfOutage } from './cephAlarms.ts';
 import { expectedGuests } from './expectedGuests.ts';
 import { nodeAlarmMessages as messages } from './nodeAlarmMessages.ts';
 import {
@@ -54,8 +54,8 @@ function offlineNodeAlarm(input: AlarmContext, id: string, node: ClusterNode, ou
   const sinceMs =
     node.lostSinceMs === null ? outage.seenMs : source.toLocalTime(entry.connection.id, node.lostSinceMs);
   const isOverdue = outage.plannedUntilMs !== null;
-  const isBeforeFencing = node.haState !== 'fence' && nowMs - sinceMs < fenceTimeS * 1000;
-  const mayBeRunning = !isOverdue && isBeforeFencing && isLinkSuspect(input, id, node);
+  const isBeforeFencing = node.haState !== 'fence' && nowMs - sinceMs < fenceTimeSeconds * 1000;
+  const mayBeRunning = !isOverdue && isBeforeFencing && isLikelyLinkFailure(input, id, node);
   // An isolated node without HA resources has no active watchdog, so it keeps running.
   const willBeFenced = affected.managed.size + moved.all > 0 || outage.wasMaster;
   const isUnverified =
@@ -77,8 +77,8 @@ function offlineNodeAlarm(input: AlarmContext, id: string, node: ClusterNode, ou
         : describeGuestsDown(input, affected),
     explanation: joinSentences(
       describeRecovery(affected, nowMs),
-      describeCephWithout(input, node.name),
-      isUnverified ? messages.mayOnlyBeIsolated() : null,
+      describeCephImpactOfOutage(input, node.name),
+      isUnverified ? messages.guestsMayStillBeRunning() : null,
     ),
     nextStep: frozen.length === 0 ? stateMessages.checkPowerAndNetwork() : messages.frozenNextStep(),
     guests: affectedGuests(affected),
@@ -94,12 +94,12 @@ function offlineNodeAlarm(input: AlarmContext, id: string, node: ClusterNode, ou
 function offlineCondition(
   node: ClusterNode,
   isOverdue: boolean,
-): Pick<AlarmDetails, 'condition' | 'timedCondition' | 'mayBeOlder'> {
+): Pick<AlarmDetails, 'condition' | 'timedCondition' | 'mayHaveStartedEarlier'> {
   const condition = isOverdue ? messages.notReturned : messages.offline;
   if (node.lostSinceMs !== null && !isOutageStartKnown(node))
     return {
       condition,
-      mayBeOlder: true,
+      mayHaveStartedEarlier: true,
       timedCondition: timedText((age) => messages.offlineWithMinimumAge({ age })),
     };
   return isOverdue
@@ -108,7 +108,7 @@ function offlineCondition(
 }
 
 /** Whether an offline node is probably still running: it responds without quorum, or it has dropped out before. */
-function isLinkSuspect({ source, entry }: AlarmContext, id: string, { name }: ClusterNode): boolean {
+function isLikelyLinkFailure({ source, entry }: AlarmContext, id: string, { name }: ClusterNode): boolean {
   return (
     (source.departuresOf(id)?.count ?? 0) > 1 ||
     entry.record.quorum.views.some(({ node, quorate }) => node === name && quorate === false)
@@ -125,7 +125,7 @@ export function flappingAlarms(input: AlarmContext): Alarm[] {
   const { source, entry } = input;
   return [...source.index(entry.id).ids.node].flatMap((id) => {
     const [node, departures] = [source.node(id), source.departuresOf(id)];
-    if (node === undefined || departures === undefined || departures.count < flappingDepartures) return [];
+    if (node === undefined || departures === undefined || departures.count < flappingThreshold) return [];
     const { count, firstMs, lastMs } = departures;
     const guests = expectedGuests(input, [node.name]);
     return clusterAlarm(entry, {

@@ -99,17 +99,18 @@ export function affectedGuests({ down, unknown }: OfflineNodeGuests): AlarmGuest
 /** Returns the impact of an alarm about offline nodes. */
 export function describeGuestsDown(
   { source, entry }: AlarmContext,
-  { down: { length: count }, unknownCount: unknown }: OfflineNodeGuests,
+  { down: { length: count }, unknownCount }: OfflineNodeGuests,
 ): StateLabel {
   const isListLoaded =
     entry.record.sections.resources.state === 'read' || source.index(entry.id).ids.guest.size > 0;
-  if (count === 0 && unknown === 0) return isListLoaded ? messages.noGuestsDown : messages.guestStatusUnknown;
-  if (count === 0) return messages.guestsUnknown.message({ count: unknown });
-  if (unknown === 0)
+  if (count === 0 && unknownCount === 0)
+    return isListLoaded ? messages.noGuestsDown : messages.guestStatusUnknown;
+  if (count === 0) return messages.guestsUnknown.message({ count: unknownCount });
+  if (unknownCount === 0)
     return (isListLoaded ? alarmMessages.guestsDown : messages.minimumGuestsDown).message({ count });
   return (isListLoaded ? messages.guestsDownAndUnknown : messages.minimumGuestsDownAndUnknown).message({
     count,
-    unknown,
+    unknown: unknownCount,
   });
 }
 

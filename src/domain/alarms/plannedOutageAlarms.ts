@@ -7,7 +7,7 @@ import {
   isOutagePlanned,
   type NodeOutage,
   type NodeShutdown,
-  readMarginMs,
+  readToleranceMs,
 } from '../model/nodeOutages.ts';
 import { shouldBeRunning } from '../states/haResourceStates.ts';
 import { intentionallyOffMessages } from '../states/intentionallyOffMessages.ts';
@@ -17,7 +17,7 @@ import { operationButton } from '../text/operationButtons.ts';
 import { type Alarm, type AlarmDetails, type AlarmGuest, clusterAlarm } from './alarm.ts';
 import type { AlarmContext } from './alarmContext.ts';
 import { alarmMessages } from './alarmMessages.ts';
-import { describeCephWithout } from './cephAlarms.ts';
+import { describeCephImpactOfOutage } from './cephAlarms.ts';
 import { toAlarmGuests } from './guestNames.ts';
 import { nodeAlarmMessages as messages } from './nodeAlarmMessages.ts';
 import {
@@ -91,7 +91,7 @@ function shuttingDownDetails(
   const startMs =
     node.shutdownSinceMs === null ? seenMs : source.toLocalTime(entry.connection.id, node.shutdownSinceMs);
   const unmanaged = [
-    ...guestsStoppedSince(source, entry.id, node.name, Math.min(startMs, seenMs) - readMarginMs),
+    ...guestsStoppedSince(source, entry.id, node.name, Math.min(startMs, seenMs) - readToleranceMs),
     ...guestsAwaitingStart(input, nodeId),
   ].filter((id) => source.resourceIdOf(id) === undefined);
   const guests = toAlarmGuests(source, [...managed, ...unmanaged]);
@@ -111,7 +111,7 @@ function shuttingDownDetails(
       : willFailOver
         ? messages.waitForHa()
         : messages.waitForNode(),
-    namesAllGuests: guests.length <= maxNames,
+    textIncludesAllGuests: guests.length <= maxNames,
     guests,
   };
 }
@@ -142,11 +142,12 @@ function offlineDetails(
       isFrozen
         ? messages.frozenGuests({ count: down.length, names: namesText(down) })
         : describeRecovery(affected, nowMs),
-      describeCephWithout(input, node.name),
+      describeCephImpactOfOutage(input, node.name),
     ),
     nextStep: nextStep ?? '',
     guests: affectedGuests(affected),
-    namesAllGuests: down.length <= maxNames && unknown.length + moved.starting === 0 && outcomes !== null,
+    textIncludesAllGuests:
+      down.length <= maxNames && unknown.length + moved.starting === 0 && outcomes !== null,
     actions: [operationButton('wake_node', [id])],
   };
 }
@@ -163,7 +164,7 @@ function intentionallyOffDetails(input: AlarmContext, node: ClusterNode): PhaseD
     impact: describeGuestsDown(input, affected),
     explanation: intentionallyOffMessages.unknownGuestsExplanation({ names: namesText(guests) }),
     nextStep: intentionallyOffMessages.unknownGuestsNextStep(),
-    namesAllGuests: guests.length <= maxNames,
+    textIncludesAllGuests: guests.length <= maxNames,
     guests,
   };
 }

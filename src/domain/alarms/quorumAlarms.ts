@@ -3,7 +3,7 @@ import { compareNatural } from '../../base/text.ts';
 import type { Quorum } from '../../contract/model/cluster.ts';
 import type { ActionButton } from '../../contract/panels.ts';
 import { timedText } from '../../contract/timedText.ts';
-import { fenceTimeS } from '../../ha/prediction/haTimings.ts';
+import { fenceTimeSeconds } from '../../ha/prediction/haTimings.ts';
 import { votesForQuorum } from '../../ha/quorumMargin.ts';
 import { blockedState } from '../states/cephStates.ts';
 import { isRecoverable } from '../states/haResourceStates.ts';
@@ -52,7 +52,7 @@ function splitAlarm(input: AlarmContext): Alarm {
     kind: 'splitView',
     condition: messages.partitioned,
     guests,
-    ...(isJoining ? { delayMs: joinMs } : {}),
+    ...(isJoining ? { delayMs: joinGraceMs } : {}),
   } as const;
   if (minority.length === 0 || majority.length === 0) return clusterAlarm(entry, common);
   return clusterAlarm(entry, {
@@ -77,7 +77,7 @@ function splitAlarm(input: AlarmContext): Alarm {
 }
 
 /** How long a node that has just booted may respond without quorum before it has joined its cluster. */
-const joinMs = 30_000;
+const joinGraceMs = 30_000;
 
 /**
  * Whether a node that responds without quorum is probably booting or shutting down: it has announced a shutdown, or has
@@ -85,7 +85,9 @@ const joinMs = 30_000;
  */
 function isBooting({ source, entry, nowMs }: AlarmContext, node: string): boolean {
   const id = source.nodeId(entry.id, node);
-  return source.nodeShutdown(id) !== undefined || nowMs - (source.outageOf(id)?.seenMs ?? nowMs) > joinMs;
+  return (
+    source.nodeShutdown(id) !== undefined || nowMs - (source.outageOf(id)?.seenMs ?? nowMs) > joinGraceMs
+  );
 }
 
 /** Describes how the quorate partition recovers the guests of these nodes, once it considers them offline. */
@@ -212,7 +214,7 @@ function fencingPhase(
   const reportMs = node.lrm.timestampS * 1000;
   if (node.uptimeS && (entry.record.sections.resources.readAtMs ?? 0) - node.uptimeS * 1000 > reportMs)
     return 'booted';
-  const isOverdue = nowMs - source.toLocalTime(entry.connection.id, reportMs) > fenceTimeS * 1000;
+  const isOverdue = nowMs - source.toLocalTime(entry.connection.id, reportMs) > fenceTimeSeconds * 1000;
   return isOverdue && node.lrm.state === 'silent' ? 'overdue' : 'pending';
 }
 

@@ -1,6 +1,6 @@
 import { formatAge } from '../../base/format.ts';
 import { formatDayAndTime } from '../../base/formatTime.ts';
-import type { LateReplication } from '../../contract/model/replication.ts';
+import type { DelayedReplication } from '../../contract/model/replication.ts';
 import type { StateLabel } from '../states/states.ts';
 import { nameText } from '../text/labels.ts';
 import { type Alarm, clusterAlarm } from './alarm.ts';
@@ -11,8 +11,8 @@ import { upkeepAlarmMessages as messages } from './upkeepAlarmMessages.ts';
 
 /** The alarm rules for storage replication jobs. */
 
-type Job = Pick<LateReplication, 'vmid' | 'target'>;
-type SyncedJob = Pick<LateReplication, 'lastSyncMs'>;
+type Job = Pick<DelayedReplication, 'vmid' | 'target'>;
+type SyncedJob = Pick<DelayedReplication, 'lastSyncMs'>;
 
 /** How an alarm describes the jobs to one target that have the same problem. */
 interface Description {
@@ -30,8 +30,8 @@ interface Description {
  */
 export function replicationAlarms(input: AlarmContext): Alarm[] {
   const { source, entry } = input;
-  const late = (problem: LateReplication['problem']): LateReplication[] =>
-    (entry.record.lateReplications ?? []).filter((job) => job.problem === problem);
+  const jobsWithProblem = (problem: DelayedReplication['problem']): DelayedReplication[] =>
+    (entry.record.delayedReplications ?? []).filter((job) => job.problem === problem);
   // Without HA, a guest is never started from its replica automatically.
   const disabled = (entry.record.disabledReplications ?? []).filter(
     ({ vmid }) => source.guest(source.guestId(entry.id, vmid))?.haManaged === 'managed',
@@ -44,33 +44,33 @@ export function replicationAlarms(input: AlarmContext): Alarm[] {
       cause: jobs[0]?.error == null ? null : messages.replicationError({ error: nameText(jobs[0].error) }),
       nextStep: messages.replicationNextStep(),
     })),
-    ...alarmsByTarget(input, late('hanging'), (jobs) => ({
-      kind: 'replicationHanging',
+    ...alarmsByTarget(input, jobsWithProblem('stalled'), (jobs) => ({
+      kind: 'replicationStalled',
       risk: describeRisk(input, jobs),
-      condition: messages.replicationHanging,
+      condition: messages.replicationStalled,
       cause:
         jobs[0]?.runningSinceMs == null
           ? null
           : messages.syncRunningSince({
               time: formatDayAndTime(source.toLocalTime(entry.connection.id, jobs[0].runningSinceMs)),
             }),
-      nextStep: messages.replicationHangingNextStep(),
+      nextStep: messages.replicationStalledNextStep(),
     })),
-    ...alarmsByTarget(input, late('stale'), (jobs) => ({
+    ...alarmsByTarget(input, jobsWithProblem('stale'), (jobs) => ({
       kind: 'replicationStale',
       risk: describeRisk(input, jobs),
       condition: messages.replicationStale,
       cause: messages.syncOverdue(),
       nextStep: messages.schedulerNextStep(),
     })),
-    ...alarmsByTarget(input, late('unknown'), (jobs) => ({
+    ...alarmsByTarget(input, jobsWithProblem('unknown'), (jobs) => ({
       kind: 'replicationUnknown',
       risk: describeRisk(input, jobs),
       condition: messages.replicationUnknown,
       cause: messages.noNextSync(),
       nextStep: messages.noNextSyncNextStep(),
     })),
-    ...alarmsByTarget(input, late('neverCompleted'), (jobs) => {
+    ...alarmsByTarget(input, jobsWithProblem('neverCompleted'), (jobs) => {
       const isRunning = jobs.some(({ runningSinceMs }) => runningSinceMs !== null);
       return {
         kind: 'replicationIncomplete',

@@ -32,13 +32,13 @@ export function reportedClusterAlarms(
     state.kind === 'live' && reported.some(({ kind }) => alarmKind(kind).scope === 'cluster');
   if (source.staleReason(entry.id) !== null && !explainsStaleData) return null;
   // Only the client knows the state of its connection, and which settings can fix a connection error.
-  const own = localConnectivityAlarms(source, entry, nowMs);
+  const localAlarms = localConnectivityAlarms(source, entry, nowMs);
   return [
-    ...own.map((alarm) => ({
+    ...localAlarms.map((alarm) => ({
       ...alarm,
       sinceMs: reported.find(({ id }) => id === alarm.id)?.sinceMs ?? alarm.sinceMs,
     })),
-    ...reported.filter((alarm) => !own.some(({ id }) => id === alarm.id)),
+    ...reported.filter((alarm) => !localAlarms.some(({ id }) => id === alarm.id)),
   ];
 }
 
@@ -92,12 +92,12 @@ function toAlarm(
     ...(display.timedCondition === null ? {} : { timedCondition: display.timedCondition }),
     sinceMs: display.hasStartTime ? toLocalTime(alarm.sinceMs) : null,
     ...(display.hasStartTime ? {} : { firstSeenMs: toLocalTime(alarm.sinceMs) }),
-    mayBeOlder: display.mayBeOlder,
+    mayHaveStartedEarlier: display.mayHaveStartedEarlier,
     explanation: withTimeZone(alarm.explanation, update.utcOffsetMinutes, alarm.sinceMs),
     nextStep: alarm.nextStep,
     guests: clusterId === null ? [] : alarm.guests.map((guest) => toGuest(source, clusterId, guest)),
-    namesGuestInHeadline: display.namesGuestInHeadline,
-    namesAllGuests: display.namesAllGuests,
+    headlineIncludesGuest: display.headlineIncludesGuest,
+    textIncludesAllGuests: display.textIncludesAllGuests,
     actions: display.actions.flatMap(({ label, action }): ActionButton[] => {
       const local = mapActionIds(action, toLocalId);
       return local === null ? [] : [{ label, action: local }];
@@ -126,9 +126,9 @@ function summaryDisplay({ kind, severity, summary }: StreamedAlarm): AlarmDispla
     timedCondition: null,
     impact: null,
     hasStartTime: false,
-    mayBeOlder: false,
-    namesGuestInHeadline: false,
-    namesAllGuests: false,
+    mayHaveStartedEarlier: false,
+    headlineIncludesGuest: false,
+    textIncludesAllGuests: false,
     isRecoveryFinished: false,
     actions: [],
   };

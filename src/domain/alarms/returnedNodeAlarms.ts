@@ -42,7 +42,7 @@ export function returnedNodeAlarms(input: AlarmContext): Alarm[] {
       impact: alarmMessages.guestsDown.message({ count }),
       explanation: messages.backOnlineExplanation({ count, names }),
       nextStep: messages.backOnlineNextStep(),
-      namesAllGuests: count <= maxNames,
+      textIncludesAllGuests: count <= maxNames,
       guests,
     });
   });

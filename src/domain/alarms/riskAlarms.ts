@@ -38,7 +38,7 @@ function ruleAlarms({ source, entry }: AlarmContext): Alarm[] {
         subject: haAlarmMessages.rule({ name: nameText(rule.name) }),
         condition: isRejected(rule) ? haAlarmMessages.ruleIgnored : haAlarmMessages.ruleViolated,
         impact: ruleImpact(guests),
-        namesGuestInHeadline: guests.length === 1,
+        headlineIncludesGuest: guests.length === 1,
         guests,
         actions: [
           { label: alarmMessages.revealRule(), action: { kind: 'reveal', id } },

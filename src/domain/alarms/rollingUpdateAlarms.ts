@@ -6,7 +6,7 @@ import { rollingUpdateAlarmMessages as messages } from './rollingUpdateAlarmMess
 
 /** Returns the alarm for a rolling update that is paused or has been waiting for long. It needs no data from Proxmox. */
 export function rollingUpdateAlarms({ source, entry }: AlarmContext): Alarm[] {
-  const run = entry.record.stoppedRollingUpdate;
+  const run = entry.record.blockedRollingUpdate;
   if (run === undefined) return [];
   return [
     clusterAlarm(entry, {

@@ -21,7 +21,7 @@ import { nodeAlarmMessages } from './nodeAlarmMessages.ts';
 /** The alarm rules for the HA stack, the HA master and unhealthy online nodes. */
 
 /** How long HA may be on standby before a master takes over, as after it was armed or the master shut down. */
-const takeoverMs = 30_000;
+const takeoverGraceMs = 30_000;
 /**
  * The delay of the "rejoining" alarm. HA can report a failed node before the member list does, which briefly looks like
  * a node that is rejoining.
@@ -47,7 +47,7 @@ export function stackAlarms({ source, entry, context, nowMs }: AlarmContext): Al
         ...(isDisarmed(entry) ? { explanation: haAlarmMessages.disarmedExplanation() } : {}),
         ...stackCondition(entry.record.fencing),
         sinceMs: fencing.sinceMs,
-        ...(isOnStandby ? { delayMs: takeoverMs } : {}),
+        ...(isOnStandby ? { delayMs: takeoverGraceMs } : {}),
         impact: resources === 0 ? null : haAlarmMessages.noFailover.message({ count: resources }),
         actions: isDisarmed(entry) ? [operationButton('arm_ha', [entry.id])] : [],
       }),

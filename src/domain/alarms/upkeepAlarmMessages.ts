@@ -11,7 +11,7 @@ export const upkeepAlarmMessages = defineMessages('upkeepAlarm', {
   backupEnded: 'The backup ended at {time} with "{status}".',
   backupCompleted: 'No guest backups failed.',
   backupWarning: 'The log contains the warning "{warning}".',
-  backupWarnedNextStep: 'Check the warnings in the task log.',
+  backupWarningNextStep: 'Check the warnings in the task log.',
   someGuestsNotBackedUp: 'Some guests on that node might not have been backed up.',
   unlistedGuest: 'The guest was not found in the cluster.',
   guestsPossiblyNotBackedUp: '{count} {count:guest|guests} might not have been backed up.',
@@ -29,10 +29,10 @@ export const upkeepAlarmMessages = defineMessages('upkeepAlarm', {
   syncOverdue: 'A scheduled sync is overdue, but no error was reported.',
   schedulerNextStep:
     'Run "pvesr status" and "systemctl status pvescheduler" on the nodes that host these guests.',
-  replicationHanging: 'stalled',
+  replicationStalled: 'stalled',
   syncRunningSince:
     'A replication job has been running since {time} and is blocking the other jobs on its node.',
-  replicationHangingNextStep:
+  replicationStalledNextStep:
     'Check the job log, the connection between the nodes, and "zpool status" on both nodes.',
   replicationUnknown: 'has no sync scheduled',
   noNextSync:

@@ -45,10 +45,10 @@ export function backupAlarms(input: AlarmContext): Alarm[] {
       condition: hasFailed ? messages.failed : messages.completedWithWarnings,
       impact: backupImpact(backup, guests.length),
       explanation: `${ended} ${describeMissingBackups(backup, guests.length)}`,
-      nextStep: hasFailed ? messages.backupNextStep() : messages.backupWarnedNextStep(),
+      nextStep: hasFailed ? messages.backupNextStep() : messages.backupWarningNextStep(),
       guests: hasFailed ? guests : [],
-      namesGuestInHeadline: vmid !== null,
-      namesAllGuests: vmid !== null,
+      headlineIncludesGuest: vmid !== null,
+      textIncludesAllGuests: vmid !== null,
       actions: [
         { label: alarmMessages.openTaskLog(), action: { kind: 'taskLog', id: entry.id, upid } },
         { label: alarmMessages.openTimeline(), action: { kind: 'timeline', id: entry.id } },

@@ -34,7 +34,7 @@ const offsetToleranceMs = 1_000;
 
 /** With more clusters, their alarms are evaluated over several turns of the event loop before views are notified. */
 const maxClustersAtOnce = 20;
-const alarmTurnMs = 25;
+const alarmTimeSliceMs = 25;
 
 /** The records of all connections with their health, alarms and background results. Every view reads from this model. */
 export class FleetModel extends EvaluatedRecords implements Disposable {
@@ -184,7 +184,7 @@ export class FleetModel extends EvaluatedRecords implements Disposable {
   /** Evaluates the outdated alarms of a large fleet for one turn, and returns whether all are current. */
   #prepareAlarms(): boolean {
     const ids = this.clusterIds();
-    const endMs = this.clock.monotonicMs() + alarmTurnMs;
+    const endMs = this.clock.monotonicMs() + alarmTimeSliceMs;
     return (
       ids.length <= maxClustersAtOnce ||
       ids.every((id) => {

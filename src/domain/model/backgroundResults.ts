@@ -15,7 +15,7 @@ export class BackgroundResults {
   readonly #failureTolerance = new Map<string, FailureTolerance>();
   readonly #findings = new Map<
     string,
-    { readonly reported: readonly Finding[]; readonly asOf: StaleReason | null }
+    { readonly reported: readonly Finding[]; readonly staleReason: StaleReason | null }
   >();
   readonly #drains = new Map<string, DrainProgress>();
   readonly #recoveryPredictions = new Map<string, RecoveryPrediction>();
@@ -23,9 +23,9 @@ export class BackgroundResults {
   readonly #permissions = new Map<string, WritePermissions>();
 
   /** Returns the failure tolerance of a cluster. It is marked as last known while the cluster's data is stale. */
-  failureTolerance(clusterId: string, asOf: StaleReason | null): FailureTolerance | undefined {
+  failureTolerance(clusterId: string, staleReason: StaleReason | null): FailureTolerance | undefined {
     const state = this.#failureTolerance.get(clusterId);
-    if (state === undefined || asOf === null) return state;
+    if (state === undefined || staleReason === null) return state;
     return withUnknownBadge(lastKnownState(state));
   }
 
@@ -48,16 +48,16 @@ export class BackgroundResults {
   }
 
   /** Returns the findings of a cluster, unless its data has become stale or current since they were computed. */
-  findings(clusterId: string, asOf: StaleReason | null): readonly Finding[] | undefined {
+  findings(clusterId: string, staleReason: StaleReason | null): readonly Finding[] | undefined {
     const found = this.#findings.get(clusterId);
-    return found?.asOf === asOf ? found.reported : undefined;
+    return found?.staleReason === staleReason ? found.reported : undefined;
   }
 
   /** Stores the findings of a cluster, and returns whether they changed. */
-  setFindings(clusterId: string, reported: readonly Finding[], asOf: StaleReason | null): boolean {
-    const before = this.findings(clusterId, asOf);
+  setFindings(clusterId: string, reported: readonly Finding[], staleReason: StaleReason | null): boolean {
+    const before = this.findings(clusterId, staleReason);
     if (before !== undefined && JSON.stringify(before) === JSON.stringify(reported)) return false;
-    this.#findings.set(clusterId, { reported, asOf });
+    this.#findings.set(clusterId, { reported, staleReason });
     return true;
   }
 

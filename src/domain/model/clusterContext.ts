@@ -43,7 +43,8 @@ export function clusterContext(cluster: Cluster, inputs: ContextInputs): Cluster
   const hasCurrentQuorumFailure = isQuorumFailureCurrent(cluster, connection, nowMs);
   const reported = staleReasonOf(cluster, connection, nowMs);
   const staleReason = reported === null && inputs.isOutdated === true ? 'stale' : reported;
-  const isQuorumStale = !hasCurrentQuorumFailure && (staleReason === 'stale' || staleReason === 'neverRead');
+  const isQuorumStale =
+    !hasCurrentQuorumFailure && (staleReason === 'stale' || staleReason === 'neverLoaded');
   const stackContext = { resources: inputs.resources, nowMs, clockOffsetMs: connection.clockOffsetMs };
   const markIfStale = (state: StateView): StateView => (staleReason === null ? state : lastKnownState(state));
   return {
@@ -67,7 +68,7 @@ function staleReasonOf(cluster: Cluster, connection: ConnectionStatus, nowMs: nu
   if (cluster.quorum.state === 'notQuorate' && isQuorumFailureCurrent(cluster, connection, nowMs))
     return 'noQuorum';
   const age = dataAge(cluster, connection, nowMs);
-  if (age === 'never') return 'neverRead';
+  if (age === 'never') return 'neverLoaded';
   if (age === 'stale' || quorumAge(cluster, connection, nowMs) === 'stale') return 'stale';
   switch (cluster.quorum.state) {
     case 'quorate':

@@ -34,7 +34,11 @@ export function isNodeIntentionallyOff(
 }
 
 /** Whether a storage is marked, and no running guest has a disk on it on a node that cannot reach it. */
-export function mayStorageBeOff(model: JoinedRecords, clusterId: string, storage: ClusterStorage): boolean {
+export function isStorageMarkedOff(
+  model: JoinedRecords,
+  clusterId: string,
+  storage: ClusterStorage,
+): boolean {
   if (intentionallyOffMarkOf(model.cluster(clusterId), 'storage', storage.name) === undefined) return false;
   return !storage.silentNodes
     .filter((node) => !model.isOffline(clusterId, node))

@@ -12,7 +12,7 @@ export interface NodeDepartures {
 }
 
 /** A node is flapping from its third departure on. */
-export const flappingDepartures = 3;
+export const flappingThreshold = 3;
 /** The count is reset once a node has stayed in its cluster for this long. */
 export const stableAfterMs = 30 * 60_000;
 

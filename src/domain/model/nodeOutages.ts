@@ -73,7 +73,7 @@ const returnRetentionMs = 10 * 60_000;
 /** A node stops its non-HA guests before its LRM announces the shutdown, and waits this long for each by default. */
 const guestShutdownMs = 3 * 60_000;
 /** The time that a stop may precede the first sign of the shutdown, because they are read separately. */
-export const readMarginMs = 15_000;
+export const readToleranceMs = 15_000;
 /** The records of one polling round arrive within this time. */
 const roundToleranceMs = 2_000;
 
@@ -213,7 +213,7 @@ export class NodeOutageTracker {
   #shutdownStartMs(id: string, { node, nowMs, clockOffsetMs }: NodeObservation): number | null {
     const seenMs = this.#shutdowns.get(id)?.seenMs ?? (announcedMode(node) === null ? null : nowMs);
     if (node.shutdownSinceMs !== null)
-      return Math.min(node.shutdownSinceMs + clockOffsetMs, seenMs ?? nowMs) - readMarginMs;
+      return Math.min(node.shutdownSinceMs + clockOffsetMs, seenMs ?? nowMs) - readToleranceMs;
     return seenMs === null ? null : seenMs - guestShutdownMs;
   }
 

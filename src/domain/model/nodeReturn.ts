@@ -7,9 +7,9 @@ export interface NodeReturn {
 }
 
 /** How long a node's services may take to report after it has booted or rejoined. */
-export const startingMs = 2 * 60_000;
+export const startupGraceMs = 2 * 60_000;
 
 /** Whether a node has returned so recently that its services may not have reported yet. */
 export function isStarting(returned: NodeReturn | undefined, nowMs: number): boolean {
-  return returned !== undefined && Math.abs(nowMs - returned.atMs) < startingMs;
+  return returned !== undefined && Math.abs(nowMs - returned.atMs) < startupGraceMs;
 }

@@ -18,7 +18,7 @@ import {
   evaluateStorage,
   type Health,
 } from './health.ts';
-import { isNodeIntentionallyOff, mayStorageBeOff } from './intentionallyOff.ts';
+import { isNodeIntentionallyOff, isStorageMarkedOff } from './intentionallyOff.ts';
 import type { JoinedRecords } from './joinedRecords.ts';
 import type { NodeOutage } from './nodeOutages.ts';
 import { isStarting } from './nodeReturn.ts';
@@ -118,7 +118,7 @@ export function recordHealth(
       startingNodes: nodesWhere((node) => node?.uptimeS == null || node.uptimeS < storageGraceS),
       thresholds: model.cluster(clusterId)?.thresholds ?? defaultThresholds,
       isBlocked: blockedStorageNames(model.cluster(clusterId) ?? { ceph: null }).includes(storage.name),
-      mayBeOff: mayStorageBeOff(model, clusterId, storage),
+      isMarkedOff: isStorageMarkedOff(model, clusterId, storage),
       areNodesOff:
         storage.nodes.length > 0 &&
         storage.nodes.every((name) =>

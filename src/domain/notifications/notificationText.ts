@@ -28,8 +28,8 @@ export interface NotificationContent {
 const maxNames = 3;
 
 /** Formats a notification: the cluster, what happened, the impact on guests and the next step. */
-export function notificationText(transition: TransitionName, subject: NotificationContent): string {
-  return escapeLinks(buildText(transition, subject)).trimEnd();
+export function notificationText(transition: TransitionName, content: NotificationContent): string {
+  return escapeLinks(buildText(transition, content)).trimEnd();
 }
 
 /** Returns the highest severity of the alarms that a notification reports. */
@@ -43,15 +43,15 @@ export function notificationSeverity(
   return severity === undefined ? {} : { severity };
 }
 
-function buildText(transition: TransitionName, subject: NotificationContent): string {
-  const { model, entries, transitions, nowMs } = subject;
+function buildText(transition: TransitionName, content: NotificationContent): string {
+  const { model, entries, transitions, nowMs } = content;
   const cluster = listText(entries.map((entry) => clusterDisplayName(model, entry)));
   const [first, ...rest] = transitions;
   if (first === undefined) return cluster;
   const { alarm } = first;
   const { explanation, nextStep } = alarm;
   const subjects = listText(transitions.flatMap((item) => item.alarm.subject ?? []));
-  if (transition === 'quorumRegained') return quorumRegainedText(cluster, subject, first);
+  if (transition === 'quorumRegained') return quorumRegainedText(cluster, content, first);
   if (transition === 'nodeFenced')
     return messages.recoveryFinished({ cluster, nodes: subjects, details: joinExplanations(transitions) });
   if (transition === 'disarmedLong') {

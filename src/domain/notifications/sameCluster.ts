@@ -13,8 +13,8 @@ export function isSameCluster(model: FleetModel, firstId: string, secondId: stri
     const { node, guest } = model.index(id).ids;
     return clusterFingerprint(
       cluster,
-      [...node].flatMap((each) => model.node(each) ?? []),
-      [...guest].flatMap((each) => model.guest(each) ?? []),
+      [...node].flatMap((memberId) => model.node(memberId) ?? []),
+      [...guest].flatMap((memberId) => model.guest(memberId) ?? []),
     );
   });
   const [first, second] = fingerprints;

@@ -2,7 +2,7 @@ import type { Clock } from '../../base/clock.ts';
 import { Emitter, type Event } from '../../base/event.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import { minStableMs } from '../../ha/checks/bestNode.ts';
-import { disarmedDueMs } from '../../ha/checks/clusterChecks.ts';
+import { disarmLimitReachedAtMs } from '../../ha/checks/clusterChecks.ts';
 import type { FindingsInput } from '../../ha/checks/finding.ts';
 import { stabilitySignature } from '../../ha/checks/resourceActivity.ts';
 import { runChecks } from '../../ha/checks/runChecks.ts';
@@ -146,10 +146,10 @@ export class FindingsMonitor implements Disposable {
     state.timedCheck?.dispose();
     state.timedCheck = null;
     const stableAtMs = input.stableSinceMs === null ? null : input.stableSinceMs + minStableMs;
-    const pendingCheck = [disarmedDueMs(input), stableAtMs].filter(
+    const dueTimes = [disarmLimitReachedAtMs(input), stableAtMs].filter(
       (atMs) => atMs !== null && atMs > input.nowMs,
     );
-    const [first] = pendingCheck.filter((atMs) => atMs !== null).sort((a, b) => a - b);
+    const [first] = dueTimes.filter((atMs) => atMs !== null).sort((a, b) => a - b);
     if (first === undefined) return;
     state.timedCheck = this.#model.background.schedule(first - input.nowMs, () =>
       this.#check(clusterId, state),

@@ -52,9 +52,9 @@ function isLoadingLargeCluster({ cluster, resources }: ClusterSnapshot): boolean
  * Whether Ceph is being loaded for the first time. The OSDs are read last. A part that could not be read is listed in
  * `readErrors`.
  */
-export function isLoadingCeph({ state, status, osds, gaps }: Ceph): boolean {
+export function isLoadingCeph({ state, status, osds, readErrors }: Ceph): boolean {
   if (status === null) return state === 'never' || state === 'pending';
-  return state === 'read' && osds === null && gaps.length === 0;
+  return state === 'read' && osds === null && readErrors.length === 0;
 }
 
 /** Predicts the outcomes of the HA resources on nodes that are already offline; `null` if there are none. */
@@ -235,10 +235,10 @@ export class PredictionMonitor implements Disposable {
           snapshot.cluster.configProgress,
         );
         const backoffMs = state.tone === 'ok' ? 0 : backoffFactor * (this.#clock.monotonicMs() - startedMs);
-        const left = this.#remainingStartupSimulations.get(clusterId) ?? startupSimulations;
+        const remaining = this.#remainingStartupSimulations.get(clusterId) ?? startupSimulations;
         this.#remainingStartupSimulations.set(
           clusterId,
-          state.tone === 'unknown' ? Math.max(0, left - 1) : 0,
+          state.tone === 'unknown' ? Math.max(0, remaining - 1) : 0,
         );
         this.#delays.set(clusterId, Math.max(debounceMs, backoffMs));
         this.#finish(clusterId, () => this.#model.setFailureTolerance(clusterId, state));

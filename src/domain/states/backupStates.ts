@@ -27,8 +27,8 @@ export function backupJobState({
         detail === null ? messages.failedExplanation() : messages.failedWithError({ error: detail });
       return stateView(messages.failed, 'warn', 'warning', explanation);
     }
-    case 'hanging':
-      return stateView(messages.hanging, 'warn', 'warning', messages.hangingExplanation());
+    case 'stalled':
+      return stateView(messages.stalled, 'warn', 'warning', messages.stalledExplanation());
     case 'missed':
       return stateView(messages.missed, 'warn', 'warning', messages.missedExplanation());
     case 'missing':

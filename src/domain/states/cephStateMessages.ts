@@ -30,8 +30,8 @@ export const cephStateMessages = defineMessages('cephState', {
   keepNodesRunning: 'Do not stop another node until Ceph has recovered.',
   degradedByNode: 'Ceph is degraded because its daemons on this node are down.',
 
-  noSpare: 'cannot tolerate a node failure',
-  noSpareNextStep:
+  noRedundancy: 'cannot tolerate a node failure',
+  noRedundancyNextStep:
     'Keep these nodes running until Ceph has at least three monitors, and each pool has a "size" greater than its "min_size" and stores one copy per host.',
 
   check: '{code}: {message}',

@@ -105,8 +105,11 @@ export function degradedState(
   ].filter((fact) => fact !== null);
   const checks = status.checks.filter((check) => categoryOf(check) === 'redundancy');
   if (facts.length === 0 && checks.length === 0) return null;
-  const isUnlocated = facts.length === 0 || (downCount > 0 && osds === null);
-  const hosts = [...[...downMonitors, ...downGroups].map(({ node }) => node), ...(isUnlocated ? [null] : [])];
+  const hasUnknownHost = facts.length === 0 || (downCount > 0 && osds === null);
+  const hosts = [
+    ...[...downMonitors, ...downGroups].map(({ node }) => node),
+    ...(hasUnknownHost ? [null] : []),
+  ];
   const isRecovering = hosts.length === 0 && (pgs?.recovering ?? 0) > 0;
   // The daemons of an offline node cannot be started.
   const offlineHosts = offline.filter((node) => hosts.includes(node));

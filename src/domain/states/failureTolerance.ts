@@ -62,7 +62,7 @@ interface FailureImpact {
   /** The number of HA resources that would stay down; `null` if quorum would be lost. */
   readonly downCount: number | null;
   /** How many of those would fail to start or would not be recovered, as opposed to having no eligible node. */
-  readonly failing: number;
+  readonly failedCount: number;
   /** Whether I/O on Ceph would block, or would probably block. `downCount` then includes the guests that would freeze. */
   readonly blocksCeph?: boolean;
   readonly isUncertain?: boolean;
@@ -72,19 +72,19 @@ interface FailureImpact {
 /**
  * Evaluates whether a cluster tolerates the failure of any one node, from one prediction per node.
  *
- * @param gaps one sentence for each part of the cluster that could not be loaded. Any gap rules out a positive result.
+ * @param missingInputs one sentence for each part of the cluster that could not be loaded. Any gap rules out a positive result.
  * @param progress how many guest configurations the server has read, while it is still reading them.
  */
 export function evaluateFailureTolerance(
   predictions: readonly WhatIf[],
-  gaps: readonly string[],
+  missingInputs: readonly string[],
   progress?: Cluster['configProgress'],
 ): FailureTolerance {
   if (predictions.length === 0) return unknownTolerance(messages.noNodeOnline());
   const impacts = predictions.flatMap((prediction): FailureImpact[] => {
     const node = plainText(prediction.lost[0] ?? '', 40);
-    if (prediction.quorum.holds === false) return [{ node, downCount: null, failing: 0, details: [] }];
-    const failing = prediction.resources.filter(
+    if (prediction.quorum.holds === false) return [{ node, downCount: null, failedCount: 0, details: [] }];
+    const failedCount = prediction.resources.filter(
       ({ fate: outcome }) => outcome === 'fails' || outcome === 'down',
     ).length;
     const down = prediction.resources.filter(
@@ -95,11 +95,18 @@ export function evaluateFailureTolerance(
     if (reasons.length > 0) {
       const downCount = down.length + frozen.length;
       return [
-        { node, downCount, failing, blocksCeph: true, isUncertain: ceph?.io !== 'blocks', details: reasons },
+        {
+          node,
+          downCount,
+          failedCount,
+          blocksCeph: true,
+          isUncertain: ceph?.io !== 'blocks',
+          details: reasons,
+        },
       ];
     }
     const details = down.slice(0, maxDetails).map(describeResource);
-    return down.length === 0 ? [] : [{ node, downCount: down.length, failing, details }];
+    return down.length === 0 ? [] : [{ node, downCount: down.length, failedCount, details }];
   });
   const [worst] = [...impacts].sort(
     (a, b) =>
@@ -131,9 +138,9 @@ export function evaluateFailureTolerance(
       resources.some(({ fate: outcome }) => outcome === 'unknown'),
   );
   if (unreported !== undefined && progress !== undefined) return loadingTolerance(progress);
-  if (unreported !== undefined || gaps.length > 0) {
+  if (unreported !== undefined || missingInputs.length > 0) {
     const reason =
-      gaps[0] ??
+      missingInputs[0] ??
       reasonsFor(unreported?.ceph ?? null, 'unsafe', 'unknown')[0] ??
       describeUncertainStarts(predictions) ??
       unreported?.unknowns[0] ??
@@ -193,15 +200,15 @@ function describeResource({ sid, name, why: reason }: ResourceOutcome): string {
   return plainText(`${sid}${name === null ? '' : ` ${name}`}${reason === null ? '' : `: ${reason}`}`, 200);
 }
 
-function describeImpact({ node, downCount, failing, blocksCeph, isUncertain }: FailureImpact): string {
+function describeImpact({ node, downCount, failedCount, blocksCeph, isUncertain }: FailureImpact): string {
   if (blocksCeph === true)
     return (isUncertain === true ? messages.probablyBlocksCeph : messages.blocksCeph)({ node });
   if (downCount === null) return messages.losesQuorum({ node });
-  const count = downCount - failing;
-  if (count === 0) return messages.cannotStart({ node, count: failing });
-  return failing === 0
+  const count = downCount - failedCount;
+  if (count === 0) return messages.cannotStart({ node, count: failedCount });
+  return failedCount === 0
     ? messages.noEligibleNode({ node, count })
-    : messages.noEligibleNodeOrCannotStart({ node, count, failing });
+    : messages.noEligibleNodeOrCannotStart({ node, count, failing: failedCount });
 }
 
 /** Names the node whose failure has the worst impact, and counts the other nodes whose failure has any. */

@@ -21,10 +21,10 @@ export interface ConnectionStatus {
 }
 
 /** The age of a cluster's data: current, one update overdue, too old to evaluate, or never loaded. */
-export type DataAge = 'live' | 'late' | 'stale' | 'never';
+export type DataAge = 'live' | 'delayed' | 'stale' | 'never';
 
 const liveLimitMs = 15_000;
-const lateLimitMs = 60_000;
+const delayedLimitMs = 60_000;
 
 /**
  * Classifies the age of a cluster's data. It is live for up to 15s or two polling intervals, and late for up to 60s
@@ -52,8 +52,8 @@ export function classifyAge(
   const ageMs = nowMs - readAtMs;
   const intervalMs = pollIntervalMs(cluster, connection.state);
   if (ageMs < -liveLimitMs) return 'stale';
-  if (ageMs > Math.max(lateLimitMs, 4 * intervalMs)) return 'stale';
-  return ageMs > Math.max(liveLimitMs, 2 * intervalMs) ? 'late' : 'live';
+  if (ageMs > Math.max(delayedLimitMs, 4 * intervalMs)) return 'stale';
+  return ageMs > Math.max(liveLimitMs, 2 * intervalMs) ? 'delayed' : 'live';
 }
 
 /** Returns when the cluster was last loaded, on the local clock. */
@@ -101,12 +101,12 @@ export function freshnessState(cluster: Cluster, connection: ConnectionStatus, n
     };
   }
   if (state.kind === 'idle') return pausedState();
-  if (age === 'late') {
+  if (age === 'delayed') {
     return stateView(
-      freshnessStateMessages.late.message({ age: formatAge(nowMs - readAtMs) }),
+      freshnessStateMessages.delayed.message({ age: formatAge(nowMs - readAtMs) }),
       'neutral',
       'clock',
-      freshnessStateMessages.lateExplanation(),
+      freshnessStateMessages.delayedExplanation(),
       null,
     );
   }

@@ -23,7 +23,7 @@ export interface GuestContext {
  * since their node booted (`notStarted`).
  */
 export const unexpectedStopStates = {
-  wentOff: stateView(
+  stoppedUnexpectedly: stateView(
     guestStateMessages.stoppedUnexpectedly,
     'fail',
     'vm-outline',
@@ -142,7 +142,7 @@ export function unexpectedStopReason(
   { unaskedStops, missedStarts }: Pick<Cluster, 'unaskedStops' | 'missedStarts'>,
 ): keyof typeof unexpectedStopStates | null {
   if (status !== 'stopped' || haManaged === 'managed') return null;
-  if (unaskedStops.some((stop) => stop.vmid === vmid)) return 'wentOff';
+  if (unaskedStops.some((stop) => stop.vmid === vmid)) return 'stoppedUnexpectedly';
   return missedStarts.includes(vmid) ? 'notStarted' : null;
 }
 

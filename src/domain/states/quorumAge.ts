@@ -48,7 +48,7 @@ export function isQuorumFailureCurrent(
   const { state } = cluster.quorum;
   if (state !== 'notQuorate' && state !== 'split') return false;
   const age = quorumAge(cluster, connection, nowMs);
-  return age === 'live' || age === 'late';
+  return age === 'live' || age === 'delayed';
 }
 
 /** Returns when a section last returned data, on the server's clock. */

@@ -96,7 +96,7 @@ export function worstState(first: StateView, ...others: readonly StateView[]): S
 }
 
 /** The precision of an elapsed time: its largest unit (`age`) or its two largest units (`duration`). */
-export type AgeFormat = 'age' | 'stopwatch';
+export type AgeFormat = 'age' | 'duration';
 
 /** Returns the label of a state, split around its elapsed time. */
 export function timedLabelOf({ label, timedLabel }: Pick<StateView, 'label' | 'timedLabel'>): TimedText {

@@ -22,7 +22,7 @@ export interface StorageContext {
   readonly startingNodes: ReadonlySet<string>;
   readonly thresholds: Thresholds;
   /** Whether the storage is marked as intentionally off, and no running guest depends on it. */
-  readonly mayBeOff?: boolean;
+  readonly isMarkedOff?: boolean;
   /** Whether all of its nodes are intentionally off. */
   readonly areNodesOff?: boolean;
   /** Whether it is on a Ceph pool whose I/O hangs. */
@@ -31,7 +31,7 @@ export interface StorageContext {
 
 /** Returns the state of a storage: its usage, whether its nodes can reach it, and the health of its pool. */
 export function storageState(storage: ClusterStorage, context: StorageContext): StateView {
-  const { offlineNodes, thresholds, mayBeOff = false, areNodesOff = false, isBlocked = false } = context;
+  const { offlineNodes, thresholds, isMarkedOff = false, areNodesOff = false, isBlocked = false } = context;
   const { nodes, silentNodes, usedRatio } = storage;
   if (areNodesOff) return intentionallyOffState(intentionallyOffMessages.storageNodesExplanation());
   if (nodes.length > 0 && nodes.every((node) => offlineNodes.has(node)))
@@ -40,7 +40,7 @@ export function storageState(storage: ClusterStorage, context: StorageContext): 
   if (full !== null && !isPreallocated(storage)) return full;
   if (isBlocked) return blockedStorageState;
   const unreported = silentNodes.filter((node) => !offlineNodes.has(node));
-  if (mayBeOff && unreported.length > 0)
+  if (isMarkedOff && unreported.length > 0)
     return intentionallyOffState(intentionallyOffMessages.storageExplanation());
   const problem = unavailableState(storage, context) ?? poolState(storage, thresholds) ?? full;
   if (problem !== null) return problem;
@@ -65,7 +65,7 @@ export interface StorageProblems {
 
 /** Returns whether a storage is nearly full, and whether it is unavailable on a node that should have it. */
 export function storageProblems(storage: ClusterStorage, context: StorageContext): StorageProblems {
-  const isExplained = context.isBlocked === true || context.mayBeOff === true;
+  const isExplained = context.isBlocked === true || context.isMarkedOff === true;
   return {
     full: fullState(storage, context.thresholds),
     unavailable: isExplained ? null : unavailableState(storage, context),

@@ -21,7 +21,7 @@ export interface ErrorContext {
   readonly isOnAggregator?: boolean | undefined;
   readonly serverVersion?: string | null | undefined;
   /** When the displayed data was loaded, on the local clock. */
-  readonly dataFromMs?: number | null | undefined;
+  readonly dataLoadedAtMs?: number | null | undefined;
   /** When the next attempt is due, on the local clock. */
   readonly retryAtMs?: number | null | undefined;
   readonly nowMs?: number | undefined;
@@ -354,12 +354,14 @@ function portName({ endpoint }: FleetError): string {
   return number === undefined ? messages.unnamedPort() : messages.port({ number });
 }
 
-function describeLastData({ dataFromMs }: ErrorContext): string | null {
-  return dataFromMs == null ? null : messages.showingDataFrom({ time: formatTime(dataFromMs) });
+function describeLastData({ dataLoadedAtMs }: ErrorContext): string | null {
+  return dataLoadedAtMs == null ? null : messages.showingDataFrom({ time: formatTime(dataLoadedAtMs) });
 }
 
-function describeDataAge({ dataFromMs, nowMs }: ErrorContext): string[] {
-  return dataFromMs == null ? [] : [messages.dataAge({ age: formatAge((nowMs ?? dataFromMs) - dataFromMs) })];
+function describeDataAge({ dataLoadedAtMs, nowMs }: ErrorContext): string[] {
+  return dataLoadedAtMs == null
+    ? []
+    : [messages.dataAge({ age: formatAge((nowMs ?? dataLoadedAtMs) - dataLoadedAtMs) })];
 }
 
 function describeRetry(

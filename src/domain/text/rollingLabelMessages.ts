@@ -8,7 +8,7 @@ export const rollingLabelMessages = defineMessages('rollingLabel', {
   readyWithDowntime: 'Ready to start. {count} {count:guest|guests} will have downtime.',
   cannotStart: 'The run cannot start.',
   changesNotReverted: 'Changes not reverted',
-  noLeftovers: 'All flags have been cleared, and no guests were left moved or stopped.',
+  allChangesReverted: 'All flags have been cleared, and no guests were left moved or stopped.',
 
   check: 'Check cluster health',
   drain: 'Migrate guests',
@@ -37,8 +37,8 @@ export const rollingLabelMessages = defineMessages('rollingLabel', {
   done: 'Done',
   skipped: 'Skipped',
 
-  guestLeaving: 'Evacuating',
-  guestAway: 'Moved or shut down',
+  guestEvacuating: 'Evacuating',
+  guestEvacuated: 'Moved or shut down',
   guestReturning: 'Returning',
   guestReturned: 'Returned',
   guestNotReturned: 'Not returned',
@@ -50,9 +50,9 @@ export const rollingLabelMessages = defineMessages('rollingLabel', {
   restartDowntime: 'Restarts twice',
   rebootDowntime: 'Down during the reboot',
 
-  holds: 'Maintained',
+  maintained: 'Maintained',
   lost: 'Lost',
-  quorumHolds: 'Maintained ({votes} {votes:vote|votes}, {needed} needed)',
+  quorumMaintained: 'Maintained ({votes} {votes:vote|votes}, {needed} needed)',
   quorumLost: 'Lost ({votes} {votes:vote|votes}, {needed} needed)',
   notUsed: 'Not used',
   blocked: 'I/O blocked',

@@ -50,11 +50,11 @@ export const progressLabels = {
 
 export const guestStateLabels = {
   pending: messages.pending,
-  leaving: messages.guestLeaving,
-  away: messages.guestAway,
+  evacuating: messages.guestEvacuating,
+  evacuated: messages.guestEvacuated,
   returning: messages.guestReturning,
   returned: messages.guestReturned,
-  left: messages.guestNotReturned,
+  not_returned: messages.guestNotReturned,
   unknown: messages.unknown,
 } satisfies Record<RollingGuest['state'], unknown>;
 
@@ -67,7 +67,7 @@ export const downtimeLabels = {
 
 export const cephLabels = {
   not_used: messages.notUsed,
-  holds: messages.holds,
+  holds: messages.maintained,
   blocked: messages.blocked,
   unknown: messages.unknown,
 } satisfies Record<PlannedNode['ceph'], unknown>;
@@ -104,8 +104,8 @@ export function quorumText({
   needed_votes: needed,
 }: PlannedNode['quorum']): string {
   if (holds === null) return messages.unknown();
-  if (votes === null || needed === null) return holds ? messages.holds() : messages.lost();
-  return (holds ? messages.quorumHolds : messages.quorumLost)({ votes, needed });
+  if (votes === null || needed === null) return holds ? messages.maintained() : messages.lost();
+  return (holds ? messages.quorumMaintained : messages.quorumLost)({ votes, needed });
 }
 
 /** Returns the guests that will have downtime, or whose downtime is unknown. */

@@ -102,8 +102,8 @@ export class ChangeViews implements ChangeContext, Disposable {
       void showNotification(this.services.logger, notification);
     for (const event of this.#rollingEvents.check(snapshots))
       import('../rolling/rollingNotifications.ts')
-        .then(({ announceRollingEvent }) =>
-          announceRollingEvent(this, event, this.startedRollingUpdates.has(event.run.run_uuid)),
+        .then(({ notifyOfRollingEvent }) =>
+          notifyOfRollingEvent(this, event, this.startedRollingUpdates.has(event.run.run_uuid)),
         )
         .catch((error: unknown) =>
           this.services.logger.error('Failed to show a rolling update notification', { error }),

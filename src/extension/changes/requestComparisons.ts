@@ -31,9 +31,9 @@ export class RequestComparisons {
     });
     const texts = comparisonTexts(request, comparison);
     // Give each comparison its own URI, so that an older diff never shows newer text.
-    const stamp = systemClock.now().toString(36);
+    const timestamp = systemClock.now().toString(36);
     const uri = (side: 'requested' | 'now'): vscode.Uri => {
-      const path = `/${connectionId}/${requestId}/${stamp}/${request.vmid} ${side}.conf`;
+      const path = `/${connectionId}/${requestId}/${timestamp}/${request.vmid} ${side}.conf`;
       this.#texts.set(path, texts[side]);
       return vscode.Uri.from({ scheme: requestComparisonScheme, path });
     };

@@ -122,7 +122,7 @@ export function commandHandlers(
   register('proxbox.cluster.failedTasks', async (argument) => {
     const id = knownRecordId(model, argument);
     const scopeId = id === null || model.node(id) !== undefined ? id : model.clusterIdOf(id);
-    const { failedTasksPageKey } = await import('../../ui/tasks/tasksPage.ts');
+    const { failedTasksPageKey } = await import('../../ui/tasks/failedTasksPage.ts');
     await pages.open('proxbox.tasks', failedTasksPageKey(scopeId ?? null));
   });
   register('proxbox.cluster.exportTimeline', async (argument) =>
@@ -369,10 +369,10 @@ export function commandHandlers(
     (await import('./demo/runScenario.ts')).simulateFailure(services),
   );
   register('proxbox.demo.pullPlug', async (argument) =>
-    (await import('./demo/powerNode.ts')).powerNode(services, argument, false),
+    (await import('./demo/powerNode.ts')).setNodePower(services, argument, false),
   );
   register('proxbox.demo.restorePower', async (argument) =>
-    (await import('./demo/powerNode.ts')).powerNode(services, argument, true),
+    (await import('./demo/powerNode.ts')).setNodePower(services, argument, true),
   );
   register('proxbox.demo.changeNode', async (argument) =>
     (await import('./demo/changeNode.ts')).changeNode(services, argument),

@@ -46,7 +46,7 @@ export const editorCommandMessages = defineMessages('editorCommand', {
   exportingJournal: 'Exporting the audit journal of {name}',
   journalSaved: 'The audit journal of {name} was saved as {file}.',
   journalIntact: 'The audit journal of {name} is intact ({count} {count:entry|entries}).',
-  journalIntactUncounted: 'The audit journal of {name} is intact.',
+  journalIntactWithoutCount: 'The audit journal of {name} is intact.',
   journalModified: 'The audit journal of {name} has been modified. {details}',
   journalModifiedLocationUnknown: 'The server did not report which entry is affected.',
 });

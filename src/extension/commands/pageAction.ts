@@ -102,7 +102,7 @@ async function runConnectionAction(
       }
       const disableButton = tlsPromptMessages.disableHttpsButton();
       if ((await showModal(httpsChange.question, httpsChange.detail, disableButton)) === disableButton)
-        await services.registry.save(httpsChange.changed);
+        await services.registry.save(httpsChange.updatedSetting);
       return;
     }
     case 'disableVerify': {

@@ -103,7 +103,7 @@ class SearchPick implements Disposable {
     const operation = this.#operation;
     const rejectionFor = (id: string): OperationRejection | null =>
       operation === undefined ? null : pickerRejection(this.#model, id, operation);
-    const steps = searchInSteps(this.#model, query, systemClock.now(), this.#addresses.found, rejectionFor);
+    const steps = searchInSteps(this.#model, query, systemClock.now(), this.#addresses.matches, rejectionFor);
     this.#runner.start(steps, (result) => onResult({ ...result, hint: this.#addresses.hint ?? result.hint }));
   }
 

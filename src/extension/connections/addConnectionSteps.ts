@@ -73,7 +73,7 @@ export const aggregatorAddressStep: Step = async (draft, position) =>
       if ('validationError' in address) return;
       draft.host = address.host;
       draft.port = address.port ?? 8800;
-      draft.hasTypedScheme = address.https !== null;
+      draft.hasExplicitScheme = address.https !== null;
       if (address.https !== null) draft.useHttps = address.https;
     },
   );

@@ -10,12 +10,12 @@ export interface ConnectionDraft {
   kind: ConnectionSetting['kind'];
   name: string;
   /** The last suggested name. A new suggestion never replaces a name that the user typed. */
-  proposedName: string;
+  suggestedName: string;
   host: string;
   port: number;
   useHttps: boolean;
   /** Whether the address began with `http://` or `https://`, which answers the question about HTTPS. */
-  hasTypedScheme?: boolean;
+  hasExplicitScheme?: boolean;
   /** TLS settings for an aggregator connection. */
   verifySsl: boolean;
   fingerprint: string | undefined;
@@ -64,7 +64,7 @@ export function emptyDraft(): ConnectionDraft {
   return {
     kind: 'demo',
     name: '',
-    proposedName: '',
+    suggestedName: '',
     host: '',
     port: 8800,
     useHttps: false,

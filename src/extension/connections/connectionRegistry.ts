@@ -143,8 +143,8 @@ export class ConnectionRegistry implements Disposable {
 
   #syncWithSettings(): void {
     if (this.#backend === null) return;
-    const { connections: listed, problems } = this.#backend.parse(getUserSetting(listKey));
-    const connections = listed.filter(({ id }) => !this.#removedElsewhere.has(id));
+    const { connections: configured, problems } = this.#backend.parse(getUserSetting(listKey));
+    const connections = configured.filter(({ id }) => !this.#removedElsewhere.has(id));
     const before = new Map(this.#settings.map((setting) => [setting.id, JSON.stringify(setting)]));
     this.#settings = connections;
     this.#problems = problems;

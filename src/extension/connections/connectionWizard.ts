@@ -94,7 +94,7 @@ export async function runConnectionWizard(
     return nodeTrustStep(current.draft, position, current.beforeDiscovery.cluster, async () => {
       const outcome = await probeDraft(current.draft, options);
       if (isSuccessful(outcome)) current.probe = outcome;
-      if (current.probe !== null) proposeNames(current.draft, current.probe);
+      if (current.probe !== null) suggestNames(current.draft, current.probe);
       return outcome;
     });
   };
@@ -124,7 +124,7 @@ function addressSteps(
     case 'aggregator':
       return [
         aggregatorAddressStep,
-        ...(draft.hasTypedScheme === true ? [] : [useHttpsStep]),
+        ...(draft.hasExplicitScheme === true ? [] : [useHttpsStep]),
         // Without HTTPS there is no certificate to verify.
         ...(draft.useHttps ? [verifySslStep] : []),
       ];
@@ -158,7 +158,7 @@ async function probeStep(
     const probe = await probeDraft(state.draft, options);
     state.probe = probe;
     if (isSuccessful(probe)) {
-      proposeNames(state.draft, probe);
+      suggestNames(state.draft, probe);
       return 'next';
     }
     const failure = failureOf(state.draft, probe);
@@ -174,14 +174,14 @@ async function promptAfterFailure(
   position: StepPosition,
   { summary, details, error }: Failure,
 ): Promise<StepAnswer<ProbeChoice>> {
-  const explain = {
+  const showMessageItem = {
     label: `$(info) ${connectionSetupMessages.showFullMessage()}`,
     detail: details,
     value: 'explain' as const,
   };
   const choices = choicesFor(error);
   // Proxmox nodes have self-signed certificates by default, so trusting one is the default choice.
-  const items = error?.certificate ? [...choices, explain] : [explain, ...choices];
+  const items = error?.certificate ? [...choices, showMessageItem] : [showMessageItem, ...choices];
   for (;;) {
     const answer = await showPickStep<ProbeChoice | 'explain'>(position, summary, items);
     if (answer === 'back' || answer === 'cancelled') return answer;
@@ -353,17 +353,21 @@ function certificateText(certificate: Certificate): string {
   });
 }
 
-function proposeNames(draft: ConnectionDraft, probe: ProbeResult): void {
+function suggestNames(draft: ConnectionDraft, probe: ProbeResult): void {
   if (probe.state !== 'reached') return;
-  const found = probe.clusters[0]?.name;
-  if (draft.kind === 'proxmox' && found !== undefined && /^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$/.test(found))
-    draft.clusterName = found;
-  const proposal =
+  const reportedName = probe.clusters[0]?.name;
+  if (
+    draft.kind === 'proxmox' &&
+    reportedName !== undefined &&
+    /^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$/.test(reportedName)
+  )
+    draft.clusterName = reportedName;
+  const suggestion =
     draft.kind === 'demo'
       ? connectionSetupMessages.kindDemo()
-      : plainText(draft.kind === 'proxmox' ? (found ?? '') : draft.host, 60);
-  if (draft.name === draft.proposedName) draft.name = proposal;
-  draft.proposedName = proposal;
+      : plainText(draft.kind === 'proxmox' ? (reportedName ?? '') : draft.host, 60);
+  if (draft.name === draft.suggestedName) draft.name = suggestion;
+  draft.suggestedName = suggestion;
 }
 
 function nameStep(state: WizardState): WizardStep<ConnectionDraft> {

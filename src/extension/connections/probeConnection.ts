@@ -45,8 +45,8 @@ const probeTimeoutMs = 20_000;
 
 /** Extends the timeout for slow clusters, to allow for startup and two consecutive API calls. */
 function probeTimeoutFor(setting: ConnectionSetting): number {
-  const callTimeoutS = setting.kind === 'proxmox' ? (setting.callDeadlineSeconds ?? 0) : 0;
-  return Math.max(probeTimeoutMs, 2_000 * callTimeoutS + 10_000);
+  const callTimeoutSeconds = setting.kind === 'proxmox' ? (setting.callDeadlineSeconds ?? 0) : 0;
+  return Math.max(probeTimeoutMs, 2_000 * callTimeoutSeconds + 10_000);
 }
 
 /**
@@ -64,7 +64,7 @@ export async function probeConnection(
   try {
     const result = await new Promise<ProbeResult>((resolve) => {
       /** The partial result to return on timeout, if some addresses have not responded. */
-      let reached: ProbeResult | null = null;
+      let partialResult: ProbeResult | null = null;
       const check = (): void => {
         const { state } = connection;
         if (state.kind === 'halted' || state.kind === 'waiting')
@@ -73,7 +73,7 @@ export async function probeConnection(
         const clusters = [...connection.store.list('clusters').values()];
         if (clusters.some((cluster) => cluster.freshness.lastAttemptMs === null)) return;
         if (connection.store.position === null) return;
-        reached = {
+        partialResult = {
           state: 'reached',
           version: connection.capabilities?.version ?? null,
           clusters: clusters.map((cluster) => ({
@@ -94,12 +94,15 @@ export async function probeConnection(
           ({ freshness, endpoints }) =>
             freshness.error === null && endpoints.some(({ state: reported }) => reported === 'never'),
         );
-        if (setting.kind !== 'proxmox' || !hasPendingEndpoints) resolve(reached);
+        if (setting.kind !== 'proxmox' || !hasPendingEndpoints) resolve(partialResult);
       };
       disposables.add(connection.onDidChangeState(check));
       disposables.add(connection.store.onDidChange(check));
       disposables.add(
-        systemClock.setTimeout(() => resolve(reached ?? { state: 'timedOut' }), probeTimeoutFor(setting)),
+        systemClock.setTimeout(
+          () => resolve(partialResult ?? { state: 'timedOut' }),
+          probeTimeoutFor(setting),
+        ),
       );
       signal.addEventListener('abort', () => resolve({ state: 'stopped' }), { once: true });
       disposables.add(connection.watch());

@@ -54,7 +54,7 @@ export type DisableHttpsResult =
   | { readonly state: 'refused'; readonly reason: string }
   | {
       readonly state: 'ask';
-      readonly changed: ConnectionSetting;
+      readonly updatedSetting: ConnectionSetting;
       readonly question: string;
       readonly detail: string;
     };
@@ -73,7 +73,7 @@ export function prepareDisableHttps(setting: ConnectionSetting): DisableHttpsRes
     };
   return {
     state: 'ask',
-    changed: { ...setting, useHttps: false },
+    updatedSetting: { ...setting, useHttps: false },
     question: tlsPromptMessages.disableHttpsQuestion({ name }),
     detail: tlsPromptMessages.disableHttpsDetail(),
   };

@@ -56,7 +56,7 @@ export async function openConsole(
     const remedy = error instanceof ServerRejectionError ? remedies[error.reason ?? ''] : undefined;
     const message = formatIntentError(error, subject.connectionName);
     if (remedy === undefined) throw new UserFacingError(message);
-    await offerRemedy(subject, message, remedy);
+    await showErrorWithRemedy(subject, message, remedy);
   }
 }
 
@@ -69,7 +69,7 @@ export async function pickConsole({ model }: Services): Promise<string | undefin
 export function requestedDisplay(argument: unknown): ConsoleDisplay | undefined {
   const display =
     typeof argument === 'object' && argument !== null && 'display' in argument ? argument.display : null;
-  return consoleDisplays.find((known) => known === display);
+  return consoleDisplays.find((candidate) => candidate === display);
 }
 
 function createOpener(
@@ -97,7 +97,7 @@ function createOpener(
   };
 }
 
-async function offerRemedy(subject: ConsoleTarget, message: string, remedy: Remedy): Promise<void> {
+async function showErrorWithRemedy(subject: ConsoleTarget, message: string, remedy: Remedy): Promise<void> {
   const buttons = { turnOnWrites: extensionMessages.turnOnWrites(), start: consoleTabMessages.startButton() };
   const choice = await showWarning(message, buttons[remedy]);
   if (choice === buttons.turnOnWrites)

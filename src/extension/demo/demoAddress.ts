@@ -55,8 +55,8 @@ export async function tryConnect(address: string): Promise<Socket | null> {
 
 function assertPrivateFolder(address: string): void {
   const folder = path.dirname(address);
-  const found = lstatSync(folder, { throwIfNoEntry: false });
-  if (found === undefined) return;
-  if (!found.isDirectory() || found.uid !== process.getuid?.() || (found.mode & 0o077) !== 0)
+  const stats = lstatSync(folder, { throwIfNoEntry: false });
+  if (stats === undefined) return;
+  if (!stats.isDirectory() || stats.uid !== process.getuid?.() || (stats.mode & 0o077) !== 0)
     throw new Error(childServiceMessages.folderNotPrivate({ folder }));
 }

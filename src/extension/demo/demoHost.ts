@@ -36,7 +36,7 @@ export class DemoHost {
     clock: Clock,
     start: (logger: Logger) => Promise<DemoServices>,
   ): Promise<DemoHost | null> {
-    const server = await claim(address);
+    const server = await claimAddress(address);
     return server === null ? null : new DemoHost(server, address, clock, start);
   }
 
@@ -114,7 +114,7 @@ export class DemoHost {
 }
 
 /** Starts a server at the address, or returns `null` if another host responds there. */
-async function claim(address: string): Promise<Server | null> {
+async function claimAddress(address: string): Promise<Server | null> {
   createSocketFolder(address);
   const server = await listen(address);
   if (server !== null) return server;

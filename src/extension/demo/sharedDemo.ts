@@ -74,11 +74,11 @@ function join(
 ): Promise<Extract<HostMessage, { kind: 'joined' }>> {
   return new Promise((resolve, reject) => {
     const fail = (reason: string): void => {
-      clearTimeout(deadline);
+      clearTimeout(joinTimer);
       reject(new Error(reason));
       socket.destroy();
     };
-    const deadline = setTimeout(
+    const joinTimer = setTimeout(
       () => fail(childServiceMessages.startTimeout({ name: 'demo', seconds: joinTimeoutMs / 1000 })),
       joinTimeoutMs,
     );
@@ -87,7 +87,7 @@ function join(
       if (message.kind === 'log') return logger.debug(message.line);
       if (message.kind === 'removed') return onRemoved();
       if (message.kind === 'failed') return fail(message.reason);
-      clearTimeout(deadline);
+      clearTimeout(joinTimer);
       resolve(message);
     });
     sendMessage(socket, { kind: 'join' });

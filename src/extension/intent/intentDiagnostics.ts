@@ -45,7 +45,7 @@ export class IntentDiagnostics implements Disposable {
       session
         .findings()
         // VS Code's JSON support already reports schema errors, using the bundled schema.
-        .filter(({ origin }) => !hasNativeValidation || origin === 'meaning')
+        .filter(({ origin }) => !hasNativeValidation || origin === 'semantic')
         .map((finding) => toDiagnostic(document, finding)),
     );
   }

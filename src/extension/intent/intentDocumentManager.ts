@@ -6,7 +6,7 @@ import { Emitter, type Event } from '../../base/event.ts';
 import { type Disposable, DisposableStore, toDisposable } from '../../base/lifecycle.ts';
 import { intentLanguageOf } from '../../ui/documents/intentFile.ts';
 import { IntentSession, type IntentSessionOptions } from '../../ui/plans/intentSession.ts';
-import type { PlannedDocument, PlanSources } from '../../ui/plans/planPage.ts';
+import type { OpenIntentDocument, PlanSources } from '../../ui/plans/planPage.ts';
 import { draftScheme } from '../documentSchemes.ts';
 import type { Services } from '../services.ts';
 import { goToChange, openComparison } from './comparison.ts';
@@ -147,7 +147,7 @@ export class IntentDocumentManager implements Disposable {
     return this.#keysWithPage.has(uri.toString());
   }
 
-  #acquireForPage(documentKey: string): PlannedDocument | null {
+  #acquireForPage(documentKey: string): OpenIntentDocument | null {
     const intentDocument = this.#sessions.get(documentKey);
     if (intentDocument === undefined) return null;
     this.#keysWithPage.add(documentKey);

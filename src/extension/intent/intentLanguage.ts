@@ -4,7 +4,7 @@ import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { type CompletionSource, completionsAt, hoverAt } from '../../ui/documents/completions.ts';
 import type { SchemaNode } from '../../ui/documents/documentSchema.ts';
 import { intentFileGlob, intentLanguageOf } from '../../ui/documents/intentFile.ts';
-import { shownState } from '../../ui/text/shownState.ts';
+import { displayedState } from '../../ui/text/displayedState.ts';
 import { intentCommandMessages } from '../commands/intent/intentCommandMessages.ts';
 import type { IntentDocument } from './intentDocument.ts';
 import type { IntentDocumentManager } from './intentDocumentManager.ts';
@@ -36,7 +36,7 @@ export function registerIntentLanguage(
             (completion, index) => {
               // A VMID alone means little, so always show the description next to it.
               const item = new vscode.CompletionItem(
-                completion.kind === 'fact'
+                completion.kind === 'fleetValue'
                   ? { label: completion.label, description: completion.detail }
                   : completion.label,
                 completionKinds[completion.kind],
@@ -51,7 +51,7 @@ export function registerIntentLanguage(
               item.filterText = document.getText(item.range).startsWith('"')
                 ? completion.insert
                 : completion.label;
-              if (completion.kind !== 'fact') item.detail = completion.detail;
+              if (completion.kind !== 'fleetValue') item.detail = completion.detail;
               item.documentation = new vscode.MarkdownString(completion.documentation);
               item.sortText = String(index).padStart(5, '0');
               return item;
@@ -104,7 +104,7 @@ export function registerIntentLanguage(
 const completionKinds = {
   key: vscode.CompletionItemKind.Property,
   value: vscode.CompletionItemKind.EnumMember,
-  fact: vscode.CompletionItemKind.Value,
+  fleetValue: vscode.CompletionItemKind.Value,
 } as const;
 
 /** Returns the fixes that the plan suggests for the fields in a range. */
@@ -142,7 +142,7 @@ function codeLenses(document: vscode.TextDocument, { uri, session }: IntentDocum
       lens(
         `$(${page.run.state.icon}) ${page.run.state.label}`,
         'proxbox.intent.showPlan',
-        page.run.end ?? intentCommandMessages.openRunTooltip(),
+        page.run.resultText ?? intentCommandMessages.openRunTooltip(),
       ),
     );
     return lenses;
@@ -192,7 +192,7 @@ function createCompletionSource(model: FleetModel, targetId: string | undefined)
           .filter((node) => node.cluster === cluster)
           .map((node) => ({
             value: node.name,
-            detail: shownState(model, model.nodeId(entry.id, node.name))?.label ?? '',
+            detail: displayedState(model, model.nodeId(entry.id, node.name))?.label ?? '',
           })),
       ),
     guests: (cluster) =>

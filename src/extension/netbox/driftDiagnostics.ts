@@ -31,9 +31,9 @@ export class DriftDiagnostics implements Disposable {
       if (!snapshots.some((snapshot) => snapshot.connectionId === connectionId))
         this.#set(connectionId, null);
     for (const snapshot of snapshots) {
-      const { connectionId, difference } = snapshot;
-      if (difference === null) continue;
-      const document = driftDocument(hostOf(snapshot), difference, (subject) =>
+      const { connectionId, driftReport } = snapshot;
+      if (driftReport === null) continue;
+      const document = driftDocument(hostOf(snapshot), driftReport, (subject) =>
         this.#labelOf(connectionId, subject),
       );
       if (document.text !== this.#documents.get(connectionId)?.text) this.#set(connectionId, document);

@@ -12,10 +12,10 @@ import { openNodeShell } from './nodeShell.ts';
 import { rollingCommandMessages as messages } from './rollingCommandMessages.ts';
 
 /** Notifies the user of a manual step or of the end of a run. The window that started the run also opens the terminal. */
-export async function announceRollingEvent(
+export async function notifyOfRollingEvent(
   context: ChangeContext,
   { kind, snapshot, run }: RollingEvent,
-  isStartedHere: boolean,
+  wasStartedInThisWindow: boolean,
 ): Promise<void> {
   const { connectionId } = snapshot;
   const title = rollingTitle(run.mode, snapshot.clusterNameOf(run.cluster));
@@ -33,7 +33,7 @@ export async function announceRollingEvent(
   const entry = context.services.model
     .clusters()
     .find(({ connection, record }) => connection.id === connectionId && record.key === run.cluster);
-  if (step !== null && entry !== undefined && isStartedHere) {
+  if (step !== null && entry !== undefined && wasStartedInThisWindow) {
     const via = entry.connection.kind === 'demo' ? 'console' : 'ssh';
     // A failure is only logged. The page shows the error if the user retries from there.
     void openNodeShell(

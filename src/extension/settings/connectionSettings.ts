@@ -198,16 +198,16 @@ export function issueText(error: z.ZodError): string {
 }
 
 /** Derives an unused ID from a name. "Prod API" becomes `prod-api`, or `prod-api-2` if that is taken. */
-export function unusedConnectionId(name: string, taken: ReadonlySet<string>): string {
+export function unusedConnectionId(name: string, existingIds: ReadonlySet<string>): string {
   const base =
     name
       .toLowerCase()
       .replace(/[^a-z0-9]+/g, '-')
       .replace(/^-+|-+$/g, '')
       .slice(0, 30) || 'connection';
-  if (!taken.has(base)) return base;
+  if (!existingIds.has(base)) return base;
   for (let number = 2; ; number += 1) {
     const candidate = `${base}-${number}`;
-    if (!taken.has(candidate)) return candidate;
+    if (!existingIds.has(candidate)) return candidate;
   }
 }

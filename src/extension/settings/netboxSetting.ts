@@ -6,7 +6,7 @@ import { settingMessages } from './settingMessages.ts';
 
 /** Schema and parser for the `proxbox.netbox` setting. */
 
-const shared = netboxConfigSchema.shape;
+const configFields = netboxConfigSchema.shape;
 
 /**
  * The NetBox instance that built-in aggregators sync. Its token is stored in SecretStorage. `useHttps` determines the
@@ -22,17 +22,17 @@ const netboxSettingSchema = z.strictObject({
     .default(''),
   useHttps: z.boolean().default(true),
   ...tlsFields,
-  sites: shared.sites,
-  tenants: shared.tenants,
-  vrfs: shared.vrfs,
-  mappings: shared.mappings,
-  excludePrefixes: shared.excludePrefixes,
-  includeTemplates: shared.includeTemplates,
-  overwrite: shared.overwrite,
-  branch: shared.branch,
-  everyMinutes: shared.everyMinutes,
-  followChanges: shared.followChanges,
-  followOwnChanges: shared.followOwnChanges,
+  sites: configFields.sites,
+  tenants: configFields.tenants,
+  vrfs: configFields.vrfs,
+  mappings: configFields.mappings,
+  excludePrefixes: configFields.excludePrefixes,
+  includeTemplates: configFields.includeTemplates,
+  overwrite: configFields.overwrite,
+  branch: configFields.branch,
+  everyMinutes: configFields.everyMinutes,
+  followChanges: configFields.followChanges,
+  followOwnChanges: configFields.followOwnChanges,
 });
 export type NetBoxSetting = z.infer<typeof netboxSettingSchema>;
 

@@ -3,7 +3,7 @@ import * as z from 'zod';
 import { toFleetError } from '../../client/clientError.ts';
 import { routes } from '../../contract/routes.ts';
 import { formatFleetError } from '../../domain/text/errorText.ts';
-import { type ComparedSide, sideName, sideText } from '../../ui/guest/snapshotComparison.ts';
+import { type ComparisonSide, sideName, sideText } from '../../ui/guest/snapshotComparison.ts';
 import type { ActiveConnection } from '../connections/connectionRegistry.ts';
 import { snapshotScheme } from '../documentSchemes.ts';
 import type { Services } from '../services.ts';
@@ -19,7 +19,7 @@ const sideSchema = z.object({
 });
 
 /** Returns the URI for one side of a snapshot comparison. */
-export function snapshotUri(side: ComparedSide): vscode.Uri {
+export function snapshotUri(side: ComparisonSide): vscode.Uri {
   const { connectionId, cluster, vmid, snapshot } = side;
   return vscode.Uri.from({
     scheme: snapshotScheme,
@@ -47,14 +47,14 @@ export async function readSnapshotDocument(services: Services, { query }: vscode
 
 async function readSide(
   { connection }: Pick<ActiveConnection, 'connection'>,
-  { cluster, vmid, snapshot }: ComparedSide,
+  { cluster, vmid, snapshot }: ComparisonSide,
 ) {
   if (snapshot !== null) return connection.read(routes.guestSnapshot, { cluster, vmid, snapshot });
   const { config, configError } = await connection.guestDetail(cluster, vmid, 'hour');
   return { config, error: configError };
 }
 
-function parseSide(query: string): ComparedSide | null {
+function parseSide(query: string): ComparisonSide | null {
   try {
     return sideSchema.parse(JSON.parse(query));
   } catch {

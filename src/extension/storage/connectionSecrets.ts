@@ -17,7 +17,7 @@ export type SecretReadResult =
 /** Uses one storage key per connection, so that two windows cannot overwrite each other's secrets. */
 export class ConnectionSecrets {
   readonly #storage: vscode.SecretStorage;
-  readonly #known: KnownSecrets;
+  readonly #knownSecrets: KnownSecrets;
   readonly #writeGuard: SecretWriteGuard | null;
 
   /**
@@ -26,11 +26,11 @@ export class ConnectionSecrets {
    */
   constructor(
     storage: vscode.SecretStorage,
-    known: KnownSecrets,
+    knownSecrets: KnownSecrets,
     writeGuard: SecretWriteGuard | null = null,
   ) {
     this.#storage = storage;
-    this.#known = known;
+    this.#knownSecrets = knownSecrets;
     this.#writeGuard = writeGuard;
   }
 
@@ -47,7 +47,7 @@ export class ConnectionSecrets {
     if (text === undefined) return { state: 'absent' };
     const { parseConnectionSecret } = await import('./connectionSecret.ts');
     const secret = parseConnectionSecret(text);
-    if (secret !== null) this.#known.add(secret);
+    if (secret !== null) this.#knownSecrets.add(secret);
     return secret === null
       ? { state: 'unreadable', reason: extensionMessages.secretFormatUnknown() }
       : { state: 'found', secret };
@@ -55,7 +55,7 @@ export class ConnectionSecrets {
 
   /** Registers a secret for redaction from the log without storing it, for example during a connection test. */
   registerForRedaction(secret: ConnectionSecret): void {
-    this.#known.add(secret);
+    this.#knownSecrets.add(secret);
   }
 
   /** Throws if storing a secret now would discard another window's secrets. Call it before prompting for one. */
@@ -65,7 +65,7 @@ export class ConnectionSecrets {
 
   /** Stores a secret. Rejects if that would discard another window's secrets. */
   async store(connectionId: string, secret: ConnectionSecret): Promise<void> {
-    this.#known.add(secret);
+    this.#knownSecrets.add(secret);
     this.assertWritable();
     await this.#storage.store(storageKey(connectionId), JSON.stringify(secret));
     this.#writeGuard?.recordWrite();

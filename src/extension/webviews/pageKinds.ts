@@ -88,7 +88,8 @@ export const pageKinds = {
     (await import('../../ui/guestTable/guestsPage.ts')).openGuestsPage,
   'proxbox.capacity': async (): Promise<OpenPage> =>
     (await import('../../ui/capacity/capacityPage.ts')).openCapacityPage,
-  'proxbox.tasks': async (): Promise<OpenPage> => (await import('../../ui/tasks/tasksPage.ts')).openTasksPage,
+  'proxbox.tasks': async (): Promise<OpenPage> =>
+    (await import('../../ui/tasks/failedTasksPage.ts')).openFailedTasksPage,
   'proxbox.whatIf': async (): Promise<OpenPage> =>
     (await import('../../ui/prediction/predictionPage.ts')).openPredictionPage,
 };

@@ -63,7 +63,7 @@ export class PageManager implements Disposable {
 
   /** Returns the key of the active editor if it is a page of this type. */
   activePageKey(type: PageType): string | undefined {
-    return [...this.#panels].find(({ panel }) => panel.viewType === type && panel.active)?.page.about;
+    return [...this.#panels].find(({ panel }) => panel.viewType === type && panel.active)?.page.pageKey;
   }
 
   isVisible(type: PageType, pageKey: string): boolean {
@@ -126,7 +126,7 @@ export class PageManager implements Disposable {
   #find(type: PageType, pageKey: string): PagePanel | undefined {
     return [...this.#panels].find(
       ({ panel, page }) =>
-        panel.viewType === type && (page.about === pageKey || page.navigateTo !== undefined),
+        panel.viewType === type && (page.pageKey === pageKey || page.navigateTo !== undefined),
     );
   }
 }

@@ -7,7 +7,7 @@ import { pageToHostSchema } from '../../contract/page.ts';
 import type { PageAction } from '../../contract/panels.ts';
 import type { PageController } from '../../ui/pages/pageController.ts';
 import { PageDiffer } from '../../ui/pages/pageDiffer.ts';
-import { followPage } from '../../ui/pages/pageUpdates.ts';
+import { watchPage } from '../../ui/pages/pageUpdates.ts';
 import { runPageAction } from '../commands/pageAction.ts';
 import { showError } from '../dialogs.ts';
 import { extensionMessages } from '../extensionMessages.ts';
@@ -54,7 +54,7 @@ export class PagePanel implements Disposable {
       dataLease.set(panel.visible);
       page.setVisible?.(panel.visible);
     };
-    disposables.add(followPage(page, services.model.background, () => this.#send()));
+    disposables.add(watchPage(page, services.model.background, () => this.#send()));
     disposables.add(panel.onDidChangeViewState(updateVisibility));
     disposables.add(panel.webview.onDidReceiveMessage((message: unknown) => this.#receive(message)));
     disposables.add(panel.onDidDispose(() => disposables.dispose()));
@@ -79,7 +79,7 @@ export class PagePanel implements Disposable {
     const nowMs = systemClock.now();
     const content = this.page.build(nowMs);
     if (this.panel.title !== content.tab) this.panel.title = content.tab;
-    const message = this.#differ.next(this.page.about, content, nowMs);
+    const message = this.#differ.computeUpdate(this.page.pageKey, content, nowMs);
     if (message !== null && this.#isReady) void this.panel.webview.postMessage(message);
   }
 

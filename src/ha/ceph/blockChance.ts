@@ -24,7 +24,7 @@ export function chanceOfTooFewCopies(
       type,
       count: count > 0 ? count : size + count,
     }));
-    surviving = combine(surviving, survivorsOf(steps, maxCopies, selectedOsds(selection, osds)));
+    surviving = combine(surviving, survivorDistribution(steps, maxCopies, selectedOsds(selection, osds)));
   }
   return sum(surviving.slice(0, needed)) / sum(surviving);
 }
@@ -33,7 +33,7 @@ export function chanceOfTooFewCopies(
  * Returns the distribution of survivors among the copies (at most `maxCopies`) that these steps place. The step counts
  * must be absolute.
  */
-function survivorsOf(
+function survivorDistribution(
   [step, ...remainingSteps]: CrushSelection['steps'],
   maxCopies: number,
   osds: readonly OsdTally[],
@@ -52,14 +52,14 @@ function survivorsOf(
   for (const members of buckets) {
     const weight = sum(members.map(({ alive, dead }) => alive + dead));
     const weightedDistribution = (count: number): Distribution =>
-      survivorsOf(remainingSteps, count, members).map((chance) => chance * weight);
+      survivorDistribution(remainingSteps, count, members).map((chance) => chance * weight);
     const [fullBucket, partialBucket] = [weightedDistribution(perBucket), weightedDistribution(rest)];
     const extend = (chosen: readonly Distribution[]): Distribution[] =>
       Array.from({ length: fullBucketCount + 1 }, (_, count) =>
         add(chosen[count] ?? [], combine(chosen[count - 1] ?? [], fullBucket)),
       );
-    withPartialBucket = extend(withPartialBucket).map((known, count) =>
-      add(known, combine(fullBucketsOnly[count] ?? [], partialBucket)),
+    withPartialBucket = extend(withPartialBucket).map((distribution, count) =>
+      add(distribution, combine(fullBucketsOnly[count] ?? [], partialBucket)),
     );
     fullBucketsOnly = extend(fullBucketsOnly);
   }

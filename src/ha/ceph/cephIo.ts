@@ -3,12 +3,12 @@ import { sanitizeName } from '../checks/formatNames.ts';
 import { categoryOf } from './cephChecks.ts';
 import { cephMessages } from './cephMessages.ts';
 import {
-  blocks,
+  blockingVerdict,
   explainMissingStatus,
   type IoVerdict,
   ioContinues,
-  missing,
-  unknown,
+  missingDataVerdict,
+  unknownVerdict,
   worstVerdict,
 } from './ioVerdict.ts';
 import { countPgs } from './pgStates.ts';
@@ -20,7 +20,7 @@ import { concernsPool, type HostLossPredicate, PoolIo } from './poolIo.ts';
 const filesystemDownChecks: ReadonlySet<string> = new Set(['MDS_ALL_DOWN', 'FS_WITH_FAILED_MDS']);
 
 /** A placeholder for a storage's pools while the pool list is unavailable. */
-const anyPool: CephPool = {
+const placeholderPool: CephPool = {
   name: '?',
   type: 'unknown',
   size: null,
@@ -44,7 +44,7 @@ export function cephIoOf(ceph: Ceph): CephIo {
 export class CephIo {
   readonly #ceph: Ceph;
   readonly #pools: PoolIo | null;
-  readonly #indispensable = new Map<string, boolean>();
+  readonly #dependencyCache = new Map<string, boolean>();
 
   constructor(ceph: Ceph) {
     this.#ceph = ceph;
@@ -56,15 +56,15 @@ export class CephIo {
    * block.
    */
   current(storage: CephStorage, offline: ReadonlySet<string>): IoVerdict {
-    if (storage.isExternal === true) return unknown(externalCaveat(storage));
-    const gap = explainMissingStatus(this.#ceph);
+    if (storage.isExternal === true) return unknownVerdict(externalCaveat(storage));
+    const missingStatusReason = explainMissingStatus(this.#ceph);
     const reported = this.#storageVerdict(storage, (pools, pool) => pools.current(pool));
-    if (gap === null) return reported;
+    if (missingStatusReason === null) return reported;
     if (this.hasLostMonitorQuorum(offline))
-      return blocks(
+      return blockingVerdict(
         cephMessages.monitorsHaveNoQuorum(this.#countMonitors((node) => offline.has(node ?? ''))),
       );
-    return worstVerdict([unknown(gap), reported]);
+    return worstVerdict([unknownVerdict(missingStatusReason), reported]);
   }
 
   /** Returns whether Ceph is not responding while too many of its monitors are on these nodes. */
@@ -78,23 +78,23 @@ export class CephIo {
     const verdict = this.redundancyAfterFailure(storage, lost);
     const isInternalAndSafe = verdict.io === 'continues' && storage.isExternal !== true;
     const reason = isInternalAndSafe ? explainUnknownProblem(this.#ceph) : null;
-    return reason === null ? verdict : unknown(reason);
+    return reason === null ? verdict : unknownVerdict(reason);
   }
 
   /** Like {@link afterFailure}, but ignores health checks that this version cannot interpret. */
   redundancyAfterFailure(storage: CephStorage, lost: ReadonlySet<string>): IoVerdict {
     if (storage.isExternal === true) return { io: 'continues', why: externalCaveat(storage) };
-    const best = this.#verdictWithout(storage, (node) => node !== null && lost.has(node));
+    const bestCase = this.#verdictWithout(storage, (node) => node !== null && lost.has(node));
     const { monitors, osds, metadataServers } = this.#ceph;
     const hasUnknownHost = [monitors, osds, metadataServers].some((daemons) =>
       daemons?.some(({ node }) => node === null),
     );
-    if (best.io !== 'continues') return best;
+    if (bestCase.io !== 'continues') return bestCase;
     if (
       hasUnknownHost &&
       this.#verdictWithout(storage, (node) => node === null || lost.has(node)).io !== 'continues'
     )
-      return unknown(cephMessages.hostsUnknown());
+      return unknownVerdict(cephMessages.hostsUnknown());
     return ioContinues;
   }
 
@@ -103,11 +103,11 @@ export class CephIo {
     const key = JSON.stringify(nodes);
     const lost = new Set(nodes);
     const result =
-      this.#indispensable.get(key) ??
+      this.#dependencyCache.get(key) ??
       this.#ceph.storages.some(
         (storage) => storage.holdsDisks && ['blocks', 'unsafe'].includes(this.afterFailure(storage, lost).io),
       );
-    this.#indispensable.set(key, result);
+    this.#dependencyCache.set(key, result);
     return result;
   }
 
@@ -121,9 +121,9 @@ export class CephIo {
   }
 
   #verdictWithout(storage: CephStorage, isLost: HostLossPredicate): IoVerdict {
-    const gap = explainMissingStatus(this.#ceph);
+    const missingStatusReason = explainMissingStatus(this.#ceph);
     return worstVerdict([
-      ...(gap === null ? [] : [unknown(gap)]),
+      ...(missingStatusReason === null ? [] : [unknownVerdict(missingStatusReason)]),
       this.#monitorsWithout(isLost),
       this.#storageVerdict(storage, (pools, pool) => pools.afterFailure(pool, isLost)),
       storage.type === 'cephfs' ? this.#metadataServersWithout(isLost) : ioContinues,
@@ -136,16 +136,16 @@ export class CephIo {
     evaluatePool: (pools: PoolIo, pool: CephPool) => IoVerdict,
   ): IoVerdict {
     const [ceph, pools] = [this.#ceph, this.#pools];
-    if (pools === null) return unknown(cephMessages.notLoaded());
+    if (pools === null) return unknownVerdict(cephMessages.notLoaded());
     if (storage.type === 'cephfs' && this.#isFilesystemDown(storage))
-      return blocks(cephMessages.filesystemDown());
+      return blockingVerdict(cephMessages.filesystemDown());
     if (ceph.pools === null) return this.#withoutPoolList(storage, pools);
     if (storage.pools !== null)
       return worstVerdict(
         storage.pools.map((name) => {
           const pool = ceph.pools?.find((candidate) => candidate.name === name);
           return pool === undefined
-            ? unknown(cephMessages.poolMissing({ pool: sanitizeName(name) }))
+            ? unknownVerdict(cephMessages.poolMissing({ pool: sanitizeName(name) }))
             : evaluatePool(pools, pool);
         }),
       );
@@ -156,7 +156,11 @@ export class CephIo {
     const worst = worstVerdict(verdicts);
     if (verdicts.length > 0 && verdicts.every(({ io }) => io === worst.io)) return worst;
     const part = storage.isExternal === null ? 'storages' : 'filesystems';
-    return missing(ceph, part, cephMessages.storagesMissing({ storage: sanitizeName(storage.name) }));
+    return missingDataVerdict(
+      ceph,
+      part,
+      cephMessages.storagesMissing({ storage: sanitizeName(storage.name) }),
+    );
   }
 
   /** The status alone can show that a storage blocks, but not that it is safe. */
@@ -164,8 +168,12 @@ export class CephIo {
     const { status } = this.#ceph;
     const hasStates = status !== null && countPgs(status) !== null;
     return worstVerdict([
-      missing(this.#ceph, 'pools', hasStates ? cephMessages.poolsMissing() : cephMessages.noManager()),
-      ...(storage.pools ?? [storage.name]).map((name) => pools.current({ ...anyPool, name })),
+      missingDataVerdict(
+        this.#ceph,
+        'pools',
+        hasStates ? cephMessages.poolsMissing() : cephMessages.noManager(),
+      ),
+      ...(storage.pools ?? [storage.name]).map((name) => pools.current({ ...placeholderPool, name })),
     ]);
   }
 
@@ -194,19 +202,19 @@ export class CephIo {
   #monitorsWithout(isLost: HostLossPredicate): IoVerdict {
     const counts = this.#countMonitors(isLost);
     if (counts.total > 0 && counts.left < counts.needed)
-      return blocks(cephMessages.monitorsLoseQuorum(counts));
+      return blockingVerdict(cephMessages.monitorsLoseQuorum(counts));
     return counts.total === 0 || this.#ceph.monitors?.some(({ isInQuorum }) => isInQuorum === null)
-      ? missing(this.#ceph, 'monitors', cephMessages.monitorsMissing())
+      ? missingDataVerdict(this.#ceph, 'monitors', cephMessages.monitorsMissing())
       : ioContinues;
   }
 
   #metadataServersWithout(isLost: HostLossPredicate): IoVerdict {
     const servers = this.#ceph.metadataServers;
     if (servers === null)
-      return missing(this.#ceph, 'metadataServers', cephMessages.metadataServersMissing());
+      return missingDataVerdict(this.#ceph, 'metadataServers', cephMessages.metadataServersMissing());
     const ranks = servers.filter(({ isStandby }) => !isStandby).length;
     return servers.filter(({ node }) => !isLost(node)).length < ranks
-      ? blocks(cephMessages.noStandbyMetadataServer())
+      ? blockingVerdict(cephMessages.noStandbyMetadataServer())
       : ioContinues;
   }
 }

@@ -43,7 +43,7 @@ export const cephMessages = defineMessages('haCeph', {
   monitorsMissing: 'The Ceph monitors have not been loaded.',
   metadataServersMissing: 'The CephFS metadata servers have not been loaded.',
   crushMissing: 'The CRUSH map has not been loaded.',
-  ruleNotUnderstood: 'The CRUSH rule "{rule}" of Ceph pool {pool} could not be interpreted.',
+  ruleNotSupported: 'The CRUSH rule "{rule}" of Ceph pool {pool} could not be interpreted.',
   hostsUnknown: 'Cannot determine which nodes some Ceph daemons are running on.',
   stretched: 'Ceph is in stretch mode and may lower the min_size of pool {pool} automatically.',
   requestFailed: 'The request failed: {error}',

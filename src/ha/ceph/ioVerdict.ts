@@ -15,8 +15,8 @@ export interface IoVerdict {
 
 export const ioContinues: IoVerdict = { io: 'continues', why: null };
 
-export function blocks(why: string): IoVerdict {
-  return { io: 'blocks', why };
+export function blockingVerdict(reason: string): IoVerdict {
+  return { io: 'blocks', why: reason };
 }
 
 /** A block counts as certain if the chance that no placement group is affected is below this. */
@@ -32,10 +32,10 @@ export function verdictForBlockChance(
   chance: number,
   pgCount: number,
   pool: string,
-  certain: string,
+  certainBlockReason: string,
 ): IoVerdict {
   const chanceOfNone = (1 - chance) ** pgCount;
-  if (chanceOfNone < negligibleChance) return blocks(certain);
+  if (chanceOfNone < negligibleChance) return blockingVerdict(certainBlockReason);
   const blockChance = Math.round((1 - chanceOfNone) * 1_000) / 1_000;
   const format = isLikely(blockChance) ? cephMessages.probablyBlocks : cephMessages.mayBlock;
   return { io: 'unsafe', why: format({ pool }), blockChance };
@@ -61,14 +61,18 @@ export function expectedBlocks(ceph: CephPrediction | null): string[] {
   return [...reasonsFor(expected, 'blocks'), ...reasonsFor(expected, 'unsafe')];
 }
 
-export function unknown(why: string): IoVerdict {
-  return { io: 'unknown', why };
+export function unknownVerdict(reason: string): IoVerdict {
+  return { io: 'unknown', why: reason };
 }
 
 /** Returns an unknown verdict for a missing part, with the error of its request if that has failed. */
-export function missing({ gaps }: Ceph, part: Ceph['gaps'][number]['part'], why: string): IoVerdict {
-  const gap = gaps.find((candidate) => candidate.part === part);
-  return unknown(gap === undefined ? why : `${why} ${cephMessages.requestFailed(gap)}`);
+export function missingDataVerdict(
+  { readErrors }: Ceph,
+  part: Ceph['readErrors'][number]['part'],
+  reason: string,
+): IoVerdict {
+  const gap = readErrors.find((candidate) => candidate.part === part);
+  return unknownVerdict(gap === undefined ? reason : `${reason} ${cephMessages.requestFailed(gap)}`);
 }
 
 const ranks: Readonly<Record<IoVerdict['io'], number>> = { continues: 0, unknown: 1, unsafe: 2, blocks: 3 };

@@ -3,12 +3,12 @@ import { sanitizeName } from '../checks/formatNames.ts';
 import { chanceOfTooFewCopies } from './blockChance.ts';
 import { cephMessages } from './cephMessages.ts';
 import {
-  blocks,
+  blockingVerdict,
   type IoVerdict,
   ioContinues,
   isBlockExpected,
-  missing,
-  unknown,
+  missingDataVerdict,
+  unknownVerdict,
   verdictForBlockChance,
   worstVerdict,
 } from './ioVerdict.ts';
@@ -43,17 +43,18 @@ export class PoolIo {
   current(pool: CephPool): IoVerdict {
     const { flags, osdsUp } = this.#status;
     const name = sanitizeName(pool.name);
-    if (flags.some((flag) => flag.startsWith('pause'))) return blocks(cephMessages.paused());
+    if (flags.some((flag) => flag.startsWith('pause'))) return blockingVerdict(cephMessages.paused());
     const full = this.#check('POOL_FULL') ?? this.#check('OSD_FULL');
-    if (full !== undefined && concernsPool(full, pool)) return blocks(cephMessages.poolFull({ pool: name }));
+    if (full !== undefined && concernsPool(full, pool))
+      return blockingVerdict(cephMessages.poolFull({ pool: name }));
     const pgs = this.#pgs;
     if (pgs !== null && this.#hasInactivePgs(pool, pgs.inactive))
-      return blocks(cephMessages.inactivePgs({ pool: name, count: pgs.inactive }));
+      return blockingVerdict(cephMessages.inactivePgs({ pool: name, count: pgs.inactive }));
     if (pgs?.inTransition === 0) return ioContinues;
     // The PG states are inconclusive, so fall back to the number of running OSDs.
     if (pool.minSize !== null && (this.#currentCopies.get(pool) ?? osdsUp ?? pool.minSize) < pool.minSize)
-      return blocks(cephMessages.tooFewCopiesNow({ pool: name, needed: pool.minSize }));
-    return unknown(pgs === null ? cephMessages.noManager() : cephMessages.pgsInTransition());
+      return blockingVerdict(cephMessages.tooFewCopiesNow({ pool: name, needed: pool.minSize }));
+    return unknownVerdict(pgs === null ? cephMessages.noManager() : cephMessages.pgsInTransition());
   }
 
   /** Returns whether a pool serves I/O once the OSDs on the lost nodes have stopped. */
@@ -65,23 +66,30 @@ export class PoolIo {
     const ceph = this.#ceph;
     const { size, minSize, rule } = pool;
     const name = sanitizeName(pool.name);
-    if (ceph.osds === null) return missing(ceph, 'osds', cephMessages.osdsMissing());
+    if (ceph.osds === null) return missingDataVerdict(ceph, 'osds', cephMessages.osdsMissing());
     const stopping = ceph.osds.filter(({ node, up, leaving }) => isLost(node) && up + leaving > 0);
     if (stopping.length === 0) return ioContinues;
-    if (size === null || minSize === null) return unknown(cephMessages.sizeMissing({ pool: name }));
+    if (size === null || minSize === null) return unknownVerdict(cephMessages.sizeMissing({ pool: name }));
     const left = this.#copies(pool, isLost);
     const formatTooFew = pool.type === 'erasure' ? cephMessages.tooFewShards : cephMessages.tooFewCopies;
-    const verdictForChance = (chance: number, why: string): IoVerdict =>
-      verdictForBlockChance(chance, pool.pgCount ?? 1, name, why);
-    if (rule === null && size <= minSize && !this.#status.isStretched && isUsedByAnyRule(stopping, ceph.osds))
+    const verdictForChance = (chance: number, reason: string): IoVerdict =>
+      verdictForBlockChance(chance, pool.pgCount ?? 1, name, reason);
+    if (
+      rule === null &&
+      size <= minSize &&
+      !this.#status.isStretchMode &&
+      isUsedByAnyRule(stopping, ceph.osds)
+    )
       return verdictForChance(
         chanceOfLostCopy(size, ceph.osds, isLost),
         formatTooFew({ pool: name, left: size - 1, size, needed: minSize }),
       );
     if (rule === null || left === null)
-      return ceph.gaps.some(({ part }) => part === 'crush')
-        ? missing(ceph, 'crush', cephMessages.crushMissing())
-        : unknown(cephMessages.ruleNotUnderstood({ pool: name, rule: sanitizeName(pool.ruleName ?? '') }));
+      return ceph.readErrors.some(({ part }) => part === 'crush')
+        ? missingDataVerdict(ceph, 'crush', cephMessages.crushMissing())
+        : unknownVerdict(
+            cephMessages.ruleNotSupported({ pool: name, rule: sanitizeName(pool.ruleName ?? '') }),
+          );
     if (!stopping.some((group) => isUsedByRule(rule, group))) return ioContinues;
     if (this.#status.flags.includes('nodown'))
       return verdictForChance(
@@ -101,7 +109,7 @@ export class PoolIo {
     };
     if (left >= minSize)
       return left === minSize ? this.#withoutSpareCopy(pool, () => chanceOfTooFew(size - 1)) : ioContinues;
-    if (this.#status.isStretched && left > 0) return unknown(cephMessages.stretched({ pool: name }));
+    if (this.#status.isStretchMode && left > 0) return unknownVerdict(cephMessages.stretched({ pool: name }));
     return verdictForChance(chanceOfTooFew(size), formatTooFew({ pool: name, left, size, needed: minSize }));
   }
 
@@ -117,8 +125,8 @@ export class PoolIo {
     if (check !== undefined && check.listedPgs >= pgs.degraded && !concernsPool(check, pool))
       return ioContinues;
     // Copies on OSDs that are down have been counted already.
-    const explained = this.#pgsOfPools((candidate, copies) => copies < (candidate.size ?? 0));
-    if (pgs.recovering === 0 && explained >= pgs.degraded) return ioContinues;
+    const expectedDegraded = this.#pgsOfPools((candidate, copies) => copies < (candidate.size ?? 0));
+    if (pgs.recovering === 0 && expectedDegraded >= pgs.degraded) return ioContinues;
     const params = { pool: sanitizeName(pool.name) };
     // An outdated copy still counts toward min_size. A copy that is being backfilled does not.
     const recovering: IoVerdict = { io: 'unsafe', why: cephMessages.recoveryUnfinished(params) };

@@ -98,9 +98,9 @@ function explainBlockedFix(
   analysis: RuleAnalysis,
   nodeBySid: ReadonlyMap<string, string>,
 ): string | null {
-  const usable = availableNodes(snapshot);
+  const usableNodes = availableNodes(snapshot);
   const reasons = sids.map((sid) => {
-    const { preferred } = nodeChoice(sid, analysis.compiled, usable);
+    const { preferred } = nodeChoice(sid, analysis.compiled, usableNodes);
     const blocking = affinityBlockers(sid, preferred, analysis, nodeBySid);
     return blocking === null
       ? null

@@ -27,7 +27,7 @@ export function findNotOnBestNode(
   { settled, moving }: ResourceActivity,
 ): CheckResult {
   const { nodes, groups, cluster } = snapshot;
-  const { compiled, activeRules, unpredictable } = analysis;
+  const { compiled, activeRules, unpredictableSids } = analysis;
   const isStable =
     stableSinceMs !== null && nowMs - stableSinceMs >= minStableMs && moving.size === 0 && settled.length > 0;
   const isDisarmed = cluster.fencing.state === 'disarmed' || cluster.fencing.state === 'disarming';
@@ -38,21 +38,21 @@ export function findNotOnBestNode(
       unknowns: [missingDataMessages.bestNodeNotChecked()],
     };
 
-  const usable = nodes
+  const usableNodes = nodes
     .filter(({ online, haState }) => online === true && haState === 'online')
     .map(({ name }) => name);
   const ruleIdBySid = new Map<string, string>();
   for (const rule of activeRules)
     if (rule.kind === 'node') for (const sid of rule.resources) ruleIdBySid.set(sid, rule.id);
   const nodeBySid = nodesBySid(settled);
-  let unreported = 0;
+  let unreportedCount = 0;
   const findings = settled.flatMap(({ resource, node }): Finding[] => {
     const { sid, state } = resource;
-    if (state !== 'started' || unpredictable.has(sid)) return [];
-    const { allowed, preferred } = nodeChoice(sid, compiled, usable);
+    if (state !== 'started' || unpredictableSids.has(sid)) return [];
+    const { allowed, preferred } = nodeChoice(sid, compiled, usableNodes);
     if (preferred.length === 0 || preferred.includes(node) || !allowed.includes(node)) return [];
     const failback = reportedFailback(resource, groups);
-    if (failback === null) unreported += 1;
+    if (failback === null) unreportedCount += 1;
     if (failback !== true) return [];
     const isBlocked = affinityBlockers(sid, preferred, analysis, nodeBySid) !== null;
     const id = ruleIdBySid.get(sid);
@@ -82,6 +82,6 @@ export function findNotOnBestNode(
       },
     ];
   });
-  const unknowns = unreported === 0 ? [] : [dataGapMessages.failbackMissing({ count: unreported })];
+  const unknowns = unreportedCount === 0 ? [] : [dataGapMessages.failbackMissing({ count: unreportedCount })];
   return { findings, unknowns };
 }

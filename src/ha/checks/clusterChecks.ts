@@ -64,9 +64,9 @@ export function checkDisarmedTooLong({ snapshot, nowMs, disarmedLimitMs }: Findi
  * Returns when the disarm limit will be reached, on the server's clock. Returns `null` if HA is armed or the limit
  * has passed.
  */
-export function disarmedDueMs({ snapshot, nowMs, disarmedLimitMs }: FindingsInput): number | null {
+export function disarmLimitReachedAtMs({ snapshot, nowMs, disarmedLimitMs }: FindingsInput): number | null {
   const { state, sinceMs } = snapshot.cluster.fencing;
   if ((state !== 'disarmed' && state !== 'disarming') || sinceMs === null) return null;
-  const dueMs = sinceMs + disarmedLimitMs;
-  return dueMs > nowMs ? dueMs : null;
+  const limitAtMs = sinceMs + disarmedLimitMs;
+  return limitAtMs > nowMs ? limitAtMs : null;
 }

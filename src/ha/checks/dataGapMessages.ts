@@ -5,7 +5,7 @@ export const dataGapMessages = defineMessages('dataGap', {
   noQuorum: 'The responding node has no quorum, so its data is stale.',
   quorumUnknown: 'The quorum state of the responding node is unknown, so its data may be stale.',
   stale: 'The data for this cluster is stale.',
-  neverRead: 'No data has been loaded for this cluster yet.',
+  neverLoaded: 'No data has been loaded for this cluster yet.',
   sectionHasInvalidRows: '{section} has entries that could not be parsed.',
   sectionUnsupported: '{section} is not available from this server.',
   sectionFailed: '{section} could not be loaded.',

@@ -56,7 +56,7 @@ export interface Finding {
 }
 
 /** Why a cluster's data cannot be treated as current. */
-export type StaleReason = 'noQuorum' | 'quorumUnknown' | 'stale' | 'neverRead';
+export type StaleReason = 'noQuorum' | 'quorumUnknown' | 'stale' | 'neverLoaded';
 
 /** The input of the HA checks. */
 export interface FindingsInput {

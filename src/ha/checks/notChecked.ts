@@ -14,7 +14,7 @@ export const staleReasonMessages: Readonly<Record<StaleReason, () => string>> = 
   noQuorum: dataGapMessages.noQuorum,
   quorumUnknown: dataGapMessages.quorumUnknown,
   stale: dataGapMessages.stale,
-  neverRead: dataGapMessages.neverRead,
+  neverLoaded: dataGapMessages.neverLoaded,
 };
 
 /** Explains why a section is unreliable. Returns `null` if it was loaded completely or if its absence is normal. */
@@ -40,14 +40,14 @@ export function explainMissingSection(name: SectionName, { state, droppedRows }:
 }
 
 /** Builds the single finding that covers all checks that could not run. */
-export function notCheckedFinding(checked: 'none' | 'some', reasons: readonly string[]): Finding {
+export function notCheckedFinding(coverage: 'none' | 'some', reasons: readonly string[]): Finding {
   const omittedCount = reasons.length - maxListedReasons;
   return {
     id: 'not-checked',
     code: 'not-checked',
     severity: 'unknown',
     ...titleFields(
-      (checked === 'none'
+      (coverage === 'none'
         ? notCheckedMessages.notCheckedTitle
         : notCheckedMessages.partlyCheckedTitle
       ).message(),

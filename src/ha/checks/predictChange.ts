@@ -5,7 +5,7 @@ import { findCandidates } from '../prediction/evaluateNodes.ts';
 import { isPlacementConfigMissing } from '../prediction/missingInputs.ts';
 import { predictionMessages } from '../prediction/predictionMessages.ts';
 import { loadCaveats } from '../prediction/reportedLoad.ts';
-import { simulateUntilStable } from '../prediction/settle.ts';
+import { simulateUntilStable } from '../prediction/simulateRounds.ts';
 import { minStableMs } from './bestNode.ts';
 import type { Finding, FindingsInput } from './finding.ts';
 import { runChecks } from './runChecks.ts';
@@ -36,23 +36,23 @@ export interface ChangePrediction {
 /** Simulates HA with the changed configuration and compares the findings before and after. */
 export function predictChange(
   input: Omit<FindingsInput, 'stableSinceMs'>,
-  changed: ClusterSnapshot,
+  changedSnapshot: ClusterSnapshot,
 ): ChangePrediction {
   const { snapshot, staleReason, nowMs } = input;
   const stableInput = { ...input, stableSinceMs: nowMs - minStableMs };
   const before = runChecks(stableInput);
-  if (staleReason !== null || isPlacementConfigMissing(changed))
+  if (staleReason !== null || isPlacementConfigMissing(changedSnapshot))
     return {
       moves: [],
       uncertainty: predictionMessages.changeEffectUnknown(),
-      added: runChecks({ ...stableInput, snapshot: changed }).filter(isMissingFrom(before)),
+      added: runChecks({ ...stableInput, snapshot: changedSnapshot }).filter(isMissingFrom(before)),
       resolved: [],
     };
   const currentRound = simulateUntilStable(snapshot).round;
-  const { round: predicted, isStable } = simulateUntilStable(changed);
-  const localResources = new LocalResourceChecker(changed);
-  const isLoadUncertain = loadCaveats(changed).length > 0;
-  const moves = changed.resources.flatMap((resource): PredictedMove[] => {
+  const { round: predicted, isStable } = simulateUntilStable(changedSnapshot);
+  const localResources = new LocalResourceChecker(changedSnapshot);
+  const isLoadUncertain = loadCaveats(changedSnapshot).length > 0;
+  const moves = changedSnapshot.resources.flatMap((resource): PredictedMove[] => {
     const { sid } = resource;
     const to = predicted.records[sid]?.node;
     if (to === undefined || to === (currentRound.records[sid]?.node ?? resource.node)) return [];
@@ -60,7 +60,7 @@ export function predictChange(
     const { isPossible, reason } = localResources.move(sid, to);
     return [{ resource, to, isTargetUncertain, blocker: isPossible === false ? reason : null }];
   });
-  const after = runChecks({ ...stableInput, snapshot: applyMoves(changed, moves) });
+  const after = runChecks({ ...stableInput, snapshot: applyMoves(changedSnapshot, moves) });
   return {
     moves,
     uncertainty: isStable ? null : predictionMessages.changeCausesEndlessMoves(),
@@ -70,8 +70,8 @@ export function predictChange(
 }
 
 function isMissingFrom(others: readonly Finding[]): (finding: Finding) => boolean {
-  const known = new Set(others.map(({ id }) => id));
-  return ({ id }) => !known.has(id);
+  const otherIds = new Set(others.map(({ id }) => id));
+  return ({ id }) => !otherIds.has(id);
 }
 
 /** Returns the snapshot after all moves have completed. */

@@ -13,8 +13,8 @@ export function unknownNodes({ rules, groups, nodes }: ClusterSnapshot): Finding
   const missing = (referenced: HaRule['nodes']): string[] => [
     ...new Set(referenced.map(({ name }) => name).filter((name) => !members.has(name))),
   ];
-  const finding = (kind: 'rules' | 'groups', name: string, absent: readonly string[]): Finding[] =>
-    absent.length === 0
+  const finding = (kind: 'rules' | 'groups', name: string, missingNodes: readonly string[]): Finding[] =>
+    missingNodes.length === 0
       ? []
       : [
           {
@@ -26,13 +26,13 @@ export function unknownNodes({ rules, groups, nodes }: ClusterSnapshot): Finding
                 rule: (kind === 'rules' ? checkMessages.ruleLabel : checkMessages.groupLabel)({
                   name: sanitizeName(name),
                 }),
-                nodes: formatNames(absent),
-                count: absent.length,
+                nodes: formatNames(missingNodes),
+                count: missingNodes.length,
               }),
             ),
             explanation: checkMessages.unknownNode(),
             nextStep: checkMessages.unknownNodeStep(),
-            subjects: subjectsOf({ nodes: absent, [kind]: [name] }),
+            subjects: subjectsOf({ nodes: missingNodes, [kind]: [name] }),
           },
         ];
   const groupNames = new Set(groups.map(({ name }) => name));
@@ -72,10 +72,10 @@ export function findUnknownGuests({ rules, resources, guests }: ClusterSnapshot)
         const referenced = [...new Set(splitList(rule.resources.join(',')))].filter(
           (sid) => !managed.has(sid),
         );
-        const absent = referenced.filter((sid) => !existing.has(sid));
+        const missingSids = referenced.filter((sid) => !existing.has(sid));
         const unmanaged = referenced.filter((sid) => existing.has(sid));
         return [
-          ...(absent.length === 0
+          ...(missingSids.length === 0
             ? []
             : [
                 {
@@ -85,13 +85,13 @@ export function findUnknownGuests({ rules, resources, guests }: ClusterSnapshot)
                   ...titleFields(
                     checkMessages.unknownGuestTitle.message({
                       rule: sanitizeName(rule.name),
-                      sids: formatNames(absent),
-                      count: absent.length,
+                      sids: formatNames(missingSids),
+                      count: missingSids.length,
                     }),
                   ),
                   explanation: checkMessages.unknownGuest(),
                   nextStep: checkMessages.unknownGuestStep(),
-                  subjects: subjectsOf({ sids: absent, rules: [rule.name] }),
+                  subjects: subjectsOf({ sids: missingSids, rules: [rule.name] }),
                 } as const,
               ]),
           ...(unmanaged.length === 0

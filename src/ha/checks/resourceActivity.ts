@@ -55,12 +55,12 @@ export function classifyResources(snapshot: ClusterSnapshot): ResourceActivity {
   const guestByVmid = new Map(guests.map((guest) => [guest.vmid, guest]));
   const settled: SettledResource[] = [];
   const moving = new Set<string>();
-  let unreported = 0;
+  let unreportedCount = 0;
   let ignoredCount = 0;
   for (const resource of resources) {
     const { sid, state, node, vmid, configured, requestState } = resource;
     if (configured === false || requestState === 'ignored' || state === 'not found') continue;
-    if (state === null) unreported += 1;
+    if (state === null) unreportedCount += 1;
     else if (state === 'ignore') ignoredCount += 1;
     else if (hasPendingAction(resource)) moving.add(sid);
     else {
@@ -68,7 +68,7 @@ export function classifyResources(snapshot: ClusterSnapshot): ResourceActivity {
       const isRunning =
         state === 'started' || ((state === 'error' || state === 'freeze') && guest?.status === 'running');
       if (!isRunning) continue;
-      if (node === null) unreported += 1;
+      if (node === null) unreportedCount += 1;
       else if (guest !== undefined && guest.node !== node) moving.add(sid);
       else if (online.has(node)) settled.push({ resource, node });
     }
@@ -77,7 +77,9 @@ export function classifyResources(snapshot: ClusterSnapshot): ResourceActivity {
     settled,
     moving,
     unknowns: [
-      ...(unreported === 0 ? [] : [missingDataMessages.resourceStateOrNodeMissing({ count: unreported })]),
+      ...(unreportedCount === 0
+        ? []
+        : [missingDataMessages.resourceStateOrNodeMissing({ count: unreportedCount })]),
       ...(ignoredCount === 0 ? [] : [missingDataMessages.resourcesIgnoredWhileDisarmed()]),
       ...unknownNodeCaveats(snapshot),
       ...(nodes.some((node) => node.online === null) ? [missingDataMessages.onlineStateMissing()] : []),

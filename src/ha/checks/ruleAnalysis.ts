@@ -20,7 +20,7 @@ export interface RuleAnalysis {
   /** The active rules, compiled for placement. */
   readonly compiled: CompiledRules;
   /** Resources whose placement cannot be checked, because a rule that affects them is not understood. */
-  readonly unpredictable: ReadonlySet<string>;
+  readonly unpredictableSids: ReadonlySet<string>;
   /** Sentences that describe the rules that are not understood. */
   readonly unknowns: readonly string[];
 }
@@ -36,7 +36,7 @@ export function analyzeRules(snapshot: ClusterSnapshot): RuleAnalysis {
     snapshot.resources.map((resource) => [resource.sid, configOf(resource)]),
   );
   const all: AffinityRule[] = [...readRules(rules), ...rulesOfGroups(groups, configs)];
-  const unpredictable = connectedResources(
+  const unpredictableSids = connectedResources(
     uninterpretable.flatMap(({ sids }) => sids),
     all,
   );
@@ -47,20 +47,20 @@ export function analyzeRules(snapshot: ClusterSnapshot): RuleAnalysis {
     (rule) =>
       !ignoredRules.has(rule) &&
       !rejected.has(rule.id) &&
-      ![...rule.resources].some((sid) => unpredictable.has(sid)),
+      ![...rule.resources].some((sid) => unpredictableSids.has(sid)),
   );
   return {
     activeRules,
     // A rule that is not understood could add nodes and so resolve `apartOnTooFewNodes`, but no other conflict.
     conflicts: conflicts.filter(
       ({ check, resources }) =>
-        check !== 'apartOnTooFewNodes' || !resources.some((sid) => unpredictable.has(sid)),
+        check !== 'apartOnTooFewNodes' || !resources.some((sid) => unpredictableSids.has(sid)),
     ),
     compiled: compileFeasible(
       activeRules,
       snapshot.nodes.map(({ name }) => name),
     ),
-    unpredictable,
+    unpredictableSids,
     unknowns: uninterpretable.flatMap(({ reasons }) => reasons),
   };
 }

@@ -4,14 +4,14 @@ import { affinityViolations } from './affinity.ts';
 import { findNotOnBestNode } from './bestNode.ts';
 import { checkDisarmedTooLong, checkTwoVotes } from './clusterChecks.ts';
 import type { CheckResult, Finding, FindingSeverity, FindingsInput } from './finding.ts';
-import { infeasibleRules } from './infeasible.ts';
+import { infeasibleRules } from './infeasibleRules.ts';
 import { explainHiddenData } from './missingPrivileges.ts';
 import { explainMissingSection, notCheckedFinding, staleReasonMessages } from './notChecked.ts';
 import { findUnknownGuests, unknownGroups, unknownNodes } from './references.ts';
 import { classifyResources } from './resourceActivity.ts';
 import { analyzeRules } from './ruleAnalysis.ts';
 import { findSingleNodeRestrictions, outsideStrictNodes } from './strictNodes.ts';
-import { unmanagedGuests } from './unmanaged.ts';
+import { unmanagedGuests } from './unmanagedGuests.ts';
 
 /** The entry point of the HA configuration checks. */
 
@@ -45,9 +45,9 @@ export function runChecks(input: FindingsInput): readonly Finding[] {
       ...requiredSections.flatMap((name) => explainMissingSection(name, sections[name]) ?? []),
       ...requiredVisibleData.flatMap((part) => explainHiddenData(snapshot.cluster, part) ?? []),
     ];
-    const reported = missing.length === 0 ? find() : { findings: [], unknowns: missing };
-    for (const reason of reported.unknowns) reasons.add(reason);
-    findings.push(...reported.findings);
+    const result = missing.length === 0 ? find() : { findings: [], unknowns: missing };
+    for (const reason of result.unknowns) reasons.add(reason);
+    findings.push(...result.findings);
   }
   if (reasons.size > 0) findings.push(notCheckedFinding('some', [...reasons]));
   return findings.sort((a, b) => severityOrder[a.severity] - severityOrder[b.severity]);

@@ -14,7 +14,7 @@ export function outsideStrictNodes(
   { settled }: ResourceActivity,
 ): Finding[] {
   const nodeBySid = nodesBySid(settled);
-  const usable = availableNodes(snapshot);
+  const usableNodes = availableNodes(snapshot);
   return analysis.activeRules.filter(isStrict).flatMap((rule) =>
     [...rule.resources].flatMap((sid): Finding[] => {
       const node = nodeBySid.get(sid);
@@ -24,7 +24,7 @@ export function outsideStrictNodes(
         sid,
         ruleLabel(rule.id, snapshot),
         allowed,
-        usable,
+        usableNodes,
         analysis,
         nodeBySid,
       );
@@ -51,12 +51,12 @@ function adviceForDisallowedNode(
   sid: string,
   rule: string,
   allowed: readonly string[],
-  usable: readonly string[],
+  usableNodes: readonly string[],
   analysis: RuleAnalysis,
   nodeBySid: ReadonlyMap<string, string>,
 ): Pick<Finding, 'explanation' | 'nextStep'> {
   const nodes = formatNames(allowed);
-  const availableAllowed = allowed.filter((name) => usable.includes(name));
+  const availableAllowed = allowed.filter((name) => usableNodes.includes(name));
   if (availableAllowed.length === 0)
     return {
       explanation: checkMessages.allowedNodesUnavailable({ rule, nodes }),

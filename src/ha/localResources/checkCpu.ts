@@ -8,7 +8,7 @@ import { finding, type PlacementFinding, type PlacementQuery } from './placement
 const hostTypes: ReadonlySet<string> = new Set(['host', 'max']);
 
 /** CPU types that emulate the model of one vendor. */
-const vendorType =
+const vendorTypePattern =
   /^(?:Broadwell|Cascadelake|ClearwaterForest|Conroe|Cooperlake|GraniteRapids|Haswell|Icelake|IvyBridge|KnightsMill|Nehalem|Penryn|SandyBridge|SapphireRapids|SierraForest|Skylake|Westmere|EPYC|Opteron)/;
 
 /** Checks the vCPU count and the CPU type of a VM. For a container, `cores` is only a limit. */
@@ -16,13 +16,13 @@ export function checkCpu(query: PlacementQuery): PlacementFinding[] {
   const findings = checkCountAndType(query);
   // Proxmox migrates a stopped VM regardless, and its settings can be changed before it starts.
   return query.mode === 'migrateStopped'
-    ? findings.map((found) => (found.level === 'blocker' ? { ...found, level: 'warning' } : found))
+    ? findings.map((result) => (result.level === 'blocker' ? { ...result, level: 'warning' } : result))
     : findings;
 }
 
 function checkCountAndType(query: PlacementQuery): PlacementFinding[] {
   const { guest, target } = query;
-  const { vcpus, cpuType } = guest.needs ?? {};
+  const { vcpus, cpuType } = guest.requirements ?? {};
   const findings = cpuType == null || target.cpu === undefined ? [] : checkCpuType(cpuType, query);
   if (vcpus == null || target.cpuCount === undefined) return findings;
   if (target.cpuCount === null)
@@ -41,7 +41,7 @@ function checkCpuType(type: string, { mode, source, target }: PlacementQuery): P
   const required = cpuTypeFeatures.get(type);
   if (required !== undefined) return checkRequiredFeatures(required, from, to, params);
   // A VM of a host type adapts to the CPU at each start, so only a live migration is at risk.
-  if (hostTypes.has(type) ? mode !== 'migrate' : !vendorType.test(type)) return [];
+  if (hostTypes.has(type) ? mode !== 'migrate' : !vendorTypePattern.test(type)) return [];
   if (from?.vendor == null || to?.vendor == null)
     return [finding('unknown', 'cpu', messages.cpuMissing(params))];
   const vendors = { ...params, source: from.vendor, target: to.vendor };
@@ -50,10 +50,10 @@ function checkCpuType(type: string, { mode, source, target }: PlacementQuery): P
       ? []
       : [finding('unknown', 'cpu', messages.cpuTypeOfOtherVendor(vendors))];
   if (from.vendor !== to.vendor) return [finding('warning', 'cpu', messages.otherCpuVendor(vendors))];
-  const lost = missingFeatures(to, from.features?.split(' ') ?? []);
-  return lost.length === 0
+  const missingOnTarget = missingFeatures(to, from.features?.split(' ') ?? []);
+  return missingOnTarget.length === 0
     ? []
-    : [finding('warning', 'cpu', messages.olderCpu({ ...params, features: lost.join(', ') }))];
+    : [finding('warning', 'cpu', messages.olderCpu({ ...params, features: missingOnTarget.join(', ') }))];
 }
 
 function checkRequiredFeatures(

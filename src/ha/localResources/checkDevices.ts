@@ -12,7 +12,7 @@ import {
 /** Checks the passed-through devices and host paths of a guest. */
 export function checkDevices(query: PlacementQuery): PlacementFinding[] {
   const { mode, guest, target } = query;
-  const { hostDevices = [], hostPaths = [], unmigratableKeys = [] } = guest.needs ?? {};
+  const { hostDevices = [], hostPaths = [], unmigratableKeys = [] } = guest.requirements ?? {};
   const findings = hostDevices.flatMap((device) =>
     device.mapping === null ? checkUnmapped(device, query) : checkMapped(device.key, device.mapping, query),
   );

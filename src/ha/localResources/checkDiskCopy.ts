@@ -17,11 +17,11 @@ const snapshotMigratableTypes: ReadonlySet<string> = new Set(['btrfs', 'zfspool'
 export function checkDiskCopy(query: PlacementQuery): PlacementFinding[] {
   const { mode, guest, target } = query;
   if (mode === 'create' || mode === 'recover') return [];
-  const local = (guest.needs?.storages ?? []).filter(isLocalDisk);
+  const local = (guest.requirements?.storages ?? []).filter(isLocalDisk);
   if (local.length === 0) return [];
   const params = { storages: local.map(({ name }) => name).join(', '), node: target.name };
   const findings = local.flatMap((storage) => checkStorageType(storage, query) ?? []);
-  if (local.some(({ isLinkedClone }) => isLinkedClone ?? guest.needs?.isLinkedClone === true))
+  if (local.some(({ isLinkedClone }) => isLinkedClone ?? guest.requirements?.isLinkedClone === true))
     findings.push(finding('blocker', 'diskCopy', messages.linkedClone(params)));
   if (guest.isTemplate === true)
     findings.push(finding('unknown', 'diskCopy', messages.templateMayHaveClones(params)));
@@ -44,17 +44,17 @@ function checkStorageType(storage: GuestStorage, query: PlacementQuery): Placeme
   if (type === null) return finding('unknown', 'diskCopy', messages.storageTypeMissing({ storage: name }));
   if (!migratableTypes.has(type))
     return finding('blocker', 'diskCopy', messages.storageCannotMigrate({ storage: name, type }));
-  if (guest.needs?.hasSnapshot !== true) return null;
+  if (guest.requirements?.hasSnapshot !== true) return null;
   const isVm = guest.kind !== 'lxc';
   // If the guest also has shared disks, the snapshot may be older than its local ones.
-  const level = guest.needs.storages?.some(({ shared, use }) => shared !== false && use === 'disk')
+  const level = guest.requirements.storages?.some(({ shared, use }) => shared !== false && use === 'disk')
     ? 'unknown'
     : 'blocker';
   // A running VM with snapshots can be migrated only if its disks are replicated to the target.
   if (isVm && mode === 'migrate') {
     const params = { storages: name, node: target.name };
     const isReplicable = snapshotMigratableTypes.has(type) && storage.skipsReplication !== true;
-    if (isReplicable && guest.needs.replicas == null)
+    if (isReplicable && guest.requirements.replicas == null)
       return finding(
         'unknown',
         'diskCopy',

@@ -9,9 +9,9 @@ export function checkHaRules({
   nodes,
 }: Pick<PlacementQuery, 'ha' | 'source' | 'target' | 'nodes'>): PlacementFinding[] {
   if (ha == null) return [];
-  const { label: rule, priorities, hasFailback, apart } = ha;
+  const { label: rule, priorities, hasFailback, separatedResources } = ha;
   const node = target.name;
-  const sids = [...apart].flatMap(([sid, partnerNode]) => (partnerNode === node ? [sid] : []));
+  const sids = [...separatedResources].flatMap(([sid, partnerNode]) => (partnerNode === node ? [sid] : []));
   if (sids.length > 0)
     return [finding('blocker', 'haRule', messages.keptApart({ node, sids: sids.join(', ') }))];
   if (priorities === null) return [];

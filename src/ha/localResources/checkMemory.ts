@@ -31,5 +31,5 @@ export function checkMemory(query: PlacementQuery): PlacementFinding[] {
   }
   return freeBytes === null || freeBytes >= 0
     ? []
-    : [finding('warning', 'memory', messages.memoryShort({ node, size: formatBytes(-freeBytes) }))];
+    : [finding('warning', 'memory', messages.insufficientMemory({ node, size: formatBytes(-freeBytes) }))];
 }

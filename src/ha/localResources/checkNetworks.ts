@@ -14,7 +14,7 @@ import {
 export function checkNetworks(query: PlacementQuery): PlacementFinding[] {
   const { mode, guest, target } = query;
   if (target.bridges === undefined) return [];
-  return (guest.needs?.bridges ?? []).flatMap((bridge) => {
+  return (guest.requirements?.bridges ?? []).flatMap((bridge) => {
     const params = { bridge, node: target.name };
     const isActive = (node: PlacementNode): boolean => node.bridges?.includes(bridge) === true;
     if (isActive(target)) return [];

@@ -34,7 +34,7 @@ export function checkPlacement(query: PlacementQuery): PlacementFinding[] {
   const findings: PlacementFinding[] = [];
   if (target.isInMaintenance === true)
     findings.push(finding('blocker', 'nodeState', messages.nodeInMaintenance({ node: target.name })));
-  if (guest.needs === null) findings.push(finding('unknown', 'config', messages.configNotLoaded()));
+  if (guest.requirements === null) findings.push(finding('unknown', 'config', messages.configNotLoaded()));
   for (const check of checks) findings.push(...check(query));
   return findings;
 }
@@ -51,16 +51,16 @@ export interface PlacementVerdict {
 
 /** Reduces findings to a verdict. Blockers take precedence over missing information. */
 export function toVerdict(findings: readonly PlacementFinding[]): PlacementVerdict {
-  const at = (level: PlacementFinding['level']): PlacementFinding[] =>
+  const withLevel = (level: PlacementFinding['level']): PlacementFinding[] =>
     findings.filter((candidate) => candidate.level === level);
-  const blockers = at('blocker');
+  const blockers = withLevel('blocker');
   if (blockers.length > 0) return { isPossible: false, reason: summarize(blockers), warnings: [], notes: [] };
-  const unknown = at('unknown');
+  const unknown = withLevel('unknown');
   return {
     isPossible: unknown.length === 0 ? true : null,
     reason: summarize(unknown),
-    warnings: at('warning'),
-    notes: at('note').map(({ text }) => text),
+    warnings: withLevel('warning'),
+    notes: withLevel('note').map(({ text }) => text),
   };
 }
 

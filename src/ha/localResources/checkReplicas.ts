@@ -14,7 +14,7 @@ const replicableTypes: ReadonlySet<string> = new Set(['zfspool', 'btrfs']);
  */
 export function checkReplicas(query: PlacementQuery): PlacementFinding[] {
   if (query.mode !== 'recover') return [];
-  const local = (query.guest.needs?.storages ?? []).filter(isLocalDisk);
+  const local = (query.guest.requirements?.storages ?? []).filter(isLocalDisk);
   if (local.length === 0) return [];
   const problems = local.flatMap((storage) => checkCopy(storage, query) ?? []);
   if (problems.length > 0) return problems;
@@ -34,7 +34,7 @@ export function checkReplicas(query: PlacementQuery): PlacementFinding[] {
 export function dataLossMs(query: PlacementQuery): number | null {
   const { guest, failedAtMs } = query;
   const lastSyncMs = replicaOnTarget(query)?.lastSyncMs;
-  if (lastSyncMs == null || failedAtMs == null || guest.needs?.storages?.some(isLocalDisk) !== true)
+  if (lastSyncMs == null || failedAtMs == null || guest.requirements?.storages?.some(isLocalDisk) !== true)
     return null;
   return Math.max(0, Math.round((failedAtMs - lastSyncMs) / 60_000) * 60_000);
 }
@@ -51,7 +51,7 @@ export function isReplicatedTo(storage: GuestStorage, query: PlacementQuery): bo
 
 /** Returns the guest's replication job to the target. Proxmox allows only one. */
 export function replicaOnTarget({ guest, target }: PlacementQuery) {
-  return guest.needs?.replicas?.find((replica) => replica.target === target.name);
+  return guest.requirements?.replicas?.find((replica) => replica.target === target.name);
 }
 
 /** Returns why the target may lack a copy of the guest's disks on a storage, or `null` if it has one. */
@@ -63,7 +63,7 @@ function checkCopy({ name, skipsReplication }: GuestStorage, query: PlacementQue
   if (type !== null && !replicableTypes.has(type))
     return finding('blocker', 'replica', messages.diskOnlyOnSource(sourceParams));
   const replica = replicaOnTarget(query);
-  if (guest.needs?.replicas != null && replica === undefined)
+  if (guest.requirements?.replicas != null && replica === undefined)
     return finding('blocker', 'replica', messages.diskOnlyOnSource(sourceParams));
   if (skipsReplication === true)
     return finding('blocker', 'replica', messages.diskNotReplicated(sourceParams));

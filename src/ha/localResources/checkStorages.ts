@@ -14,11 +14,11 @@ import {
 /** Checks that the target has the guest's storages, that it can reach them, and that they have enough space. */
 export function checkStorages(query: PlacementQuery): PlacementFinding[] {
   const { mode, guest } = query;
-  const findings = (guest.needs?.storages ?? []).flatMap((storage) => checkStorage(storage, query));
+  const findings = (guest.requirements?.storages ?? []).flatMap((storage) => checkStorage(storage, query));
   if (mode === 'migrate' || mode === 'migrateStopped')
-    for (const name of guest.needs?.unusedStorages ?? [])
+    for (const name of guest.requirements?.unusedStorages ?? [])
       if (storageOf(query.target, name) === undefined)
-        findings.push(missing({ name, use: 'unknown' }, query));
+        findings.push(missingStorageFinding({ name, use: 'unknown' }, query));
   return findings;
 }
 
@@ -38,20 +38,20 @@ export function addedBytes(storage: GuestStorage, query: PlacementQuery): number
 function checkStorage(storage: GuestStorage, query: PlacementQuery): PlacementFinding[] {
   const { mode, guest, target } = query;
   const params = { storage: storage.name, node: target.name };
-  const found = storageOf(target, storage.name);
-  if (found === undefined) return [missing(storage, query)];
-  if (found.available === false)
+  const targetStorage = storageOf(target, storage.name);
+  if (targetStorage === undefined) return [missingStorageFinding(storage, query)];
+  if (targetStorage.available === false)
     return [finding('blocker', 'storageState', messages.storageUnavailable(params))];
   const content = guest.kind === 'lxc' ? 'rootdir' : 'images';
   if (
     mode === 'create' &&
     storage.use !== 'file' &&
-    found.content?.length &&
-    !found.content.includes(content)
+    targetStorage.content?.length &&
+    !targetStorage.content.includes(content)
   )
-    return [finding('blocker', 'storageContent', messages.storageHoldsNoDisks(params))];
-  const findings = checkSpace(addedBytes(storage, query), found, query);
-  if (found.available === null)
+    return [finding('blocker', 'storageContent', messages.contentTypeNotAllowed(params))];
+  const findings = checkSpace(addedBytes(storage, query), targetStorage, query);
+  if (targetStorage.available === null)
     findings.push(finding('unknown', 'storageState', messages.storageStateMissing(params)));
   if (mode === 'create') return findings;
   if (storage.shared === null)
@@ -63,18 +63,21 @@ function checkStorage(storage: GuestStorage, query: PlacementQuery): PlacementFi
   return findings;
 }
 
-const storageAbsent: Readonly<Record<GuestStorage['use'], typeof messages.diskStorageAbsent>> = {
+const storageAbsentMessages: Readonly<Record<GuestStorage['use'], typeof messages.diskStorageAbsent>> = {
   disk: messages.diskStorageAbsent,
   cloudInit: messages.cloudInitStorageAbsent,
   file: messages.fileStorageAbsent,
   unknown: messages.volumeStorageAbsent,
 };
 
-function missing({ name, use }: Pick<GuestStorage, 'name' | 'use'>, query: PlacementQuery): PlacementFinding {
+function missingStorageFinding(
+  { name, use }: Pick<GuestStorage, 'name' | 'use'>,
+  query: PlacementQuery,
+): PlacementFinding {
   const params = { storage: name, node: query.target.name };
   if (query.target.storages == null) return finding('unknown', 'storage', messages.storagesMissing(params));
   return isVisible(query, (node) => storageOf(node, name) !== undefined)
-    ? finding('blocker', 'storage', storageAbsent[use](params))
+    ? finding('blocker', 'storage', storageAbsentMessages[use](params))
     : finding('unknown', 'storage', messages.storageHidden(params));
 }
 
@@ -108,24 +111,24 @@ function checkSpace(sizeBytes: number, storage: PlacementStorage, query: Placeme
     return [
       finding('unknown', 'storageSpace', messages.freeSpaceMissing({ storage: name, node: target.name })),
     ];
-  const leftBytes = Math.max(0, freeBytes - (reserved?.space(target.name, storage) ?? 0));
-  if (sizeBytes <= leftBytes) return [];
+  const remainingBytes = Math.max(0, freeBytes - (reserved?.space(target.name, storage) ?? 0));
+  if (sizeBytes <= remainingBytes) return [];
   const params = {
     storage: name,
     node: target.name,
     size: formatBytes(sizeBytes),
-    free: formatBytes(leftBytes),
+    free: formatBytes(remainingBytes),
   };
   if (mode === 'create')
     return [
       finding(
         isThin(storage, query) ? 'warning' : 'blocker',
         'storageSpace',
-        messages.tooLittleSpace(params),
+        messages.insufficientSpace(params),
       ),
     ];
   // A copy may need less than the size of the disks, except on thick LVM.
   return storage.type === 'lvm' && sizeBytes > freeBytes
-    ? [finding('blocker', 'storageSpace', messages.tooLittleSpace(params))]
+    ? [finding('blocker', 'storageSpace', messages.insufficientSpace(params))]
     : [finding('unknown', 'storageSpace', messages.copyMayFillStorage(params))];
 }

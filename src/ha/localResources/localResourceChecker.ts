@@ -10,7 +10,7 @@ import { checkPlacement, type PlacementVerdict, toVerdict } from './checkPlaceme
 import { dataLossMs } from './checkReplicas.ts';
 import { expectedMemoryBytes } from './expectedMemory.ts';
 import type {
-  GuestNeeds,
+  GuestRequirements,
   PlacementMode,
   PlacementNode,
   PlacementQuery,
@@ -80,7 +80,7 @@ export class LocalResourceChecker {
         kind: guest?.kind ?? 'unknown',
         isTemplate: guest?.template ?? false,
         memoryBytes: guest === undefined ? null : expectedMemoryBytes(guest),
-        needs: guest?.ties == null ? null : toGuestNeeds(guest.ties),
+        requirements: guest?.ties == null ? null : toGuestRequirements(guest.ties),
       },
       source: this.#nodeByName.get(guest?.node ?? null) ?? null,
       target: this.#nodeByName.get(node) ?? { name: node, storages: null },
@@ -91,12 +91,12 @@ export class LocalResourceChecker {
 }
 
 function check(query: PlacementQuery): PlacementVerdict {
-  const isInPlace = query.source === query.target && query.guest.needs !== null;
+  const isInPlace = query.source === query.target && query.guest.requirements !== null;
   return toVerdict(isInPlace ? [] : checkPlacement(query));
 }
 
 /** An older server reports only the targets of replication jobs, so it is unknown whether their copies are complete. */
-function toGuestNeeds(localResources: GuestLocalResources): GuestNeeds {
+function toGuestRequirements(localResources: GuestLocalResources): GuestRequirements {
   if (localResources.replicas !== null || localResources.replicatedTo === null) return localResources;
   const unreported = { jobId: '', isEnabled: true, isReported: false, lastSyncMs: null, failCount: null };
   return {

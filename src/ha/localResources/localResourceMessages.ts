@@ -18,9 +18,9 @@ export const localResourceMessages = defineMessages('haLocalResource', {
   storageUnavailable: 'Storage {storage} is unavailable on {node}.',
   storageStateMissing:
     '{node} did not report the status of storage {storage}, so the storage may be unreachable from that node.',
-  storageHoldsNoDisks: 'Storage {storage} on {node} does not allow this content type.',
+  contentTypeNotAllowed: 'Storage {storage} on {node} does not allow this content type.',
   freeSpaceMissing: 'The free space of storage {storage} on {node} was not reported.',
-  tooLittleSpace: 'Its disks need {size} of space, but storage {storage} on {node} has only {free} free.',
+  insufficientSpace: 'Its disks need {size} of space, but storage {storage} on {node} has only {free} free.',
   copyMayFillStorage:
     'Its disks need up to {size} of space, but storage {storage} on {node} has only {free} free. Copying them could fill the storage.',
   fileMayBeAbsent: 'It uses a file on storage {storage} that might not exist on {node}.',
@@ -80,7 +80,7 @@ export const localResourceMessages = defineMessages('haLocalResource', {
     'Live migration to {node} may crash the guest because it uses CPU type {type} and the target CPU lacks {features}.',
 
   exceedsNodeMemory: 'It needs {memory} of memory, but {node} has only {available}.',
-  memoryShort: '{node} may need {size} more memory to run this guest.',
+  insufficientMemory: '{node} may need {size} more memory to run this guest.',
 
   keptApart: 'An HA rule keeps this guest apart from {sids} on {node}.',
   nodeNotAllowed: '{node} is not allowed by {rule}, so HA would move the guest back.',

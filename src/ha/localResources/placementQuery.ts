@@ -15,7 +15,7 @@ import type { Reservations } from './reservations.ts';
 export type PlacementMode = 'create' | 'recover' | 'migrate' | 'migrateStopped';
 
 /** The requirements of a guest. An omitted requirement is not checked. */
-export type GuestNeeds = Partial<Omit<GuestLocalResources, 'readAtMs' | 'replicatedTo'>>;
+export type GuestRequirements = Partial<Omit<GuestLocalResources, 'readAtMs' | 'replicatedTo'>>;
 
 /** The guest to place. */
 export interface PlacedGuest {
@@ -24,7 +24,7 @@ export interface PlacedGuest {
   /** The memory that it will occupy, or `null` if that was not reported. */
   readonly memoryBytes?: number | null;
   /** `null` if its configuration has not been loaded. */
-  readonly needs: GuestNeeds | null;
+  readonly requirements: GuestRequirements | null;
 }
 
 /** A storage of a node. An omitted property is not checked. */
@@ -57,7 +57,7 @@ export interface HaConstraints {
   /** Whether HA moves the guest back to a node with a higher priority. */
   readonly hasFailback: boolean;
   /** The resources that the guest is kept apart from, with their nodes. */
-  readonly apart: ReadonlyMap<string, string>;
+  readonly separatedResources: ReadonlyMap<string, string>;
 }
 
 /** The input for checking whether a guest can run on, or move to, a node. */

@@ -6,6 +6,6 @@ import type { Reservations } from './reservations.ts';
 export function reserveTarget(reserved: Reservations, query: PlacementQuery): void {
   const { guest, target } = query;
   reserved.addMemory(target.name, guest.memoryBytes ?? 0);
-  for (const storage of guest.needs?.storages ?? [])
+  for (const storage of guest.requirements?.storages ?? [])
     reserved.addSpace(target.name, storage, addedBytes(storage, query));
 }

@@ -19,7 +19,7 @@ interface Candidate {
   readonly bundle: Bundle;
   readonly target: string;
   readonly imbalance: number;
-  readonly row: readonly number[];
+  readonly criteria: readonly number[];
 }
 
 /** Moves services when the load of the nodes stays uneven for some rounds (Proxmox VE cluster resource scheduling). */
@@ -75,7 +75,7 @@ function chooseCandidate(round: Round, scheduler: LoadScheduler): Candidate | nu
       return null;
     }
     const load = knownLoads.reduce((sum, serviceLoad) => addLoads(sum, serviceLoad), { cpu: 0, mem: 0 });
-    for (const target of bundle.targets) candidates.push(rate(scheduler, bundle, target, load));
+    for (const target of bundle.targets) candidates.push(evaluateMove(scheduler, bundle, target, load));
   }
   return choose(candidates);
 }
@@ -95,7 +95,7 @@ function leastImbalance(candidates: readonly Candidate[]): Candidate | null {
 
 /** The first of several equal ratings wins. */
 function bestRated(candidates: readonly Candidate[]): Candidate | null {
-  const ratings = rateByTopsis(candidates.map(({ row }) => row));
+  const ratings = rateByTopsis(candidates.map(({ criteria }) => criteria));
   return candidates[ratings.indexOf(Math.max(...ratings))] ?? null;
 }
 
@@ -108,7 +108,7 @@ function isBetter(a: Candidate, b: Candidate): boolean {
   );
 }
 
-function rate(scheduler: LoadScheduler, bundle: Bundle, target: string, load: Load): Candidate {
+function evaluateMove(scheduler: LoadScheduler, bundle: Bundle, target: string, load: Load): Candidate {
   const loads = scheduler.loadsForBalance();
   const sourceLoad = loads.get(bundle.source) ?? { cpu: 0, mem: 0 };
   loads.set(bundle.source, {
@@ -120,7 +120,7 @@ function rate(scheduler: LoadScheduler, bundle: Bundle, target: string, load: Lo
     bundle,
     target,
     imbalance: Math.trunc(scheduler.imbalanceOf(loads) * 1e15) / 1e15,
-    row: scheduler.criteriaFor(loads),
+    criteria: scheduler.criteriaFor(loads),
   };
 }
 
@@ -158,6 +158,6 @@ function bundlesOf(round: Round): Bundle[] {
  */
 export function twoDecimals(value: number): string {
   if (Math.abs(value * 8) % 2 !== 1) return value.toFixed(2);
-  const below = Math.floor(value * 100);
-  return ((below % 2 === 0 ? below : below + 1) / 100).toFixed(2);
+  const floored = Math.floor(value * 100);
+  return ((floored % 2 === 0 ? floored : floored + 1) / 100).toFixed(2);
 }

@@ -57,6 +57,6 @@ function toDisarmedRecord(round: Round, service: ServiceRecord, mode: 'freeze' |
     ...(service.node === undefined ? {} : { node: service.node }),
     ...(service.maintenance_node === undefined ? {} : { maintenance_node: service.maintenance_node }),
   };
-  if (mode === 'freeze') round.renewUid(next);
+  if (mode === 'freeze') round.regenerateUid(next);
   return next;
 }

@@ -6,8 +6,8 @@ import {
   type LrmMode,
   type ManagerRecord,
   type ServiceConfig,
+  servicesWithoutRecord,
   sortedKeys,
-  unrecordedServices,
 } from '../haRecords.ts';
 import { type CompiledRules, compileRules } from '../rules/compileRules.ts';
 import { parseBoolean } from '../rules/sections.ts';
@@ -30,8 +30,8 @@ export class Manager {
   readonly #env: HaEnvironment;
   readonly #record: ManagerRecord;
   readonly #lastSeen = new Map<string, number>();
-  readonly #groups = new GroupMigration();
-  readonly #balancing = new LoadBalancer();
+  readonly #groupMigration = new GroupMigration();
+  readonly #balancer = new LoadBalancer();
   readonly #newUid: () => string;
   #compiled: { readonly text: string; readonly rules: CompiledRules } | null = null;
 
@@ -64,12 +64,14 @@ export class Manager {
     const ownStatus = record.node_status[env.node];
     if (ownStatus !== 'online' && ownStatus !== 'maintenance') return;
     const settings = schedulerSettings(env);
-    this.#groups.step(env, record);
+    this.#groupMigration.step(env, record);
     const services = { ...env.readServices() };
     if (record.disarm === undefined) this.#updateServices(services);
-    const usable = Object.keys(record.node_status).filter((node) => record.node_status[node] === 'online');
+    const usableNodes = Object.keys(record.node_status).filter(
+      (node) => record.node_status[node] === 'online',
+    );
     const sids = sortedKeys(record.service_status);
-    const usage = buildUsage(env, settings.mode, usable, sids, record.service_status, services);
+    const usage = buildUsage(env, settings.mode, usableNodes, sids, record.service_status, services);
     const rules = this.#rules(services, hasNodeSetChanged);
     const round = new Round({
       env,
@@ -86,7 +88,7 @@ export class Manager {
     });
     processQueue(round);
     let deferredSids: readonly string[] | null = null;
-    if (record.disarm === undefined) this.#balancing.step(round);
+    if (record.disarm === undefined) this.#balancer.step(round);
     else {
       const step = disarmStep(round);
       if (step.kind === 'unknown') return;
@@ -124,7 +126,7 @@ export class Manager {
   /** Adds records for new services, and removes those of deleted or ignored ones. */
   #updateServices(services: Readonly<Record<string, ServiceConfig>>): void {
     const records = this.#record.service_status;
-    for (const sid of unrecordedServices(services, records)) {
+    for (const sid of servicesWithoutRecord(services, records)) {
       const config = services[sid];
       if (config === undefined || config.state === 'ignored') continue;
       records[sid] = {

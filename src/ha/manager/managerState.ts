@@ -33,7 +33,7 @@ export interface ChangeParameters {
 }
 
 /** How long a node must be offline before its services are fenced, in seconds. */
-const fenceDelayS = 60;
+const fenceDelaySeconds = 60;
 
 /** The manager's state during one round: its record, the LRM reports, the configuration, the rules and the node usage. */
 export class Round {
@@ -92,7 +92,7 @@ export class Round {
   }
 
   isOffline(node: string | undefined): boolean {
-    return isOfflineFor(this.record, this.#lastSeen, node ?? '', this.env.now(), fenceDelayS);
+    return isOfflineFor(this.record, this.#lastSeen, node ?? '', this.env.now(), fenceDelaySeconds);
   }
 
   /**
@@ -109,19 +109,19 @@ export class Round {
     if (before.node !== undefined) next.node = before.node;
     if (before.failed_nodes !== undefined) next.failed_nodes = before.failed_nodes;
     if (before.maintenance_node !== undefined) next.maintenance_node = before.maintenance_node;
-    const reported: Record<string, string> = {};
+    const eventFields: Record<string, string> = {};
     for (const name of ['node', 'target', 'timeout'] as const) {
       if (!(name in parameters)) continue;
       const value = parameters[name];
-      reported[name] = value ?? '';
+      eventFields[name] = value ?? '';
       if (value !== undefined) next[name] = value;
     }
     this.records[sid] = next;
     this.usage.setRecord(sid, next);
-    this.env.emit('service-state', { sid, from: before.state, to: state, ...reported });
+    this.env.emit('service-state', { sid, from: before.state, to: state, ...eventFields });
   }
 
-  renewUid(record: ServiceRecord): void {
+  regenerateUid(record: ServiceRecord): void {
     record.uid = this.#newUid();
   }
 
@@ -140,14 +140,14 @@ export function isOfflineFor(
   record: ManagerRecord,
   lastSeen: Map<string, number>,
   node: string,
-  nowS: number,
+  nowSeconds: number,
   seconds: number,
 ): boolean {
   if (record.node_status[node] === 'online') return false;
-  const seen = lastSeen.get(node);
-  if (seen === undefined) {
-    lastSeen.set(node, nowS);
+  const lastSeenSeconds = lastSeen.get(node);
+  if (lastSeenSeconds === undefined) {
+    lastSeen.set(node, nowSeconds);
     return false;
   }
-  return nowS - seen >= seconds;
+  return nowSeconds - lastSeenSeconds >= seconds;
 }

@@ -11,7 +11,7 @@ import { isOfflineFor } from './managerState.ts';
 /** Tracks the HA manager's state of each node. */
 
 /** How long a node that left the cluster stays in the record, in seconds. */
-const forgetAfterS = 3600;
+const retentionSeconds = 3600;
 
 /** Updates the manager's state of every node from the cluster membership. */
 export function updateNodeStatuses(
@@ -21,7 +21,7 @@ export function updateNodeStatuses(
   modes: ReadonlyMap<string, LrmMode>,
   lastSeen: Map<string, number>,
 ): void {
-  const nowS = env.now();
+  const nowSeconds = env.now();
   const set = (node: string, to: NodeStatus): void => {
     const from = record.node_status[node] ?? 'unknown';
     record.node_status[node] = to;
@@ -29,7 +29,7 @@ export function updateNodeStatuses(
   };
   for (const node of [...online.keys()].sort(compareCodeUnits)) {
     if (online.get(node) !== true) continue;
-    lastSeen.set(node, nowS);
+    lastSeen.set(node, nowSeconds);
     const status = record.node_status[node] ?? 'unknown';
     const isInMaintenance = modes.get(node) === 'maintenance';
     if (status === 'online' && isInMaintenance) set(node, 'maintenance');
@@ -44,7 +44,7 @@ export function updateNodeStatuses(
       if (modes.get(node) !== 'maintenance') set(node, 'unknown');
     } else if (status === 'unknown') {
       if (!online.has(node)) set(node, 'gone');
-    } else if (status === 'gone' && isOfflineFor(record, lastSeen, node, nowS, forgetAfterS))
+    } else if (status === 'gone' && isOfflineFor(record, lastSeen, node, nowSeconds, retentionSeconds))
       delete record.node_status[node];
   }
 }

@@ -18,22 +18,22 @@ const staleLocks = new Set([
 /** Recovers a service from a fenced node. If no node is eligible, it logs that in every pass and waits. */
 export function recoverService({ round, sid, record, config }: ServiceContext): void {
   const { env } = round;
-  const fenced = record.node ?? '';
+  const fencedNode = record.node ?? '';
   const node = round.select(sid, record, 'best-score');
   if (node === null) {
-    env.emit('service-unplaceable', { sid, from: fenced });
+    env.emit('service-unplaceable', { sid, from: fencedNode });
     if (config.state !== 'disabled') return;
     delete record.failed_nodes;
     round.changeState(sid, 'stopped');
     return;
   }
-  if (node === fenced) env.emit('service-recover-same', { sid, target: node });
-  else env.emit('service-recover', { sid, from: fenced, target: node });
+  if (node === fencedNode) env.emit('service-recover-same', { sid, target: node });
+  else env.emit('service-recover', { sid, from: fencedNode, target: node });
   if (config.lock !== null && staleLocks.has(config.lock)) {
     env.removeServiceLock(sid);
     env.warn();
   }
-  env.moveService(sid, fenced, node);
+  env.moveService(sid, fencedNode, node);
   record.node = node;
   round.services[sid] = { ...config, node };
   round.changeState(sid, config.state === 'started' ? 'started' : 'request_stop', { node });

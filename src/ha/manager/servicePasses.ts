@@ -9,7 +9,7 @@ import { processStarted } from './startedService.ts';
 /** The HA manager's service state machine. */
 
 /** The defaults for a service without a configuration. */
-const unconfigured: ServiceConfig = {
+const defaultConfig: ServiceConfig = {
   type: '',
   node: '',
   state: 'disabled',
@@ -33,7 +33,7 @@ function processService(round: Round, sid: string): boolean {
   const record = round.records[sid];
   if (record === undefined) return false;
   const before = record.state;
-  const config = round.services[sid] ?? unconfigured;
+  const config = round.services[sid] ?? defaultConfig;
   processByState({ round, sid, record, config, result: round.results.get(record.uid) });
   freezeForRestart(round, sid);
   return round.records[sid]?.state !== before;

@@ -95,5 +95,5 @@ function place(
   if (record.maintenance_node === record.node && round.nodeStatus(record.node) === 'online')
     delete record.maintenance_node;
   // A new uid makes the LRM check the service again.
-  if (result !== undefined) round.renewUid(record);
+  if (result !== undefined) round.regenerateUid(record);
 }

@@ -30,11 +30,11 @@ export function sectionsOf({ rules, groups, nodes }: ClusterSnapshot): {
   readonly rules: Section[];
   readonly groups: Section[];
 } {
-  const known = new Set(groups.map(({ name }) => name));
+  const groupNames = new Set(groups.map(({ name }) => name));
   return {
     rules: rules
       // A rule that represents a group is built from the group instead.
-      .filter(({ fromGroup }) => fromGroup === null || !known.has(fromGroup))
+      .filter(({ fromGroup }) => fromGroup === null || !groupNames.has(fromGroup))
       .filter(({ kind, affinity }) => kind !== 'unknown' && affinity !== 'unknown')
       .map(
         (rule): Section => ({
@@ -107,7 +107,7 @@ export function isIgnored({ requestState, state }: Pick<HaResource, 'requestStat
 
 /** Returns the manager's record of a resource, or `null` if its state or node was not reported. */
 export function recordOf({ crmState, node, sid, target, maintenanceNode }: HaResource): ServiceRecord | null {
-  const state = serviceStates.find((known): known is ServiceState => known === crmState);
+  const state = serviceStates.find((candidate): candidate is ServiceState => candidate === crmState);
   if (state === undefined || node === null) return null;
   const isMoving = state === 'migrate' || state === 'relocate';
   return {

@@ -16,7 +16,7 @@ export interface ConsideredSource {
   readonly rule: HaRule | null;
   readonly group: HaGroup | null;
   /** The members that make the rule or group apply: the resource itself, or resources kept together with it. */
-  readonly via: readonly string[];
+  readonly matchedSids: readonly string[];
 }
 
 /** Returns the rules and groups that list a resource or one that is kept together with it, and the effect of each. */
@@ -35,20 +35,20 @@ export function consideredRules(
       // A rule that represents a group is reported as the group.
       .filter(({ fromGroup }) => fromGroup === null || !groupNames.has(fromGroup))
       .flatMap((rule): ConsideredSource[] => {
-        const via = rule.resources.filter((member) => colocated.has(member));
-        if (via.length === 0) return [];
+        const matchedSids = rule.resources.filter((member) => colocated.has(member));
+        if (matchedSids.length === 0) return [];
         return [
           {
             rule,
             group: null,
-            via,
-            entry: { name: rule.name, kind: 'rule', ...effectOf(rule, round, sid, via) },
+            matchedSids,
+            entry: { name: rule.name, kind: 'rule', ...effectOf(rule, round, sid, matchedSids) },
           },
         ];
       }),
     ...snapshot.groups.flatMap((group): ConsideredSource[] => {
-      const via = members(group.name);
-      if (via.length === 0) return [];
+      const matchedSids = members(group.name);
+      if (matchedSids.length === 0) return [];
       const isInfeasible = ignoredRules.has(ruleIdOfGroup(group.name));
       const { restricted } = group;
       const params = { rule: checkMessages.groupLabel({ name: group.name }), nodes: nodesText(group.nodes) };
@@ -56,7 +56,7 @@ export function consideredRules(
         {
           rule: null,
           group,
-          via,
+          matchedSids,
           entry: {
             name: group.name,
             kind: 'group',
@@ -70,7 +70,7 @@ export function consideredRules(
                       (restricted ? explanationMessages.ruleAllowsOnly : explanationMessages.rulePrefers)(
                         params,
                       ),
-                      inheritanceNote(sid, via),
+                      inheritanceNote(sid, matchedSids),
                     ),
                   }),
           },
@@ -84,13 +84,16 @@ function effectOf(
   rule: HaRule,
   round: SimulatedRound,
   sid: string,
-  via: readonly string[],
+  matchedSids: readonly string[],
 ): Pick<ConsideredRule, 'effect' | 'text'> {
   const ignored = explainIgnored(rule, round.reported.ignoredRules.has(rule.name));
   if (ignored !== null) return { effect: 'ignored', text: ignored };
   const uncertainty = explainUnpredictable(rule);
   if (uncertainty !== null) return { effect: 'unknown', text: uncertainty };
-  return { effect: affectsPlacement(rule, round) ? 'decides' : 'holds', text: ruleText(rule, sid, via) };
+  return {
+    effect: affectsPlacement(rule, round) ? 'decides' : 'holds',
+    text: ruleText(rule, sid, matchedSids),
+  };
 }
 
 function explainIgnored(rule: HaRule, isInfeasible: boolean): string | null {
@@ -116,7 +119,7 @@ function affectsPlacement(rule: HaRule, round: SimulatedRound): boolean {
   if (rule.kind === 'resourceAffinity')
     return rule.resources.filter((sid) => round.usage.used(sid).current !== null).length > 1;
   return rule.affinity === 'negative'
-    ? rule.nodes.some(({ name }) => round.usable.includes(name))
+    ? rule.nodes.some(({ name }) => round.usableNodes.includes(name))
     : restrictsNodes(rule.nodes, rule.strict === true, round);
 }
 
@@ -124,14 +127,14 @@ function affectsPlacement(rule: HaRule, round: SimulatedRound): boolean {
 function restrictsNodes(
   nodes: readonly PrioritizedNode[],
   isStrict: boolean,
-  { usable }: SimulatedRound,
+  { usableNodes }: SimulatedRound,
 ): boolean {
-  const listedAvailable = nodes.filter(({ name }) => usable.includes(name));
-  if (listedAvailable.length < usable.length) return isStrict || listedAvailable.length > 0;
+  const listedAvailable = nodes.filter(({ name }) => usableNodes.includes(name));
+  if (listedAvailable.length < usableNodes.length) return isStrict || listedAvailable.length > 0;
   return new Set(listedAvailable.map(({ priority }) => priority)).size > 1;
 }
 
-function ruleText(rule: HaRule, sid: string, via: readonly string[]): string {
+function ruleText(rule: HaRule, sid: string, matchedSids: readonly string[]): string {
   const { kind, affinity, strict, nodes, resources } = rule;
   const label = checkMessages.ruleLabel({ name: rule.name });
   if (kind === 'nodeAffinity') {
@@ -139,9 +142,9 @@ function ruleText(rule: HaRule, sid: string, via: readonly string[]): string {
     const [strictText, nonStrictText] =
       affinity === 'negative' ? [ruleForbids, ruleAvoids] : [ruleAllowsOnly, rulePrefers];
     const format = strict === true ? strictText : nonStrictText;
-    return joinSentences(format({ rule: label, nodes: nodesText(nodes) }), inheritanceNote(sid, via));
+    return joinSentences(format({ rule: label, nodes: nodesText(nodes) }), inheritanceNote(sid, matchedSids));
   }
-  const subject = via.includes(sid) ? sid : (via[0] ?? sid);
+  const subject = matchedSids.includes(sid) ? sid : (matchedSids[0] ?? sid);
   const others = resources.filter((other) => other !== subject).join(', ');
   const format =
     affinity === 'negative' ? explanationMessages.ruleKeepsApart : explanationMessages.ruleKeepsTogether;
@@ -149,8 +152,10 @@ function ruleText(rule: HaRule, sid: string, via: readonly string[]): string {
 }
 
 /** Explains why a rule applies to a resource that it does not list. Returns `null` if it does list the resource. */
-function inheritanceNote(sid: string, via: readonly string[]): string | null {
-  return via.includes(sid) ? null : explanationMessages.ruleInherited({ sid, others: via.join(', ') });
+function inheritanceNote(sid: string, matchedSids: readonly string[]): string | null {
+  return matchedSids.includes(sid)
+    ? null
+    : explanationMessages.ruleInherited({ sid, others: matchedSids.join(', ') });
 }
 
 /** Lists nodes by descending priority. Priorities are shown only if they differ. */

@@ -15,7 +15,7 @@ export class DrainMigrations {
   /** One sentence for each live migration that can crash its guest. */
   readonly risks: string[] = [];
   /** The resources that HA cannot move, but that a drain migrates to another node. */
-  readonly redirectable = new Set<string>();
+  readonly redirectableSids = new Set<string>();
   readonly #checker: LocalResourceChecker;
   readonly #reserved = new Reservations();
   readonly #nodes: readonly PlacementNode[];
@@ -37,15 +37,15 @@ export class DrainMigrations {
     outcome: ResourceOutcome,
     to: string,
     round: SimulatedRound,
-    blocked: 'stays' | 'stuck',
+    blockedOutcome: 'stays' | 'stuck',
   ): ResourceOutcome {
     const { sid } = outcome;
     const verdict = this.#checker.move(sid, to, this.#reserved);
     for (const { topic, text } of verdict.warnings)
       if (topic === 'cpu') this.risks.push(readinessMessages.migrationRisk({ sid, risk: text }));
-    const predicted = predictMigration(outcome, to, verdict, blocked);
+    const predicted = predictMigration(outcome, to, verdict, blockedOutcome);
     const hasProblem = verdict.isPossible !== true || verdict.warnings.length > 0;
-    return !hasProblem || blocked === 'stays' ? predicted : this.withOtherNodes(predicted, round, to);
+    return !hasProblem || blockedOutcome === 'stays' ? predicted : this.withOtherNodes(predicted, round, to);
   }
 
   /**
@@ -55,9 +55,11 @@ export class DrainMigrations {
    */
   withOtherNodes(outcome: ResourceOutcome, round: SimulatedRound, selected?: string): ResourceOutcome {
     const { sid, fate, why: reason } = outcome;
-    const others = round.usable.filter((node) => node !== selected && this.#canMigrate(sid, node, round));
+    const others = round.usableNodes.filter(
+      (node) => node !== selected && this.#canMigrate(sid, node, round),
+    );
     if (others.length === 0) return outcome;
-    if (fate === 'stuck') this.redirectable.add(sid);
+    if (fate === 'stuck') this.redirectableSids.add(sid);
     const hint = readinessMessages.otherNodesPossible({ nodes: others.join(', ') });
     return { ...outcome, why: joinSentences(reason, hint) };
   }
@@ -94,15 +96,17 @@ export class DrainMigrations {
       label: '',
       priorities: rules.nodes.get(sid) ?? null,
       hasFailback: configs[sid]?.failback ?? true,
-      apart: new Map(apart),
+      separatedResources: new Map(apart),
     };
     const source = this.#nodes.find(({ name }) => name === this.#checker.guestOf(sid)?.node) ?? null;
     return checkHaRules({ ha, source, target: { name: node }, nodes: this.#nodes }).length === 0;
   }
 
   /** Returns the node of a guest, or `null` if it is stopped or already on `excludedNode`. */
-  #runningOn(sid: string, except?: string): string | null {
+  #runningOn(sid: string, excludedNode?: string): string | null {
     const guest = this.#checker.guestOf(sid);
-    return guest === undefined || guest.status === 'stopped' || guest.node === except ? null : guest.node;
+    return guest === undefined || guest.status === 'stopped' || guest.node === excludedNode
+      ? null
+      : guest.node;
   }
 }

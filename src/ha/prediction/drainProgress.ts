@@ -4,7 +4,7 @@ import type { HaResource } from '../../contract/model/placement.ts';
 import { LocalResourceChecker } from '../localResources/localResourceChecker.ts';
 import type { ClusterSnapshot } from './clusterSnapshot.ts';
 import { isActive, isInMaintenance, isMigrating } from './maintenanceState.ts';
-import { simulateDrain } from './settle.ts';
+import { simulateDrain } from './simulateRounds.ts';
 
 /** Reports how far a node in maintenance has been drained. */
 

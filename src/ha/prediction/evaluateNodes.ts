@@ -28,7 +28,7 @@ export interface NodeCandidates {
 export function findCandidates(round: SimulatedRound, sid: string): NodeCandidates | null {
   const input = round.placement(sid);
   if (input === null) return null;
-  const choice = nodeChoice(sid, round.rules, round.usable);
+  const choice = nodeChoice(sid, round.rules, round.usableNodes);
   const affinity = affinityNodes(input);
   return { choice, affinity, candidates: candidateNodes(choice, affinity, []) };
 }
@@ -38,7 +38,7 @@ export function evaluateNodes(
   snapshot: ClusterSnapshot,
   round: SimulatedRound,
   sid: string,
-  filtered: NodeCandidates,
+  nodeCandidates: NodeCandidates,
   sources: readonly ConsideredSource[],
 ): EvaluatedNode[] {
   const current = round.records[sid]?.node ?? null;
@@ -53,7 +53,7 @@ export function evaluateNodes(
     };
     const unusable = explainUnavailable(node);
     if (unusable !== null) return { ...base, ...unusable };
-    return { ...base, ...evaluateNode(node.name, round, sid, filtered, sources) };
+    return { ...base, ...evaluateNode(node.name, round, sid, nodeCandidates, sources) };
   });
 }
 

@@ -22,7 +22,7 @@ export function evaluateReadiness(
   facts: ReadinessFacts,
   { cluster, guests, resources: haResources }: ClusterSnapshot,
   isComplete: boolean,
-  { risks, redirectable }: Pick<DrainMigrations, 'risks' | 'redirectable'>,
+  { risks, redirectableSids }: Pick<DrainMigrations, 'risks' | 'redirectableSids'>,
 ): Pick<MaintenanceReadiness, 'answer' | 'reasons'> {
   const { node, quorum, resources, staying, targets, drain } = facts;
   const blockers: string[] = [];
@@ -48,7 +48,7 @@ export function evaluateReadiness(
   uncertainties.push(...storage.uncertainties);
   for (const { sid, why: reason } of withOutcome('stuck')) {
     // Once the node is in maintenance mode, HA keeps retrying its own target.
-    if (redirectable.has(sid) && drain.state === 'inUse')
+    if (redirectableSids.has(sid) && drain.state === 'inUse')
       warnings.push(readinessMessages.resourceNeedsDrain({ sid, reason: reason ?? '' }));
     else blockers.push(readinessMessages.resourceCannotMove({ sid, reason: reason ?? '' }).trim());
   }
@@ -78,7 +78,7 @@ export function evaluateReadiness(
       warnings.push(readinessMessages.guestLocked({ sid: sidOf(guest), lock: guest.lock }));
   for (const target of targets) if (isShortOfMemory(target)) warnings.push(lowMemoryWarning(target.node));
   if (quorum.holds === true && quorum.marginAfter === 0)
-    warnings.push(readinessMessages.noVotesToSpare({ node }));
+    warnings.push(readinessMessages.noSpareVotes({ node }));
   if (cluster.master.node === node && cluster.master.state === 'active')
     warnings.push(readinessMessages.isMaster({ node }));
 

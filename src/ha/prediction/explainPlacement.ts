@@ -21,24 +21,24 @@ import { reportedFailback } from './reportedFailback.ts';
 import { loadCaveats } from './reportedLoad.ts';
 import { reportedServices } from './reportedServices.ts';
 import { explainNoEligibleNode } from './ruleViolations.ts';
-import { simulateUntilStable } from './settle.ts';
 import { availableNodes, SimulatedRound } from './simulatedRound.ts';
+import { simulateUntilStable } from './simulateRounds.ts';
 
 /**
  * Explains why an HA resource is on its node: the rules and groups that apply, the eligibility of each node, the HA
  * manager's next action, and the events that would move the resource. Missing data is reported, never guessed.
  */
-export function explainPlacement(reported: ClusterSnapshot, sid: string): PlacementExplanation {
+export function explainPlacement(reportedSnapshot: ClusterSnapshot, sid: string): PlacementExplanation {
   const snapshot = {
-    ...reported,
-    resources: reported.resources.filter(({ configured }) => configured !== false),
+    ...reportedSnapshot,
+    resources: reportedSnapshot.resources.filter(({ configured }) => configured !== false),
   };
   const { cluster } = snapshot;
   const gaps = missingOrStaleInputs(snapshot);
   const unknowns = [...gaps, ...nodeChoiceCaveats(snapshot)];
   const resource = snapshot.resources.find((candidate) => candidate.sid === sid);
   const round = new SimulatedRound(reportedServices(snapshot), availableNodes(snapshot));
-  const filtered = findCandidates(round, sid);
+  const nodeCandidates = findCandidates(round, sid);
   const base = {
     cluster: cluster.key,
     sid,
@@ -49,7 +49,7 @@ export function explainPlacement(reported: ClusterSnapshot, sid: string): Placem
   };
   const sources = resource === undefined ? [] : consideredRules(snapshot, round, sid);
   const areRulesMissing = isPlacementConfigMissing(snapshot);
-  const isUnpredictable = round.reported.unpredictable.has(sid);
+  const isUnpredictable = round.reported.unpredictableSids.has(sid);
   if (resource !== undefined && isIgnored(resource))
     return {
       ...base,
@@ -62,14 +62,14 @@ export function explainPlacement(reported: ClusterSnapshot, sid: string): Placem
       isExact: unknowns.length === 0,
       unknowns,
     };
-  if (resource === undefined || filtered === null || isUnpredictable || areRulesMissing) {
+  if (resource === undefined || nodeCandidates === null || isUnpredictable || areRulesMissing) {
     const reason =
       resource === undefined
         ? explanationMessages.notManaged({ sid })
         : areRulesMissing
           ? explanationMessages.rulesNotLoaded({ sid })
           : isUnpredictable
-            ? explanationMessages.ruleNotUnderstood({ sid })
+            ? explanationMessages.ruleNotSupported({ sid })
             : explanationMessages.stateMissing({ sid });
     return {
       ...base,
@@ -83,10 +83,10 @@ export function explainPlacement(reported: ClusterSnapshot, sid: string): Placem
       unknowns,
     };
   }
-  const facts: PlacementFacts = { snapshot, round, resource, filtered, sources };
+  const facts: PlacementFacts = { snapshot, round, resource, nodeCandidates, sources };
   const best = bestNode(facts);
   if (best.isUnknown)
-    unknowns.push(explanationMessages.bestNodeUnknown({ nodes: filtered.candidates.join(', ') }));
+    unknowns.push(explanationMessages.bestNodeUnknown({ nodes: nodeCandidates.candidates.join(', ') }));
   const { answer, movement, outlook } = movementOf(facts);
   return {
     ...base,
@@ -100,7 +100,7 @@ export function explainPlacement(reported: ClusterSnapshot, sid: string): Placem
       : { answer, movement, outlook }),
     best: best.node,
     rules: sources.map(({ entry }) => entry),
-    nodes: evaluateNodes(snapshot, round, sid, filtered, sources),
+    nodes: evaluateNodes(snapshot, round, sid, nodeCandidates, sources),
     isExact: unknowns.length === 0,
     unknowns,
   };
@@ -110,7 +110,7 @@ interface PlacementFacts {
   readonly snapshot: ClusterSnapshot;
   readonly round: SimulatedRound;
   readonly resource: HaResource;
-  readonly filtered: NodeCandidates;
+  readonly nodeCandidates: NodeCandidates;
   readonly sources: readonly ConsideredSource[];
 }
 
@@ -118,11 +118,11 @@ interface PlacementFacts {
  * Returns the node that HA would choose for a fresh start. It is unknown if there are several candidates and load
  * data is incomplete.
  */
-function bestNode({ snapshot, round, resource: { sid }, filtered }: PlacementFacts): {
+function bestNode({ snapshot, round, resource: { sid }, nodeCandidates }: PlacementFacts): {
   readonly node: string | null;
   readonly isUnknown: boolean;
 } {
-  const { candidates } = filtered;
+  const { candidates } = nodeCandidates;
   if (candidates.length > 1 && loadCaveats(snapshot).length > 0) return { node: null, isUnknown: true };
   const record = round.records[sid];
   if (record === undefined) return { node: null, isUnknown: true };
@@ -176,10 +176,10 @@ function movementOf(facts: PlacementFacts): Movement {
       ? { answer: explanationMessages.requestStateMissing({ sid }), movement: 'unknown', outlook: [] }
       : staysInPlace(explanationMessages.notRequestedToRun({ sid, state: resource.requestState }));
   const reason = explainCurrentNode(facts);
-  const blocked = movementBlocker(snapshot);
-  if (blocked !== null) return { answer: reason, movement: blocked.movement, outlook: [blocked.text] };
-  const { round: settled } = simulateUntilStable(snapshot);
-  const target = settled.records[sid]?.node ?? null;
+  const blocker = movementBlocker(snapshot);
+  if (blocker !== null) return { answer: reason, movement: blocker.movement, outlook: [blocker.text] };
+  const { round: stableRound } = simulateUntilStable(snapshot);
+  const target = stableRound.records[sid]?.node ?? null;
   const outlook = target === node ? futureMoves(facts) : [];
   if ((target !== node || outlook.length > 0) && dependsOnFailback(facts))
     return { answer: reason, movement: 'unknown', outlook: [predictionMessages.failbackMissing()] };
@@ -187,7 +187,7 @@ function movementOf(facts: PlacementFacts): Movement {
     const { isPossible, reason: moveReason } = new LocalResourceChecker(snapshot).move(sid, target);
     if (isPossible === false)
       return staysInPlace(reason, predictionMessages.moveBlocked({ node: target, reason: moveReason }));
-    const nodes = loadDependentTargets(facts, settled);
+    const nodes = loadDependentTargets(facts, stableRound);
     return {
       answer: reason,
       movement: 'moves',
@@ -216,12 +216,12 @@ function describeStoppedResource({ requestState }: HaResource): string {
 }
 
 /** Returns whether a move depends only on a failback setting that was not reported. */
-function dependsOnFailback({ snapshot, round, resource, filtered }: PlacementFacts): boolean {
+function dependsOnFailback({ snapshot, round, resource, nodeCandidates }: PlacementFacts): boolean {
   const currentNode = resource.node ?? '';
   return (
     reportedFailback(resource, snapshot.groups) === null &&
-    round.usable.includes(currentNode) &&
-    filtered.choice.allowed.includes(currentNode)
+    round.usableNodes.includes(currentNode) &&
+    nodeCandidates.choice.allowed.includes(currentNode)
   );
 }
 
@@ -232,8 +232,13 @@ function loadDependentTargets({ snapshot, resource }: PlacementFacts, round: Sim
   return candidates.length > 1 ? candidates.join(', ') : null;
 }
 
-function recoveryMovement({ snapshot, round, resource: { sid, node }, filtered }: PlacementFacts): Movement {
-  return filtered.candidates.length === 0
+function recoveryMovement({
+  snapshot,
+  round,
+  resource: { sid, node },
+  nodeCandidates,
+}: PlacementFacts): Movement {
+  return nodeCandidates.candidates.length === 0
     ? {
         answer: explanationMessages.noEligibleNode({
           sid,
@@ -266,15 +271,15 @@ function movementBlocker({ cluster }: ClusterSnapshot): {
 }
 
 /** Returns the main explanation: the rule or circumstance that keeps the resource on its node. */
-function explainCurrentNode({ snapshot, round, resource, filtered, sources }: PlacementFacts): string {
+function explainCurrentNode({ snapshot, round, resource, nodeCandidates, sources }: PlacementFacts): string {
   const { sid } = resource;
   const currentNode = resource.node ?? '';
-  const { choice, affinity, candidates } = filtered;
+  const { choice, affinity, candidates } = nodeCandidates;
   const node = snapshot.nodes.find(({ name }) => name === currentNode);
   const source = findNodeAffinitySource(sources);
   const rule = source === undefined ? explanationMessages.unnamedRule() : labelOf(source);
   const params = { sid, node: currentNode };
-  if (node === undefined || !round.usable.includes(currentNode)) {
+  if (node === undefined || !round.usableNodes.includes(currentNode)) {
     if (node !== undefined && isInMaintenance(node) === true && node.online === true)
       return candidates.length === 0
         ? explanationMessages.inMaintenanceStuck({
@@ -287,7 +292,7 @@ function explainCurrentNode({ snapshot, round, resource, filtered, sources }: Pl
   if (candidates.includes(currentNode)) {
     if (candidates.length > 1)
       return explanationMessages.alreadyRunning({ ...params, candidates: formatList(candidates) });
-    if (round.usable.length === 1) return explanationMessages.onlyAvailableNode(params);
+    if (round.usableNodes.length === 1) return explanationMessages.onlyAvailableNode(params);
     const colocated = [...(round.rules.together.get(sid) ?? [])].filter(
       (other) => round.usage.used(other).current === currentNode,
     );
@@ -311,11 +316,11 @@ function explainCurrentNode({ snapshot, round, resource, filtered, sources }: Pl
 
 /** Simulates the return of each unavailable node and reports the ones that HA would move the resource to. */
 function futureMoves(facts: PlacementFacts): string[] {
-  const { snapshot, round, resource, filtered } = facts;
+  const { snapshot, round, resource, nodeCandidates } = facts;
   const { sid, node: currentNode } = resource;
   const outlook: string[] = [];
   for (const node of [...snapshot.nodes].sort((a, b) => compareNatural(a.name, b.name))) {
-    if (round.usable.includes(node.name) || node.name === currentNode) continue;
+    if (round.usableNodes.includes(node.name) || node.name === currentNode) continue;
     const { round: after } = simulateUntilStable(withNodeOnline(snapshot, node.name));
     if (after.records[sid]?.node !== node.name || loadDependentTargets(facts, after) !== null) continue;
     outlook.push(
@@ -327,7 +332,7 @@ function futureMoves(facts: PlacementFacts): string[] {
   if (
     currentNode !== null &&
     reportedFailback(resource, snapshot.groups) === false &&
-    !filtered.candidates.includes(currentNode)
+    !nodeCandidates.candidates.includes(currentNode)
   )
     outlook.push(explanationMessages.movesOnlyManually());
   return outlook;

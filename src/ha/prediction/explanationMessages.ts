@@ -6,7 +6,7 @@ export const explanationMessages = defineMessages('haExplanation', {
   ignored: '{sid} was placed manually. HA is configured to ignore it.',
   rulesNotLoaded:
     'The placement of {sid} cannot be explained because HA rules or groups have not been loaded.',
-  ruleNotUnderstood:
+  ruleNotSupported:
     'The placement of {sid} cannot be explained because a rule or group could not be interpreted.',
   stateMissing: 'The placement of {sid} cannot be explained because its state or node was not reported.',
   requestStateMissing: 'The requested state of {sid} was not reported.',

@@ -10,6 +10,6 @@ export const failingOutcomes = [
 export type FailingOutcome = (typeof failingOutcomes)[number];
 
 /** Whether an HA resource with this outcome stays down. An unknown outcome is neither failing nor safe. */
-export function isFailingOutcome(fate: ResourceOutcome['fate']): fate is FailingOutcome {
-  return failingOutcomes.some((failing) => failing === fate);
+export function isFailingOutcome(outcome: ResourceOutcome['fate']): outcome is FailingOutcome {
+  return failingOutcomes.some((failing) => failing === outcome);
 }

@@ -3,7 +3,7 @@
  * the last renewal, and its resources are recovered then. If the master fails too, its lock must expire first, and
  * the new master waits another 60s.
  */
-export const fenceTimeS = 60;
-export const recoveryTimeS = 120;
-export const takeoverTimeS = 120;
-export const recoveryTimeAfterTakeoverS = 180;
+export const fenceTimeSeconds = 60;
+export const recoveryTimeSeconds = 120;
+export const takeoverTimeSeconds = 120;
+export const recoveryTimeAfterTakeoverSeconds = 180;

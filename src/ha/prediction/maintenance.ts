@@ -19,7 +19,7 @@ import { startCaveats } from './predictStarts.ts';
 import { quorumAfter } from './quorumAfter.ts';
 import { readinessMessages } from './readinessMessages.ts';
 import { explainNoEligibleNode, violatedRules } from './ruleViolations.ts';
-import { simulateDrain } from './settle.ts';
+import { simulateDrain } from './simulateRounds.ts';
 import { createOutagePredictor } from './storageOutage.ts';
 import { predictTargetLoads } from './targetLoads.ts';
 
@@ -27,10 +27,10 @@ import { predictTargetLoads } from './targetLoads.ts';
  * Predicts the effect of putting a node in maintenance and powering it off: which HA resources move and where, which
  * cannot, which guests stop, and how many votes remain. Missing data is reported, never guessed.
  */
-export function maintenanceReadiness(reported: ClusterSnapshot, node: string): MaintenanceReadiness {
+export function maintenanceReadiness(reportedSnapshot: ClusterSnapshot, node: string): MaintenanceReadiness {
   const snapshot = {
-    ...reported,
-    resources: reported.resources.filter(({ configured }) => configured !== false),
+    ...reportedSnapshot,
+    resources: reportedSnapshot.resources.filter(({ configured }) => configured !== false),
   };
   const gaps = [
     ...nodeCaveats(snapshot, node),
@@ -45,11 +45,13 @@ export function maintenanceReadiness(reported: ClusterSnapshot, node: string): M
   if (quorum.holds === null) gaps.push(missingDataMessages.votesIncomplete());
   const remainingGuests = findRemainingGuests(snapshot, node, outcomes);
   // A drain also migrates the guests that HA leaves behind.
-  const leaving = [
-    ...outcomes.filter(({ sid, fate }) => fate === 'moves' || migrations.redirectable.has(sid)),
+  const departingGuests = [
+    ...outcomes.filter(({ sid, fate }) => fate === 'moves' || migrations.redirectableSids.has(sid)),
     ...remainingGuests.filter(({ sid }) => !migrations.isImmovable(sid)),
   ];
-  const migrated = new Set(drainBlocker(snapshot, node) === null ? leaving.map(({ sid }) => sid) : []);
+  const migrated = new Set(
+    drainBlocker(snapshot, node) === null ? departingGuests.map(({ sid }) => sid) : [],
+  );
   const outage = createOutagePredictor(snapshot)([node], migrated);
   const unknowns = [
     ...gaps,
@@ -106,7 +108,7 @@ function outcomesOf(
       ignoredRules: new Set(),
     };
   const { round, isStable } = simulateDrain(snapshot, node);
-  const { unpredictable, ignoredRules } = round.reported;
+  const { unpredictableSids, ignoredRules } = round.reported;
   return {
     isStable,
     ignoredRules,
@@ -122,8 +124,8 @@ function outcomesOf(
         return { ...base, fate: 'moves', why: readinessMessages.alreadyMigrating() };
       if (isBusy !== true && resource.crmState !== 'request_start')
         return { ...base, fate: 'stays', why: isOnNode ? explainNotMoved(resource) : null };
-      if (unpredictable.has(sid) && isOnNode)
-        return { ...base, fate: 'unknown', why: predictionMessages.ruleNotUnderstood() };
+      if (unpredictableSids.has(sid) && isOnNode)
+        return { ...base, fate: 'unknown', why: predictionMessages.ruleNotSupported() };
       if (isOnNode && resource.requestState === null)
         return { ...base, fate: 'unknown', why: predictionMessages.requestStateMissing() };
       const to = round.records[sid]?.node ?? null;
@@ -136,7 +138,7 @@ function outcomesOf(
           : { ...base, fate: 'stays', why: isOnNode ? explainNotMoved(resource) : null };
       if (!isOnNode && round.reported.sidsWithUnknownFailback.has(sid))
         return { ...base, fate: 'unknown', why: predictionMessages.failbackMissing() };
-      const reason = isOnNode ? describeMigration(resource) : readinessMessages.movesForRules();
+      const reason = isOnNode ? describeMigration(resource) : readinessMessages.movesToSatisfyRules();
       const moving: ResourceOutcome = { ...base, fate: 'moves', to, why: reason };
       return isMigrating(resource)
         ? moving
@@ -252,6 +254,6 @@ function quorumMarginWithoutNode(
     online === true && name !== node ? [votes] : [],
   );
   if (quorum.device.state === 'connected') voters.push(quorum.device.votes);
-  const present = voters.filter((votes) => votes !== null);
-  return present.length < voters.length ? null : quorumMargin(present, votesAfter - neededVotes);
+  const knownVotes = voters.filter((votes) => votes !== null);
+  return knownVotes.length < voters.length ? null : quorumMargin(knownVotes, votesAfter - neededVotes);
 }

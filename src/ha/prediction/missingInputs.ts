@@ -51,12 +51,15 @@ export function unreportedInputs(snapshot: ClusterSnapshot): string[] {
     nodes.some(({ online }) => online === null),
     missingDataMessages.onlineStateMissing(),
   );
-  const withoutState = resources.filter(
+  const missingStateCount = resources.filter(
     (resource) => !isIgnored(resource) && recordOf(resource) === null,
   ).length;
-  add(withoutState > 0, missingDataMessages.resourceStateMissing({ count: withoutState }));
-  const withoutRequestState = resources.filter((resource) => !hasValidRequestState(resource)).length;
-  add(withoutRequestState > 0, missingDataMessages.requestStateMissing({ count: withoutRequestState }));
+  add(missingStateCount > 0, missingDataMessages.resourceStateMissing({ count: missingStateCount }));
+  const missingRequestStateCount = resources.filter((resource) => !hasValidRequestState(resource)).length;
+  add(
+    missingRequestStateCount > 0,
+    missingDataMessages.requestStateMissing({ count: missingRequestStateCount }),
+  );
   add(
     resources.length > 0 && cluster.fencing.state === 'unknown',
     missingDataMessages.armStateMissingForRecovery(),
@@ -98,12 +101,12 @@ function missingGuests({ rules, resources, guests, cluster }: ClusterSnapshot): 
   const { state, droppedRows } = cluster.sections.resources;
   const hasEnabledRules = rules.some(({ disabled }) => !disabled);
   if (!hasEnabledRules || state !== 'read' || droppedRows > 0) return [];
-  const known = new Set([...resources.map(({ sid }) => sid), ...guests.map(sidOf)]);
+  const knownSids = new Set([...resources.map(({ sid }) => sid), ...guests.map(sidOf)]);
   return rules
     .filter(({ disabled }) => !disabled)
     .flatMap((rule) =>
       rule.resources
-        .filter((sid) => !known.has(sid))
+        .filter((sid) => !knownSids.has(sid))
         .map((sid) => missingDataMessages.ruleListsUnknownGuest({ rule: rule.name, sid })),
     );
 }
@@ -111,16 +114,16 @@ function missingGuests({ rules, resources, guests, cluster }: ClusterSnapshot): 
 /** Reports invalid references in rules and groups, and rules that are not understood. */
 function ruleCaveats(snapshot: ClusterSnapshot): string[] {
   const { nodes, rules, groups, cluster } = snapshot;
-  const known = new Set(nodes.map(({ name }) => name));
+  const nodeNames = new Set(nodes.map(({ name }) => name));
   // A name can be reported as unknown only if the node list was loaded.
-  const areNodesReported = cluster.sections.status.state === 'read' && known.size > 0;
+  const areNodesReported = cluster.sections.status.state === 'read' && nodeNames.size > 0;
   const unknownNodeCaveats = (
     label: typeof checkMessages.ruleLabel,
     { name, nodes: listedNodes }: HaRule | HaGroup,
   ): string[] =>
     areNodesReported
       ? listedNodes
-          .filter((node) => !known.has(node.name))
+          .filter((node) => !nodeNames.has(node.name))
           .map((node) => missingDataMessages.ruleListsUnknownNode({ rule: label({ name }), node: node.name }))
       : [];
   return [

@@ -13,7 +13,7 @@ export function predictMigration(
   outcome: ResourceOutcome,
   to: string,
   { isPossible, reason: verdictReason, warnings, notes }: PlacementVerdict,
-  blocked: 'stays' | 'stuck',
+  blockedOutcome: 'stays' | 'stuck',
 ): ResourceOutcome {
   if (isPossible === true)
     return { ...outcome, to, why: appendNotes(outcome.why, [...warnings.map(({ text }) => text), ...notes]) };
@@ -23,11 +23,11 @@ export function predictMigration(
   });
   return isPossible === null
     ? { ...outcome, fate: 'unknown', to, why: reason }
-    : { ...outcome, fate: blocked, to: null, why: reason };
+    : { ...outcome, fate: blockedOutcome, to: null, why: reason };
 }
 
 /** Appends notes to a reason. Returns `null` if both are empty. */
-export function appendNotes(before: string | null, notes: readonly string[]): string | null {
-  const text = joinSentences(before, ...notes);
+export function appendNotes(reason: string | null, notes: readonly string[]): string | null {
+  const text = joinSentences(reason, ...notes);
   return text === '' ? null : text;
 }

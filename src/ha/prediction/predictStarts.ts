@@ -25,14 +25,14 @@ export function predictStarts(
 
 function predictStart(
   outcome: ResourceOutcome,
-  first: string,
+  firstNode: string,
   round: SimulatedRound,
   localResources: LocalResourceChecker,
 ): ResourceOutcome {
   const { sid } = outcome;
-  const failed: string[] = [];
+  const failedNodes: string[] = [];
   const limit = round.configs[sid]?.maxRelocate ?? 0;
-  let to = first;
+  let to = firstNode;
   let previous: { readonly node: string; readonly reason: string } | null = null;
   for (;;) {
     const { isPossible, reason: verdictReason, notes } = localResources.start(sid, to);
@@ -68,11 +68,11 @@ function predictStart(
         fate: 'unknown',
         why: joinSentences(reason, predictionMessages.relocationLimitMissing()),
       };
-    failed.push(to);
-    round.set(sid, { ...record, failed_nodes: [...failed] });
-    const next = failed.length <= limit ? round.select(sid, 'try-next') : null;
+    failedNodes.push(to);
+    round.set(sid, { ...record, failed_nodes: [...failedNodes] });
+    const next = failedNodes.length <= limit ? round.select(sid, 'try-next') : null;
     if (next === null || next === to) return { ...outcome, to, fate: 'fails', why: reason };
-    round.set(sid, { ...record, node: next, failed_nodes: [...failed] });
+    round.set(sid, { ...record, node: next, failed_nodes: [...failedNodes] });
     previous = { node: to, reason: verdictReason };
     to = next;
   }

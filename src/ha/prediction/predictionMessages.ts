@@ -7,7 +7,7 @@ export const predictionMessages = defineMessages('haPrediction', {
   requestStateMissing: 'Its requested state was not reported.',
   failbackMissing: 'Its failback setting was not reported.',
   rulesNotLoaded: 'HA rules or groups have not been loaded.',
-  ruleNotUnderstood: 'A rule or group that applies to it could not be interpreted.',
+  ruleNotSupported: 'A rule or group that applies to it could not be interpreted.',
 
   errorNotRecovered: 'It is in the error state and will not be recovered.',
   frozenNotRecovered: 'It is frozen and will not be recovered.',

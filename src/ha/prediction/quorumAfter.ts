@@ -20,13 +20,13 @@ export function quorumAfter(snapshot: ClusterSnapshot, offline: ReadonlySet<stri
   if (quorum.state === 'notQuorate')
     return { votesBefore: votes, votesAfter: null, neededVotes, holds: false };
   if (quorum.state !== 'quorate' || votes === null || neededVotes === null) return unknown;
-  let lost = 0;
+  let lostVotes = 0;
   for (const node of snapshot.nodes) {
     if (!offline.has(node.name)) continue;
     if (node.online === null || (node.online && node.votes === null)) return unknown;
-    if (node.online) lost += node.votes ?? 0;
+    if (node.online) lostVotes += node.votes ?? 0;
   }
-  const after = votes - lost;
+  const after = votes - lostVotes;
   return { votesBefore: votes, votesAfter: after, neededVotes, holds: after >= neededVotes };
 }
 

@@ -10,7 +10,7 @@ export const readinessMessages = defineMessages('haReadiness', {
   nodeOffline: '{node} is offline, so its resources cannot be migrated.',
 
   alreadyMigrating: 'It is already being migrated. The target node was not reported.',
-  movesForRules: 'It will be moved to satisfy its rules.',
+  movesToSatisfyRules: 'It will be moved to satisfy its rules.',
   restartMigration: 'It will restart because containers cannot be live-migrated.',
   liveMigration: 'It will be live-migrated.',
   otherNodesPossible: 'You can migrate it to {nodes} first.',
@@ -36,6 +36,6 @@ export const readinessMessages = defineMessages('haReadiness', {
   guestsWillStop:
     'HA will not move {count} running {count:guest|guests} off {node}. Drain Node will try to migrate {count:it|them} and will shut down any guest that cannot be migrated.',
   guestLocked: '{sid} is locked ({lock}) and cannot be migrated until the lock is released.',
-  noVotesToSpare: 'Without {node}, the cluster cannot tolerate another failure.',
+  noSpareVotes: 'Without {node}, the cluster cannot tolerate another failure.',
   isMaster: '{node} is the HA master. Another node will take over about two minutes after it is powered off.',
 });

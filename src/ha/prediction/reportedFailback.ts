@@ -22,10 +22,10 @@ export function failbackCaveats({
   rules,
 }: Pick<ClusterSnapshot, 'resources' | 'groups' | 'rules'>): string[] {
   const sidsInRules = new Set(rules.flatMap((rule) => (rule.disabled === true ? [] : rule.resources)));
-  const unreported = resources.filter(
+  const unreportedCount = resources.filter(
     (resource) =>
       (resource.group !== null || sidsInRules.has(resource.sid)) &&
       reportedFailback(resource, groups) === null,
   ).length;
-  return unreported === 0 ? [] : [dataGapMessages.failbackMissing({ count: unreported })];
+  return unreportedCount === 0 ? [] : [dataGapMessages.failbackMissing({ count: unreportedCount })];
 }

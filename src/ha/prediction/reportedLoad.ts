@@ -54,35 +54,35 @@ export function loadCaveats(snapshot: ClusterSnapshot): string[] {
 }
 
 function nodeCaveats({ nodes, cluster }: ClusterSnapshot): string[] {
-  const unreported = nodes
+  const unreportedNodes = nodes
     .filter(
       ({ online, maxCpu, maxMemoryBytes }) => online === true && (maxCpu === null || maxMemoryBytes === null),
     )
     .map(({ name }) => name)
     .sort(compareCodeUnits);
-  if (unreported.length === 0) return [];
+  if (unreportedNodes.length === 0) return [];
   const format =
     cluster.master.scheduler === 'static'
       ? missingDataMessages.nodeSizeMissingStatic
       : missingDataMessages.nodeSizeMissingDynamic;
-  return [format({ nodes: unreported.join(', ') })];
+  return [format({ nodes: unreportedNodes.join(', ') })];
 }
 
 function guestCaveats({ nodes, guests, resources }: ClusterSnapshot): string[] {
   const guestBySid = guestsBySid(guests);
   const cores = new Map(nodes.map(({ name, maxCpu }) => [name, maxCpu]));
   const haveEqualCores = new Set(cores.values()).size <= 1;
-  let unreported = 0;
-  let unlimited = 0;
+  let unreportedCount = 0;
+  let unlimitedCount = 0;
   for (const resource of resources) {
     if (isIgnored(resource)) continue;
     const guest = guestBySid.get(resource.sid);
-    if (guest === undefined || guest.maxCpu === null || guest.maxMemoryBytes === null) unreported += 1;
-    else if (!haveEqualCores && mayBeUnlimited(guest, cores)) unlimited += 1;
+    if (guest === undefined || guest.maxCpu === null || guest.maxMemoryBytes === null) unreportedCount += 1;
+    else if (!haveEqualCores && mayBeUnlimited(guest, cores)) unlimitedCount += 1;
   }
   return [
-    ...(unreported === 0 ? [] : [missingDataMessages.resourceSizeMissing({ count: unreported })]),
-    ...(unlimited === 0 ? [] : [missingDataMessages.coreLimitUnknown({ count: unlimited })]),
+    ...(unreportedCount === 0 ? [] : [missingDataMessages.resourceSizeMissing({ count: unreportedCount })]),
+    ...(unlimitedCount === 0 ? [] : [missingDataMessages.coreLimitUnknown({ count: unlimitedCount })]),
   ];
 }
 

@@ -18,9 +18,9 @@ export interface ReportedServices {
   /** IDs of the rules that HA ignores because they are invalid or conflict. A group appears under the ID of its rule. */
   readonly ignoredRules: ReadonlySet<string>;
   /** Resources whose placement depends on a rule or group that is not understood. */
-  readonly unpredictable: ReadonlySet<string>;
+  readonly unpredictableSids: ReadonlySet<string>;
   /** Services that are affected by a node affinity or resource affinity rule. */
-  readonly constrained: ReadonlySet<string>;
+  readonly constrainedSids: ReadonlySet<string>;
   /** Services whose failback setting was not reported. Failback is assumed to be enabled. */
   readonly sidsWithUnknownFailback: ReadonlySet<string>;
   /** Services whose `max_relocate` setting was not reported. */
@@ -64,11 +64,11 @@ export function reportedServices(snapshot: ClusterSnapshot): ReportedServices {
     configs,
     rules,
     ignoredRules: new Set([...rejected, ...[...infeasible].map(({ id }) => id)]),
-    unpredictable: connectedResources(
+    unpredictableSids: connectedResources(
       uninterpretableRules(snapshot).flatMap(({ sids }) => sids),
       all,
     ),
-    constrained: new Set([...rules.nodes.keys(), ...rules.together.keys(), ...rules.apart.keys()]),
+    constrainedSids: new Set([...rules.nodes.keys(), ...rules.together.keys(), ...rules.apart.keys()]),
     sidsWithUnknownFailback,
     sidsWithUnknownMaxRelocate,
     scheduler,

@@ -10,11 +10,11 @@ import type { SimulatedRound } from './simulatedRound.ts';
 export function explainNoEligibleNode(
   snapshot: ClusterSnapshot,
   sid: string,
-  { usable, reported }: SimulatedRound,
+  { usableNodes, reported }: SimulatedRound,
 ): string {
-  if (usable.length === 0) return predictionMessages.noAvailableNode();
+  if (usableNodes.length === 0) return predictionMessages.noAvailableNode();
   const hasAvailableNode = (nodes: readonly { readonly name: string }[]): boolean =>
-    nodes.some(({ name }) => usable.includes(name));
+    nodes.some(({ name }) => usableNodes.includes(name));
   const names = (nodes: readonly { readonly name: string }[]): string =>
     nodes.map(({ name }) => name).join(', ');
   const activeRules = snapshot.rules.filter(

@@ -6,8 +6,8 @@ import { isExpectedToRun } from './maintenanceState.ts';
 import { predictionMessages } from './predictionMessages.ts';
 import type { ReportedServices } from './reportedServices.ts';
 import { explainNoEligibleNode } from './ruleViolations.ts';
-import { simulateRounds } from './settle.ts';
 import { availableNodes, SimulatedRound } from './simulatedRound.ts';
+import { simulateRounds } from './simulateRounds.ts';
 
 /** Simulates how the HA manager recovers resources after nodes fail. */
 
@@ -29,24 +29,26 @@ export interface RecoveryPlacement {
  * @param failedNodes names of the nodes that fail.
  */
 export function simulateRecovery(
-  reported: ClusterSnapshot,
+  reportedSnapshot: ClusterSnapshot,
   services: ReportedServices,
-  lost: ReadonlySet<string>,
+  failedNodes: ReadonlySet<string>,
 ): RecoveryPlacement {
   const snapshot: ClusterSnapshot = {
-    ...reported,
-    nodes: reported.nodes.map((node) => (lost.has(node.name) ? { ...node, online: false } : node)),
+    ...reportedSnapshot,
+    nodes: reportedSnapshot.nodes.map((node) =>
+      failedNodes.has(node.name) ? { ...node, online: false } : node,
+    ),
   };
   const round = new SimulatedRound(services, availableNodes(snapshot));
   const isStableBefore = simulateRounds(round, snapshot);
-  const hasMoved = round.movable.some((sid) => round.records[sid]?.node !== services.records[sid]?.node);
-  const waiting = servicesToRecover(snapshot, round);
-  const fenced = waiting.filter(({ record }) => record.state !== 'recovery');
-  for (const { sid, record } of waiting) round.set(sid, { ...record, state: 'recovery' });
+  const hasMoved = round.movableSids.some((sid) => round.records[sid]?.node !== services.records[sid]?.node);
+  const pendingServices = servicesToRecover(snapshot, round);
+  const newlyFencedServices = pendingServices.filter(({ record }) => record.state !== 'recovery');
+  for (const { sid, record } of pendingServices) round.set(sid, { ...record, state: 'recovery' });
   const isStableAfter = simulateRounds(round, snapshot);
-  const placed = new Set(waiting.map(({ sid }) => sid));
-  const movable = new Set(round.movable);
-  const isMasterLost = lost.has(snapshot.cluster.master.node ?? '');
+  const recoveredSids = new Set(pendingServices.map(({ sid }) => sid));
+  const movable = new Set(round.movableSids);
+  const isMasterLost = failedNodes.has(snapshot.cluster.master.node ?? '');
   const optionalCaveat = (applies: boolean, text: string): string[] => (applies ? [text] : []);
   return {
     round,
@@ -54,14 +56,14 @@ export function simulateRecovery(
       .filter(({ sid }) => movable.has(sid) || services.records[sid] === undefined)
       .sort((a, b) => compareCodeUnits(a.sid, b.sid))
       .map((resource) =>
-        outcomeOf(resource, { snapshot, round, lost, isRecovered: placed.has(resource.sid) }),
+        outcomeOf(resource, { snapshot, round, failedNodes, isRecovered: recoveredSids.has(resource.sid) }),
       ),
     caveats: [
       ...optionalCaveat(!isStableBefore || !isStableAfter, predictionMessages.endlessMoves()),
-      ...optionalCaveat(hasMoved && waiting.length > 0, predictionMessages.movesMayOverlap()),
+      ...optionalCaveat(hasMoved && pendingServices.length > 0, predictionMessages.movesMayOverlap()),
       // A new master fences all of the nodes at the same time.
       ...optionalCaveat(
-        !isMasterLost && new Set(fenced.map(({ record }) => record.node)).size > 1,
+        !isMasterLost && new Set(newlyFencedServices.map(({ record }) => record.node)).size > 1,
         predictionMessages.staggeredFencing(),
       ),
     ],
@@ -76,10 +78,10 @@ function servicesToRecover(
   const offlineStates = new Map(
     nodes.filter(({ online }) => online === false).map(({ name, haState }) => [name, haState]),
   );
-  return round.movable.flatMap((sid) => {
-    const reported = round.records[sid];
-    if (reported?.node === undefined || !offlineStates.has(reported.node)) return [];
-    const { target: _, ...record } = reported;
+  return round.movableSids.flatMap((sid) => {
+    const reportedRecord = round.records[sid];
+    if (reportedRecord?.node === undefined || !offlineStates.has(reportedRecord.node)) return [];
+    const { target: _, ...record } = reportedRecord;
     const { state, node } = record;
     const isSkipped =
       state === 'error' ||
@@ -94,13 +96,13 @@ function servicesToRecover(
 interface RecoveryContext {
   readonly snapshot: ClusterSnapshot;
   readonly round: SimulatedRound;
-  readonly lost: ReadonlySet<string>;
+  readonly failedNodes: ReadonlySet<string>;
   readonly isRecovered: boolean;
 }
 
 function outcomeOf(
   resource: HaResource,
-  { snapshot, round, lost, isRecovered }: RecoveryContext,
+  { snapshot, round, failedNodes, isRecovered }: RecoveryContext,
 ): ResourceOutcome {
   const { sid, name, node } = resource;
   const base = { sid, name, from: node, to: null };
@@ -109,7 +111,7 @@ function outcomeOf(
     return isIgnored(resource)
       ? { ...base, fate: 'stays', why: null }
       : { ...base, fate: 'unknown', why: predictionMessages.stateMissing() };
-  const isLost = node !== null && lost.has(node);
+  const isLost = node !== null && failedNodes.has(node);
   if (record.state === 'recovery') {
     if (!isLost) return { ...base, fate: 'stays', why: predictionMessages.alreadyInRecovery() };
     if (isExpectedToRun(resource) === false)

@@ -17,28 +17,28 @@ export function availableNodes({ nodes }: Pick<ClusterSnapshot, 'nodes'>): strin
 
 /** The HA manager's state during a simulated round: service records, rules and node usage. */
 export class SimulatedRound {
-  readonly usable: readonly string[];
+  readonly usableNodes: readonly string[];
   readonly records: Readonly<Record<string, ServiceRecord>>;
   readonly configs: Readonly<Record<string, ServiceConfig>>;
   readonly rules: CompiledRules;
   readonly usage: UsageModel;
   /** Services that may move. Most services run on an available node and have no rules, so they are excluded. */
-  readonly movable: readonly string[];
+  readonly movableSids: readonly string[];
   readonly reported: ReportedServices;
   readonly #records: Record<string, ServiceRecord>;
 
-  constructor(services: ReportedServices, usable: readonly string[]) {
+  constructor(services: ReportedServices, usableNodes: readonly string[]) {
     const { records, configs, rules, scheduler, metrics } = services;
     this.reported = services;
     // Changes are layered over the reported records, so that thousands of records are not copied for each prediction.
     this.#records = Object.create(records) as Record<string, ServiceRecord>;
     this.records = this.#records;
-    this.usable = usable;
+    this.usableNodes = usableNodes;
     this.configs = configs;
     this.rules = rules;
-    this.usage = new UsageModel(usable, chooseScheduler(metrics, scheduler, usable, configs));
-    const nodes = new Set(usable);
-    this.movable = services.sids.filter((sid) => {
+    this.usage = new UsageModel(usableNodes, chooseScheduler(metrics, scheduler, usableNodes, configs));
+    const nodes = new Set(usableNodes);
+    this.movableSids = services.sids.filter((sid) => {
       const record = records[sid];
       if (record === undefined) return false;
       this.usage.setRecord(sid, record);
@@ -59,7 +59,7 @@ export class SimulatedRound {
    * be skipped.
    */
   isUnconstrained(sid: string, { maintenance_node: maintenanceNode }: ServiceRecord): boolean {
-    return maintenanceNode === undefined && !this.reported.constrained.has(sid);
+    return maintenanceNode === undefined && !this.reported.constrainedSids.has(sid);
   }
 
   /** Selects a node for a service. Returns `null` if no node is eligible or the service is unknown. */
@@ -70,7 +70,7 @@ export class SimulatedRound {
 
   /** Counts the services on each available node. */
   counts(): ReadonlyMap<string, number> {
-    const counts = new Map(this.usable.map((node) => [node, 0]));
+    const counts = new Map(this.usableNodes.map((node) => [node, 0]));
     for (const sid of this.reported.sids)
       for (const node of new Set(Object.values(this.usage.used(sid))))
         if (node !== null) counts.set(node, (counts.get(node) ?? 0) + 1);

@@ -33,39 +33,46 @@ export function createOutagePredictor({
   cluster: { ceph },
   nodes,
   guests,
-}: Snapshot): (stopped: Iterable<string>, migrated?: ReadonlySet<string>) => StorageOutage {
+}: Snapshot): (stoppedNodes: Iterable<string>, migratedSids?: ReadonlySet<string>) => StorageOutage {
   if (ceph === null) return () => noOutage;
   const offline = nodes.filter(({ online }) => online === false).map(({ name }) => name);
   // An HA guest counts even while it is down, because HA may be about to start it.
-  const relevant = guests.filter((guest) => isRunning(guest) || guest.haManaged === 'managed');
-  const usedNames = new Set(relevant.flatMap(({ ties }) => ties?.storages.map(({ name }) => name) ?? []));
-  const unloaded = relevant.filter(({ ties }) => ties === null);
-  const used = ceph.storages.filter(
-    ({ name, holdsDisks }) => usedNames.has(name) || (holdsDisks && unloaded.length > 0),
+  const relevantGuests = guests.filter((guest) => isRunning(guest) || guest.haManaged === 'managed');
+  const usedNames = new Set(
+    relevantGuests.flatMap(({ ties }) => ties?.storages.map(({ name }) => name) ?? []),
   );
-  if (used.length === 0) return () => noOutage;
-  return (stopped, migrated) => {
-    const lost = new Set([...offline, ...stopped]);
-    const verdicts = used.map((storage) => ({ storage, ...cephIoOf(ceph).afterFailure(storage, lost) }));
-    const blocked = verdicts.filter(({ io }) => io === 'blocks').map(({ storage }) => storage);
+  const guestsWithoutConfig = relevantGuests.filter(({ ties }) => ties === null);
+  const usedStorages = ceph.storages.filter(
+    ({ name, holdsDisks }) => usedNames.has(name) || (holdsDisks && guestsWithoutConfig.length > 0),
+  );
+  if (usedStorages.length === 0) return () => noOutage;
+  return (stoppedNodes, migratedSids) => {
+    const offlineNodes = new Set([...offline, ...stoppedNodes]);
+    const verdicts = usedStorages.map((storage) => ({
+      storage,
+      ...cephIoOf(ceph).afterFailure(storage, offlineNodes),
+    }));
+    const blockedStorages = verdicts.filter(({ io }) => io === 'blocks').map(({ storage }) => storage);
     const isRemaining = (guest: Guest): boolean =>
-      isRunning(guest) && (!lost.has(guest.node ?? '') || migrated?.has(sidOf(guest)) === true);
-    const uncertain = blocked.some(({ holdsDisks }) => holdsDisks) ? unloaded.filter(isRemaining).length : 0;
-    const likely = verdicts
+      isRunning(guest) && (!offlineNodes.has(guest.node ?? '') || migratedSids?.has(sidOf(guest)) === true);
+    const uncertainCount = blockedStorages.some(({ holdsDisks }) => holdsDisks)
+      ? guestsWithoutConfig.filter(isRemaining).length
+      : 0;
+    const likelyBlockedStorages = verdicts
       .filter((verdict) => verdict.io !== 'blocks' && isBlockExpected(verdict))
       .map(({ storage }) => storage);
     const guestsFrozenBy = (storages: readonly CephStorage[]): FrozenGuest[] =>
-      storages.length === 0 ? [] : frozenGuests(relevant.filter(isRemaining), storages);
+      storages.length === 0 ? [] : frozenGuests(relevantGuests.filter(isRemaining), storages);
     return {
       ceph: {
         io: worstVerdict(verdicts).io,
         storages: verdicts.map(({ storage, ...verdict }) => ({ name: storage.name, ...verdict })),
       },
-      frozen: guestsFrozenBy(blocked),
+      frozen: guestsFrozenBy(blockedStorages),
       unknowns: [
         ...new Set(verdicts.flatMap(({ io, why }) => (io === 'blocks' ? [] : (why ?? [])))),
-        ...describeFrozen(guestsFrozenBy(likely), storageOutageMessages.guestsProbablyFreeze),
-        ...(uncertain === 0 ? [] : [storageOutageMessages.guestsMayFreeze({ count: uncertain })]),
+        ...describeFrozen(guestsFrozenBy(likelyBlockedStorages), storageOutageMessages.guestsProbablyFreeze),
+        ...(uncertainCount === 0 ? [] : [storageOutageMessages.guestsMayFreeze({ count: uncertainCount })]),
       ],
     };
   };
@@ -75,8 +82,8 @@ function isRunning({ status, template }: Guest): boolean {
   return !template && status !== 'stopped';
 }
 
-function frozenGuests(guests: readonly Guest[], blocked: readonly CephStorage[]): FrozenGuest[] {
-  const names = new Set(blocked.map(({ name }) => name));
+function frozenGuests(guests: readonly Guest[], blockedStorages: readonly CephStorage[]): FrozenGuest[] {
+  const names = new Set(blockedStorages.map(({ name }) => name));
   return [...guests]
     .sort((a, b) => a.vmid - b.vmid)
     .flatMap((guest) => {
@@ -98,10 +105,12 @@ export function applyOutage(
 ): ResourceOutcome {
   const isStarted = outcome.fate === 'recovers' || (outcome.fate === 'unknown' && outcome.to !== null);
   if (ceph === null || ceph.io === 'continues' || !isStarted) return outcome;
-  const own = ceph.storages.filter(({ name }) => guest?.ties?.storages.some((used) => used.name === name));
-  const worst = worstVerdict(own);
+  const guestStorages = ceph.storages.filter(({ name }) =>
+    guest?.ties?.storages.some((guestStorage) => guestStorage.name === name),
+  );
+  const worst = worstVerdict(guestStorages);
   const { io } = worst;
-  const cause = own.find((storage) => storage === worst);
+  const cause = guestStorages.find((storage) => storage === worst);
   if (cause === undefined || io === 'continues') return outcome;
   const params = { storage: sanitizeName(cause.name), reason: cause.why ?? '' };
   if (io === 'blocks') return { ...outcome, fate: 'fails', why: storageOutageMessages.storageBlocks(params) };
@@ -155,8 +164,12 @@ export function powerOffConcerns(
  *
  * @param migratedSids the IDs of the guests that leave the node first.
  */
-export function powerOffWarnings(snapshot: Snapshot, node: string, migrated?: ReadonlySet<string>): string[] {
-  const outage = createOutagePredictor(snapshot)([node], migrated);
+export function powerOffWarnings(
+  snapshot: Snapshot,
+  node: string,
+  migratedSids?: ReadonlySet<string>,
+): string[] {
+  const outage = createOutagePredictor(snapshot)([node], migratedSids);
   const { blockers, uncertainties, warnings } = powerOffConcerns(snapshot, node, outage);
   return [...blockers, ...uncertainties, ...warnings, ...reasonsFor(outage.ceph, 'continues')];
 }

@@ -31,12 +31,12 @@ export function predictTargetLoads(
   offline: ReadonlySet<string>,
   outcomes: readonly ResourceOutcome[],
 ): TargetNode[] {
-  const arriving = new Map<string, IncomingLoad>();
+  const incomingLoads = new Map<string, IncomingLoad>();
   for (const { sid, to, fate: outcome } of outcomes) {
     if (to === null || outcome === 'fails' || outcome === 'takenOver') continue;
     const guest = guestOf(sid);
-    const { count, memoryBytes, cores } = arriving.get(to) ?? noIncomingLoad;
-    arriving.set(to, {
+    const { count, memoryBytes, cores } = incomingLoads.get(to) ?? noIncomingLoad;
+    incomingLoads.set(to, {
       count: count + 1,
       memoryBytes: memoryBytes + ((guest && expectedMemoryBytes(guest)) ?? Number.NaN),
       cores: cores + (guest?.cpuRatio ?? Number.NaN) * (guest?.maxCpu ?? Number.NaN),
@@ -50,7 +50,7 @@ export function predictTargetLoads(
     .map((node) => {
       const { name, maxMemoryBytes, cpuRatio, maxCpu } = node;
       const memoryBytes = usedMemoryBytes(node);
-      const { count, ...added } = arriving.get(name) ?? noIncomingLoad;
+      const { count, ...added } = incomingLoads.get(name) ?? noIncomingLoad;
       const target: TargetNode = {
         node: name,
         arriving: count,

@@ -1,18 +1,23 @@
 import type { ResourceOutcome, WhatIf } from '../../contract/model/whatIf.ts';
 import { failoverStepMessages } from './failoverStepMessages.ts';
-import { fenceTimeS, recoveryTimeAfterTakeoverS, recoveryTimeS, takeoverTimeS } from './haTimings.ts';
+import {
+  fenceTimeSeconds,
+  recoveryTimeAfterTakeoverSeconds,
+  recoveryTimeSeconds,
+  takeoverTimeSeconds,
+} from './haTimings.ts';
 
 /** Builds the timeline of a node failure prediction. */
 
 /** The results of a prediction that determine its timeline. */
 export interface TimelineInput {
-  readonly lost: readonly string[];
+  readonly failedNodes: readonly string[];
   /** The lost nodes that are already offline. */
   readonly alreadyOffline: readonly string[];
   readonly quorum: WhatIf['quorum'];
   readonly isMasterLost: boolean;
   /** Names of the nodes that self-fence without quorum. */
-  readonly resets: readonly string[];
+  readonly selfFencingNodes: readonly string[];
   readonly isDisarmed: boolean;
   /** The immediate effects of the failure on storage, as complete sentences. */
   readonly storageEvents: readonly string[];
@@ -24,60 +29,61 @@ export interface TimelineInput {
  * ten seconds.
  */
 export function timelineOf({
-  lost,
+  failedNodes,
   alreadyOffline,
   quorum,
   isMasterLost,
-  resets,
+  selfFencingNodes,
   isDisarmed,
   storageEvents,
   outcomes,
 }: TimelineInput): WhatIf['timeline'] {
-  const failing = lost.filter((name) => !alreadyOffline.includes(name));
-  const start = [
+  const newlyFailedNodes = failedNodes.filter((name) => !alreadyOffline.includes(name));
+  const initialEvents = [
     ...(alreadyOffline.length === 0
       ? []
       : [{ atS: 0, text: failoverStepMessages.timelineAlreadyOffline(nodeParams(alreadyOffline)) }]),
-    ...(failing.length === 0
+    ...(newlyFailedNodes.length === 0
       ? []
-      : [{ atS: 0, text: failoverStepMessages.timelineNodesFail(nodeParams(failing)) }]),
+      : [{ atS: 0, text: failoverStepMessages.timelineNodesFail(nodeParams(newlyFailedNodes)) }]),
     ...storageEvents.map((text) => ({ atS: 0, text })),
   ];
-  if (quorum.holds === null) return [...start, { atS: 0, text: failoverStepMessages.quorumUnknown() }];
+  if (quorum.holds === null)
+    return [...initialEvents, { atS: 0, text: failoverStepMessages.quorumUnknown() }];
   if (quorum.holds === false)
     return [
-      ...start,
+      ...initialEvents,
       { atS: 0, text: failoverStepMessages.timelineQuorumLost() },
-      ...(resets.length === 0
+      ...(selfFencingNodes.length === 0
         ? []
         : [
             {
-              atS: fenceTimeS,
-              text: failoverStepMessages.timelineSelfFence(nodeParams(resets)),
+              atS: fenceTimeSeconds,
+              text: failoverStepMessages.timelineSelfFence(nodeParams(selfFencingNodes)),
             },
           ]),
     ];
-  if (isDisarmed) return [...start, { atS: 0, text: failoverStepMessages.timelineDisarmed() }];
+  if (isDisarmed) return [...initialEvents, { atS: 0, text: failoverStepMessages.timelineDisarmed() }];
   const takeover = isMasterLost
-    ? [{ atS: takeoverTimeS, text: failoverStepMessages.timelineNewMaster() }]
+    ? [{ atS: takeoverTimeSeconds, text: failoverStepMessages.timelineNewMaster() }]
     : [];
-  const placed = outcomes.filter(
-    ({ from, fate: outcome }) => recoveryOutcomes.has(outcome) && lost.includes(from ?? ''),
+  const outcomesOnFailedNodes = outcomes.filter(
+    ({ from, fate: outcome }) => recoveryOutcomes.has(outcome) && failedNodes.includes(from ?? ''),
   );
   // HA fences only nodes that have resources to recover.
-  const fenced = lost.filter((name) => placed.some(({ from }) => from === name));
-  if (fenced.length === 0)
-    return [...start, { atS: 0, text: failoverStepMessages.timelineNothingToRecover() }, ...takeover];
-  const recoveryAtS = isMasterLost ? recoveryTimeAfterTakeoverS : recoveryTimeS;
+  const fencedNodes = failedNodes.filter((name) => outcomesOnFailedNodes.some(({ from }) => from === name));
+  if (fencedNodes.length === 0)
+    return [...initialEvents, { atS: 0, text: failoverStepMessages.timelineNothingToRecover() }, ...takeover];
+  const recoveryAtS = isMasterLost ? recoveryTimeAfterTakeoverSeconds : recoveryTimeSeconds;
   return [
-    ...start,
+    ...initialEvents,
     ...takeover,
     {
-      atS: isMasterLost ? recoveryTimeAfterTakeoverS : fenceTimeS,
-      text: failoverStepMessages.timelineFenced(nodeParams(fenced)),
+      atS: isMasterLost ? recoveryTimeAfterTakeoverSeconds : fenceTimeSeconds,
+      text: failoverStepMessages.timelineFenced(nodeParams(fencedNodes)),
     },
     ...outcomeSummaries.flatMap(({ applies, format }) => {
-      const count = placed.filter(applies).length;
+      const count = outcomesOnFailedNodes.filter(applies).length;
       return count === 0 ? [] : [{ atS: recoveryAtS, text: format({ count }) }];
     }),
   ];

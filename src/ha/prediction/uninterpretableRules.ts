@@ -49,8 +49,8 @@ export function connectedResources(
   rules: readonly AffinityRule[],
 ): ReadonlySet<string> {
   const connected = new Set(sids);
-  for (let before = 0; before !== connected.size; ) {
-    before = connected.size;
+  for (let previousSize = 0; previousSize !== connected.size; ) {
+    previousSize = connected.size;
     for (const { resources } of rules)
       if ([...resources].some((sid) => connected.has(sid))) for (const sid of resources) connected.add(sid);
   }
@@ -58,28 +58,28 @@ export function connectedResources(
 }
 
 function groupProblems(group: HaGroup): string[] {
-  const reason = priorityProblems(checkMessages.groupLabel, group);
+  const reasons = priorityProblems(checkMessages.groupLabel, group);
   if (group.nodes.length === 0)
-    reason.push(missingDataMessages.groupNodesMissing({ group: sanitizeName(group.name) }));
+    reasons.push(missingDataMessages.groupNodesMissing({ group: sanitizeName(group.name) }));
   if (group.restricted === null)
-    reason.push(missingDataMessages.groupRestrictedMissing({ group: sanitizeName(group.name) }));
-  return reason;
+    reasons.push(missingDataMessages.groupRestrictedMissing({ group: sanitizeName(group.name) }));
+  return reasons;
 }
 
 function ruleProblems(rule: HaRule): string[] {
   const { name, kind, affinity, strict, disabled } = rule;
-  const reason = priorityProblems(checkMessages.ruleLabel, rule);
+  const reasons = priorityProblems(checkMessages.ruleLabel, rule);
   // Proxmox allows no rule without resources and no node affinity rule without nodes.
   if (kind !== 'unknown' && rule.resources.length === 0)
-    reason.push(missingDataMessages.ruleResourcesMissing({ rule: sanitizeName(name) }));
+    reasons.push(missingDataMessages.ruleResourcesMissing({ rule: sanitizeName(name) }));
   if (kind === 'nodeAffinity' && rule.nodes.length === 0)
-    reason.push(missingDataMessages.ruleNodesMissing({ rule: sanitizeName(name) }));
-  if (disabled === null) reason.push(missingDataMessages.ruleDisabledMissing({ rule: sanitizeName(name) }));
+    reasons.push(missingDataMessages.ruleNodesMissing({ rule: sanitizeName(name) }));
+  if (disabled === null) reasons.push(missingDataMessages.ruleDisabledMissing({ rule: sanitizeName(name) }));
   if (kind === 'unknown' || affinity === 'unknown')
-    reason.push(missingDataMessages.ruleTypeUnsupported({ rule: sanitizeName(name) }));
+    reasons.push(missingDataMessages.ruleTypeUnsupported({ rule: sanitizeName(name) }));
   else if (kind === 'nodeAffinity' && strict === null)
-    reason.push(missingDataMessages.ruleStrictMissing({ rule: sanitizeName(name) }));
-  return reason;
+    reasons.push(missingDataMessages.ruleStrictMissing({ rule: sanitizeName(name) }));
+  return reasons;
 }
 
 function priorityProblems(

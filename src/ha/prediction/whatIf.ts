@@ -7,7 +7,7 @@ import { LocalResourceChecker } from '../localResources/localResourceChecker.ts'
 import { type ClusterSnapshot, isIgnored, offlineNodeNames } from './clusterSnapshot.ts';
 import { failoverStepMessages } from './failoverStepMessages.ts';
 import { sidOf } from './guestIds.ts';
-import { fenceTimeS } from './haTimings.ts';
+import { fenceTimeSeconds } from './haTimings.ts';
 import { isExpectedToRun } from './maintenanceState.ts';
 import { hasValidRequestState, isPlacementConfigMissing, missingInputs } from './missingInputs.ts';
 import { predictionMessages } from './predictionMessages.ts';
@@ -19,7 +19,7 @@ import { simulateRecovery } from './simulateRecovery.ts';
 import { applyOutage, createOutagePredictor, describeFrozen } from './storageOutage.ts';
 import { predictTargetLoads } from './targetLoads.ts';
 import { timelineOf } from './timeline.ts';
-import { unrecoverable } from './unrecoverable.ts';
+import { findUnrecoverableResources } from './unrecoverableResources.ts';
 import { outcomeWithoutQuorum, quorumLoss } from './withoutQuorum.ts';
 
 /**
@@ -28,19 +28,21 @@ import { outcomeWithoutQuorum, quorumLoss } from './withoutQuorum.ts';
  *
  * @param failedNodes node names. Names that are not in the cluster are reported in `unknowns`.
  */
-export function whatIf(reported: ClusterSnapshot, lost: readonly string[]): WhatIf {
-  return createFailurePredictor(reported)(lost);
+export function whatIf(reportedSnapshot: ClusterSnapshot, failedNodes: readonly string[]): WhatIf {
+  return createFailurePredictor(reportedSnapshot)(failedNodes);
 }
 
 /** Prepares a snapshot once and returns a function that runs {@link whatIf} on it for any set of nodes. */
-export function createFailurePredictor(reported: ClusterSnapshot): (lost: readonly string[]) => WhatIf {
-  const { cluster } = reported;
-  const isSplit = isQuoratePartition(reported);
+export function createFailurePredictor(
+  reportedSnapshot: ClusterSnapshot,
+): (failedNodes: readonly string[]) => WhatIf {
+  const { cluster } = reportedSnapshot;
+  const isSplit = isQuoratePartition(reportedSnapshot);
   const snapshot: ClusterSnapshot = {
-    ...reported,
+    ...reportedSnapshot,
     cluster: isSplit ? { ...cluster, quorum: { ...cluster.quorum, state: 'quorate' } } : cluster,
     // HA does not recover a resource that is being removed.
-    resources: reported.resources.filter(({ configured }) => configured !== false),
+    resources: reportedSnapshot.resources.filter(({ configured }) => configured !== false),
   };
   const ignored = new Set(snapshot.resources.filter(isIgnored).map(({ sid }) => sid));
   const services = reportedServices(snapshot);
@@ -48,7 +50,7 @@ export function createFailurePredictor(reported: ClusterSnapshot): (lost: readon
     snapshot,
     services,
     localResources: new LocalResourceChecker(snapshot),
-    missing: [
+    inputCaveats: [
       ...(isSplit ? [predictionMessages.networkSplit()] : []),
       ...missingInputs(snapshot),
       ...(snapshot.resources.length > 0 && snapshot.cluster.master.state === 'unknown'
@@ -60,17 +62,17 @@ export function createFailurePredictor(reported: ClusterSnapshot): (lost: readon
       (guest) =>
         guest.status === 'running' && (guest.haManaged === 'notManaged' || ignored.has(sidOf(guest))),
     ),
-    unrecoverable: unrecoverable(snapshot),
+    unrecoverable: findUnrecoverableResources(snapshot),
     predictOutage: createOutagePredictor(snapshot),
   };
-  return (lost) => predict(prepared, lost);
+  return (failedNodes) => predict(prepared, failedNodes);
 }
 
 interface PreparedSnapshot {
   readonly snapshot: ClusterSnapshot;
   readonly services: ReportedServices;
   readonly localResources: LocalResourceChecker;
-  readonly missing: readonly string[];
+  readonly inputCaveats: readonly string[];
   /** Returns why a resource's target cannot be predicted, or `null` if it can. */
   readonly explainUnpredictable: (sid: string) => string | null;
   /** Running guests that HA does not manage. */
@@ -81,14 +83,14 @@ interface PreparedSnapshot {
 }
 
 function predict(prepared: PreparedSnapshot, nodeNames: readonly string[]): WhatIf {
-  const { snapshot, services, localResources, missing, unmanaged } = prepared;
+  const { snapshot, services, localResources, inputCaveats, unmanaged } = prepared;
   const offline = new Set(nodeNames);
-  const lost = [...offline];
+  const failedNodes = [...offline];
   const alreadyOffline = offlineNodeNames(snapshot).filter((name) => offline.has(name));
-  const unknownNodes = lost.filter((name) => snapshot.nodes.every((node) => node.name !== name));
+  const unknownNodes = failedNodes.filter((name) => snapshot.nodes.every((node) => node.name !== name));
   const unknowns = [
     ...unknownNodes.map((name) => missingDataMessages.nodeNotFound({ node: name })),
-    ...missing,
+    ...inputCaveats,
   ];
   const quorum = quorumAfter(snapshot, offline);
   if (quorum.holds === null && unknownNodes.length === 0)
@@ -96,15 +98,16 @@ function predict(prepared: PreparedSnapshot, nodeNames: readonly string[]): What
   const { state: fencing } = snapshot.cluster.fencing;
   const isDisarmed = fencing === 'disarmed' || fencing === 'disarming';
   const loss = quorum.holds === false ? quorumLoss(snapshot, offline) : null;
-  if (loss !== null && loss.uncertain.size > 0)
-    unknowns.push(predictionMessages.nodesMaySelfFence({ nodes: [...loss.uncertain].join(', ') }));
-  const placed = quorum.holds === true && !isDisarmed ? simulateRecovery(snapshot, services, offline) : null;
-  const down = new Set([...offline, ...(loss?.resets ?? [])]);
-  const outage = prepared.predictOutage(down);
+  if (loss !== null && loss.uncertainNodes.size > 0)
+    unknowns.push(predictionMessages.nodesMaySelfFence({ nodes: [...loss.uncertainNodes].join(', ') }));
+  const recovery =
+    quorum.holds === true && !isDisarmed ? simulateRecovery(snapshot, services, offline) : null;
+  const downNodes = new Set([...offline, ...(loss?.selfFencingNodes ?? [])]);
+  const outage = prepared.predictOutage(downNodes);
   const outcomes = (
-    placed !== null
+    recovery !== null
       ? predictStarts(
-          { ...placed, outcomes: placed.outcomes.map((outcome) => markUnpredictable(outcome, prepared)) },
+          { ...recovery, outcomes: recovery.outcomes.map((outcome) => markUnpredictable(outcome, prepared)) },
           localResources,
         )
       : snapshot.resources.map((resource) =>
@@ -115,34 +118,34 @@ function predict(prepared: PreparedSnapshot, nodeNames: readonly string[]): What
               : outcomeWhileDisarmed(resource, offline),
         )
   )
-    .map((outcome) => applyNodeFailure(outcome, down, prepared))
+    .map((outcome) => applyNodeFailure(outcome, downNodes, prepared))
     .filter(({ fate }) => fate !== 'stays')
     .map((outcome) => applyOutage(outcome, localResources.guestOf(outcome.sid), outage));
   const affected = new Set([...outcomes, ...outage.frozen].map(({ sid }) => sid));
-  unknowns.push(...outage.unknowns, ...(placed?.caveats ?? []), ...startCaveats(outcomes, localResources));
+  unknowns.push(...outage.unknowns, ...(recovery?.caveats ?? []), ...startCaveats(outcomes, localResources));
   return {
     cluster: snapshot.cluster.key,
-    lost,
+    lost: failedNodes,
     alreadyOffline,
     isExact: unknowns.length === 0,
     unknowns,
     quorum,
-    resets: [...(loss?.resets ?? [])].map((node) => ({ node, atS: fenceTimeS })),
+    resets: [...(loss?.selfFencingNodes ?? [])].map((node) => ({ node, atS: fenceTimeSeconds })),
     resources: outcomes,
     staying: snapshot.resources.filter(({ sid }) => !affected.has(sid)).length,
     ceph: outage.ceph,
     frozen: outage.frozen,
     unmanaged: unmanaged
-      .filter(({ node }) => node !== null && down.has(node))
+      .filter(({ node }) => node !== null && downNodes.has(node))
       .map(({ vmid, name, node, kind }) => ({ vmid, name, node, kind })),
-    targets: predictTargetLoads(snapshot.nodes, localResources.guestOf, down, outcomes),
+    targets: predictTargetLoads(snapshot.nodes, localResources.guestOf, downNodes, outcomes),
     brokenRules: quorum.holds === true ? violatedRules(snapshot, outcomes, services.ignoredRules) : [],
     timeline: timelineOf({
-      lost,
+      failedNodes,
       alreadyOffline,
       quorum,
       isMasterLost: offline.has(snapshot.cluster.master.node ?? ''),
-      resets: [...(loss?.resets ?? [])],
+      selfFencingNodes: [...(loss?.selfFencingNodes ?? [])],
       isDisarmed,
       storageEvents: [...reasonsFor(outage.ceph, 'blocks'), ...describeFrozen(outage.frozen)],
       outcomes,
@@ -152,16 +155,16 @@ function predict(prepared: PreparedSnapshot, nodeNames: readonly string[]): What
 
 function explainUnpredictable(
   snapshot: ClusterSnapshot,
-  { unpredictable }: ReportedServices,
+  { unpredictableSids }: ReportedServices,
 ): (sid: string) => string | null {
   const isConfigMissing = isPlacementConfigMissing(snapshot);
-  const unreported = new Set(
+  const sidsWithoutRequestState = new Set(
     snapshot.resources.filter((resource) => !hasValidRequestState(resource)).map(({ sid }) => sid),
   );
   return (sid) => {
     if (isConfigMissing) return predictionMessages.rulesNotLoaded();
-    if (unpredictable.has(sid)) return predictionMessages.ruleNotUnderstood();
-    return unreported.has(sid) ? predictionMessages.requestStateMissing() : null;
+    if (unpredictableSids.has(sid)) return predictionMessages.ruleNotSupported();
+    return sidsWithoutRequestState.has(sid) ? predictionMessages.requestStateMissing() : null;
   };
 }
 
@@ -178,11 +181,11 @@ function markUnpredictable(outcome: ResourceOutcome, prepared: PreparedSnapshot)
 /** Marks a running resource that HA will not recover as down if its node is down. */
 function applyNodeFailure(
   outcome: ResourceOutcome,
-  down: ReadonlySet<string>,
+  downNodes: ReadonlySet<string>,
   prepared: PreparedSnapshot,
 ): ResourceOutcome {
   const reason =
-    outcome.fate === 'stays' && down.has(outcome.from ?? '')
+    outcome.fate === 'stays' && downNodes.has(outcome.from ?? '')
       ? prepared.unrecoverable.get(outcome.sid)
       : undefined;
   return reason === undefined ? outcome : { ...outcome, fate: 'down', why: reason };

@@ -10,22 +10,22 @@ import { predictionMessages } from './predictionMessages.ts';
 /** The effect of quorum loss on the remaining nodes. */
 export interface QuorumLoss {
   /** Names of the nodes that self-fence, because their LRM has an active watchdog. */
-  readonly resets: ReadonlySet<string>;
+  readonly selfFencingNodes: ReadonlySet<string>;
   /** Names of the nodes that might self-fence, because their state was not fully reported. */
-  readonly uncertain: ReadonlySet<string>;
+  readonly uncertainNodes: ReadonlySet<string>;
 }
 
 /** Predicts which of the remaining nodes self-fence when the cluster loses quorum because of the failed nodes. */
-export function quorumLoss(snapshot: ClusterSnapshot, lost: ReadonlySet<string>): QuorumLoss {
-  const resets = new Set<string>();
-  const uncertain = new Set<string>();
+export function quorumLoss(snapshot: ClusterSnapshot, failedNodes: ReadonlySet<string>): QuorumLoss {
+  const selfFencingNodes = new Set<string>();
+  const uncertainNodes = new Set<string>();
   for (const node of snapshot.nodes) {
-    if (lost.has(node.name) || node.online === false) continue;
-    const isReset = node.online === null ? null : selfFences(node, snapshot.resources);
-    if (isReset === true) resets.add(node.name);
-    if (isReset === null) uncertain.add(node.name);
+    if (failedNodes.has(node.name) || node.online === false) continue;
+    const willSelfFence = node.online === null ? null : selfFences(node, snapshot.resources);
+    if (willSelfFence === true) selfFencingNodes.add(node.name);
+    if (willSelfFence === null) uncertainNodes.add(node.name);
   }
-  return { resets, uncertain };
+  return { selfFencingNodes, uncertainNodes };
 }
 
 /**
@@ -44,8 +44,8 @@ function selfFences({ name, lrm }: ClusterNode, resources: readonly HaResource[]
     case 'maintenance':
     case 'restarting':
     case 'shuttingDown': {
-      const busy = resources.filter(({ node }) => node === name).map(isActive);
-      return busy.includes(true) ? true : busy.includes(null) ? null : false;
+      const activeFlags = resources.filter(({ node }) => node === name).map(isActive);
+      return activeFlags.includes(true) ? true : activeFlags.includes(null) ? null : false;
     }
     default:
       return null;
@@ -55,8 +55,8 @@ function selfFences({ name, lrm }: ClusterNode, resources: readonly HaResource[]
 /** Predicts the outcome for a resource after quorum is lost. HA cannot restart it without quorum. */
 export function outcomeWithoutQuorum(
   resource: HaResource,
-  lost: ReadonlySet<string>,
-  { resets, uncertain }: QuorumLoss,
+  failedNodes: ReadonlySet<string>,
+  { selfFencingNodes, uncertainNodes }: QuorumLoss,
 ): ResourceOutcome {
   const { sid, name, node } = resource;
   const base = { sid, name, from: node, to: null };
@@ -64,19 +64,19 @@ export function outcomeWithoutQuorum(
   if (shouldRun === false) return { ...base, fate: 'stays', why: null };
   if (shouldRun === null || node === null)
     return { ...base, fate: 'unknown', why: predictionMessages.stateMissing() };
-  if (lost.has(node))
+  if (failedNodes.has(node))
     return {
       ...base,
       fate: 'waits',
       why: predictionMessages.noQuorumNotRecovered(),
     };
-  if (resets.has(node))
+  if (selfFencingNodes.has(node))
     return {
       ...base,
       fate: 'waits',
       why: predictionMessages.selfFencedNotRecovered(),
     };
-  return uncertain.has(node)
+  return uncertainNodes.has(node)
     ? { ...base, fate: 'unknown', why: predictionMessages.selfFencingUnknown({ node }) }
     : { ...base, fate: 'stays', why: null };
 }

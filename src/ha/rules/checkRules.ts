@@ -66,13 +66,13 @@ export function findConflicts(rules: readonly AffinityRule[], nodeCount: number)
   }
 
   const negatives = rules.filter(isNegative);
-  const separating = byResource(negatives);
+  const negativesByResource = byResource(negatives);
   for (const group of groupPositives(rules.filter(isPositive))) {
     const union = new Set(group.flatMap(({ resources }) => [...resources]));
-    for (const negative of new Set([...union].flatMap((sid) => separating.get(sid) ?? []))) {
-      const both = [...negative.resources].filter((sid) => union.has(sid));
-      if (both.length >= 2)
-        conflicts.push({ check: 'togetherAndApart', rules: [...group, negative], resources: both });
+    for (const negative of new Set([...union].flatMap((sid) => negativesByResource.get(sid) ?? []))) {
+      const sharedSids = [...negative.resources].filter((sid) => union.has(sid));
+      if (sharedSids.length >= 2)
+        conflicts.push({ check: 'togetherAndApart', rules: [...group, negative], resources: sharedSids });
     }
     const nodeRules = nodeRulesOf(union);
     if (nodeRules.length > 1)
@@ -116,5 +116,5 @@ function severalNodeRules(rulesByResource: ReadonlyMap<string, readonly NodeAffi
     if (existing === undefined) bySet.set(key, { rules, resources: [sid] });
     else existing.resources.push(sid);
   }
-  return [...bySet.values()].map((found) => ({ check: 'severalNodeRules', ...found }));
+  return [...bySet.values()].map((conflict) => ({ check: 'severalNodeRules', ...conflict }));
 }

@@ -14,9 +14,9 @@ export interface Load {
 /** The load that a service puts on its node. */
 interface ServiceMetrics {
   /** The configured size. 0 cores means no limit, so the service can use every core of its node. */
-  readonly full: Load;
+  readonly configuredSize: Load;
   /** The current usage. */
-  readonly live: Load;
+  readonly currentUsage: Load;
 }
 
 interface Entry {
@@ -88,7 +88,7 @@ export class LoadScheduler implements Scheduler {
   }
 
   set(sid: string, { current, target }: UsedNodes, isRunning: boolean): void {
-    this.#drop(sid);
+    this.#remove(sid);
     if (current === null && target === null) return;
     const metrics = this.#metricsOf(sid);
     if (metrics === null || (current !== null && current === target)) {
@@ -108,7 +108,7 @@ export class LoadScheduler implements Scheduler {
     }
   }
 
-  #drop(sid: string): void {
+  #remove(sid: string): void {
     for (const node of this.#entries.get(sid)?.nodes ?? []) {
       this.#entriesByNode.get(node)?.delete(sid);
       this.#sums.delete(node);
@@ -155,16 +155,16 @@ export class LoadScheduler implements Scheduler {
   liveLoadOn(sid: string, node: string): Load | null {
     const entry = this.#entries.get(sid);
     if (entry === undefined || entry.nodes.length > 1 || entry.nodes[0] !== node) return null;
-    return entry.metrics.live;
+    return entry.metrics.currentUsage;
   }
 
   #metricsOf(sid: string): ServiceMetrics | null {
     const { maxcpu, maxmem } = this.#metrics.staticStatsOf(sid) ?? {};
     if (maxcpu === undefined || maxmem === undefined) return null;
-    const full = { cpu: maxcpu, mem: maxmem };
-    if (this.mode === 'static') return { full, live: full };
+    const configuredSize = { cpu: maxcpu, mem: maxmem };
+    if (this.mode === 'static') return { configuredSize, currentUsage: configuredSize };
     const { cpu, mem } = this.#metrics.dynamicStatsOf(sid) ?? {};
-    return cpu === undefined || mem === undefined ? null : { full, live: { cpu, mem } };
+    return cpu === undefined || mem === undefined ? null : { configuredSize, currentUsage: { cpu, mem } };
   }
 
   #loadsForPlacement(): Map<string, Load> {
@@ -186,8 +186,11 @@ export class LoadScheduler implements Scheduler {
     return this.mode === 'dynamic' && isRunning ? load : this.#withConfiguredSize(load, metrics, node);
   }
 
-  #withConfiguredSize(load: Load, { full }: ServiceMetrics, node: string): Load {
-    return { cpu: load.cpu + (full.cpu === 0 ? this.#coresOf(node) : full.cpu), mem: load.mem + full.mem };
+  #withConfiguredSize(load: Load, { configuredSize }: ServiceMetrics, node: string): Load {
+    return {
+      cpu: load.cpu + (configuredSize.cpu === 0 ? this.#coresOf(node) : configuredSize.cpu),
+      mem: load.mem + configuredSize.mem,
+    };
   }
 
   #utilizationsOf(loads: ReadonlyMap<string, Load>): Load[] {

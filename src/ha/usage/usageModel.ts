@@ -3,7 +3,7 @@ import {
   compareCodeUnits,
   type ServiceConfig,
   type ServiceRecord,
-  unrecordedServices,
+  servicesWithoutRecord,
 } from '../haRecords.ts';
 import { BasicScheduler } from './basicScheduler.ts';
 import { LoadScheduler } from './loadScheduler.ts';
@@ -92,7 +92,7 @@ export function buildUsage(
     const record = records[sid];
     if (record !== undefined) model.setRecord(sid, record);
   }
-  for (const sid of unrecordedServices(services, records)) {
+  for (const sid of servicesWithoutRecord(services, records)) {
     const config = services[sid];
     if (config !== undefined) model.setConfigured(sid, config);
   }

@@ -28,7 +28,7 @@ export interface PveCephStatus {
   readonly osdsIn: number | null;
   readonly monitors: readonly { readonly name: string; readonly address: string | null }[] | null;
   readonly quorumNames: readonly string[] | null;
-  readonly isStretched: boolean;
+  readonly isStretchMode: boolean;
 }
 
 const severities: ReadonlyMap<unknown, 'warning' | 'error'> = new Map([
@@ -59,7 +59,7 @@ export function parseCephStatus(data: unknown): PveCephStatus | null {
       return name === null ? null : { name, address: readText(row.public_addr ?? row.addr) };
     }),
     quorumNames: Array.isArray(data.quorum_names) ? data.quorum_names.map(String) : null,
-    isStretched: readFlag(monmap.stretch_mode) === true,
+    isStretchMode: readFlag(monmap.stretch_mode) === true,
   };
 }
 

@@ -26,7 +26,7 @@ export function parseCrushRules(data: unknown): PveCrushRules | null {
 
 function parseRule(body: string): PveCrushSelection[] | null {
   const selections: PveCrushSelection[] = [];
-  let open: PveCrushSelection | null = null;
+  let selection: PveCrushSelection | null = null;
   let hasReachedOsds = false;
   for (const [, line = ''] of body.matchAll(/^[ \t]*step[ \t]+(.*)$/gm)) {
     const step = line.trim().replace(/\s+/g, ' ');
@@ -34,16 +34,16 @@ function parseRule(body: string): PveCrushSelection[] | null {
     if (step.startsWith('set_choose')) continue;
     const [, root, deviceClass = null] = /^take (\S+)(?: class (\S+))?$/.exec(step) ?? [];
     const [, leaf, count, type] = /^choose(leaf)? (?:firstn|indep) (-?\d+) type (\S+)$/.exec(step) ?? [];
-    if (root !== undefined && open === null) {
-      open = { root, deviceClass, steps: [] };
+    if (root !== undefined && selection === null) {
+      selection = { root, deviceClass, steps: [] };
       hasReachedOsds = false;
-    } else if (type !== undefined && open !== null && !hasReachedOsds) {
-      open.steps.push({ type, count: Number(count) });
+    } else if (type !== undefined && selection !== null && !hasReachedOsds) {
+      selection.steps.push({ type, count: Number(count) });
       hasReachedOsds = leaf !== undefined || type === 'osd';
-    } else if (step === 'emit' && open !== null && hasReachedOsds) {
-      selections.push(open);
-      open = null;
+    } else if (step === 'emit' && selection !== null && hasReachedOsds) {
+      selections.push(selection);
+      selection = null;
     } else return null;
   }
-  return open === null && selections.length > 0 ? selections : null;
+  return selection === null && selections.length > 0 ? selections : null;
 }

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { WorldCommandError } from '../world/behavior.ts';
-import { installUpdates, offerUpdates } from '../world/packages.ts';
+import { installUpdates, publishUpdates } from '../world/packages.ts';
 import { type AdminRoute, post, runCommand } from './adminRoute.ts';
 
 const packageChangeSchema = z.strictObject({
@@ -18,7 +18,7 @@ export const packageAdminRoutes: readonly AdminRoute[] = [
       if (action === 'install') installUpdates(packages);
       else if (action === 'pin' || action === 'unpin')
         packages.pinnedKernel = action === 'pin' ? packages.runningKernel : null;
-      else offerUpdates(packages, { withKernel: action === 'offerKernel' });
+      else publishUpdates(packages, { withKernel: action === 'offerKernel' });
     }),
   ),
 ];

@@ -1,6 +1,6 @@
 import { allowedValues, flag, integer, type Rules, text } from '../parameters.ts';
 import { PveError } from '../pveError.ts';
-import { pathGuest, pathNode } from '../routes/route.ts';
+import { guestFromPath, nodeFromPath } from '../routes/route.ts';
 import { forBothTypes, type WriteContext, type WriteRoute } from '../writes/writeContext.ts';
 import type { ConsoleKind } from './consoleTickets.ts';
 
@@ -30,14 +30,14 @@ export const consoleRoutes: readonly WriteRoute[] = [
         template: `${template}/termproxy`,
         privileges,
         rules: type === 'qemu' ? { serial: allowedValues('serial0', 'serial1', 'serial2', 'serial3') } : {},
-        handle: (context) => openGuest(context, 'terminal'),
+        handle: (context) => openGuestConsole(context, 'terminal'),
       },
       {
         ...common,
         template: `${template}/vncproxy`,
         privileges,
         rules: vncRules,
-        handle: (context) => openGuest(context, 'screen'),
+        handle: (context) => openGuestConsole(context, 'screen'),
       },
     ];
   }),
@@ -49,7 +49,7 @@ export const consoleRoutes: readonly WriteRoute[] = [
     rules: shellRules,
     handle(context) {
       if (!context.view.cluster.release.tokenTerminals.includes('node')) rejectToken(context.user);
-      return open(context, 'terminal', `/nodes/${pathNode(context).name}`, 'vncshell', '');
+      return openConsole(context, 'terminal', `/nodes/${nodeFromPath(context).name}`, 'vncshell', '');
     },
   },
   ...['vncshell', 'spiceshell'].map(
@@ -71,12 +71,18 @@ function rejectToken(user: string): void {
   if (user.includes('!')) throw new PveError(500, `value '${user}' does not look like a valid user name\n`);
 }
 
-function openGuest(context: WriteContext, kind: ConsoleKind): unknown {
-  const guest = pathGuest(context);
-  return open(context, kind, `/vms/${guest.vmid}`, 'vncproxy', String(guest.vmid));
+function openGuestConsole(context: WriteContext, kind: ConsoleKind): unknown {
+  const guest = guestFromPath(context);
+  return openConsole(context, kind, `/vms/${guest.vmid}`, 'vncproxy', String(guest.vmid));
 }
 
-function open(context: WriteContext, kind: ConsoleKind, path: string, taskType: string, id: string): unknown {
+function openConsole(
+  context: WriteContext,
+  kind: ConsoleKind,
+  path: string,
+  taskType: string,
+  id: string,
+): unknown {
   const { view, live, user } = context;
   const host = view.node.name;
   const task = view.cluster.tasks.start(host, taskType, id, view.nowMs, user);

@@ -14,7 +14,7 @@ type Requirement = 'nothing' | 'monitors' | 'manager';
 
 function cephRoute(
   template: string,
-  needs: Requirement,
+  requirement: Requirement,
   handle: (cluster: SimCluster, ceph: SimCeph) => unknown,
 ): Route {
   return get(template, null, ({ view: { cluster, node }, hasPrivilege }) => {
@@ -24,7 +24,7 @@ function cephRoute(
     if (ceph === null || !ceph.nodes.includes(node.name))
       throw new PveError(500, 'binary not installed: /usr/bin/ceph-mon\n');
     const hasMonitors = !node.isolated && monitorQuorum(cluster, ceph).length > 0;
-    if ((needs !== 'nothing' && !hasMonitors) || (needs === 'manager' && ceph.areManagersStopped))
+    if ((requirement !== 'nothing' && !hasMonitors) || (requirement === 'manager' && ceph.areManagersStopped))
       throw new PveError(500, 'got timeout\n', { delayMs: 5 * timings.secondMs });
     return reply(handle(cluster, ceph));
   });

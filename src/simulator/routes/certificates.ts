@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto';
-import { get, pathNode, type Route, reply } from './route.ts';
+import { get, nodeFromPath, type Route, reply } from './route.ts';
 
 /** `/nodes/{node}/certificates/info`: the cluster's CA and the node's certificate. */
 export const certificateRoutes: readonly Route[] = [
@@ -8,7 +8,7 @@ export const certificateRoutes: readonly Route[] = [
     reply(
       [
         certificateRow('pve-root-ca.pem', context.view.cluster.authority),
-        certificateRow('pve-ssl.pem', pathNode(context).certificate),
+        certificateRow('pve-ssl.pem', nodeFromPath(context).certificate),
       ].filter((row) => row !== null),
     ),
   ),

@@ -2,14 +2,14 @@ import { PveError } from '../pveError.ts';
 import type { SimCluster } from '../world/model.ts';
 import { isOnNode, type SimStorage } from '../world/storage.ts';
 import { usedBytes } from './clusterResources.ts';
-import { get, pathNode, type Route, reply } from './route.ts';
+import { get, nodeFromPath, type Route, reply } from './route.ts';
 
 const metadataBytes = 1024 ** 3;
 
 /** Routes for a node's ZFS pools, thin pools and physical disks. Every node has two mirrored SSDs. */
 export const diskRoutes: readonly Route[] = [
   get('/nodes/{node}/disks/zfs', ['/', 'Sys.Audit'], (context) => {
-    const { name: node, diskFaults } = pathNode(context);
+    const { name: node, diskFaults } = nodeFromPath(context);
     return reply(
       [...zfsPoolsOf(context.view.cluster, node)].map(([name, storage]) => {
         const size = storage.totalBytes;
@@ -27,7 +27,7 @@ export const diskRoutes: readonly Route[] = [
     );
   }),
   get('/nodes/{node}/disks/zfs/{name}', ['/', 'Sys.Audit'], (context) => {
-    const { name: node, nodeId, diskFaults } = pathNode(context);
+    const { name: node, nodeId, diskFaults } = nodeFromPath(context);
     const name = context.parameters.name ?? '';
     if (!zfsPoolsOf(context.view.cluster, node).has(name))
       throw new PveError(500, `command '/sbin/zpool status -P ${name}' failed: exit code 1\n`);
@@ -43,7 +43,7 @@ export const diskRoutes: readonly Route[] = [
     return reply({ name, state, errors: 'No known data errors', leaf: 0, children });
   }),
   get('/nodes/{node}/disks/lvmthin', ['/', 'Sys.Audit'], (context) => {
-    const { name: node, diskFaults } = pathNode(context);
+    const { name: node, diskFaults } = nodeFromPath(context);
     return reply(
       storagesOf(context.view.cluster, node, 'lvmthin').map((storage) => ({
         vg: storage.configuration.vgname ?? 'pve',
@@ -56,7 +56,7 @@ export const diskRoutes: readonly Route[] = [
     );
   }),
   get('/nodes/{node}/disks/list', ['/nodes/{node}', 'Sys.Audit'], (context) => {
-    const { nodeId, diskFaults } = pathNode(context);
+    const { nodeId, diskFaults } = nodeFromPath(context);
     return reply(
       [0, 1].map((index) => ({
         devpath: `/dev/nvme${index}n1`,

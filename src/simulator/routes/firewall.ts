@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { get, pathGuest, type Route, type RouteContext, reply } from './route.ts';
+import { get, guestFromPath, type Route, type RouteContext, reply } from './route.ts';
 
 const digest = createHash('sha1').update('').digest('hex');
 
@@ -12,7 +12,7 @@ export const firewallRoutes: readonly Route[] = [
       `/nodes/{node}/${type}/{vmid}/firewall`,
       ['/vms/{vmid}', 'VM.Audit'],
       ['aliases', 'ipset', 'rules'],
-      (context) => pathGuest({ ...context, parameters: { ...context.parameters, type } }),
+      (context) => guestFromPath({ ...context, parameters: { ...context.parameters, type } }),
     ),
   ),
 ];

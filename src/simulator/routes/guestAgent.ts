@@ -1,7 +1,7 @@
 import { PveError } from '../pveError.ts';
 import type { SimGuest } from '../world/model.ts';
 import { parseOptions } from '../world/propertyString.ts';
-import { get, pathGuest, type Route, reply } from './route.ts';
+import { get, guestFromPath, type Route, reply } from './route.ts';
 
 type Row = Record<string, unknown>;
 
@@ -19,14 +19,14 @@ export const guestAgentRoutes: readonly Route[] = [
         501,
         `Method 'GET /nodes/${parameters.node}/qemu/${parameters.vmid}/agent/${parameters.command}' not implemented`,
       );
-    const guest = pathGuest(context);
+    const guest = guestFromPath(context);
     if (!/^1|enabled=1/.test(guest.config.get('agent') ?? ''))
       throw new PveError(500, 'No QEMU guest agent configured\n');
     if (guest.startedAtMs === null) throw new PveError(500, `VM ${guest.vmid} is not running\n`);
     return reply({ result: handler(guest, view.cluster.name) });
   }),
   get('/nodes/{node}/lxc/{vmid}/interfaces', ['/vms/{vmid}', 'VM.Audit'], (context) => {
-    const guest = pathGuest({ ...context, parameters: { ...context.parameters, type: 'lxc' } });
+    const guest = guestFromPath({ ...context, parameters: { ...context.parameters, type: 'lxc' } });
     if (guest.startedAtMs === null) return reply(null);
     return reply([
       { name: 'lo', hwaddr: '00:00:00:00:00:00', inet: '127.0.0.1/8', inet6: '::1/128' },

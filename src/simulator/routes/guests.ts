@@ -7,7 +7,15 @@ import type { GuestType } from '../world/guestType.ts';
 import { type SimGuest, sidOf } from '../world/model.ts';
 import { canSnapshot, snapshotConfig, snapshotRows } from '../world/snapshots.ts';
 import { storageOf } from '../world/volumes.ts';
-import { enumParameter, get, pathGuest, pathNode, type Route, type RouteContext, reply } from './route.ts';
+import {
+  enumParameter,
+  get,
+  guestFromPath,
+  nodeFromPath,
+  type Route,
+  type RouteContext,
+  reply,
+} from './route.ts';
 import { guestSeries, timeframes } from './rrd.ts';
 import { guestUptime } from './stats.ts';
 
@@ -29,7 +37,7 @@ export const guestRoutes: readonly Route[] = (['qemu', 'lxc'] as const).flatMap(
       path,
       null,
       withGuestType((context) => {
-        pathGuest(context);
+        guestFromPath(context);
         return ['config', 'status', 'rrddata', 'pending', 'snapshot', 'migrate'].map((subdir) => ({
           subdir,
         }));
@@ -39,7 +47,7 @@ export const guestRoutes: readonly Route[] = (['qemu', 'lxc'] as const).flatMap(
       `${path}/config`,
       audit,
       withGuestType((context) => {
-        const guest = pathGuest(context);
+        const guest = guestFromPath(context);
         const name = context.query.get('snapshot');
         return name === null
           ? configRow(guest, context.query.get('current') === '1')
@@ -49,14 +57,14 @@ export const guestRoutes: readonly Route[] = (['qemu', 'lxc'] as const).flatMap(
     get(
       `${path}/snapshot`,
       audit,
-      withGuestType((context) => snapshotRows(pathGuest(context))),
+      withGuestType((context) => snapshotRows(guestFromPath(context))),
     ),
     get(
       `${path}/snapshot/{snapname}/config`,
       ['/vms/{vmid}', 'VM.Audit'],
       withGuestType((context) => {
         const { digest: _digest, ...config } = snapshotConfig(
-          pathGuest(context),
+          guestFromPath(context),
           context.parameters.snapname ?? '',
         );
         return config;
@@ -65,18 +73,18 @@ export const guestRoutes: readonly Route[] = (['qemu', 'lxc'] as const).flatMap(
     get(
       `${path}/feature`,
       audit,
-      withGuestType((context) => featureRow(context, pathGuest(context))),
+      withGuestType((context) => featureRow(context, guestFromPath(context))),
     ),
     get(
       `${path}/pending`,
       audit,
-      withGuestType((context) => pendingRows(pathGuest(context))),
+      withGuestType((context) => pendingRows(guestFromPath(context))),
     ),
     get(
       `${path}/status`,
       null,
       withGuestType((context) => {
-        pathGuest(context);
+        guestFromPath(context);
         return ['current', 'start', 'stop', 'shutdown', 'reboot', 'suspend', 'resume'].map((subdir) => ({
           subdir,
         }));
@@ -85,7 +93,7 @@ export const guestRoutes: readonly Route[] = (['qemu', 'lxc'] as const).flatMap(
     get(
       `${path}/status/current`,
       audit,
-      withGuestType((context) => guestStatus(pathGuest(context), context.view)),
+      withGuestType((context) => guestStatus(guestFromPath(context), context.view)),
     ),
     get(
       `${path}/rrddata`,
@@ -95,7 +103,7 @@ export const guestRoutes: readonly Route[] = (['qemu', 'lxc'] as const).flatMap(
         if (timeframe === null)
           throw parameterError({ timeframe: 'property is missing and it is not optional' });
         enumParameter(context.query, 'cf', ['AVERAGE', 'MAX']);
-        return guestSeries(pathGuest(context), timeframe, context.view);
+        return guestSeries(guestFromPath(context), timeframe, context.view);
       }),
     ),
   ];
@@ -116,7 +124,7 @@ function featureRow({ query, view }: RouteContext, guest: SimGuest): Row {
 }
 
 function guestList(context: RouteContext, type: GuestType): Row[] {
-  const node = pathNode(context).name;
+  const node = nodeFromPath(context).name;
   const { view } = context;
   const all: Iterable<SimGuest> =
     view.store === view.cluster.store

@@ -61,8 +61,8 @@ function currentRows(view: ClusterView): Row[] {
     }
     rows.push(row);
   }
-  const known = Object.keys(manager?.service_status ?? {}).sort();
-  for (const sid of known) rows.push(serviceRow(view, sid));
+  const managedSids = Object.keys(manager?.service_status ?? {}).sort();
+  for (const sid of managedSids) rows.push(serviceRow(view, sid));
   for (const sid of [...resources.keys()].sort()) {
     if (manager?.service_status[sid] === undefined) rows.push(serviceRow(view, sid));
   }

@@ -1,7 +1,7 @@
 import { dumpDirectory } from '../world/backupJobs.ts';
 import type { SimReplicationJob } from '../world/model.ts';
 import { nextSync } from '../world/replication.ts';
-import { get, pathNode, type Route, type RouteContext, reply } from './route.ts';
+import { get, nodeFromPath, type Route, type RouteContext, reply } from './route.ts';
 
 /** Routes for scheduled backup and replication jobs. */
 export const jobRoutes: readonly Route[] = [
@@ -10,7 +10,7 @@ export const jobRoutes: readonly Route[] = [
   ),
   get('/nodes/{node}/replication', null, (context) => {
     const { view, query } = context;
-    const node = pathNode(context).name;
+    const node = nodeFromPath(context).name;
     const guestFilter = query.get('guest');
     return reply(
       view.cluster.replications

@@ -4,7 +4,7 @@ import { isManaged } from '../world/ha/isManaged.ts';
 import { dependentResources, moveEffects } from '../world/ha/moveEffects.ts';
 import { localDevices, localVolumes, mappedDevices, missingStorages } from '../world/migration.ts';
 import { type SimGuest, sidOf } from '../world/model.ts';
-import { get, pathGuest, type Route, type RouteContext, reply } from './route.ts';
+import { get, guestFromPath, type Route, type RouteContext, reply } from './route.ts';
 
 type Row = Record<string, unknown>;
 
@@ -21,7 +21,7 @@ export const migrationRoutes: readonly Route[] = (['qemu', 'lxc'] as const).map(
 
 function checkVm(context: RouteContext): Row {
   const { view, random } = context;
-  const guest = pathGuest(context);
+  const guest = guestFromPath(context);
   if (guest.lock !== null) throw new PveError(500, `VM is locked (${guest.lock})\n`);
   const isRunning = guest.startedAtMs !== null;
   const { haRules: isVersion9, name: release } = view.cluster.release;
@@ -88,7 +88,7 @@ function checkContainer(context: RouteContext): Row {
   const { view, random } = context;
   if (!view.cluster.release.haRules)
     throw new PveError(501, "Method 'GET /nodes/{node}/lxc/{vmid}/migrate' not implemented");
-  const guest = pathGuest(context);
+  const guest = guestFromPath(context);
   if (guest.lock !== null) throw new PveError(500, `CT is locked (${guest.lock})\n`);
   const blocked = otherNodes(context, guest)
     .map((node) => [node, blockingResources(context, guest, node)] as const)

@@ -1,5 +1,5 @@
 import { parseOptions } from '../world/propertyString.ts';
-import { get, pathNode, type Route, type RouteContext, reply } from './route.ts';
+import { get, nodeFromPath, type Route, type RouteContext, reply } from './route.ts';
 
 type Row = Record<string, unknown>;
 
@@ -35,7 +35,7 @@ const nic: Row = {
 };
 
 function bridgesOf(context: RouteContext): Row[] {
-  const node = pathNode(context);
+  const node = nodeFromPath(context);
   const names = new Set(['vmbr0']);
   for (const guest of context.view.cluster.guests.values())
     for (const [key, value] of guest.config)

@@ -1,7 +1,7 @@
 import type { ClusterView } from '../world/clusterView.ts';
 import type { SimNode } from '../world/model.ts';
 import { managerVersion } from '../world/packages.ts';
-import { enumParameter, get, pathNode, type Route, reply } from './route.ts';
+import { enumParameter, get, nodeFromPath, type Route, reply } from './route.ts';
 import { nodeSeries, timeframes } from './rrd.ts';
 import { nodeStats, nodeUptime } from './stats.ts';
 
@@ -40,10 +40,10 @@ export const nodeRoutes: readonly Route[] = [
   ),
   get('/nodes/{node}/version', null, (context) => {
     const { name, repoid } = context.view.cluster.release;
-    return reply({ version: managerVersion(pathNode(context).packages), release: name, repoid });
+    return reply({ version: managerVersion(nodeFromPath(context).packages), release: name, repoid });
   }),
   get('/nodes/{node}/config', ['/', 'Sys.Audit'], (context) => {
-    const { wakeOnLanMac } = pathNode(context);
+    const { wakeOnLanMac } = nodeFromPath(context);
     return reply({
       digest: '4d1fdbb2c5a0e7f4b3a6978d8c5e2f1a0b9c8d7e',
       ...(wakeOnLanMac === null ? {} : { wakeonlan: wakeOnLanMac }),
@@ -54,12 +54,12 @@ export const nodeRoutes: readonly Route[] = [
     return reply({ timezone: 'Etc/UTC', time, localtime: time });
   }),
   get('/nodes/{node}/status', ['/nodes/{node}', 'Sys.Audit'], (context) =>
-    reply(nodeStatus(context.view, pathNode(context))),
+    reply(nodeStatus(context.view, nodeFromPath(context))),
   ),
   get('/nodes/{node}/rrddata', ['/nodes/{node}', 'Sys.Audit'], (context) =>
     reply(
       nodeSeries(
-        pathNode(context),
+        nodeFromPath(context),
         enumParameter(context.query, 'timeframe', timeframes) ?? 'hour',
         context.view,
       ),

@@ -1,10 +1,10 @@
 import { managerVersion, pendingKernel, pendingUpdates, type SimPackage } from '../world/packages.ts';
-import { get, pathNode, type Route, reply } from './route.ts';
+import { get, nodeFromPath, type Route, reply } from './route.ts';
 
 /** `/nodes/{node}/apt/versions`, a selection of the packages that `pveversion -v` lists, and `…/apt/update`. */
 export const packageRoutes: readonly Route[] = [
   get('/nodes/{node}/apt/versions', ['/nodes/{node}', 'Sys.Audit'], (context) => {
-    const { packages } = pathNode(context);
+    const { packages } = nodeFromPath(context);
     const main = [...packages.byName].filter(([, { isMain }]) => isMain);
     const kernels = packages.kernels.toReversed().map(kernelImage);
     return reply(
@@ -20,7 +20,7 @@ export const packageRoutes: readonly Route[] = [
     );
   }),
   get('/nodes/{node}/apt/update', ['/nodes/{node}', 'Sys.Modify'], (context) => {
-    const { packages } = pathNode(context);
+    const { packages } = nodeFromPath(context);
     const kernel = pendingKernel(packages);
     return reply(
       context.random.shuffle([

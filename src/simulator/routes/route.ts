@@ -52,21 +52,21 @@ export function reply(data: unknown): RouteReply {
 }
 
 /** Returns the node named in the path. The caller has checked that it exists. */
-export function pathNode({ view, parameters }: RouteContext): SimNode {
+export function nodeFromPath({ view, parameters }: RouteContext): SimNode {
   const node = view.cluster.nodes.get(parameters.node ?? '');
   if (node === undefined) throw new PveError(500, `hostname lookup '${parameters.node}' failed\n`);
   return node;
 }
 
 /** Returns the guest named in the path, which must be on the node named in the path. */
-export function pathGuest(context: RouteContext): SimGuest {
+export function guestFromPath(context: RouteContext): SimGuest {
   const { view, parameters } = context;
   const type: GuestType = parameters.type === 'lxc' ? 'lxc' : 'qemu';
   const vmid = Number(parameters.vmid);
   if (!Number.isInteger(vmid))
     throw parameterError({ vmid: `type check ('integer') failed - got '${parameters.vmid}'` });
   const guest = view.cluster.guests.get(vmid);
-  const node = pathNode(context).name;
+  const node = nodeFromPath(context).name;
   if (guest === undefined || guest.type !== type || view.nodeOf(guest) !== node) {
     const folder = type === 'qemu' ? 'qemu-server' : 'lxc';
     throw new PveError(500, `Configuration file 'nodes/${node}/${folder}/${vmid}.conf' does not exist\n`);

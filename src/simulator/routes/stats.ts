@@ -13,8 +13,8 @@ export function nodeUptime(view: ClusterView, node: SimNode): number {
 /** Returns a guest's uptime in seconds. It stops increasing when the guest's node goes offline. */
 export function guestUptime(view: ClusterView, guest: SimGuest): number {
   if (guest.startedAtMs === null) return 0;
-  const until = view.cluster.nodes.get(view.nodeOf(guest))?.lostAtMs ?? view.nowMs;
-  return Math.max(0, Math.floor((until - guest.startedAtMs) / 1000));
+  const endMs = view.cluster.nodes.get(view.nodeOf(guest))?.lostAtMs ?? view.nowMs;
+  return Math.max(0, Math.floor((endMs - guest.startedAtMs) / 1000));
 }
 
 /**

@@ -3,7 +3,7 @@ import { extractConfig } from '../world/backups.ts';
 import { isOnNode, type SimStorage } from '../world/storage.ts';
 import { StorageError, type Volume } from '../world/volumes.ts';
 import { usedBytes } from './clusterResources.ts';
-import { enumParameter, get, pathNode, type Route, type RouteContext, reply } from './route.ts';
+import { enumParameter, get, nodeFromPath, type Route, type RouteContext, reply } from './route.ts';
 import { storageSeries, timeframes } from './rrd.ts';
 
 type Row = Record<string, unknown>;
@@ -11,7 +11,7 @@ type Row = Record<string, unknown>;
 /** Routes for a node's storages: list, status, content, and the configuration in a backup. */
 export const storageRoutes: readonly Route[] = [
   get('/nodes/{node}/storage', null, (context) => {
-    const node = pathNode(context).name;
+    const node = nodeFromPath(context).name;
     const { query, view } = context;
     const content = query.get('content')?.split(',') ?? null;
     const storageFilter = query.get('storage');
@@ -30,19 +30,19 @@ export const storageRoutes: readonly Route[] = [
     );
   }),
   get('/nodes/{node}/storage/{storage}', null, (context) => {
-    pathStorage(context);
+    storageFromPath(context);
     return reply(['content', 'status', 'rrddata', 'upload'].map((subdir) => ({ subdir })));
   }),
   get('/nodes/{node}/storage/{storage}/status', null, (context) =>
-    reply(stateRow(pathStorage(context), pathNode(context).name)),
+    reply(stateRow(storageFromPath(context), nodeFromPath(context).name)),
   ),
   get('/nodes/{node}/storage/{storage}/rrddata', null, (context) => {
-    const { total, used } = stateRow(pathStorage(context), pathNode(context).name);
+    const { total, used } = stateRow(storageFromPath(context), nodeFromPath(context).name);
     const timeframe = enumParameter(context.query, 'timeframe', timeframes) ?? 'hour';
     return reply(storageSeries(used, total, timeframe, context.view));
   }),
   get('/nodes/{node}/storage/{storage}/content', null, (context) => {
-    const storage = pathStorage(context);
+    const storage = storageFromPath(context);
     const { query, view } = context;
     const content = enumParameter(query, 'content', [
       'images',
@@ -55,7 +55,7 @@ export const storageRoutes: readonly Route[] = [
     ]);
     const vmid = query.get('vmid');
     const volumes = view.cluster.volumes
-      .listByStorage(pathNode(context).name, storage.storage)
+      .listByStorage(nodeFromPath(context).name, storage.storage)
       .filter((volume) => content === null || volume.content === content)
       .filter((volume) => canViewVolume(context, volume))
       .filter((volume) => vmid === null || String(volume.vmid) === vmid);
@@ -63,7 +63,7 @@ export const storageRoutes: readonly Route[] = [
   }),
   get('/nodes/{node}/vzdump/extractconfig', null, (context) => {
     const { cluster } = context.view;
-    const [node, volid] = [pathNode(context).name, context.query.get('volume') ?? ''];
+    const [node, volid] = [nodeFromPath(context).name, context.query.get('volume') ?? ''];
     const volume = cluster.volumes.find(node, volid);
     if (
       volume !== undefined &&
@@ -93,7 +93,7 @@ function canViewVolume({ hasPrivilege }: RouteContext, { storage, content, vmid 
   return hasPrivilege(aclPath, 'Datastore.AllocateSpace') && hasPrivilege(`/vms/${vmid}`, 'VM.Backup');
 }
 
-function pathStorage(context: RouteContext): SimStorage {
+function storageFromPath(context: RouteContext): SimStorage {
   const name = context.parameters.storage ?? '';
   const storage = context.view.cluster.volumes.storage(name);
   if (storage === undefined) throw parameterError({ storage: 'No such storage.' });

@@ -4,7 +4,7 @@ import {
   enumParameter,
   get,
   integerParameter,
-  pathNode,
+  nodeFromPath,
   type Route,
   type RouteContext,
   reply,
@@ -62,7 +62,7 @@ export const taskRoutes: readonly Route[] = [
     if (vmid !== null) integerParameter(query, 'vmid', 0, 100);
     const type = query.get('typefilter');
     const onlyErrors = query.get('errors') === '1';
-    const matching = view.cluster.tasks.listByNode(pathNode(context).name).filter((task) => {
+    const matching = view.cluster.tasks.listByNode(nodeFromPath(context).name).filter((task) => {
       if (!canView(context, task, `/nodes/${task.node}`)) return false;
       if (source !== 'all' && (task.endtime === undefined) !== (source === 'active')) return false;
       if (vmid !== null && task.id !== vmid) return false;
@@ -76,11 +76,11 @@ export const taskRoutes: readonly Route[] = [
     return { data: rows, total: matching.length };
   }),
   get('/nodes/{node}/tasks/{upid}', null, (context) => {
-    pathTask(context);
+    taskFromPath(context);
     return reply([{ name: 'log' }, { name: 'status' }]);
   }),
   get('/nodes/{node}/tasks/{upid}/status', null, (context) => {
-    const { endtime, status, ...task } = taskRow(pathTask(context));
+    const { endtime, status, ...task } = taskRow(taskFromPath(context));
     return reply({
       ...task,
       status: endtime === undefined ? 'running' : 'stopped',
@@ -88,7 +88,7 @@ export const taskRoutes: readonly Route[] = [
     });
   }),
   get('/nodes/{node}/tasks/{upid}/log', null, (context) => {
-    const task = pathTask(context);
+    const task = taskFromPath(context);
     const start = integerParameter(context.query, 'start', 0);
     const limit = integerParameter(context.query, 'limit', 50);
     const texts = task.log.length === 0 ? ['no content'] : task.log;
@@ -124,13 +124,13 @@ function canView({ user, hasPrivilege }: RouteContext, task: Task, path: string)
 }
 
 /** The task named in the path, which must have run on the node named in the path. */
-export function pathTask(context: RouteContext): Task {
+export function taskFromPath(context: RouteContext): Task {
   const upid = context.parameters.upid ?? '';
   if (!/^UPID:[^:]+:[0-9A-F]{8}:[0-9A-F]{8,9}:[0-9A-F]{8}:[^:]+:[^:]*:[^:]+:$/.test(upid)) {
     throw parameterError({ upid: `unable to parse worker upid '${upid}'` });
   }
   const task = context.view.cluster.tasks.byUpid(upid);
-  if (task === undefined || task.node !== pathNode(context).name)
+  if (task === undefined || task.node !== nodeFromPath(context).name)
     throw parameterError({ upid: 'no such task' });
   if (!canView(context, task, `/nodes/${task.node}`))
     throw new PveError(403, `Permission check failed (/nodes/${task.node}, Sys.Audit)\n`);

@@ -4,8 +4,8 @@ import { scenarioMessages } from './scenarioMessages.ts';
 /** Scenario: a network partition leaves a minority without quorum while the majority continues. */
 export const networkPartition: Scenario = {
   id: 'split',
-  title: scenarioMessages.splitTitle(),
-  description: scenarioMessages.splitDescription(),
+  title: scenarioMessages.partitionTitle(),
+  description: scenarioMessages.partitionDescription(),
   isApplicable: (cluster) => cluster.nodes.size >= 3 && !cluster.standalone,
   *run({ cluster, report, runCommand }) {
     const master = cluster.store.managerStatus?.master_node ?? '';

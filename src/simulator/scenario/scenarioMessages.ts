@@ -47,8 +47,8 @@ export const scenarioMessages = defineMessages('scenario', {
   conflictAdded: 'A new rule keeps {resources} together, although "{rule}" keeps them apart.',
   conflictRemoved: 'The conflicting rule has been removed, and "{rule}" is active again.',
 
-  splitTitle: 'Network Partition',
-  splitDescription:
+  partitionTitle: 'Network Partition',
+  partitionDescription:
     'Isolates a minority of the nodes, including the HA master. They lose quorum and self-fence, and the majority takes over after two minutes.',
   isolated: 'The network link to {nodes} is down.',
   selfFencing: 'Nodes with HA resources are self-fencing because they have no quorum.',
@@ -61,13 +61,13 @@ export const scenarioMessages = defineMessages('scenario', {
   backupFailureDescription:
     'The backup job fails for two guests. A second run backs them up after four minutes.',
   backupFailed: 'The backup of {count} {count:guest|guests} on {node} has failed.',
-  backupRepeated: 'The backup job has run again on {node} without errors.',
+  backupRetried: 'The backup job has run again on {node} without errors.',
 
   replicationFailureTitle: 'Replication Failure',
   replicationFailureDescription:
     'Replication fails for 12 minutes because the target storage is full. The alarm appears within five minutes, or after a refresh.',
   replicationFailing: 'The replication jobs are failing.',
-  replicationRepaired: 'The replication jobs are succeeding again.',
+  replicationRecovered: 'The replication jobs are succeeding again.',
 
   diskFailureTitle: 'Disk Failure',
   diskFailureDescription:

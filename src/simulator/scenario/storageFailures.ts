@@ -31,7 +31,7 @@ export const backupFailure: Scenario = {
         runBackupJob(cluster, node, { startMs: nowMs - 60_000, endMs: nowMs }, { errors }),
       );
       yield seconds(240);
-      report(scenarioMessages.backupRepeated({ node }));
+      report(scenarioMessages.backupRetried({ node }));
     } finally {
       runCommand((_, nowMs) => runBackupJob(cluster, node, { startMs: nowMs, endMs: nowMs }));
     }
@@ -54,7 +54,7 @@ export const replicationFailure: Scenario = {
       for (const job of cluster.replications) job.fault = 'cannot receive incremental stream: out of space';
       syncAll();
       yield seconds(faultSeconds);
-      report(scenarioMessages.replicationRepaired());
+      report(scenarioMessages.replicationRecovered());
     } finally {
       for (const job of cluster.replications) delete job.fault;
       syncAll();

@@ -65,14 +65,14 @@ export function runBackupJob(
         ? `INFO: Finished Backup of VM ${guest.vmid} (00:02:44)`
         : `ERROR: Backup of VM ${guest.vmid} failed - ${error}`,
     );
-    if (error === undefined && storage !== null) keepOnBackupServer(cluster, guest, node, storage, startMs);
+    if (error === undefined && storage !== null) storeOnBackupServer(cluster, guest, node, storage, startMs);
   }
   const hasFailed = guests.some(({ vmid }) => errors?.has(vmid) === true);
   cluster.tasks.finish(task, endMs, hasFailed ? 'job errors' : warning === undefined ? 'OK' : 'WARNINGS: 1');
   return task;
 }
 
-function keepOnBackupServer(
+function storeOnBackupServer(
   cluster: SimCluster,
   guest: SimGuest,
   node: string,

@@ -1,7 +1,7 @@
 import { disksOf, type GuestDisk, isCloudInit } from './guestDisks.ts';
 import type { GuestType } from './guestType.ts';
 import type { SimCluster, SimGuest } from './model.ts';
-import { logStamp } from './tasks.ts';
+import { logTimestamp } from './tasks.ts';
 import { StorageError, storageOf, type Volume } from './volumes.ts';
 
 /** Stores simulated backups with their guest configurations. */
@@ -25,7 +25,7 @@ export function storeBackup({ volumes }: SimCluster, backup: NewBackup): Volume 
   const isVm = guest.type === 'qemu';
   const isBackupServer = storageConfig?.type === 'pbs';
   const plainFormat = isVm ? 'vma.zst' : 'tar.zst';
-  const time = logStamp(startedMs);
+  const time = logTimestamp(startedMs);
   const name = isBackupServer
     ? `${isVm ? 'vm' : 'ct'}/${guest.vmid}/${time.replace(' ', 'T')}Z`
     : `vzdump-${guest.type}-${guest.vmid}-${time.replaceAll('-', '_').replace(' ', '-').replaceAll(':', '_')}.${plainFormat}`;

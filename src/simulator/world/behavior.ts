@@ -33,7 +33,7 @@ export interface WorldBehavior {
   /** Queues a move for the HA manager, which performs it later or drops it. */
   queueHaMove(command: 'migrate' | 'relocate', sid: string, target: string): void;
   /** Queues a command for the HA manager to stop a resource; it drops the command for a frozen one. */
-  queueHaStop(sid: string, timeoutS: number): void;
+  queueHaStop(sid: string, timeoutSeconds: number): void;
   /** Changes a resource's requested state, or forces its CRM state. */
   setHaResource(sid: string, change: { state?: RequestState; crmState?: ServiceState }, nowMs: number): void;
   /** Disarms the HA stack, on versions that support it. */

@@ -84,16 +84,16 @@ const placements = new WeakMap<SimCeph, Map<string, readonly SimOsd[]>>();
 
 /** Returns one OSD for each host, in an order that is pseudo-random and stable, as in CRUSH. */
 function placementOf(ceph: SimCeph, pgId: string): readonly SimOsd[] {
-  const known = placements.get(ceph) ?? new Map<string, readonly SimOsd[]>();
-  placements.set(ceph, known);
-  const cached = known.get(pgId);
+  const placementsByPg = placements.get(ceph) ?? new Map<string, readonly SimOsd[]>();
+  placements.set(ceph, placementsByPg);
+  const cached = placementsByPg.get(pgId);
   if (cached !== undefined) return cached;
   const random = createRandom(hashText(pgId));
-  const drawn = ceph.osds.map((osd) => ({ osd, draw: random.next() })).sort((a, b) => a.draw - b.draw);
-  const placement = drawn
+  const ranked = ceph.osds.map((osd) => ({ osd, rank: random.next() })).sort((a, b) => a.rank - b.rank);
+  const placement = ranked
     .map(({ osd }) => osd)
     .filter((osd, index, all) => all.findIndex(({ node }) => node === osd.node) === index);
-  known.set(pgId, placement);
+  placementsByPg.set(pgId, placement);
   return placement;
 }
 

@@ -220,8 +220,8 @@ function addPastTasks(cluster: SimCluster, random: Random, nowMs: number, warnin
     ];
     for (const [type, id, ageHours, seconds] of pastTasks) {
       const startMs = nowMs - ageHours * hourMs - random.between(0, 1800) * 1000;
-      const started = guests.find(({ vmid }) => String(vmid) === id);
-      if (started?.startedAtMs != null) started.startedAtMs = startMs;
+      const startedGuest = guests.find(({ vmid }) => String(vmid) === id);
+      if (startedGuest?.startedAtMs != null) startedGuest.startedAtMs = startMs;
       if (type !== 'vzdump')
         cluster.tasks.finish(cluster.tasks.start(node.name, type, id, startMs), startMs + seconds * 1000);
       else

@@ -35,23 +35,23 @@ export class ClusterView {
   }
 
   /** Returns the view of another node, which must be reachable. */
-  from(node: SimNode): ClusterView {
+  fromNode(node: SimNode): ClusterView {
     return new ClusterView(this.cluster, node, this.nowMs);
   }
 
   /** Returns this view at another time. */
-  at(nowMs: number): ClusterView {
+  atTime(nowMs: number): ClusterView {
     return new ClusterView(this.cluster, this.node, nowMs);
   }
 
   /** Whether this node still has the statistics that `node` last broadcast. */
   hasStatsFor(node: SimNode): boolean {
     if (this.isOnline(node)) return true;
-    const contactLostAt = Math.min(
+    const contactLostAtMs = Math.min(
       node.lostAtMs ?? Number.POSITIVE_INFINITY,
       this.node.lostAtMs ?? Number.POSITIVE_INFINITY,
     );
-    return this.nowMs - contactLostAt < this.cluster.timings.statsExpiryMs;
+    return this.nowMs - contactLostAtMs < this.cluster.timings.statsExpiryMs;
   }
 
   nodeOf(guest: SimGuest): string {

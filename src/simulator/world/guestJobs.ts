@@ -4,7 +4,7 @@ import { clearGuestLoad, refreshGuest } from './load.ts';
 import { missingBridge } from './migration.ts';
 import { moveGuest, type SimCluster, type SimGuest } from './model.ts';
 import type { Random } from './random.ts';
-import { logStamp, runTime, type Task } from './tasks.ts';
+import { formatElapsed, logTimestamp, type Task } from './tasks.ts';
 
 /** Simulates the starts, stops and migrations of guests. */
 
@@ -78,20 +78,22 @@ export class GuestJobs {
     const node = this.#cluster.store.guestNodes.get(guest.vmid) ?? '';
     const type = taskType(kind, guest);
     const task = this.#cluster.tasks.start(node, type, String(guest.vmid), nowMs);
-    const slow = this.#faults.take('slow', type, guest.vmid);
+    const slowFault = this.#faults.take('slow', type, guest.vmid);
     const failure = this.#faults.take('anyFailure', type, guest.vmid);
     const effectiveMs =
-      durationMs * (slow === null ? 1 : (slow.factor ?? 10)) * (failure === null ? 1 : failureProgress);
+      durationMs *
+      (slowFault === null ? 1 : (slowFault.factor ?? 10)) *
+      (failure === null ? 1 : failureProgress);
     if (target !== null) {
       guest.lock = 'migrate';
       const ip = this.#cluster.nodes.get(target)?.ip ?? '';
       const typeLabel = guest.type === 'qemu' ? 'VM' : 'CT';
       task.log.push(
-        `${logStamp(nowMs)} starting migration of ${typeLabel} ${guest.vmid} to node '${target}' (${ip})`,
+        `${logTimestamp(nowMs)} starting migration of ${typeLabel} ${guest.vmid} to node '${target}' (${ip})`,
       );
       if (kind === 'migrate' && guest.type === 'qemu' && guest.startedAtMs !== null)
         task.log.push(
-          `${logStamp(nowMs)} starting online/live migration on unix:/run/qemu-server/${guest.vmid}.migrate`,
+          `${logTimestamp(nowMs)} starting online/live migration on unix:/run/qemu-server/${guest.vmid}.migrate`,
         );
     } else {
       task.log.push(
@@ -131,7 +133,7 @@ export class GuestJobs {
   }
 
   /** Aborts the jobs of a node that has failed. */
-  dropNode(node: string, nowMs: number): void {
+  abortNodeJobs(node: string, nowMs: number): void {
     for (const job of [...this.#jobs.values()]) {
       if (job.node !== node) continue;
       this.#jobs.delete(job.guest.vmid);
@@ -178,17 +180,17 @@ export class GuestJobs {
     const target = this.#cluster.nodes.get(job.target ?? '');
     if (target === undefined || !target.member || !this.#cluster.quorate) return false;
     job.task.log.push(
-      `${logStamp(nowMs)} migration finished successfully (duration ${runTime(job.task, nowMs)})`,
+      `${logTimestamp(nowMs)} migration finished successfully (duration ${formatElapsed(job.task, nowMs)})`,
     );
     job.guest.lock = null;
     moveGuest(this.#cluster, job.guest, target.name);
-    if (job.kind === 'migrate') renewProcess(job.guest, nowMs, this.#random);
+    if (job.kind === 'migrate') respawnProcess(job.guest, nowMs, this.#random);
     return true;
   }
 }
 
 /** Resets the uptime of a live-migrated VM, which has a new process. */
-export function renewProcess(guest: SimGuest, nowMs: number, random: Random): void {
+export function respawnProcess(guest: SimGuest, nowMs: number, random: Random): void {
   guest.startedAtMs = nowMs;
   guest.pid = random.between(1500, 3_900_000);
 }

@@ -115,8 +115,8 @@ export function buildGuest(spec: GuestSpec, cluster: SimCluster, random: Random,
   if (spec.iso !== undefined) guest.config.set('ide2', `${spec.iso},media=cdrom`);
   if (spec.protected === true) guest.config.set('protection', '1');
   for (const { name, description, hoursAgo } of spec.snapshots ?? []) {
-    const takenAtS = Math.floor((nowMs - hoursAgo * hourMs) / 1000);
-    createSnapshot(guest, name, { takenAtS, description, withMemory: false });
+    const takenAtSeconds = Math.floor((nowMs - hoursAgo * hourMs) / 1000);
+    createSnapshot(guest, name, { takenAtSeconds, description, withMemory: false });
   }
   refreshDerivedFields(guest, cluster.nodes.get(spec.node)?.cores ?? 1);
   refreshGuest(guest, nowMs, startedAtMs === null ? 0 : nowMs - startedAtMs);

@@ -167,8 +167,8 @@ class LiveBehavior implements WorldBehavior {
     this.#ha.queue.push(`${command} ${sid} ${target}`);
   }
 
-  queueHaStop(sid: string, timeoutS: number): void {
-    this.#ha.queue.push(`stop ${sid} ${timeoutS}`);
+  queueHaStop(sid: string, timeoutSeconds: number): void {
+    this.#ha.queue.push(`stop ${sid} ${timeoutSeconds}`);
   }
 
   setHaResource(sid: string, change: { state?: RequestState; crmState?: ServiceState }): void {
@@ -263,7 +263,7 @@ class LiveBehavior implements WorldBehavior {
 
   /** Kills the node's guests. Other nodes keep their last status until the node returns or HA recovers them. */
   #killGuests(node: SimNode, nowMs: number): void {
-    this.#jobs.dropNode(node.name, nowMs);
+    this.#jobs.abortNodeJobs(node.name, nowMs);
     this.#ha.onNodeLost(node);
   }
 

@@ -127,7 +127,7 @@ export interface SimNode {
 
 /** A snapshot of a guest, under its name in {@link SimGuest.snapshots}. */
 export interface SimSnapshot {
-  readonly takenAtS: number;
+  readonly takenAtSeconds: number;
   readonly description: string;
   readonly withMemory: boolean;
   /** The snapshot that was current when this one was taken. */

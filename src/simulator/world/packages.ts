@@ -44,13 +44,16 @@ export function buildPackages(release: Release, state: UpdateState): SimPackages
     runningKernel: release.kernel,
     pinnedKernel: null,
   };
-  if (state !== 'current') offerUpdates(packages, { withKernel: state !== 'minor' });
+  if (state !== 'current') publishUpdates(packages, { withKernel: state !== 'minor' });
   if (state === 'installed') installUpdates(packages);
   return packages;
 }
 
 /** Makes new versions available, as a refresh of the package lists does. */
-export function offerUpdates(packages: SimPackages, { withKernel }: { readonly withKernel: boolean }): void {
+export function publishUpdates(
+  packages: SimPackages,
+  { withKernel }: { readonly withKernel: boolean },
+): void {
   const names = ['pve-firmware', 'pve-qemu-kvm', 'libssl3t64'];
   if (withKernel) names.push('pve-manager', kernelSeriesPackage(packages.runningKernel));
   for (const [name, entry] of packages.byName)

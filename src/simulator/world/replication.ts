@@ -3,28 +3,29 @@ import type { SimCluster, SimReplicationJob } from './model.ts';
 /** Simulates storage replication jobs. */
 
 /** Every job has Proxmox's default schedule, which is every 15 minutes. */
-const intervalS = 900;
+const intervalSeconds = 900;
 
 /** Returns when a job is due. Zero while a failed job waits for its target to return, as in Proxmox. */
 export function nextSync(
   { nodes }: SimCluster,
   { lastSync, lastTry = lastSync, failCount, target }: SimReplicationJob,
 ): number {
-  if (failCount === 0) return (Math.floor(lastTry / intervalS) + 1) * intervalS;
+  if (failCount === 0) return (Math.floor(lastTry / intervalSeconds) + 1) * intervalSeconds;
   return nodes.get(target)?.member === true ? lastTry + 60 * (failCount <= 3 ? 5 * failCount : 30) : 0;
 }
 
 /** Runs the jobs that are due. A job reverses its direction when its guest arrives on the target. */
 export function stepReplication(cluster: SimCluster, nowMs: number): void {
-  const nowS = Math.floor(nowMs / 1000);
+  const nowSeconds = Math.floor(nowMs / 1000);
   for (const job of cluster.replications) {
     const node = cluster.store.guestNodes.get(job.guest);
     if (node === undefined || cluster.nodes.get(node)?.power !== 'on') continue;
     if (node === job.target && job.source !== undefined) job.target = job.source;
     job.source = node;
-    job.lastTry ??= nowS;
-    const dueS = nextSync(cluster, job);
-    if (job.isStalled !== true && dueS !== 0 && nowS >= dueS) attemptSync(cluster, job, nowMs);
+    job.lastTry ??= nowSeconds;
+    const dueSeconds = nextSync(cluster, job);
+    if (job.isStalled !== true && dueSeconds !== 0 && nowSeconds >= dueSeconds)
+      attemptSync(cluster, job, nowMs);
   }
 }
 

@@ -4,7 +4,7 @@ import type { Volume } from './volumes.ts';
 
 /** Applies Proxmox's backup retention rules. */
 
-const dayS = 86_400;
+const secondsPerDay = 86_400;
 const datePrefix = (length: number) => (ctime: number) =>
   new Date(ctime * 1000).toISOString().slice(0, length);
 
@@ -14,7 +14,7 @@ const periods: Readonly<Record<string, (ctime: number) => string | number>> = {
   'keep-hourly': datePrefix(13),
   'keep-daily': datePrefix(10),
   // The epoch began on a Thursday, and weeks begin on Mondays.
-  'keep-weekly': (ctime) => Math.floor((ctime + 3 * dayS) / (7 * dayS)),
+  'keep-weekly': (ctime) => Math.floor((ctime + 3 * secondsPerDay) / (7 * secondsPerDay)),
   'keep-monthly': datePrefix(7),
   'keep-yearly': datePrefix(4),
 };

@@ -21,7 +21,7 @@ export function canSnapshot({ volumes }: SimCluster, guest: SimGuest): boolean {
 export function createSnapshot(
   guest: SimGuest,
   name: string,
-  metadata: Pick<SimSnapshot, 'takenAtS' | 'description' | 'withMemory'>,
+  metadata: Pick<SimSnapshot, 'takenAtSeconds' | 'description' | 'withMemory'>,
 ): void {
   const config = new Map(guest.config);
   const parent = config.get('parent') ?? null;
@@ -39,7 +39,7 @@ export function snapshotRows(guest: SimGuest): Record<string, unknown>[] {
     ...[...guest.snapshots].map(([name, snapshot]) => ({
       name,
       description: snapshot.description,
-      snaptime: snapshot.takenAtS,
+      snaptime: snapshot.takenAtSeconds,
       ...(guest.type === 'qemu' ? { vmstate: snapshot.withMemory ? 1 : 0 } : {}),
       ...(snapshot.parent === null ? {} : { parent: snapshot.parent }),
     })),
@@ -60,7 +60,7 @@ export function snapshotConfig(guest: SimGuest, name: string): Record<string, un
   return {
     ...Object.fromEntries([...found.config].map(([key, value]) => [key, configValue(guest, key, value)])),
     ...(found.description === '' ? {} : { description: found.description }),
-    snaptime: found.takenAtS,
+    snaptime: found.takenAtSeconds,
     ...(found.parent === null ? {} : { parent: found.parent }),
     digest: digestOfGuest(guest),
   };

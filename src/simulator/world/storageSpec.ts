@@ -5,7 +5,7 @@ import type { SimStorage } from './storage.ts';
 /** Builds simulated storages and their initial files from a description. */
 
 const gib = 1024 ** 3;
-const dayS = 86_400;
+const secondsPerDay = 86_400;
 
 /** A file that is on a storage from the start: an ISO image or a container template. */
 export interface FileSpec {
@@ -59,7 +59,7 @@ export function addFiles(cluster: SimCluster, specs: readonly StorageSpec[], now
           content,
           format: formatOfFile(content, name),
           vmid: null,
-          ctime: Math.floor(nowMs / 1000) - (20 + 31 * index) * dayS,
+          ctime: Math.floor(nowMs / 1000) - (20 + 31 * index) * secondsPerDay,
           parent: null,
           sizeBytes,
           allocatedBytes: sizeBytes,

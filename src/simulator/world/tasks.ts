@@ -91,12 +91,12 @@ export function warn(task: Task, text: string): void {
 }
 
 /** Formats a time as in migration and backup logs. */
-export function logStamp(nowMs: number): string {
+export function logTimestamp(nowMs: number): string {
   return new Date(nowMs).toISOString().slice(0, 19).replace('T', ' ');
 }
 
 /** Formats a task's elapsed time as `00:01:05`. */
-export function runTime({ starttime }: Task, nowMs: number): string {
+export function formatElapsed({ starttime }: Task, nowMs: number): string {
   const seconds = Math.max(0, Math.round(nowMs / 1000 - starttime));
   return [seconds / 3600, (seconds / 60) % 60, seconds % 60]
     .map((part) => String(Math.floor(part)).padStart(2, '0'))

@@ -111,9 +111,11 @@ export class VolumeStore {
     const storage = this.#storages.get(name);
     if (storage === undefined) throw new StorageError(`storage '${name}' does not exist`);
     const nodeKey = storage.shared ? '' : node;
-    const ownBytes = requested.parent === undefined ? requested.sizeBytes : 0;
+    const unsharedBytes = requested.parent === undefined ? requested.sizeBytes : 0;
     const content = requested.type === 'qemu' ? 'images' : 'rootdir';
-    const allocatedBytes = isThin(storage, content) ? Math.min(ownBytes, thinInitialBytes) : ownBytes;
+    const allocatedBytes = isThin(storage, content)
+      ? Math.min(unsharedBytes, thinInitialBytes)
+      : unsharedBytes;
     const format = formatForNewVolume(storage, requested);
     const file = this.#nextFreeName(storage, nodeKey, requested, format);
     if (this.#byKey.has(keyOf(nodeKey, `${name}:${file}`)))

@@ -57,7 +57,7 @@ interface RunningTask extends TaskSpec {
 const interruptedStatus = 'received interrupt';
 
 /** How long Proxmox waits for a lock, in seconds. */
-const lockWaitS = 10;
+const lockTimeoutSeconds = 10;
 
 /** Runs the tasks that writes start. Each takes time and either succeeds or fails with an error message. */
 export class Workers {
@@ -83,24 +83,24 @@ export class Workers {
     if (isBusy) task.log.push('trying to acquire lock...');
     // A clone task's ID is the template, while it locks the new guest.
     const vmids = [...job.lockedVmids, Number(job.id)];
-    const slow = this.faults.take('slow', job.type, ...vmids);
+    const slowFault = this.faults.take('slow', job.type, ...vmids);
     const running: RunningTask = {
       ...job,
-      durationMs: job.durationMs * (slow === null ? 1 : (slow.factor ?? 10)),
+      durationMs: job.durationMs * (slowFault === null ? 1 : (slowFault.factor ?? 10)),
       task,
       startedAtMs: nowMs,
-      lockDeadlineMs: isBusy ? nowMs + lockWaitS * this.#cluster.timings.secondMs : null,
+      lockDeadlineMs: isBusy ? nowMs + lockTimeoutSeconds * this.#cluster.timings.secondMs : null,
       fault: this.faults.take('anyFailure', job.type, ...vmids),
       warning: this.faults.take('warn', job.type, ...vmids),
       completedStages: 0,
     };
     this.#running.set(task.upid, running);
-    const unlisted = this.faults.take('unlisted', job.type, ...vmids);
-    if (unlisted !== null) this.#cluster.tasks.hideUntilEnded(task);
+    const unlistedFault = this.faults.take('unlisted', job.type, ...vmids);
+    if (unlistedFault !== null) this.#cluster.tasks.hideUntilEnded(task);
     this.#advance(running, nowMs);
-    if (unlisted !== null)
-      throw new PveError(500, `${unlisted.error ?? taskListLockError}\n`, {
-        delayMs: lockWaitS * this.#cluster.timings.secondMs,
+    if (unlistedFault !== null)
+      throw new PveError(500, `${unlistedFault.error ?? taskListLockError}\n`, {
+        delayMs: lockTimeoutSeconds * this.#cluster.timings.secondMs,
       });
     return task;
   }
@@ -137,14 +137,14 @@ export class Workers {
   /** Tries to lock the task's guests, and fails the task after the lock timeout. */
   #acquireGuests(job: RunningTask, nowMs: number): boolean {
     if (job.lockDeadlineMs === null) return true;
-    const busy = job.lockedVmids.find((lockedVmid) => this.isLocked(lockedVmid));
-    if (busy === undefined) {
+    const busyVmid = job.lockedVmids.find((lockedVmid) => this.isLocked(lockedVmid));
+    if (busyVmid === undefined) {
       job.lockDeadlineMs = null;
       job.startedAtMs = nowMs;
       job.task.log.push(' OK');
       return true;
     }
-    if (nowMs >= job.lockDeadlineMs) this.#end(job, nowMs, lockTimeout(this.#cluster, busy));
+    if (nowMs >= job.lockDeadlineMs) this.#end(job, nowMs, lockTimeoutMessage(this.#cluster, busyVmid));
     return false;
   }
 
@@ -212,7 +212,7 @@ export function configPath(node: string, type: GuestType, vmid: number): string 
 }
 
 /** Returns the error for a timeout on a guest's lock file. */
-export function lockTimeout(cluster: SimCluster, vmid: number): string {
+export function lockTimeoutMessage(cluster: SimCluster, vmid: number): string {
   const file =
     cluster.guests.get(vmid)?.type === 'lxc'
       ? `/run/lock/lxc/pve-config-${vmid}.lock`

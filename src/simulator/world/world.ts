@@ -57,7 +57,7 @@ export class World implements Disposable {
   readonly #clock: Clock;
   readonly #stepMs: number;
   #timer: Disposable | null = null;
-  #steppedAtMs: number;
+  #lastStepAtMs: number;
   /** Called after every step and every command. */
   onDidChange: (() => void) | null = null;
 
@@ -90,7 +90,7 @@ export class World implements Disposable {
     }
     this.clusters = clusters;
     this.#stepMs = [...clusters.values()][0]?.world.timings.stepMs ?? 1000;
-    this.#steppedAtMs = nowMs;
+    this.#lastStepAtMs = nowMs;
     this.#schedule();
   }
 
@@ -110,7 +110,7 @@ export class World implements Disposable {
     const simNode = world.nodes.get(node);
     if (simNode === undefined) throw new Error(`There is no node '${node}' in ${name}.`);
     // A request can be served before an overdue timer. It would then see the status of every daemon as outdated.
-    if (this.#timer !== null && this.nowMs - this.#steppedAtMs > this.#stepMs + maxStepDelayMs) this.#step();
+    if (this.#timer !== null && this.nowMs - this.#lastStepAtMs > this.#stepMs + maxStepDelayMs) this.#step();
     return new ClusterView(world, simNode, this.#clock.now());
   }
 
@@ -140,7 +140,7 @@ export class World implements Disposable {
       workers.step(nowMs);
       consoles.step(nowMs);
     }
-    this.#steppedAtMs = this.#clock.now();
+    this.#lastStepAtMs = this.#clock.now();
     this.onDidChange?.();
   }
 }

@@ -7,7 +7,7 @@ import { isManaged } from '../world/ha/isManaged.ts';
 import { type SimGuest, sidOf } from '../world/model.ts';
 import { backupLimit, backupsOf, parseRetention, prunedBackups, type Retention } from '../world/retention.ts';
 import { canSnapshot } from '../world/snapshots.ts';
-import { logStamp, runTime, type Task } from '../world/tasks.ts';
+import { formatElapsed, logTimestamp, type Task } from '../world/tasks.ts';
 import type { Volume } from '../world/volumes.ts';
 import type { Stage } from '../world/workers.ts';
 import { storageId } from './formats.ts';
@@ -109,7 +109,7 @@ function backUp(context: WriteContext): string {
           fraction: 1,
           run(task, nowMs) {
             const isSuccess = backups.every(({ error }) => error === null);
-            if (isSuccess) task.log.push(`INFO: Backup finished at ${logStamp(nowMs)}`);
+            if (isSuccess) task.log.push(`INFO: Backup finished at ${logTimestamp(nowMs)}`);
             task.log.push(`INFO: Backup job finished ${isSuccess ? 'successfully' : 'with errors'}`);
             if (!isSuccess) throw new Error('job errors');
           },
@@ -188,7 +188,7 @@ class GuestBackup {
         } catch (error) {
           this.error = error instanceof Error ? error.message : String(error);
           task.log.push(`ERROR: Backup of VM ${this.#vmid} failed - ${this.error}`);
-          task.log.push(`INFO: Failed at ${logStamp(nowMs)}`);
+          task.log.push(`INFO: Failed at ${logTimestamp(nowMs)}`);
           this.release(nowMs);
         }
       },
@@ -198,9 +198,9 @@ class GuestBackup {
       ...Array.from({ length: progressLines }, (_, index) => {
         const fraction = (index + 1) / (progressLines + 1);
         return guardedStage(fraction, (_guest, task) => {
-          const done = ((this.#writtenBytes / gib) * fraction).toFixed(1);
+          const writtenGib = ((this.#writtenBytes / gib) * fraction).toFixed(1);
           task.log.push(
-            `INFO: ${String(Math.round(fraction * 100)).padStart(3)}% (${done} GiB of ${(this.#writtenBytes / gib).toFixed(1)} GiB)`,
+            `INFO: ${String(Math.round(fraction * 100)).padStart(3)}% (${writtenGib} GiB of ${(this.#writtenBytes / gib).toFixed(1)} GiB)`,
           );
         });
       }),
@@ -233,7 +233,7 @@ class GuestBackup {
       );
     this.#checkLimits(guest);
     task.log.push(`INFO: Starting Backup of VM ${guest.vmid} (${guest.type})`);
-    task.log.push(`INFO: Backup started at ${logStamp(nowMs)}`);
+    task.log.push(`INFO: Backup started at ${logTimestamp(nowMs)}`);
     if (guest.lock !== null) throw new Error(`${guestTypeLabel(guest.type)} is locked (${guest.lock})`);
     guest.lock = 'backup';
     this.#lockedGuest = guest;
@@ -280,7 +280,7 @@ class GuestBackup {
     if (backup?.isProtected === true) task.log.push('INFO: marking backup as protected');
     if (params.remove !== '0') this.#prune(guest, task);
     this.release(nowMs);
-    task.log.push(`INFO: Finished Backup of VM ${guest.vmid} (${runTime(task, nowMs)})`);
+    task.log.push(`INFO: Finished Backup of VM ${guest.vmid} (${formatElapsed(task, nowMs)})`);
   }
 
   /** Refuses a backup that would exceed the retention without pruning, or the number of protected backups. */

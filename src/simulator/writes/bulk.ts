@@ -14,7 +14,7 @@ import { guestTypeLabel, requirePrivileges, type WriteContext, type WriteRoute }
 type BulkAction = 'start' | 'shutdown' | 'suspend' | 'migrate';
 
 /** The default shutdown timeout, in seconds. */
-const defaultTimeoutS = 180;
+const defaultTimeoutSeconds = 180;
 const shutdownRules: Rules = { 'force-stop': flag, timeout: integer(0, 7200) };
 const migrateRules: Rules = {
   maxworkers: integer(1, 64),
@@ -163,7 +163,7 @@ function startGuestTask(
         return runPowerAction(guestContext({}), 'start');
       case 'shutdown': {
         if (!isRunning) return null;
-        const timeout = params.timeout ?? String(defaultTimeoutS);
+        const timeout = params.timeout ?? String(defaultTimeoutSeconds);
         task.log.push(
           isClusterWide
             ? `Shutting down ${name} (Timeout = ${timeout} seconds)`
@@ -202,12 +202,12 @@ function startMigrationTask(
     warn(task, `${name} already on ${target}, skipping.`);
     return null;
   }
-  const local = guest.type === 'qemu' ? localVolumes(view.cluster, guest) : [];
+  const localDisks = guest.type === 'qemu' ? localVolumes(view.cluster, guest) : [];
   if (!isClusterWide && guest.type === 'qemu') {
-    if (local.length > 0 && params['with-local-disks'] !== '1') {
+    if (localDisks.length > 0 && params['with-local-disks'] !== '1') {
       task.log.push(
         `Check ${name}: skip ${name} - precondition check failed:`,
-        `  Has local disks: ${local.map(({ volid }) => volid).join(', ')}`,
+        `  Has local disks: ${localDisks.map(({ volid }) => volid).join(', ')}`,
       );
       return null;
     }

@@ -1,6 +1,6 @@
 import { flag, integer, type Params, type Rules, ruleFor, text } from '../parameters.ts';
 import { PveError, parameterError } from '../pveError.ts';
-import { pathGuest } from '../routes/route.ts';
+import { guestFromPath } from '../routes/route.ts';
 import { digestOfGuest } from '../world/guestConfig.ts';
 import type { GuestType } from '../world/guestType.ts';
 import type { SimGuest } from '../world/model.ts';
@@ -52,7 +52,7 @@ function withGuestType(context: WriteContext, type: GuestType): WriteContext {
 }
 
 function updateSynchronously(context: WriteContext): null {
-  const guest = pathGuest(context);
+  const guest = guestFromPath(context);
   const change = checkChange(context, guest);
   requireIdle(context, guest);
   requireWritableConfig(context, guest);
@@ -62,7 +62,7 @@ function updateSynchronously(context: WriteContext): null {
 
 function updateInTask(context: WriteContext): string | null {
   const { params, view, live, user } = context;
-  const guest = pathGuest(context);
+  const guest = guestFromPath(context);
   const node = view.nodeOf(guest);
   const change = checkChange(context, guest);
   const waitsForTask = params.background_delay !== undefined;

@@ -1,6 +1,6 @@
 import { allowedValues, flag, integer, number, type Rules, required, text, vmidRule } from '../parameters.ts';
 import { PveError, parameterError } from '../pveError.ts';
-import { pathGuest } from '../routes/route.ts';
+import { guestFromPath } from '../routes/route.ts';
 import { diskDefaultKey, disksOf, type GuestDisk, isCloudInit } from '../world/guestDisks.ts';
 import { addGuest, newMac, newUuid, removeGuest, setConfig } from '../world/guestLifecycle.ts';
 import type { GuestType } from '../world/guestType.ts';
@@ -136,7 +136,7 @@ function cloneGuest(context: WriteContext): string {
 /** Runs the checks that Proxmox makes before the task starts. */
 function checkClone(context: WriteContext): ClonePlan {
   const { params, view } = context;
-  const source = pathGuest(context);
+  const source = guestFromPath(context);
   requireQuorum(context);
   const { type } = source;
   const newid = Number(params.newid);

@@ -1,6 +1,6 @@
 import { flag, type Rules } from '../parameters.ts';
 import { PveError } from '../pveError.ts';
-import { pathGuest } from '../routes/route.ts';
+import { guestFromPath } from '../routes/route.ts';
 import { disksOf, unusedVolumes } from '../world/guestDisks.ts';
 import { stopGuest } from '../world/guestJobs.ts';
 import { removeGuest } from '../world/guestLifecycle.ts';
@@ -27,7 +27,7 @@ export const destroyRoutes = forBothTypes((type) => [
 ]);
 
 function destroyGuest(context: WriteContext): string {
-  const guest = pathGuest(context);
+  const guest = guestFromPath(context);
   const { params, view, live, user } = context;
   const node = view.nodeOf(guest);
   checkRemovable(context, guest, false);

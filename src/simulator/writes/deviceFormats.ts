@@ -122,17 +122,17 @@ export const scsi = optionsRule(
   },
   driveNames,
 );
-const state: Rules = { file: required(text()), format: imageFormat, 'import-from': text(), size };
+const stateVolume: Rules = { file: required(text()), format: imageFormat, 'import-from': text(), size };
 export const efidisk = optionsRule(
   {
-    ...state,
+    ...stateVolume,
     efitype: allowedValues('2m', '4m'),
     'ms-cert': allowedValues('2011', '2023', '2023w', '2023k'),
     'pre-enrolled-keys': flag,
   },
   driveNames,
 );
-export const tpmstate = optionsRule({ ...state, version: allowedValues('v1.2', 'v2.0') }, driveNames);
+export const tpmstate = optionsRule({ ...stateVolume, version: allowedValues('v1.2', 'v2.0') }, driveNames);
 
 const path = text({
   format: (value) =>
@@ -224,8 +224,8 @@ const ipConfigOptions = optionsRule(addresses);
 /** Address settings of cloud-init. */
 export const ipConfig = text({
   format(value, key) {
-    const invalid = ipConfigOptions.format?.(value, key) ?? null;
-    if (invalid !== null) return invalid;
+    const message = ipConfigOptions.format?.(value, key) ?? null;
+    if (message !== null) return message;
     const has = (name: string): boolean => new RegExp(`(?:^|,)${name}=`).test(value);
     for (const [gateway, address] of [
       ['gw', 'ip'],

@@ -120,7 +120,7 @@ function createDisk(
   const defaultKey = diskDefaultKey[type];
   const options = parseDisk(type, value);
   const volid = options.get(defaultKey) ?? '';
-  const fill = (volume: Volume): string => {
+  const withVolume = (volume: Volume): string => {
     options.set(defaultKey, volume.volid);
     options.set('size', formatSize(volume.sizeBytes));
     return formatPropertyString(options, defaultKey);
@@ -152,12 +152,12 @@ function createDisk(
     });
     options.delete('format');
     created.volumes.push(volume);
-    return fill(volume);
+    return withVolume(volume);
   }
   if (!volid.includes(':')) return formatPropertyString(options, defaultKey);
   const volume = volumes.find(node, volid);
   if (volume === undefined) throw new StorageError(`volume ${volid} does not exist`);
-  return fill(volume);
+  return withVolume(volume);
 }
 
 export function freeVolumes({ live }: WriteContext, volumes: readonly Volume[]): void {

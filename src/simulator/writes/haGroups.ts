@@ -91,8 +91,8 @@ function removeGroup(context: WriteContext): null {
   requireGroupSupport(context, prefix);
   requireHaLock(context, prefix);
   const id = parameters.group ?? '';
-  const usedBy = [...resources.values()].find(({ group }) => group === id);
-  if (usedBy !== undefined) throw new PveError(500, `${prefix}ha group is used by service '${usedBy.sid}'\n`);
+  const member = [...resources.values()].find(({ group }) => group === id);
+  if (member !== undefined) throw new PveError(500, `${prefix}ha group is used by service '${member.sid}'\n`);
   groups.delete(id);
   return null;
 }

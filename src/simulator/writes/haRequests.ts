@@ -19,12 +19,12 @@ export function requestHaStart(context: WriteContext, guest: SimGuest): string {
  * Stops a guest through HA. The task only queues a command. The HA manager sets the requested state when it processes
  * the command, so nothing changes while the resource is frozen. HA powers the guest off after `timeoutS`.
  */
-export function requestHaStop(context: WriteContext, guest: SimGuest, timeoutS: number): string {
+export function requestHaStop(context: WriteContext, guest: SimGuest, timeoutSeconds: number): string {
   return startHaTask(context, guest, 'hastop', (task) => {
     const sid = sidOf(guest);
     task.log.push(`Requesting HA stop for ${guestTypeLabel(guest.type)} ${guest.vmid}`);
-    requireNotInErrorState(context, task, guest, `crm-command stop ${sid} ${timeoutS}`);
-    context.live.behavior.queueHaStop(sid, timeoutS);
+    requireNotInErrorState(context, task, guest, `crm-command stop ${sid} ${timeoutSeconds}`);
+    context.live.behavior.queueHaStop(sid, timeoutSeconds);
   });
 }
 

@@ -83,7 +83,7 @@ function addResource(context: WriteContext): null {
   if (params.type !== undefined && !sid.startsWith(`${params.type}:`))
     throw parameterError({ type: `type does not match resource '${sid}'` });
   requireQuorum(context);
-  checkReleaseKeys(context);
+  checkVersionSpecificKeys(context);
   if (guestOfSid(view.cluster, sid) === undefined)
     throw new PveError(500, `resource '${sid}' does not exist in cluster\n`);
   if (store.resources.has(sid))
@@ -98,7 +98,7 @@ function changeResource(context: WriteContext): null {
   const { params, view, parameters } = context;
   const { store } = view.cluster;
   const sid = fullSid(context, parameters.sid ?? '');
-  checkReleaseKeys(context);
+  checkVersionSpecificKeys(context);
   if (params.group !== undefined && !store.groups.has(params.group))
     throw new PveError(500, `HA group '${params.group}' does not exist\n`);
   const service = store.managerStatus?.service_status[sid];
@@ -142,7 +142,7 @@ function fullSid({ view }: WriteContext, sid: string): string {
 }
 
 /** Groups exist only in Proxmox VE 8, and failback only in 9. */
-function checkReleaseKeys({ params, view }: WriteContext): void {
+function checkVersionSpecificKeys({ params, view }: WriteContext): void {
   const { haRules } = view.cluster.release;
   if (haRules && params.group !== undefined) throw new PveError(500, groupsMigratedMessage);
   if (!haRules && params.failback !== undefined)

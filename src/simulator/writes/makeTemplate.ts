@@ -1,6 +1,6 @@
 import { type Rules, text } from '../parameters.ts';
 import { PveError } from '../pveError.ts';
-import { pathGuest } from '../routes/route.ts';
+import { guestFromPath } from '../routes/route.ts';
 import { disksOf } from '../world/guestDisks.ts';
 import type { SimGuest } from '../world/model.ts';
 import {
@@ -25,7 +25,7 @@ export const templateRoutes = forBothTypes((type) => [
 ]);
 
 function makeTemplate(context: WriteContext): string | null {
-  const guest = pathGuest(context);
+  const guest = guestFromPath(context);
   const { view, live, user } = context;
   const isVm = guest.type === 'qemu';
   requireUnlocked(context, guest);

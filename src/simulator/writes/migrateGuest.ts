@@ -1,8 +1,8 @@
 import { allowedValues, flag, integer, number, type Rules, required, text } from '../parameters.ts';
 import { PveError, parameterError } from '../pveError.ts';
-import { pathGuest } from '../routes/route.ts';
+import { guestFromPath } from '../routes/route.ts';
 import { isCloudInit } from '../world/guestDisks.ts';
-import { renewProcess, startGuest, stopGuest } from '../world/guestJobs.ts';
+import { respawnProcess, startGuest, stopGuest } from '../world/guestJobs.ts';
 import type { GuestType } from '../world/guestType.ts';
 import { isManaged } from '../world/ha/isManaged.ts';
 import {
@@ -14,7 +14,7 @@ import {
   missingStorages,
 } from '../world/migration.ts';
 import { moveGuest, type SimCluster, type SimGuest } from '../world/model.ts';
-import { logStamp, runTime, type Task } from '../world/tasks.ts';
+import { formatElapsed, logTimestamp, type Task } from '../world/tasks.ts';
 import { storageOf } from '../world/volumes.ts';
 import type { Stage } from '../world/workers.ts';
 import { requireDiskStorage } from './diskWrites.ts';
@@ -77,7 +77,7 @@ interface Migration {
   readonly isLive: boolean;
   /** A container that is stopped, moved and started again. */
   readonly isRestartMigration: boolean;
-  readonly local: readonly LocalVolume[];
+  readonly volumesToMove: readonly LocalVolume[];
   /** Maps a source storage to the target storage. */
   readonly storageFor: (storage: string) => string;
 }
@@ -89,7 +89,7 @@ export function migrateGuest(context: WriteContext): string {
   if (target === parameters.node) throw parameterError({ target: 'target is local node.' });
   requireQuorum(context);
   if (!view.cluster.nodes.has(target)) throw new PveError(500, `no such cluster node '${target}'\n`);
-  const guest = pathGuest(context);
+  const guest = guestFromPath(context);
   requireUnlocked(context, guest);
   const isRunning = guest.startedAtMs !== null;
   const isVm = guest.type === 'qemu';
@@ -111,7 +111,7 @@ export function migrateGuest(context: WriteContext): string {
     target,
     isLive: isRunning && isVm,
     isRestartMigration: isRunning && !isVm,
-    local: localVolumes(view.cluster, guest),
+    volumesToMove: localVolumes(view.cluster, guest),
     storageFor,
   });
 }
@@ -134,10 +134,10 @@ function storageMap(context: WriteContext, type: GuestType): Migration['storageF
 
 function startMigration(context: WriteContext, migration: Migration): string {
   const { view, live, user, random } = context;
-  const { guest, source, target, isLive, isRestartMigration, local } = migration;
+  const { guest, source, target, isLive, isRestartMigration, volumesToMove } = migration;
   const { timings } = view.cluster;
   const isReachable = canReach(view.cluster, target);
-  const bytes = local.reduce((total, { sizeBytes, isImage }) => total + (isImage ? 0 : sizeBytes), 0);
+  const bytes = volumesToMove.reduce((total, { sizeBytes, isImage }) => total + (isImage ? 0 : sizeBytes), 0);
   const stopMs = isRestartMigration ? timings.guestStopMs : 0;
   const moveMs = isLive
     ? timings.migrationMinMs + random.next() * (timings.migrationMaxMs - timings.migrationMinMs)
@@ -146,15 +146,15 @@ function startMigration(context: WriteContext, migration: Migration): string {
     ? stopMs + moveMs + (bytes / gib) * timings.copyMsPerGib + (isRestartMigration ? timings.guestStartMs : 0)
     : timings.noRouteMs;
   const log = (task: Task, nowMs: number, line: string): void => {
-    task.log.push(`${logStamp(nowMs)} ${line}`);
+    task.log.push(`${logTimestamp(nowMs)} ${line}`);
   };
   const abort = (task: Task, nowMs: number, reason: string): never => {
-    log(task, nowMs, `ERROR: migration aborted (duration ${runTime(task, nowMs)}): ${reason}`);
+    log(task, nowMs, `ERROR: migration aborted (duration ${formatElapsed(task, nowMs)}): ${reason}`);
     throw new Error('migration aborted');
   };
   const finishWithProblems = (task: Task, nowMs: number, reason: string): never => {
     log(task, nowMs, `ERROR: ${reason}`);
-    log(task, nowMs, `ERROR: migration finished with problems (duration ${runTime(task, nowMs)})`);
+    log(task, nowMs, `ERROR: migration finished with problems (duration ${formatElapsed(task, nowMs)})`);
     throw new Error('migration problems');
   };
   const startOnTarget = (task: Task, nowMs: number): void => {
@@ -198,7 +198,11 @@ function startMigration(context: WriteContext, migration: Migration): string {
         if (isLive && !task.log.some((line) => line.includes(' ERROR: '))) {
           log(task, nowMs, 'ERROR: online migrate failure - interrupted by signal');
           log(task, nowMs, 'aborting phase 2 - cleanup resources');
-          log(task, nowMs, `ERROR: migration finished with problems (duration ${runTime(task, nowMs)})`);
+          log(
+            task,
+            nowMs,
+            `ERROR: migration finished with problems (duration ${formatElapsed(task, nowMs)})`,
+          );
         }
         // Once its configuration has moved, the container stays on the target, running or not.
         const hasMoved = view.cluster.store.guestNodes.get(guest.vmid) !== source;
@@ -251,7 +255,7 @@ function startMigration(context: WriteContext, migration: Migration): string {
                 requireTarget(task, nowMs);
                 completeMove(context, migration, nowMs);
                 if (isRestartMigration) startOnTarget(task, nowMs);
-                log(task, nowMs, `migration finished successfully (duration ${runTime(task, nowMs)})`);
+                log(task, nowMs, `migration finished successfully (duration ${formatElapsed(task, nowMs)})`);
               },
             },
           ].sort((a, b) => a.fraction - b.fraction)
@@ -297,11 +301,11 @@ function localResourceBlocker(
 /** Returns log lines for the volumes that cannot be migrated. */
 function volumeBlockers(
   { params, view }: WriteContext,
-  { target, isLive, local, storageFor }: Migration,
+  { target, isLive, volumesToMove, storageFor }: Migration,
 ): string[] {
   const isAllowed = !isLive || params['with-local-disks'] === '1';
   // Cloud-init and TPM state volumes are copied even without `with-local-disks`.
-  const blocked = local.filter(
+  const blocked = volumesToMove.filter(
     ({ key, volid, isImage }) => isImage || !(isAllowed || isCloudInit(volid) || key === 'tpmstate0'),
   );
   if (blocked.length > 0)
@@ -314,7 +318,7 @@ function volumeBlockers(
       }`,
     ]);
   const requested = new Map<string, number>();
-  for (const { volid, allocatedBytes } of local) {
+  for (const { volid, allocatedBytes } of volumesToMove) {
     const storage = storageFor(storageOf(volid));
     requested.set(storage, (requested.get(storage) ?? 0) + allocatedBytes);
   }
@@ -333,9 +337,9 @@ function progressLine({ isLive }: Migration, bytes: number, fraction: number): s
 /** Moves the guest and its local volumes to the target node. A VM gets a new process there. */
 function completeMove(context: WriteContext, migration: Migration, nowMs: number): void {
   const { view, random } = context;
-  const { guest, source, target, isLive, local, storageFor } = migration;
+  const { guest, source, target, isLive, volumesToMove, storageFor } = migration;
   const { volumes } = view.cluster;
-  for (const { key, volid, sizeBytes, format } of local) {
+  for (const { key, volid, sizeBytes, format } of volumesToMove) {
     const storage = storageFor(storageOf(volid));
     const old = volumes.find(source, volid);
     if (storage === storageOf(volid) || old === undefined) continue;
@@ -351,5 +355,5 @@ function completeMove(context: WriteContext, migration: Migration, nowMs: number
   }
   guest.lock = null;
   moveGuest(view.cluster, guest, target);
-  if (isLive) renewProcess(guest, nowMs, random);
+  if (isLive) respawnProcess(guest, nowMs, random);
 }

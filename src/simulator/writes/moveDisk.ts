@@ -1,6 +1,6 @@
 import { allowedValues, flag, integer, number, type Rules, required, text, vmidRule } from '../parameters.ts';
 import { PveError } from '../pveError.ts';
-import { pathGuest } from '../routes/route.ts';
+import { guestFromPath } from '../routes/route.ts';
 import { digestOfGuest } from '../world/guestConfig.ts';
 import {
   diskDefaultKey,
@@ -54,7 +54,7 @@ export const moveDiskRoutes = forBothTypes((type) => [
 
 function moveDisk(context: WriteContext): string {
   const { params, view, live, user } = context;
-  const guest = pathGuest(context);
+  const guest = guestFromPath(context);
   const isVm = guest.type === 'qemu';
   const node = view.nodeOf(guest);
   const { volumes, timings } = view.cluster;

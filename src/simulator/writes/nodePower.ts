@@ -1,6 +1,6 @@
 import { allowedValues, required } from '../parameters.ts';
 import { PveError } from '../pveError.ts';
-import { pathNode } from '../routes/route.ts';
+import { nodeFromPath } from '../routes/route.ts';
 import type { WriteRoute } from './writeContext.ts';
 
 const privileges = [{ path: '/nodes/{node}', privileges: ['Sys.PowerMgmt'] }];
@@ -15,7 +15,7 @@ export const nodePowerRoutes: readonly WriteRoute[] = [
     handle(context) {
       const { live, params, view } = context;
       const kind = params.command === 'reboot' ? 'reboot' : 'shutdown';
-      live.behavior.shutDownNode(pathNode(context).name, kind, view.nowMs);
+      live.behavior.shutDownNode(nodeFromPath(context).name, kind, view.nowMs);
     },
   },
   {

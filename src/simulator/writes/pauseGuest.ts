@@ -1,6 +1,6 @@
 import { flag, type Rules, text } from '../parameters.ts';
 import { PveError } from '../pveError.ts';
-import { pathGuest } from '../routes/route.ts';
+import { guestFromPath } from '../routes/route.ts';
 import { startGuest, stopGuest } from '../world/guestJobs.ts';
 import type { SimGuest } from '../world/model.ts';
 import type { Stage } from '../world/workers.ts';
@@ -30,7 +30,7 @@ export const pauseRoutes = forBothTypes((type) =>
 
 /** Suspends or resumes a guest, and returns the task ID. */
 export function suspendOrResume(context: WriteContext, action: Action): string {
-  const guest = pathGuest(context);
+  const guest = guestFromPath(context);
   const { view, params } = context;
   const isRunning = guest.startedAtMs !== null;
   const name = `${guestTypeLabel(guest.type)} ${guest.vmid}`;

@@ -1,6 +1,6 @@
 import { flag, integer, type Rules, text } from '../parameters.ts';
 import { PveError, parameterError } from '../pveError.ts';
-import { pathGuest } from '../routes/route.ts';
+import { guestFromPath } from '../routes/route.ts';
 import { startFailureStatus, startGuest, stopGuest } from '../world/guestJobs.ts';
 import type { GuestType } from '../world/guestType.ts';
 import { isManaged } from '../world/ha/isManaged.ts';
@@ -41,7 +41,7 @@ const actions: Readonly<Record<GuestType, readonly Action[]>> = {
 };
 
 /** The default shutdown timeout, in seconds. */
-const defaultTimeoutS = 60;
+const defaultTimeoutSeconds = 60;
 
 /**
  * `POST …/status/start`, `stop`, `shutdown`, `reboot` and, for VMs, `reset`. HA starts and stops the guests that it
@@ -87,7 +87,11 @@ function requestHaAction(
   if (action === 'start') return requestHaStart(context, guest);
   if (params['overrule-shutdown'] === '1')
     throw parameterError({ 'overrule-shutdown': 'Not applicable for HA resources.' });
-  return requestHaStop(context, guest, action === 'stop' ? 0 : Number(params.timeout ?? defaultTimeoutS));
+  return requestHaStop(
+    context,
+    guest,
+    action === 'stop' ? 0 : Number(params.timeout ?? defaultTimeoutSeconds),
+  );
 }
 
 /** Returns the guest, or the ID of a failed task if it is missing and the action looks it up in its task. */
@@ -96,7 +100,7 @@ function findGuest(context: WriteContext, action: Action): SimGuest | string {
   const isVm = parameters.type === 'qemu';
   const node = parameters.node ?? '';
   try {
-    return pathGuest(context);
+    return guestFromPath(context);
   } catch (error) {
     if (!(error instanceof PveError) || !(action === 'start' || (action === 'stop' && isVm))) throw error;
     const reason =
@@ -199,10 +203,10 @@ function shutDown(context: WriteContext, guest: SimGuest, action: 'shutdown' | '
   const { params, view, random } = context;
   const { guestStartMs, guestStopMs, secondMs } = view.cluster.timings;
   const isVm = guest.type === 'qemu';
-  const configuredTimeoutS = isVm
+  const configuredTimeoutSeconds = isVm
     ? parseOptions(guest.config.get('startup') ?? '', 'order').get('down')
     : undefined;
-  const timeoutMs = Number(params.timeout ?? configuredTimeoutS ?? defaultTimeoutS) * secondMs;
+  const timeoutMs = Number(params.timeout ?? configuredTimeoutSeconds ?? defaultTimeoutSeconds) * secondMs;
   const isDown = guest.startedAtMs === null;
   const stopsInTime = isDown || !isVm || (handlesShutdown(guest) && guestStopMs <= timeoutMs);
   const stopMs = isDown ? 0 : stopsInTime ? Math.min(guestStopMs, timeoutMs) : timeoutMs;

@@ -1,6 +1,6 @@
 import { flag, type Rule, required, text } from '../parameters.ts';
 import { PveError } from '../pveError.ts';
-import { pathGuest } from '../routes/route.ts';
+import { guestFromPath } from '../routes/route.ts';
 import { digestOfGuest, refreshDerivedFields } from '../world/guestConfig.ts';
 import { diskDefaultKey, isCdrom, isDiskKey, parseDisk } from '../world/guestDisks.ts';
 import type { SimGuest } from '../world/model.ts';
@@ -35,7 +35,7 @@ export const resizeRoutes = forBothTypes((type) => [
 
 function resizeDisk(context: WriteContext): string {
   const { view, live, user } = context;
-  const guest = pathGuest(context);
+  const guest = guestFromPath(context);
   const node = view.nodeOf(guest);
   // A container's disk is validated before the task starts, and a VM's only in the task.
   if (guest.type === 'lxc') checkResize(context, guest, node);

@@ -39,7 +39,7 @@ export function restoreGuest(
   const { cluster } = view;
   const vmid = Number(params.vmid);
   const node = parameters.node ?? '';
-  const failure = `unable to restore ${guestTypeLabel(type)} ${vmid} - `;
+  const errorPrefix = `unable to restore ${guestTypeLabel(type)} ${vmid} - `;
   const found = cluster.guests.get(vmid);
   const existing =
     params.force === '1' && found?.type === type && view.nodeOf(found) === node ? found : undefined;
@@ -50,9 +50,9 @@ export function restoreGuest(
   if (storage !== null) requireDiskStorage(context, type, storage);
   const settings = overrides.filter(([key]) => key !== 'unprivileged');
   requireConfigPrivileges(context, type, vmid, null, settings);
-  if (existing === undefined) requireFreeVmid(context, vmid, type === 'qemu' ? failure : '');
+  if (existing === undefined) requireFreeVmid(context, vmid, type === 'qemu' ? errorPrefix : '');
   else requireUnlocked(context, existing);
-  if (type === 'lxc' && existing !== undefined) requireOverwritable(existing, failure);
+  if (type === 'lxc' && existing !== undefined) requireOverwritable(existing, errorPrefix);
 
   const guest =
     existing ?? addGuest(cluster, { vmid, type, node, lock: 'create', pool: null, nowMs: view.nowMs });
@@ -66,7 +66,7 @@ export function restoreGuest(
         step(nowMs);
       } catch (error) {
         const reason = error instanceof Error ? error.message.trim() : String(error);
-        throw new Error(type === 'lxc' ? `${failure}${reason}` : reason);
+        throw new Error(type === 'lxc' ? `${errorPrefix}${reason}` : reason);
       }
     },
   });
@@ -85,7 +85,7 @@ export function restoreGuest(
           run: (task) => void task.log.push(`recovering backed-up configuration from '${volid}'`),
         },
         stage(0.02, () => {
-          if (existing !== undefined) requireOverwritable(existing, failure);
+          if (existing !== undefined) requireOverwritable(existing, errorPrefix);
           restore.readConfig(volid, settings, existing);
         }),
         stage(0.05, (nowMs) => restore.replaceDisks(nowMs)),
@@ -101,12 +101,15 @@ export function restoreGuest(
   ).upid;
 }
 
-function requireOverwritable({ type, startedAtMs, protected: isProtected }: SimGuest, failure: string): void {
-  if (isProtected) throw new PveError(500, `${failure}protection mode enabled\n`);
+function requireOverwritable(
+  { type, startedAtMs, protected: isProtected }: SimGuest,
+  errorPrefix: string,
+): void {
+  if (isProtected) throw new PveError(500, `${errorPrefix}protection mode enabled\n`);
   if (startedAtMs !== null)
     throw new PveError(
       500,
-      type === 'lxc' ? "can't overwrite running container\n" : `${failure}vm is running\n`,
+      type === 'lxc' ? "can't overwrite running container\n" : `${errorPrefix}vm is running\n`,
     );
 }
 

@@ -1,6 +1,6 @@
 import { flag, type Rule, type Rules, required, text } from '../parameters.ts';
 import { PveError } from '../pveError.ts';
-import { pathGuest } from '../routes/route.ts';
+import { guestFromPath } from '../routes/route.ts';
 import { refreshDerivedFields } from '../world/guestConfig.ts';
 import { disksOf, isDiskKey, markUnused } from '../world/guestDisks.ts';
 import { startGuest, stopGuest } from '../world/guestJobs.ts';
@@ -60,7 +60,7 @@ export const snapshotRoutes = forBothTypes((type): readonly WriteRoute[] => {
 
 function takeSnapshot(context: WriteContext): string {
   const { params } = context;
-  const guest = pathGuest(context);
+  const guest = guestFromPath(context);
   const name = params.snapname ?? '';
   if (name === 'current' || (guest.type === 'qemu' ? name.toLowerCase() === 'pending' : name === 'vzdump'))
     throw new PveError(500, `unable to use snapshot name '${name.toLowerCase()}' (reserved name)\n`);
@@ -83,7 +83,7 @@ function takeSnapshot(context: WriteContext): string {
       fraction: 1,
       run(_task, nowMs) {
         createSnapshot(guest, name, {
-          takenAtS: Math.floor(nowMs / 1000),
+          takenAtSeconds: Math.floor(nowMs / 1000),
           description: params.description ?? '',
           withMemory: params.vmstate === '1' && guest.startedAtMs !== null,
         });
@@ -96,7 +96,7 @@ function takeSnapshot(context: WriteContext): string {
 
 function updateSnapshotDescription(context: WriteContext): null {
   const { parameters, params } = context;
-  const guest = pathGuest(context);
+  const guest = guestFromPath(context);
   const name = parameters.snapname ?? '';
   const found = guest.snapshots.get(name);
   if (found === undefined) throw new PveError(500, `snapshot '${name}' does not exist\n`);
@@ -106,7 +106,7 @@ function updateSnapshotDescription(context: WriteContext): null {
 }
 
 function deleteSnapshot(context: WriteContext): string {
-  const guest = pathGuest(context);
+  const guest = guestFromPath(context);
   const name = context.parameters.snapname ?? '';
   return startSnapshotTask(context, guest, 'delsnapshot', [
     {
@@ -139,7 +139,7 @@ function deleteSnapshot(context: WriteContext): string {
  */
 function rollBack(context: WriteContext): string {
   const { params, parameters, random, view } = context;
-  const guest = pathGuest(context);
+  const guest = guestFromPath(context);
   if (params.start === '1' && guest.type === 'qemu' && view.cluster.release.haRules)
     requirePrivileges(context, { path: '/vms/{vmid}', privileges: ['VM.PowerMgmt'] });
   const name = parameters.snapname ?? '';
@@ -148,8 +148,10 @@ function rollBack(context: WriteContext): string {
       fraction: 0,
       run() {
         if (guest.template) throw new PveError(500, "you can't rollback if vm is a template");
-        const { takenAtS } = requireSnapshot(guest, name);
-        const newer = [...guest.snapshots].find(([, snapshot]) => snapshot.takenAtS > takenAtS)?.[0];
+        const { takenAtSeconds } = requireSnapshot(guest, name);
+        const newer = [...guest.snapshots].find(
+          ([, snapshot]) => snapshot.takenAtSeconds > takenAtSeconds,
+        )?.[0];
         const blocked = disksOf(guest.type, guest.config).find(
           ({ volid }) => context.view.cluster.volumes.storage(storageOf(volid))?.type === 'zfspool',
         );
@@ -179,7 +181,7 @@ function rollBack(context: WriteContext): string {
         refreshDerivedFields(guest);
         if (withMemory) startGuest(guest, nowMs, random);
         else if (params.start === '1')
-          runPowerAction({ ...context, view: view.at(nowMs), params: {} }, 'start');
+          runPowerAction({ ...context, view: view.atTime(nowMs), params: {} }, 'start');
       },
     },
   ]);

@@ -1,4 +1,4 @@
-import { pathTask } from '../routes/tasks.ts';
+import { taskFromPath } from '../routes/tasks.ts';
 import { requirePrivileges, type WriteRoute } from './writeContext.ts';
 
 /** `DELETE /nodes/{node}/tasks/{upid}`: stops a task. Callers need no privilege for their own tasks. */
@@ -7,7 +7,7 @@ export const stopTaskRoute: WriteRoute = {
   template: '/nodes/{node}/tasks/{upid}',
   rules: {},
   handle(context) {
-    const task = pathTask(context);
+    const task = taskFromPath(context);
     if (task.user !== context.user)
       requirePrivileges(context, { path: '/nodes/{node}', privileges: ['Sys.Modify'] });
     const { live, view } = context;

@@ -1,6 +1,6 @@
 import { flag, integer, text } from '../parameters.ts';
 import { PveError } from '../pveError.ts';
-import { pathNode } from '../routes/route.ts';
+import { nodeFromPath } from '../routes/route.ts';
 import { storageOf, type Volume } from '../world/volumes.ts';
 import { requireStorage } from './diskWrites.ts';
 import { requirePrivileges, type WriteContext, type WriteRoute } from './writeContext.ts';
@@ -16,7 +16,7 @@ export const storageFileRoutes: readonly WriteRoute[] = [
 function removeVolume(context: WriteContext): string {
   const { view, live, user } = context;
   const { volumes, timings } = view.cluster;
-  const node = pathNode(context).name;
+  const node = nodeFromPath(context).name;
   const volid = pathVolumeId(context);
   const volume = volumes.find(node, volid);
   requireModifyPrivilege(context, volume);
@@ -50,7 +50,7 @@ function removeVolume(context: WriteContext): string {
 
 function changeBackup(context: WriteContext): null {
   const { params, view } = context;
-  const volume = view.cluster.volumes.find(pathNode(context).name, pathVolumeId(context));
+  const volume = view.cluster.volumes.find(nodeFromPath(context).name, pathVolumeId(context));
   requireModifyPrivilege(context, volume);
   if (volume?.backup === undefined) throw new PveError(500, 'volume is no backup\n');
   if (params.notes !== undefined) volume.backup.notes = params.notes === '' ? null : params.notes;

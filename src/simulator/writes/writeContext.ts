@@ -3,7 +3,7 @@ import { PveError } from '../pveError.ts';
 import type { RouteContext } from '../routes/route.ts';
 import type { GuestType } from '../world/guestType.ts';
 import type { SimGuest } from '../world/model.ts';
-import { configPath, lockTimeout } from '../world/workers.ts';
+import { configPath, lockTimeoutMessage } from '../world/workers.ts';
 import type { LiveCluster } from '../world/world.ts';
 
 /** Types and checks that the simulator's write routes share. */
@@ -89,7 +89,7 @@ export function requireUnlocked({ params }: Pick<WriteContext, 'params'>, guest:
 
 /** Throws 500 if a task holds the guest's lock file. A real node waits for the lock and then times out. */
 export function requireIdle({ live, view }: WriteContext, { vmid }: SimGuest): void {
-  if (live.workers.isLocked(vmid)) throw new PveError(500, `${lockTimeout(view.cluster, vmid)}\n`);
+  if (live.workers.isLocked(vmid)) throw new PveError(500, `${lockTimeoutMessage(view.cluster, vmid)}\n`);
 }
 
 /** Throws 500 `VM 100 already exists on node …` if the VMID is in use anywhere in the cluster. */

@@ -32,15 +32,15 @@ export function activityRows(
     .flatMap((snapshot) => {
       const nowMs = serverNowMs(snapshot.connectionId);
       return [
-        ...snapshot.runs.map((run) => ({ atS: run.created_at ?? 0, row: runRow(snapshot, run, nowMs) })),
+        ...snapshot.runs.map((run) => ({ sortTime: run.created_at ?? 0, row: runRow(snapshot, run, nowMs) })),
         // A rolling update stays above the runs of its operations.
         ...(snapshot.rollingUpdates ?? []).map((run) => ({
-          atS: run.ended_at ?? Number.MAX_SAFE_INTEGER,
+          sortTime: run.ended_at ?? Number.MAX_SAFE_INTEGER,
           row: rollingUpdateRow(snapshot, run, nowMs),
         })),
       ];
     })
-    .sort((a, b) => b.atS - a.atS);
+    .sort((a, b) => b.sortTime - a.sortTime);
   const entries = supported
     .flatMap((snapshot) => snapshot.entries.map((entry) => ({ snapshot, entry })))
     .sort((a, b) => (b.entry.at ?? 0) - (a.entry.at ?? 0));
@@ -95,7 +95,7 @@ function runRow(snapshot: ChangesSnapshot, run: IntentRun, nowMs: number): ListR
     ...fittedTexts(label, [stateFact(state), ...facts], state.explanation),
     state,
     accessibleLabel: `${label}, ${joinFacts([state.label, ...facts])}`,
-    contextValue: run.state === 'done' ? 'run' : run.is_paused ? 'run+paused' : 'run+going',
+    contextValue: run.state === 'done' ? 'run' : run.is_paused ? 'run+paused' : 'run+active',
     isExpanded: run.state !== 'done',
     open: { command: 'proxbox.intent.openRun', argument: { connectionId, runUuid: run.run_uuid } },
     task: taskOfRun(connectionId, run),

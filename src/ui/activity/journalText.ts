@@ -29,9 +29,9 @@ export function journalText({ connectionName, entries, isTruncated }: JournalInp
 }
 
 function entryLines(entry: AuditEntry): string[] {
-  const at = entry.at === null ? activityMessages.timeNotReported() : utcText(entry.at);
+  const timeText = entry.at === null ? activityMessages.timeNotReported() : utcText(entry.at);
   const line = [
-    at,
+    timeText,
     `#${entry.seq}`,
     journalState(entry).label,
     actorName(entry.actor),

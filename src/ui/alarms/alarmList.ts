@@ -110,24 +110,30 @@ function preview(alarm: Alarm, isBrief: boolean): Span[] {
 }
 
 /** Returns when an alarm started or, failing that, when it was first observed. */
-function startOf({ sinceMs, firstSeenMs, mayBeOlder }: Alarm): { atMs: number; isExact: boolean } | null {
-  if (sinceMs !== null) return { atMs: sinceMs, isExact: mayBeOlder !== true };
+function startOf({
+  sinceMs,
+  firstSeenMs,
+  mayHaveStartedEarlier,
+}: Alarm): { atMs: number; isExact: boolean } | null {
+  if (sinceMs !== null) return { atMs: sinceMs, isExact: mayHaveStartedEarlier !== true };
   return firstSeenMs === undefined ? null : { atMs: firstSeenMs, isExact: false };
 }
 
 function ageCell(alarm: Alarm): Line {
   const start = startOf(alarm);
-  if (start === null) return [{ toned: '–', tone: 'unknown', hint: messages.startUnknown() }];
+  if (start === null) return [{ coloredText: '–', tone: 'unknown', hint: messages.startUnknown() }];
   const age = { ageSinceMs: start.atMs };
-  return start.isExact ? [age] : [{ toned: '≥', tone: 'neutral', hint: messages.atLeast() }, ' ', age];
+  return start.isExact
+    ? [age]
+    : [{ coloredText: '≥', tone: 'neutral', hint: messages.mayHaveStartedEarlier() }, ' ', age];
 }
 
 function acknowledgmentSpan({ id, acknowledged }: Alarm, title: string): Span {
   if (acknowledged === null)
-    return { link: commonMessages.acknowledge(), about: title, action: { kind: 'acknowledge', id } };
+    return { link: commonMessages.acknowledge(), subject: title, action: { kind: 'acknowledge', id } };
   const format = acknowledged.silenceId === undefined ? messages.acknowledgedBy : messages.silencedBy;
   return {
-    toned: format({ user: acknowledged.by }),
+    coloredText: format({ user: acknowledged.by }),
     tone: 'unknown',
     hint: acknowledgementText(acknowledged),
   };

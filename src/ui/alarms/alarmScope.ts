@@ -41,7 +41,7 @@ export function alarmsOfRecord(model: FleetModel, entry: ClusterEntry, id: strin
 }
 
 /** Whether all data of a scope is current and complete, so that the absence of alarms can be trusted. */
-export function isFullyRead(model: FleetModel, scope: string): boolean {
+export function isFullyLoaded(model: FleetModel, scope: string): boolean {
   const clusters = selectedClusters(model, model.clusterIdOf(scope) ?? scope);
   const connections =
     scope === allClusters ? model.connections : clusters.map(({ connection }) => connection);

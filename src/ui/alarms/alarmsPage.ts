@@ -17,7 +17,7 @@ import { commonMessages } from '../text/commonMessages.ts';
 import { announceAlarms } from './alarmAnnouncement.ts';
 import { type AlarmFilter, matchesFilter } from './alarmFilter.ts';
 import { AlarmList } from './alarmList.ts';
-import { alarmsInScope, isFullyRead } from './alarmScope.ts';
+import { alarmsInScope, isFullyLoaded } from './alarmScope.ts';
 import { alarmViewMessages as messages } from './alarmViewMessages.ts';
 import { ExpandedRows } from './expandedRows.ts';
 import { historyBlocks } from './historyBlocks.ts';
@@ -78,7 +78,7 @@ class AlarmsPage extends BasePage implements PageController {
     this.navigateTo(scope);
   }
 
-  get about(): string {
+  get pageKey(): string {
     return this.#filter.scope;
   }
 
@@ -238,7 +238,7 @@ class AlarmsPage extends BasePage implements PageController {
     const matching = alarms.filter((alarm) => matchesFilter(model, alarm, this.#filter));
     const visible = matching.slice(0, this.#pageCount * rowsPerPage);
     const blocks: PageBlock[] = [];
-    if (!alarms.some(needsAttention) || !isFullyRead(model, scope))
+    if (!alarms.some(needsAttention) || !isFullyLoaded(model, scope))
       blocks.push({ id: 'verdict', ...text(noAlarmsLine(model, scope, alarms)) });
     if (visible.length > 0)
       blocks.push({
@@ -248,7 +248,7 @@ class AlarmsPage extends BasePage implements PageController {
     else if (alarms.length > 0) blocks.push({ id: 'empty', ...text(messages.noMatch()) });
     if (visible.length > 0 && visible.length < alarms.length) {
       const count = messages.shownOfTotal({ shown: visible.length, total: alarms.length });
-      blocks.push({ id: 'count', ...text([{ quiet: count }]) });
+      blocks.push({ id: 'count', ...text([{ muted: count }]) });
     }
     if (visible.length < matching.length)
       blocks.push({ id: 'more', ...buttons(pageButton('more', messages.showMore())) });

@@ -72,7 +72,7 @@ export function historyBlocks(
   }
   if (histories.some(({ reply }) => 'alarms' in reply && reply.next !== null))
     blocks.push(
-      { id: 'truncated', ...text([{ quiet: messages.historyTruncated() }]) },
+      { id: 'truncated', ...text([{ muted: messages.historyTruncated() }]) },
       { id: 'more', ...buttons(pageButton('more', messages.showMore())) },
     );
   return blocks;
@@ -149,7 +149,7 @@ function outcomeOf(
   { kind, endedMs, active }: HistoryEntry,
   clusterId: string | null,
 ): { readonly state: Line; readonly note: string | null } {
-  if (endedMs !== null) return { state: [{ quiet: messages.ended() }], note: null };
+  if (endedMs !== null) return { state: [{ muted: messages.ended() }], note: null };
   if (active !== undefined) {
     const step = needsAttention(active) ? active.nextStep : '';
     return {
@@ -163,7 +163,7 @@ function outcomeOf(
   const offline = model.offlineNodes(id);
   const state = ceph == null || offline.length === 0 ? null : cephState(ceph, offline);
   return state !== null && isProblemTone(state.tone)
-    ? { state: messages.covered(), note: joinSentences(messages.cephUnresolved(), state.nextStep) }
+    ? { state: messages.partOfNodeOutage(), note: joinSentences(messages.cephUnresolved(), state.nextStep) }
     : { state: messages.unresolved(), note: messages.unresolvedHint() };
 }
 
@@ -178,12 +178,12 @@ function historyFacts(model: FleetModel, entry: HistoryEntry, clusterId: string 
   });
   const { summary, explanation, endedMs, active } = entry;
   const current = active === undefined ? summary : staticHeadline(active);
-  const notEnded = active === undefined ? messages.unresolvedHint() : messages.stateActiveHint();
+  const openEndedText = active === undefined ? messages.unresolvedHint() : messages.stateActiveHint();
   return [
     { label: messages.summary(), line: plainText(current) },
-    ...(current === summary ? [] : [{ label: messages.worstSummary(), line: plainText(summary) }]),
+    ...(current === summary ? [] : [{ label: messages.peakSummary(), line: plainText(summary) }]),
     ...alarmFacts(model, active ?? { explanation, nextStep: '', guests }),
-    { label: messages.ended(), line: endedMs === null ? notEnded : [{ atMs: endedMs }] },
+    { label: messages.ended(), line: endedMs === null ? openEndedText : [{ atMs: endedMs }] },
   ];
 }
 
@@ -192,7 +192,7 @@ function noticeBlocks({ connection, reply }: ServerHistory): PageBlock[] {
   const name = nameText(connection.name);
   if ('alarms' in reply)
     return reply.kept === 'memory'
-      ? [{ id, ...text([{ quiet: messages.historyInMemory({ connection: name }) }]) }]
+      ? [{ id, ...text([{ muted: messages.historyInMemory({ connection: name }) }]) }]
       : [];
   const { summary } = explainFleetError(reply, { connectionName: connection.name });
   const notice =

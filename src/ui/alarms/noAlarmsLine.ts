@@ -6,24 +6,24 @@ import { hasCephStorage } from '../../domain/fleet/cephStorage.ts';
 import { clusterDisplayName, selectedClusters } from '../../domain/fleet/clusterNames.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { type StateLabel, stateView } from '../../domain/states/states.ts';
-import { incompleteClusters, isFullyRead } from './alarmScope.ts';
+import { incompleteClusters, isFullyLoaded } from './alarmScope.ts';
 import { alarmViewMessages as messages } from './alarmViewMessages.ts';
 
 /**
  * Returns the line for a scope in which no alarm needs attention. It is an all-clear only if the data is complete.
  *
- * @param informational the remaining alarms of the scope.
+ * @param infoAlarms the remaining alarms of the scope.
  */
-export function noAlarmsLine(model: FleetModel, scope: string, informational: readonly Alarm[]): Span[] {
-  const state = isFullyRead(model, scope)
-    ? allClearState(model, scope, informational)
+export function noAlarmsLine(model: FleetModel, scope: string, infoAlarms: readonly Alarm[]): Span[] {
+  const state = isFullyLoaded(model, scope)
+    ? allClearState(model, scope, infoAlarms)
     : stateView(incompleteLabel(model, scope), 'unknown', 'question', '');
   return [{ state }];
 }
 
 /** Returns the all-clear for a scope whose data is complete. It is not green if a server cannot detect some problems. */
-export function allClearState(model: FleetModel, scope: string, informational: readonly Alarm[]): StateView {
-  const label = informational.length === 0 ? messages.allClear : messages.onlyInformation;
+export function allClearState(model: FleetModel, scope: string, infoAlarms: readonly Alarm[]): StateView {
+  const label = infoAlarms.length === 0 ? messages.allClear : messages.onlyInfoAlarms;
   const names = selectedClusters(model, model.clusterIdOf(scope) ?? scope)
     .filter(
       ({ id, record, connection }) =>
@@ -32,8 +32,11 @@ export function allClearState(model: FleetModel, scope: string, informational: r
     )
     .map((entry) => clusterDisplayName(model, entry));
   if (names.length === 0) return stateView(label, 'ok', 'pass', '');
-  const limited = messages.partlyMonitored.message({ summary: label(), clusters: formatNameList(names, 3) });
-  return stateView(limited, 'unknown', 'question', '');
+  const limitedLabel = messages.storageNotMonitored.message({
+    summary: label(),
+    clusters: formatNameList(names, 3),
+  });
+  return stateView(limitedLabel, 'unknown', 'question', '');
 }
 
 function incompleteLabel(model: FleetModel, scope: string): StateLabel {

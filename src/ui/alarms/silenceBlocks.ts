@@ -13,7 +13,7 @@ export function silenceBlocks(all: readonly SuppressionRow[], filterText: string
   );
   const empty = all.length === 0 ? silenceUiMessages.noEntries() : messages.noSilenceMatch();
   return [
-    { id: 'explanation', ...text([{ quiet: messages.silencesExplanation() }]) },
+    { id: 'explanation', ...text([{ muted: messages.silencesExplanation() }]) },
     rows.length === 0
       ? { id: 'empty', ...text(empty) }
       : {
@@ -41,7 +41,7 @@ function silenceRow({ id, label, description, detail, target }: SuppressionRow):
       label,
       description,
       detail,
-      isConfigured ? '' : [{ link: messages.remove(), about: label, action }],
+      isConfigured ? '' : [{ link: messages.remove(), subject: label, action }],
     ],
   };
 }

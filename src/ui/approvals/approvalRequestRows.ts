@@ -4,7 +4,7 @@ import type { ApprovalRequest } from '../../contract/intent/approvalRequest.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { stateView } from '../../domain/states/states.ts';
 import { actorName } from '../../domain/text/actorName.ts';
-import { approvalRequestState, needsMyDecision, permissionFor } from '../changes/approvalRequestStates.ts';
+import { approvalRequestState, needsMyApproval, permissionFor } from '../changes/approvalRequestStates.ts';
 import type { ChangesSnapshot } from '../changes/changesPoller.ts';
 import { type ListRow, messageRow } from '../changes/listRow.ts';
 import { changeLabel } from '../changes/planText.ts';
@@ -61,7 +61,7 @@ export function approvalRequestRows(
 
 /** Counts the requests that the current user can approve. */
 export function pendingDecisionCount(snapshots: readonly ChangesSnapshot[]): number {
-  return snapshots.reduce((sum, { requests }) => sum + requests.filter(needsMyDecision).length, 0);
+  return snapshots.reduce((sum, { requests }) => sum + requests.filter(needsMyApproval).length, 0);
 }
 
 /**
@@ -118,7 +118,7 @@ const groups: readonly Group[] = [
 function groupOf(request: ApprovalRequest): GroupId {
   switch (request.state) {
     case 'pending':
-      return needsMyDecision(request) ? 'mine' : 'others';
+      return needsMyApproval(request) ? 'mine' : 'others';
     case 'approved':
     case 'executing':
       return 'approved';
@@ -194,7 +194,7 @@ function identityRows(snapshot: ChangesSnapshot): ListRow[] {
 /** Returns the row for a server without approvals: proxbox-api, or an aggregator without a database. */
 function unsupportedServerRow({ connectionId, connectionName }: ChangesSnapshot): ListRow {
   return messageRow(
-    `unoffered/${connectionId}`,
+    `unsupported/${connectionId}`,
     plainText(connectionName, 60),
     stateView(
       approvalViewMessages.fourEyesNotEnforced,

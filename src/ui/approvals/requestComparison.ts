@@ -13,7 +13,7 @@ import { requestPageMessages } from './requestPageMessages.ts';
 
 /** The loading state or result of comparing a request with the live guest. */
 export type ComparisonResult =
-  | { readonly kind: 'reading' }
+  | { readonly kind: 'loading' }
   | { readonly kind: 'failed'; readonly message: string }
   | { readonly kind: 'read'; readonly comparison: RequestComparison };
 
@@ -21,7 +21,7 @@ export type ComparisonResult =
 export function comparisonSection(result: ComparisonResult, request: ApprovalRequest): PageBlock {
   const sectionWith = (state: StateView, ...blocks: readonly (Block | null)[]): PageBlock =>
     section('comparison', requestPageMessages.comparisonTitle(), explainedState(state), ...blocks);
-  if (result.kind === 'reading')
+  if (result.kind === 'loading')
     return sectionWith(
       stateView(requestPageMessages.comparing, 'busy', 'sync', requestPageMessages.comparingExplanation()),
     );
@@ -50,11 +50,13 @@ export function comparisonSection(result: ComparisonResult, request: ApprovalReq
   };
   const isSameGuest = live === 'same' || live === 'changed';
   const total = isSameGuest ? Object.keys(request.metadata_snapshot?.config ?? {}).length : 0;
-  const same = total - changes.length;
+  const unchangedCount = total - changes.length;
   return sectionWith(
     states[live],
     changes.length === 0 ? null : changesTable(changes),
-    same <= 0 ? null : text([{ quiet: requestPageMessages.unchangedSettings({ count: same }) }]),
+    unchangedCount <= 0
+      ? null
+      : text([{ muted: requestPageMessages.unchangedSettings({ count: unchangedCount }) }]),
   );
 }
 

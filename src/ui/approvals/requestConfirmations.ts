@@ -44,13 +44,13 @@ export function approvalBlocker(request: ApprovalRequest, comparison: RequestCom
 
 /** Returns the sentence that says who created a request and how long ago. */
 export function requestedByText(
-  { requested_by: requester, created_at: createdAtS }: ApprovalRequest,
+  { requested_by: requester, created_at: createdAtSeconds }: ApprovalRequest,
   serverNowMs: number,
 ): string {
   const user = actorName(requester);
-  return createdAtS === null
+  return createdAtSeconds === null
     ? requestPageMessages.requestedBy({ user })
-    : requestPageMessages.requestedByAgo({ user, age: formatAge(serverNowMs - createdAtS * 1000) });
+    : requestPageMessages.requestedByAgo({ user, age: formatAge(serverNowMs - createdAtSeconds * 1000) });
 }
 
 /**

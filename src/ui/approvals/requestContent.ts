@@ -74,7 +74,7 @@ export function requestContent(input: RequestPageInput): PageContent {
       summary: '',
       blocks: [
         failure === null
-          ? { id: 'loading', ...text([{ quiet: requestPageMessages.loading() }]) }
+          ? { id: 'loading', ...text([{ muted: requestPageMessages.loading() }]) }
           : bannerBlock(
               verdictBanner(
                 'verdict',
@@ -162,16 +162,16 @@ function lossTitle({ state, outcome }: ApprovalRequest): string {
 
 /** Returns the line with the requester, the reason and a countdown to the expiration. */
 function requestLine(request: ApprovalRequest, serverNowMs: number, clockOffsetMs: number): Line {
-  const { expires_at: expiresAtS, state } = request;
+  const { expires_at: expiresAtSeconds, state } = request;
   const reason =
     request.reason === null
       ? requestPageMessages.noReason()
       : approvalViewMessages.quotedReason({ reason: plainText(request.reason, 255) });
   const summary = `${requestedByText(request, serverNowMs)} ${reason}`;
-  if (expiresAtS === null || (state !== 'pending' && state !== 'approved')) return summary;
+  if (expiresAtSeconds === null || (state !== 'pending' && state !== 'approved')) return summary;
   const deadline =
     state === 'pending' ? requestPageMessages.approvalDeadline() : requestPageMessages.executionDeadline();
-  return [`${summary} `, { quiet: `${deadline} ` }, { untilMs: expiresAtS * 1000 + clockOffsetMs }];
+  return [`${summary} `, { muted: `${deadline} ` }, { untilMs: expiresAtSeconds * 1000 + clockOffsetMs }];
 }
 
 /**
@@ -188,16 +188,16 @@ function decisionButtons(
   const button = (
     name: 'approve' | 'reject' | 'execute',
     label: string,
-    obstacle: string | null,
+    blocker: string | null,
   ): ActionButton => {
     const denial = disabledReason(permissionFor(request, name));
     // A banner already explains the blocker, so the button only needs to explain a missing permission.
-    return { ...pageButton(name, label, denial ?? obstacle), isReasonShown: denial === null };
+    return { ...pageButton(name, label, denial ?? blocker), isReasonShown: denial === null };
   };
   const approve = button(
     'approve',
     requestPageMessages.approve(),
-    offlineReason ?? approvalObstacle(comparison),
+    offlineReason ?? approvalBlockedReason(comparison),
   );
   const execute = button(
     'execute',
@@ -221,7 +221,7 @@ function decisionButtons(
 }
 
 /** Returns why the server would refuse an approval, according to the latest comparison with the guest. */
-function approvalObstacle(result: ComparisonResult): string | null {
+function approvalBlockedReason(result: ComparisonResult): string | null {
   if (result.kind !== 'read') return null;
   const { live, material } = result.comparison;
   if (live === 'unknown') return requestPageMessages.guestUnreadable();

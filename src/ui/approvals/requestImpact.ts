@@ -41,14 +41,14 @@ function diskLine(key: string, value: string): string {
 }
 
 function snapshotLine(
-  { name, taken_at: takenAtS, description }: NonNullable<ApprovalRequest['snapshot']>,
+  { name, taken_at: takenAtSeconds, description }: NonNullable<ApprovalRequest['snapshot']>,
   serverNowMs: number,
 ): string {
   const snapshot = plainText(name, 40);
   const target =
-    takenAtS === null
+    takenAtSeconds === null
       ? requestPageMessages.rollbackTargetUnknownAge({ snapshot })
-      : requestPageMessages.rollbackTarget({ snapshot, age: formatAge(serverNowMs - takenAtS * 1000) });
+      : requestPageMessages.rollbackTarget({ snapshot, age: formatAge(serverNowMs - takenAtSeconds * 1000) });
   const note = plainText((description ?? '').trim(), 160);
   return note === '' ? target : `${target} ${requestPageMessages.snapshotDescription({ description: note })}`;
 }

@@ -3,7 +3,7 @@ import type { ApprovalRequest, ApprovalRequestState } from '../../contract/inten
 import { escapeLinks } from '../../domain/notifications/notificationText.ts';
 import type { Notification, NotificationSettings } from '../../domain/notifications/notificationTypes.ts';
 import { actorName } from '../../domain/text/actorName.ts';
-import { needsMyDecision } from '../changes/approvalRequestStates.ts';
+import { needsMyApproval } from '../changes/approvalRequestStates.ts';
 import type { ChangesSnapshot } from '../changes/changesPoller.ts';
 import { actionMessagesOf, withSnapshot } from '../changes/requestActions.ts';
 import { requestGuestLabel } from '../changes/requestGuestLabel.ts';
@@ -24,7 +24,7 @@ interface KnownRequestStates {
  */
 export class RequestNotifier {
   readonly #settings: Pick<NotificationSettings, 'isEnabled'>;
-  readonly #known = new Map<string, KnownRequestStates>();
+  readonly #statesByConnection = new Map<string, KnownRequestStates>();
 
   constructor(settings: Pick<NotificationSettings, 'isEnabled'>) {
     this.#settings = settings;
@@ -44,8 +44,8 @@ export class RequestNotifier {
     readAtMs,
   }: ChangesSnapshot): Notification[] {
     if (me === null || readAtMs === null) return [];
-    const previous = this.#known.get(connectionId);
-    this.#known.set(connectionId, {
+    const previous = this.#statesByConnection.get(connectionId);
+    this.#statesByConnection.set(connectionId, {
       actor: me.actor,
       states: new Map(requests.map(({ id, state }) => [id, state])),
     });
@@ -61,14 +61,14 @@ export class RequestNotifier {
           argument: `request/${connectionId}/${request.id}`,
         },
       ],
-      isRelevant: () => this.#known.get(connectionId)?.states.get(request.id) === request.state,
+      isRelevant: () => this.#statesByConnection.get(connectionId)?.states.get(request.id) === request.state,
     });
     const withClusterName = (request: ApprovalRequest): ApprovalRequest => ({
       ...request,
       cluster: request.cluster && clusterNameOf(request.cluster),
     });
     const [first, ...others] = requests.filter(
-      (request) => needsMyDecision(request) && !previous.states.has(request.id),
+      (request) => needsMyApproval(request) && !previous.states.has(request.id),
     );
     const decided = requests.filter((request) => {
       const previousState = previous.states.get(request.id);

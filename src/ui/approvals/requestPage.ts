@@ -26,38 +26,38 @@ export function requestPageKey({ connectionId, requestId }: RequestAddress): str
 
 /** Opens the page of a request. Returns `null` if the key is invalid. */
 export function openRequestPage(
-  about: string,
+  pageKey: string,
   services: PageServices,
   poller: ChangesPoller,
 ): PageController | null {
-  const [, connectionId, requestId] = /^([a-z0-9-]+)\/(\d{1,15})$/.exec(about) ?? [];
+  const [, connectionId, requestId] = /^([a-z0-9-]+)\/(\d{1,15})$/.exec(pageKey) ?? [];
   if (connectionId === undefined || requestId === undefined) return null;
   return new RequestPage({ connectionId, requestId: Number(requestId) }, services, poller);
 }
 
 /** Shows the polled request. Compares it with the live guest whenever the request changes or the comparison expires. */
 class RequestPage extends BasePage implements PageController {
-  readonly about: string;
+  readonly pageKey: string;
   readonly #address: RequestAddress;
   readonly #services: PageServices;
   readonly #poller: ChangesPoller;
-  #watch: Disposable | null = null;
+  #pollSubscription: Disposable | null = null;
   #request: ApprovalRequest | null = null;
   #failure: string | null = null;
-  #comparison: ComparisonResult = { kind: 'reading' };
+  #comparison: ComparisonResult = { kind: 'loading' };
   #comparedVersion = '';
   #comparedAtMs = 0;
 
   constructor(address: RequestAddress, services: PageServices, poller: ChangesPoller) {
     super();
-    this.about = requestPageKey(address);
+    this.pageKey = requestPageKey(address);
     this.#address = address;
     this.#services = services;
     this.#poller = poller;
     this.disposables.add(
       poller.onDidChange(() => {
         // A hidden page refreshes when it becomes visible again.
-        if (this.#watch !== null) void this.#refresh();
+        if (this.#pollSubscription !== null) void this.#refresh();
       }),
     );
     void this.#refresh();
@@ -129,13 +129,13 @@ class RequestPage extends BasePage implements PageController {
   }
 
   setVisible(isVisible: boolean): void {
-    this.#watch?.dispose();
-    this.#watch = isVisible ? this.#poller.watch() : null;
+    this.#pollSubscription?.dispose();
+    this.#pollSubscription = isVisible ? this.#poller.watch() : null;
     if (isVisible) void this.#refresh();
   }
 
   override dispose(): void {
-    this.#watch?.dispose();
+    this.#pollSubscription?.dispose();
     super.dispose();
   }
 

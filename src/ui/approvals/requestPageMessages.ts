@@ -7,9 +7,9 @@ export const requestPageMessages = defineMessages('requestPage', {
   loadFailed: 'The request could not be loaded.',
   requestedBy: 'Requested by {user}.',
   requestedByAgo: 'Requested by {user} {age} ago.',
-  awaitsApproval: 'Approval requested: {action}',
+  awaitingApproval: 'Approval requested: {action}',
   approvalDoesNotExecute: 'Approval alone does not change any data. A user must then execute the request.',
-  awaitsExecution: 'Approved, but not executed yet: {action}',
+  awaitingExecution: 'Approved, but not executed yet: {action}',
   noReason: 'No reason was given.',
   approvalDeadline: 'Time left to approve:',
   executionDeadline: 'Time left to execute:',
@@ -62,7 +62,8 @@ export const requestPageMessages = defineMessages('requestPage', {
   disksExcludedRisk:
     'The data on {count:this disk|these disks} cannot be restored from a backup of the guest.',
   disksExcludedNextStep: 'Copy any data that you still need before you continue.',
-  haCommentNextStep: 'If the comment gives a reason to keep the guest, ask the requester before you continue.',
+  haCommentNextStep:
+    'If the comment gives a reason to keep the guest, ask the requester before you continue.',
   checkingBackups: 'Checking for backups…',
   waitForBackups: 'Wait for the result before you continue.',
   lastBackup: 'Last backup: {age} ago on {storage}',

@@ -37,7 +37,7 @@ export function verdictBanners(
     actionMessagesOf(request).command({ guest: requestGuestLabel(request) }),
     request,
   );
-  const headline = (request.state === 'pending' ? messages.awaitsApproval : messages.awaitsExecution)({
+  const headline = (request.state === 'pending' ? messages.awaitingApproval : messages.awaitingExecution)({
     action,
   });
   const excluded = excludedDiskKeys(request);
@@ -85,7 +85,7 @@ function haCommentBanner(comment: string): Banner {
 }
 
 function backupBanner(result: ComparisonResult, serverNowMs: number, areAllDisksIncluded: boolean): Banner {
-  if (result.kind === 'reading')
+  if (result.kind === 'loading')
     return verdictBanner(
       'backup',
       { tone: 'busy', icon: 'sync' },

@@ -8,7 +8,7 @@ import { allClusters } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { headlineWithCluster } from '../../domain/notifications/clusterHeadline.ts';
 import { announceAlarms } from '../alarms/alarmAnnouncement.ts';
-import { alarmsInScope, alarmsOfRecord, isFullyRead } from '../alarms/alarmScope.ts';
+import { alarmsInScope, alarmsOfRecord, isFullyLoaded } from '../alarms/alarmScope.ts';
 import { allClearState } from '../alarms/noAlarmsLine.ts';
 import { bannerMessages } from './bannerMessages.ts';
 
@@ -39,7 +39,7 @@ export function alarmBanners(
   const alarms = alarmsInScope(model, scope);
   // A cluster without spare votes has only an informational alarm, but its row is not green either.
   const isAllClear = alarms.every((alarm) => !needsAttention(alarm) && alarm.kind !== 'marginGone');
-  if (!isAllClear || !isFullyRead(model, scope)) return alarmLine(model, alarms, scope, tabKinds);
+  if (!isAllClear || !isFullyLoaded(model, scope)) return alarmLine(model, alarms, scope, tabKinds);
   const { tone, icon, label } = allClearState(model, scope, alarms);
   return [
     {
@@ -71,7 +71,7 @@ export function alarmAnnouncement(model: FleetModel, clusters: readonly ClusterE
 }
 
 /** Returns the alarm to show. A cluster-wide outage takes precedence on every tab, because it blocks other fixes. */
-function leadingAlarm(alarms: readonly Alarm[], tabKinds: readonly AlarmKind[]): Alarm | undefined {
+function primaryAlarm(alarms: readonly Alarm[], tabKinds: readonly AlarmKind[]): Alarm | undefined {
   const urgent = alarms.filter(needsAttention);
   const [worst] = urgent;
   if (worst === undefined) return alarms[0];
@@ -87,7 +87,7 @@ function alarmLine(
   scope: string,
   tabKinds: readonly AlarmKind[],
 ): Banner[] {
-  const alarm = leadingAlarm(alarms, tabKinds);
+  const alarm = primaryAlarm(alarms, tabKinds);
   if (alarm === undefined) return [];
   const { id, icon, sinceMs, explanation, nextStep, subject } = alarm;
   const others = alarms.filter((other) => other !== alarm).map(severityOf);

@@ -26,6 +26,6 @@ export function connectingContent(
     state: [{ state: connectionStateView(state, nowMs) }],
     banners: serverAlarmBanners(model, server.id),
     summary,
-    blocks: [{ id: 'connecting', ...text([{ quiet: summary }]) }],
+    blocks: [{ id: 'connecting', ...text([{ muted: summary }]) }],
   };
 }

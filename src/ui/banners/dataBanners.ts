@@ -151,7 +151,7 @@ const essentialParts: ReadonlySet<MissingPrivilege['part']> = new Set([
 /** Returns a banner that lists the privileges that a cluster's token lacks. */
 export function missingPrivilegeBanners(entry: ClusterEntry): Banner[] {
   const missing = (entry.record.missingRights ?? []).filter(({ part }) => essentialParts.has(part));
-  const [first, ...more] = missing;
+  const [first, ...otherPrivileges] = missing;
   if (first === undefined) return [];
   const privileges = [
     ...new Set(missing.map(({ privilege, path }) => bannerMessages.privilegeOnPath({ privilege, path }))),
@@ -165,9 +165,9 @@ export function missingPrivilegeBanners(entry: ClusterEntry): Banner[] {
       `${nameText(entry.record.name)}: ${describeMissingPrivilege(first)}`,
       {
         reason:
-          more.length === 0
+          otherPrivileges.length === 0
             ? bannerMessages.hiddenByPrivileges()
-            : more.map(describeMissingPrivilege).join(' '),
+            : otherPrivileges.map(describeMissingPrivilege).join(' '),
         nextStep: missing.some(isOnObject)
           ? bannerMessages.grantOnObject({ privileges })
           : bannerMessages.grantAuditor({ privileges }),

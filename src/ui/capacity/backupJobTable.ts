@@ -19,7 +19,7 @@ export function backupJobTable(
 ): TableModel {
   const notices = entries.flatMap((entry) => {
     const { unknown = [messages.jobsNotReported()], uncoveredCount: count } = entry.record.backups ?? {};
-    const notice = joinSentences(tableNotice(unknown), count ? messages.uncovered({ count }) : null);
+    const notice = joinSentences(tableNotice(unknown), count ? messages.guestsWithoutJob({ count }) : null);
     return notice === ''
       ? []
       : messages.clusterNotice({
@@ -42,7 +42,7 @@ export function backupJobTable(
     rows: entries.flatMap((entry) =>
       (entry.record.backups?.jobs ?? []).map((job) => jobRow(model, entry, job, isAllClusters)),
     ),
-    empty: messages.noJobs(),
+    emptyText: messages.noJobs(),
     notice: tableNotice(notices),
     sortedBy: 'state',
     groupings: [],
@@ -54,7 +54,7 @@ function jobRow(model: FleetModel, entry: ClusterEntry, job: BackupJob, isAllClu
   const state = backupJobState(
     model.staleReason(entry.id) === null
       ? { ...job, reason: job.state === 'unknown' ? job.reason : null }
-      : { state: 'unknown', reason: messages.notCurrent() },
+      : { state: 'unknown', reason: messages.outOfDate() },
   );
   const name = nameText(job.comment || job.id);
   const storage = job.storage === null ? messages.defaultStorage() : nameText(job.storage);
@@ -77,9 +77,9 @@ function jobRow(model: FleetModel, entry: ClusterEntry, job: BackupJob, isAllClu
       storage: { text: storage },
       schedule: { text: plainText(job.schedule ?? '', 60) },
     },
-    about: null,
+    recordId: null,
     ...(isAllClusters ? { open: { kind: 'open', id: entry.id, tab: 'backups' } } : {}),
-    problem: state.tone === 'warn',
-    haystack: [name, storage, cluster].join(' ').toLowerCase(),
+    hasProblem: state.tone === 'warn',
+    searchText: [name, storage, cluster].join(' ').toLowerCase(),
   };
 }

@@ -50,7 +50,7 @@ class CapacityPage extends BasePage implements PageController {
     );
   }
 
-  get about(): string {
+  get pageKey(): string {
     return this.#selected;
   }
 
@@ -67,7 +67,7 @@ class CapacityPage extends BasePage implements PageController {
       summary: '',
       blocks: [
         liveTable('clusters', this.#selected, this.#clusters),
-        { id: 'legend', ...text([{ quiet: capacityMessages.memoryLegend() }]) },
+        { id: 'legend', ...text([{ muted: capacityMessages.memoryLegend() }]) },
         liveTable('storages', this.#selected, this.#storages),
         liveTable('backupJobs', this.#selected, this.#backupJobs),
         liveTable('disks', this.#selected, this.#disks),

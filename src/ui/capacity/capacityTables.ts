@@ -25,7 +25,7 @@ import { memoryTone } from '../pages/usageSpans.ts';
 import { clusterState } from '../quorum/clusterState.ts';
 import { healthCell, linkCell, ratioCell, unknownCell, withTone } from '../table/tableCells.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { shownState } from '../text/shownState.ts';
+import { displayedState } from '../text/displayedState.ts';
 import type { AllocationCache } from './allocationCache.ts';
 import { capacityMessages } from './capacityMessages.ts';
 import { allocationCell, headroomCell } from './memoryCells.ts';
@@ -53,7 +53,7 @@ export function clusterTable(
       { id: 'storageUse', title: commonMessages.storage(), priority: 2, align: 'end' },
     ],
     rows: entries.flatMap((entry) => clusterRow(model, entry, allocations.get(entry.id), nowMs) ?? []),
-    empty: capacityMessages.noClusters(),
+    emptyText: capacityMessages.noClusters(),
     notice: null,
     sortedBy: 'memory',
     isAscending: true,
@@ -71,11 +71,11 @@ function clusterRow(
   if (context === undefined) return undefined;
   const { cpu, memory, storage } = clusterCapacity(model, entry.id);
   // The figures of an unreachable cluster are only the last known values.
-  const isStale = context.staleReason === 'stale' || context.staleReason === 'neverRead';
+  const isStale = context.staleReason === 'stale' || context.staleReason === 'neverLoaded';
   const cluster = clusterDisplayName(model, entry);
   const name = isStale ? capacityMessages.staleCluster({ cluster }) : cluster;
   const { tone } = clusterState(model, context, entry.id);
-  const hidden = explainHiddenData(entry.record, 'storages');
+  const hiddenReason = explainHiddenData(entry.record, 'storages');
   const { thresholds } = entry.record;
   return {
     id: entry.id,
@@ -88,15 +88,15 @@ function clusterRow(
       allocated: allocationCell(allocation),
       headroom: headroomCell(model, entry),
       cpu: usageCell(cpu, thresholds.cpu, cpuText(cpu)),
-      storage: hidden === null ? freeCell(storage) : unknownCell(hidden),
+      storage: hiddenReason === null ? freeCell(storage) : unknownCell(hiddenReason),
       storageUse:
-        hidden === null
+        hiddenReason === null
           ? usageCell(storage, thresholds.storage, freeCapacityText(storage))
-          : unknownCell(hidden),
+          : unknownCell(hiddenReason),
     },
     open: { kind: 'open', id: entry.id },
-    problem: tone === 'fail' || tone === 'warn',
-    haystack: name.toLowerCase(),
+    hasProblem: tone === 'fail' || tone === 'warn',
+    searchText: name.toLowerCase(),
   };
 }
 
@@ -137,7 +137,7 @@ export function storageTable(
       { id: 'content', title: commonMessages.content(), priority: 3 },
     ],
     rows,
-    empty: entries.some(({ connection }) => connection.connection.capabilities?.fleet === false)
+    emptyText: entries.some(({ connection }) => connection.connection.capabilities?.fleet === false)
       ? capacityMessages.storagesNotProvided()
       : capacityMessages.noStorages(),
     notice: hiddenStoragesNotice(entries),
@@ -172,7 +172,7 @@ function storageRow(
   levels: UsageLevels,
 ): TableRow | undefined {
   const storage = model.storage(id);
-  const state = shownState(model, id);
+  const state = displayedState(model, id);
   const clusterId = model.clusterIdOf(id);
   if (storage === undefined || state === undefined || clusterId === undefined) return undefined;
   const name = nameText(storage.name);
@@ -181,7 +181,7 @@ function storageRow(
   const content = storage.content.map(nameText).join(', ');
   // Proxmox keeps listing the last usage of a storage for several minutes after its nodes have gone offline.
   const isReported =
-    storage.nodes.length === 0 || storage.nodes.some((each) => !model.isOffline(clusterId, each));
+    storage.nodes.length === 0 || storage.nodes.some((nodeName) => !model.isOffline(clusterId, nodeName));
   const free = isReported ? formatFreeSpace(storage) : null;
   const freeBytes =
     storage.maxBytes === null || storage.usedRatio === null
@@ -208,7 +208,7 @@ function storageRow(
       content: { text: content },
     },
     open: { kind: 'open', id },
-    problem: state.tone === 'fail' || state.tone === 'warn',
-    haystack: [name, node, type, content, cluster].join(' ').toLowerCase(),
+    hasProblem: state.tone === 'fail' || state.tone === 'warn',
+    searchText: [name, node, type, content, cluster].join(' ').toLowerCase(),
   };
 }

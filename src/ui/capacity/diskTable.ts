@@ -37,7 +37,7 @@ export function diskTable(
         return node?.diskHealth == null ? [] : nodeRow(model, entry, id, node, node.diskHealth);
       }),
     ),
-    empty: messages.noNodes(),
+    emptyText: messages.noNodes(),
     notice: null,
     sortedBy: 'pools',
     groupings: [],
@@ -51,17 +51,17 @@ function nodeRow(
   node: ClusterNode,
   health: DiskHealth,
 ): TableRow {
-  const outdated = model.isOffline(entry.id, node.name)
+  const staleReason = model.isOffline(entry.id, node.name)
     ? messages.nodeOffline()
     : model.staleReason(entry.id) === null
       ? null
-      : messages.notCurrent();
+      : messages.outOfDate();
   /** A problem stays visible when its part can no longer be read, but a good result does not. */
   const cellOf = (part: Part, cell: Cell | null): Cell => {
     const reason = health.unread.find((failure) => failure.part === part)?.reason;
     const problem =
-      outdated ?? (reason === undefined ? null : messages.readFailed({ reason: plainText(reason, 200) }));
-    if (cell === null) return unknownCell(problem ?? messages.notRead());
+      staleReason ?? (reason === undefined ? null : messages.readFailed({ reason: plainText(reason, 200) }));
+    if (cell === null) return unknownCell(problem ?? messages.notLoaded());
     return problem === null || cell.tone !== undefined ? cell : unknownCell(problem);
   };
   const { zfsPools, disks } = health;
@@ -80,8 +80,8 @@ function nodeRow(
     groups: {},
     cells: { node: { text: nameText(node.name) }, cluster: linkCell(entry.id, cluster), ...cells },
     open: { kind: 'open', id },
-    problem: tone !== 'neutral',
-    haystack: `${node.name} ${cluster}`.toLowerCase(),
+    hasProblem: tone !== 'neutral',
+    searchText: `${node.name} ${cluster}`.toLowerCase(),
   };
 }
 
@@ -95,15 +95,15 @@ function poolsCell(pools: NonNullable<DiskHealth['zfsPools']>): Cell {
   return conditions.includes('degraded') ? { text, tone: 'warn', sort: 1 } : { text, sort: 0 };
 }
 
-function smartCell({ count, unknownCount: unknown, flagged }: Disks): Cell {
+function smartCell({ count, unknownCount, flagged }: Disks): Cell {
   const failed = flagged.filter(({ smartFailure }) => smartFailure !== null).map(({ path }) => path);
   if (failed.length > 0)
     return { text: messages.smartFailed({ disks: listText(failed) }), tone: 'warn', sort: 1 };
-  if (unknown === count) return unknownCell(messages.smartPartialExplanation());
-  return unknown === 0
+  if (unknownCount === count) return unknownCell(messages.smartPartialExplanation());
+  return unknownCount === 0
     ? { text: messages.smartPassed({ count }), sort: 0 }
     : {
-        text: messages.smartPartial({ passed: count - unknown, unknown }),
+        text: messages.smartPartial({ passed: count - unknownCount, unknown: unknownCount }),
         hint: messages.smartPartialExplanation(),
         sort: 0,
       };

@@ -22,7 +22,7 @@ import { pageButton, section, text, timeframeDropdown } from '../pages/blocks.ts
 import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
 import { PagePoller } from '../pages/pagePoller.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { shownState } from '../text/shownState.ts';
+import { displayedState } from '../text/displayedState.ts';
 import { capacityMessages } from './capacityMessages.ts';
 import { growthText } from './storageGrowth.ts';
 
@@ -41,14 +41,14 @@ export function openStoragePage(storageId: string, services: PageServices): Page
 }
 
 class StoragePage extends BasePage implements PageController {
-  readonly about: string;
+  readonly pageKey: string;
   readonly #services: PageServices;
   readonly #poller: PagePoller<StorageDetail>;
   #timeframe: LoadTimeframe = 'week';
 
   constructor(storageId: string, services: PageServices) {
     super();
-    this.about = storageId;
+    this.pageKey = storageId;
     this.#services = services;
     const { model, clock } = services;
     this.#poller = this.disposables.add(
@@ -70,9 +70,9 @@ class StoragePage extends BasePage implements PageController {
 
   build(): PageContent {
     const { model } = this.#services;
-    const storage = model.storage(this.about);
+    const storage = model.storage(this.pageKey);
     const label =
-      storage === undefined ? this.about.slice(this.about.lastIndexOf('/') + 1) : storageLabel(storage);
+      storage === undefined ? this.pageKey.slice(this.pageKey.lastIndexOf('/') + 1) : storageLabel(storage);
     const entry = this.#entry;
     const cluster = entry === undefined ? null : clusterDisplayName(model, entry);
     const { value: detail, error } = this.#poller;
@@ -81,22 +81,24 @@ class StoragePage extends BasePage implements PageController {
       title: label,
       subtitle: cluster === null ? commonMessages.storage() : capacityMessages.storageSubtitle({ cluster }),
       state: [
-        { state: shownState(model, this.about) ?? notReportedState(capacityMessages.storageNotFound()) },
+        {
+          state: displayedState(model, this.pageKey) ?? notReportedState(capacityMessages.storageNotFound()),
+        },
       ],
       buttons: [
         ...(storage?.content.includes('backup') === true
-          ? [operationButton('restore', [this.about], readOnlyServerReason(model, this.about))]
+          ? [operationButton('restore', [this.pageKey], readOnlyServerReason(model, this.pageKey))]
           : []),
         pageButton('refresh', commonMessages.refresh()),
       ],
-      banners: entry === undefined ? [] : alarmBanners(model, [entry], this.about),
+      banners: entry === undefined ? [] : alarmBanners(model, [entry], this.pageKey),
       summary: '',
       blocks: [
         { id: 'facts', kind: 'facts', facts: this.#facts(detail) },
         // No request is sent for an unknown storage, and the page header already reports it as missing.
         ...(error === null || storage === undefined
           ? []
-          : [{ id: 'error', ...text([{ quiet: readErrorText(error) }]) }]),
+          : [{ id: 'error', ...text([{ muted: readErrorText(error) }]) }]),
         ...(detail === null ? [] : [growthBlock(detail, this.#timeframe), this.#guestsBlock(detail)]),
       ],
     };
@@ -114,11 +116,11 @@ class StoragePage extends BasePage implements PageController {
   }
 
   get #entry(): ClusterEntry | undefined {
-    return this.#services.model.entryOf(this.about);
+    return this.#services.model.entryOf(this.pageKey);
   }
 
   async #read(): Promise<StorageDetail> {
-    const storage = this.#services.model.storage(this.about);
+    const storage = this.#services.model.storage(this.pageKey);
     const entry = this.#entry;
     if (storage === undefined || entry === undefined) throw new Error(capacityMessages.storageNotFound());
     const query = { timeframe: this.#timeframe, ...(storage.node === null ? {} : { node: storage.node }) };
@@ -127,7 +129,7 @@ class StoragePage extends BasePage implements PageController {
   }
 
   #facts(detail: StorageDetail | null): Fact[] {
-    const storage = this.#services.model.storage(this.about) ?? detail?.storage ?? undefined;
+    const storage = this.#services.model.storage(this.pageKey) ?? detail?.storage ?? undefined;
     const used = detail?.usedBytes ?? null;
     const total = detail?.totalBytes ?? null;
     const nodes = storage?.nodes.map(nameText).join(', ') ?? commonMessages.notReported();
@@ -168,7 +170,7 @@ class StoragePage extends BasePage implements PageController {
     return section(
       'guests',
       capacityMessages.guestsWithDisksCount({ count: guests.length }),
-      remaining > 0 ? text([{ quiet: capacityMessages.guestsPending({ count: remaining }) }]) : null,
+      remaining > 0 ? text([{ muted: capacityMessages.guestsPending({ count: remaining }) }]) : null,
       rows.length === 0
         ? null
         : {
@@ -248,11 +250,11 @@ function growthBlock(
   );
   const note: Block | null =
     growthError !== null
-      ? text([{ quiet: readErrorText(growthError) }])
+      ? text([{ muted: readErrorText(growthError) }])
       : growthTimeframe !== timeframe
-        ? text([{ quiet: capacityMessages.loadingHistory() }])
+        ? text([{ muted: capacityMessages.loadingHistory() }])
         : points.length === 0
-          ? text([{ quiet: capacityMessages.noHistory() }])
+          ? text([{ muted: capacityMessages.noHistory() }])
           : null;
   return section(
     'growth',

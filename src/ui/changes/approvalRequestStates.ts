@@ -15,7 +15,7 @@ export function approvalRequestState(request: ApprovalRequest): StateView {
   const messages = actionMessagesOf(request);
   switch (request.state) {
     case 'pending':
-      return needsMyDecision(request)
+      return needsMyApproval(request)
         ? stateView(
             requestStateMessages.needsYourApproval,
             'warn',
@@ -113,7 +113,7 @@ export function requestResultText(request: ApprovalRequest): string {
 }
 
 /** Whether the current user may approve a pending request. Returns `false` if the server did not report it. */
-export function needsMyDecision(request: ApprovalRequest): boolean {
+export function needsMyApproval(request: ApprovalRequest): boolean {
   return request.state === 'pending' && request.may?.approve.allowed === true;
 }
 

@@ -36,7 +36,7 @@ export function messageRow(
       .filter((part) => part !== undefined && part !== '')
       .join(', '),
     tooltip: state?.explanation ?? label,
-    contextValue: 'word',
+    contextValue: 'message',
     children: [],
     isExpanded: false,
     open: null,

@@ -27,9 +27,9 @@ const changeNames = {
 /** Returns a title such as "Shut Down VM 105 (db-01)" or "Migrate and Shut Down 4 guests"; `null` for a run that applies a document. */
 export function runTitle({
   results,
-  drain_node: drained,
+  drain_node: drainedNode,
 }: Pick<IntentRun, 'results' | 'drain_node'>): string | null {
-  if (drained != null) return runStateMessages.drainTitle({ node: plainText(drained, 63) });
+  if (drainedNode != null) return runStateMessages.drainTitle({ node: plainText(drainedNode, 63) });
   const [firstItem] = results;
   if (firstItem === undefined || !isOperationName(firstItem.op)) return null;
   const count = countSubjects(results);

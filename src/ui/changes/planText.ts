@@ -97,12 +97,12 @@ export function countsText(verdicts: readonly PlanVerdict[], isClusterDown: bool
   ];
   if (counts.blocked === 0 && !(isClusterDown && countChanges(counts) > 0))
     return joinCounts([...changeCounts(counts), ...others]);
-  const withBlocked = (op: 'create' | 'update' | 'delete'): number =>
+  const countIncludingBlocked = (op: 'create' | 'update' | 'delete'): number =>
     counts[op] + verdicts.filter((change) => change.op === op && change.verdict === 'blocked').length;
   const changes = joinCounts([
-    [withBlocked('create'), changeTextMessages.creations],
-    [withBlocked('update'), changeTextMessages.updates],
-    [withBlocked('delete'), changeTextMessages.deleteCount],
+    [countIncludingBlocked('create'), changeTextMessages.creations],
+    [countIncludingBlocked('update'), changeTextMessages.updates],
+    [countIncludingBlocked('delete'), changeTextMessages.deleteCount],
     ...others,
   ]);
   return counts.blocked === 0

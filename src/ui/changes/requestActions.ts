@@ -44,10 +44,10 @@ export function dataLossWarning(request: ApprovalRequest, serverNowMs: number): 
       ].join(' ');
     }
     case 'rollback': {
-      const takenAtS = request.snapshot?.taken_at ?? null;
-      return takenAtS === null
+      const takenAtSeconds = request.snapshot?.taken_at ?? null;
+      return takenAtSeconds === null
         ? requestStateMessages.rollbackLossUnknownAge()
-        : requestStateMessages.rollbackLoss({ age: formatAge(serverNowMs - takenAtS * 1000) });
+        : requestStateMessages.rollbackLoss({ age: formatAge(serverNowMs - takenAtSeconds * 1000) });
     }
     case 'restore':
       return overwriteWarning(request.backup, serverNowMs);

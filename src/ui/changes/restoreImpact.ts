@@ -7,27 +7,30 @@ import { restoreImpactMessages as messages } from './restoreImpactMessages.ts';
 /** Describes the backup of a request to overwrite a guest. */
 
 /** Names the backup and its age. */
-export function backupTargetLine({ volume, taken_at: takenAtS }: RequestBackup, serverNowMs: number): string {
+export function backupTargetLine(
+  { volume, taken_at: takenAtSeconds }: RequestBackup,
+  serverNowMs: number,
+): string {
   const backup = plainText(volume, 160);
-  return takenAtS === null
+  return takenAtSeconds === null
     ? messages.targetUnknownAge({ backup })
     : messages.target({
         backup,
-        time: formatDayAndTime(takenAtS * 1000),
-        age: formatAge(serverNowMs - takenAtS * 1000),
+        time: formatDayAndTime(takenAtSeconds * 1000),
+        age: formatAge(serverNowMs - takenAtSeconds * 1000),
       });
 }
 
 /** Returns what an approver must know: a backup of another guest, the lost changes, and the risk of a corrupt backup. */
 export function overwriteWarning(backup: RequestBackup | undefined, serverNowMs: number): string {
-  const takenAtS = backup?.taken_at ?? null;
+  const takenAtSeconds = backup?.taken_at ?? null;
   const name = plainText(backup?.guest_name ?? '', 60);
   const otherGuest = name === '' ? messages.otherGuest() : messages.otherNamedGuest({ name });
   return joinSentences(
-    backup?.is_of_other_guest === true ? otherGuest : null,
-    takenAtS === null
+    backup?.is_from_different_guest === true ? otherGuest : null,
+    takenAtSeconds === null
       ? messages.lossUnknownAge()
-      : messages.loss({ age: formatAge(serverNowMs - takenAtS * 1000) }),
+      : messages.loss({ age: formatAge(serverNowMs - takenAtSeconds * 1000) }),
     backup?.verification === 'ok' ? messages.deletesFirst() : messages.notVerified(),
   );
 }

@@ -71,7 +71,7 @@ export function taskPickItems(snapshot: {
           ],
     ),
   );
-  return [...requestTasks, ...runTasks].sort((a, b) => startedAtS(b) - startedAtS(a));
+  return [...requestTasks, ...runTasks].sort((a, b) => startTimeOf(b) - startTimeOf(a));
 }
 
 /** Returns the title of a task's log document: "qmclone 9000 on pve1". */
@@ -116,7 +116,7 @@ function statusText({ state, exit_status: exitStatus }: TaskLog): string {
 }
 
 /** Parses the start time from a task's UPID. Returns 0 if it has none, which sorts the task last. */
-function startedAtS({ address }: TaskPickItem): number {
+function startTimeOf({ address }: TaskPickItem): number {
   const seconds = Number.parseInt(address.upid.split(':')[4] ?? '', 16);
   return Number.isFinite(seconds) ? seconds : 0;
 }

@@ -40,7 +40,7 @@ export function areBackupsKnown(model: FleetModel, entry: ClusterEntry | undefin
   );
 }
 
-/** Builds the table of failed, hanging, missed, missing and outdated backups. A row with a task opens its log. */
+/** Builds the table of failed, stalled, missed, missing and outdated backups. A row with a task opens its log. */
 export function backupProblemTable(model: FleetModel, entry: ClusterEntry | undefined): TableModel {
   return {
     id: 'backupProblems',
@@ -56,7 +56,7 @@ export function backupProblemTable(model: FleetModel, entry: ClusterEntry | unde
     ],
     rows:
       entry === undefined ? [] : problemsOf(entry.record).map((problem) => problemRow(model, entry, problem)),
-    empty: messages.noBackupProblems(),
+    emptyText: messages.noBackupProblems(),
     notice: areBackupsKnown(model, entry) ? null : messages.backupProblemsIncomplete(),
     groupings: [{ key: 'problem', label: messages.problem() }],
   };
@@ -79,14 +79,14 @@ export function problemsOf({ failedBackups, backups }: Cluster): BackupProblem[]
         ? [{ ...task, vmid, details: warnings?.[0] ?? status ?? '' }]
         : guests.map((guest) => ({ ...task, vmid: guest.vmid, details: guest.reason }));
     }),
-    ...(backups?.hanging ?? []).map(({ upid, node, startMs }) => ({
+    ...(backups?.stalled ?? []).map(({ upid, node, startMs }) => ({
       key: upid,
-      label: messages.backupHanging(),
+      label: messages.backupStalled(),
       vmid: null,
       node,
       upid,
       atMs: startMs,
-      ...backupRemedies.hanging,
+      ...backupRemedies.stalled,
     })),
     ...(backups?.jobs ?? []).flatMap(({ id, comment, missedVmids, missedAtMs }) =>
       missedVmids.map((vmid) => ({
@@ -141,7 +141,7 @@ function problemRow(model: FleetModel, entry: ClusterEntry, problem: BackupProbl
     upid === undefined ? guestPage : { kind: 'taskLog', id: entry.id, upid };
   return {
     id: `backup:${vmid} ${key}`,
-    about: guest === undefined ? null : guestId,
+    recordId: guest === undefined ? null : guestId,
     ...(guest === undefined ? {} : { menuTags: menuTags(model, guestId) }),
     tone: 'warn',
     groups: { problem: label },
@@ -158,7 +158,7 @@ function problemRow(model: FleetModel, entry: ClusterEntry, problem: BackupProbl
       log: open?.kind === 'taskLog' ? { text: alarmMessages.openTaskLog(), action: open } : { text: '' },
     },
     ...(open === undefined ? {} : { open }),
-    problem: true,
-    haystack: [subject, label, details].join('\n').toLowerCase(),
+    hasProblem: true,
+    searchText: [subject, label, details].join('\n').toLowerCase(),
   };
 }

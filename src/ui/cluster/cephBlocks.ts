@@ -27,7 +27,7 @@ export function cephBlocks(model: FleetModel, { id, record: { ceph } }: ClusterE
   const checks = (ceph.status?.checks ?? []).map((check) => [
     { state: markIfStale(model, id, checkState(check)) },
   ]);
-  const note = model.staleReason(id) === null ? null : text([{ quiet: messages.lastKnown() }]);
+  const note = model.staleReason(id) === null ? null : text([{ muted: messages.lastKnown() }]);
   return [
     columns(
       'ceph',
@@ -44,7 +44,7 @@ function listOrUnknown(
   headings: readonly ListColumn[],
   rows: readonly ListRow[] | undefined,
 ): Block {
-  if (rows === undefined) return text([{ quiet: commonMessages.notReported() }]);
+  if (rows === undefined) return text([{ muted: commonMessages.notReported() }]);
   return rows.length === 0 ? text(commonMessages.none()) : { kind: 'list', caption, columns: headings, rows };
 }
 
@@ -65,7 +65,7 @@ function osdList(model: FleetModel, clusterId: string, { osds }: Ceph): Block {
           node === null ? commonMessages.unknown() : [nodeLink(model, clusterId, node)],
           nameText(deviceClass ?? ''),
           String(up),
-          down === 0 ? '0' : [{ toned: String(down), tone: 'warn' }],
+          down === 0 ? '0' : [{ coloredText: String(down), tone: 'warn' }],
           String(leaving),
         ],
       })),

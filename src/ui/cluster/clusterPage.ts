@@ -90,7 +90,7 @@ class ClusterPage extends BasePage implements PageController {
     this.disposables.add(toDisposable(() => this.#closeTabs()));
   }
 
-  get about(): string {
+  get pageKey(): string {
     return clusterPageKey(this.#params);
   }
 
@@ -140,8 +140,8 @@ class ClusterPage extends BasePage implements PageController {
   /** Returns the selected tab, and creates it on first use. */
   #openTab(): ClusterTabView {
     const { clusterId, tab } = this.#params;
-    const known = this.#tabs.get(tab);
-    if (known !== undefined) return known;
+    const existingTab = this.#tabs.get(tab);
+    if (existingTab !== undefined) return existingTab;
     // A tab that reports a change while it is being created must not rebuild the page within its own build.
     let isReady = false;
     const view = tabFactories[tab](this.#services, clusterId, () => {

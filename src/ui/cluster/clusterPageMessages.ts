@@ -75,7 +75,7 @@ export const clusterPageMessages = defineMessages('clusterPage', {
   jobsWithProblems: '{count} {count:job needs|jobs need} attention',
   syncFailed: 'Failed',
   syncStale: 'Overdue',
-  syncHanging: 'Running too long',
+  syncStalled: 'Running too long',
   syncNeverCompleted: 'Never completed',
 
   inJob: 'Guests in a backup job',
@@ -95,7 +95,7 @@ export const clusterPageMessages = defineMessages('clusterPage', {
   time: 'Time',
   backupFailed: 'Backup failed',
   backupWarnings: 'Completed with warnings',
-  backupHanging: 'Running too long',
+  backupStalled: 'Running too long',
   backupMissed: 'Scheduled run did not start',
   backupMissing: 'No backup on the storage',
   backupTooOld: 'Last backup is too old',

@@ -10,14 +10,14 @@ import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
 import { cephCards } from '../haStatus/cephCard.ts';
 import { haFieldMessages } from '../haStatus/haFieldMessages.ts';
 import { tabInput } from '../pages/blocks.ts';
-import { memoryTone, usageFigure, usageTone } from '../pages/usageSpans.ts';
+import { memoryTone, usageTone, usageWithBar } from '../pages/usageSpans.ts';
 import { minorityNodes } from '../quorum/minorityNodes.ts';
 import { isBlockedWithoutQuorum } from '../text/cephStorageState.ts';
 import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
+import { displayedTally } from '../text/displayedState.ts';
 import { downGuests } from '../text/downGuests.ts';
 import { hasLostQuorum, outageCounts, outagesWithoutQuorum } from '../text/quorumLoss.ts';
-import { shownTally } from '../text/shownState.ts';
 import { isToleranceUncertain } from '../text/uncertainTolerance.ts';
 import { clusterPageMessages as messages } from './clusterPageMessages.ts';
 import type { ClusterView } from './clusterTabView.ts';
@@ -42,8 +42,8 @@ export function clusterTiles(model: FleetModel, view: ClusterView): Tile[] {
     const ratio = usage === null ? null : ratioOf(usage);
     if (usage === null || ratio === null)
       return { label, value: unknown, detail: commonMessages.notReported() };
-    if (!isCurrent) return { label, value: [{ quiet: formatPercent(ratio) }], detail: staleDetail };
-    return { label, value: usageFigure(ratio, toneOf(ratio)), detail: total(usage) };
+    if (!isCurrent) return { label, value: [{ muted: formatPercent(ratio) }], detail: staleDetail };
+    return { label, value: usageWithBar(ratio, toneOf(ratio)), detail: total(usage) };
   };
   const storageTile = usageTile(messages.totalStorage(), storage, (ratio) =>
     usageTone(ratio, record.thresholds.storage),
@@ -66,7 +66,7 @@ export function clusterTiles(model: FleetModel, view: ClusterView): Tile[] {
       : {
           ...storageTile,
           detail: [
-            tonedSpan(
+            coloredSpan(
               messages.cephState({ state: capitalize(ceph.shortLabel) }),
               ceph.tone,
               ceph.explanation,
@@ -76,11 +76,11 @@ export function clusterTiles(model: FleetModel, view: ClusterView): Tile[] {
   ];
 }
 
-const unknown: Line = [{ quiet: commonMessages.unknown() }];
+const unknown: Line = [{ muted: commonMessages.unknown() }];
 
 /** Colors a text if it describes a problem. */
-function tonedSpan(text: string, tone: Tone, hint?: string): Span {
-  return isProblemTone(tone) ? { toned: text, tone, ...(hint === undefined ? {} : { hint }) } : text;
+function coloredSpan(text: string, tone: Tone, hint?: string): Span {
+  return isProblemTone(tone) ? { coloredText: text, tone, ...(hint === undefined ? {} : { hint }) } : text;
 }
 
 function commaSeparated(spans: readonly Span[]): Line {
@@ -96,17 +96,19 @@ function nodesTile(model: FleetModel, { entry, context }: ClusterView): Tile {
   const { ids } = model.index(entry.id);
   const total = ids.node.size;
   const isCurrent = context.staleReason === null && entry.record.sections.status.state === 'read';
-  const tally = minorityNodes(model, entry.id) ?? (isCurrent ? shownTally(model, entry.id, 'node') : null);
+  const tally =
+    minorityNodes(model, entry.id) ?? (isCurrent ? displayedTally(model, entry.id, 'node') : null);
   if (tally === null || total === 0) return { label, value: unknown, detail: listedCount(total) };
   const count = [...ids.node].filter((id) => model.node(id)?.online === true).length;
-  const notable = tally.categories
+  const notableGroups = tally.categories
     .filter(({ tone }) => toneRank[tone] >= toneRank.busy)
     .slice(0, 2)
-    .map((group) => tonedSpan(`${group.count} ${group.category}`, group.tone));
+    .map((group) => coloredSpan(`${group.count} ${group.category}`, group.tone));
   return {
     label,
     value: messages.fraction({ count, total }),
-    detail: notable.length === 0 && count === total ? messages.allOnline() : commaSeparated(notable),
+    detail:
+      notableGroups.length === 0 && count === total ? messages.allOnline() : commaSeparated(notableGroups),
   };
 }
 
@@ -118,7 +120,7 @@ function quorumTile({ entry, context }: ClusterView): Tile {
   const hasVotes = state !== 'standalone' && count !== null && total !== null;
   return {
     label,
-    value: [tonedSpan(shortLabel, tone, explanation)],
+    value: [coloredSpan(shortLabel, tone, explanation)],
     ...(hasVotes ? { detail: messages.votes({ count, total }) } : {}),
   };
 }
@@ -129,7 +131,7 @@ function toleranceTile(model: FleetModel, { entry, context }: ClusterView): Tile
       ? messages.toleratesFailure()
       : messages.toleratesAnotherFailure();
   if (hasLostQuorum(model, entry.id))
-    return { label, value: [tonedSpan(commonMessages.no(), 'fail')], detail: context.quorum.shortLabel };
+    return { label, value: [coloredSpan(commonMessages.no(), 'fail')], detail: context.quorum.shortLabel };
   const tolerance = model.failureTolerance(entry.id);
   if (tolerance === undefined)
     return {
@@ -144,20 +146,20 @@ function toleranceTile(model: FleetModel, { entry, context }: ClusterView): Tile
   if (isToleranceUncertain(model, entry.id))
     return {
       label,
-      value: [tonedSpan(clusterLabelMessages.toleranceUncertain(), 'warn', explanation)],
+      value: [coloredSpan(clusterLabelMessages.toleranceUncertain(), 'warn', explanation)],
       detail,
     };
   if (tone === 'held') return { label, value: messages.probably(), detail: toleranceScope(model, entry.id) };
-  const value = isProblemTone(tone) ? [tonedSpan(commonMessages.no(), tone, explanation)] : unknown;
+  const value = isProblemTone(tone) ? [coloredSpan(commonMessages.no(), tone, explanation)] : unknown;
   if (badge !== unknownToleranceBadge) return { label, value, detail: badge };
-  return { label, value: [{ toned: commonMessages.unknown(), tone, hint: explanation }], detail };
+  return { label, value: [{ coloredText: commonMessages.unknown(), tone, hint: explanation }], detail };
 }
 
 /** Describes what the tolerance check covers. Unlike What If, it ignores guests that HA does not restart. */
 function toleranceScope(model: FleetModel, clusterId: string): Line {
   const count = countUnprotected(model, clusterId);
   const scope = count === 0 ? messages.anyOnlineNode() : messages.exceptUnmanaged({ count });
-  return [{ toned: scope, tone: 'neutral', hint: messages.toleranceScope() }];
+  return [{ coloredText: scope, tone: 'neutral', hint: messages.toleranceScope() }];
 }
 
 function guestsTile(model: FleetModel, { entry }: ClusterView, isCurrent: boolean): Tile {
@@ -168,7 +170,7 @@ function guestsTile(model: FleetModel, { entry }: ClusterView, isCurrent: boolea
     const detail =
       outages.length === 0
         ? listedCount(ids.guest.size - guestCounts.templates)
-        : commaSeparated(outages.map(({ text, tone }) => tonedSpan(text, tone)));
+        : commaSeparated(outages.map(({ text, tone }) => coloredSpan(text, tone)));
     return { label, value: unknown, detail };
   }
   const down = downGuests(model, entry.id);
@@ -180,7 +182,7 @@ function guestsTile(model: FleetModel, { entry }: ClusterView, isCurrent: boolea
     label,
     value: isPartial ? partialValue : String(counts.running),
     detail: commaSeparated([
-      ...(down.size === 0 ? [] : [tonedSpan(messages.guestsDown({ count: down.size }), 'fail')]),
+      ...(down.size === 0 ? [] : [coloredSpan(messages.guestsDown({ count: down.size }), 'fail')]),
       isPartial ? messages.guestsHidden() : messages.guestsStopped({ count: counts.stopped }),
       ...(counts.paused === 0 ? [] : [messages.guestsPaused({ count: counts.paused })]),
       ...(counts.unknown === 0 ? [] : [messages.guestsUnknown({ count: counts.unknown })]),

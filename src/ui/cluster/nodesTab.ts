@@ -53,7 +53,7 @@ export function nodesTab({ model, run }: PageServices, clusterId: string): Clust
               cellFact(capacityMessages.headroom(), headroomCell(model, entry)),
             ],
           }),
-          section('about', messages.details(), {
+          section('clusterDetails', messages.details(), {
             kind: 'facts',
             facts: [{ label: title, line: [{ state }] }, ...facts],
           }),
@@ -67,7 +67,7 @@ export function nodesTab({ model, run }: PageServices, clusterId: string): Clust
 function cellFact(label: string, { text, tone, hint = '' }: Cell): Fact | LineFact {
   return tone === undefined
     ? { label, value: text, hint }
-    : { label, line: [{ toned: text, tone }, { note: hint }] };
+    : { label, line: [{ coloredText: text, tone }, { note: hint }] };
 }
 
 const nodeColumns: readonly Column[] = [
@@ -90,7 +90,7 @@ function nodeTable(model: FleetModel, entry: ClusterEntry | undefined): TableMod
       entry === undefined
         ? []
         : [...model.index(entry.id).ids.node].flatMap((id) => nodeRow(model, entry, id)),
-    empty: emptyTableText('nodes', entry),
+    emptyText: emptyTableText('nodes', entry),
     notice: entry === undefined ? null : sectionsNotice(model, entry, ['status', 'resources']),
     sortedBy: 'node',
     isAscending: true,
@@ -111,8 +111,8 @@ function nodeRow(model: FleetModel, entry: ClusterEntry, id: string): TableRow[]
       : onlineCells(model, entry, node)),
     ...outageCells(model, entry, node),
   };
-  const haystack = [node.name, cells.state?.text].join('\n').toLowerCase();
-  return [{ ...row, cells, haystack, problem: row.problem || isProblemTone(row.tone) }];
+  const searchText = [node.name, cells.state?.text].join('\n').toLowerCase();
+  return [{ ...row, cells, searchText, hasProblem: row.hasProblem || isProblemTone(row.tone) }];
 }
 
 /** Replaces the unknown number of guests of an offline node with the number that its alarm counts as down. */
@@ -125,8 +125,8 @@ function downCells(model: FleetModel, entry: ClusterEntry, nodeId: string): Reco
 /** Without quorum, shows the number of guests that are or may be down instead of the total. */
 function outageCells(model: FleetModel, entry: ClusterEntry, node: ClusterNode): Record<string, Cell> {
   const outages = outagesOnNode(model, entry.id, node.name);
-  const [counted] = outageCounts(outages);
-  return counted === undefined ? {} : { guests: { ...counted, sort: outages.length } };
+  const [outageCount] = outageCounts(outages);
+  return outageCount === undefined ? {} : { guests: { ...outageCount, sort: outages.length } };
 }
 
 function onlineCells(model: FleetModel, entry: ClusterEntry, node: ClusterNode): Record<string, Cell> {

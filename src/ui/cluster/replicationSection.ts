@@ -1,6 +1,6 @@
 import { formatAge } from '../../base/format.ts';
 import { compareNatural, plainText } from '../../base/text.ts';
-import type { LateReplication } from '../../contract/model/replication.ts';
+import type { DelayedReplication } from '../../contract/model/replication.ts';
 import type { Block, ListRow, PageBlock } from '../../contract/page.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
@@ -14,9 +14,9 @@ import { guestLink, nodeLink } from './recordLinks.ts';
 
 /** Builds the replication section of the Storage tab. */
 
-const lateLabels: Readonly<Record<LateReplication['problem'], string>> = {
+const lateLabels: Readonly<Record<DelayedReplication['problem'], string>> = {
   stale: messages.syncStale(),
-  hanging: messages.syncHanging(),
+  stalled: messages.syncStalled(),
   neverCompleted: messages.syncNeverCompleted(),
   unknown: commonMessages.unknown(),
 };
@@ -28,7 +28,7 @@ const maxJobs = 200;
 export function replicationSection(model: FleetModel, { entry, nowMs }: ClusterView): PageBlock {
   const {
     failedReplications: failed,
-    lateReplications: late,
+    delayedReplications: late,
     replicationTargets,
     replicationError,
   } = entry.record;
@@ -60,7 +60,7 @@ export function replicationSection(model: FleetModel, { entry, nowMs }: ClusterV
       cells: [
         [guestLink(model, entry.id, vmid)],
         [nodeLink(model, entry.id, target)],
-        [{ toned: label, tone: 'warn' }, ...(error === null ? [] : [{ note: plainText(error, 300) }])],
+        [{ coloredText: label, tone: 'warn' }, ...(error === null ? [] : [{ note: plainText(error, 300) }])],
         ageText(lastSyncMs),
       ],
     }),
@@ -72,8 +72,8 @@ export function replicationSection(model: FleetModel, { entry, nowMs }: ClusterV
   return section(
     'replication',
     messages.replication(),
-    isComplete ? null : text([{ quiet: notice }]),
-    isComplete && targets.length + jobs.length === 0 ? text([{ quiet: messages.noReplication() }]) : null,
+    isComplete ? null : text([{ muted: notice }]),
+    isComplete && targets.length + jobs.length === 0 ? text([{ muted: messages.noReplication() }]) : null,
     list(messages.replication(), [messages.target(), commonMessages.state(), messages.oldestSync()], targets),
     list(
       messages.jobsWithProblems({ count: jobs.length }),

@@ -27,7 +27,7 @@ export interface Suggestion {
 /** A completion item. `insert` replaces `range`. */
 export interface IntentCompletion {
   readonly label: string;
-  readonly kind: 'key' | 'value' | 'fact';
+  readonly kind: 'key' | 'value' | 'fleetValue';
   readonly insert: string;
   /** Whether `insert` uses the editor's snippet syntax. */
   readonly snippet: boolean;
@@ -144,7 +144,7 @@ function valueCompletions(
 ): IntentCompletion[] {
   const suggestion = fleetSuggestions(path, root, fleet);
   if (suggestion !== null)
-    return suggestion.map(({ value, detail }) => toCompletion('fact', value, detail, '', range, space));
+    return suggestion.map(({ value, detail }) => toCompletion('fleetValue', value, detail, '', range, space));
   const key = path.at(-1);
   const parent = typeof key === 'string' ? path.slice(0, -1) : path;
   const variants =
@@ -163,7 +163,7 @@ function valueCompletions(
 }
 
 function toCompletion(
-  kind: 'value' | 'fact',
+  kind: 'value' | 'fleetValue',
   value: string,
   detail: string,
   documentation: string,
@@ -210,7 +210,7 @@ function jsonCompletions(text: string, offset: number, fleet: CompletionSource):
   const suggestion = fleetSuggestions(location.path, source.value, fleet) ?? [];
   const quoted = location.path.at(-1) === 'cluster' || location.path.at(-1) === 'node';
   return suggestion.map(({ value, detail }) => ({
-    ...toCompletion('fact', value, detail, '', location.range, ''),
+    ...toCompletion('fleetValue', value, detail, '', location.range, ''),
     insert: quoted ? JSON.stringify(value) : value,
   }));
 }

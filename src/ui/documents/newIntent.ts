@@ -45,7 +45,7 @@ export function newIntentDefaults(cluster: string, entry: ClusterEntry | undefin
   const toDelete = others.find(({ status }) => status === 'stopped') ?? others[0];
   const examples = [toUpdate, toDelete]
     .filter((guest) => guest !== undefined)
-    .map(({ kind, vmid: number, name }) => ({ kind, vmid: number, name }));
+    .map(({ kind, vmid: guestVmid, name }) => ({ kind, vmid: guestVmid, name }));
   return {
     cluster,
     node: node?.name ?? 'pve1',
@@ -69,8 +69,8 @@ const placeholderGuest: ExampleGuest = { kind: 'qemu', vmid: 105, name: null };
 /** Returns a new document that creates one guest and shows the other operations as comments. */
 export function newIntentText({ cluster, node, vmid, storage, examples }: NewIntentDefaults): string {
   const [toUpdate = placeholderGuest, toDelete = toUpdate] = examples;
-  const vmidWithName = ({ vmid: number, name }: ExampleGuest): string =>
-    name === null ? String(number) : `${number} # ${plainText(name, 60)}`;
+  const vmidWithName = ({ vmid: guestVmid, name }: ExampleGuest): string =>
+    name === null ? String(guestVmid) : `${guestVmid} # ${plainText(name, 60)}`;
   return `# ${intentEditorMessages.newDocumentComment()}
 version: 1
 cluster: ${cluster}

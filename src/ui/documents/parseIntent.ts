@@ -26,7 +26,7 @@ export interface IntentDiagnostic {
    * An editor with the JSON schema also reports `syntax` and `schema` problems. Only this extension reports the other
    * problems.
    */
-  readonly origin: 'syntax' | 'schema' | 'meaning';
+  readonly origin: 'syntax' | 'schema' | 'semantic';
   /** A quick fix: its title and the replacement text for the range. */
   readonly fix?: { readonly title: string; readonly text: string };
   /** A related location. */
@@ -55,7 +55,7 @@ export function parseIntent(text: string, language: IntentLanguage): ParsedInten
       message,
       path: [],
       range: { start, end },
-      origin: 'meaning',
+      origin: 'semantic',
     }),
   );
   return { ...parsed, findings };
@@ -129,7 +129,7 @@ function duplicateVmids(source: SourceTree): IntentDiagnostic[] {
       message: intentEditorMessages.duplicateVmid({ vmid }),
       path,
       range: source.valueRange(path),
-      origin: 'meaning',
+      origin: 'semantic',
       related: {
         message: intentEditorMessages.firstEntry(),
         range: source.valueRange(['guests', earlier, 'vmid']),

@@ -139,12 +139,12 @@ function findAliasError(document: Document): SourceError | null {
       if (anchor !== undefined) anchors.add(anchor);
     },
     Alias(_key, { source, range }, ancestors) {
-      const isInside = ancestors.some((node) => isNode(node) && 'anchor' in node && node.anchor === source);
-      if (anchors.has(source) && !isInside) return undefined;
+      const isCircular = ancestors.some((node) => isNode(node) && 'anchor' in node && node.anchor === source);
+      if (anchors.has(source) && !isCircular) return undefined;
       const [start, end] = range ?? [0, 1];
       const name = plainText(source, 60);
       error = {
-        message: isInside
+        message: isCircular
           ? intentEditorMessages.circularAlias({ name })
           : intentEditorMessages.undefinedAnchor({ name }),
         range: { start, end },

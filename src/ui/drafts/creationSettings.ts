@@ -61,11 +61,11 @@ export function describeSource(source: CreationSource): { readonly name: string;
       location:
         node === null
           ? messages.template({ vmid })
-          : messages.templateOn({ vmid, node: plainText(node, 60) }),
+          : messages.templateOnNode({ vmid, node: plainText(node, 60) }),
     };
   }
   const { volume, nodes, size_bytes: sizeBytes } = source;
-  const location = (source.type === 'iso' ? messages.isoOn : messages.containerTemplateOn)({
+  const location = (source.type === 'iso' ? messages.isoOnStorage : messages.containerTemplateOnStorage)({
     storage: plainText(volume.split(':', 1)[0] ?? '', 60),
     nodes: plainText(formatNameList(nodes, 3), 100),
   });
@@ -84,7 +84,7 @@ export function creationSummary(placed: PlacedGuest): string[] {
       ({ label, value }) => draftMessages.setting({ label, value }),
     ),
     '',
-    messages.staysStopped(),
+    messages.notStartedNote(),
     ...(source.type === 'ostemplate' && (sshKey ?? password) === undefined ? [messages.noLogin()] : []),
   ];
 }
@@ -96,12 +96,12 @@ export function creationSettings(placed: PlacedGuest): CreationSetting[] {
   const onboot = guest.onboot ?? template?.onboot ?? false;
   const tags = (guest.tags ?? template?.tags ?? []).join(' ');
   return [
-    minor(
+    detailSetting(
       editMessages.name(),
       guest.name,
       textInputSetting('name', messages.namePrompt(), guest.name, parseName),
     ),
-    minor(
+    detailSetting(
       messages.vmid(),
       String(placed.vmid),
       textInputSetting('vmid', messages.vmidPrompt(), placed.vmid, wholeNumber(100, 999_999_999)),
@@ -110,12 +110,16 @@ export function creationSettings(placed: PlacedGuest): CreationSetting[] {
     ...sizeSettings(guest),
     ...(template === null ? networkSettings(placed) : []),
     ...loginSettings(guest),
-    (onboot ? major : minor)(editMessages.onboot(), onboot ? commonMessages.yes() : commonMessages.no(), {
-      choices: [
-        { label: commonMessages.yes(), patch: { onboot: true } },
-        { label: commonMessages.no(), patch: { onboot: false } },
-      ],
-    }),
+    (onboot ? summarySetting : detailSetting)(
+      editMessages.onboot(),
+      onboot ? commonMessages.yes() : commonMessages.no(),
+      {
+        choices: [
+          { label: commonMessages.yes(), patch: { onboot: true } },
+          { label: commonMessages.no(), patch: { onboot: false } },
+        ],
+      },
+    ),
     optionalSetting(
       messages.tags(),
       tags || undefined,
@@ -138,21 +142,27 @@ function locationSettings({ guest, node, nodes }: PlacedGuest): CreationSetting[
   ];
   const storage = node.storage ?? (template === null ? messages.none() : messages.sameAsTemplate());
   return [
-    major(messages.node(), guest.node === undefined ? messages.suggested({ value: name }) : name, {
+    summarySetting(messages.node(), guest.node === undefined ? messages.suggested({ value: name }) : name, {
       choices: optionRows(nodes).map((row) => ({ ...row, patch: { node: row.value } })),
     }),
     ...(template === null
       ? []
       : [
-          major(messages.cloneMode(), isLinkedClone ? messages.linkedClone() : messages.fullClone(), {
-            choices: modes,
-          }),
+          summarySetting(
+            messages.cloneMode(),
+            isLinkedClone ? messages.linkedClone() : messages.fullClone(),
+            {
+              choices: modes,
+            },
+          ),
         ]),
-    ...(isLinkedClone ? [] : [major(messages.storage(), plainText(storage, 60), { choices: storages })]),
+    ...(isLinkedClone
+      ? []
+      : [summarySetting(messages.storage(), plainText(storage, 60), { choices: storages })]),
     ...(system === undefined
       ? []
       : [
-          major(messages.system(), systems[system], {
+          summarySetting(messages.system(), systems[system], {
             choices: (['linux', 'windows', 'other'] as const).map((id) => ({
               label: systems[id],
               patch: { system: id },
@@ -174,12 +184,12 @@ function sizeSettings({ template, cores, memoryMib, diskGib }: NewGuest): Creati
   };
   const minDiskGib = Math.ceil(onlyDisk?.size_gib ?? 1);
   return [
-    major(
+    summarySetting(
       (template?.sockets ?? 1) > 1 ? editMessages.coresPerSocket() : editMessages.cores(),
       formatSetting(cores, template?.cores, String),
       textInputSetting('cores', editMessages.coresPrompt(), cores ?? template?.cores, parseCores),
     ),
-    major(
+    summarySetting(
       editMessages.memory(),
       formatSetting(memoryMib, template?.memory_mib, formatMib),
       textInputSetting(
@@ -189,7 +199,7 @@ function sizeSettings({ template, cores, memoryMib, diskGib }: NewGuest): Creati
         parseMemory,
       ),
     ),
-    major(
+    summarySetting(
       messages.diskSize(),
       formatSetting(diskGib, onlyDisk?.size_gib, formatGib),
       textInputSetting(
@@ -205,7 +215,7 @@ function sizeSettings({ template, cores, memoryMib, diskGib }: NewGuest): Creati
 function networkSettings(placed: PlacedGuest): CreationSetting[] {
   const { vlan } = placed.guest;
   return [
-    major(messages.bridge(), plainText(bridgeOf(placed), 60), {
+    summarySetting(messages.bridge(), plainText(bridgeOf(placed), 60), {
       choices: placed.node.bridges.map((bridge) => ({ label: plainText(bridge, 60), patch: { bridge } })),
     }),
     optionalSetting(
@@ -261,11 +271,11 @@ function loginSettings({ source, template, address, user, sshKey, password }: Ne
   ];
 }
 
-function major(label: string, value: string, change: SettingPrompt): CreationSetting {
+function summarySetting(label: string, value: string, change: SettingPrompt): CreationSetting {
   return { label, value, change, isOmittedFromSummary: false };
 }
 
-function minor(label: string, value: string, change: SettingPrompt): CreationSetting {
+function detailSetting(label: string, value: string, change: SettingPrompt): CreationSetting {
   return { label, value, change, isOmittedFromSummary: true };
 }
 
@@ -275,7 +285,9 @@ function optionalSetting(
   change: SettingPrompt,
   unset = messages.none(),
 ): CreationSetting {
-  return value === undefined ? minor(label, unset, change) : major(label, plainText(value, 200), change);
+  return value === undefined
+    ? detailSetting(label, unset, change)
+    : summarySetting(label, plainText(value, 200), change);
 }
 
 function textInputSetting<Key extends keyof NewGuest>(

@@ -50,7 +50,7 @@ export function editLink(
 ): Span {
   return {
     link: edit.setting === 'disk' ? messages.resizeLink() : messages.editLink(),
-    about: device,
+    subject: device,
     action: { kind: 'editGuest', ids: [id], ...edit },
   };
 }

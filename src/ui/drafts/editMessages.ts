@@ -10,7 +10,7 @@ export const editMessages = defineMessages('guestEdit', {
   memoryTitle: 'Edit Memory',
   diskTitle: 'Resize Disk',
   titleWithEllipsis: '{title}…',
-  titleFor: '{title}: {subject}',
+  titleWithSubject: '{title}: {subject}',
   guestCount: '{count} guests',
   editLink: 'Edit…',
   resizeLink: 'Resize…',

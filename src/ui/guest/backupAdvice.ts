@@ -21,16 +21,16 @@ export function backupAdvice(
   backups: GuestBackups | null,
 ): BackupAdvice | null {
   if (entry === undefined || guest === null) return null;
-  const logOf = (upid: string | undefined): ActionButton | null =>
+  const taskLogButton = (upid: string | undefined): ActionButton | null =>
     upid === undefined
       ? null
       : { label: alarmMessages.openTaskLog(), action: { kind: 'taskLog', id: entry.id, upid } };
-  const hanging = entry.record.backups?.hanging.find(({ vmids }) => vmids.includes(guest.vmid));
-  if (hanging !== undefined)
+  const stalled = entry.record.backups?.stalled.find(({ vmids }) => vmids.includes(guest.vmid));
+  if (stalled !== undefined)
     return {
-      cause: backupStateMessages.hangingExplanation(),
-      ...backupRemedies.hanging,
-      taskLog: logOf(hanging.upid),
+      cause: backupStateMessages.stalledExplanation(),
+      ...backupRemedies.stalled,
+      taskLog: taskLogButton(stalled.upid),
     };
   const coverage = backups?.coverage ?? null;
   const failed = entry.record.failedBackups?.find(({ hasFailed, guests, vmid, node }) => {
@@ -44,7 +44,7 @@ export function backupAdvice(
     return {
       cause: backupJobState({ state: 'failed', reason }).explanation,
       ...backupRemedies.failed,
-      taskLog: logOf(failed.upid),
+      taskLog: taskLogButton(failed.upid),
     };
   }
   const hasNoBackup = backups?.hasAllBackups === true && backups.backups?.length === 0;

@@ -48,11 +48,11 @@ export const haOperationOrder = [
  * Returns the four actions of the header. The third is the power menu, or the one action that applies to a template or
  * a stopped guest.
  *
- * @param general the entries that end the More menu
+ * @param generalButtons the entries that end the More menu
  */
 export function headActions(
   actions: GuestActions,
-  general: readonly ActionButton[],
+  generalButtons: readonly ActionButton[],
 ): Pick<PageHead, 'buttons' | 'menus'> {
   const { guest, consoleUnavailableReason } = actions;
   const [main] = guest.template
@@ -73,7 +73,7 @@ export function headActions(
       buttonsFor(actions, 'snapshot', 'backup', ...(guest.template ? [] : ['clone'])),
       buttonsFor(actions, ...haOperationOrder),
       guest.lock === null ? [] : [changeButton(actions, 'unlock', messages.unlock())],
-      general,
+      generalButtons,
     ],
   };
   const isPrimary = main === undefined;

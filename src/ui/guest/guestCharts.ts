@@ -71,8 +71,10 @@ export function chartTiles({ guest, load }: Pick<GuestPageModel, 'guest' | 'load
 }
 
 function average(values: readonly (number | null)[]): number | null {
-  const known = values.filter((value) => value !== null);
-  return known.length === 0 ? null : known.reduce((sum, value) => sum + value, 0) / known.length;
+  const presentValues = values.filter((value) => value !== null);
+  return presentValues.length === 0
+    ? null
+    : presentValues.reduce((sum, value) => sum + value, 0) / presentValues.length;
 }
 
 const maxTableRows = 30;

@@ -7,12 +7,12 @@ import { guestPageMessages } from './guestPageMessages.ts';
 
 type Section = GuestPageModel['config']['sections'][number];
 
-const disk = /^(scsi|ide|sata|virtio|mp|unused|efidisk|tpmstate)\d+$|^rootfs$/;
-const network = /^net\d+$/;
-const cloudInit = /^(ci[a-z]+|ipconfig\d+|sshkeys)$/;
+const diskKeyPattern = /^(scsi|ide|sata|virtio|mp|unused|efidisk|tpmstate)\d+$|^rootfs$/;
+const networkKeyPattern = /^net\d+$/;
+const cloudInitKeyPattern = /^(ci[a-z]+|ipconfig\d+|sshkeys)$/;
 /** DNS settings belong to the cloud-init section for a VM and to the network section for a container. */
-const resolver = /^(nameserver|searchdomain)$/;
-const system = new Set([
+const dnsKeyPattern = /^(nameserver|searchdomain)$/;
+const systemKeys = new Set([
   'name',
   'hostname',
   'description',
@@ -78,10 +78,10 @@ export function configSections(
 }
 
 function sectionIndex(key: string, kind: Guest['kind']): number {
-  if (system.has(key)) return 0;
-  if (disk.test(key)) return 1;
-  if (network.test(key)) return 2;
-  if (cloudInit.test(key)) return 3;
-  if (resolver.test(key)) return kind === 'lxc' ? 2 : 3;
+  if (systemKeys.has(key)) return 0;
+  if (diskKeyPattern.test(key)) return 1;
+  if (networkKeyPattern.test(key)) return 2;
+  if (cloudInitKeyPattern.test(key)) return 3;
+  if (dnsKeyPattern.test(key)) return kind === 'lxc' ? 2 : 3;
   return 4;
 }

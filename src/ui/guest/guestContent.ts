@@ -36,14 +36,14 @@ export function tabBlocks(
  *
  * @param actions `null` if the guest is not in its cluster's guest list
  */
-export function guestHead(
+export function guestPageHeader(
   guest: GuestPageModel,
   tab: GuestTab,
   actions: GuestActions | null,
 ): Omit<PageContent, 'blocks'> {
   const { header, openInProxmox, snapshots, backups, config } = guest;
   const refresh = pageButton('refresh', commonMessages.refresh());
-  const inProxmox =
+  const proxmoxButtons =
     openInProxmox === null ? [] : [{ label: messages.openInProxmox(), action: openInProxmox }];
   const withCount = (title: string, count: number | null): string =>
     count === null ? title : messages.tabWithCount({ title, count });
@@ -53,7 +53,7 @@ export function guestHead(
     title: header.title,
     subtitle: '',
     state: stateLine(guest, actions?.readOnlyReason === null),
-    ...(actions === null ? { buttons: [refresh] } : headActions(actions, [...inProxmox, refresh])),
+    ...(actions === null ? { buttons: [refresh] } : headActions(actions, [...proxmoxButtons, refresh])),
     banners: header.banners,
     tabs: tabs(tab, {
       summary: messages.summaryTitle(),
@@ -78,7 +78,7 @@ function stateLine({ id, guest, header, readOnly }: GuestPageModel, isEditable: 
   const { freshness } = header;
   const parts: readonly (readonly Span[])[] = [
     [{ state }],
-    uptime === null ? [] : [{ quiet: uptime }],
+    uptime === null ? [] : [{ muted: uptime }],
     lock === null ? [] : [{ state: lock }],
     ...tags.map((tag): Span[] => [{ badge: tag, tone: 'neutral' }]),
     isEditable ? [tagsLink(id)] : [],

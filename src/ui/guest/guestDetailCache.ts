@@ -8,37 +8,37 @@ import { type GuestDetailResult, type GuestPart, guestParts } from './guestPageI
  */
 export class GuestDetailCache {
   #detail: GuestDetail | null = null;
-  readonly #readMs = new Map<GuestPart, number>();
+  readonly #loadedAtMs = new Map<GuestPart, number>();
 
   /** Stores a response, and fills in its failed parts from the cache. */
-  read(reported: GuestDetail, nowMs: number): GuestDetailResult {
+  update(response: GuestDetail, nowMs: number): GuestDetailResult {
     const previous = this.#detail;
-    let detail = reported;
+    let detail = response;
     for (const part of guestParts) {
       const cached =
-        previous === null || reported[`${part}Error`] === null ? null : cachedPart(part, previous, reported);
-      if (reported[`${part}Error`] === null) this.#readMs.set(part, nowMs);
-      else if (cached === null) this.#readMs.delete(part);
+        previous === null || response[`${part}Error`] === null ? null : cachedPart(part, previous, response);
+      if (response[`${part}Error`] === null) this.#loadedAtMs.set(part, nowMs);
+      else if (cached === null) this.#loadedAtMs.delete(part);
       else detail = { ...detail, ...cached };
     }
     this.#detail = detail;
     return {
       state: 'read',
       detail,
-      cachedAtMs: this.#readTimes(guestParts.filter((part) => reported[`${part}Error`] !== null)),
+      cachedAtMs: this.#readTimes(guestParts.filter((part) => response[`${part}Error`] !== null)),
     };
   }
 
   /** Returns the cached details after a failed request. */
-  failed(error: FleetError): GuestDetailResult {
+  recordFailure(error: FleetError): GuestDetailResult {
     return { state: 'failed', error, detail: this.#detail, cachedAtMs: this.#readTimes(guestParts) };
   }
 
   #readTimes(parts: readonly GuestPart[]): Partial<Record<GuestPart, number>> {
     return Object.fromEntries(
       parts.flatMap((part) => {
-        const readMs = this.#readMs.get(part);
-        return readMs === undefined ? [] : [[part, readMs]];
+        const loadedAtMs = this.#loadedAtMs.get(part);
+        return loadedAtMs === undefined ? [] : [[part, loadedAtMs]];
       }),
     );
   }
@@ -48,9 +48,9 @@ export class GuestDetailCache {
 function cachedPart(
   part: GuestPart,
   previous: GuestDetail,
-  reported: GuestDetail,
+  response: GuestDetail,
 ): Partial<GuestDetail> | null {
-  if (previous.cluster !== reported.cluster || previous.vmid !== reported.vmid) return null;
+  if (previous.cluster !== response.cluster || previous.vmid !== response.vmid) return null;
   switch (part) {
     case 'config':
       return previous.config === null ? null : { config: previous.config, pending: previous.pending };
@@ -61,7 +61,7 @@ function cachedPart(
     case 'tasks':
       return previous.tasks.length === 0 ? null : { tasks: previous.tasks };
     case 'load':
-      return previous.load.length === 0 || previous.loadTimeframe !== reported.loadTimeframe
+      return previous.load.length === 0 || previous.loadTimeframe !== response.loadTimeframe
         ? null
         : { load: previous.load };
   }

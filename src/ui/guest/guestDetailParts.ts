@@ -84,7 +84,7 @@ function oldestSnapshot(
   rows: readonly GuestSnapshotRow[] | null,
 ): Omit<Fact, 'label'> {
   if (rows === null)
-    return { value: result.state === 'reading' ? guestPageMessages.loading() : commonMessages.notReported() };
+    return { value: result.state === 'loading' ? guestPageMessages.loading() : commonMessages.notReported() };
   const oldest = rows.findLast(({ takenS }) => takenS !== null) ?? rows.at(-1);
   if (oldest === undefined) return { value: commonMessages.none() };
   const name = plainText(oldest.name, 40);
@@ -220,5 +220,5 @@ function ageNotice(cachedAtMs: number | null): string | null {
 
 /** Returns when the cached data of a part was loaded; `null` if the part is current. */
 export function cachedAt(result: GuestDetailResult, part: GuestPart): number | null {
-  return result.state === 'reading' ? null : (result.cachedAtMs?.[part] ?? null);
+  return result.state === 'loading' ? null : (result.cachedAtMs?.[part] ?? null);
 }

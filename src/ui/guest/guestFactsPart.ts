@@ -248,12 +248,12 @@ function replicationState(job: GuestReplication, formatAgo: (seconds: number) =>
       guestPageMessages.replicationFailedNextStep(),
     );
   if (failures === null) return notReportedState(guestPageMessages.replicationNotReported());
-  if (problem === 'hanging')
+  if (problem === 'stalled')
     return stateView(
-      guestPageMessages.replicationHanging.message({ lastSync }),
+      guestPageMessages.replicationStalled.message({ lastSync }),
       'warn',
       'warning',
-      guestPageMessages.replicationHangingExplanation(),
+      guestPageMessages.replicationStalledExplanation(),
     );
   if (lastSyncS === null)
     return stateView(guestPageMessages.neverSynced, 'warn', 'warning', upkeepAlarmMessages.noReplicaRisk());
@@ -281,7 +281,7 @@ export function unavailableFact(label: string, error: FleetError | null): Fact {
 
 function unavailableState(error: FleetError): StateView {
   if (error.code === 'notOffered')
-    return stateView(guestPageMessages.notOffered, 'unknown', 'question', requestErrorText(error));
+    return stateView(guestPageMessages.notSupportedByServer, 'unknown', 'question', requestErrorText(error));
   const { summary: reason } = explainFleetError(error, proxmoxErrorContext);
   return stateView(guestPageMessages.unavailable.message({ reason }), 'unknown', 'question', reason);
 }

@@ -16,9 +16,9 @@ import { nameText } from '../../domain/text/labels.ts';
 import { resourceConfigCells } from '../haStatus/resourceConfigCells.ts';
 import { failoverPredictionText } from '../prediction/failoverPredictionText.ts';
 import { commonMessages } from '../text/commonMessages.ts';
+import { displayedResourceState, displayedState } from '../text/displayedState.ts';
 import { withHealthyTone } from '../text/healthyState.ts';
 import { outagesWithoutQuorum } from '../text/quorumLoss.ts';
-import { shownResourceState, shownState } from '../text/shownState.ts';
 import { notListedText } from './guestDetailParts.ts';
 import type { GuestPageModel } from './guestModel.ts';
 import type { GuestPageInput } from './guestPageInput.ts';
@@ -45,16 +45,17 @@ const managedStates = {
  * managed.
  */
 export function guestHaPart(
-  facts: GuestPageInput,
+  input: GuestPageInput,
   clusterId: string | null,
   resourceId: string | undefined,
 ): HaPart {
-  const { model, guest, detail, context, entry } = facts;
+  const { model, guest, detail, context, entry } = input;
   // The guest list is newer than the details, so it wins if it reports the guest as not managed.
-  const fromDetail = guest?.haManaged === 'notManaged' ? null : (detail?.resource ?? null);
-  const resource = (resourceId === undefined ? undefined : model.resource(resourceId)) ?? fromDetail;
+  const detailResource = guest?.haManaged === 'notManaged' ? null : (detail?.resource ?? null);
+  const resource = (resourceId === undefined ? undefined : model.resource(resourceId)) ?? detailResource;
   const clusterPage: PageAction = { kind: 'open', id: clusterId ?? 'all', tab: 'ha' };
-  const clusterName = entry === undefined ? guestPageMessages.itsCluster() : clusterDisplayName(model, entry);
+  const clusterName =
+    entry === undefined ? guestPageMessages.unnamedCluster() : clusterDisplayName(model, entry);
   const isStale =
     context === undefined || context.staleReason !== null || staleRecordsOf('ha', context.cluster) !== 'none';
   if (resource !== null) {
@@ -73,7 +74,7 @@ export function guestHaPart(
       managed: 'yes',
       summary: joinSentences(management, failover.value),
       failover: failover.value,
-      ...resourceFacts(facts, resource, isStale, failover),
+      ...resourceFacts(input, resource, isStale, failover),
       clusterPage,
     };
   }
@@ -109,9 +110,9 @@ export function guestHaPart(
       ],
     );
   }
-  const notManaged = guest?.haManaged === 'notManaged';
-  if (notManaged && !isOutdated(context) && incompleteReason(context) === null) {
-    const node = guest.node === null ? guestPageMessages.itsNode() : nameText(guest.node);
+  const isUnmanaged = guest?.haManaged === 'notManaged';
+  if (isUnmanaged && !isOutdated(context) && incompleteReason(context) === null) {
+    const node = guest.node === null ? guestPageMessages.unnamedNode() : nameText(guest.node);
     const isGuestNodeOffline = entry !== undefined && model.isOffline(entry.id, guest.node);
     return withoutResource(
       'no',
@@ -122,12 +123,12 @@ export function guestHaPart(
           : guestPageMessages.unmanaged({ node }),
     );
   }
-  return withoutResource('unknown', unknownSummary(facts, notManaged));
+  return withoutResource('unknown', unknownSummary(input, isUnmanaged));
 }
 
 /** Stale data cannot rule out that the guest has been added to HA since. */
 function isOutdated(context: ClusterContext | undefined): boolean {
-  return context === undefined || context.staleReason === 'stale' || context.staleReason === 'neverRead';
+  return context === undefined || context.staleReason === 'stale' || context.staleReason === 'neverLoaded';
 }
 
 /** Returns why the HA resource list may be incomplete; `null` if it was loaded in full. */
@@ -149,7 +150,7 @@ function failoverFact(model: FleetModel, clusterId: string | null, resource: HaR
 
 /** Explains a requested state in which HA does not restart the guest; `null` for any other. */
 function requestedStateText(resource: HaResource): string | null {
-  const node = resource.node === null ? guestPageMessages.itsNode() : nameText(resource.node);
+  const node = resource.node === null ? guestPageMessages.unnamedNode() : nameText(resource.node);
   switch (requestedStateOf(resource)) {
     case 'ignored':
       return guestPageMessages.requestedIgnored();
@@ -162,12 +163,12 @@ function requestedStateText(resource: HaResource): string | null {
   }
 }
 
-function unknownSummary(facts: GuestPageInput, notManaged: boolean): string {
-  const readAtMs = facts.context?.readAtMs ?? null;
+function unknownSummary(input: GuestPageInput, isUnmanaged: boolean): string {
+  const readAtMs = input.context?.readAtMs ?? null;
   return joinSentences(
     guestPageMessages.managementUnknownExplanation(),
-    unknownReason(facts),
-    notManaged && readAtMs !== null ? guestPageMessages.wasUnmanaged({ time: formatTime(readAtMs) }) : null,
+    unknownReason(input),
+    isUnmanaged && readAtMs !== null ? guestPageMessages.wasUnmanaged({ time: formatTime(readAtMs) }) : null,
     guestPageMessages.recoveryUnknown(),
   );
 }
@@ -183,18 +184,18 @@ function unknownReason({ context, detail, result, guest, entry }: GuestPageInput
 }
 
 function resourceFacts(
-  facts: GuestPageInput,
+  input: GuestPageInput,
   resource: HaResource,
   isStale: boolean,
   failover: Fact,
 ): Pick<HaPart, 'facts' | 'keyFacts'> {
-  const { model, entry, nowMs } = facts;
+  const { model, entry, nowMs } = input;
   const clockOffsetMs = entry === undefined ? 0 : model.clockOffsetMs(entry.connection.id);
   const markStale = (state: StateView): StateView =>
     isStale ? lastKnownState(state) : withHealthyTone(state);
   const isNodeOffline = entry !== undefined && model.isOffline(entry.id, resource.node);
   const nodeShutdown = entry === undefined ? null : model.shutdownOf(entry.id, resource.node);
-  const inactiveStatus = inactiveStatusOf(facts.guest);
+  const inactiveStatus = inactiveStatusOf(input.guest);
   const reported = markStale(
     haResourceState(resource, {
       nowMs,
@@ -204,7 +205,7 @@ function resourceFacts(
       inactiveStatus,
     }),
   );
-  const state = entry === undefined ? reported : shownResourceState(model, entry.id, resource, reported);
+  const state = entry === undefined ? reported : displayedResourceState(model, entry.id, resource, reported);
   const crm = markStale(crmState(resource, { nowMs }));
   const {
     requestState,
@@ -213,7 +214,7 @@ function resourceFacts(
     failback,
   } = resourceConfigCells(model, entry?.id ?? null, resource);
   const stateFact = { label: commonMessages.state(), value: state.label, state };
-  const placement = placementFacts(facts, resource);
+  const placement = placementFacts(input, resource);
   const keyFacts = [
     stateFact,
     failover,
@@ -221,7 +222,7 @@ function resourceFacts(
     cellFact(guestPageMessages.maxRestart(), restarts),
     cellFact(guestPageMessages.maxRelocate(), moves),
   ];
-  const all: Fact[] = [
+  const allFacts: Fact[] = [
     stateFact,
     ...(crm.code === state.code
       ? []
@@ -242,39 +243,39 @@ function resourceFacts(
       ? []
       : [{ label: commonMessages.comment(), value: plainText(resource.comment) }]),
   ];
-  return { facts: all, keyFacts };
+  return { facts: allFacts, keyFacts };
 }
 
 /** Returns the group on Proxmox VE 8, the rules on Proxmox VE 9, and both during the migration to rules. */
-function placementFacts(facts: GuestPageInput, resource: HaResource): Fact[] {
-  const { model, entry, detail } = facts;
+function placementFacts(input: GuestPageInput, resource: HaResource): Fact[] {
+  const { model, entry, detail } = input;
   const placementModel = entry?.record.placementModel ?? 'unknown';
   const sections = entry?.record.sections;
   const list: Fact[] = [];
   const usesGroups = placementModel === 'groups' || placementModel === 'both' || resource.group !== null;
   if (usesGroups) {
-    const none =
+    const emptyText =
       sections?.haResources.state === 'read' ? commonMessages.none() : commonMessages.notReported();
     list.push({
       label: guestPageMessages.group(),
-      value: resource.group === null ? none : nameText(resource.group),
+      value: resource.group === null ? emptyText : nameText(resource.group),
     });
   }
   if (placementModel === 'groups') return list;
   const modelRules = entry === undefined ? [] : model.rulesReferencing(entry.id, resource.sid);
   const rules: readonly HaRule[] = modelRules.length > 0 ? modelRules : (detail?.rules ?? []);
   const state = sections?.haRules.state;
-  const none =
+  const emptyText =
     state === 'read'
       ? commonMessages.none()
       : state === 'notOffered'
         ? guestPageMessages.notSupported()
         : commonMessages.notReported();
-  if (rules.length === 0) return [...list, { label: guestPageMessages.rules(), value: none }];
+  if (rules.length === 0) return [...list, { label: guestPageMessages.rules(), value: emptyText }];
   return [
     ...list,
     ...rules.map((rule, index): Fact => {
-      const healthState = entry === undefined ? undefined : shownState(model, toRuleId(entry, rule.name));
+      const healthState = entry === undefined ? undefined : displayedState(model, toRuleId(entry, rule.name));
       const state = healthState ?? ruleState(rule);
       return {
         label: index === 0 ? guestPageMessages.rules() : '',

@@ -17,7 +17,7 @@ import { tabInput, text } from '../pages/blocks.ts';
 import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
 import { PagePoller } from '../pages/pagePoller.ts';
 import type { GuestActions } from './guestActions.ts';
-import { type GuestTab, guestHead, guestTabs, tabBlocks } from './guestContent.ts';
+import { type GuestTab, guestPageHeader, guestTabs, tabBlocks } from './guestContent.ts';
 import { GuestDetailCache } from './guestDetailCache.ts';
 import type { GuestDetailResult } from './guestPageInput.ts';
 import { guestPageMessages } from './guestPageMessages.ts';
@@ -34,15 +34,15 @@ const factsIntervalMs = 5 * 60_000;
 
 /** Opens the page of a guest. Returns `null` if the ID is not a guest's. */
 export function openGuestPage(
-  about: string,
+  pageKey: string,
   services: PageServices,
   poller: Pick<ChangesPoller, 'snapshot' | 'onDidChange'>,
 ): PageController | null {
-  return about.startsWith('guest:') ? new GuestPage(about, services, poller) : null;
+  return pageKey.startsWith('guest:') ? new GuestPage(pageKey, services, poller) : null;
 }
 
 class GuestPage extends BasePage implements PageController {
-  readonly about: string;
+  readonly pageKey: string;
   readonly #services: PageServices;
   readonly #poller: Pick<ChangesPoller, 'snapshot'>;
   readonly #view: GuestView;
@@ -66,7 +66,7 @@ class GuestPage extends BasePage implements PageController {
     poller: Pick<ChangesPoller, 'snapshot' | 'onDidChange'>,
   ) {
     super();
-    this.about = guestId;
+    this.pageKey = guestId;
     this.#services = services;
     const pagePoller = <T>(intervalMs: number, read: () => Promise<T>): PagePoller<T> =>
       this.disposables.add(
@@ -100,15 +100,15 @@ class GuestPage extends BasePage implements PageController {
 
   build(nowMs: number): PageContent {
     const extras = {
-      isExplained: this.#tab === 'ha',
+      shouldExplainPlacement: this.#tab === 'ha',
       extraFacts: { facts: this.#facts, backups: this.#backups },
     };
-    const view = this.#view.build(this.#detail.value ?? { state: 'reading' }, this.#timeframe, nowMs, extras);
+    const view = this.#view.build(this.#detail.value ?? { state: 'loading' }, this.#timeframe, nowMs, extras);
     const actions = this.#actions();
-    const head = guestHead(view, this.#tab, actions);
+    const head = guestPageHeader(view, this.#tab, actions);
     if (this.#connection === undefined)
       return { ...head, blocks: [{ id: 'gone', ...text([guestPageMessages.connectionRemoved()]) }] };
-    const connecting = view.isFound ? null : connectingContent(this.#services.model, this.about, nowMs);
+    const connecting = view.isFound ? null : connectingContent(this.#services.model, this.pageKey, nowMs);
     if (connecting !== null) return { ...head, ...connecting };
     const { state } = view.guest;
     // A deleted guest still has a timeline, and may have backups to restore.
@@ -121,7 +121,7 @@ class GuestPage extends BasePage implements PageController {
         this.#tab === 'timeline'
           ? (this.#timeline?.blocks(nowMs) ?? [])
           : tabBlocks(this.#tab, view, actions),
-      menuTags: menuTags(this.#services.model, this.about),
+      menuTags: menuTags(this.#services.model, this.pageKey),
     };
   }
 
@@ -134,13 +134,13 @@ class GuestPage extends BasePage implements PageController {
       void this.#detail.readNow();
       this.changed.fire();
     }
-    if (name === 'console') return this.#services.run('proxbox.row.openConsole', this.about);
+    if (name === 'console') return this.#services.run('proxbox.row.openConsole', this.pageKey);
     if (name === 'compare')
-      return this.#services.run('proxbox.guest.compareSnapshots', { id: this.about, snapshot: value });
-    if (name === 'rollBack') return this.#services.run('proxbox.guest.rollBack', this.about);
+      return this.#services.run('proxbox.guest.compareSnapshots', { id: this.pageKey, snapshot: value });
+    if (name === 'rollBack') return this.#services.run('proxbox.guest.rollBack', this.pageKey);
     if (name === 'restore')
-      return this.#services.run('proxbox.guest.restoreBackup', { id: this.about, backup: value });
-    if (name === 'unlock') return this.#services.run('proxbox.guest.unlock', this.about);
+      return this.#services.run('proxbox.guest.restoreBackup', { id: this.pageKey, backup: value });
+    if (name === 'unlock') return this.#services.run('proxbox.guest.unlock', this.pageKey);
     if (name !== 'refresh') return;
     for (const pagePoller of [this.#detail, this.#facts, this.#backups]) void pagePoller.readNow();
     return this.#services.run('proxbox.view.refresh');
@@ -196,9 +196,9 @@ class GuestPage extends BasePage implements PageController {
   #checkStatus(): void {
     const { guest, location } = this.#operationTarget();
     const status = guest?.status == null ? null : `${guest.status} ${guest.node} ${location?.isNodeOffline}`;
-    const before = this.#lastStatus;
-    this.#lastStatus = status ?? before;
-    if (before === null || status === null || status === before) return;
+    const previousStatus = this.#lastStatus;
+    this.#lastStatus = status ?? previousStatus;
+    if (previousStatus === null || status === null || status === previousStatus) return;
     this.#detail.refreshIfVisible();
     this.#facts.refreshIfVisible();
   }
@@ -207,20 +207,20 @@ class GuestPage extends BasePage implements PageController {
     const { model } = this.#services;
     const { guest, location, serverSnapshot } = this.#operationTarget();
     if (guest === undefined || location === undefined) return null;
-    const resource = model.resource(model.resourceIdOf(this.about) ?? '');
+    const resource = model.resource(model.resourceIdOf(this.pageKey) ?? '');
     return {
       guest,
       consoleUnavailableReason: this.#consoleDisabledReason(),
-      readOnlyReason: readOnlyServerReason(model, this.about),
-      operations: guestButtons(this.about, guest, location, serverSnapshot),
-      ha: guestHaButtons(this.about, guest, resource, location, serverSnapshot),
+      readOnlyReason: readOnlyServerReason(model, this.pageKey),
+      operations: guestButtons(this.pageKey, guest, location, serverSnapshot),
+      ha: guestHaButtons(this.pageKey, guest, resource, location, serverSnapshot),
     };
   }
 
   #operationTarget() {
     const { model } = this.#services;
-    const entry = model.entryOf(this.about);
-    const guest = model.guest(this.about);
+    const entry = model.entryOf(this.pageKey);
+    const guest = model.guest(this.pageKey);
     if (guest === undefined || entry === undefined) return {};
     const { quorum, fencing, missingPrivileges } = entry.record;
     return {
@@ -232,7 +232,7 @@ class GuestPage extends BasePage implements PageController {
 
   #consoleDisabledReason(): string | null {
     const { model } = this.#services;
-    const target = consoleTarget(model, this.about);
+    const target = consoleTarget(model, this.pageKey);
     if (target === null) return null;
     return consoleRejection(model, target, this.#poller.snapshot(target.connectionId))?.text ?? null;
   }
@@ -241,8 +241,8 @@ class GuestPage extends BasePage implements PageController {
   async #readDetail(): Promise<GuestDetailResult> {
     const { cluster, vmid, connection } = this.#server();
     return connection.guestDetail(cluster, vmid, this.#timeframe).then(
-      (detail) => this.#detailCache.read(detail, this.#services.clock.now()),
-      (error: unknown) => this.#detailCache.failed(toFleetError(error)),
+      (detail) => this.#detailCache.update(detail, this.#services.clock.now()),
+      (error: unknown) => this.#detailCache.recordFailure(toFleetError(error)),
     );
   }
 }

@@ -17,7 +17,7 @@ interface CachedParts {
 
 /** The loading state or result of the request for a guest's details. */
 export type GuestDetailResult =
-  | { readonly state: 'reading' }
+  | { readonly state: 'loading' }
   | ({ readonly state: 'read'; readonly detail: GuestDetail } & CachedParts)
   /** `detail` holds the last successful response, if any. */
   | ({

@@ -7,8 +7,8 @@ import { nameText } from '../../domain/text/labels.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
 import { netboxFacts } from '../netbox/netboxFacts.ts';
 import { commonMessages } from '../text/commonMessages.ts';
+import { displayedGuestState } from '../text/displayedState.ts';
 import { withHealthyTone } from '../text/healthyState.ts';
-import { shownGuestState } from '../text/shownState.ts';
 import { cachedAt } from './guestDetailParts.ts';
 import { unavailableFact } from './guestFactsPart.ts';
 import type { GuestPageModel } from './guestModel.ts';
@@ -35,12 +35,12 @@ export function guestStatusPart(input: GuestPageInput): GuestPageModel['guest'] 
   const { model, guest, detail, entry, context } = input;
   const status = detail?.status ?? null;
   if (guest === null) {
-    const hidden = entry === undefined ? null : explainHiddenData(entry.record, 'guests');
-    if (hidden !== null) return { ...noGuest, state: notReportedState(hidden) };
-    const missing = detail !== null && detail.guest === null && input.result.state === 'read';
+    const hiddenReason = entry === undefined ? null : explainHiddenData(entry.record, 'guests');
+    if (hiddenReason !== null) return { ...noGuest, state: notReportedState(hiddenReason) };
+    const isMissing = detail !== null && detail.guest === null && input.result.state === 'read';
     return {
       ...noGuest,
-      state: missing
+      state: isMissing
         ? stateView(guestPageMessages.guestNotFound, 'unknown', 'question', guestPageMessages.notListed())
         : notReportedState(guestPageMessages.notLoaded()),
     };
@@ -69,7 +69,7 @@ export function guestStatusPart(input: GuestPageInput): GuestPageModel['guest'] 
   const isLastKnown = isStale || isNodeOffline;
   const reported = isStale ? lastKnownState(powerState) : withHealthyTone(powerState);
   return {
-    state: entry === undefined || id === null ? reported : shownGuestState(model, entry.id, id, reported),
+    state: entry === undefined || id === null ? reported : displayedGuestState(model, entry.id, id, reported),
     isLastKnown,
     isStopped: guest.status === 'stopped' && !isLastKnown,
     uptime:

@@ -44,8 +44,8 @@ export function summaryTab(page: GuestPageModel, actions: GuestActions | null): 
 
 function backupBlocks({ backupAdvice: advice }: GuestPageModel, actions: GuestActions | null): PageBlock[] {
   if (advice === null) return [];
-  const backUp = advice.needsBackup ? buttonsFor(actions, 'backup') : [];
-  return [adviceBlock(advice), { id: 'backupActions', ...buttons(advice.taskLog, ...backUp) }];
+  const backupButtons = advice.needsBackup ? buttonsFor(actions, 'backup') : [];
+  return [adviceBlock(advice), { id: 'backupActions', ...buttons(advice.taskLog, ...backupButtons) }];
 }
 
 /** Shows problems above the charts, so that they are visible without scrolling. Omits the state in the title. */

@@ -19,7 +19,7 @@ import { hardwareMessages } from './hardwareMessages.ts';
 
 /** Returns the paragraph that explains missing or stale data, if there is an explanation. */
 export function noticeBlocks(id: string, notice: string | null): PageBlock[] {
-  return notice === null ? [] : [{ id, ...text([{ quiet: notice }]) }];
+  return notice === null ? [] : [{ id, ...text([{ muted: notice }]) }];
 }
 
 /** Returns the paragraph with the cause of a backup problem and the next step. */
@@ -83,7 +83,7 @@ export function hardwareTab({ id, config }: GuestPageModel, actions: GuestAction
         cells: [
           [{ icon, tone: 'off', label: '' }, ` ${device}`],
           warning === undefined ? value : [`${value} `, { badge: warning, tone: 'warn' }],
-          [{ quiet: details }],
+          [{ muted: details }],
           edit === undefined || actions?.readOnlyReason !== null ? '' : [editLink(id, edit, device)],
         ],
       })),
@@ -106,7 +106,7 @@ export function snapshotsTab({ snapshots }: GuestPageModel, actions: GuestAction
   const compareLink = (name: string): Line => [
     {
       link: messages.compareWithCurrent(),
-      about: plainText(name, 40),
+      subject: plainText(name, 40),
       action: { kind: 'input', name: 'compare', value: name },
     },
   ];
@@ -177,7 +177,7 @@ export function backupsTab(page: GuestPageModel, actions: GuestActions | null): 
             : [
                 {
                   link: messages.restore(),
-                  about: takenS === null ? nameText(storage) : formatDayAndTime(takenS * 1000),
+                  subject: takenS === null ? nameText(storage) : formatDayAndTime(takenS * 1000),
                   action: { kind: 'input', name: 'restore', value: `${storage}/${takenS}` },
                 },
               ],

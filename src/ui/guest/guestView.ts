@@ -41,7 +41,7 @@ import { guestStatusPart } from './guestStatusPart.ts';
 /** Optional inputs in addition to the guest's details. */
 export interface GuestExtras {
   /** Whether to explain the placement, which is expensive. */
-  readonly isExplained?: boolean;
+  readonly shouldExplainPlacement?: boolean;
   readonly extraFacts?: FactsResult;
 }
 
@@ -54,7 +54,7 @@ export class GuestView {
   readonly id: string;
   #node: string | null;
   readonly #placement: PlacementCache;
-  #moved: { readonly from: string; readonly to: string; readonly atMs: number } | null = null;
+  #latestMove: { readonly from: string; readonly to: string; readonly atMs: number } | null = null;
 
   /** @param id the guest's record ID, `guest:<connection>.<cluster>/<vmid>` */
   constructor(model: FleetModel, id: string) {
@@ -104,7 +104,7 @@ export class GuestView {
     result: GuestDetailResult,
     timeframe: LoadTimeframe,
     nowMs: number,
-    { isExplained = false, extraFacts = emptyFactsResult }: GuestExtras = {},
+    { shouldExplainPlacement = false, extraFacts = emptyFactsResult }: GuestExtras = {},
   ): GuestPageModel {
     const detail = this.#detailOf(result);
     const { clusterId } = this;
@@ -137,7 +137,7 @@ export class GuestView {
       lastMove: this.#lastMove(),
       ha: {
         ...ha,
-        placement: isExplained ? this.#placementExplanation(clusterId) : null,
+        placement: shouldExplainPlacement ? this.#placementExplanation(clusterId) : null,
       },
       guest: status,
       network: markFacts(networkFacts(extraFacts), extraFacts.facts.error),
@@ -168,7 +168,7 @@ export class GuestView {
 
   /** Ignores a late response that belongs to another guest. */
   #detailOf(result: GuestDetailResult): GuestDetail | null {
-    if (result.state === 'reading' || result.detail === null) return null;
+    if (result.state === 'loading' || result.detail === null) return null;
     const { address } = this;
     const { cluster, vmid } = result.detail;
     return address?.vmid === vmid && address.cluster === cluster ? result.detail : null;
@@ -176,7 +176,7 @@ export class GuestView {
 
   #trackMove(node: string | null, nowMs: number): void {
     if (node === null || node === this.#node) return;
-    if (this.#node !== null) this.#moved = { from: this.#node, to: node, atMs: nowMs };
+    if (this.#node !== null) this.#latestMove = { from: this.#node, to: node, atMs: nowMs };
     this.#node = node;
   }
 
@@ -193,8 +193,8 @@ export class GuestView {
   }
 
   #lastMove(): Fact | null {
-    if (this.#moved === null) return null;
-    const { from, to, atMs } = this.#moved;
+    if (this.#latestMove === null) return null;
+    const { from, to, atMs } = this.#latestMove;
     return {
       label: guestPageMessages.lastMove(),
       value: guestPageMessages.moved({ from: nameText(from), to: nameText(to), time: formatTime(atMs) }),
@@ -244,7 +244,7 @@ function banners(input: GuestPageInput, failover: string): readonly Banner[] {
           clusterName: entry.record.name,
           retryAtMs: null,
           nowMs,
-          dataFromMs:
+          dataLoadedAtMs:
             result.detail === null
               ? null
               : model.toLocalTime(entry.connection.id, result.detail.serverTimeMs),

@@ -4,7 +4,7 @@ import { guestPageMessages } from './guestPageMessages.ts';
 /** Formats guest configurations for comparing snapshots in the diff editor. */
 
 /** One side of a comparison: a snapshot or the current configuration. */
-export interface ComparedSide {
+export interface ComparisonSide {
   readonly connectionId: string;
   /** The cluster key. */
   readonly cluster: string;
@@ -19,7 +19,7 @@ const snapshotMetadataKeys: ReadonlySet<string> = new Set([
 ]);
 
 /** Returns the snapshot's name, or a label for the current configuration. */
-export function sideName({ snapshot }: Pick<ComparedSide, 'snapshot'>): string {
+export function sideName({ snapshot }: Pick<ComparisonSide, 'snapshot'>): string {
   return snapshot === null ? guestPageMessages.currentConfig() : plainText(snapshot, 40);
 }
 

@@ -46,7 +46,7 @@ export function toBackupSummaries(
   return new Map(
     guests.map((guest) => {
       const { backup, backupReason } = backupOf(guest, hiddenStoragesReason, problem);
-      const oldest = guest.snapshots?.find(({ takenMs }) => takenMs !== null) ?? guest.snapshots?.[0];
+      const oldest = guest.snapshots?.find(({ takenAtMs }) => takenAtMs !== null) ?? guest.snapshots?.[0];
       const backupSummary: BackupSummary = {
         backup,
         backupReason,
@@ -56,7 +56,7 @@ export function toBackupSummaries(
         warning: warningOf(guest),
         snapshotCount: guest.snapshots?.length ?? null,
         oldestSnapshotName: oldest?.name ?? null,
-        oldestSnapshotMs: toLocal(oldest?.takenMs ?? null),
+        oldestSnapshotMs: toLocal(oldest?.takenAtMs ?? null),
         snapshotsUnknownReason: guest.detailsReason,
       };
       return [guest.vmid, backupSummary];
@@ -90,7 +90,7 @@ function backupOf(
 function warningOf({ state, reason, storages }: GuestCoverage): string | null {
   const corrupt = storages.find(({ verification }) => verification === 'failed');
   const warning = joinSentences(
-    state === 'failed' || state === 'hanging' || state === 'missed' || state === 'missing'
+    state === 'failed' || state === 'stalled' || state === 'missed' || state === 'missing'
       ? backupJobState({ state, reason: reason === null ? null : plainText(reason) }).explanation
       : null,
     state === 'tooOld' ? messages.backupTooOld() : null,

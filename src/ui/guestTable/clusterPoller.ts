@@ -33,7 +33,7 @@ export class ClusterPoller<T> implements Disposable {
   /** The connection of each cluster that is being read. */
   readonly #running = new Map<string, string>();
   #requestedClusters: readonly ClusterEntry[] = [];
-  #waiting: { readonly clusters: readonly ClusterEntry[]; readonly resolve: () => void }[] = [];
+  #pendingLoads: { readonly clusters: readonly ClusterEntry[]; readonly resolve: () => void }[] = [];
   #timer: Disposable | null = null;
   #isDisposed = false;
 
@@ -63,7 +63,7 @@ export class ClusterPoller<T> implements Disposable {
     const nowMs = this.#options.clock.monotonicMs();
     for (const { id } of clusters) if ((this.#dueAtMs.get(id) ?? 0) <= nowMs) this.#dueAtMs.delete(id);
     return new Promise((resolve) => {
-      this.#waiting.push({ clusters, resolve });
+      this.#pendingLoads.push({ clusters, resolve });
       this.#run();
     });
   }
@@ -76,13 +76,13 @@ export class ClusterPoller<T> implements Disposable {
 
   #run(): void {
     const { clock, maxConcurrency } = this.#options;
-    const isUnread = ({ id }: ClusterEntry): boolean => !this.#dueAtMs.has(id);
-    for (const { clusters, resolve } of this.#waiting) if (!clusters.some(isUnread)) resolve();
-    this.#waiting = this.#waiting.filter(({ clusters }) => clusters.some(isUnread));
+    const needsRead = ({ id }: ClusterEntry): boolean => !this.#dueAtMs.has(id);
+    for (const { clusters, resolve } of this.#pendingLoads) if (!clusters.some(needsRead)) resolve();
+    this.#pendingLoads = this.#pendingLoads.filter(({ clusters }) => clusters.some(needsRead));
     const dueAtMs = ({ id }: ClusterEntry): number => this.#dueAtMs.get(id) ?? Number.MIN_SAFE_INTEGER;
     const queue = [
       ...(this.#isDisposed ? [] : this.#requestedClusters),
-      ...this.#waiting.flatMap(({ clusters }) => clusters.filter(isUnread)),
+      ...this.#pendingLoads.flatMap(({ clusters }) => clusters.filter(needsRead)),
     ].sort((a, b) => dueAtMs(a) - dueAtMs(b));
     this.#timer?.dispose();
     for (const cluster of queue) {

@@ -24,22 +24,24 @@ import { guestTableMessages as messages } from './guestTableMessages.ts';
 const highCpuRatio = 0.9;
 
 function mutedCell(text: string, hint: string | null): GridCell {
-  return { line: [{ quiet: text }], hint: plainText(hint ?? text, 500) };
+  return { line: [{ muted: text }], hint: plainText(hint ?? text, 500) };
 }
 
-const notApplicable = (hint: string): GridCell => mutedCell('–', hint);
-const unknown = (reason: string | null): GridCell => mutedCell(commonMessages.unknown(), reason);
+const notApplicableCell = (hint: string): GridCell => mutedCell('–', hint);
+const unknownCell = (reason: string | null): GridCell => mutedCell(commonMessages.unknown(), reason);
 
 /** Returns the cell of a guest that the server has not reported details for. */
-function missing(response: unknown): GridCell {
-  return response === undefined ? mutedCell(messages.pending(), null) : unknown(messages.notRead());
+function missingCell(response: unknown): GridCell {
+  return response === undefined
+    ? mutedCell(messages.pending(), null)
+    : unknownCell(messages.detailsNotLoaded());
 }
 
 function warning(text: string): Span[] {
   return [
     { icon: 'warning', tone: 'warn', label: commonMessages.toneWarning() },
     ' ',
-    { toned: text, tone: 'warn' },
+    { coloredText: text, tone: 'warn' },
   ];
 }
 
@@ -85,7 +87,7 @@ export function nameCell(row: GuestRow): GridCell {
   const line =
     name === null || name === ''
       ? [linkTo(row.id, String(vmid))]
-      : [{ quiet: `${vmid} ` }, linkTo(row.id, nameText(name))];
+      : [{ muted: `${vmid} ` }, linkTo(row.id, nameText(name))];
   return { line, hint: guestTitle(row) };
 }
 
@@ -100,7 +102,7 @@ export function clusterCell({ owner }: GuestRow): GridCell {
 }
 
 export function nodeCell({ owner, guest: { node } }: GuestRow): GridCell {
-  if (node === null) return unknown(null);
+  if (node === null) return unknownCell(null);
   const id = `node:${owner.entry.id.slice('cluster:'.length)}/${node}`;
   return { line: [linkTo(id, nameText(node))], hint: plainText(node) };
 }
@@ -110,16 +112,16 @@ export function usageOf({ guest, isCurrent }: GuestRow, field: 'cpuRatio' | 'mem
   return isCurrent && guest.status !== 'stopped' && !guest.template ? guest[field] : null;
 }
 
-function noUsage({ id, owner, guest, isCurrent }: GuestRow): GridCell {
+function noUsageCell({ id, owner, guest, isCurrent }: GuestRow): GridCell {
   return guest.template ||
     ((isCurrent || owner.outages.get(id)?.tone === 'fail') && guest.status === 'stopped')
-    ? notApplicable(messages.notRunning())
-    : unknown(messages.loadUnknown());
+    ? notApplicableCell(messages.notRunning())
+    : unknownCell(messages.loadUnknown());
 }
 
 export function cpuCell(row: GuestRow): GridCell {
   const ratio = usageOf(row, 'cpuRatio');
-  if (ratio === null) return noUsage(row);
+  if (ratio === null) return noUsageCell(row);
   const percent = formatPercent(ratio);
   const count = row.guest.maxCpu;
   return {
@@ -130,7 +132,7 @@ export function cpuCell(row: GuestRow): GridCell {
 
 export function memoryCell(row: GuestRow): GridCell {
   const bytes = usageOf(row, 'memoryBytes');
-  if (bytes === null) return noUsage(row);
+  if (bytes === null) return noUsageCell(row);
   const used = formatBytes(bytes);
   const total = row.guest.maxMemoryBytes;
   return total === null || total <= 0
@@ -142,10 +144,10 @@ export function memoryCell(row: GuestRow): GridCell {
 }
 
 export function addressCell({ addresses, owner }: GuestRow): GridCell {
-  if (addresses === undefined) return missing(owner.addresses);
+  if (addresses === undefined) return missingCell(owner.addresses);
   const [first, ...others] = addresses.ips.map(nameText);
-  if (first === undefined) return notApplicable(messages.noAddress());
-  const more = others.length === 0 ? [] : [' ', { quiet: messages.moreAddresses({ count: others.length }) }];
+  if (first === undefined) return notApplicableCell(messages.noAddress());
+  const more = others.length === 0 ? [] : [' ', { muted: messages.moreAddresses({ count: others.length }) }];
   return { line: [first, ...more], hint: [first, ...others.slice(0, 20)].join('\n') };
 }
 
@@ -155,7 +157,7 @@ export function tagsCell({ guest }: GuestRow): GridCell {
 }
 
 export function haCell({ guest, haState }: GuestRow): GridCell {
-  return guest.haManaged === 'notManaged' ? notApplicable(haState.label) : stateCell(haState);
+  return guest.haManaged === 'notManaged' ? notApplicableCell(haState.label) : stateCell(haState);
 }
 
 /** Returns the text for the age of the last backup, which names the problem if there is one. */
@@ -165,17 +167,17 @@ function backupAgeMessage(
 ): typeof commonMessages.ago {
   if (isCorrupt) return messages.ageCorrupt;
   if (jobState === 'failed') return messages.ageJobFailed;
-  if (jobState === 'hanging') return messages.ageJobHanging;
+  if (jobState === 'stalled') return messages.ageJobStalled;
   if (jobState === 'missed') return messages.ageJobMissed;
   return jobState === 'noJob' && hasProblem ? messages.ageNoJob : commonMessages.ago;
 }
 
 export function backupCell({ guest, backupSummary, owner }: GuestRow, nowMs: number): GridCell {
-  if (backupSummary === undefined) return missing(owner.backupSummaries);
+  if (backupSummary === undefined) return missingCell(owner.backupSummaries);
   const { backup, lastBackupMs, backupReason, jobState } = backupSummary;
   const problem = guest.template && jobState === 'noJob' ? null : backupSummary.warning;
   const cell = (text: string, explanation: string | null, isWarning = problem !== null): GridCell => ({
-    line: isWarning ? warning(text) : backup === 'found' ? text : [{ quiet: text }],
+    line: isWarning ? warning(text) : backup === 'found' ? text : [{ muted: text }],
     hint: plainText(joinSentences(explanation, problem), 600),
   });
   if (backup === 'none') return cell(commonMessages.none(), messages.noBackupExplanation(), !guest.template);
@@ -192,22 +194,22 @@ export function backupCell({ guest, backupSummary, owner }: GuestRow, nowMs: num
 }
 
 export function snapshotCell({ backupSummary, owner }: GuestRow, nowMs: number): GridCell {
-  if (backupSummary === undefined) return missing(owner.backupSummaries);
+  if (backupSummary === undefined) return missingCell(owner.backupSummaries);
   const {
     snapshotCount: count,
     oldestSnapshotName,
     oldestSnapshotMs,
     snapshotsUnknownReason,
   } = backupSummary;
-  if (count === null) return unknown(snapshotsUnknownReason);
-  if (count === 0) return notApplicable(messages.noSnapshots());
+  if (count === null) return unknownCell(snapshotsUnknownReason);
+  if (count === 0) return notApplicableCell(messages.noSnapshots());
   const name = nameText(oldestSnapshotName ?? '');
   const age =
     oldestSnapshotMs === null
       ? commonMessages.unknown()
       : formatAge(Math.max(60_000, nowMs - oldestSnapshotMs));
   return {
-    line: [...(hasOldSnapshot(backupSummary, nowMs) ? warning(age) : [age]), ' ', { quiet: name }],
+    line: [...(hasOldSnapshot(backupSummary, nowMs) ? warning(age) : [age]), ' ', { muted: name }],
     hint: messages.snapshotHint({ name, count }),
   };
 }

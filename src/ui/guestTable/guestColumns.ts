@@ -15,7 +15,7 @@ export interface GuestColumn extends Omit<GridColumn, 'order'> {
   /** Whether the first click sorts in descending order. */
   readonly startsDescending?: true;
   /** The details that sorting needs for all clusters. */
-  readonly needs?: 'backupSummaries' | 'addresses';
+  readonly requiredDetails?: 'backupSummaries' | 'addresses';
 }
 
 const stateKeys = new WeakMap<StateView, string>();
@@ -84,7 +84,7 @@ export const guestColumns: readonly GuestColumn[] = [
     widthEm: 8.4,
     cell: cells.addressCell,
     sortKey: (row) => row.addresses?.sortKey ?? null,
-    needs: 'addresses',
+    requiredDetails: 'addresses',
   },
   { id: 'tags', title: messages.tags(), widthEm: 5.1, cell: cells.tagsCell, sortKey: (row) => row.tagsKey },
   {
@@ -101,7 +101,7 @@ export const guestColumns: readonly GuestColumn[] = [
     cell: cells.backupCell,
     sortKey: ({ backupSummary }) =>
       backupSummary?.backup === 'none' ? 0 : (backupSummary?.lastBackupMs ?? null),
-    needs: 'backupSummaries',
+    requiredDetails: 'backupSummaries',
   },
   {
     id: 'snapshot',
@@ -109,6 +109,6 @@ export const guestColumns: readonly GuestColumn[] = [
     widthEm: 9.2,
     cell: cells.snapshotCell,
     sortKey: (row) => row.backupSummary?.oldestSnapshotMs ?? null,
-    needs: 'backupSummaries',
+    requiredDetails: 'backupSummaries',
   },
 ];

@@ -12,7 +12,7 @@ import { type AddressList, toAddressLists } from './guestAddresses.ts';
 
 /** The polling interval while the server is still reading guests, and afterward. */
 const loadingIntervalMs = 3_000;
-const settledIntervalMs = 60_000;
+const idleIntervalMs = 60_000;
 
 /** Above this number of guests, both intervals grow proportionally. */
 const slowdownThresholdGuests = 10_000;
@@ -37,7 +37,7 @@ export class GuestDetails implements Disposable {
           model.clockOffsetMs(connection.id),
         ),
       intervalMs: (value, previous, cluster) =>
-        this.#intervalMs(cluster, countRead(value), previous === null ? null : countRead(previous)),
+        this.#intervalMs(cluster, countLoaded(value), previous === null ? null : countLoaded(previous)),
     });
     this.addresses = new ClusterPoller({
       clock,
@@ -76,14 +76,14 @@ export class GuestDetails implements Disposable {
   }
 
   /** Some guests cannot be read, such as those on an offline node, so polling slows down when there is no progress. */
-  #intervalMs(cluster: ClusterEntry, read: number, readBefore: number | null): number {
-    if (read >= this.#guestCount(cluster) && (read > 0 || readBefore !== null))
-      return settledIntervalMs * this.#intervalFactor;
-    return loadingIntervalMs * (read === readBefore ? 5 : 1) * this.#intervalFactor;
+  #intervalMs(cluster: ClusterEntry, loadedCount: number, previousLoadedCount: number | null): number {
+    if (loadedCount >= this.#guestCount(cluster) && (loadedCount > 0 || previousLoadedCount !== null))
+      return idleIntervalMs * this.#intervalFactor;
+    return loadingIntervalMs * (loadedCount === previousLoadedCount ? 5 : 1) * this.#intervalFactor;
   }
 }
 
-function countRead(backupSummaries: ReadonlyMap<number, BackupSummary>): number {
+function countLoaded(backupSummaries: ReadonlyMap<number, BackupSummary>): number {
   return [...backupSummaries.values()].filter(
     ({ snapshotCount, backup }) => snapshotCount !== null && backup !== 'unknown',
   ).length;

@@ -6,7 +6,7 @@ import type { GuestRow } from './guestRow.ts';
 /** Formats the rows of the guest table for export. */
 
 /** The number of rows that are formatted before the event loop gets a turn. */
-const rowsPerTurn = 2_000;
+const rowsPerBatch = 2_000;
 
 /** The exported fields. An unknown value is `null`, which is an empty cell in CSV. */
 const fields: Readonly<Record<string, (row: GuestRow) => string | number | null>> = {
@@ -55,7 +55,7 @@ export class GuestExport {
           ? entries.map(([, read]) => csvCell(read(row))).join(',')
           : JSON.stringify(Object.fromEntries(entries.map(([name, read]) => [name, read(row)]))),
       );
-      if (lines.length % rowsPerTurn === 0) await delay(this.#clock, 0);
+      if (lines.length % rowsPerBatch === 0) await delay(this.#clock, 0);
     }
     return format === 'csv'
       ? `\ufeff${[Object.keys(fields).join(',')].concat(lines).join('\r\n')}\r\n`

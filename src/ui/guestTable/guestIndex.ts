@@ -95,9 +95,12 @@ export class GuestIndex {
       .clusters()
       .filter(({ id }) => clusterId === undefined || id === clusterId)
       .sort((a, b) => compareNatural(a.record.name, b.record.name) || (a.id < b.id ? -1 : 1));
-    const before = this.#clusters;
-    this.#clusters = new Map(entries.map((entry, rank) => [entry.id, this.#sync(entry, rank, before)]));
-    if ([...before.keys()].join('\n') !== [...this.#clusters.keys()].join('\n')) this.#filter = null;
+    const previousClusters = this.#clusters;
+    this.#clusters = new Map(
+      entries.map((entry, rank) => [entry.id, this.#sync(entry, rank, previousClusters)]),
+    );
+    if ([...previousClusters.keys()].join('\n') !== [...this.#clusters.keys()].join('\n'))
+      this.#filter = null;
   }
 
   /** Rebuilds up to `limit` outdated rows. Returns whether all rows are current. */
@@ -117,7 +120,7 @@ export class GuestIndex {
     return true;
   }
 
-  #sync(entry: ClusterEntry, rank: number, before: ReadonlyMap<string, ClusterRows>): ClusterRows {
+  #sync(entry: ClusterEntry, rank: number, previousClusters: ReadonlyMap<string, ClusterRows>): ClusterRows {
     const model = this.#model;
     const { id, record } = entry;
     const next = {
@@ -125,7 +128,7 @@ export class GuestIndex {
       rank,
       name: clusterDisplayName(model, entry),
       terms: clusterTerms(entry),
-      down: downGuests(model, id),
+      downGuestTones: downGuests(model, id),
       outages: outagesWithoutQuorum(model, id),
       backupSummaries: this.#details.backupSummaries.get(id)?.value,
       addresses: this.#details.addresses.get(id)?.value,
@@ -136,8 +139,8 @@ export class GuestIndex {
         staleRecordsOf('ha', record),
       ].join('\n'),
     };
-    const known = before.get(id);
-    const cluster: ClusterRows = known ?? {
+    const existing = previousClusters.get(id);
+    const cluster: ClusterRows = existing ?? {
       ...next,
       byId: new Map(),
       columns: null,
@@ -145,11 +148,12 @@ export class GuestIndex {
       isAllDirty: true,
     };
     const isOutdated =
-      known?.signature !== next.signature ||
-      known.backupSummaries !== next.backupSummaries ||
-      known.addresses !== next.addresses;
-    for (const guestId of [...cluster.down.keys(), ...next.down.keys()])
-      if (cluster.down.get(guestId) !== next.down.get(guestId)) cluster.dirty.add(guestId);
+      existing?.signature !== next.signature ||
+      existing.backupSummaries !== next.backupSummaries ||
+      existing.addresses !== next.addresses;
+    for (const guestId of [...cluster.downGuestTones.keys(), ...next.downGuestTones.keys()])
+      if (cluster.downGuestTones.get(guestId) !== next.downGuestTones.get(guestId))
+        cluster.dirty.add(guestId);
     for (const guestId of changedOutages(cluster.outages, next.outages)) cluster.dirty.add(guestId);
     Object.assign(cluster, next);
     if (isOutdated) cluster.isAllDirty = true;
@@ -164,13 +168,13 @@ export class GuestIndex {
 
   #rebuildRow(cluster: ClusterRows, id: string, nowMs: number): void {
     const guest = this.#model.guest(id);
-    const known = cluster.byId.get(id);
+    const existing = cluster.byId.get(id);
     const { node } = this.#scope;
     const isInScope = guest !== undefined && (node === undefined || guest.node === node);
     const row = isInScope ? this.#factory.create(id, guest, cluster, nowMs) : undefined;
-    const hasSameSearchFields = known?.facets === row?.facets && known?.searchText === row?.searchText;
+    const hasSameSearchFields = existing?.facets === row?.facets && existing?.searchText === row?.searchText;
     if (row === undefined) cluster.byId.delete(id);
-    else cluster.byId.set(id, known === undefined ? row : Object.assign(known, row));
+    else cluster.byId.set(id, existing === undefined ? row : Object.assign(existing, row));
     if (hasSameSearchFields) return;
     cluster.columns = null;
     this.#filter = null;

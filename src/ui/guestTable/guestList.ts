@@ -9,17 +9,17 @@ import { guestColumns } from './guestColumns.ts';
 import { GuestDetails } from './guestDetails.ts';
 import { GuestFilter } from './guestFilter.ts';
 import { GuestIndex, type GuestScope } from './guestIndex.ts';
-import { filtersByBackupSummary, undecidedNotices } from './guestNotices.ts';
+import { filtersByBackupSummary, unknownGuestNotices } from './guestNotices.ts';
 import type { GuestRow } from './guestRow.ts';
 import { type GuestView, guestViewSchema, sortOf, termsOf } from './guestView.ts';
 
 /** Keeps the rows of the guest table filtered and sorted. */
 
 /** Up to this many rows are rebuilt, sorted and filtered in one turn of the event loop. */
-const maxRowsAtOnce = 3_000;
+const maxSynchronousRows = 3_000;
 
 /** Larger updates are split into batches of this size. */
-const rowsPerTurn = 500;
+const rowsPerBatch = 500;
 
 /** Large lists delay each update by 1 ms per this many rows, which limits their CPU usage. */
 const rowsPerDelayMs = 50;
@@ -28,7 +28,7 @@ const rowsPerDelayMs = 50;
 const maxEagerGuests = 5_000;
 
 /** The input that shows the guests for which the data needed by the filter is unknown. */
-export const showUndecidedInput = 'guests.undecided';
+export const showUnknownInput = 'guests.undecided';
 
 /** Keeps the guests of a scope filtered and sorted while they are visible. */
 export class GuestList implements Disposable {
@@ -43,7 +43,7 @@ export class GuestList implements Disposable {
   /** The rows as of the last sort, and their positions in display order. `null` is the filter's own order. */
   #source = new GuestFilter([]);
   #order: Uint32Array | null = null;
-  #undecided: readonly Line[] = [];
+  #unknownDataNotices: readonly Line[] = [];
   #phase: 'new' | 'loading' | 'loaded' = 'new';
   #isOutdated = true;
   #isVisible = false;
@@ -78,8 +78,8 @@ export class GuestList implements Disposable {
   }
 
   /** Notices about the guests for which the data needed by the filter is unknown. */
-  get undecided(): readonly Line[] {
-    return this.#undecided;
+  get unknownDataNotices(): readonly Line[] {
+    return this.#unknownDataNotices;
   }
 
   setView(view: GuestView): void {
@@ -95,7 +95,7 @@ export class GuestList implements Disposable {
       this.#timer?.dispose();
       this.#timer = null;
       this.#isOutdated = true;
-      this.rows.setHeld(false);
+      this.rows.setOrderFrozen(false);
     }
     this.#poll();
   }
@@ -112,7 +112,7 @@ export class GuestList implements Disposable {
     const dependsOnDetails = this.#needs('backupSummaries') || this.#needs('addresses');
     await this.details.load(dependsOnDetails ? this.index.clusters : clustersOf(this.rows.all));
     this.index.syncClusters();
-    while (!this.index.rebuild(rowsPerTurn, clock.now())) await delay(clock, 0);
+    while (!this.index.rebuild(rowsPerBatch, clock.now())) await delay(clock, 0);
     this.#sort();
     return this.#filter();
   }
@@ -125,7 +125,7 @@ export class GuestList implements Disposable {
   #invalidate(): void {
     this.#isOutdated = true;
     if (!this.#isVisible || this.#timer !== null) return;
-    if (this.#source.rows.length <= maxRowsAtOnce) this.#onChange();
+    if (this.#source.rows.length <= maxSynchronousRows) this.#onChange();
     else this.#scheduleUpdate();
   }
 
@@ -152,9 +152,9 @@ export class GuestList implements Disposable {
 
   #rebuild(): void {
     const isNew = this.#phase === 'new';
-    const limit = this.index.outdatedCount > maxRowsAtOnce ? rowsPerTurn : maxRowsAtOnce;
+    const limit = this.index.outdatedCount > maxSynchronousRows ? rowsPerBatch : maxSynchronousRows;
     const isDone = this.index.rebuild(limit, this.#services.clock.now());
-    if (isDone && this.index.filter.rows.length > maxRowsAtOnce) {
+    if (isDone && this.index.filter.rows.length > maxSynchronousRows) {
       this.#schedule(0, () => {
         this.#sort();
         this.#schedule(0, () => this.#showRows('loaded'));
@@ -186,7 +186,7 @@ export class GuestList implements Disposable {
   }
 
   #filter(): readonly GuestRow[] {
-    this.#undecided = undecidedNotices(this.#source, this.#view, showUndecidedInput);
+    this.#unknownDataNotices = unknownGuestNotices(this.#source, this.#view, showUnknownInput);
     return this.#source.select(termsOf(this.#view), this.#order);
   }
 
@@ -194,7 +194,8 @@ export class GuestList implements Disposable {
   #needs(details: 'backupSummaries' | 'addresses'): boolean {
     const view = this.#view;
     const sortColumn = sortOf(view)?.column;
-    if (guestColumns.some(({ id, needs }) => id === sortColumn && needs === details)) return true;
+    if (guestColumns.some(({ id, requiredDetails }) => id === sortColumn && requiredDetails === details))
+      return true;
     return details === 'backupSummaries'
       ? filtersByBackupSummary(view)
       : parseAddressQuery(view.query) !== null;
@@ -205,12 +206,12 @@ export class GuestList implements Disposable {
       this.details.setClusters([], []);
       return;
     }
-    const inView = clustersOf(this.rows.window.rows);
-    const all = [...new Set([...inView, ...this.index.clusters])];
+    const visibleClusters = clustersOf(this.rows.window.rows);
+    const all = [...new Set([...visibleClusters, ...this.index.clusters])];
     const isSmall = !this.isLoading && this.#source.rows.length <= maxEagerGuests;
     this.details.setClusters(
-      isSmall || this.#needs('backupSummaries') ? all : inView,
-      isSmall || this.#needs('addresses') ? all : inView,
+      isSmall || this.#needs('backupSummaries') ? all : visibleClusters,
+      isSmall || this.#needs('addresses') ? all : visibleClusters,
     );
   }
 }

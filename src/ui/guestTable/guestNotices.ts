@@ -40,7 +40,7 @@ function staleNotice(
   const reason = model.staleReason(id);
   const { readAtMs } = record.sections.resources;
   if (reason === null) return null;
-  if (reason === 'neverRead') return messages.notLoaded();
+  if (reason === 'neverLoaded') return messages.notLoaded();
   if (reason === 'noQuorum') return outageLegend(model, id) || messages.noQuorum();
   return reason === 'stale' && readAtMs !== null
     ? messages.stale({ age: formatAge(nowMs - model.toLocalTime(connection.id, readAtMs)) })
@@ -64,17 +64,21 @@ export function detailNotices(details: GuestDetails, clusters: readonly ClusterE
   const notices = clusters.flatMap(({ id, connection }) => {
     const describe = (
       error: FleetError | null | undefined,
-      notOffered: typeof messages.backupsNotOffered,
-      failed: typeof messages.backupsFailed,
+      unsupportedMessage: typeof messages.backupsNotSupported,
+      failureMessage: typeof messages.backupsFailed,
     ): string[] => {
       if (error == null) return [];
       return error.code === 'notOffered'
-        ? [notOffered({ connection: nameText(connection.name) })]
-        : [failed({ error: formatFleetError(error, { connectionName: connection.name }) })];
+        ? [unsupportedMessage({ connection: nameText(connection.name) })]
+        : [failureMessage({ error: formatFleetError(error, { connectionName: connection.name }) })];
     };
     return [
-      ...describe(details.backupSummaries.get(id)?.error, messages.backupsNotOffered, messages.backupsFailed),
-      ...describe(details.addresses.get(id)?.error, messages.addressesNotOffered, messages.addressesFailed),
+      ...describe(
+        details.backupSummaries.get(id)?.error,
+        messages.backupsNotSupported,
+        messages.backupsFailed,
+      ),
+      ...describe(details.addresses.get(id)?.error, messages.addressesNotSupported, messages.addressesFailed),
     ];
   });
   return [...new Set(notices)];
@@ -97,7 +101,8 @@ const unknownFlags = new Map([
 export function filtersByBackupSummary(view: GuestView): boolean {
   return termsOf(view).some(
     ({ key, value }) =>
-      key === 'is' && [...unknownBackupFlags].some(([known, { flag }]) => value === known || value === flag),
+      key === 'is' &&
+      [...unknownBackupFlags].some(([filterFlag, { flag }]) => value === filterFlag || value === flag),
   );
 }
 
@@ -106,15 +111,15 @@ export function filtersByBackupSummary(view: GuestView): boolean {
  *
  * @param showInput the input that applies the query of a notice's link.
  */
-export function undecidedNotices(filter: GuestFilter, view: GuestView, showInput: string): Line[] {
+export function unknownGuestNotices(filter: GuestFilter, view: GuestView, showInput: string): Line[] {
   const terms = termsOf(view);
-  const mayBeUndecided = ({ key, value }: SearchTerm): boolean => key === 'is' && unknownFlags.has(value);
-  const others = terms.filter((term) => !mayBeUndecided(term));
-  const notices = terms.filter(mayBeUndecided).flatMap(({ value }): Line[] => {
+  const mayLackData = ({ key, value }: SearchTerm): boolean => key === 'is' && unknownFlags.has(value);
+  const others = terms.filter((term) => !mayLackData(term));
+  const notices = terms.filter(mayLackData).flatMap(({ value }): Line[] => {
     const unknown = unknownFlags.get(value);
     if (unknown === undefined) return [];
     const count = filter.count([flagTerm(unknown.flag), ...others]);
-    const retainedQuery = parseQuery(view.query).some(mayBeUndecided) ? '' : view.query;
+    const retainedQuery = parseQuery(view.query).some(mayLackData) ? '' : view.query;
     const query = `is:${unknown.flag} ${retainedQuery}`.trim().slice(0, 400);
     const link = {
       link: messages.showUnknown(),

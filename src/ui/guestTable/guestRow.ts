@@ -6,8 +6,8 @@ import { isProblemTone, notReportedState } from '../../domain/states/states.ts';
 import { sidOf } from '../../ha/prediction/guestIds.ts';
 import type { Facets } from '../search/searchTerms.ts';
 import { naturalKey } from '../table/sortedRows.ts';
+import { displayedGuestState, displayedResourceState } from '../text/displayedState.ts';
 import type { GuestOutages } from '../text/quorumLoss.ts';
-import { shownGuestState, shownResourceState } from '../text/shownState.ts';
 import type { BackupSummary } from './backupSummary.ts';
 import type { AddressList } from './guestAddresses.ts';
 
@@ -25,7 +25,7 @@ export interface RowCluster {
   /** The names that `cluster:` matches. */
   terms: readonly string[];
   /** The guests that should be running but are not, each with the tone of its outage. */
-  down: ReadonlyMap<string, Tone>;
+  downGuestTones: ReadonlyMap<string, Tone>;
   outages: GuestOutages;
   /** `undefined` until the server has responded, and `null` if that failed. */
   backupSummaries: ReadonlyMap<number, BackupSummary> | null | undefined;
@@ -82,9 +82,9 @@ export class GuestRowFactory {
     const haState =
       resource === undefined || owner.outages.has(id)
         ? reportedHaState
-        : shownResourceState(model, entry.id, resource, reportedHaState);
-    const state = guest.template ? base : shownGuestState(model, entry.id, id, reported);
-    const isDown = owner.down.has(id);
+        : displayedResourceState(model, entry.id, resource, reportedHaState);
+    const state = guest.template ? base : displayedGuestState(model, entry.id, id, reported);
+    const isDown = owner.downGuestTones.has(id);
     const backupSummary = owner.backupSummaries?.get(guest.vmid);
     const addresses = owner.addresses?.get(guest.vmid);
     // Proxmox reports templates as stopped, but they should not match `is:stopped`.
@@ -161,8 +161,8 @@ function toLowerCaseList(lines: string): string[] {
 }
 
 function cached<T>(cache: Map<string, T>, key: string, create: (key: string) => T): T {
-  const known = cache.get(key);
-  if (known !== undefined) return known;
+  const existing = cache.get(key);
+  if (existing !== undefined) return existing;
   const value = create(key);
   cache.set(key, value);
   return value;

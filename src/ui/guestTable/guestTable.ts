@@ -12,7 +12,7 @@ import { guestTitle } from './guestCells.ts';
 import { guestColumns } from './guestColumns.ts';
 import { GuestExport } from './guestExport.ts';
 import type { GuestScope } from './guestIndex.ts';
-import { GuestList, showUndecidedInput } from './guestList.ts';
+import { GuestList, showUnknownInput } from './guestList.ts';
 import { clusterNotices, detailNotices, filtersByBackupSummary } from './guestNotices.ts';
 import { guestTableMessages as messages } from './guestTableMessages.ts';
 import {
@@ -91,7 +91,7 @@ export class GuestTable implements Disposable {
       await run('proxbox.guests.export', new GuestExport(() => list.loadAll(), clock));
       return;
     }
-    if (inputName === showUndecidedInput) this.show({ query: value });
+    if (inputName === showUnknownInput) this.show({ query: value });
     else this.#apply(control, value);
     this.#onChange();
   }
@@ -107,14 +107,17 @@ export class GuestTable implements Disposable {
     const isPair = first !== undefined && second !== undefined;
     const actions: Record<typeof control, () => void> = {
       preset: () =>
-        this.show({ preset: guestPresetNames.find((known) => known === value) ?? 'all', query: view.query }),
+        this.show({
+          preset: guestPresetNames.find((presetName) => presetName === value) ?? 'all',
+          query: view.query,
+        }),
       filter: () => list.setView({ ...view, query: value }),
       sort: () => list.setView(withNextSort(view, value)),
       scroll: () => isPair && rows.scrollTo(first, second),
       selectRange: () => isPair && rows.selectRange(first, second),
       toggle: () => rows.toggle(value),
       selectAll: () => rows.selectAll(value === 'true'),
-      hold: () => rows.setHeld(value === 'true'),
+      hold: () => rows.setOrderFrozen(value === 'true'),
       resort: () => rows.applyOrder(),
     };
     if (Object.hasOwn(actions, control)) actions[control]();
@@ -131,7 +134,7 @@ export class GuestTable implements Disposable {
       ...(rows.selected.size > 0
         ? [{ link: messages.clearSelection(), action: input('selectAll', 'false') }]
         : []),
-      ...(rows.isOutdated ? [{ link: messages.resort(), action: input('resort') }] : []),
+      ...(rows.isOutdated ? [{ link: messages.updateOrder(), action: input('resort') }] : []),
     ];
     return {
       kind: 'toolbar',
@@ -171,15 +174,15 @@ export class GuestTable implements Disposable {
 
   #grid(nowMs: number): GridBlock {
     const { model } = this.#services;
-    const { rows, view, index, details, undecided } = this.#list;
+    const { rows, view, index, details, unknownDataNotices } = this.#list;
     const { clusterId, node } = this.#scope;
     const columns = guestColumns.filter(
       ({ id }) => !(id === 'cluster' && clusterId !== undefined) && !(id === 'node' && node !== undefined),
     );
     const sort = sortOf(view);
-    const gaps = [...undecided, ...clusterNotices(model, index.clusters, nowMs)];
-    const notices = [...gaps, ...detailNotices(details, index.clusters)];
-    const { first, rows: shown } = rows.window;
+    const missingDataNotices = [...unknownDataNotices, ...clusterNotices(model, index.clusters, nowMs)];
+    const notices = [...missingDataNotices, ...detailNotices(details, index.clusters)];
+    const { first, rows: visibleRows } = rows.window;
     return {
       kind: 'grid',
       name,
@@ -196,7 +199,7 @@ export class GuestTable implements Disposable {
       view: JSON.stringify([this.#scope, view]),
       rowCount: rows.all.length,
       firstRow: first,
-      rows: shown.map((row) => {
+      rows: visibleRows.map((row) => {
         const { tone } = worstState(row.state, ...(isProblemTone(row.haState.tone) ? [row.haState] : []));
         return {
           id: row.id,
@@ -208,13 +211,13 @@ export class GuestTable implements Disposable {
         };
       }),
       selectedCount: rows.selected.size,
-      empty: this.#emptyText(gaps.length > 0),
+      emptyText: this.#emptyText(missingDataNotices.length > 0),
       notices: truncateNotices(notices),
     };
   }
 
   /** An empty result is an all-clear only if no data is missing. */
-  #emptyText(hasGaps: boolean): string {
+  #emptyText(hasMissingData: boolean): string {
     const { view, index, details, counts, isLoading } = this.#list;
     if (isLoading) return messages.loading();
     if (index.clusters.length === 0) return messages.noClusters();
@@ -223,9 +226,9 @@ export class GuestTable implements Disposable {
     const hasFailed =
       filtersByBackupSummary(view) &&
       index.clusters.some(({ id }) => details.backupSummaries.get(id)?.error != null);
-    if (hasGaps || isServerMissing || hasFailed) return messages.noKnownMatches();
+    if (hasMissingData || isServerMissing || hasFailed) return messages.noKnownMatches();
     if (counts.total === 0) return messages.noGuests();
-    return view.query.trim() === '' ? guestPresets[view.preset].empty : messages.noMatches();
+    return view.query.trim() === '' ? guestPresets[view.preset].emptyText : messages.noMatches();
   }
 }
 

@@ -33,7 +33,7 @@ export const guestTableMessages = defineMessages('guestTable', {
     'Showing {shown} of {count} {count:guest|guests} and {templates} {templates:template|templates}',
   withSelection: '{guests}, {count} selected',
   clearSelection: 'Clear selection',
-  resort: 'Sort again',
+  updateOrder: 'Sort again',
   more: 'More',
   partialOperation: '{operation} {count} of {total}',
   selectGuests: 'Select one or more guests first.',
@@ -66,9 +66,9 @@ export const guestTableMessages = defineMessages('guestTable', {
   snapshotsUnknown: 'The snapshots of {count} {count:guest|guests} are unknown.',
   addressesUnknown: 'The addresses of {count} {count:guest|guests} are unknown.',
   showUnknown: 'Show these guests',
-  backupsNotOffered:
+  backupsNotSupported:
     '{connection} does not report backups and snapshots. Connect to an up-to-date aggregator to see them.',
-  addressesNotOffered:
+  addressesNotSupported:
     '{connection} does not list guest addresses. Connect to an up-to-date aggregator to see them.',
   backupsFailed: 'Backups and snapshots could not be updated. {error}',
   addressesFailed: 'Addresses could not be updated. {error}',
@@ -82,7 +82,7 @@ export const guestTableMessages = defineMessages('guestTable', {
   loadUnknown: 'The current usage is unknown.',
   cpuOfCores: '{percent} of {count} {count:core|cores}',
   pending: 'Loading…',
-  notRead: 'This data has not been loaded from Proxmox yet.',
+  detailsNotLoaded: 'This data has not been loaded from Proxmox yet.',
   noAddress: 'No IP address is configured or reported by the guest agent.',
   moreAddresses: '+{count}',
   notVisible: 'Not visible',
@@ -91,7 +91,7 @@ export const guestTableMessages = defineMessages('guestTable', {
   noBackupExplanation: 'No backup of this guest was found on any storage.',
   backupsUnknownExplanation: 'The backup storages could not be listed.',
   ageJobFailed: '{age}, job failed',
-  ageJobHanging: '{age}, job stalled',
+  ageJobStalled: '{age}, job stalled',
   ageJobMissed: '{age}, missed',
   ageNoJob: '{age}, no job',
   ageCorrupt: '{age}, corrupt',

@@ -27,9 +27,9 @@ interface GuestPreset {
   readonly query: string;
   readonly sort: GuestSort | null;
   /** The values of `is:` that its label counts: the matching guests, and those for which that is unknown. */
-  readonly counted?: readonly [matching: string, unknown: string];
+  readonly countFlags?: readonly [matching: string, unknown: string];
   /** Shown if no guest matches and all data is known. */
-  readonly empty: string;
+  readonly emptyText: string;
 }
 
 export const guestPresets: Readonly<Record<GuestView['preset'], GuestPreset>> = {
@@ -38,52 +38,52 @@ export const guestPresets: Readonly<Record<GuestView['preset'], GuestPreset>> = 
     hint: messages.presetAllHint(),
     query: '',
     sort: null,
-    empty: messages.noGuests(),
+    emptyText: messages.noGuests(),
   },
   down: {
     label: messages.presetDown(),
     hint: messages.presetDownHint(),
     query: 'is:outage',
-    counted: ['down', 'state-unknown'],
+    countFlags: ['down', 'state-unknown'],
     sort: { column: 'status', isDescending: false },
-    empty: messages.noneDown(),
+    emptyText: messages.noneDown(),
   },
   topCpu: {
     label: messages.presetTopCpu(),
     hint: messages.presetTopCpuHint(),
     query: 'is:running',
     sort: { column: 'cpu', isDescending: true },
-    empty: messages.noneRunning(),
+    emptyText: messages.noneRunning(),
   },
   noBackup: {
     label: messages.presetNoBackup(),
     hint: messages.presetNoBackupHint(),
     query: 'is:no-backup',
-    counted: ['no-backup', 'backup-unknown'],
+    countFlags: ['no-backup', 'backup-unknown'],
     sort: { column: 'backup', isDescending: false },
-    empty: messages.allBackedUp(),
+    emptyText: messages.allBackedUp(),
   },
   noBackupJob: {
     label: messages.presetNoBackupJob(),
     hint: messages.presetNoBackupJobHint(),
     query: 'is:no-backup-job',
-    counted: ['no-backup-job', 'backup-job-unknown'],
+    countFlags: ['no-backup-job', 'backup-job-unknown'],
     sort: { column: 'backup', isDescending: false },
-    empty: messages.allInJobs(),
+    emptyText: messages.allInJobs(),
   },
   oldSnapshots: {
     label: messages.presetOldSnapshots(),
     hint: messages.presetOldSnapshotsHint({ days: oldSnapshotDays }),
     query: 'is:old-snapshot',
-    counted: ['old-snapshot', 'snapshots-unknown'],
+    countFlags: ['old-snapshot', 'snapshots-unknown'],
     sort: { column: 'snapshot', isDescending: false },
-    empty: messages.noOldSnapshots({ days: oldSnapshotDays }),
+    emptyText: messages.noOldSnapshots({ days: oldSnapshotDays }),
   },
 };
 
 /** Returns a preset's label with the number of its guests, which is a minimum while some are unknown. */
 export function presetLabel(preset: GuestView['preset'], byFlag: ReadonlyMap<string, number>): string {
-  const { label, counted: [matching = '', unknown = ''] = [] } = guestPresets[preset];
+  const { label, countFlags: [matching = '', unknown = ''] = [] } = guestPresets[preset];
   const count = byFlag.get(matching);
   const uncertain = preset === 'down' ? (byFlag.get('outage') ?? 0) - (count ?? 0) : 0;
   if (uncertain > 0)
@@ -111,10 +111,14 @@ export function withNextSort(view: GuestView, columnId: string): GuestView {
   const column = guestColumns.find(({ id }) => id === columnId);
   if (column === undefined) return view;
   const current = sortOf(view);
-  const first = column.startsDescending === true;
-  if (current?.column !== columnId) return { ...view, sort: { column: columnId, isDescending: first } };
+  const startsDescending = column.startsDescending === true;
+  if (current?.column !== columnId)
+    return { ...view, sort: { column: columnId, isDescending: startsDescending } };
   return {
     ...view,
-    sort: current.isDescending === first ? { column: columnId, isDescending: !first } : null,
+    sort:
+      current.isDescending === startsDescending
+        ? { column: columnId, isDescending: !startsDescending }
+        : null,
   };
 }

@@ -42,7 +42,7 @@ class GuestsPage extends BasePage implements PageController {
     this.#table.show(view);
   }
 
-  get about(): string {
+  get pageKey(): string {
     return JSON.stringify({ ...this.#table.view, clusterId: this.#clusterId });
   }
 

@@ -46,19 +46,20 @@ function createOperationCheck(
 export function selectionActions(
   model: FleetModel,
   selected: ReadonlySet<{ readonly id: string }>,
-  shouldOfferBackup: boolean,
+  shouldShowBackup: boolean,
 ): { readonly buttons: readonly ActionButton[]; readonly menu: ActionMenu } {
   const isSelectionTooLarge = selected.size > maxSelectedGuests;
   const guests = isSelectionTooLarge
     ? []
     : [...selected].map(({ id }) => ({ id, check: createOperationCheck(model, id) }));
-  const noSelection = isSelectionTooLarge
+  const invalidSelectionReason = isSelectionTooLarge
     ? messages.tooManySelected({ max: maxSelectedGuests.toLocaleString('en') })
     : messages.selectGuests();
   const toButton = (operation: GuestRowOperation): ActionButton => {
     // A rejection with a remedy does not disable the button, because the command offers the remedy.
     const ids = guests.filter(({ check }) => check(operation)?.remedy !== null).map(({ id }) => id);
-    const disabledReason = ids.length > 0 ? null : (guests[0]?.check(operation)?.text ?? noSelection);
+    const disabledReason =
+      ids.length > 0 ? null : (guests[0]?.check(operation)?.text ?? invalidSelectionReason);
     const button = { ...operationButton(operation, ids, disabledReason), isReasonShown: true };
     if (ids.length === 0 || ids.length === guests.length) return button;
     const { title } = operationLabels[operation];
@@ -69,12 +70,12 @@ export function selectionActions(
   const readOnlyReason = readOnlyReasons.includes(null) ? null : (readOnlyReasons[0] ?? null);
   return {
     buttons: [
-      ...(shouldOfferBackup ? [toButton('backup')] : []),
+      ...(shouldShowBackup ? [toButton('backup')] : []),
       ...buttonOperations.map(toButton),
       editButton(
         'tags',
         guests.map(({ id }) => id),
-        guests.length === 0 ? noSelection : readOnlyReason,
+        guests.length === 0 ? invalidSelectionReason : readOnlyReason,
       ),
     ],
     menu: { label: messages.more(), groups: menuOperations.map((group) => group.map(toButton)) },

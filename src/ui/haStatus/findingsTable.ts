@@ -17,7 +17,7 @@ export class FindingsTable implements TableSource {
   readonly #model: FleetModel;
   readonly #clusterId: string;
   readonly #table = new DiffedTable(() => this.#build());
-  #rendered: readonly Finding[] | undefined;
+  #renderedFindings: readonly Finding[] | undefined;
 
   constructor(model: FleetModel, clusterId: string) {
     this.#model = model;
@@ -33,13 +33,14 @@ export class FindingsTable implements TableSource {
   }
 
   patch(): TablePatch | null {
-    const patch = this.#model.findings(this.#clusterId) === this.#rendered ? null : this.#table.patch();
+    const patch =
+      this.#model.findings(this.#clusterId) === this.#renderedFindings ? null : this.#table.patch();
     return patch === null ? null : { ...patch, deferRemoval: false };
   }
 
   #build(): TableModel {
     const findings = this.#model.findings(this.#clusterId);
-    this.#rendered = findings;
+    this.#renderedFindings = findings;
     return {
       id: 'findings',
       title: haTableMessages.findings(),
@@ -47,11 +48,11 @@ export class FindingsTable implements TableSource {
         { id: 'finding', title: haTableMessages.finding(), priority: 1 },
         { id: 'severity', title: haTableMessages.severity(), priority: 1 },
         { id: 'next', title: haFieldMessages.nextStep(), priority: 2 },
-        { id: 'why', title: haTableMessages.explanation(), priority: 2 },
-        { id: 'about', title: haTableMessages.affects(), priority: 3 },
+        { id: 'explanation', title: haTableMessages.explanation(), priority: 2 },
+        { id: 'affects', title: haTableMessages.affects(), priority: 3 },
       ],
       rows: (findings ?? []).map((finding) => this.#row(finding)).sort(compareTableRows),
-      empty: findings === undefined ? haTableMessages.notChecked() : haTableMessages.noFindings(),
+      emptyText: findings === undefined ? haTableMessages.notChecked() : haTableMessages.noFindings(),
       notice: null,
       groupings: [{ key: 'severity', label: haTableMessages.severity() }],
     };
@@ -61,21 +62,21 @@ export class FindingsTable implements TableSource {
     const { id, title, explanation, nextStep, subjects } = finding;
     const state = findingState(finding);
     const open = this.#link(finding);
-    const affected = formatNames([...subjects.sids, ...subjects.rules, ...subjects.groups]);
+    const affectedNames = formatNames([...subjects.sids, ...subjects.rules, ...subjects.groups]);
     return {
       id: `finding:${this.#clusterId.slice('cluster:'.length)}/${id}`,
       tone: state.tone,
-      problem: isProblemTone(state.tone) || state.tone === 'unknown',
+      hasProblem: isProblemTone(state.tone) || state.tone === 'unknown',
       groups: { severity: state.label },
       cells: {
         finding: { text: title, hint: explanation },
         severity: { ...stateCell(state), sort: -toneRank[state.tone] },
         next: { text: nextStep },
-        why: { text: explanation },
-        about: { text: affected },
+        explanation: { text: explanation },
+        affects: { text: affectedNames },
       },
       open,
-      haystack: [title, explanation, nextStep, affected].join('\n').toLowerCase(),
+      searchText: [title, explanation, nextStep, affectedNames].join('\n').toLowerCase(),
     };
   }
 

@@ -16,9 +16,9 @@ import { netboxFacts } from '../netbox/netboxFacts.ts';
 import { minorityNodes } from '../quorum/minorityNodes.ts';
 import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
+import { displayedState, displayedTally } from '../text/displayedState.ts';
 import { hasLostQuorum, outageCounts } from '../text/quorumLoss.ts';
 import { quorumLossMessages } from '../text/quorumLossMessages.ts';
-import { shownState, shownTally } from '../text/shownState.ts';
 import { isToleranceUncertain } from '../text/uncertainTolerance.ts';
 import { haFieldMessages } from './haFieldMessages.ts';
 import { haStatusMessages } from './haStatusMessages.ts';
@@ -37,7 +37,7 @@ export interface ClusterCard {
 export function quorumCards(model: FleetModel, entry: ClusterEntry, context: ClusterContext): ClusterCard[] {
   const quorum = quorumCard(context);
   if (entry.record.mode !== 'cluster') return [quorum];
-  const tolerance = failureToleranceCard(context, shownTolerance(model, entry.id));
+  const tolerance = failureToleranceCard(context, displayedTolerance(model, entry.id));
   if (!hasLostQuorum(model, entry.id)) return [quorum, tolerance];
   const state = stateView(quorumLossMessages.noFailover, 'fail', 'error', quorumLossMessages.explanation());
   // The alarm's next step names the nodes.
@@ -49,7 +49,7 @@ export function quorumCards(model: FleetModel, entry: ClusterEntry, context: Clu
   ];
 }
 
-function shownTolerance(model: FleetModel, clusterId: string): FailureTolerance | undefined {
+function displayedTolerance(model: FleetModel, clusterId: string): FailureTolerance | undefined {
   const tolerance = model.failureTolerance(clusterId);
   if (tolerance === undefined || !isToleranceUncertain(model, clusterId)) return tolerance;
   const badge = clusterLabelMessages.toleranceUncertain();
@@ -220,7 +220,7 @@ function haStackCard(model: FleetModel, entry: ClusterEntry, context: ClusterCon
   const { sections } = entry.record;
   const count = (kind: MemberKind, section: keyof typeof sections): string => {
     const { state, droppedRows } = sections[section];
-    const tally = shownTally(model, entry.id, kind);
+    const tally = displayedTally(model, entry.id, kind);
     const { total } = tally;
     if (total === 0 && state === 'notOffered') return haStatusMessages.notSupported();
     if (total === 0 && (state !== 'read' || droppedRows > 0)) return commonMessages.notReported();
@@ -228,8 +228,8 @@ function haStackCard(model: FleetModel, entry: ClusterEntry, context: ClusterCon
     const text = tallyText(tally, context);
     return droppedRows > 0 ? `${text} · ${haStatusMessages.droppedCount({ count: droppedRows })}` : text;
   };
-  const isWithoutQuorum = hasLostQuorum(model, entry.id);
-  const resources = (isWithoutQuorum ? outageText(model, entry.id) : null) ?? count('ha', 'haResources');
+  const isQuorumLost = hasLostQuorum(model, entry.id);
+  const resources = (isQuorumLost ? outageText(model, entry.id) : null) ?? count('ha', 'haResources');
   const facts: Fact[] = [{ label: clusterLabelMessages.haResources(), value: resources }];
   const { placementModel } = entry.record;
   if (placementModel !== 'rules') {
@@ -238,7 +238,7 @@ function haStackCard(model: FleetModel, entry: ClusterEntry, context: ClusterCon
   }
   if (placementModel !== 'groups')
     facts.push({ label: clusterLabelMessages.rules(), value: count('rule', 'haRules') });
-  const state = isWithoutQuorum
+  const state = isQuorumLost
     ? stateView(quorumLossMessages.haInactive, 'fail', 'error', quorumLossMessages.explanation())
     : context.fencing;
   return { id: 'stack', title: clusterLabelMessages.haStack(), state, facts };
@@ -246,7 +246,7 @@ function haStackCard(model: FleetModel, entry: ClusterEntry, context: ClusterCon
 
 /** Counts the HA guests of a cluster without quorum: "7 (2 down, 4 may be down)". Returns `null` if none is affected. */
 function outageText(model: FleetModel, clusterId: string): string | null {
-  const resources = [...model.index(clusterId).ids.ha].flatMap((id) => shownState(model, id) ?? []);
+  const resources = [...model.index(clusterId).ids.ha].flatMap((id) => displayedState(model, id) ?? []);
   const states = outageCounts(resources).map(({ text }) => text);
   return states.length === 0
     ? null
@@ -257,7 +257,7 @@ function outageText(model: FleetModel, clusterId: string): string | null {
 export function nodesText(model: FleetModel, clusterId: string, context: ClusterContext): string {
   const minority = minorityNodes(model, clusterId);
   return minority === null
-    ? tallyText(shownTally(model, clusterId, 'node'), context)
+    ? tallyText(displayedTally(model, clusterId, 'node'), context)
     : tallyText(minority, { staleReason: null });
 }
 

@@ -4,7 +4,7 @@ import { type StateView, toneRank } from '../../contract/stateView.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { TableSource } from '../pages/pageController.ts';
 import { compareTableRows, sameTableRow } from '../table/tableRowOrder.ts';
-import { shownHealth, shownState } from '../text/shownState.ts';
+import { displayedHealth, displayedState } from '../text/displayedState.ts';
 import type { HaRecordTableId } from './haTableIds.ts';
 import { emptyTableText, tableNotice } from './haTableNotices.ts';
 import { tableColumns, tableGroupings, tableKinds, tableRow, tableTitles } from './haTables.ts';
@@ -81,13 +81,13 @@ export class HaRecordTable implements TableSource {
     for (const id of [...this.#pending].slice(0, count)) {
       this.#pending.delete(id);
       const entry = this.#model.entryOf(id);
-      const before = this.#rows.get(id);
+      const previousRow = this.#rows.get(id);
       if (entry === undefined) {
         if (this.#rows.delete(id)) removed.push(id);
         continue;
       }
       const row = tableRow(this.#model, this.id, id, entry);
-      if (row === undefined || (before !== undefined && sameTableRow(before, row))) continue;
+      if (row === undefined || (previousRow !== undefined && sameTableRow(previousRow, row))) continue;
       this.#rows.set(id, row);
       upserted.push(row);
     }
@@ -100,18 +100,18 @@ export class HaRecordTable implements TableSource {
     const rankOf = (state: StateView | undefined): number => toneRank[state?.tone ?? 'unknown'];
     return [...model.index(this.#clusterId).ids[tableKinds[this.id]]]
       .map((id) => {
-        const isProblem = rankOf(shownHealth(model, id)?.state) >= toneRank.warn;
-        return { id, rank: rankOf(shownState(model, id)) + (isProblem ? 100 : 0) };
+        const isProblem = rankOf(displayedHealth(model, id)?.state) >= toneRank.warn;
+        return { id, rank: rankOf(displayedState(model, id)) + (isProblem ? 100 : 0) };
       })
       .sort((a, b) => b.rank - a.rank || compareNatural(a.id, b.id))
       .map(({ id }) => id);
   }
 
-  #metadata(): Pick<TableModel, 'empty' | 'notice' | 'pendingRows'> {
+  #metadata(): Pick<TableModel, 'emptyText' | 'notice' | 'pendingRows'> {
     const entry = this.#model.clusterEntry(this.#clusterId);
     const pendingRows = [...this.#pending].filter((id) => !this.#rows.has(id)).length;
     return {
-      empty: emptyTableText(this.id, entry),
+      emptyText: emptyTableText(this.id, entry),
       notice: entry === undefined ? null : tableNotice(this.#model, this.id, entry),
       ...(pendingRows === 0 ? {} : { pendingRows }),
     };

@@ -2,7 +2,7 @@ import { formatBytes } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { Cell } from '../../contract/panels.ts';
 import { type StateView, toneRank } from '../../contract/stateView.ts';
-import { failoverMarks, failoverOf } from '../../domain/alarms/failover.ts';
+import { failoverMilestones, failoverOf } from '../../domain/alarms/failover.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { latestReportS } from '../../domain/model/recordHealth.ts';
 import { lrmState, watchdogState } from '../../domain/states/haStackStates.ts';
@@ -82,7 +82,7 @@ function nodeCells(model: FleetModel, id: string, entry: ClusterEntry, state: St
         ...withLabel(state, isMaster && !isStale ? haTableMessages.masterState({ state: label }) : label),
         sinceMs: null,
       }),
-      ...(failover === null ? {} : { marks: failoverMarks(failover) }),
+      ...(failover === null ? {} : { milestones: failoverMilestones(failover) }),
     },
     lrm: stateCell(isLrmOutdated ? lastKnownState(lrm) : lrm),
     ha: { text: String(resources), sort: resources },

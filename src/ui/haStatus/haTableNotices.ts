@@ -60,7 +60,7 @@ const staleNotices = {
   noQuorum: haTableMessages.staleNoQuorum,
   quorumUnknown: haTableMessages.staleQuorumUnknown,
   stale: haTableMessages.staleData,
-  neverRead: haTableMessages.notLoaded,
+  neverLoaded: haTableMessages.notLoaded,
 } as const;
 
 /** Explains why a table's rows may be stale or incomplete. Returns `null` if they are current and complete. */

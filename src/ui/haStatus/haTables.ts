@@ -7,7 +7,7 @@ import { nameText } from '../../domain/text/labels.ts';
 import { menuTags } from '../operations/hiddenOperations.ts';
 import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { shownResourceState, shownState } from '../text/shownState.ts';
+import { displayedResourceState, displayedState } from '../text/displayedState.ts';
 import { haFieldMessages } from './haFieldMessages.ts';
 import { haStatusMessages } from './haStatusMessages.ts';
 import { cellsOf } from './haTableCells.ts';
@@ -96,7 +96,7 @@ export function tableRow(
   return {
     id,
     tone: state.tone,
-    problem: toneRank[base.tone] >= toneRank.warn || isProblemTone(state.tone),
+    hasProblem: toneRank[base.tone] >= toneRank.warn || isProblemTone(state.tone),
     groups: {
       state: state.shortLabel,
       ...(node === '' ? {} : { node: nameText(node) }),
@@ -104,7 +104,7 @@ export function tableRow(
     cells,
     ...openAction(model, table, id, entry),
     menuTags: menuTags(model, id),
-    haystack: Object.values(cells)
+    searchText: Object.values(cells)
       .map(({ text }) => text)
       .join('\n')
       .toLowerCase(),
@@ -112,10 +112,10 @@ export function tableRow(
 }
 
 function rowState(model: FleetModel, id: string, entry: ClusterEntry): StateView | undefined {
-  const [own, resource] = [model.state(id), model.resource(id)];
-  return own === undefined || resource === undefined
-    ? shownState(model, id)
-    : shownResourceState(model, entry.id, resource, own);
+  const [recordState, resource] = [model.state(id), model.resource(id)];
+  return recordState === undefined || resource === undefined
+    ? displayedState(model, id)
+    : displayedResourceState(model, entry.id, resource, recordState);
 }
 
 function openAction(

@@ -24,7 +24,7 @@ export interface ClusterDrift {
   readonly possibleMatches: readonly NetBoxPossibleMatch[];
   readonly orphans: readonly NetBoxOrphan[];
   /** The number of objects that could not be compared or written, including those that all clusters share. */
-  readonly failed: number;
+  readonly failedCount: number;
   /** Why the cluster was skipped; `null` if it was compared. */
   readonly skipReason: string | null;
 }
@@ -57,7 +57,8 @@ export function driftByCluster(report: NetBoxReport, clusters: readonly string[]
     entries: entries.filter((entry) => entry.cluster === cluster),
     possibleMatches: report.questions.filter(({ name }) => clusterOf(name) === cluster),
     orphans: report.gone.filter((guest) => guest.cluster === cluster),
-    failed: report.failed.filter((object) => object.cluster === cluster || object.cluster === null).length,
+    failedCount: report.failed.filter((object) => object.cluster === cluster || object.cluster === null)
+      .length,
     skipReason: report.unreadClusters.find((skipped) => skipped.cluster === cluster)?.why ?? null,
   }));
 }

@@ -27,39 +27,39 @@ const maxDifferences = 12;
 
 /** Opens the NetBox page for the connection with the given ID. Returns `null` if the ID is invalid. */
 export function openNetBoxPage(
-  about: string,
+  pageKey: string,
   services: PageServices,
   poller: NetBoxPoller,
 ): PageController | null {
-  return /^[a-z0-9-]{1,40}$/.test(about) ? new NetBoxPage(about, services, poller) : null;
+  return /^[a-z0-9-]{1,40}$/.test(pageKey) ? new NetBoxPage(pageKey, services, poller) : null;
 }
 
 class NetBoxPage extends BasePage implements PageController {
-  readonly about: string;
+  readonly pageKey: string;
   readonly #services: PageServices;
   readonly #poller: NetBoxPoller;
   #watch: Disposable | null = null;
   /** The subjects selected for a partial update. */
   #selected: readonly string[] = [];
 
-  constructor(about: string, services: PageServices, poller: NetBoxPoller) {
+  constructor(pageKey: string, services: PageServices, poller: NetBoxPoller) {
     super();
-    this.about = about;
+    this.pageKey = pageKey;
     this.#services = services;
     this.#poller = poller;
     this.disposables.add(poller.onDidChange(() => this.changed.fire()));
   }
 
   build(): PageContent {
-    const snapshot = this.#poller.snapshot(this.about);
+    const snapshot = this.#poller.snapshot(this.pageKey);
     if (snapshot === undefined) return notConfiguredContent;
-    const { difference, connectionName, state } = snapshot;
+    const { driftReport, connectionName, state } = snapshot;
     const clusters =
-      difference === null
+      driftReport === null
         ? []
         : driftByCluster(
-            difference,
-            this.#services.model.clustersOf(this.about).map(({ record }) => record.key),
+            driftReport,
+            this.#services.model.clustersOf(this.pageKey).map(({ record }) => record.key),
           );
     const driftedSubjects = new Set(clusters.flatMap(({ entries }) => entries.map(({ subject }) => subject)));
     this.#selected = this.#selected.filter((subject) => driftedSubjects.has(subject));
@@ -99,14 +99,14 @@ class NetBoxPage extends BasePage implements PageController {
           ? []
           : [section('failure', netboxViewMessages.unavailable(), text(snapshot.failure))]),
         ...clusters.map((drift) => this.#clusterBlock(drift)),
-        ...(difference === null ? [] : otherBlocks(difference)),
+        ...(driftReport === null ? [] : otherBlocks(driftReport)),
       ],
     };
   }
 
   async handle({ name, value }: PageInput): Promise<void> {
     const { run } = this.#services;
-    const target = (subjects: readonly string[]) => ({ connectionId: this.about, subjects });
+    const target = (subjects: readonly string[]) => ({ connectionId: this.pageKey, subjects });
     switch (name) {
       case 'choose':
         this.#selected = this.#selected.includes(value)
@@ -142,7 +142,7 @@ class NetBoxPage extends BasePage implements PageController {
       changes = [],
       questions: possibleMatches = [],
       gone: orphans = [],
-    } = this.#poller.snapshot(this.about)?.difference ?? {};
+    } = this.#poller.snapshot(this.pageKey)?.driftReport ?? {};
     return (
       /^https?:/i.test(url) &&
       [...changes, ...possibleMatches, ...orphans].some((object) => object.url === url)
@@ -190,11 +190,11 @@ class NetBoxPage extends BasePage implements PageController {
                 cells: [
                   label,
                   joinSentences(
-                    netboxViewMessages.matchQuestion({
+                    netboxViewMessages.matchExplanation({
                       origin: plainText(origin, 300),
                       name: plainText(key, 80),
                     }),
-                    waiting === 0 ? null : netboxViewMessages.partsWaiting({ count: waiting }),
+                    waiting === 0 ? null : netboxViewMessages.dependentObjects({ count: waiting }),
                     adoptionText(possibleMatch),
                   ).trim(),
                   withSeparators([
@@ -231,14 +231,14 @@ class NetBoxPage extends BasePage implements PageController {
   #entryRow({ subject, differences, isNew, url }: DriftEntry): ListRow {
     const label = this.#label(subject);
     const isSelected = this.#selected.includes(subject);
-    const id = recordOfSubject(this.about, subject);
-    const more = differences.length - maxDifferences;
+    const id = recordOfSubject(this.pageKey, subject);
+    const omittedCount = differences.length - maxDifferences;
     const list = differences.slice(0, maxDifferences).join(' · ');
     return {
       tone: isNew ? 'neutral' : 'warn',
       cells: [
         isSelected ? [{ strong: label }, ` ${netboxViewMessages.selected()}`] : label,
-        more > 0 ? commonMessages.listAndMore({ list, count: more }) : list,
+        omittedCount > 0 ? commonMessages.listAndMore({ list, count: omittedCount }) : list,
         withSeparators([
           inputLink(
             isSelected ? netboxViewMessages.deselect() : netboxViewMessages.select(),
@@ -258,7 +258,7 @@ class NetBoxPage extends BasePage implements PageController {
   }
 
   #label(subject: string): string {
-    return subjectLabel(this.#services.model, this.about, subject);
+    return subjectLabel(this.#services.model, this.pageKey, subject);
   }
 }
 
@@ -294,21 +294,21 @@ function otherBlocks({ failed, gone: orphans, remarks, changes }: NetBoxReport):
   ];
 }
 
-function link(label: string, about: string, action: PageAction): Span {
-  return { link: label, about, action };
+function link(label: string, accessibleLabel: string, action: PageAction): Span {
+  return { link: label, accessibleLabel, action };
 }
 
 function withSeparators(parts: readonly Span[]): Span[] {
   return parts.flatMap((label, index) => (index === 0 ? [label] : [' · ', label]));
 }
 
-function inputLink(label: string, about: string, name: string, value: string): Span {
-  return link(label, about, { kind: 'input', name, value });
+function inputLink(label: string, accessibleLabel: string, name: string, value: string): Span {
+  return link(label, accessibleLabel, { kind: 'input', name, value });
 }
 
 /** Links to a NetBox object by its URL, which also works for objects that have no record in the fleet. */
-function netboxLink(url: string | null, about: string): Span[] {
-  return url === null ? [] : [inputLink('NetBox', about, 'open', url)];
+function netboxLink(url: string | null, accessibleLabel: string): Span[] {
+  return url === null ? [] : [inputLink('NetBox', accessibleLabel, 'open', url)];
 }
 
 const notConfiguredContent: PageContent = {

@@ -20,7 +20,7 @@ export interface NetBoxSnapshot {
   readonly state: NetBoxState;
   readonly objects: readonly NetBoxObject[];
   /** The changes that an update would make; `null` before the first comparison. */
-  readonly difference: NetBoxReport | null;
+  readonly driftReport: NetBoxReport | null;
   /** Local time of the last successful comparison. */
   readonly comparedAtMs: number | null;
   readonly isComparing: boolean;
@@ -62,7 +62,7 @@ export class NetBoxPoller extends ServerPoller<NetBoxConnection, NetBoxSnapshot>
     history.comparedAtMs = this.clock.now();
     this.#publish({ ...previous, isComparing: true });
     const result = await this.#attempt(connection, async () => ({
-      difference: await connection.netbox.difference(),
+      driftReport: await connection.netbox.difference(),
       comparedAtMs: this.clock.now(),
     }));
     history.comparisonFailure = result.failure ?? null;
@@ -143,7 +143,7 @@ export class NetBoxPoller extends ServerPoller<NetBoxConnection, NetBoxSnapshot>
     this.cached.set(id, {
       ...emptySnapshot,
       ...this.cached.get(id),
-      ...(isUpdated ? { difference: null, comparedAtMs: null } : {}),
+      ...(isUpdated ? { driftReport: null, comparedAtMs: null } : {}),
       ...result,
       failure: failure ?? history.comparisonFailure,
       connectionId: id,
@@ -177,7 +177,7 @@ function lastWriteOf({ lastUpdate, pluginWroteAtMs }: NetBoxState): string {
 
 const emptySnapshot = {
   objects: [],
-  difference: null,
+  driftReport: null,
   comparedAtMs: null,
   isComparing: false,
   failure: null,

@@ -50,10 +50,10 @@ export function hostOf({ state }: NetBoxSnapshot): string {
 }
 
 function serverRow(snapshot: NetBoxSnapshot, labels: NetBoxLabels): ListRow {
-  const { connectionId, connectionName, difference } = snapshot;
+  const { connectionId, connectionName, driftReport } = snapshot;
   const status = netboxStatus(snapshot);
   const host = hostOf(snapshot);
-  const clusters = difference === null ? [] : driftByCluster(difference, labels.clustersOf(connectionId));
+  const clusters = driftReport === null ? [] : driftByCluster(driftReport, labels.clustersOf(connectionId));
   return {
     id: `netbox/${connectionId}`,
     label: host,
@@ -74,7 +74,7 @@ function serverRow(snapshot: NetBoxSnapshot, labels: NetBoxLabels): ListRow {
 
 /** Returns the overall sync state for one server. Errors and running operations take precedence over the last comparison. */
 export function netboxStatus(snapshot: NetBoxSnapshot): StateView {
-  const { state, difference, comparedAtMs, isComparing, failure } = snapshot;
+  const { state, driftReport, comparedAtMs, isComparing, failure } = snapshot;
   if (failure !== null)
     return stateView(
       netboxViewMessages.unavailable,
@@ -93,14 +93,14 @@ export function netboxStatus(snapshot: NetBoxSnapshot): StateView {
   }
   if (isComparing)
     return stateView(netboxViewMessages.comparing, 'busy', 'sync', netboxViewMessages.comparingExplanation());
-  if (difference === null || comparedAtMs === null)
+  if (driftReport === null || comparedAtMs === null)
     return stateView(
       netboxViewMessages.notCompared,
       'unknown',
       'question',
       netboxViewMessages.notComparedExplanation(),
     );
-  const count = driftByCluster(difference, []).reduce((sum, drift) => sum + driftCount(drift), 0);
+  const count = driftByCluster(driftReport, []).reduce((sum, drift) => sum + driftCount(drift), 0);
   const time = formatTime(comparedAtMs);
   const withTime = (explanation: string): string =>
     joinSentences(explanation, netboxViewMessages.comparedAt({ time }));
@@ -119,19 +119,19 @@ export function netboxStatus(snapshot: NetBoxSnapshot): StateView {
       withTime(netboxViewMessages.differencesExplanation({ count })),
       netboxViewMessages.differencesNextStep(),
     );
-  if (difference.unreadClusters.length > 0)
+  if (driftReport.unreadClusters.length > 0)
     return stateView(
-      netboxViewMessages.clustersNotCompared.message({ count: difference.unreadClusters.length }),
+      netboxViewMessages.clustersNotCompared.message({ count: driftReport.unreadClusters.length }),
       'unknown',
       'question',
       withTime(netboxViewMessages.otherClustersInSync()),
     );
-  if (difference.failed.length > 0)
+  if (driftReport.failed.length > 0)
     return stateView(
-      netboxViewMessages.cannotSync.message({ count: difference.failed.length }),
+      netboxViewMessages.cannotSync.message({ count: driftReport.failed.length }),
       'warn',
       'warning',
-      withTime(plainText(difference.failed[0]?.why ?? '', 300)),
+      withTime(plainText(driftReport.failed[0]?.why ?? '', 300)),
       netboxViewMessages.seePage(),
     );
   return stateView(
@@ -159,9 +159,9 @@ export function clusterDriftState(drift: ClusterDrift): StateView {
       'diff',
       netboxViewMessages.clusterDifferencesExplanation(),
     );
-  if (drift.failed > 0)
+  if (drift.failedCount > 0)
     return stateView(
-      netboxViewMessages.cannotSync.message({ count: drift.failed }),
+      netboxViewMessages.cannotSync.message({ count: drift.failedCount }),
       'warn',
       'warning',
       netboxViewMessages.seePage(),

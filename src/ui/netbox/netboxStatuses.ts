@@ -17,12 +17,12 @@ export function updateNetBoxStatuses(model: FleetModel, snapshots: readonly NetB
 function statusesOf(snapshot: NetBoxSnapshot | undefined): ReadonlyMap<string, NetBoxStatus> {
   const statuses = new Map<string, NetBoxStatus>();
   if (snapshot === undefined) return statuses;
-  const { connectionId, objects, difference } = snapshot;
+  const { connectionId, objects, driftReport } = snapshot;
   for (const object of objects) {
     const id = recordOfSubject(connectionId, object.subject);
     if (id !== null) statuses.set(id, { object, drift: [] });
   }
-  for (const [subject, changes] of difference === null ? [] : changesBySubject(difference)) {
+  for (const [subject, changes] of driftReport === null ? [] : changesBySubject(driftReport)) {
     const id = subject === null ? null : recordOfSubject(connectionId, subject);
     if (id === null) continue;
     statuses.set(id, { object: statuses.get(id)?.object ?? null, drift: changes.flatMap(describeDrift) });

@@ -39,9 +39,9 @@ export function nodeActions(
   );
   const drain = { ...drainButton(id), disabledReason: check('drain')?.text ?? null };
   const isCluster = entry.record.mode !== 'standalone';
-  const hidden = hiddenNodeOperations(node);
+  const hiddenOperations = hiddenNodeOperations(node);
   const power = (['reboot_node', 'shut_down_node', 'wake_node'] as const)
-    .filter((operation) => !hidden.includes(operation))
+    .filter((operation) => !hiddenOperations.includes(operation))
     .map((operation) => operationButton(operation, [id], check(operation)?.text ?? null));
   const maintenance: ActionButton[] = [
     pageButton('checkMaintenance', messages.checkMaintenance()),
@@ -50,7 +50,7 @@ export function nodeActions(
       : pageButton('enterMaintenance', messages.enterMaintenance()),
     pageButton('returnGuests', messages.returnGuests(), drain.disabledReason),
   ];
-  const other: ActionButton[][] = [
+  const otherGroups: ActionButton[][] = [
     [
       pageButton('silence', messages.silence()),
       { label: messages.timeline(), action: { kind: 'timeline', id: entry.id } },
@@ -68,7 +68,7 @@ export function nodeActions(
     })),
     menus: [
       { label: messages.power(), isPrimary: isOffline, groups: [power] },
-      { label: messages.more(), groups: isCluster ? [maintenance, ...other] : other },
+      { label: messages.more(), groups: isCluster ? [maintenance, ...otherGroups] : otherGroups },
     ],
   };
 }

@@ -12,7 +12,7 @@ type Values = readonly (number | null)[];
 
 /** Returns the node's CPU, memory and network tiles, each with its current value and its history. */
 export function loadTiles({ model, entry, node, isLoadOutdated, partResult }: NodeContext): Tile[] {
-  const { data, problem, readAtMs } = partResult('load');
+  const { data, errorText, readAtMs } = partResult('load');
   const points = (data ?? []).toSorted((a, b) => a.timeS - b.timeS);
   const offsetS = model.clockOffsetMs(entry.connection.id) / 1000;
   const timesS = points.map(({ timeS }) => timeS + offsetS);
@@ -32,20 +32,20 @@ export function loadTiles({ model, entry, node, isLoadOutdated, partResult }: No
         };
   const cpu = points.map(({ cpuRatio }) => cpuRatio);
   const memory = points.map(memoryRatio);
-  const incoming = points.map(({ netInBytesPerS }) => netInBytesPerS);
-  const outgoing = points.map(({ netOutBytesPerS }) => netOutBytesPerS);
+  const incoming = points.map(({ netInBytesPerSecond }) => netInBytesPerSecond);
+  const outgoing = points.map(({ netOutBytesPerSecond }) => netOutBytesPerSecond);
   const { cpuRatio, maxCpu, memoryBytes, maxMemoryBytes } = node;
   const { thresholds } = entry.record;
   // Network traffic is available only from the history. In a long time range, a point is an average over hours and
   // cannot be shown as the current value.
-  const latest = points.findLast(({ netInBytesPerS }) => netInBytesPerS !== null);
+  const latest = points.findLast(({ netInBytesPerSecond }) => netInBytesPerSecond !== null);
   const isRecent = latest !== undefined && (readAtMs ?? 0) / 1000 - offsetS - latest.timeS < 300;
-  const hasTraffic = isRecent && !isLoadOutdated && problem === null;
+  const hasTraffic = isRecent && !isLoadOutdated && errorText === null;
   const rates = (bytesIn: number | null, bytesOut: number | null) =>
     bytesIn === null || bytesOut === null
       ? null
       : { incoming: formatBytes(Math.round(bytesIn)), outgoing: formatBytes(Math.round(bytesOut)) };
-  const current = hasTraffic ? rates(latest.netInBytesPerS, latest.netOutBytesPerS) : null;
+  const current = hasTraffic ? rates(latest.netInBytesPerSecond, latest.netOutBytesPerSecond) : null;
   const peak = rates(peakOf(incoming), peakOf(outgoing));
   return [
     {
@@ -53,12 +53,12 @@ export function loadTiles({ model, entry, node, isLoadOutdated, partResult }: No
       value:
         isLoadOutdated || cpuRatio === null || maxCpu === null
           ? notReported
-          : figure(
+          : coloredUsage(
               messages.cpuUsage({ percent: formatPercent(cpuRatio), count: maxCpu }),
               cpuRatio,
               thresholds.cpu,
             ),
-      ...history(cpu, isLoadOutdated ? null : cpuRatio),
+      ...historySummary(cpu, isLoadOutdated ? null : cpuRatio),
       ...chart(
         'percent',
         [commonMessages.cpu(), toPercent(cpu)],
@@ -70,12 +70,12 @@ export function loadTiles({ model, entry, node, isLoadOutdated, partResult }: No
       value:
         isLoadOutdated || memoryBytes === null || !maxMemoryBytes
           ? notReported
-          : figure(
+          : coloredUsage(
               usageText(memoryBytes, maxMemoryBytes),
               (usedMemoryBytes(node) ?? 0) / maxMemoryBytes,
               thresholds.memory,
             ),
-      ...history(
+      ...historySummary(
         memory,
         isLoadOutdated || memoryBytes === null || !maxMemoryBytes ? null : memoryBytes / maxMemoryBytes,
       ),
@@ -95,27 +95,27 @@ export function loadTiles({ model, entry, node, isLoadOutdated, partResult }: No
   ];
 }
 
-function figure(label: string, ratio: number, levels: UsageLevels): Line {
+function coloredUsage(label: string, ratio: number, levels: UsageLevels): Line {
   const tone = usageTone(ratio, levels);
-  return tone === null ? label : [{ toned: label, tone }];
+  return tone === null ? label : [{ coloredText: label, tone }];
 }
 
 /** The text alternative of a chart. The peak includes the current value, because the points are averages. */
-function history(ratios: Values, current: number | null): Pick<Tile, 'detail'> {
-  const known = ratios.filter((ratio) => ratio !== null);
-  if (known.length === 0) return {};
-  const average = known.reduce((sum, ratio) => sum + ratio, 0) / known.length;
+function historySummary(ratios: Values, current: number | null): Pick<Tile, 'detail'> {
+  const presentValues = ratios.filter((ratio) => ratio !== null);
+  if (presentValues.length === 0) return {};
+  const average = presentValues.reduce((sum, ratio) => sum + ratio, 0) / presentValues.length;
   return {
     detail: messages.history({
       average: formatPercent(average),
-      peak: formatPercent(Math.max(...known, current ?? 0)),
+      peak: formatPercent(Math.max(...presentValues, current ?? 0)),
     }),
   };
 }
 
 function peakOf(values: Values): number | null {
-  const known = values.filter((value) => value !== null);
-  return known.length === 0 ? null : Math.max(...known);
+  const presentValues = values.filter((value) => value !== null);
+  return presentValues.length === 0 ? null : Math.max(...presentValues);
 }
 
 function memoryRatio({ memoryBytes, maxMemoryBytes }: NodeLoadPoint): number | null {

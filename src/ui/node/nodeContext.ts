@@ -28,15 +28,15 @@ export interface NodeContext {
   readonly partResult: GetPartResult;
 }
 
-export const notReported: readonly Span[] = [{ quiet: commonMessages.notReported() }];
+export const notReported: readonly Span[] = [{ muted: commonMessages.notReported() }];
 
 export function mutedText(sentence: string): TextBlock {
-  return text([{ quiet: sentence }]);
+  return text([{ muted: sentence }]);
 }
 
 /** Returns why a result is missing, stale or incomplete. */
-export function partNotices({ data, readAtMs, problem, omittedRows }: PartResult<unknown>): Block[] {
-  if (problem !== null) return [warningNotice(problem, staleDataText(readAtMs))];
+export function partNotices({ data, readAtMs, errorText, omittedRows }: PartResult<unknown>): Block[] {
+  if (errorText !== null) return [warningNotice(errorText, staleDataText(readAtMs))];
   if (data === null) return [mutedText(messages.loading())];
   return omittedRows > 0 ? [warningNotice(messages.omittedRows({ count: omittedRows }))] : [];
 }

@@ -16,7 +16,7 @@ import { storageHealthMessages } from '../capacity/storageHealthMessages.ts';
 import { linkTo, problemRowTone, section } from '../pages/blocks.ts';
 import { warningNotice } from '../pages/readNotice.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { shownState } from '../text/shownState.ts';
+import { displayedState } from '../text/displayedState.ts';
 import {
   listContent,
   mutedText,
@@ -30,7 +30,7 @@ import { nodeDiskMessages as messages } from './nodeTabMessages.ts';
 /** Builds the Disks tab. Only the physical disks are read on demand; pools and storages are in the fleet records. */
 export function diskBlocks(context: NodeContext): PageBlock[] {
   const partResult = context.partResult('disks');
-  const isOutdated = context.isOutdated || partResult.problem !== null;
+  const isOutdated = context.isOutdated || partResult.errorText !== null;
   return [
     section(
       'disks',
@@ -93,7 +93,7 @@ function remainingLifeLine(lifeLeftPercent: number | null): Line {
   if (lifeLeftPercent === null) return '–';
   const percent = formatPercent(lifeLeftPercent / 100);
   return lifeLeftPercent <= wornOutPercent
-    ? [{ toned: messages.wornOut({ percent }), tone: 'warn' }]
+    ? [{ coloredText: messages.wornOut({ percent }), tone: 'warn' }]
     : percent;
 }
 
@@ -187,7 +187,7 @@ const usageCodes: ReadonlySet<string> = new Set([
 ]);
 
 function withProblem({ model }: NodeContext, id: string, usage: Line): Line {
-  const state = shownState(model, id);
+  const state = displayedState(model, id);
   if (state === undefined || toneRank[state.tone] < toneRank.warn) return usage;
   if (usageCodes.has(state.code) || model.isStale(id)) return usage;
   return [...(typeof usage === 'string' ? [usage] : usage), ' ', { state }];
@@ -196,10 +196,10 @@ function withProblem({ model }: NodeContext, id: string, usage: Line): Line {
 function storageUsage({ entry, node, isOutdated }: NodeContext, storage: ClusterStorage): Line {
   const { usedRatio, maxBytes, metadataRatio, silentNodes } = storage;
   if (isOutdated || entry.record.sections.resources.state !== 'read') return notReported;
-  if (silentNodes.includes(node.name)) return [{ toned: messages.storageUnavailable(), tone: 'warn' }];
+  if (silentNodes.includes(node.name)) return [{ coloredText: messages.storageUnavailable(), tone: 'warn' }];
   const usedBytes = usedRatio === null || maxBytes === null ? null : usedRatio * maxBytes;
   const usage = usageLine(usedBytes, maxBytes, entry.record.thresholds.storage);
   return metadataRatio === null
     ? usage
-    : [...usage, ' ', { quiet: messages.metadata({ percent: formatPercent(metadataRatio) }) }];
+    : [...usage, ' ', { muted: messages.metadata({ percent: formatPercent(metadataRatio) }) }];
 }

@@ -35,19 +35,19 @@ export function failureSection(context: NodeContext, prediction: WhatIf | null):
   const { id, node, isOutdated } = context;
   const title = messages.title({ node: nameText(node.name) });
   if (prediction === null || isOutdated) return section('failure', title, mutedText(messages.unavailable()));
-  const concerns = [
+  const warnings = [
     ...reasonsFor(prediction.ceph, 'blocks', 'unsafe').map((reason) => plainText(reason)),
     ...prediction.targets.filter(isShortOfMemory).map((target) => lowMemoryWarning(nameText(target.node))),
   ];
   const offline = nodeListParams(prediction.alreadyOffline);
-  const [unknown = null] = prediction.unknowns;
-  const caveat = joinSentences(messages.approximate(), unknown && plainText(unknown));
+  const [firstUnknown = null] = prediction.unknowns;
+  const caveat = joinSentences(messages.approximate(), firstUnknown && plainText(firstUnknown));
   return section(
     'failure',
     title,
     { kind: 'facts', facts: outcomeFacts(context, prediction) },
     offline.count === 0 ? null : mutedText(predictionPageMessages.alreadyOffline(offline)),
-    ...concerns.map((concern) => warningNotice(concern)),
+    ...warnings.map((warning) => warningNotice(warning)),
     prediction.isExact ? null : mutedText(caveat),
     text([{ link: messages.details(), action: { kind: 'whatIf', id } }]),
   );
@@ -61,16 +61,16 @@ function outcomeFacts(
   const vmidOf = ({ sid }: { readonly sid: string }): number => Number(sid.split(':')[1]);
   const resourcesWithOutcome = (...expectedOutcomes: ResourceOutcome['fate'][]) =>
     resources.filter(({ fate }) => expectedOutcomes.includes(fate));
-  const failing = resourcesWithOutcome(...failingOutcomes).map(vmidOf);
-  const down = [...new Set([...failing, ...unmanaged.map(({ vmid }) => vmid)])];
+  const failingVmids = resourcesWithOutcome(...failingOutcomes).map(vmidOf);
+  const notRestartedVmids = [...new Set([...failingVmids, ...unmanaged.map(({ vmid }) => vmid)])];
   // Show "None" only if the guest list and the HA status are complete.
   const isComplete =
     record.sections.resources.state === 'read' &&
     (record.mode === 'standalone' || record.sections.haStatus.state === 'read') &&
     explainHiddenData(record, 'guests') === null;
-  const unknown: Line = [{ quiet: commonMessages.unknown() }];
-  const none = isComplete ? commonMessages.none() : unknown;
-  const optional = (label: string, vmids: readonly number[], tone: Tone): LineFact[] =>
+  const unknownLine: Line = [{ muted: commonMessages.unknown() }];
+  const none = isComplete ? commonMessages.none() : unknownLine;
+  const optionalFact = (label: string, vmids: readonly number[], tone: Tone): LineFact[] =>
     vmids.length === 0 ? [] : [{ label, line: guestsLine(context, vmids, tone) }];
   const clusterFacts: LineFact[] = [
     { label: messages.quorum(), line: quorumLine(quorum) },
@@ -81,41 +81,44 @@ function outcomeFacts(
       label: messages.restarted(),
       line:
         targetsLine(context, resourcesWithOutcome('recovers')) ??
-        (resourcesWithOutcome('unknown').length === 0 ? none : unknown),
+        (resourcesWithOutcome('unknown').length === 0 ? none : unknownLine),
     },
   ];
   return [
     ...(record.mode === 'standalone' ? [] : clusterFacts),
     {
       label: messages.down(),
-      line: down.length === 0 ? none : guestsLine(context, down, failing.length > 0 ? 'fail' : 'warn'),
+      line:
+        notRestartedVmids.length === 0
+          ? none
+          : guestsLine(context, notRestartedVmids, failingVmids.length > 0 ? 'fail' : 'warn'),
     },
-    ...optional(messages.frozen(), frozen.map(vmidOf), 'fail'),
-    ...optional(messages.unknown(), resourcesWithOutcome('unknown').map(vmidOf), 'unknown'),
+    ...optionalFact(messages.frozen(), frozen.map(vmidOf), 'fail'),
+    ...optionalFact(messages.unknown(), resourcesWithOutcome('unknown').map(vmidOf), 'unknown'),
   ];
 }
 
 function quorumLine({ holds, votesAfter: votes, neededVotes: needed }: WhatIf['quorum']): Line {
-  if (holds === null) return [{ quiet: commonMessages.unknown() }];
+  if (holds === null) return [{ muted: commonMessages.unknown() }];
   const verdict: Span = holds
-    ? { toned: messages.quorumHolds(), tone: 'ok' }
-    : { toned: messages.quorumLost(), tone: 'fail' };
+    ? { coloredText: messages.quorumKept(), tone: 'ok' }
+    : { coloredText: messages.quorumLost(), tone: 'fail' };
   return votes === null || needed === null
     ? [verdict]
-    : [verdict, ' ', { quiet: messages.votes({ votes, needed }) }];
+    : [verdict, ' ', { muted: messages.votes({ votes, needed }) }];
 }
 
 /** Lists each guest with its target node, or the number of guests per target if there are too many. */
 function targetsLine({ model, entry }: NodeContext, recovered: readonly ResourceOutcome[]): Line | null {
   if (recovered.length === 0) return null;
-  const named = recovered.flatMap(({ sid, to }) => {
+  const guestLinks = recovered.flatMap(({ sid, to }) => {
     const id = model.guestId(entry.id, Number(sid.split(':')[1]));
     const guest = model.guest(id);
     return guest === undefined || to === null
       ? []
       : [linkTo(id, messages.guestRestartedOn({ guest: changeLabel(guest), node: nameText(to) }))];
   });
-  if (named.length === recovered.length && named.length <= maxNames) return withCommas(named);
+  if (guestLinks.length === recovered.length && guestLinks.length <= maxNames) return withCommas(guestLinks);
   const targets = [...new Set(recovered.flatMap(({ to }) => to ?? []))].sort(compareNatural);
   return withCommas(
     targets.map((node) => {
@@ -131,12 +134,12 @@ function guestsLine({ model, entry }: NodeContext, vmids: readonly number[], ton
     const guest = model.guest(id);
     return guest === undefined ? String(vmid) : linkTo(id, changeLabel(guest));
   });
-  const more = vmids.length - links.length;
+  const omittedCount = vmids.length - links.length;
   return [
-    { toned: commonMessages.guestCount({ count: vmids.length }), tone },
+    { coloredText: commonMessages.guestCount({ count: vmids.length }), tone },
     ': ',
     ...withCommas(links),
-    ...(more > 0 ? [' ', commonMessages.andMore({ count: more })] : []),
+    ...(omittedCount > 0 ? [' ', commonMessages.andMore({ count: omittedCount })] : []),
   ];
 }
 

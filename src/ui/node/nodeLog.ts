@@ -24,7 +24,7 @@ export function matchingLines(lines: readonly string[], filter: string): string[
 export function logBlocks({ partResult }: NodeContext, filter: string): Block[] {
   const log = partResult('log');
   return listContent(log, messages.empty(), (lines) => {
-    const shown = matchingLines(lines, filter).slice(-maxRows).reverse();
+    const visibleLines = matchingLines(lines, filter).slice(-maxRows).reverse();
     const total = lines.length;
     const controls: Block = {
       ...buttons(
@@ -33,10 +33,10 @@ export function logBlocks({ partResult }: NodeContext, filter: string): Block[] 
       ),
       filter: { name: logInputs.filter, label: messages.filter(), value: filter },
     };
-    if (shown.length === 0) return [controls, mutedText(messages.noMatches({ total }))];
+    if (visibleLines.length === 0) return [controls, mutedText(messages.noMatches({ total }))];
     return [
       controls,
-      mutedText(messages.scope({ count: shown.length, total, time: formatTime(log.readAtMs ?? 0) })),
+      mutedText(messages.scope({ count: visibleLines.length, total, time: formatTime(log.readAtMs ?? 0) })),
       {
         kind: 'list',
         caption: messages.log(),
@@ -46,7 +46,7 @@ export function logBlocks({ partResult }: NodeContext, filter: string): Block[] 
           { title: messages.source() },
           { title: messages.message(), isWrapped: true },
         ],
-        rows: shown.map(toRow),
+        rows: visibleLines.map(toRow),
       },
     ];
   });

@@ -43,7 +43,7 @@ export function networkBlocks({ partResult, isOutdated }: NodeContext): Block[] 
           cells: [
             nameText(row.name),
             typeLabels.get(row.type) ?? nameText(row.type ?? ''),
-            stateLine(interfaceState(row), isOutdated || network.problem !== null),
+            stateLine(interfaceState(row), isOutdated || network.errorText !== null),
             list(row.addresses),
             list(row.gateways),
             list(row.ports),

@@ -23,8 +23,8 @@ import type { ContentBlock, PageContent, PageController, PageServices } from '..
 import { readOnlyState } from '../pages/readOnlyState.ts';
 import { RecentTasks } from '../tasks/recentTasks.ts';
 import { commonMessages } from '../text/commonMessages.ts';
+import { displayedState } from '../text/displayedState.ts';
 import { withHealthyTone } from '../text/healthyState.ts';
-import { shownState } from '../text/shownState.ts';
 import { UpdateStatusPoller } from '../updates/updateStatusPoller.ts';
 import { nodeActions, nodeCommands } from './nodeActions.ts';
 import { mutedText, type NodeContext } from './nodeContext.ts';
@@ -36,7 +36,7 @@ import { nodePageMessages as messages } from './nodePageMessages.ts';
 import { NodeReader } from './nodeReader.ts';
 import { serviceBlocks } from './nodeServices.ts';
 import { offlineSummaryBlocks, summaryBlocks } from './nodeSummary.ts';
-import { type NodeTab, nodeTabKinds, nodeTabs } from './nodeTabs.ts';
+import { alarmKindsByTab, type NodeTab, nodeTabs } from './nodeTabs.ts';
 import { versionBlocks } from './nodeVersions.ts';
 
 /** Opens the page of a node. Returns `null` if the ID is not a node's. */
@@ -49,7 +49,7 @@ export function openNodePage(
 }
 
 class NodePage extends BasePage implements PageController {
-  readonly about: string;
+  readonly pageKey: string;
   readonly #services: PageServices;
   readonly #poller: Pick<ChangesPoller, 'snapshot'>;
   readonly #reader: NodeReader;
@@ -66,7 +66,7 @@ class NodePage extends BasePage implements PageController {
 
   constructor(nodeId: string, services: PageServices, poller: Pick<ChangesPoller, 'snapshot'>) {
     super();
-    this.about = nodeId;
+    this.pageKey = nodeId;
     this.#services = services;
     this.#poller = poller;
     this.#reader = this.disposables.add(new NodeReader(services, nodeId, () => this.changed.fire()));
@@ -85,7 +85,7 @@ class NodePage extends BasePage implements PageController {
     const { model, entry, id, node } = context;
     const name = nameText(node.name);
     const cluster = clusterDisplayName(model, entry);
-    const state = withHealthyTone(shownState(model, id) ?? notReportedState());
+    const state = withHealthyTone(displayedState(model, id) ?? notReportedState());
     const count = guestCountOn(model, entry.id, node.name);
     const isCountKnown =
       entry.record.sections.resources.state === 'read' && explainHiddenData(entry.record, 'guests') === null;
@@ -101,7 +101,7 @@ class NodePage extends BasePage implements PageController {
         index === 0 ? [span] : [' ', span],
       ),
       ...nodeActions(context, this.#poller.snapshot(entry.connection.id)),
-      banners: pageBanners(model, [entry], nowMs, id, false, nodeTabKinds[this.#tab]),
+      banners: pageBanners(model, [entry], nowMs, id, false, alarmKindsByTab[this.#tab]),
       tabs: tabs(
         this.#tab,
         {
@@ -114,7 +114,7 @@ class NodePage extends BasePage implements PageController {
           tasks: messages.tasksTab(),
           log: messages.logTab(),
         } satisfies Record<NodeTab, string>,
-        tabTones(alarmsOfRecord(model, entry, id), nodeTabKinds),
+        tabTones(alarmsOfRecord(model, entry, id), alarmKindsByTab),
       ),
       record: id,
       menuTags: menuTags(model, id),
@@ -126,7 +126,7 @@ class NodePage extends BasePage implements PageController {
   handle(input: PageInput): void | Promise<void> {
     const { name, value } = input;
     const command = nodeCommands.get(name);
-    if (command !== undefined) return this.#services.run(command, this.about);
+    if (command !== undefined) return this.#services.run(command, this.pageKey);
     switch (name) {
       case tabInput:
         this.#tab = nodeTabs.find((tab) => tab === value) ?? this.#tab;
@@ -200,7 +200,7 @@ class NodePage extends BasePage implements PageController {
 
   #context(): NodeContext | null {
     const { model } = this.#services;
-    const [entry, node] = [model.entryOf(this.about), model.node(this.about)];
+    const [entry, node] = [model.entryOf(this.pageKey), model.node(this.pageKey)];
     if (entry === undefined || node === undefined) return null;
     const isOffline = isNodeOffline(node) === true;
     const staleReason = model.staleReason(entry.id);
@@ -212,7 +212,7 @@ class NodePage extends BasePage implements PageController {
     return {
       model,
       entry,
-      id: this.about,
+      id: this.pageKey,
       node,
       isOffline,
       isOutdated,
@@ -223,8 +223,8 @@ class NodePage extends BasePage implements PageController {
 
   #notFoundContent(nowMs: number): PageContent {
     const { model } = this.#services;
-    const entry = model.entryOf(this.about);
-    const name = nameText(this.about.slice(this.about.lastIndexOf('/') + 1));
+    const entry = model.entryOf(this.pageKey);
+    const name = nameText(this.pageKey.slice(this.pageKey.lastIndexOf('/') + 1));
     const explanation = messages.notFoundExplanation();
     return {
       tab: name,
@@ -236,10 +236,10 @@ class NodePage extends BasePage implements PageController {
       subtitle: '',
       state: [{ state: stateView(messages.notFound, 'unknown', 'question', explanation) }],
       buttons: [],
-      banners: entry === undefined ? [] : pageBanners(model, [entry], nowMs, this.about),
+      banners: entry === undefined ? [] : pageBanners(model, [entry], nowMs, this.pageKey),
       summary: explanation,
       blocks: [{ id: 'notFound', ...mutedText(explanation) }],
-      ...connectingContent(model, this.about, nowMs),
+      ...connectingContent(model, this.pageKey, nowMs),
     };
   }
 
@@ -260,7 +260,7 @@ class NodePage extends BasePage implements PageController {
 
   #handleChange({ changed, removed, contexts, connections, ticked }: ModelChange): void {
     const { model } = this.#services;
-    const clusterId = model.clusterIdOf(this.about) ?? '';
+    const clusterId = model.clusterIdOf(this.pageKey) ?? '';
     // The cluster of a removed record can no longer be determined.
     const isAffected =
       contexts.has(clusterId) ||
@@ -289,7 +289,7 @@ function stateDetails({ entry, node, isOutdated, isLoadOutdated }: NodeContext):
   // Whole minutes, so that the header does not change with every poll.
   const uptimeMs = Math.floor((node.uptimeS ?? 0) / 60) * 60_000;
   return [
-    ...(uptimeMs > 0 ? [{ quiet: messages.uptime({ duration: formatDuration(uptimeMs) }) }] : []),
+    ...(uptimeMs > 0 ? [{ muted: messages.uptime({ duration: formatDuration(uptimeMs) }) }] : []),
     ...(isMaster ? [{ badge: messages.haMaster(), tone: 'neutral' } as const] : []),
   ];
 }

@@ -90,7 +90,7 @@ export const nodeFailureMessages = defineMessages('nodeFailure', {
   details: 'Open What If',
   unavailable: 'No prediction is available because the cluster data is out of date.',
   quorum: 'Quorum',
-  quorumHolds: 'Holds',
+  quorumKept: 'Holds',
   quorumLost: 'Lost',
   votes: '({votes} {votes:vote|votes} left, {needed} needed)',
   selfFencing: 'Self-fencing nodes',

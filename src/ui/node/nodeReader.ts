@@ -14,7 +14,7 @@ import type { PageServices } from '../pages/pageController.ts';
 import { PagePoller } from '../pages/pagePoller.ts';
 import { requestErrorText } from '../pages/readNotice.ts';
 import { nodePageMessages as messages } from './nodePageMessages.ts';
-import { type NodeTab, tabReads } from './nodeTabs.ts';
+import { type NodeTab, pollConfigByTab } from './nodeTabs.ts';
 
 /** Polls the parts of a node's details that the visible tab of the node page needs. */
 
@@ -23,7 +23,7 @@ export interface PartResult<T> {
   readonly data: T | null;
   readonly readAtMs: number | null;
   /** Why the last read failed, as sentences. With neither data nor a problem, the part is loading. */
-  readonly problem: string | null;
+  readonly errorText: string | null;
   readonly omittedRows: number;
 }
 
@@ -32,7 +32,7 @@ export type GetPartResult = <Name extends NodePartName>(name: Name) => PartResul
 
 type PartResults = Partial<Record<NodePartName, PartResult<unknown>>>;
 
-const loading: PartResult<never> = { data: null, readAtMs: null, problem: null, omittedRows: 0 };
+const loading: PartResult<never> = { data: null, readAtMs: null, errorText: null, omittedRows: 0 };
 const retryMs = 15_000;
 
 /** Polls the parts of a node's details that the visible tab needs. */
@@ -51,9 +51,9 @@ export class NodeReader implements Disposable {
       clock: services.clock,
       read: () => this.#read(),
       intervalMs: (latest) =>
-        Object.values(latest ?? {}).some(({ problem }) => problem !== null)
+        Object.values(latest ?? {}).some(({ errorText }) => errorText !== null)
           ? retryMs
-          : (this.#reads?.intervalMs ?? retryMs),
+          : (this.#pollConfig?.intervalMs ?? retryMs),
       onChange: () => {
         this.#results = { ...this.#results, ...this.#poller.value };
         onChange();
@@ -80,7 +80,7 @@ export class NodeReader implements Disposable {
     if (tab === this.#tab) return;
     this.#tab = tab;
     this.#poller.setVisible(false);
-    this.#poller.setVisible(this.#reads !== undefined);
+    this.#poller.setVisible(this.#pollConfig !== undefined);
   }
 
   refresh(): void {
@@ -91,14 +91,14 @@ export class NodeReader implements Disposable {
     this.#poller.dispose();
   }
 
-  get #reads(): (typeof tabReads)[NodeTab] {
-    return this.#tab === null ? undefined : tabReads[this.#tab];
+  get #pollConfig(): (typeof pollConfigByTab)[NodeTab] {
+    return this.#tab === null ? undefined : pollConfigByTab[this.#tab];
   }
 
   /** Never rejects. A failed request becomes the problem of each requested part. */
   async #read(): Promise<PartResults> {
     const { model, clock } = this.#services;
-    const parts = this.#reads?.parts ?? [];
+    const parts = this.#pollConfig?.parts ?? [];
     const entry = model.entryOf(this.#nodeId);
     const node = model.node(this.#nodeId);
     if (entry === undefined || node === undefined) return {};
@@ -109,17 +109,17 @@ export class NodeReader implements Disposable {
     const toPartResult = (name: NodePartName): PartResult<unknown> => {
       const previous = this.#results[name] ?? loading;
       if (typeof reply === 'string')
-        return { ...previous, problem: joinSentences(messages[`${name}Failed`](), reply) };
+        return { ...previous, errorText: joinSentences(messages[`${name}Failed`](), reply) };
       const part = reply[name];
       return part?.data == null || part.error !== null
-        ? { ...previous, problem: problemOf(name, part, model.isOffline(entry.id, node.name)) }
-        : { data: part.data, readAtMs: clock.now(), problem: null, omittedRows: part.omittedRows };
+        ? { ...previous, errorText: errorTextOf(name, part, model.isOffline(entry.id, node.name)) }
+        : { data: part.data, readAtMs: clock.now(), errorText: null, omittedRows: part.omittedRows };
     };
     return Object.fromEntries(parts.map((name) => [name, toPartResult(name)]));
   }
 }
 
-function problemOf(name: NodePartName, part: NodeDetail[NodePartName], isOffline: boolean): string {
+function errorTextOf(name: NodePartName, part: NodeDetail[NodePartName], isOffline: boolean): string {
   if (part?.error == null) return messages.notReported();
   if (part.missingPrivilege !== null)
     return messages.missingPrivilege({ privilege: plainText(part.missingPrivilege, 40) });

@@ -47,7 +47,7 @@ export function serviceBlocks({ model, entry, partResult, isOutdated }: NodeCont
         rows: rows.map(({ service: { name, unitState, description }, state }) => ({
           cells: [
             nameText(name),
-            stateLine(state, isOutdated || services.problem !== null),
+            stateLine(state, isOutdated || services.errorText !== null),
             unitState === 'not-found' ? '' : capitalize(nameText(unitState ?? '')),
             plainText(description ?? '', 200),
           ],

@@ -42,39 +42,39 @@ export function offlineSummaryBlocks(context: NodeContext, timeframe: LoadTimefr
   const { model, entry, id } = context;
   const alarm = model.alarms.forCluster(entry.id).find(({ recordId }) => recordId === id);
   const details = alarm === undefined ? [mutedText(messages.nodeOffline())] : alarmDetails(model, alarm);
-  const known = systemFacts(context).filter(({ line }) => typeof line === 'string');
+  const knownFacts = systemFacts(context).filter(({ line }) => typeof line === 'string');
   return [
     columns('outage', section('outage', messages.outage(), ...details)),
     ...loadBlocks(context, timeframe),
     columns(
       'facts',
       section('role', messages.role(), { kind: 'facts', facts: roleFacts(context) }),
-      section('system', messages.system(), { kind: 'facts', facts: known }),
+      section('system', messages.system(), { kind: 'facts', facts: knownFacts }),
     ),
   ];
 }
 
 function loadBlocks(context: NodeContext, timeframe: LoadTimeframe): PageBlock[] {
   const load = context.partResult('load');
-  const figures = loadTiles(context);
-  const hasNoHistory = load.data !== null && figures.every(({ chart }) => chart === undefined);
+  const metricTiles = loadTiles(context);
+  const hasNoHistory = load.data !== null && metricTiles.every(({ chart }) => chart === undefined);
   const [notice = hasNoHistory ? mutedText(messages.noHistory()) : undefined] = partNotices(load);
   return [
     { id: 'timeframe', ...timeframeDropdown(timeframe) },
-    tiles('load', ...figures),
+    tiles('load', ...metricTiles),
     ...(notice === undefined ? [] : [{ ...notice, id: 'loadNotice' }]),
   ];
 }
 
-const notLoaded: Line = [{ quiet: messages.notLoaded() }];
+const notLoaded: Line = [{ muted: messages.notLoaded() }];
 
-function fact(label: string, value: string | null | undefined, missing: Line = notReported): LineFact {
-  return { label, line: value == null || value === '' ? missing : plainText(value, 200) };
+function fact(label: string, value: string | null | undefined, fallback: Line = notReported): LineFact {
+  return { label, line: value == null || value === '' ? fallback : plainText(value, 200) };
 }
 
 function systemFacts({ node, partResult }: NodeContext): LineFact[] {
   const { data: status } = partResult('status');
-  const missing = status === null ? notLoaded : notReported;
+  const fallback = status === null ? notLoaded : notReported;
   const model = status?.cpuModel ?? null;
   const count = status?.sockets ?? null;
   return [
@@ -82,16 +82,16 @@ function systemFacts({ node, partResult }: NodeContext): LineFact[] {
     fact(
       messages.processor(),
       model === null || count === null ? model : messages.processorModel({ model, count }),
-      missing,
+      fallback,
     ),
-    fact(messages.version(), status?.managerVersion, missing),
-    fact(messages.kernel(), status?.kernel, missing),
+    fact(messages.version(), status?.managerVersion, fallback),
+    fact(messages.kernel(), status?.kernel, fallback),
   ];
 }
 
 function usageFacts({ entry, node, isLoadOutdated, partResult }: NodeContext): LineFact[] {
-  const { data, problem } = partResult('status');
-  const status = isLoadOutdated || problem !== null ? null : data;
+  const { data, errorText } = partResult('status');
+  const status = isLoadOutdated || errorText !== null ? null : data;
   const size = (label: string, bytes: number | null | undefined): LineFact[] =>
     bytes && !isLoadOutdated ? [fact(label, formatBytes(bytes))] : [];
   return [
@@ -151,10 +151,10 @@ function guestsLine({ model, entry, node, isOutdated }: NodeContext): Line {
   const guests = [...model.index(entry.id).guestsOn(node.name)]
     .flatMap((id) => model.guest(id) ?? [])
     .filter(({ template }) => !template);
-  const hidden = explainHiddenData(entry.record, 'guests');
+  const hiddenReason = explainHiddenData(entry.record, 'guests');
   const isListed = entry.record.sections.resources.state === 'read';
   const count = guests.length;
-  if (count === 0) return hidden === null && isListed ? commonMessages.none() : notReported;
+  if (count === 0) return hiddenReason === null && isListed ? commonMessages.none() : notReported;
   const isCurrent =
     isListed && !isOutdated && guests.every(({ status }) => status !== null && status !== 'unknown');
   const running = guests.filter(({ status }) => status === 'running').length;
@@ -165,8 +165,8 @@ function guestsLine({ model, entry, node, isOutdated }: NodeContext): Line {
     },
     ...outageCounts(outagesOnNode(model, entry.id, node.name)).flatMap(({ text, tone }) => [
       ', ',
-      { toned: text, tone },
+      { coloredText: text, tone },
     ]),
-    ...(hidden === null ? [] : [{ note: hidden }]),
+    ...(hiddenReason === null ? [] : [{ note: hiddenReason }]),
   ];
 }

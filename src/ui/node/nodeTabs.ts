@@ -15,7 +15,7 @@ export const nodeTabs = [
 export type NodeTab = (typeof nodeTabs)[number];
 
 /** The kinds of alarms that relate to each tab. */
-export const nodeTabKinds: Readonly<Partial<Record<NodeTab, readonly AlarmKind[]>>> = {
+export const alarmKindsByTab: Readonly<Partial<Record<NodeTab, readonly AlarmKind[]>>> = {
   guests: ['guestHalted', 'guestOff', 'resourceError', 'resourceStuck'],
   disks: ['zfsPoolUnhealthy', 'thinMetadataFull', 'storageFull', 'storageAway', 'diskFailing', 'diskWornOut'],
 };
@@ -24,7 +24,7 @@ export const nodeTabKinds: Readonly<Partial<Record<NodeTab, readonly AlarmKind[]
  * The data that each tab polls while it is visible. Disks and packages are polled rarely because they are expensive for
  * the node, and the log so that it does not change while the user reads it.
  */
-export const tabReads: Readonly<
+export const pollConfigByTab: Readonly<
   Partial<Record<NodeTab, { readonly parts: readonly NodePartName[]; readonly intervalMs: number }>>
 > = {
   summary: { parts: ['status', 'load'], intervalMs: 30_000 },

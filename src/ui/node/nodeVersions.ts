@@ -20,8 +20,8 @@ export function versionBlocks(
 ): Block[] {
   const [status, packages] = [partResult('status'), partResult('packages')];
   const cluster = updates.resultOf(entry);
-  const own = cluster?.status.nodes.find(({ node: name }) => name === node.name);
-  const view = cluster === null || own === undefined ? null : toNodeView(own, cluster);
+  const nodeUpdates = cluster?.status.nodes.find(({ node: name }) => name === node.name);
+  const view = cluster === null || nodeUpdates === undefined ? null : toNodeView(nodeUpdates, cluster);
   const value = (version: string | null | undefined): Line =>
     version == null ? notReported : nameText(version);
   const versionTile = (
@@ -29,8 +29,9 @@ export function versionBlocks(
     component: 'manager' | 'kernel',
     version: string | null = null,
   ): Tile => {
-    const newer = cluster === null ? null : newerVersionIn(cluster.status, component, version);
-    const detail = newer === null ? {} : { detail: updateMessages.olderVersion({ version: newer }) };
+    const newerVersion = cluster === null ? null : newerVersionIn(cluster.status, component, version);
+    const detail =
+      newerVersion === null ? {} : { detail: updateMessages.olderVersion({ version: newerVersion }) };
     return { label, value: value(version), ...detail };
   };
   const stateTile = (label: string, state: StateView | undefined): Tile => ({
@@ -39,7 +40,7 @@ export function versionBlocks(
   });
   // A problem that prevents all reads is reported once, with the packages.
   const explanations =
-    view === null || (own?.error != null && packages.problem !== null)
+    view === null || (nodeUpdates?.error != null && packages.errorText !== null)
       ? []
       : [view.reboot, view.pending].filter(({ tone }) => tone !== 'ok').map(({ explanation }) => explanation);
   return [
@@ -52,11 +53,11 @@ export function versionBlocks(
       { label: messages.bootMode(), value: value(bootMode(status.data)) },
     ),
     ...[...new Set(explanations)].map(text),
-    ...(status.problem === packages.problem ? [] : partNotices(status)),
-    ...(packages.problem === null ? updates.notices() : []),
-    ...(own === undefined || own.pending.length === 0
+    ...(status.errorText === packages.errorText ? [] : partNotices(status)),
+    ...(packages.errorText === null ? updates.notices() : []),
+    ...(nodeUpdates === undefined || nodeUpdates.pending.length === 0
       ? []
-      : [section('pending', updateMessages.pendingUpdates(), pendingList(own.pending))]),
+      : [section('pending', updateMessages.pendingUpdates(), pendingList(nodeUpdates.pending))]),
     ...listContent(packages, messages.empty(), (rows) => [
       section('packages', messages.packages(), packageList(rows)),
     ]),
@@ -75,7 +76,7 @@ function pendingList(updates: readonly PendingUpdate[]): ListBlock {
     rows: updates.map(({ name, installedVersion, candidateVersion }) => ({
       cells: [
         nameText(name),
-        installedVersion === null ? [{ quiet: messages.notInstalled() }] : nameText(installedVersion),
+        installedVersion === null ? [{ muted: messages.notInstalled() }] : nameText(installedVersion),
         candidateVersion === null ? notReported : nameText(candidateVersion),
       ],
     })),
@@ -98,9 +99,9 @@ function packageList(packages: readonly NodePackage[]): ListBlock {
 }
 
 function installedLine({ installedVersion, state }: NodePackage): Line {
-  if (state === 'NotInstalled' || state === 'ConfigFiles') return [{ quiet: messages.notInstalled() }];
+  if (state === 'NotInstalled' || state === 'ConfigFiles') return [{ muted: messages.notInstalled() }];
   if (state !== null && state !== 'Installed')
-    return [{ toned: messages.incomplete({ state: nameText(state) }), tone: 'warn' }];
+    return [{ coloredText: messages.incomplete({ state: nameText(state) }), tone: 'warn' }];
   return installedVersion === null ? notReported : nameText(installedVersion);
 }
 

@@ -31,7 +31,11 @@ interface DisabledCommand {
 function disabledCommands(
   model: FleetModel,
   id: string,
-): { readonly group: string; readonly disabled: readonly DisabledCommand[]; readonly isAll: boolean }[] {
+): {
+  readonly group: string;
+  readonly disabled: readonly DisabledCommand[];
+  readonly isGroupDisabled: boolean;
+}[] {
   const check = availabilityOf(model, id);
   return Object.entries(commandsByRecordKind[id.slice(0, id.indexOf(':'))] ?? {}).map(([group, commands]) => {
     const applicable = commands
@@ -40,7 +44,7 @@ function disabledCommands(
     const disabled = applicable.flatMap(({ command, rejection }) =>
       rejection === null ? [] : [{ command, rejection }],
     );
-    return { group, disabled, isAll: disabled.length > 0 && disabled.length === applicable.length };
+    return { group, disabled, isGroupDisabled: disabled.length > 0 && disabled.length === applicable.length };
   });
 }
 
@@ -49,8 +53,8 @@ function disabledCommands(
  * whole group. A tag such as `why_locked` shows the menu item that explains the reason.
  */
 export function disabledTags(model: FleetModel, id: string): string[] {
-  const tags = disabledCommands(model, id).flatMap(({ group, disabled, isAll }) => [
-    ...(isAll ? [`off_${group}`] : disabled.map(({ command }) => `off_${command}`)),
+  const tags = disabledCommands(model, id).flatMap(({ group, disabled, isGroupDisabled }) => [
+    ...(isGroupDisabled ? [`off_${group}`] : disabled.map(({ command }) => `off_${command}`)),
     ...disabled.map(({ rejection }) => `why_${rejection.reason}`),
   ]);
   return [...new Set(tags)];
@@ -58,14 +62,14 @@ export function disabledTags(model: FleetModel, id: string): string[] {
 
 /** Explains which commands are disabled for a record and why, with one entry per reason. Empty if none are disabled. */
 export function disabledReasons(model: FleetModel, id: string): string[] {
-  const all = disabledCommands(model, id);
+  const groups = disabledCommands(model, id);
   const titlesByReason = new Map<string, string[]>();
-  for (const { command, rejection } of all.flatMap(({ disabled }) => disabled))
+  for (const { command, rejection } of groups.flatMap(({ disabled }) => disabled))
     titlesByReason.set(rejection.text, [
       ...(titlesByReason.get(rejection.text) ?? []),
       commandTitle(command),
     ]);
-  const isFullyDisabled = titlesByReason.size === 1 && all.every(({ isAll }) => isAll);
+  const isFullyDisabled = titlesByReason.size === 1 && groups.every(({ isGroupDisabled }) => isGroupDisabled);
   return [...titlesByReason].map(([text, titles]) =>
     isFullyDisabled
       ? availabilityMessages.noneAvailable({ reason: text })

@@ -18,7 +18,7 @@ export function drainLines({ steps, stopped, warnings }: Omit<DrainPlan, 'node'>
   const moved = steps.filter(({ verb }) => verb === 'migrate');
   const shutDown = steps.filter(({ verb }) => verb === 'shutdown');
   const haManagedCount = steps.filter(({ verb }) => verb === 'maintenance').length;
-  const unknown = undecidedSteps({ steps });
+  const undecided = undecidedSteps({ steps });
   const migrating = steps.filter(({ verb }) => verb === 'migrating');
   const unchecked = moved.filter(({ reason }) => reason !== null);
   return [
@@ -35,9 +35,9 @@ export function drainLines({ steps, stopped, warnings }: Omit<DrainPlan, 'node'>
     ...(shutDown.length === 0
       ? []
       : [nodeImpactMessages.willShutDown({ count: shutDown.length }), ...withReasons(shutDown)]),
-    ...(unknown.length === 0
+    ...(undecided.length === 0
       ? []
-      : [nodeImpactMessages.undecided({ count: unknown.length }), ...withReasons(unknown)]),
+      : [nodeImpactMessages.undecided({ count: undecided.length }), ...withReasons(undecided)]),
     ...(stopped === null || stopped === 0 ? [] : [nodeImpactMessages.stoppedRemain({ count: stopped })]),
   ];
 }
@@ -56,10 +56,10 @@ function withTargets(steps: readonly DrainStep[]): string[] {
 }
 
 function listSteps(steps: readonly DrainStep[], describe: (step: DrainStep) => string): string[] {
-  const more = steps.length - maxListed;
+  const omittedCount = steps.length - maxListed;
   return [
     ...steps.slice(0, maxListed).map(describe),
-    ...(more > 0 ? [changeTextMessages.andMore({ count: more })] : []),
+    ...(omittedCount > 0 ? [changeTextMessages.andMore({ count: omittedCount })] : []),
   ].map((line) => `    ${line}`);
 }
 

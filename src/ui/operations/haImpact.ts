@@ -56,7 +56,13 @@ export function rulesAfterRemoval(rules: readonly HaRule[], sids: readonly strin
     if (remaining === 0) return [haImpactMessages.ruleRemoved({ rule: nameText(name) })];
     return kind === 'resourceAffinity' && remaining < 2
       ? [haImpactMessages.ruleIneffective({ rule: nameText(name), count: remaining })]
-      : [haImpactMessages.ruleShrinks({ rule: nameText(name), count: remaining, total: resources.length })];
+      : [
+          haImpactMessages.ruleLosesResources({
+            rule: nameText(name),
+            count: remaining,
+            total: resources.length,
+          }),
+        ];
   });
 }
 

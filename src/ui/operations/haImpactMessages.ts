@@ -16,7 +16,7 @@ export const haImpactMessages = defineMessages('haImpact', {
   ruleRemoved: 'Rule {rule} will be removed along with its last resource.',
   ruleIneffective:
     'Rule {rule} will have only {count} {count:resource|resources} left and will have no effect.',
-  ruleShrinks: 'Rule {rule} will keep {count} of its {total} resources.',
+  ruleLosesResources: 'Rule {rule} will keep {count} of its {total} resources.',
 
   freezeButton: 'Freeze Guests',
   freezeDescription: 'Guests stay in their current state. Start and stop requests wait until HA is armed.',

@@ -28,7 +28,7 @@ export const nodeImpactMessages = defineMessages('nodeImpact', {
 
   willMigrateBack: '{count} {count:guest|guests} will be migrated back: {guests}.',
   willStart: '{count} {count:guest|guests} will be started: {guests}.',
-  followers: 'Because of a keep-together rule, HA will also move {guests}.',
+  colocatedGuestsMove: 'Because of a keep-together rule, HA will also move {guests}.',
   migrationDowntime: 'VMs will keep running. Containers will be stopped and restarted.',
 
   noRunningGuests: 'No running guests were found on this node.',

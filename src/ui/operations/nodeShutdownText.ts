@@ -87,7 +87,9 @@ function predictQuorum(
   if (holds === null) return { holds, text: nodeImpactMessages.quorumUnknown() };
   if (holds) return { holds, text: nodeImpactMessages.keepsQuorum() };
   const resets =
-    snapshot === null ? [] : [...quorumLoss(snapshot, offlineNodes).resets].map((name) => nameText(name));
+    snapshot === null
+      ? []
+      : [...quorumLoss(snapshot, offlineNodes).selfFencingNodes].map((name) => nameText(name));
   const loss = nodeImpactMessages.losesQuorum({ votes: votesAfter ?? 0, needed: String(neededVotes) });
   return {
     holds,

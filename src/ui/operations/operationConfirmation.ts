@@ -24,10 +24,10 @@ export function operationConfirmation(
 ): Confirmation | null {
   const { title } = operationLabels[operation];
   if (downtime === null) return null;
-  const [only] = guests;
+  const [firstGuest] = guests;
   const subject =
-    guests.length === 1 && only !== undefined
-      ? changeLabel(only)
+    guests.length === 1 && firstGuest !== undefined
+      ? changeLabel(firstGuest)
       : runStateMessages.guestCount({ count: guests.length });
   const lines = [downtime, ...impliedEffects(operation, guests), ...sideEffects];
   if (guests.length > 1) {

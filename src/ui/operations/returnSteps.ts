@@ -68,15 +68,15 @@ function findUnreturnedGuests(runs: readonly IntentRun[]): MigratedGuest[] {
       const node = run.drain_node ?? item.node;
       if (vmid === null || node === null || !mayHaveHappened(run, item)) continue;
       // The guest was on this node when the step started, so it had already returned from any earlier departure.
-      const open = (byGuest.get(vmid) ?? []).filter((item) => item.node !== node);
-      const returnedAt =
+      const departures = (byGuest.get(vmid) ?? []).filter((item) => item.node !== node);
+      const returnIndex =
         op === 'migrate' && item.status === 'succeeded'
-          ? open.findIndex((departure) => departure.node === item.target_node)
+          ? departures.findIndex((departure) => departure.node === item.target_node)
           : -1;
-      if (returnedAt >= 0) open.length = returnedAt;
+      if (returnIndex >= 0) departures.length = returnIndex;
       sequence += 1;
-      const hasLeft = op === 'migrate' ? isDrain || returnedAt < 0 : op === 'shutdown' && isDrainLike;
-      byGuest.set(vmid, hasLeft ? [...open, { item, vmid, node, isSingle, sequence }] : open);
+      const hasLeft = op === 'migrate' ? isDrain || returnIndex < 0 : op === 'shutdown' && isDrainLike;
+      byGuest.set(vmid, hasLeft ? [...departures, { item, vmid, node, isSingle, sequence }] : departures);
     }
   }
   return [...byGuest.values()].flat().sort((a, b) => a.sequence - b.sequence);

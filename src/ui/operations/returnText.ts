@@ -21,16 +21,16 @@ export function returnLines(steps: readonly OperateStep[], colocatedGuests: read
     steps.filter((step) => step.verb === verb).map(stepLabel);
   const summarize = (names: readonly string[], format: MessageFormat<'count' | 'guests'>): string[] => {
     if (names.length === 0) return [];
-    const more =
+    const moreText =
       names.length > maxListed ? ` ${changeTextMessages.andMore({ count: names.length - maxListed })}` : '';
-    return [format({ count: names.length, guests: `${names.slice(0, maxListed).join(', ')}${more}` })];
+    return [format({ count: names.length, guests: `${names.slice(0, maxListed).join(', ')}${moreText}` })];
   };
   const moved = summarize(namesOf('migrate'), nodeImpactMessages.willMigrateBack);
   return [
     ...moved,
     ...(colocatedGuests.length === 0
       ? []
-      : [nodeImpactMessages.followers({ guests: colocatedGuests.map(changeLabel).join(', ') })]),
+      : [nodeImpactMessages.colocatedGuestsMove({ guests: colocatedGuests.map(changeLabel).join(', ') })]),
     ...(moved.length === 0 ? [] : [nodeImpactMessages.migrationDowntime()]),
     ...summarize(namesOf('start'), nodeImpactMessages.willStart),
   ];

@@ -15,7 +15,7 @@ import { memoryTone, usageBar, usageTone } from '../pages/usageSpans.ts';
 import { severityCountsText } from '../text/alarmStatus.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { toneIcons, toneLabels } from '../text/rowFormatting.ts';
-import { type ClusterFigures, nodeSquares } from './clusterFigures.ts';
+import { type ClusterStats, nodeStatusMarkers } from './clusterStats.ts';
 import type { ClusterTableRow, SortableCell } from './clusterTable.ts';
 import { overviewMessages as messages } from './overviewMessages.ts';
 import { backupVerdict, cephVerdict, toleranceVerdict, type Verdict, votesVerdict } from './verdicts.ts';
@@ -23,7 +23,7 @@ import { backupVerdict, cephVerdict, toleranceVerdict, type Verdict, votesVerdic
 /** Builds the row of one cluster on the Overview. */
 
 /** A cluster's statistics and the cells that show them. The cells are built when they are first read. */
-export interface ClusterRow extends ClusterFigures, ClusterTableRow {
+export interface ClusterRow extends ClusterStats, ClusterTableRow {
   readonly backupTone: Tone;
   /** Whether its failure tolerance, Ceph health and backups are all known. */
   readonly isFullyChecked: boolean;
@@ -45,22 +45,22 @@ const minSparklineValues = 6;
 /** @param cpuHistory recent CPU usage from 0 to 1, oldest first. */
 export function clusterRow(
   model: FleetModel,
-  figures: ClusterFigures,
+  stats: ClusterStats,
   cpuHistory: readonly (number | null)[],
   nowMs: number,
 ): ClusterRow {
-  const { id } = figures.entry;
+  const { id } = stats.entry;
   const verdicts = {
-    backups: backupVerdict(model, figures, nowMs),
-    tolerance: toleranceVerdict(model, figures),
-    ceph: cephVerdict(model, figures),
+    backups: backupVerdict(model, stats, nowMs),
+    tolerance: toleranceVerdict(model, stats),
+    ceph: cephVerdict(model, stats),
   };
   let cells: ClusterRow['cells'] | undefined;
   let tags: string | undefined;
   return {
-    ...figures,
+    ...stats,
     id,
-    tone: healthTone(figures),
+    tone: healthTone(stats),
     backupTone: verdicts.backups.tone,
     isFullyChecked: Object.values(verdicts).every(({ tone }) => tone !== 'unknown'),
     get menuTags() {
@@ -68,7 +68,7 @@ export function clusterRow(
       return tags;
     },
     get cells() {
-      cells ??= clusterCells(model, figures, verdicts, cpuHistory);
+      cells ??= clusterCells(model, stats, verdicts, cpuHistory);
       return cells;
     },
   };
@@ -76,11 +76,11 @@ export function clusterRow(
 
 function clusterCells(
   model: FleetModel,
-  figures: ClusterFigures,
+  stats: ClusterStats,
   { backups, tolerance, ceph }: Readonly<Record<'backups' | 'tolerance' | 'ceph', Verdict>>,
   cpuHistory: readonly (number | null)[],
 ): ClusterRow['cells'] {
-  const { entry, context, cpu, memory, guests } = figures;
+  const { entry, context, cpu, memory, guests } = stats;
   const { id, record } = entry;
   const unknown = (part: 'guests' | 'load' | 'storages'): SortableCell =>
     unknownCell(
@@ -97,12 +97,12 @@ function clusterCells(
     const ratio = value === null ? null : ratioOf(value);
     return ratio === null ? unknown('load') : usageCell(ratio, toneOf(ratio), { hint: hint ?? '' }, history);
   };
-  const isStale = context.staleReason === 'stale' || context.staleReason === 'neverRead';
+  const isStale = context.staleReason === 'stale' || context.staleReason === 'neverLoaded';
   const runningAction: PageAction = { kind: 'input', name: guestInputs.all, value: id };
   return {
-    cluster: { line: [healthIcon(figures), ' ', linkTo(id, figures.name)], key: 0 },
-    nodes: nodesCell(model, figures),
-    votes: { ...verdictCell(votesVerdict(figures)), key: isStale ? null : record.quorum.votes },
+    cluster: { line: [healthIcon(stats), ' ', linkTo(id, stats.name)], key: 0 },
+    nodes: nodesCell(model, stats),
+    votes: { ...verdictCell(votesVerdict(stats)), key: isStale ? null : record.quorum.votes },
     tolerance: verdictCell(tolerance, { kind: 'whatIf', id }),
     running:
       guests === null
@@ -111,10 +111,10 @@ function clusterCells(
             hint: messages.guestCounts({ ...guests }),
             action: runningAction,
           }),
-    down: downCell(figures),
+    down: downCell(stats),
     cpu: usage(cpu, (ratio) => usageTone(ratio, record.thresholds.cpu), cpuText(cpu), cpuHistory),
     memory: usage(memory, () => memoryTone(model, entry), freeCapacityText(memory)),
-    storage: storageCell(figures) ?? unknown('storages'),
+    storage: storageCell(stats) ?? unknown('storages'),
     ceph: verdictCell(ceph, { kind: 'open', id, tab: 'storage' }),
     backups: verdictCell(
       backups,
@@ -122,19 +122,19 @@ function clusterCells(
         ? { kind: 'input', name: guestInputs.uncovered, value: id }
         : { kind: 'open', id, tab: 'backups' },
     ),
-    alarms: alarmsCell(figures),
+    alarms: alarmsCell(stats),
   };
 }
 
 /** Returns the tone of a cluster's health. A healthy standalone node is green, although quorum does not apply to it. */
-export function healthTone({ state, context }: ClusterFigures): Tone {
+export function healthTone({ state, context }: ClusterStats): Tone {
   if (state.tone !== 'off' && state.tone !== 'neutral') return state.tone;
   return context.staleReason === null ? 'ok' : 'unknown';
 }
 
-function healthIcon(figures: ClusterFigures): Span {
-  const tone = healthTone(figures);
-  const label = tone === 'ok' ? messages.healthy() : `${toneLabels[tone]}: ${figures.state.explanation}`;
+function healthIcon(stats: ClusterStats): Span {
+  const tone = healthTone(stats);
+  const label = tone === 'ok' ? messages.healthy() : `${toneLabels[tone]}: ${stats.state.explanation}`;
   return { icon: toneIcons[tone], tone, label };
 }
 
@@ -146,10 +146,13 @@ function unknownCell(label: string): SortableCell {
 function verdictCell({ label, tone, hint, isStale }: Verdict, action?: PageAction): SortableCell {
   // Use an icon, because "Unknown" in every cell of a stale cluster would make the row too wide.
   if (label === null && isStale === true) return unknownCell(hint);
-  if (label === null) return { line: [{ toned: commonMessages.unknown(), tone, hint }], key: null };
+  if (label === null) return { line: [{ coloredText: commonMessages.unknown(), tone, hint }], key: null };
   const isLink = action !== undefined && toneRank[tone] >= toneRank.held;
   const color = tone === 'held' || tone === 'off' ? 'unknown' : tone;
-  return { line: [{ toned: label, tone: color, hint, ...(isLink ? { action } : {}) }], key: toneRank[tone] };
+  return {
+    line: [{ coloredText: label, tone: color, hint, ...(isLink ? { action } : {}) }],
+    key: toneRank[tone],
+  };
 }
 
 interface CellDetails {
@@ -158,36 +161,42 @@ interface CellDetails {
 }
 
 function countCell(count: number, tone: Tone, details: CellDetails): SortableCell {
-  return { line: [{ toned: formatCount(count), tone, ...details }], key: count };
+  return { line: [{ coloredText: formatCount(count), tone, ...details }], key: count };
 }
 
-function nodesCell(model: FleetModel, { entry, nodes, context }: ClusterFigures): SortableCell {
+function nodesCell(model: FleetModel, { entry, nodes, context }: ClusterStats): SortableCell {
   const { freshness, staleReason } = context;
   // For stale data, show its age instead of an "unknown" marker for every node.
   if (staleReason === 'stale') return { line: [{ state: { ...freshness, timedLabel: dataAge } }], key: null };
-  const squares = nodeSquares(model, entry.id);
-  if (squares.length === 0) return { line: [{ state: freshness }], key: null };
+  const markers = nodeStatusMarkers(model, entry.id);
+  if (markers.length === 0) return { line: [{ state: freshness }], key: null };
   const label = nodes === null ? messages.nodesUnknown() : messages.nodesSummary({ ...nodes });
   const count = nodes?.maintenance ?? 0;
   const maintenance: Span[] =
     count === 0 ? [] : [' ', { icon: 'tools', tone: 'held', label: messages.maintenanceCount({ count }) }];
-  return { line: [{ squares, label }, ...maintenance], key: squares.length };
+  return { line: [{ statusMarkers: markers, label }, ...maintenance], key: markers.length };
 }
 
-function downCell(figures: ClusterFigures): SortableCell {
-  const { downCount: count, mayBeDownCount: uncertain } = figures;
-  const action: PageAction = { kind: 'input', name: guestInputs.down, value: figures.entry.id };
+function downCell(stats: ClusterStats): SortableCell {
+  const { downCount: count, mayBeDownCount: uncertain } = stats;
+  const action: PageAction = { kind: 'input', name: guestInputs.down, value: stats.entry.id };
   if (uncertain > 0) {
     const down = count ?? 0;
-    const toned = messages.downRange({ min: formatCount(down), max: formatCount(down + uncertain) });
+    const text = messages.downRange({ min: formatCount(down), max: formatCount(down + uncertain) });
     const hint = messages.downRangeHint({ down, uncertain });
-    return { line: [{ toned, tone: down > 0 ? 'fail' : 'warn', hint, action }], key: down + uncertain };
+    return {
+      line: [{ coloredText: text, tone: down > 0 ? 'fail' : 'warn', hint, action }],
+      key: down + uncertain,
+    };
   }
   if (count === null) return unknownCell(messages.downUnknown());
-  if (count === 0) return { line: [{ quiet: '0' }], key: 0 };
-  const figure = formatCount(count);
-  const toned = figures.guests !== null ? figure : messages.minimumCount({ count: figure });
-  return { line: [{ toned, tone: figures.state.tone === 'held' ? 'held' : 'fail', action }], key: count };
+  if (count === 0) return { line: [{ muted: '0' }], key: 0 };
+  const countText = formatCount(count);
+  const text = stats.guests !== null ? countText : messages.minimumCount({ count: countText });
+  return {
+    line: [{ coloredText: text, tone: stats.state.tone === 'held' ? 'held' : 'fail', action }],
+    key: count,
+  };
 }
 
 function usageCell(
@@ -200,10 +209,13 @@ function usageCell(
     history.filter((value) => value !== null).length >= minSparklineValues
       ? { sparkline: history }
       : usageBar(ratio, tone);
-  return { line: [chart, { toned: formatPercent(ratio), tone: tone ?? 'neutral', ...details }], key: ratio };
+  return {
+    line: [chart, { coloredText: formatPercent(ratio), tone: tone ?? 'neutral', ...details }],
+    key: ratio,
+  };
 }
 
-function storageCell({ storage, entry }: ClusterFigures): SortableCell | null {
+function storageCell({ storage, entry }: ClusterStats): SortableCell | null {
   if (storage === null) return null;
   const { id, record, ratio, unknownCount: count } = storage;
   const name = nameText(record.name);
@@ -220,9 +232,9 @@ function storageCell({ storage, entry }: ClusterFigures): SortableCell | null {
 }
 
 /** The sort key ranks clusters by their health first, and then by their number of alarms. */
-function alarmsCell(figures: ClusterFigures): SortableCell {
-  const { alarms, entry } = figures;
-  const tone = healthTone(figures);
+function alarmsCell(stats: ClusterStats): SortableCell {
+  const { alarms, entry } = stats;
+  const tone = healthTone(stats);
   const key = toneRank[tone] * 1e6 + alarms.length;
   if (alarms.length === 0) return { line: '', key };
   const badge: Span = {

@@ -1,8 +1,8 @@
 import type { Clock } from '../../base/clock.ts';
 import { clusterCapacity, ratioOf } from '../../domain/fleet/clusterCapacity.ts';
 import type { FleetModel, ModelChange } from '../../domain/fleet/fleetModel.ts';
-import { clusterFigures } from './clusterFigures.ts';
 import { type ClusterRow, clusterRow } from './clusterRow.ts';
+import { clusterStats } from './clusterStats.ts';
 
 /** Caches the cluster rows of the Overview, and rebuilds only those that changed. */
 
@@ -31,7 +31,7 @@ export class ClusterRowCache {
       const context = model.context(entry.id, nowMs);
       if (context === undefined) return [];
       const history = this.#cpuHistory.get(entry.id) ?? [];
-      const row = clusterRow(model, clusterFigures(model, entry, context), history, nowMs);
+      const row = clusterRow(model, clusterStats(model, entry, context), history, nowMs);
       this.#rows.set(entry.id, row);
       return row;
     });

@@ -2,7 +2,7 @@ import { formatBytes, formatCount, formatPercent } from '../../base/format.ts';
 import type { Line, Span, Tile } from '../../contract/page.ts';
 import type { Tone } from '../../contract/stateView.ts';
 import { ratioOf, type Usage } from '../../domain/fleet/clusterCapacity.ts';
-import { usageFigure } from '../pages/usageSpans.ts';
+import { usageWithBar } from '../pages/usageSpans.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { quorumLossMessages } from '../text/quorumLossMessages.ts';
 import { type ClusterRow, healthTone } from './clusterRow.ts';
@@ -24,7 +24,7 @@ export function fleetTotals(rows: readonly ClusterRow[], missingConnections: num
     rows.reduce((count, row) => count + row.uncounted[kind], 0);
   return [
     clustersTile(rows, missingConnections),
-    total(
+    totalTile(
       messages.nodesOnline(),
       rows.map(({ nodes }) => nodes),
       (sum) => [
@@ -60,27 +60,27 @@ export function fleetTotals(rows: readonly ClusterRow[], missingConnections: num
 function counts(...details: readonly Detail[]): Span[] {
   return details.flatMap(([count, format, tone]) => {
     const text = format({ count: formatCount(count) });
-    return count === 0 ? [] : [tone === undefined ? text : { toned: text, tone }];
+    return count === 0 ? [] : [tone === undefined ? text : { coloredText: text, tone }];
   });
 }
 
-function joined(spans: readonly Span[]): Span[] {
+function joinWithCommas(spans: readonly Span[]): Span[] {
   return spans.flatMap((span, index) => (index === 0 ? [span] : [', ', span]));
 }
 
-function total<Key extends string>(
+function totalTile<Key extends string>(
   label: string,
-  figures: readonly (Readonly<Record<Key, number>> | null)[],
+  clusterValues: readonly (Readonly<Record<Key, number>> | null)[],
   format: (sum: (key: Key) => number) => readonly [value: Line, detail: readonly Span[]],
 ): Tile {
-  const known = figures.filter((figure) => figure !== null);
-  if (known.length === 0) return { label, value: [{ quiet: commonMessages.unknown() }] };
-  const [value, detail] = format((key) => known.reduce((sum, figure) => sum + figure[key], 0));
-  const count = figures.length - known.length;
+  const knownValues = clusterValues.filter((values) => values !== null);
+  if (knownValues.length === 0) return { label, value: [{ muted: commonMessages.unknown() }] };
+  const [value, detail] = format((key) => knownValues.reduce((sum, values) => sum + values[key], 0));
+  const count = clusterValues.length - knownValues.length;
   return {
     label,
     value,
-    detail: [...joined(detail), ...(count === 0 ? [] : [{ note: messages.partial({ count }) }])],
+    detail: [...joinWithCommas(detail), ...(count === 0 ? [] : [{ note: messages.partial({ count }) }])],
   };
 }
 
@@ -99,7 +99,8 @@ function clustersTile(rows: readonly ClusterRow[], missingConnections: number): 
   return {
     label: messages.clusters(),
     value: formatCount(rows.length),
-    detail: details.length === 0 ? [{ toned: messages.allHealthy(), tone: 'ok' }] : joined(details),
+    detail:
+      details.length === 0 ? [{ coloredText: messages.allHealthy(), tone: 'ok' }] : joinWithCommas(details),
   };
 }
 
@@ -112,7 +113,7 @@ function guestsTile(rows: readonly ClusterRow[], unknownCount: number): Tile {
       'warn',
     ],
   );
-  const tile = total(
+  const tile = totalTile(
     messages.guestsRunning(),
     rows.map(({ guests }) => guests),
     (sum) => [
@@ -124,7 +125,9 @@ function guestsTile(rows: readonly ClusterRow[], unknownCount: number): Tile {
     ],
   );
   // Outages are known even if no cluster reports how many guests are running.
-  return tile.detail === undefined && outages.length > 0 ? { ...tile, detail: joined(outages) } : tile;
+  return tile.detail === undefined && outages.length > 0
+    ? { ...tile, detail: joinWithCommas(outages) }
+    : tile;
 }
 
 function usageTile(
@@ -132,9 +135,9 @@ function usageTile(
   usages: readonly (Usage | null)[],
   describe: (max: number) => string,
 ): Tile {
-  return total(label, usages, (sum) => {
+  return totalTile(label, usages, (sum) => {
     const ratio = ratioOf({ used: sum('used'), max: sum('max') });
-    return [ratio === null ? commonMessages.unknown() : usageFigure(ratio, null), [describe(sum('max'))]];
+    return [ratio === null ? commonMessages.unknown() : usageWithBar(ratio, null), [describe(sum('max'))]];
   });
 }
 
@@ -143,7 +146,7 @@ function backupTile(rows: readonly ClusterRow[]): Tile {
     const uncovered = entry.record.backups?.uncoveredCount ?? null;
     return guests === null || uncovered === null ? null : { total: guests.total, uncovered };
   });
-  return total(messages.inBackupJob(), coverage, (sum) => {
+  return totalTile(messages.inBackupJob(), coverage, (sum) => {
     const covered = Math.max(0, sum('total') - sum('uncovered'));
     // Rounded down, so that 100% means every guest.
     const value = sum('total') === 0 ? '–' : formatPercent(Math.floor((100 * covered) / sum('total')) / 100);
@@ -158,10 +161,13 @@ function backupTile(rows: readonly ClusterRow[]): Tile {
       [sum('uncovered'), messages.withoutJob],
     );
     // Dim the value if some backup states are unknown, so that 100% is not mistaken for "all backed up".
-    const figure: Line =
+    const valueLine: Line =
       count('unknown') === 0
         ? value
-        : [{ icon: 'question', tone: 'unknown', label: commonMessages.unknown() }, ' ', { quiet: value }];
-    return [figure, details.length > 0 ? details : [messages.ofGuests({ count: formatCount(sum('total')) })]];
+        : [{ icon: 'question', tone: 'unknown', label: commonMessages.unknown() }, ' ', { muted: value }];
+    return [
+      valueLine,
+      details.length > 0 ? details : [messages.ofGuests({ count: formatCount(sum('total')) })],
+    ];
   });
 }

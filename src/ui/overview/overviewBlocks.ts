@@ -42,16 +42,18 @@ export function criticalClusterSpans(rows: readonly ClusterTableRow[], order: Cl
   const critical = rows.filter(({ tone }) => tone === 'fail').sort((a, b) => compareNatural(a.name, b.name));
   if (critical.length === 0) return [];
   let length = 0;
-  const named = critical.slice(0, maxCriticalNames).filter(({ name }, index) => {
+  const listedClusters = critical.slice(0, maxCriticalNames).filter(({ name }, index) => {
     length += name.length;
     return index === 0 || length <= maxCriticalNamesLength;
   });
-  const more = critical.length - named.length;
+  const omittedCount = critical.length - listedClusters.length;
   const isBySeverity = order.column === 'alarms' && order.isDescending;
   const spans: Span[] = [
-    { toned: messages.criticalClusters(), tone: 'fail' },
-    ...named.map(({ id, name }): Span => ({ badge: name, tone: 'fail', action: { kind: 'open', id } })),
-    ...(more > 0 ? [{ quiet: messages.moreClusters({ count: more }) }] : []),
+    { coloredText: messages.criticalClusters(), tone: 'fail' },
+    ...listedClusters.map(
+      ({ id, name }): Span => ({ badge: name, tone: 'fail', action: { kind: 'open', id } }),
+    ),
+    ...(omittedCount > 0 ? [{ muted: messages.moreClusters({ count: omittedCount }) }] : []),
     {
       link: isBySeverity ? messages.sortByName() : messages.sortBySeverity(),
       action: { kind: 'input', name: 'sort', value: isBySeverity ? 'cluster' : 'alarms' },
@@ -66,7 +68,7 @@ export function welcomeSection(): PageBlock {
     'welcome',
     messages.welcome(),
     text(messages.welcomeDetail()),
-    text([{ quiet: messages.demoDetail() }]),
+    text([{ muted: messages.demoDetail() }]),
     buttons(
       { ...pageButton('addConnection', messages.addConnection()), isPrimary: true },
       pageButton('startDemo', messages.startDemo()),
@@ -83,7 +85,7 @@ export function alarmSection(model: FleetModel, alarms: readonly Alarm[], list: 
     ' ',
     { link: messages.showAll({ count: alarms.length }), action: { kind: 'alarms', id: allClusters } },
   ];
-  const more = urgent.length > maxAlarmRows ? alarms.length - maxAlarmRows : 0;
+  const omittedCount = urgent.length > maxAlarmRows ? alarms.length - maxAlarmRows : 0;
   return {
     ...section(
       'alarms',
@@ -94,8 +96,13 @@ export function alarmSection(model: FleetModel, alarms: readonly Alarm[], list: 
             isCompact: true,
             isBrief: urgent.length + model.clusters().length > maxRowsWithExplanations,
           }),
-      more > 0
-        ? text([{ link: messages.moreAlarms({ count: more }), action: { kind: 'alarms', id: allClusters } }])
+      omittedCount > 0
+        ? text([
+            {
+              link: messages.moreAlarms({ count: omittedCount }),
+              action: { kind: 'alarms', id: allClusters },
+            },
+          ])
         : null,
     ),
     title: [alarmViewMessages.title(), ...(alarms.length === 0 ? [] : counts)],
@@ -105,7 +112,7 @@ export function alarmSection(model: FleetModel, alarms: readonly Alarm[], list: 
 /** Describes a connection that has not reported any cluster. */
 export function emptyConnectionLine({ name, connection: { state } }: ModelConnection, nowMs: number): Line {
   const connection = nameText(name);
-  if (state.kind === 'live') return [{ quiet: messages.connectionWithoutClusters({ connection }) }];
+  if (state.kind === 'live') return [{ muted: messages.connectionWithoutClusters({ connection }) }];
   const { icon, tone, label } = connectionStateView(state, nowMs);
   return [
     { icon, tone, label: toneLabels[tone] || label },

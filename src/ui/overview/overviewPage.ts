@@ -11,9 +11,9 @@ import type { PageContent, PageController, PageServices } from '../pages/pageCon
 import { parsePageParams } from '../pages/pageParams.ts';
 import { type RankingOptions, Rankings } from '../rankings/rankings.ts';
 import { matchesWords } from '../text/matchesWords.ts';
-import { nodesOf } from './clusterFigures.ts';
 import { type ClusterRow, guestInputs } from './clusterRow.ts';
 import { ClusterRowCache } from './clusterRowCache.ts';
+import { nodesOf } from './clusterStats.ts';
 import { type ClusterOrder, clusterTable, columnIds, defaultOrder, nextOrder } from './clusterTable.ts';
 import { fleetTotals } from './fleetTotals.ts';
 import {
@@ -78,7 +78,7 @@ class OverviewPage extends BasePage implements PageController {
     );
   }
 
-  get about(): string {
+  get pageKey(): string {
     return JSON.stringify(this.#order);
   }
 
@@ -94,23 +94,23 @@ class OverviewPage extends BasePage implements PageController {
     if (model.connections.length === 0)
       return { ...head, state: '', buttons: [], summary: '', blocks: [welcomeSection()] };
     const rows = this.#rows.rows();
-    const shown = rows.filter(({ id, name, entry }) =>
+    const visibleRows = rows.filter(({ id, name, entry }) =>
       matchesWords(this.#filter, () => [
         name,
         entry.record.name,
         ...nodesOf(model, id).map((node) => node.name),
       ]),
     );
-    const entries = shown.map(({ entry }) => entry);
+    const entries = visibleRows.map(({ entry }) => entry);
     const alarms = model.alarms.all();
     const notices = [...noticeBanners(model, model.clusters(), nowMs), ...emptyConnectionBanners(model)];
     const hasDemo = model.connections.some(({ kind }) => kind === 'demo');
-    const missing = model.connections.filter(
+    const missingConnections = model.connections.filter(
       ({ connection }) => connection.state.kind !== 'live' && connection.store.list('clusters').size === 0,
     );
     return {
       ...head,
-      state: [...headState(rows, notices), ...criticalClusterSpans(rows, this.#order)],
+      state: [...headerState(rows, notices), ...criticalClusterSpans(rows, this.#order)],
       banners: notices.filter(({ badge }) => badge !== undefined),
       filter: { name: 'filter', label: messages.filter(), value: this.#filter },
       buttons: hasDemo
@@ -118,9 +118,9 @@ class OverviewPage extends BasePage implements PageController {
         : [],
       summary: announceAlarms(model, alarms),
       blocks: [
-        ...(rows.length === 0 ? [] : [tiles('totals', ...fleetTotals(rows, missing.length))]),
+        ...(rows.length === 0 ? [] : [tiles('totals', ...fleetTotals(rows, missingConnections.length))]),
         alarmSection(model, alarms, this.#alarms),
-        this.#clusterSection(rows, shown, nowMs),
+        this.#clusterSection(rows, visibleRows, nowMs),
         ...(entries.length === 0 ? [] : [this.#rankings.block(entries, nowMs)]),
         ...(notices.length === 0 ? [] : [noticeSection(notices)]),
       ],
@@ -143,27 +143,27 @@ class OverviewPage extends BasePage implements PageController {
     this.changed.fire();
   }
 
-  #clusterSection(rows: readonly ClusterRow[], shown: readonly ClusterRow[], nowMs: number): PageBlock {
-    const empty = this.#services.model.connections.filter(
+  #clusterSection(rows: readonly ClusterRow[], visibleRows: readonly ClusterRow[], nowMs: number): PageBlock {
+    const emptyConnections = this.#services.model.connections.filter(
       ({ connection }) => connection.store.list('clusters').size === 0,
     );
     const block = section(
       'clusters',
-      shown.length === rows.length
+      visibleRows.length === rows.length
         ? messages.clusters()
-        : messages.filteredClusters({ count: shown.length, total: rows.length }),
-      shown.length === 0 ? null : clusterTable(shown, this.#order),
-      shown.length === 0 && rows.length > 0 ? text(messages.noMatch()) : null,
-      ...empty.map((connection) => text(emptyConnectionLine(connection, nowMs))),
+        : messages.filteredClusters({ count: visibleRows.length, total: rows.length }),
+      visibleRows.length === 0 ? null : clusterTable(visibleRows, this.#order),
+      visibleRows.length === 0 && rows.length > 0 ? text(messages.noMatch()) : null,
+      ...emptyConnections.map((connection) => text(emptyConnectionLine(connection, nowMs))),
     );
     // Hide the title, which repeats the first column heading, to make space for one more row.
-    return { ...block, isTitleHidden: shown.length === rows.length && rows.length > 0 };
+    return { ...block, isTitleHidden: visibleRows.length === rows.length && rows.length > 0 };
   }
 }
 
-function headState(rows: readonly ClusterRow[], notices: readonly Banner[]): Span[] {
+function headerState(rows: readonly ClusterRow[], notices: readonly Banner[]): Span[] {
   const current = rows.filter(({ context }) => context.staleReason !== 'stale');
-  const loaded = current.filter(({ context }) => context.staleReason !== 'neverRead');
+  const loaded = current.filter(({ context }) => context.staleReason !== 'neverLoaded');
   const warnings = notices.filter(({ tone }) => tone !== 'neutral');
   const spans: Span[] = [];
   // One unreachable cluster does not make the whole page stale.

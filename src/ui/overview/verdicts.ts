@@ -15,7 +15,7 @@ import { commonMessages } from '../text/commonMessages.ts';
 import { hasLostQuorum } from '../text/quorumLoss.ts';
 import { quorumLossMessages } from '../text/quorumLossMessages.ts';
 import { isToleranceUncertain } from '../text/uncertainTolerance.ts';
-import type { ClusterFigures } from './clusterFigures.ts';
+import type { ClusterStats } from './clusterStats.ts';
 import { overviewMessages as messages } from './overviewMessages.ts';
 
 /** Summarizes a cluster's quorum, failure tolerance, Ceph and backups for the cells of the Overview. */
@@ -38,10 +38,10 @@ const notApplicable = (hint: string): Verdict => ({ label: '–', tone: 'off', h
 const stale: Verdict = { ...unknown(messages.valueStale()), isStale: true };
 
 /** Returns the present and expected votes of a cluster. */
-export function votesVerdict({ context }: ClusterFigures): Verdict {
+export function votesVerdict({ context }: ClusterStats): Verdict {
   const { quorum, staleReason, cluster } = context;
   const { votes, expectedVotes: expected, state } = cluster.quorum;
-  if (staleReason === 'stale' || staleReason === 'neverRead') return stale;
+  if (staleReason === 'stale' || staleReason === 'neverLoaded') return stale;
   if (state === 'standalone') return notApplicable(messages.standalone());
   if (quorum.tone === 'unknown') return unknown(quorum.explanation);
   const hasVotes = votes !== null && expected !== null;
@@ -66,7 +66,7 @@ const toleranceLabels: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** Returns whether a cluster tolerates the failure of any one node. */
-export function toleranceVerdict(model: FleetModel, { entry, context }: ClusterFigures): Verdict {
+export function toleranceVerdict(model: FleetModel, { entry, context }: ClusterStats): Verdict {
   if (hasLostQuorum(model, entry.id))
     return { label: commonMessages.no(), tone: 'fail', hint: quorumLossMessages.explanation() };
   if (context.staleReason !== null) return stale;
@@ -78,15 +78,15 @@ export function toleranceVerdict(model: FleetModel, { entry, context }: ClusterF
     return { label: clusterLabelMessages.toleranceUncertain(), tone: 'warn', hint: explanation };
   const isForHaGuests =
     code === failureToleranceMessages.tolerated.code && model.index(entry.id).guestCounts.notManaged > 0;
-  const answer = cause === undefined ? toleranceLabels.get(code) : causeLabels[cause];
-  const label = isForHaGuests ? messages.yesForHaGuests() : answer;
+  const toleranceLabel = cause === undefined ? toleranceLabels.get(code) : causeLabels[cause];
+  const label = isForHaGuests ? messages.yesForHaGuests() : toleranceLabel;
   if (label === undefined)
     return (entry.record.configProgress === undefined ? unknown : checkingVerdict)(explanation);
   return { label, tone: tone === 'warn' ? tone : 'neutral', hint: `${badge}. ${explanation}` };
 }
 
 /** Returns the health of a cluster's Ceph. */
-export function cephVerdict(model: FleetModel, { entry, context, storage }: ClusterFigures): Verdict {
+export function cephVerdict(model: FleetModel, { entry, context, storage }: ClusterStats): Verdict {
   const { ceph } = entry.record;
   const state = ceph && cephState(ceph, model.offlineNodes(entry.id));
   if (context.staleReason !== null && !(state && isBlockedWithoutQuorum(model, entry.id, state)))
@@ -108,15 +108,15 @@ export function cephVerdict(model: FleetModel, { entry, context, storage }: Clus
 
 const backupProblems: Partial<Record<AlarmKind, string>> = {
   backupFailed: backupStateMessages.failed(),
-  backupHanging: backupStateMessages.hanging(),
+  backupStalled: backupStateMessages.stalled(),
   backupMissed: backupStateMessages.missed(),
   backupMissing: backupStateMessages.missing(),
   backupTooOld: messages.backupTooOld(),
 };
 
 /** Returns the most severe state of a cluster's backups. */
-export function backupVerdict(model: FleetModel, figures: ClusterFigures, nowMs: number): Verdict {
-  const { entry, context, alarms, guests } = figures;
+export function backupVerdict(model: FleetModel, stats: ClusterStats, nowMs: number): Verdict {
+  const { entry, context, alarms, guests } = stats;
   if (context.staleReason !== null) return stale;
   for (const alarm of alarms) {
     const label = backupProblems[alarm.kind];
@@ -127,8 +127,8 @@ export function backupVerdict(model: FleetModel, figures: ClusterFigures, nowMs:
   if (backups?.jobs == null || backups.uncoveredCount === null || guests === null)
     return unknown(backups?.unknown[0] ?? messages.backupsUnknown());
   const { jobs, uncoveredCount: count, oldestSuccessMs } = backups;
-  const hasJob = (wanted: string): boolean => jobs.some(({ state }) => state === wanted);
-  for (const state of ['failed', 'hanging', 'missed', 'missing'] as const)
+  const hasJob = (expectedState: string): boolean => jobs.some(({ state }) => state === expectedState);
+  for (const state of ['failed', 'stalled', 'missed', 'missing'] as const)
     if (hasJob(state))
       return {
         label: backupStateMessages[state](),

@@ -30,7 +30,7 @@ export function text(line: Line): TextBlock {
 
 /** Creates a paragraph with a state and its explanation. */
 export function explainedState(state: StateView): TextBlock {
-  return text(state.explanation === '' ? [{ state }] : [{ state }, ' · ', { quiet: state.explanation }]);
+  return text(state.explanation === '' ? [{ state }] : [{ state }, ' · ', { muted: state.explanation }]);
 }
 
 /** Creates a banner that states a page's result. */
@@ -70,7 +70,7 @@ export function dropdown(
     kind: 'choices',
     name,
     legend,
-    form: 'list',
+    control: 'list',
     options: options.map((option) => ({ ...option, isSelected: option.value === selected })),
   };
 }
@@ -90,8 +90,8 @@ export function timeframeDropdown(selected: LoadTimeframe): ChoicesBlock {
 }
 
 /** Creates a table that is updated with patches. It is rebuilt in full when `contentKey` changes. */
-export function liveTable(id: string, about: string, source: TableSource): LiveTable {
-  return { kind: 'liveTable', id, about, source };
+export function liveTable(id: string, contentKey: string, source: TableSource): LiveTable {
+  return { kind: 'liveTable', id, contentKey, source };
 }
 
 /** Creates a titled section, skipping `null` blocks. */

@@ -23,7 +23,7 @@ export interface LiveTable {
   readonly kind: 'liveTable';
   readonly id: string;
   /** A key for the table's contents, such as the selected cluster. The table is rebuilt in full when the key changes. */
-  readonly about: string;
+  readonly contentKey: string;
   readonly source: TableSource;
 }
 
@@ -47,7 +47,7 @@ export interface PageController extends Disposable {
    * The page key, which identifies what the page shows. VS Code stores it across reloads, and equal pages have equal
    * keys.
    */
-  readonly about: string;
+  readonly pageKey: string;
   /** Fires when the page's content may have changed. */
   readonly onDidChange: Event<void>;
   /** Switches to another subject. Implemented by pages that have only one instance. */

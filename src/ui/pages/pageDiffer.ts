@@ -17,10 +17,14 @@ export class PageDiffer {
   }
 
   /** Returns the update that makes the webview show this content, or `null` if it already does. */
-  next(about: string, { blocks: allBlocks, ...head }: PageContent, nowMs: number): HostToPageMessage | null {
-    const start = this.#head === '' ? firstScreen(allBlocks) : null;
-    const blocks = start ?? allBlocks;
-    const headJson = JSON.stringify([about, head]);
+  computeUpdate(
+    pageKey: string,
+    { blocks: allBlocks, ...head }: PageContent,
+    nowMs: number,
+  ): HostToPageMessage | null {
+    const firstBlocks = this.#head === '' ? firstScreen(allBlocks) : null;
+    const blocks = firstBlocks ?? allBlocks;
+    const headJson = JSON.stringify([pageKey, head]);
     const isHeadUnchanged = headJson === this.#head;
     const previous = this.#blocks;
     this.#head = headJson;
@@ -31,24 +35,25 @@ export class PageDiffer {
     return {
       type: 'show',
       nowMs,
-      about,
+      pageKey,
       head: isHeadUnchanged ? null : head,
       blocks: changes,
-      hasMore: start !== null || blocks.some((block) => block.kind === 'liveTable' && block.source.hasMore()),
+      hasMore:
+        firstBlocks !== null || blocks.some((block) => block.kind === 'liveTable' && block.source.hasMore()),
     };
   }
 
-  #changeOf(block: ContentBlock, before: string | undefined): BlockChange {
+  #changeOf(block: ContentBlock, previousValue: string | undefined): BlockChange {
     const { id } = block;
     const unchanged: UnchangedBlock = { kind: 'same', id };
     if (block.kind !== 'liveTable') {
       const text = JSON.stringify(block);
       this.#blocks.set(id, text);
-      return text === before ? unchanged : (block satisfies PageBlock);
+      return text === previousValue ? unchanged : (block satisfies PageBlock);
     }
-    const { source, about } = block;
-    this.#blocks.set(id, about);
-    if (about !== before) return { kind: 'table', id, table: source.fullTable() };
+    const { source, contentKey } = block;
+    this.#blocks.set(id, contentKey);
+    if (contentKey !== previousValue) return { kind: 'table', id, table: source.fullTable() };
     const patch = source.patch();
     return patch === null ? unchanged : ({ kind: 'tableChange', id, patch } satisfies TableChange);
   }

@@ -26,20 +26,20 @@ export function lineText(line: Line): string {
 function segmentText(segment: Span): string {
   if (typeof segment === 'string') return segment;
   if ('strong' in segment) return segment.strong;
-  if ('quiet' in segment) return segment.quiet;
+  if ('muted' in segment) return segment.muted;
   if ('aside' in segment) return segment.aside;
   if ('code' in segment) return segment.code;
   if ('state' in segment) return segment.state.label;
   if ('badge' in segment) return segment.badge;
   if ('note' in segment) return ` ${segment.note}`;
-  if ('marks' in segment)
-    return segment.marks
+  if ('milestones' in segment)
+    return segment.milestones
       .map(({ event, atMs }) => commonMessages.eventAt({ event, time: isoTime(atMs) }))
       .join(', ');
   if ('ratio' in segment) return formatPercent(segment.ratio);
   if ('link' in segment) return segment.link;
-  if ('toned' in segment) return segment.toned;
-  if ('icon' in segment || 'squares' in segment) return segment.label;
+  if ('coloredText' in segment) return segment.coloredText;
+  if ('icon' in segment || 'statusMarkers' in segment) return segment.label;
   if ('meter' in segment || 'sparkline' in segment) return '';
   if ('ageSinceMs' in segment) return commonMessages.since({ time: isoTime(segment.ageSinceMs) });
   if ('sinceMs' in segment) return commonMessages.since({ time: isoTime(segment.sinceMs) });

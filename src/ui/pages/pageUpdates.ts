@@ -6,7 +6,7 @@ import type { PageController } from './pageController.ts';
  * Calls `update` after a page has changed, in a separate turn of the event loop. One change of the model would
  * otherwise rebuild the tree and every open page at once.
  */
-export function followPage(page: PageController, queue: BackgroundQueue, update: () => void): Disposable {
+export function watchPage(page: PageController, queue: BackgroundQueue, update: () => void): Disposable {
   let pending: Disposable | null = null;
   const run = (): void => {
     pending = null;

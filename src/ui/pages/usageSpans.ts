@@ -38,7 +38,7 @@ export function usageBar(ratio: number, tone: Tone | null): Span {
 }
 
 /** Returns a percentage followed by its bar, as the value of a tile. */
-export function usageFigure(ratio: number, tone: Tone | null): Span[] {
+export function usageWithBar(ratio: number, tone: Tone | null): Span[] {
   const percent = formatPercent(ratio);
-  return [tone === null ? percent : { toned: percent, tone }, usageBar(ratio, tone)];
+  return [tone === null ? percent : { coloredText: percent, tone }, usageBar(ratio, tone)];
 }

@@ -22,7 +22,7 @@ export interface ApplyConditions {
   readonly staleReason: StaleReason | null;
   /** The last polled quorum; `null` if the cluster is not connected. */
   readonly quorum: Quorum | null;
-  readonly running: boolean;
+  readonly isRunning: boolean;
 }
 
 /** Identifies a blocker. Other blockers that the server reports have the prefix `server:`. */
@@ -73,7 +73,7 @@ export function applyBlockers(conditions: ApplyConditions): ApplyBlocker[] {
           applyBlockerMessages.restrictedMode(),
           applyBlockerMessages.restrictedModeText(),
         ),
-    conditions.running
+    conditions.isRunning
       ? createBlocker(
           'runInProgress',
           applyBlockerMessages.runInProgress(),
@@ -142,7 +142,7 @@ function clusterBlockers(
         applyBlockerMessages.notConnectedText(),
       ),
     );
-  else if (staleReason === 'stale' || staleReason === 'neverRead')
+  else if (staleReason === 'stale' || staleReason === 'neverLoaded')
     blockers.push(createBlocker('stale', applyBlockerMessages.stale(), applyBlockerMessages.staleText()));
   else if (staleReason === 'quorumUnknown') blockers.push(quorumUnknown);
   if (plan.quorum.quorate === null && blockers.every(({ code }) => code !== 'noQuorum'))
@@ -200,7 +200,7 @@ function statusBlocker(status: PlanStatus): ApplyBlocker | null {
         planPageMessages.notPlanned(),
         `${status.message} ${applyBlockerMessages.nothingChanged()}`,
       );
-    case 'unreadable':
+    case 'documentErrors':
       return createBlocker(
         'documentErrors',
         applyBlockerMessages.documentErrors(),
@@ -212,7 +212,7 @@ function statusBlocker(status: PlanStatus): ApplyBlocker | null {
         planPageMessages.documentChanged(),
         applyBlockerMessages.documentChangedText(),
       );
-    case 'moved':
+    case 'clusterChanged':
       return createBlocker(
         'clusterChanged',
         planPageMessages.clusterChanged(),

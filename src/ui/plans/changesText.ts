@@ -58,6 +58,6 @@ export function changesText({ op, changes }: Pick<PlanVerdict, 'op' | 'changes'>
     ...changes.filter(({ key }) => !omitted.includes(key)).map(settingText),
   ];
   const count = listed.length - maxListedChanges;
-  const more = count > 0 ? ` ${changeTextMessages.andMore({ count })}` : '';
-  return `${listed.slice(0, maxListedChanges).join(', ')}${more}`;
+  const moreText = count > 0 ? ` ${changeTextMessages.andMore({ count })}` : '';
+  return `${listed.slice(0, maxListedChanges).join(', ')}${moreText}`;
 }

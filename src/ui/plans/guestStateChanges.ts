@@ -41,9 +41,9 @@ export function captureGuestStates(
  * Describes the first difference between two captures; `null` if there is none. The server runs stricter checks
  * before it applies a plan. This one only saves the user from confirming a plan that would be rejected.
  */
-export function describeStateChange(before: GuestStates, now: GuestStates): string | null {
+export function describeStateChange(before: GuestStates, after: GuestStates): string | null {
   for (const [vmid, previous] of before) {
-    const current = now.get(vmid) ?? null;
+    const current = after.get(vmid) ?? null;
     if (previous === null && current === null) continue;
     if (previous === null) return applyBlockerMessages.guestCreated({ vmid });
     if (current === null) return applyBlockerMessages.guestDeleted({ vmid });

@@ -57,7 +57,7 @@ export class IntentSession implements Disposable {
   #runLocation: RunLocation | null = null;
   #expiry: Disposable | null = null;
   #locations: {
-    planned: StoredPlan;
+    storedPlan: StoredPlan;
     parsed: ParsedIntent;
     locations: ReturnType<typeof locateGuests>;
   } | null = null;
@@ -132,8 +132,10 @@ export class IntentSession implements Disposable {
    * the document's cluster. Returns `null` if the cluster is not connected.
    */
   plannedCluster(): ClusterEntry | null {
-    const planned = this.#storedPlan;
-    return planned === null ? this.target() : (this.#options.model.clusterEntry(planned.clusterId) ?? null);
+    const storedPlan = this.#storedPlan;
+    return storedPlan === null
+      ? this.target()
+      : (this.#options.model.clusterEntry(storedPlan.clusterId) ?? null);
   }
 
   /** Returns the name of the plan's cluster, or else the document's, even if that cluster is not connected. */
@@ -150,7 +152,7 @@ export class IntentSession implements Disposable {
 
   /** Returns the document's errors and the plan's verdicts as diagnostics. */
   findings(): IntentDiagnostic[] {
-    const planned = this.#storedPlan;
+    const storedPlan = this.#storedPlan;
     const diagnostics = [...this.#parsed.findings];
     if (
       diagnostics.length === 0 &&
@@ -158,10 +160,10 @@ export class IntentSession implements Disposable {
       this.#options.model.clusters().length > 0
     )
       diagnostics.push(this.#target.unknownCluster(this.#parsed));
-    if (planned === null || planned.usage !== 'none') return diagnostics;
+    if (storedPlan === null || storedPlan.applyState !== 'none') return diagnostics;
     return [
       ...diagnostics,
-      ...planDiagnostics({ plan: planned.plan, guests: planned.document.guests }, this.#parsed.source),
+      ...planDiagnostics({ plan: storedPlan.plan, guests: storedPlan.document.guests }, this.#parsed.source),
     ];
   }
 
@@ -215,7 +217,7 @@ export class IntentSession implements Disposable {
       isConnected: clusterId !== undefined && model.cluster(clusterId) !== undefined,
       staleReason: clusterId === undefined ? null : model.staleReason(clusterId),
       quorum: clusterId === undefined ? null : (model.cluster(clusterId)?.quorum ?? null),
-      running: this.#follower !== null && !this.#follower.isFinished,
+      isRunning: this.#follower !== null && !this.#follower.isFinished,
     });
   }
 
@@ -224,7 +226,7 @@ export class IntentSession implements Disposable {
     // A run that was resumed after a reload has no plan.
     if (this.#storedPlan === null && this.#follower !== null && isIdle) return { kind: 'applied' };
     return planStatus({
-      planned: this.#storedPlan,
+      storedPlan: this.#storedPlan,
       planningSinceMs: this.#planningSinceMs,
       failure: this.#failure,
       document: this.#parsed.document,
@@ -244,30 +246,30 @@ export class IntentSession implements Disposable {
    */
   async apply(): Promise<RunFollower> {
     const [blocker] = this.blockers();
-    const planned = this.#storedPlan;
-    if (blocker !== undefined || planned?.plan.plan_hash == null)
+    const storedPlan = this.#storedPlan;
+    if (blocker !== undefined || storedPlan?.plan.plan_hash == null)
       throw new PlanError(blocker?.text ?? applyBlockerMessages.notPlannedText());
-    const { entry, port } = this.#target.server(this.#parsed, planned.clusterId);
+    const { entry, port } = this.#target.server(this.#parsed, storedPlan.clusterId);
     const location = { connectionId: entry.connection.id, runUuid: this.#options.newUuid() };
     const { runUuid } = location;
     const request = {
       runUuid,
-      diffs: this.#diffsOf(planned.document),
-      planHash: planned.plan.plan_hash,
+      diffs: this.#diffsOf(storedPlan.document),
+      planHash: storedPlan.plan.plan_hash,
     };
-    this.#storedPlan = { ...planned, usage: 'sending' };
+    this.#storedPlan = { ...storedPlan, applyState: 'sending' };
     // Record the run before sending it, so that it can be found after a window reload.
     this.#runLocation = location;
     this.#changed.fire();
-    const result = await submitApply(port, planned.document.cluster, request);
+    const result = await submitApply(port, storedPlan.document.cluster, request);
     if (result.kind !== 'started') {
       const hasStateChanged = result.kind === 'refused' && result.error.reason === 'plan_state_moved';
-      this.#storedPlan = hasStateChanged ? { ...planned, stateChange: result.error.message } : planned;
+      this.#storedPlan = hasStateChanged ? { ...storedPlan, stateChange: result.error.message } : storedPlan;
       this.#runLocation = null;
       this.#changed.fire();
       throw result.error;
     }
-    this.#storedPlan = { ...planned, usage: 'applied' };
+    this.#storedPlan = { ...storedPlan, applyState: 'applied' };
     return this.#startFollowing(
       location,
       clusterDisplayName(this.#options.model, entry),
@@ -302,13 +304,13 @@ export class IntentSession implements Disposable {
    * @param requests the approval requests of its server, if loaded
    */
   view(requests: PolledRequests | null = null): PlanView {
-    const planned = this.#storedPlan;
+    const storedPlan = this.#storedPlan;
     const [documentError] = this.#parsed.findings;
     return toPlanView({
       fileName: this.#options.fileName,
       cluster: this.plannedClusterName(),
       clusterId: this.plannedCluster()?.id ?? null,
-      plan: planned?.plan ?? null,
+      plan: storedPlan?.plan ?? null,
       status: this.status(),
       failure: this.#failure,
       blockers: this.blockers(),
@@ -316,7 +318,7 @@ export class IntentSession implements Disposable {
         documentError === undefined
           ? null
           : { line: this.lineAt(documentError.range.start), message: documentError.message },
-      expiresAtMs: planned?.expiresAtMs ?? null,
+      expiresAtMs: storedPlan?.expiresAtMs ?? null,
       lineOf: (index) => {
         const offset = this.offsetOf(index);
         return offset === null || this.#options.hasEditor === false ? null : this.lineAt(offset);
@@ -333,13 +335,13 @@ export class IntentSession implements Disposable {
 
   /** Locates the plan's guests in the current text. The result is cached per plan and text. */
   #currentLocations(): ReturnType<typeof locateGuests> {
-    const planned = this.#storedPlan;
-    if (planned === null) return new Map();
-    if (this.#locations?.planned !== planned || this.#locations.parsed !== this.#parsed)
+    const storedPlan = this.#storedPlan;
+    if (storedPlan === null) return new Map();
+    if (this.#locations?.storedPlan !== storedPlan || this.#locations.parsed !== this.#parsed)
       this.#locations = {
-        planned,
+        storedPlan,
         parsed: this.#parsed,
-        locations: locateGuests(planned.document.guests, this.#parsed.source.value),
+        locations: locateGuests(storedPlan.document.guests, this.#parsed.source.value),
       };
     return this.#locations.locations;
   }
@@ -349,7 +351,9 @@ export class IntentSession implements Disposable {
    * plan.
    */
   get #isRunning(): boolean {
-    return this.#storedPlan?.usage === 'sending' || (this.#follower !== null && !this.#follower.isFinished);
+    return (
+      this.#storedPlan?.applyState === 'sending' || (this.#follower !== null && !this.#follower.isFinished)
+    );
   }
 
   #diffsOf(document: IntentDocument): IntentDiff[] {

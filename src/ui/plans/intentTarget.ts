@@ -37,8 +37,8 @@ export class IntentTarget {
   /** Returns the document's cluster; `null` if there is no match or the match is ambiguous. */
   entry(parsed: ParsedIntent): ClusterEntry | null {
     const candidates = this.candidates(parsed);
-    const chosen = candidates.find(({ connection }) => connection.id === this.#connectionId);
-    return chosen ?? (candidates.length === 1 ? (candidates[0] ?? null) : null);
+    const selected = candidates.find(({ connection }) => connection.id === this.#connectionId);
+    return selected ?? (candidates.length === 1 ? (candidates[0] ?? null) : null);
   }
 
   /** Returns the given cluster, or else the document's, with its server API. Throws if it cannot be planned for. */
@@ -59,21 +59,21 @@ export class IntentTarget {
   unknownCluster(parsed: ParsedIntent): IntentDiagnostic {
     const { model } = this.#options;
     const key = parsed.cluster ?? '';
-    const known = [...new Set(model.clusters().map(({ record }) => record.key))];
+    const clusterKeys = [...new Set(model.clusters().map(({ record }) => record.key))];
     const candidates = this.candidates(parsed);
     const message =
       candidates.length > 1
         ? applyBlockerMessages.ambiguousCluster({ cluster: key })
-        : known.length === 0
+        : clusterKeys.length === 0
           ? applyBlockerMessages.noClusters({ cluster: key })
-          : applyBlockerMessages.unknownCluster({ cluster: key, clusters: known.join(', ') });
+          : applyBlockerMessages.unknownCluster({ cluster: key, clusters: clusterKeys.join(', ') });
     return {
       severity: 'warning',
       code: 'cluster_unknown',
       message,
       path: ['cluster'],
       range: parsed.source.valueRange(['cluster']),
-      origin: 'meaning',
+      origin: 'semantic',
     };
   }
 }

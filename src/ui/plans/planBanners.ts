@@ -99,7 +99,13 @@ export function planBanners(input: PlanViewInput): Banner[] {
     list.push({ id, tone, icon, summary, reason, nextStep: null, buttons, sinceMs: null });
   };
   if (run !== null && run.failure !== null && run.run?.state !== 'done')
-    add('run/trouble', 'unknown', 'debug-disconnect', planPageMessages.runUpdatesInterrupted(), run.failure);
+    add(
+      'run/interrupted',
+      'unknown',
+      'debug-disconnect',
+      planPageMessages.runUpdatesInterrupted(),
+      run.failure,
+    );
   if (input.failure !== null)
     add(
       'plan/failure',

@@ -8,7 +8,7 @@ import type { PlanButton, PlanGroup, PlanRow, PlanView, RunSection } from './pla
 
 /** Builds the page content for a plan or run: its verdict, followed by one line per change. */
 export function planContent(view: PlanView): PageContent {
-  const { header, verdict, run, expiresAtMs, counts, facts, empty, groups } = view;
+  const { header, verdict, run, expiresAtMs, counts, facts, emptyText, groups } = view;
   const changes = groups.filter(({ isCollapsed }) => !isCollapsed).flatMap(({ rows }) => rows);
   const banners = verdict === null ? header.banners : [verdict, ...header.banners];
   return {
@@ -18,7 +18,7 @@ export function planContent(view: PlanView): PageContent {
     state:
       expiresAtMs === null
         ? [{ state: header.freshness }]
-        : [{ quiet: `${planPageMessages.expiresIn()} ` }, { untilMs: expiresAtMs }],
+        : [{ muted: `${planPageMessages.expiresIn()} ` }, { untilMs: expiresAtMs }],
     buttons: [
       ...toButtons('planAgain', view.planAgain),
       ...toButtons('apply', view.apply).map((button) => ({ ...button, isPrimary: true })),
@@ -26,16 +26,18 @@ export function planContent(view: PlanView): PageContent {
     banners,
     // The summary omits a run's progress, because screen readers would announce every update.
     summary:
-      run === null ? `${banners[0]?.summary ?? header.freshness.label} ${counts}` : (run.end ?? run.title),
+      run === null
+        ? `${banners[0]?.summary ?? header.freshness.label} ${counts}`
+        : (run.resultText ?? run.title),
     blocks: [
       ...(run === null ? [] : [runBlock(run)]),
-      ...(counts === '' || empty !== null ? [] : [{ id: 'counts', ...text([{ strong: counts }]) }]),
-      ...(empty === null ? [] : [{ id: 'empty', ...text([{ quiet: empty }]) }]),
+      ...(counts === '' || emptyText !== null ? [] : [{ id: 'counts', ...text([{ strong: counts }]) }]),
+      ...(emptyText === null ? [] : [{ id: 'empty', ...text([{ muted: emptyText }]) }]),
       ...(changes.length === 0
         ? []
         : [{ id: 'changes', ...changeList(planPageMessages.changes(), changes, run !== null) }]),
       ...groups.filter(({ isCollapsed }) => isCollapsed).map(collapsedGroup),
-      ...(facts === '' ? [] : [{ id: 'facts', ...text([{ quiet: facts }]) }]),
+      ...(facts === '' ? [] : [{ id: 'facts', ...text([{ muted: facts }]) }]),
     ],
   };
 }
@@ -47,12 +49,12 @@ function toButtons(name: string, button: PlanButton | null): ActionButton[] {
     : [{ ...pageButton(name, button.label, button.disabledReason), isReasonShown: true }];
 }
 
-function runBlock({ title, state, done, total, end, cancel, report }: RunSection): PageBlock {
+function runBlock({ title, state, done, total, resultText, cancel, report }: RunSection): PageBlock {
   const progress = planPageMessages.progress({ done, total });
   return {
     id: 'run',
     kind: 'section',
-    title: end ?? state.label,
+    title: resultText ?? state.label,
     tone: state.tone,
     blocks: [
       text([
@@ -65,7 +67,7 @@ function runBlock({ title, state, done, total, end, cancel, report }: RunSection
         : [
             text([
               {
-                quiet: planPageMessages.cancelHint(),
+                muted: planPageMessages.cancelHint(),
               },
             ]),
           ]),
@@ -86,7 +88,7 @@ function changeList(caption: string, rows: readonly PlanRow[], isRun: boolean): 
 }
 
 function subjectOf({ label, node }: PlanRow): Line {
-  return [{ strong: label }, ...(node === '' ? [] : [' ', { quiet: planPageMessages.onNode({ node }) }])];
+  return [{ strong: label }, ...(node === '' ? [] : [' ', { muted: planPageMessages.onNode({ node }) }])];
 }
 
 /** A warning or the reason for a block goes below the line, where it is never cut off. */
@@ -123,20 +125,20 @@ function runLine(row: PlanRow): ChangeLine {
 }
 
 function mutedLines(notes: readonly string[]): Line[] {
-  return notes.map((note) => [{ quiet: note }]);
+  return notes.map((note) => [{ muted: note }]);
 }
 
 /** Returns the links of a change: its diff, source line, request, task log and guest. */
-function rowLinks({ index, label, diff, line, run }: PlanRow): Span[] {
+function rowLinks({ index, label, hasDiff, line, run }: PlanRow): Span[] {
   const upid = run?.upid ?? null;
   const requestId = run?.requestId ?? null;
   const link = (name: string, title: string) => ({
     link: title,
-    about: label,
+    accessibleLabel: label,
     action: { kind: 'input', name, value: String(index) } as const,
   });
   return [
-    ...(diff ? [link('openDiff', planPageMessages.diffLink())] : []),
+    ...(hasDiff ? [link('openDiff', planPageMessages.diffLink())] : []),
     ...(line === null ? [] : [link('goToLine', planPageMessages.lineLink({ line }))]),
     ...(requestId === null ? [] : [link('openRequest', planPageMessages.requestLink({ id: requestId }))]),
     ...(upid === null
@@ -145,7 +147,7 @@ function rowLinks({ index, label, diff, line, run }: PlanRow): Span[] {
           link('openTaskLog', planPageMessages.taskLogLink()),
           {
             link: planPageMessages.copyTaskIdLink(),
-            about: label,
+            accessibleLabel: label,
             action: { kind: 'copy', text: upid } as const,
           },
           link('openGuest', planPageMessages.guestLink()),

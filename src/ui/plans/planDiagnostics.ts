@@ -52,7 +52,7 @@ export function planDiagnostics({ plan, guests }: PlannedGuests, source: SourceT
         message: plainText(finding.message),
         path,
         range: finding.field === null ? source.valueRange([...path, 'vmid']) : source.valueRange(path),
-        origin: 'meaning',
+        origin: 'semantic',
         ...(finding.suggestion == null || path.length < 3
           ? {}
           : { fix: fixOf(String(path.at(-1)), plainText(finding.suggestion, 63)) }),
@@ -66,7 +66,7 @@ export function planDiagnostics({ plan, guests }: PlannedGuests, source: SourceT
       message: plainText(blocker.message),
       path: ['cluster'],
       range: source.valueRange(['cluster']),
-      origin: 'meaning',
+      origin: 'semantic',
     });
   return findings;
 }

@@ -19,7 +19,7 @@ export interface PlanDiff {
 export function planDiff(verdict: PlanVerdict, cluster: string): PlanDiff {
   const label = changeLabel(verdict);
   const node = verdict.node === null ? '' : `/${plainText(verdict.node, 60)}`;
-  const head = `# ${changeTextMessages.guestOnCluster({ guest: label, cluster: plainText(cluster, 60) })}${node}`;
+  const header = `# ${changeTextMessages.guestOnCluster({ guest: label, cluster: plainText(cluster, 60) })}${node}`;
   const keys = [...verdict.changes].sort((a, b) => (a.key < b.key ? -1 : 1));
   const side = (value: 'before' | 'after'): string[] =>
     keys.flatMap((change) => {
@@ -27,11 +27,11 @@ export function planDiff(verdict: PlanVerdict, cluster: string): PlanDiff {
       return text === null ? [] : [propertyLine(change.key, text)];
     });
   const now = [
-    head,
+    header,
     ...(verdict.op === 'create' ? [`# ${planPageMessages.diffNewGuest()}`] : side('before')),
   ];
   if (verdict.op !== 'create' && keys.length === 0) now.push(`# ${planPageMessages.diffConfigNotReported()}`);
-  const after = [head];
+  const after = [header];
   if (verdict.op === 'delete') after.push(`# ${planPageMessages.diffDeletion()}`);
   else if (verdict.no_change) after.push(`# ${runStateMessages.noChange()}`);
   else after.push(...side('after'));

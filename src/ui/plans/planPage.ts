@@ -29,7 +29,7 @@ export interface PlanAction {
 }
 
 /** An open intent document, and the editor actions that its plan page needs. */
-export interface PlannedDocument {
+export interface OpenIntentDocument {
   readonly session: IntentSession;
   readonly actions?: readonly PlanAction[];
   /** Opens the diff of the change at an index of the plan. */
@@ -42,7 +42,7 @@ export interface PlannedDocument {
 
 export interface PlanSources {
   /** @param pageKey the URI of the document */
-  document(pageKey: string): PlannedDocument | null;
+  document(pageKey: string): OpenIntentDocument | null;
   port(connectionId: string): IntentPort | null;
 }
 
@@ -93,7 +93,7 @@ interface PageSource {
 }
 
 class PlanPage implements PageController {
-  readonly about: string;
+  readonly pageKey: string;
   readonly #services: PageServices;
   readonly #source: PageSource;
   readonly #poller: RequestSource;
@@ -105,7 +105,7 @@ class PlanPage implements PageController {
   #isVisible = false;
 
   constructor(pageKey: string, services: PageServices, source: PageSource, poller: RequestSource) {
-    this.about = pageKey;
+    this.pageKey = pageKey;
     this.#services = services;
     this.#source = source;
     this.#poller = poller;
@@ -199,7 +199,7 @@ function requireGuestId(model: FleetModel, clusterId: string, vmid: number): str
   );
 }
 
-function planSource(pageKey: string, { run }: PageServices, document: PlannedDocument): PageSource {
+function planSource(pageKey: string, { run }: PageServices, document: OpenIntentDocument): PageSource {
   const { session, actions = [] } = document;
   return {
     actions,
@@ -259,7 +259,7 @@ function runSource(
           uuid: runUuid,
           run: null,
           failure,
-          canceling: false,
+          isCanceling: false,
           cluster: '',
           clockOffsetMs,
         },

@@ -18,9 +18,9 @@ export type PlanStatus =
   | { readonly kind: 'ready' }
   | { readonly kind: 'expired'; readonly sinceMs: number }
   /** The cluster has changed since the plan was created. */
-  | { readonly kind: 'moved'; readonly description: string }
+  | { readonly kind: 'clusterChanged'; readonly description: string }
   | { readonly kind: 'documentChanged' }
-  | { readonly kind: 'unreadable' }
+  | { readonly kind: 'documentErrors' }
   /** The plan was submitted, but the server has not accepted it yet. */
   | { readonly kind: 'sending' }
   | { readonly kind: 'applied' };
@@ -65,7 +65,7 @@ export function planState(status: PlanStatus): StateView {
         planAgain,
         status.sinceMs,
       );
-    case 'moved':
+    case 'clusterChanged':
       return stateView(planPageMessages.clusterChanged, 'warn', 'git-compare', status.description, planAgain);
     case 'documentChanged':
       return stateView(
@@ -75,7 +75,7 @@ export function planState(status: PlanStatus): StateView {
         planPageMessages.documentChangedExplanation(),
         planAgain,
       );
-    case 'unreadable':
+    case 'documentErrors':
       return stateView(
         planPageMessages.lastValidPlan,
         'unknown',

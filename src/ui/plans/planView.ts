@@ -29,7 +29,7 @@ export interface PlanRow {
   /** One-based line number in the document; `null` if the guest was removed from it. */
   readonly line: number | null;
   /** Whether a diff is available. */
-  readonly diff: boolean;
+  readonly hasDiff: boolean;
   readonly run: PlanRowRun | null;
 }
 
@@ -60,7 +60,7 @@ export interface RunSection {
   readonly done: number;
   readonly total: number;
   /** A summary of the result; `null` while the run is in progress. */
-  readonly end: string | null;
+  readonly resultText: string | null;
   /** `null` once nothing is left to cancel. */
   readonly cancel: PlanButton | null;
   /** The whole run as Markdown, for pasting into a ticket. */
@@ -84,6 +84,6 @@ export interface PlanView {
   readonly apply: PlanButton | null;
   readonly groups: readonly PlanGroup[];
   /** The message to show when there are no groups. */
-  readonly empty: string | null;
+  readonly emptyText: string | null;
   readonly run: RunSection | null;
 }

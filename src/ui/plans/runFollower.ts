@@ -63,7 +63,7 @@ export class RunFollower implements Disposable {
       uuid,
       run: this.#run,
       failure: this.#failure,
-      canceling: this.#canceling && !this.isFinished,
+      isCanceling: this.#canceling && !this.isFinished,
       cluster,
       clockOffsetMs,
     };
@@ -131,7 +131,7 @@ export class RunFollower implements Disposable {
     if (this.#disposed || this.#run === null) return;
     const exists = this.#run.results.some(({ index }) => index === item.index);
     const results = exists
-      ? this.#run.results.map((old) => (old.index === item.index ? item : old))
+      ? this.#run.results.map((existing) => (existing.index === item.index ? item : existing))
       : [...this.#run.results, item];
     this.#run = { ...this.#run, results };
     this.#onUpdate();

@@ -22,7 +22,7 @@ export interface RunSnapshot {
   /** Why live updates are interrupted, if they are. The run is then stale. */
   readonly failure: string | null;
   /** Whether the user has canceled the remaining items and the run has not finished yet. */
-  readonly canceling: boolean;
+  readonly isCanceling: boolean;
   /** The display name of the cluster. */
   readonly cluster: string;
   /** Add this to a server time to get the local time. */
@@ -38,7 +38,7 @@ export function runSection(snapshot: RunSnapshot, requests: PolledRequests | nul
   const { run } = snapshot;
   const runId = shortId(snapshot.uuid) ?? '';
   const items = run?.results ?? [];
-  const ended = items.filter(isItemFinished).length;
+  const finishedCount = items.filter(isItemFinished).length;
   const isDone = run?.state === 'done';
   const startedMs = toLocalMs(snapshot, run?.created_at ?? null);
   const title = [
@@ -52,14 +52,14 @@ export function runSection(snapshot: RunSnapshot, requests: PolledRequests | nul
     name: runId,
     title,
     state: sectionState(snapshot, startedMs),
-    done: ended,
+    done: finishedCount,
     total: items.length,
-    end: isDone && run !== null ? runResultText(run) : null,
+    resultText: isDone && run !== null ? runResultText(run) : null,
     cancel: isDone
       ? null
       : {
           label: planPageMessages.cancelRemaining(),
-          disabledReason: snapshot.canceling
+          disabledReason: snapshot.isCanceling
             ? planPageMessages.canceling()
             : items.some(({ status }) => status === 'queued') || run === null
               ? null
@@ -71,12 +71,12 @@ export function runSection(snapshot: RunSnapshot, requests: PolledRequests | nul
 
 /** Summarizes the result of a run, including the first failure and the first warning. */
 export function runResultText(run: IntentRun): string {
-  const requested = run.results.filter(({ status }) => status === 'delete-pending-approval').length;
+  const deletionCount = run.results.filter(({ status }) => status === 'delete-pending-approval').length;
   const failed = run.results.find(
     (item) => isItemFinished(item) && !isItemSuccessful(item) && item.status !== 'cancelled',
   );
   const withWarnings = run.results.find(({ outcome }) => outcome === 'done_with_warnings');
-  const waiting = run.results.filter(({ outcome }) => outcome === 'waits_for_restart').length;
+  const pendingRestartCount = run.results.filter(({ outcome }) => outcome === 'waits_for_restart').length;
   const unknownCount = run.results.filter(
     (item) => item.status === 'outcome_unknown' && item !== failed,
   ).length;
@@ -85,10 +85,10 @@ export function runResultText(run: IntentRun): string {
     overallResultText(run),
     failed === undefined ? null : itemResultText(failed),
     withWarnings === undefined ? null : itemResultText(withWarnings),
-    waiting === 0 ? null : planPageMessages.pendingRestart({ count: waiting }),
+    pendingRestartCount === 0 ? null : planPageMessages.pendingRestart({ count: pendingRestartCount }),
     unknownCount === 0 ? null : planPageMessages.moreOutcomesUnknown({ count: unknownCount }),
     cancelled === 0 ? null : runStateMessages.stepsCanceled({ count: cancelled }),
-    requested === 0 ? null : planPageMessages.deletionsRequested({ count: requested }),
+    deletionCount === 0 ? null : planPageMessages.deletionsRequested({ count: deletionCount }),
   ]
     .filter((part) => part !== null)
     .join(' ');
@@ -142,7 +142,7 @@ export function itemRow(item: RunItem, snapshot: RunSnapshot, requests: PolledRe
     changes: '',
     notes: [],
     line: null,
-    diff: false,
+    hasDiff: false,
     run: itemResult(item, snapshot, requests),
   };
 }

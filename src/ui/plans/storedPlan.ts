@@ -17,7 +17,7 @@ export interface StoredPlan {
   readonly guestStates: GuestStates;
   readonly stateChange: string | null;
   /** `sending` until the server accepts or rejects the plan. */
-  readonly usage: 'none' | 'sending' | 'applied';
+  readonly applyState: 'none' | 'sending' | 'applied';
 }
 
 /** Stores a newly received plan along with the current states of its guests. */
@@ -35,26 +35,26 @@ export function storePlan(
     expiresAtMs: expiryOf(plan, nowMs, model.clockOffsetMs(entry.connection.id)),
     guestStates: captureGuestStates(model, entry.id, plan.verdicts),
     stateChange: null,
-    usage: 'none',
+    applyState: 'none',
   };
 }
 
 /** Returns the plan marked as outdated if one of its guests has changed; otherwise the same object. */
-export function detectStateChange(planned: StoredPlan, model: FleetModel): StoredPlan {
-  if (planned.stateChange !== null || planned.usage !== 'none') return planned;
+export function detectStateChange(storedPlan: StoredPlan, model: FleetModel): StoredPlan {
+  if (storedPlan.stateChange !== null || storedPlan.applyState !== 'none') return storedPlan;
   // Stale data cannot show that a guest was changed or deleted.
-  if (model.staleReason(planned.clusterId) !== null || model.cluster(planned.clusterId) === undefined)
-    return planned;
+  if (model.staleReason(storedPlan.clusterId) !== null || model.cluster(storedPlan.clusterId) === undefined)
+    return storedPlan;
   const stateChange = describeStateChange(
-    planned.guestStates,
-    captureGuestStates(model, planned.clusterId, planned.plan.verdicts),
+    storedPlan.guestStates,
+    captureGuestStates(model, storedPlan.clusterId, storedPlan.plan.verdicts),
   );
-  return stateChange === null ? planned : { ...planned, stateChange };
+  return stateChange === null ? storedPlan : { ...storedPlan, stateChange };
 }
 
 /** The inputs that determine the status of a plan. */
 export interface PlanStatusInput {
-  readonly planned: StoredPlan | null;
+  readonly storedPlan: StoredPlan | null;
   /** `null` unless a plan request is in progress. */
   readonly planningSinceMs: number | null;
   /** The error of the last plan request. */
@@ -66,17 +66,17 @@ export interface PlanStatusInput {
 
 /** Returns the current status of a plan. */
 export function planStatus(input: PlanStatusInput): PlanStatus {
-  const { planned, planningSinceMs, failure, document, nowMs } = input;
+  const { storedPlan, planningSinceMs, failure, document, nowMs } = input;
   if (planningSinceMs !== null) return { kind: 'planning', sinceMs: planningSinceMs };
-  if (planned === null) return failure === null ? { kind: 'none' } : { kind: 'failed', message: failure };
-  if (planned.usage !== 'none') return { kind: planned.usage };
-  if (document === null) return { kind: 'unreadable' };
-  if (!isSameData(document, planned.document)) return { kind: 'documentChanged' };
-  if (planned.expiresAtMs !== null && nowMs >= planned.expiresAtMs)
-    return { kind: 'expired', sinceMs: planned.expiresAtMs };
-  return planned.stateChange === null
+  if (storedPlan === null) return failure === null ? { kind: 'none' } : { kind: 'failed', message: failure };
+  if (storedPlan.applyState !== 'none') return { kind: storedPlan.applyState };
+  if (document === null) return { kind: 'documentErrors' };
+  if (!isSameData(document, storedPlan.document)) return { kind: 'documentChanged' };
+  if (storedPlan.expiresAtMs !== null && nowMs >= storedPlan.expiresAtMs)
+    return { kind: 'expired', sinceMs: storedPlan.expiresAtMs };
+  return storedPlan.stateChange === null
     ? { kind: 'ready' }
-    : { kind: 'moved', description: planned.stateChange };
+    : { kind: 'clusterChanged', description: storedPlan.stateChange };
 }
 
 /** Counts the plan's lifetime from its arrival where possible, so that clock skew does not matter. */

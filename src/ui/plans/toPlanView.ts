@@ -44,7 +44,7 @@ export function toPlanView(input: PlanViewInput): PlanView {
     planAgain: name === null ? null : planButton(input, run !== null && !isRunFinished),
     apply: name === null || plan === null || run !== null ? null : applyButton(input, counts),
     groups: run === null ? planGroups(input) : runGroups(input, run),
-    empty: emptyText(input),
+    emptyText: emptyText(input),
     run: run === null ? null : runSection(run, input.requests),
   };
 }
@@ -53,7 +53,8 @@ function planButton({ status, plan }: PlanViewInput, isRunning: boolean): PlanBu
   const label = plan === null ? planPageMessages.planButton() : planPageMessages.planAgainButton();
   if (status.kind === 'planning' || status.kind === 'sending')
     return { label, disabledReason: planState(status).label };
-  if (status.kind === 'unreadable') return { label, disabledReason: applyBlockerMessages.documentErrors() };
+  if (status.kind === 'documentErrors')
+    return { label, disabledReason: applyBlockerMessages.documentErrors() };
   return { label, disabledReason: isRunning ? applyBlockerMessages.runInProgress() : null };
 }
 
@@ -155,7 +156,7 @@ function planRow(verdict: PlanVerdict, { lineOf }: PlanViewInput): PlanRow {
     changes: verdict.op === 'delete' ? deletionText(verdict) : changesText(verdict),
     notes,
     line: lineOf(verdict.index),
-    diff: verdict.changes.length > 0 || verdict.ha.length > 0,
+    hasDiff: verdict.changes.length > 0 || verdict.ha.length > 0,
     run: null,
   };
 }

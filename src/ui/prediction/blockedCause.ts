@@ -75,8 +75,8 @@ function cephCause(snapshot: ClusterSnapshot, reason: string, isCertain: boolean
       reason: isCertain ? messages.offlineBlocksCeph(offline) : reason,
       nextStep: messages.bringBackOnline(offline),
     };
-  const repair = ceph === null ? null : degradedState(ceph, [])?.state.nextStep;
-  return { reason, nextStep: repair ?? messages.reviewCeph() };
+  const repairStep = ceph === null ? null : degradedState(ceph, [])?.state.nextStep;
+  return { reason, nextStep: repairStep ?? messages.reviewCeph() };
 }
 
 function guestCause(resources: readonly ResourceOutcome[]): BlockedCause | null {

@@ -33,12 +33,15 @@ export function failureReport(
   downVmids: ReadonlySet<number> = new Set(),
 ): PredictionReport {
   const prediction = predictFailure(snapshot, failedNodes, downVmids);
-  const down = unmanagedGuestRows(prediction, snapshot);
-  const rows = withFrozenGuests([...prediction.resources.map(failureOutcomeRow), ...down], prediction.frozen);
+  const unmanagedRows = unmanagedGuestRows(prediction, snapshot);
+  const rows = withFrozenGuests(
+    [...prediction.resources.map(failureOutcomeRow), ...unmanagedRows],
+    prediction.frozen,
+  );
   const cells = cellsByNode(
     snapshot,
     new Map(prediction.resources.map((predicted) => [predicted.sid, predicted])),
-    down,
+    unmanagedRows,
     rows,
   );
   const nodes = [...snapshot.nodes].sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
@@ -78,12 +81,12 @@ function areGuestsKnown(
   { lost, alreadyOffline, resets }: WhatIf,
   downVmids: ReadonlySet<number>,
 ): boolean {
-  const down = new Set<string | null>([...lost, ...alreadyOffline, ...resets.map(({ node }) => node)]);
+  const downNodes = new Set<string | null>([...lost, ...alreadyOffline, ...resets.map(({ node }) => node)]);
   return (
     explainHiddenData(cluster, 'guests') === null &&
     !guests.some(
       ({ vmid, node, status, haManaged }) =>
-        haManaged === 'unknown' && (status === 'running' || downVmids.has(vmid)) && down.has(node),
+        haManaged === 'unknown' && (status === 'running' || downVmids.has(vmid)) && downNodes.has(node),
     )
   );
 }
@@ -95,13 +98,13 @@ function nodeColumn(
   cells: NodeCells | undefined,
 ): NodeColumn {
   const isOffline = prediction.alreadyOffline.includes(node);
-  const isAssumed = !isOffline && prediction.lost.includes(node);
+  const isAssumedFailed = !isOffline && prediction.lost.includes(node);
   const willSelfFence = prediction.resets.some((reset) => reset.node === node);
   const target = prediction.targets.find((candidate) => candidate.node === node);
   return {
     node,
-    isOffline: isOffline || isAssumed,
-    state: isAssumed
+    isOffline: isOffline || isAssumedFailed,
+    state: isAssumedFailed
       ? stateView(
           predictionPageMessages.nodeFailed,
           'fail',

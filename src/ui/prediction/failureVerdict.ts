@@ -38,17 +38,17 @@ export function failureVerdict(
   cause: BlockedCause | null = null,
 ): Pick<PredictionReport, 'verdict' | 'tiles'> {
   const { quorum, resources, unmanaged, isExact } = prediction;
-  const count = (fate: Parameters<typeof countOutcomes>[1]): number => countOutcomes(resources, fate);
-  const down: OutcomeCount[] = [
-    ...failingOutcomes.map((fate): OutcomeCount => [count(fate), failingFormats[fate]]),
+  const count = (outcome: Parameters<typeof countOutcomes>[1]): number => countOutcomes(resources, outcome);
+  const downCounts: OutcomeCount[] = [
+    ...failingOutcomes.map((outcome): OutcomeCount => [count(outcome), failingFormats[outcome]]),
     [unmanaged.length, messages.unmanagedDown],
   ];
   const isComplete = areGuestsKnown && quorum.holds !== null && count('unknown') === 0;
-  const [tone, headline] = worstConsequence(prediction, totalOf(down), isComplete);
+  const [tone, headline] = worstConsequence(prediction, totalOf(downCounts), isComplete);
   const isQuorumLost = quorum.holds === false;
   const details = outcomeSentences([
     [prediction.resets.length, messages.nodesSelfFence],
-    [isQuorumLost ? totalOf(down) : 0, messages.guestsWillBeDown],
+    [isQuorumLost ? totalOf(downCounts) : 0, messages.guestsWillBeDown],
     [count('unknown'), messages.resourcesUnknown],
     [count('takenOver'), messages.resourcesReassigned],
     [count('moves'), messages.resourcesMoveByRule],
@@ -57,13 +57,13 @@ export function failureVerdict(
   const remedy = shownCause?.nextStep ?? (unmanaged.length > 0 ? messages.addToHa() : null);
   const offline = prediction.alreadyOffline;
   // The next step for a quorum or Ceph problem already covers offline nodes.
-  const shouldRestore =
+  const shouldSuggestRestore =
     offline.length > 0 &&
     !isQuorumLost &&
     expectedBlocks(prediction.ceph).length === 0 &&
     (tone !== 'ok' || hasNoSpareVote(quorum));
-  const next = joinSentences(
-    shouldRestore ? blockedCauseMessages.bringBackOnline(nodeListParams(offline)) : null,
+  const nextStepText = joinSentences(
+    shouldSuggestRestore ? blockedCauseMessages.bringBackOnline(nodeListParams(offline)) : null,
     remedy,
   );
   const isOnlyUnmanaged =
@@ -72,7 +72,7 @@ export function failureVerdict(
     !isQuorumLost &&
     shownCause === null &&
     unmanaged.length > 0 &&
-    totalOf(down) === unmanaged.length;
+    totalOf(downCounts) === unmanaged.length;
   return {
     verdict: {
       tone,
@@ -85,7 +85,7 @@ export function failureVerdict(
         ...details,
         isExact ? messages.exact() : messages.approximate(),
       ],
-      ...(next === '' ? {} : { nextStep: next }),
+      ...(nextStepText === '' ? {} : { nextStep: nextStepText }),
     },
     tiles: [
       quorumTile(quorum, quorumText(quorum)),
@@ -95,7 +95,7 @@ export function failureVerdict(
         [[count('recovers'), messages.resourcesRecover]],
         isComplete,
       ),
-      countTile(messages.downTile(), 'fail', down, isComplete),
+      countTile(messages.downTile(), 'fail', downCounts, isComplete),
       ...frozenTiles(prediction),
     ],
   };
@@ -114,8 +114,8 @@ function worstConsequence(prediction: WhatIf, downCount: number, isComplete: boo
   if (quorum.holds === null) return ['unknown', messages.quorumUnknown()];
   if (!isComplete || ceph?.io === 'unknown') return ['unknown', messages.outcomeUnknown()];
   if (targets.some(isShortOfMemory) || (ceph !== null && ceph.io !== 'continues'))
-    return ['warn', messages.survivesWithConcerns()];
-  if (!isExact) return ['unknown', messages.probablySurvives()];
+    return ['warn', messages.toleratedWithWarnings()];
+  if (!isExact) return ['unknown', messages.probablyTolerated()];
   const count = countOutcomes(resources, 'recovers');
   return ['ok', count === 0 ? messages.noGuestsDown() : messages.allRestart({ count })];
 }

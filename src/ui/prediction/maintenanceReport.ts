@@ -101,7 +101,7 @@ function maintenanceVerdict(
       ]),
       ...(answer === 'unknown' || isExact ? [] : [predictionPageMessages.targetsApproximate()]),
       ...(drain.state === 'inUse' && (answer === 'ready' || answer === 'attention')
-        ? [predictionPageMessages.howToStart()]
+        ? [predictionPageMessages.drainInstructions()]
         : []),
     ],
   };

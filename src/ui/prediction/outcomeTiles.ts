@@ -12,8 +12,11 @@ import { predictionPageMessages as messages } from './predictionPageMessages.ts'
 export type OutcomeCount = readonly [count: number, format: MessageFormat<'count'>];
 
 /** Counts the HA resources that have an outcome. */
-export function countOutcomes(resources: readonly ResourceOutcome[], fate: ResourceOutcome['fate']): number {
-  return resources.filter((resource) => resource.fate === fate).length;
+export function countOutcomes(
+  resources: readonly ResourceOutcome[],
+  outcome: ResourceOutcome['fate'],
+): number {
+  return resources.filter((resource) => resource.fate === outcome).length;
 }
 
 /** Adds up several counts. */
@@ -26,7 +29,7 @@ export function outcomeSentences(counts: readonly OutcomeCount[]): string[] {
   return counts.flatMap(([count, format]) => (count === 0 ? [] : [format({ count })]));
 }
 
-function figure(text: string, tone: Tone): Tile['value'] {
+function tileValue(text: string, tone: Tone): Tile['value'] {
   return tone === 'neutral' ? text : [{ icon: toneIcons[tone], tone, label: toneLabels[tone] }, ` ${text}`];
 }
 
@@ -43,10 +46,10 @@ export function countTile(
   isComplete = true,
 ): Tile {
   const count = totalOf(counts);
-  if (count === 0) return { label, value: isComplete ? '0' : figure(commonMessages.unknown(), 'unknown') };
+  if (count === 0) return { label, value: isComplete ? '0' : tileValue(commonMessages.unknown(), 'unknown') };
   return {
     label,
-    value: figure(isComplete ? String(count) : messages.atLeast({ count }), tone),
+    value: tileValue(isComplete ? String(count) : messages.atLeast({ count }), tone),
     detail: outcomeSentences(counts).join(' '),
   };
 }
@@ -62,14 +65,14 @@ export function hasNoSpareVote({ holds, votesAfter, neededVotes }: PredictedQuor
 export function quorumTile(quorum: PredictedQuorum, detail: string): Tile {
   const { holds } = quorum;
   const quorumKeptText = hasNoSpareVote(quorum)
-    ? figure(messages.quorumNoSpareValue(), 'warn')
-    : figure(messages.quorumKeptValue(), 'ok');
+    ? tileValue(messages.quorumNoSpareValue(), 'warn')
+    : tileValue(messages.quorumKeptValue(), 'ok');
   const value =
     holds === null
-      ? figure(commonMessages.unknown(), 'unknown')
+      ? tileValue(commonMessages.unknown(), 'unknown')
       : holds
         ? quorumKeptText
-        : figure(messages.quorumLostValue(), 'fail');
+        : tileValue(messages.quorumLostValue(), 'fail');
   return { label: messages.quorumTile(), value, detail };
 }
 

@@ -9,13 +9,13 @@ import type { PlacementView } from './placementViewTypes.ts';
  * node.
  */
 export function placementBlock(view: PlacementView): PageBlock {
-  const { summary: answer, movement, moveConditions: outlook, facts, rules, nodes, notes } = view;
+  const { summary, movement, moveConditions, facts, rules, nodes, notes } = view;
   return section(
     'placement',
     placementViewMessages.title(),
-    text([{ strong: answer }]),
+    text([{ strong: summary }]),
     text([{ state: movement }]),
-    ...outlook.map(text),
+    ...moveConditions.map(text),
     facts.length === 0 ? null : columns('facts', { kind: 'facts', facts }),
     rules.length === 0
       ? text(placementViewMessages.noRules())

@@ -79,7 +79,7 @@ export type NodeCells = Pick<NodeColumn, 'before' | 'after'>;
 export function cellsByNode(
   { resources }: ClusterSnapshot,
   outcomes: ReadonlyMap<string, ResourceOutcome>,
-  down: readonly GuestOutcome[] = [],
+  unmanagedRows: readonly GuestOutcome[] = [],
   rows: readonly GuestOutcome[] = [],
 ): ReadonlyMap<string, NodeCells> {
   const nodes = new Map<string, { before: LazyCell[]; after: LazyCell[] }>();
@@ -90,7 +90,7 @@ export function cellsByNode(
     cells[side].push(lazyCell);
   };
   const states = new Map(rows.map(({ id, state }) => [id, state]));
-  const downIds = new Set(down.map(({ id }) => id));
+  const downIds = new Set(unmanagedRows.map(({ id }) => id));
   for (const { sid, name, node, configured } of resources) {
     if (configured === false || downIds.has(sid)) continue;
     const predicted = outcomes.get(sid);
@@ -103,7 +103,7 @@ export function cellsByNode(
     addCell(node, 'before', lazyCell);
     addCell(predicted === undefined ? node : (predicted.to ?? predicted.from), 'after', lazyCell);
   }
-  for (const { id, name, from, state } of down)
+  for (const { id, name, from, state } of unmanagedRows)
     for (const side of ['before', 'after'] as const)
       addCell(from, side, {
         isAffected: true,
@@ -128,7 +128,7 @@ interface LazyCell {
 
 function limitCells(cells: readonly LazyCell[]): GuestCell[] {
   if (cells.length <= maxCellsPerNode) return cells.map(({ cell }) => cell());
-  const shown = [...cells]
+  const visibleCells = [...cells]
     .sort((a, b) => Number(b.isAffected) - Number(a.isAffected))
     .slice(0, maxCellsPerNode);
   const state = stateView(
@@ -138,7 +138,7 @@ function limitCells(cells: readonly LazyCell[]): GuestCell[] {
     predictionPageMessages.guestsHiddenExplanation(),
   );
   return [
-    ...shown.map(({ cell }) => cell()),
+    ...visibleCells.map(({ cell }) => cell()),
     { id: 'more', label: commonMessages.andMore({ count: cells.length - maxCellsPerNode }), state },
   ];
 }

@@ -64,7 +64,7 @@ export function predictionContent(
     subtitle,
     verdict,
     offlineNodes,
-    tiles: figures,
+    tiles: summaryTiles,
     reasons,
     columns,
     outcomes,
@@ -92,10 +92,10 @@ export function predictionContent(
       bannerBlock(
         verdictBanner('verdict', { tone, icon: toneIcons[tone] }, result, details.join(' '), nextStep),
       ),
-      tiles('figures', ...(isCurrent(context) ? figures : figures.map(withoutOkTone))),
+      tiles('figures', ...(isCurrent(context) ? summaryTiles : summaryTiles.map(withoutOkTone))),
       ...list('reasons', messages.concerns(), reasons),
       ...list('notes', messages.notes(), notes),
-      section('fates', messages.affectedGuests(), guestList(outcomes, context)),
+      section('outcomes', messages.affectedGuests(), guestList(outcomes, context)),
       section('nodes', messages.nodeLoad(), nodeList(columns, context)),
       ...list('timeline', messages.timeline(), timeline, true),
       {
@@ -140,7 +140,7 @@ function nodeChoices(
       kind: 'choices',
       name: 'node',
       legend: messages.selectMaintenanceNode(),
-      form: 'single',
+      control: 'single',
       options,
     };
   return {
@@ -149,8 +149,8 @@ function nodeChoices(
     legend:
       offline.length === 0
         ? messages.selectFailedNodes()
-        : messages.selectFurtherNodes(nodeListParams(offline)),
-    form: 'multiple',
+        : messages.selectAdditionalNodes(nodeListParams(offline)),
+    control: 'multiple',
     options: options.filter(({ value }) => !offline.includes(value)),
   };
 }

@@ -14,7 +14,7 @@ import { BasePage } from '../pages/basePage.ts';
 import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
 import { parsePageParams } from '../pages/pageParams.ts';
 import { pageText } from '../pages/pageText.ts';
-import { withRelatedProblems } from '../text/shownState.ts';
+import { withRelatedProblems } from '../text/displayedState.ts';
 import { failureReport } from './failureReport.ts';
 import { maintenanceReport } from './maintenanceReport.ts';
 import { predictionContent, unknownClusterContent } from './predictionContent.ts';
@@ -67,7 +67,7 @@ class PredictionPage extends BasePage implements PageController {
     );
   }
 
-  get about(): string {
+  get pageKey(): string {
     return predictionPageKey(this.#params);
   }
 

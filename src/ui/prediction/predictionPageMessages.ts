@@ -18,7 +18,7 @@ export const predictionPageMessages = defineMessages('predictionPage', {
   concerns: 'Concerns',
   selectMaintenanceNode: 'Node to take out of service',
   selectFailedNodes: 'Nodes that fail',
-  selectFurtherNodes: 'Additional nodes that fail ({nodes} already offline)',
+  selectAdditionalNodes: 'Additional nodes that fail ({nodes} already offline)',
   offlineChoice: '{node} (offline)',
   notes: 'Caveats and warnings',
   affectedGuests: 'Affected guests',
@@ -53,8 +53,8 @@ export const predictionPageMessages = defineMessages('predictionPage', {
   onlyUnmanagedDown: 'Quorum will hold, and no HA guest will stay down.',
   addToHa: 'Add guests to HA so that they are restarted automatically.',
   outcomeUnknown: 'It is unknown whether all guests will be recovered.',
-  survivesWithConcerns: 'No guests are predicted to stay down, but review the concerns.',
-  probablySurvives: 'No guests are expected to stay down.',
+  toleratedWithWarnings: 'No guests are predicted to stay down, but review the concerns.',
+  probablyTolerated: 'No guests are expected to stay down.',
   noGuestsDown: 'No guests will go down.',
   allRestart: 'HA will restart {count} {count:guest|guests}. No guests will stay down.',
 
@@ -103,7 +103,7 @@ export const predictionPageMessages = defineMessages('predictionPage', {
   noVotesToSpare: 'The cluster will not tolerate any further failure.',
   votesToSpare: 'The cluster will tolerate {count} more {count:failure|failures}.',
   targetsApproximate: 'The actual target nodes may differ.',
-  howToStart: 'To start, select Drain Node. You can review the plan before anything is changed.',
+  drainInstructions: 'To start, select Drain Node. You can review the plan before anything is changed.',
 
   nodeFailed: 'Assumed failed',
   nodeFailedExplanation: 'This prediction assumes that the node fails.',

@@ -63,10 +63,11 @@ export function summarizeQuorum(
   link: CommandLink = editorCommandLink,
 ): QuorumSummary {
   const alarms = model.alarms.all();
-  const prominent = model.alarms.prominentAlarms();
-  const shown = alarmLabel(model, prominent, nowMs) ?? withRisks(healthyLabel(model, nowMs), prominent);
+  const prominentAlarms = model.alarms.prominentAlarms();
+  const statusLabel =
+    alarmLabel(model, prominentAlarms, nowMs) ?? withRisks(healthyLabel(model, nowMs), prominentAlarms);
   return {
-    ...shown,
+    ...statusLabel,
     tooltipMarkdown: tooltip(model, alarms, nowMs, link),
     visible: model.connections.length > 0,
   };
@@ -85,7 +86,7 @@ function alarmLabel(model: FleetModel, alarms: readonly Alarm[], nowMs: number):
   const { alarm: first, count } = leading;
   const isSingleCluster = primaryClusters(model).length === 1;
   const timedHeadline = alarmHeadline(first, nowMs);
-  const rest = alarms.length - count;
+  const otherAlarmCount = alarms.length - count;
   const title =
     isSingleCluster && first.subject !== null
       ? timedHeadline
@@ -95,7 +96,7 @@ function alarmLabel(model: FleetModel, alarms: readonly Alarm[], nowMs: number):
   const text = [
     `${title}${isSingleCluster ? affectedGuestsSuffix(first) : ''}`,
     ...(isQuorumAtRisk ? [statusBarMessages.quorumAtRisk()] : []),
-    ...(rest > 0 ? [statusBarMessages.moreAlarms({ count: rest })] : []),
+    ...(otherAlarmCount > 0 ? [statusBarMessages.moreAlarms({ count: otherAlarmCount })] : []),
     ...(acknowledged === null ? [] : [acknowledged]),
   ].join(' · ');
   return {
@@ -106,7 +107,7 @@ function alarmLabel(model: FleetModel, alarms: readonly Alarm[], nowMs: number):
         headline: headlineWithCluster(model, first, staticHeadline(first)),
       }),
       first.explanation,
-      rest > 0 ? statusBarMessages.accessibleMoreAlarms({ count: rest }) : null,
+      otherAlarmCount > 0 ? statusBarMessages.accessibleMoreAlarms({ count: otherAlarmCount }) : null,
       acknowledged === null ? null : `${acknowledged}.`,
     ),
     target:
@@ -118,11 +119,11 @@ function alarmLabel(model: FleetModel, alarms: readonly Alarm[], nowMs: number):
 }
 
 /** Lists the first affected guests, " (db-01, web-1, …)", unless the headline already names them. */
-function affectedGuestsSuffix({ tone, kind, impact, guests, namesGuestInHeadline }: Alarm): string {
+function affectedGuestsSuffix({ tone, kind, impact, guests, headlineIncludesGuest }: Alarm): string {
   const names = guests.slice(0, 2).map(({ name }) => name);
   // Naming two guests would mislead if the status of all is unknown.
   if (tone === 'unknown' || kind === 'unreachable' || kind === 'connection') return '';
-  if (impact === null || names.length === 0 || namesGuestInHeadline === true) return '';
+  if (impact === null || names.length === 0 || headlineIncludesGuest === true) return '';
   return ` (${names.join(', ')}${guests.length > names.length ? ', …' : ''})`;
 }
 
@@ -161,7 +162,7 @@ function healthyLabel(model: FleetModel, nowMs: number): Label {
     const context = model.context(entry.id, nowMs);
     return context === undefined ? [] : [{ entry, context }];
   });
-  const loading = loadingName(model, contexts);
+  const loadingTarget = loadingName(model, contexts);
   const open = (argument: string | undefined): Label['target'] =>
     argument === undefined
       ? { command: 'proxbox.connection.add', argument }
@@ -179,10 +180,10 @@ function healthyLabel(model: FleetModel, nowMs: number): Label {
     target: open(argument),
     nextTickMs,
   });
-  if (loading !== null)
+  if (loadingTarget !== null)
     return label(
       'loading~spin',
-      statusBarMessages.loading({ name: loading }),
+      statusBarMessages.loading({ name: loadingTarget }),
       contexts[0]?.entry.id,
       undefined,
       1_000,
@@ -222,7 +223,7 @@ function loadingName(
     readonly context: ClusterContext;
   }[],
 ): string | null {
-  const cluster = contexts.find(({ context }) => context.staleReason === 'neverRead');
+  const cluster = contexts.find(({ context }) => context.staleReason === 'neverLoaded');
   if (cluster !== undefined) return clusterDisplayName(model, cluster.entry);
   const server = model.connections.find(({ connection }) => {
     const isEmpty = connection.store.list('clusters').size === 0;
@@ -235,18 +236,18 @@ function tooltip(model: FleetModel, alarms: readonly Alarm[], nowMs: number, lin
   const entries = model.clusters();
   if (entries.length === 0 && alarms.length === 0) return statusBarMessages.tooltipNoClusters();
   const [first] = alarms;
-  const rest = entries.slice(maxTooltipRows);
-  const allHealthy = rest.every(
+  const omittedClusters = entries.slice(maxTooltipRows);
+  const allHealthy = omittedClusters.every(
     ({ id }) => model.staleReason(id) === null && model.alarms.forCluster(id).length === 0,
   );
   const moreClusters = allHealthy ? statusBarMessages.moreHealthyClusters : statusBarMessages.moreClusters;
-  const shownId = first === undefined ? entries[0]?.id : first.clusterId;
+  const linkedClusterId = first === undefined ? entries[0]?.id : first.clusterId;
   const links = [
-    ...(shownId == null
+    ...(linkedClusterId == null
       ? [link(statusBarMessages.testConnection(), 'proxbox.connection.test', first?.connectionId)]
       : [
-          link(statusBarMessages.haStatus(), 'proxbox.cluster.openHaStatus', shownId),
-          link(statusBarMessages.whatIf(), 'proxbox.cluster.whatIf', shownId),
+          link(statusBarMessages.haStatus(), 'proxbox.cluster.openHaStatus', linkedClusterId),
+          link(statusBarMessages.whatIf(), 'proxbox.cluster.whatIf', linkedClusterId),
         ]),
     link(commonMessages.refresh(), 'proxbox.view.refresh'),
     ...(alarms.some(({ acknowledged }) => acknowledged === null)
@@ -262,7 +263,7 @@ function tooltip(model: FleetModel, alarms: readonly Alarm[], nowMs: number, lin
           `| ${tooltipColumns.join(' | ')} |`,
           '|:--|:--|:--|:--|:--|:--|:--|--:|',
           ...entries.slice(0, maxTooltipRows).map(({ id }) => tooltipRow(model, id, nowMs)),
-          ...(rest.length === 0 ? [] : ['', moreClusters({ count: rest.length })]),
+          ...(omittedClusters.length === 0 ? [] : ['', moreClusters({ count: omittedClusters.length })]),
         ]),
     '',
     links.join(' · '),
@@ -278,12 +279,12 @@ function alarmLines(model: FleetModel, alarms: readonly Alarm[], nowMs: number):
       alarm.acknowledged === null ? '' : ` *${escapeMarkdown(acknowledgementText(alarm.acknowledged), 400)}*`;
     return `- **${headline}**: ${escapeMarkdown(alarm.explanation, 400)}${acknowledgedBy}`;
   });
-  const more = alarms.length - maxTooltipAlarms;
+  const omittedCount = alarms.length - maxTooltipAlarms;
   return [
     statusBarMessages.alarmCounts({ counts: severityCountsText(alarms) }),
     '',
     ...lines,
-    ...(more > 0 ? [`- ${statusBarMessages.moreAlarms({ count: more })}`] : []),
+    ...(omittedCount > 0 ? [`- ${statusBarMessages.moreAlarms({ count: omittedCount })}`] : []),
     '',
   ];
 }

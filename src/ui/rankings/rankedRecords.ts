@@ -22,9 +22,9 @@ export interface RankedRecord {
 }
 
 /** Returns the records with the highest usage, highest first. Records on offline nodes are omitted. */
-type Rank = (model: FleetModel, entries: readonly ClusterEntry[]) => RankedRecord[];
+type Ranker = (model: FleetModel, entries: readonly ClusterEntry[]) => RankedRecord[];
 
-function highest(records: readonly RankedRecord[]): RankedRecord[] {
+function topByUsage(records: readonly RankedRecord[]): RankedRecord[] {
   return records.toSorted((a, b) => b.ratio - a.ratio).slice(0, rankingLength);
 }
 
@@ -33,12 +33,12 @@ function memoryRatio(used: number | null, max: number | null): number | null {
 }
 
 /** Reads the stores directly and rejects most guests with one comparison, so that 100,000 guests stay cheap. */
-function rankGuests(ratioOf: (guest: Guest) => number | null): Rank {
+function rankGuests(ratioOf: (guest: Guest) => number | null): Ranker {
   return (model, entries) => {
     let top: RankedRecord[] = [];
     for (const { id: connectionId, connection } of model.connections) {
-      const own = entries.filter((entry) => entry.connection.id === connectionId);
-      const byKey = new Map(own.map((entry) => [entry.record.key, entry]));
+      const connectionEntries = entries.filter((entry) => entry.connection.id === connectionId);
+      const byKey = new Map(connectionEntries.map((entry) => [entry.record.key, entry]));
       if (byKey.size === 0) continue;
       for (const guest of connection.store.list('guests').values()) {
         const ratio = ratioOf(guest);
@@ -47,7 +47,7 @@ function rankGuests(ratioOf: (guest: Guest) => number | null): Rank {
         if (entry === undefined || guest.status !== 'running' || model.isOffline(entry.id, guest.node))
           continue;
         const id = model.guestId(entry.id, guest.vmid);
-        top = highest([
+        top = topByUsage([
           ...top,
           { id, entry, label: () => guestLabel(guest), node: guest.node, ratio, tone: null },
         ]);
@@ -59,9 +59,9 @@ function rankGuests(ratioOf: (guest: Guest) => number | null): Rank {
 
 function rankNodes(
   usageOf: (node: ClusterNode, entry: ClusterEntry) => Pick<RankedRecord, 'ratio' | 'tone'> | null,
-): Rank {
+): Ranker {
   return (model, entries) =>
-    highest(
+    topByUsage(
       entries.flatMap((entry) =>
         [...model.index(entry.id).ids.node].flatMap((id) => {
           const node = model.node(id);
@@ -73,8 +73,8 @@ function rankNodes(
     );
 }
 
-const rankStorages: Rank = (model, entries) =>
-  highest(
+const rankStorages: Ranker = (model, entries) =>
+  topByUsage(
     entries.flatMap((entry) =>
       [...model.index(entry.id).ids.storage].flatMap((id) => {
         const storage = model.storage(id);
@@ -98,6 +98,6 @@ export const rankers = {
     return ratio === null ? null : { ratio, tone: nodeMemoryTone([node], record.thresholds.memory) };
   }),
   storage: rankStorages,
-} satisfies Record<string, Rank>;
+} satisfies Record<string, Ranker>;
 
 export type RankingName = keyof typeof rankers;

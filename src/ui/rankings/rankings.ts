@@ -77,7 +77,7 @@ export class Rankings {
     const title = messages[name]();
     const rows = rankers[name](this.#model, entries).map((record) => this.#row(record));
     const link: Span[] =
-      showAll === undefined ? [] : [' ', { link: messages.showAll(), about: title, action: showAll }];
+      showAll === undefined ? [] : [' ', { link: messages.showAll(), subject: title, action: showAll }];
     const list: Block = {
       kind: 'list',
       caption: title,
@@ -95,7 +95,7 @@ export class Rankings {
         name,
         title,
         rows.length === 0
-          ? text([{ quiet: isComplete ? this.#emptyText(name, entries) : messages.noData() }])
+          ? text([{ muted: isComplete ? this.#emptyText(name, entries) : messages.noData() }])
           : list,
       ),
       title: [title, ...link],
@@ -122,8 +122,8 @@ export class Rankings {
       menuTags: menuTags(model, id),
       cells: [
         [linkTo(id, label())],
-        [{ quiet: location }],
-        [usageBar(ratio, tone), { toned: formatPercent(ratio), tone: tone ?? 'neutral' }],
+        [{ muted: location }],
+        [usageBar(ratio, tone), { coloredText: formatPercent(ratio), tone: tone ?? 'neutral' }],
       ],
     };
   }

@@ -71,11 +71,11 @@ export function reviewRows(
     { label: messages.settings(), value: null },
     setting('vmid', messages.vmid(), String(vmid)),
     setting('node', messages.node(), node),
-    setting('storage', messages.storage(), storage ?? messages.savedStorages()),
+    setting('storage', messages.storage(), storage ?? messages.originalStorages()),
     setting(
       'shouldKeepMacs',
       messages.macAddresses(),
-      flags.shouldKeepMacs ? messages.savedAddresses() : messages.newAddresses(),
+      flags.shouldKeepMacs ? messages.originalAddresses() : messages.newAddresses(),
     ),
     setting(
       'isDisconnected',

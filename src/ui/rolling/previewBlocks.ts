@@ -61,7 +61,7 @@ export function previewBlocks(
             'nodes',
             messages.nodeOrder(),
             nodeList(scope, preview),
-            notes === '' ? null : text([{ quiet: notes }]),
+            notes === '' ? null : text([{ muted: notes }]),
           ),
         ]),
   ];
@@ -123,7 +123,7 @@ function nodeList(scope: PageScope, { nodes, mode }: RollingPreview): ListBlock 
           String(node.guests.length),
           count === 0
             ? commonMessages.none()
-            : [{ toned: commonMessages.guestCount({ count }), tone: 'warn' }],
+            : [{ coloredText: commonMessages.guestCount({ count }), tone: 'warn' }],
           statusLine(node.quorum.holds, quorumText(node.quorum)),
           ...(hasCeph ? [cephLine(node)] : []),
           ...(hasUpdates ? [updatesLine(node)] : []),
@@ -134,8 +134,8 @@ function nodeList(scope: PageScope, { nodes, mode }: RollingPreview): ListBlock 
 }
 
 function statusLine(isOk: boolean | null, label: string): Line {
-  if (isOk === null) return [{ toned: label, tone: 'unknown' }];
-  return isOk ? label : [{ toned: label, tone: 'fail' }];
+  if (isOk === null) return [{ coloredText: label, tone: 'unknown' }];
+  return isOk ? label : [{ coloredText: label, tone: 'fail' }];
 }
 
 function cephLine({ ceph }: PlannedNode): Line {
@@ -144,7 +144,7 @@ function cephLine({ ceph }: PlannedNode): Line {
 
 function updatesLine({ pending_updates: count, needs_reboot: needsReboot }: PlannedNode): Line {
   return [
-    count === null ? { quiet: commonMessages.unknown() } : String(count),
+    count === null ? { muted: commonMessages.unknown() } : String(count),
     ...(needsReboot === true ? [' ', { badge: messages.rebootNeeded(), tone: 'warn' } as const] : []),
   ];
 }
@@ -154,12 +154,12 @@ function nodeDetails(
   { node, steps, guests, stopped_guests: stopped }: PlannedNode,
 ): Block[] {
   return [
-    text([{ quiet: steps.map(plannedStepText).join(' → ') }]),
+    text([{ muted: steps.map(plannedStepText).join(' → ') }]),
     ...(guests.length === 0
       ? []
       : [guestList(scope, messages.guestsOn({ node: nameText(node) }), guests, reasonColumn)]),
     ...(stopped === null || stopped === 0
       ? []
-      : [text([{ quiet: messages.stoppedGuests({ count: stopped }) }])]),
+      : [text([{ muted: messages.stoppedGuests({ count: stopped }) }])]),
   ];
 }

@@ -65,7 +65,7 @@ export class PreviewPage extends BasePage implements PageController {
     void this.#load();
   }
 
-  get about(): string {
+  get pageKey(): string {
     return previewPageKey({ clusterId: this.#clusterId, choice: this.#choice });
   }
 
@@ -161,7 +161,7 @@ export class PreviewPage extends BasePage implements PageController {
       return [
         {
           id: 'loading',
-          ...text([{ quiet: result === null ? messages.clusterNotLoaded() : messages.checking() }]),
+          ...text([{ muted: result === null ? messages.clusterNotLoaded() : messages.checking() }]),
         },
       ];
     if ('failure' in result)

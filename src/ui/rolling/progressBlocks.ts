@@ -67,7 +67,7 @@ function statusBanner(scope: ProgressScope, run: RollingUpdate): Banner {
   const { current, reason, leftovers } = run;
   const state = rollingUpdateState(run);
   const count = leftovers.length;
-  const result = count > 0 ? messages.leftoverCount({ count }) : rollingLabelMessages.noLeftovers();
+  const result = count > 0 ? messages.leftoverCount({ count }) : rollingLabelMessages.allChangesReverted();
   const detail =
     run.ended_at !== null
       ? result
@@ -103,7 +103,7 @@ function manualStepSection(scope: ProgressScope, step: ManualStep): PageBlock {
         { label: messages.copyCommand(), action: { kind: 'copy', text: command } },
         step.needs_confirmation ? stepButton(scope, 'confirm', messages.confirm(), step) : null,
       ),
-      text([{ quiet: step.needs_confirmation ? messages.confirmHint() : messages.detectHint() }]),
+      text([{ muted: step.needs_confirmation ? messages.confirmHint() : messages.detectHint() }]),
     ),
     tone: 'warn',
   };
@@ -125,7 +125,7 @@ function leftoverSection(scope: PageScope, leftovers: readonly Leftover[]): Page
   });
   const columns = [
     { title: messages.change() },
-    ...(hasCommands ? [{ title: messages.remedy() }, { title: '' }] : []),
+    ...(hasCommands ? [{ title: messages.revertCommand() }, { title: '' }] : []),
   ];
   return { ...section('leftovers', caption, { kind: 'list', caption, columns, rows }), tone: 'warn' };
 }
@@ -158,7 +158,7 @@ function nodeList(scope: ProgressScope, run: RollingUpdate): ListBlock {
             ),
           ],
           [{ state: progressState(node.state, run) }],
-          [stepSquares(run, node)],
+          [stepMarkers(run, node)],
           durationLine(scope, { state: node.state, started_at: started, ended_at: ended }),
         ],
       };
@@ -166,11 +166,11 @@ function nodeList(scope: ProgressScope, run: RollingUpdate): ListBlock {
   };
 }
 
-function stepSquares(run: RollingUpdate, { steps }: RollingNode): Span {
+function stepMarkers(run: RollingUpdate, { steps }: RollingNode): Span {
   const done = steps.filter(({ state }) => state === 'done' || state === 'skipped').length;
   return {
     label: messages.stepsDone({ done, total: steps.length }),
-    squares: steps.map(({ kind, state }) => {
+    statusMarkers: steps.map(({ kind, state }) => {
       const { tone, label } = progressState(state, run);
       return { tone, hint: messages.stepState({ step: stepLabels[kind](), state: label }) };
     }),
@@ -194,7 +194,9 @@ function nodeDetails(
   const stateColumn = {
     column: { title: commonMessages.state() },
     cell: ({ state }: RollingGuest): Line =>
-      state === 'left' ? [{ toned: guestStateLabels.left(), tone: 'warn' }] : guestStateLabels[state](),
+      state === 'not_returned'
+        ? [{ coloredText: guestStateLabels.not_returned(), tone: 'warn' }]
+        : guestStateLabels[state](),
   };
   return [
     {

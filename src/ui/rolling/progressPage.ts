@@ -30,7 +30,7 @@ type PolledRun = { readonly run: RollingUpdate; readonly atMs: number };
 
 /** Follows and controls one rolling update. */
 export class ProgressPage extends BasePage implements PageController {
-  readonly about: string;
+  readonly pageKey: string;
   readonly #address: RunAddress;
   readonly #services: PageServices;
   readonly #port: RollingPort;
@@ -41,7 +41,7 @@ export class ProgressPage extends BasePage implements PageController {
 
   constructor(address: RunAddress, services: PageServices, port: RollingPort) {
     super();
-    this.about = runPageKey(address);
+    this.pageKey = runPageKey(address);
     this.#address = address;
     this.#services = services;
     this.#port = port;
@@ -61,7 +61,7 @@ export class ProgressPage extends BasePage implements PageController {
     const isStale = this.#poller.error !== null;
     const notice = warningNotice(messages.loadFailed(), this.#failure, staleDataText(polled?.atMs ?? null));
     if (polled === null) {
-      const blocks = [{ id: 'notice', ...(isStale ? notice : text([{ quiet: messages.loading() }])) }];
+      const blocks = [{ id: 'notice', ...(isStale ? notice : text([{ muted: messages.loading() }])) }];
       const title = messages.title();
       return { tab: title, title, subtitle: '', state: '', buttons: [], banners: [], summary: '', blocks };
     }
@@ -92,7 +92,7 @@ export class ProgressPage extends BasePage implements PageController {
         '\u2003',
         progressText(run),
         '\u2003',
-        { quiet: messages.startedBy({ actor: actorName(run.actor) }) },
+        { muted: messages.startedBy({ actor: actorName(run.actor) }) },
       ],
       buttons: controlButtons(run, controlRejection),
       banners: entry === undefined ? [] : alarmBanners(model, [entry]),

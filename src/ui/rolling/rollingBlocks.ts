@@ -56,9 +56,9 @@ export function guestList<Guest extends PlannedGuest>(
   scope: PageScope,
   caption: string,
   guests: readonly Guest[],
-  last: { readonly column: ListColumn; readonly cell: (guest: Guest) => Line },
+  extraColumn: { readonly column: ListColumn; readonly cell: (guest: Guest) => Line },
 ): ListBlock {
-  const hasLastColumn = guests.some((guest) => last.cell(guest) !== '');
+  const hasExtraColumn = guests.some((guest) => extraColumn.cell(guest) !== '');
   return {
     kind: 'list',
     caption,
@@ -66,16 +66,16 @@ export function guestList<Guest extends PlannedGuest>(
       { title: commonMessages.guest() },
       { title: messages.action() },
       { title: messages.downtime(), isTitleRequired: true },
-      ...(hasLastColumn ? [last.column] : []),
+      ...(hasExtraColumn ? [extraColumn.column] : []),
     ],
     rows: guests.map((guest) => ({
       cells: [
         [recordLink(scope, guest.vmid, changeLabel(guest))],
         guestActionText(guest),
         guest.downtime === 'none'
-          ? [{ quiet: downtimeLabels.none() }]
-          : [{ toned: downtimeLabels[guest.downtime](), tone: 'warn' }],
-        ...(hasLastColumn ? [last.cell(guest)] : []),
+          ? [{ muted: downtimeLabels.none() }]
+          : [{ coloredText: downtimeLabels[guest.downtime](), tone: 'warn' }],
+        ...(hasExtraColumn ? [extraColumn.cell(guest)] : []),
       ],
     })),
   };

@@ -7,7 +7,8 @@ export const rollingPageMessages = defineMessages('rollingPage', {
   previewLink: 'Preview…',
   showProgress: 'Show Progress',
   showUpdates: 'Show Updates',
-  notOffered: '{connection} does not support rolling updates. Update the aggregator, and configure a store.',
+  notSupported:
+    '{connection} does not support rolling updates. Update the aggregator, and configure a store.',
   connectionUnavailable: 'The connection is disabled or has been removed.',
 
   mode: 'Mode',
@@ -91,7 +92,7 @@ export const rollingPageMessages = defineMessages('rollingPage', {
   detectHint:
     'Open a terminal, check the prefilled command, and press Enter to run it. The run will continue automatically once the command has taken effect.',
   change: 'Change',
-  remedy: 'Command to revert it',
+  revertCommand: 'Command to revert it',
   step: 'Step',
   details: 'Details',
   duration: 'Duration',

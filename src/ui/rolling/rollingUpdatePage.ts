@@ -26,18 +26,18 @@ class StartPage extends BasePage implements PageController {
 
   constructor(address: PreviewAddress, services: PageServices, port: RollingPort) {
     super();
-    this.#page = this.#adopt(
+    this.#page = this.#attach(
       new PreviewPage(address, services, port, (run) => {
         this.#page.dispose();
-        this.#page = this.#adopt(new ProgressPage(run, services, port));
+        this.#page = this.#attach(new ProgressPage(run, services, port));
         this.#page.setVisible?.(this.#isVisible);
         this.changed.fire();
       }),
     );
   }
 
-  get about(): string {
-    return this.#page.about;
+  get pageKey(): string {
+    return this.#page.pageKey;
   }
 
   build(nowMs: number): PageContent {
@@ -58,7 +58,7 @@ class StartPage extends BasePage implements PageController {
     super.dispose();
   }
 
-  #adopt(page: PageController): PageController {
+  #attach(page: PageController): PageController {
     this.disposables.add(page.onDidChange(() => this.changed.fire()));
     return this.disposables.add(page);
   }

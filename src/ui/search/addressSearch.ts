@@ -55,7 +55,7 @@ export class AddressSearch implements Disposable {
   }
 
   /** The matching addresses, by guest id. */
-  get found(): ReadonlyMap<string, string> {
+  get matches(): ReadonlyMap<string, string> {
     return new Map(
       [...this.#responses].flatMap(([connectionId, { hits }]) =>
         hits.map(({ cluster, vmid, address }) => [`guest:${connectionId}.${cluster}/${vmid}`, address]),
@@ -68,12 +68,12 @@ export class AddressSearch implements Disposable {
     const responses = [...this.#responses.values()];
     const sum = (part: 'guestsRead' | 'guestsAsked'): number =>
       responses.reduce((subtotal, response) => subtotal + response[part], 0);
-    const [read, total] = [sum('guestsRead'), sum('guestsAsked')];
+    const [scannedCount, total] = [sum('guestsRead'), sum('guestsAsked')];
     if (this.#target === null) return null;
     if (!this.#hasResponded) return searchMessages.searchingAddress();
-    if (read >= total) return null;
+    if (scannedCount >= total) return null;
     return searchMessages.addressProgress({
-      scanned: read.toLocaleString('en'),
+      scanned: scannedCount.toLocaleString('en'),
       total: total.toLocaleString('en'),
     });
   }

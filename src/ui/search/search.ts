@@ -7,11 +7,11 @@ import { sidOf } from '../../ha/prediction/guestIds.ts';
 import type { OperationRejection } from '../operations/operationChecks.ts';
 import { clusterState } from '../quorum/clusterState.ts';
 import { commonMessages } from '../text/commonMessages.ts';
+import { displayedState, withRelatedProblems } from '../text/displayedState.ts';
 import { downGuests } from '../text/downGuests.ts';
 import { escapeIcons } from '../text/markdown.ts';
 import { problemIds } from '../text/problemIds.ts';
 import { outagesWithoutQuorum } from '../text/quorumLoss.ts';
-import { shownState, withRelatedProblems } from '../text/shownState.ts';
 import { searchTextOf } from '../tree/treeFilter.ts';
 import { treeMessages } from '../tree/treeMessages.ts';
 import type { RowTarget } from '../tree/treeRow.ts';
@@ -69,21 +69,21 @@ export function* searchInSteps(
   );
   const words = terms.filter(({ key, negated }) => key === null && !negated).map(({ value }) => value);
   const isEmptyQuery = terms.length === 0;
-  let best: Match[] = [];
+  let topMatches: Match[] = [];
   let total = 0;
   for (const entry of model.clusters()) {
     if (model.cluster(entry.id) === undefined) continue;
-    const found: Match[] = [];
+    const matches: Match[] = [];
     const clusterCandidate = clusterToCandidate(model, entry, nowMs);
     if (clusterCandidate !== undefined && matchesTerms(clusterCandidate, terms))
-      found.push({
+      matches.push({
         id: entry.id,
         entry,
         rank: rankOf(clusterCandidate, words),
         severity: clusterCandidate.severity,
       });
     const index = model.index(entry.id);
-    const down = filtersByDown ? downGuests(model, entry.id) : null;
+    const downGuestTones = filtersByDown ? downGuests(model, entry.id) : null;
     const outages = filtersByDown ? outagesWithoutQuorum(model, entry.id) : null;
     const problems = isEmptyQuery ? problemIds(model, entry.id) : null;
     for (const kind of memberKinds) {
@@ -91,14 +91,14 @@ export function* searchInSteps(
         if (!id.startsWith(`${kind}:`)) continue;
         const candidate = memberToCandidate(model, entry, kind, id, {
           address: addresses.get(id),
-          isDown: down?.has(id) === true,
+          isDown: downGuestTones?.has(id) === true,
           mayBeDown: outages?.has(id) === true,
         });
         if (candidate === undefined || !matchesTerms(candidate, terms)) continue;
         const rejection = rejectionFor(id);
         // Keep an object that the user searched for by name, so that the reason is shown.
         if (rejection?.reason !== 'notApplicable' || words.length > 0)
-          found.push({
+          matches.push({
             id,
             entry,
             rank: rankOf(candidate, words) + rejectionRank(rejection, words),
@@ -108,17 +108,17 @@ export function* searchInSteps(
     }
     const results = withoutDuplicates(
       model,
-      isEmptyQuery ? found.filter(({ rank }) => rank <= problemRank) : found,
+      isEmptyQuery ? matches.filter(({ rank }) => rank <= problemRank) : matches,
     );
     total += results.length;
-    best = best
+    topMatches = topMatches
       .concat(results)
       .sort((a, b) => sortRank(a) - sortRank(b) || b.severity - a.severity || (a.id < b.id ? -1 : 1))
       .slice(0, maxHits);
     yield problems?.size ?? index.ids.guest.size + index.ids.ha.size;
   }
   return {
-    hits: best
+    hits: topMatches
       .flatMap(({ id, entry }) => toHit(model, entry, id, nowMs, addresses.get(id)) ?? [])
       .map((hit) => withRejection(hit, rejectionFor(hit.id))),
     total,
@@ -151,9 +151,9 @@ function sortRank({ rank, entry }: Match): number {
 }
 
 /** Keeps only one of a guest and its HA resource: the resource if its state is worse, otherwise the guest. */
-function withoutDuplicates(model: FleetModel, found: readonly Match[]): Match[] {
-  const byId = new Map(found.map((match) => [match.id, match]));
-  for (const resource of found) {
+function withoutDuplicates(model: FleetModel, matches: readonly Match[]): Match[] {
+  const byId = new Map(matches.map((match) => [match.id, match]));
+  for (const resource of matches) {
     const vmid = resource.id.startsWith('ha:') ? model.resource(resource.id)?.vmid : null;
     const guest = vmid == null ? undefined : byId.get(model.guestId(resource.entry.id, vmid));
     if (guest !== undefined) byId.delete(resource.severity > guest.severity ? guest.id : resource.id);
@@ -211,14 +211,14 @@ function memberToCandidate(
     mayBeDown,
   }: { readonly address: string | undefined; readonly isDown: boolean; readonly mayBeDown: boolean },
 ): Candidate | undefined {
-  const own = model.health(id)?.state;
-  if (own === undefined) return undefined;
-  const base = withRelatedProblems(model, id, own);
+  const recordState = model.health(id)?.state;
+  if (recordState === undefined) return undefined;
+  const base = withRelatedProblems(model, id, recordState);
   const node = model.node(id);
   const resource = kind === 'ha' ? model.resource(id) : undefined;
   const guest = kind === 'guest' ? model.guest(id) : undefined;
   const storage = kind === 'storage' ? model.storage(id) : undefined;
-  const named = node ?? resource ?? guest ?? storage ?? model.rule(id) ?? model.group(id);
+  const record = node ?? resource ?? guest ?? storage ?? model.rule(id) ?? model.group(id);
   const severity = severityOf(base);
   const flags = new Set<string>([kind]);
   if (severity > 0) flags.add('problem');
@@ -236,13 +236,13 @@ function memberToCandidate(
   const sid = resource?.sid ?? (guest === undefined ? null : sidOf(guest));
   return {
     kind,
-    names: [named?.name ?? null, sid, vmid === null ? null : String(vmid), address ?? null]
+    names: [record?.name ?? null, sid, vmid === null ? null : String(vmid), address ?? null]
       .filter((name) => name !== null)
       .map((name) => name.toLowerCase()),
     searchText: address === undefined ? searchTextOf(model, id) : `${searchTextOf(model, id)}\n${address}`,
     states: [
       base.label,
-      own === base ? null : own.label,
+      recordState === base ? null : recordState.label,
       resource?.state,
       resource?.crmState,
       status,
@@ -283,13 +283,13 @@ function rejectionRank(rejection: OperationRejection | null, words: readonly str
   return words.length === 0 ? remedyRank : 0;
 }
 
-function withRejection(found: SearchHit, rejection: OperationRejection | null): SearchHit {
-  if (rejection === null) return found;
+function withRejection(searchHit: SearchHit, rejection: OperationRejection | null): SearchHit {
+  if (rejection === null) return searchHit;
   const isDisabled = rejection.remedy === null;
   return {
-    ...found,
+    ...searchHit,
     isDisabled,
-    icon: isDisabled ? 'circle-slash' : found.icon,
+    icon: isDisabled ? 'circle-slash' : searchHit.icon,
     detail: escapeIcons(rejection.text),
   };
 }
@@ -319,14 +319,16 @@ function toHit(
       argument: id,
     });
   }
-  const state = shownState(model, id);
+  const state = displayedState(model, id);
   if (state === undefined) return undefined;
   const command = id.startsWith('node:') ? 'proxbox.openNode' : 'proxbox.row.revealInTree';
-  const ownTarget: RowTarget = { kind: 'command', command, argument: id };
+  const defaultTarget: RowTarget = { kind: 'command', command, argument: id };
   const resource = model.resource(id);
   if (resource !== undefined) {
     const target: RowTarget =
-      resource.vmid === null ? ownTarget : { kind: 'guest', guestId: model.guestId(entry.id, resource.vmid) };
+      resource.vmid === null
+        ? defaultTarget
+        : { kind: 'guest', guestId: model.guestId(entry.id, resource.vmid) };
     return hit(id, resourceLabel(resource), [cluster, resource.node, state.label], state, target);
   }
   const guest = model.guest(id);
@@ -342,14 +344,14 @@ function toHit(
       command: 'proxbox.cluster.capacity',
       argument: id,
     });
-  const named = model.node(id) ?? model.rule(id) ?? model.group(id);
-  if (named === undefined) return undefined;
+  const record = model.node(id) ?? model.rule(id) ?? model.group(id);
+  if (record === undefined) return undefined;
   const kindLabel = id.startsWith('node:')
     ? null
     : id.startsWith('rule:')
       ? treeMessages.haRule()
       : treeMessages.haGroup();
-  return hit(id, nameText(named.name), [cluster, kindLabel, state.label], state, ownTarget);
+  return hit(id, nameText(record.name), [cluster, kindLabel, state.label], state, defaultTarget);
 }
 
 function hit(

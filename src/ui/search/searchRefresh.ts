@@ -28,12 +28,12 @@ export function activeIdAfterRefresh(
   activeId: string | null,
   after: readonly SearchHit[],
 ): string | null {
-  const present = new Map(after.map((hit) => [subjectOf(hit), hit]));
-  const isPresent = (hit: SearchHit): boolean => present.has(subjectOf(hit));
+  const hitsBySubject = new Map(after.map((hit) => [subjectOf(hit), hit]));
+  const isPresent = (hit: SearchHit): boolean => hitsBySubject.has(subjectOf(hit));
   const index = before.findIndex(({ id }) => id === activeId);
   if (index === -1) return after[0]?.id ?? null;
   const nearest = before.slice(index).find(isPresent) ?? before.slice(0, index).findLast(isPresent);
-  return (nearest === undefined ? after[0] : present.get(subjectOf(nearest)))?.id ?? null;
+  return (nearest === undefined ? after[0] : hitsBySubject.get(subjectOf(nearest)))?.id ?? null;
 }
 
 /** Identifies a hit by its guest, which can be listed either as itself or as its HA resource. */
@@ -47,7 +47,7 @@ function subjectOf({ id, target }: SearchHit): string {
  */
 export function acceptedHit(
   selected: { readonly hit?: SearchHit } | undefined,
-  shown: readonly SearchHit[],
+  visibleHits: readonly SearchHit[],
 ): SearchHit | undefined {
-  return selected === undefined ? shown[0] : selected.hit;
+  return selected === undefined ? visibleHits[0] : selected.hit;
 }

@@ -5,7 +5,7 @@ import type { SearchResult, SearchSteps } from './search.ts';
 /** Runs a fleet search in small steps, so that it does not block the editor. */
 
 /** The number of records that are examined before the event loop gets a turn. */
-const recordsPerTurn = 5_000;
+const recordsPerBatch = 5_000;
 
 /** Runs one search at a time without blocking the editor. A search of a small fleet finishes synchronously. */
 export class SearchRunner implements Disposable {
@@ -24,7 +24,7 @@ export class SearchRunner implements Disposable {
   /** Starts a search, and discards the one that is running. */
   start(steps: SearchSteps, onResult: (result: SearchResult) => void): void {
     this.#search = { steps, onResult };
-    this.#run(recordsPerTurn);
+    this.#run(recordsPerBatch);
   }
 
   /** Completes the running search synchronously. */
@@ -50,6 +50,6 @@ export class SearchRunner implements Disposable {
       }
       examined += step.value;
     }
-    this.#timer = this.#clock.setTimeout(() => this.#run(recordsPerTurn), 0);
+    this.#timer = this.#clock.setTimeout(() => this.#run(recordsPerBatch), 0);
   }
 }

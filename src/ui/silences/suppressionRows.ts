@@ -85,8 +85,9 @@ export function suppressionRows(
       ];
     },
   );
-  const own = clusterId === null ? model.connections.flatMap((item) => aggregatorRows(model, item)) : [];
-  return [...local, ...own, ...entries.flatMap((entry) => clusterRows(model, entry, nowMs))];
+  const serverRows =
+    clusterId === null ? model.connections.flatMap((item) => aggregatorRows(model, item)) : [];
+  return [...local, ...serverRows, ...entries.flatMap((entry) => clusterRows(model, entry, nowMs))];
 }
 
 /** Lists the acknowledgements of the alarms that a server has raised about itself. */
@@ -99,13 +100,13 @@ function aggregatorRows(model: FleetModel, connection: ModelConnection): Suppres
           id: `acknowledgement ${connection.id} ${alarm}`,
           label: messages.scope({ cluster: nameText(connection.name), criteria: plainText(summary, 100) }),
           description: messages.acknowledgementType(),
-          detail: acknowledgementText(localNote(model, connection, acknowledgement)),
+          detail: acknowledgementText(toLocalAcknowledgement(model, connection, acknowledgement)),
           target: { type: 'aggregator', connection, item: { alarm, atMs: acknowledgement.atMs } },
         },
   );
 }
 
-function localNote(
+function toLocalAcknowledgement(
   model: FleetModel,
   { id }: ModelConnection,
   { by, atMs, comment, expiresAtMs }: Acknowledgement,
@@ -130,7 +131,7 @@ function clusterRows(model: FleetModel, entry: ClusterEntry, nowMs: number): Sup
       id: `acknowledgement ${connection.id} ${item.alarm}`,
       label: messages.scope({ cluster: clusterDisplayName(model, entry), criteria }),
       description: messages.acknowledgementType(),
-      detail: acknowledgementText(localNote(model, connection, item)),
+      detail: acknowledgementText(toLocalAcknowledgement(model, connection, item)),
       target: { type: 'acknowledgement', entry, item },
     };
   });
@@ -142,7 +143,7 @@ function clusterRows(model: FleetModel, entry: ClusterEntry, nowMs: number): Sup
         item.startsAtMs > item.atMs && toLocal(item.startsAtMs) > nowMs
           ? messages.scheduledSilenceType({ time: formatDayAndTime(toLocal(item.startsAtMs)) })
           : messages.silenceType(),
-      detail: acknowledgementText({ ...localNote(model, connection, item), silenceId: item.id }),
+      detail: acknowledgementText({ ...toLocalAcknowledgement(model, connection, item), silenceId: item.id }),
       target: { type: 'silence', entry, item },
     }),
   );

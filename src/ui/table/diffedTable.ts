@@ -37,11 +37,11 @@ export class DiffedTable implements TableSource {
     const removed = [...before.rows.keys()].filter((id) => !this.#rows.has(id));
     if (upserted.length === 0 && removed.length === 0 && before.metadataJson === this.#metadataJson)
       return null;
-    return { upserted, removed, deferRemoval: true, empty: table.empty, notice: table.notice };
+    return { upserted, removed, deferRemoval: true, emptyText: table.emptyText, notice: table.notice };
   }
 
-  #saveBaseline({ rows, empty, notice }: TableModel): void {
+  #saveBaseline({ rows, emptyText, notice }: TableModel): void {
     this.#rows = new Map(rows.map((row) => [row.id, row]));
-    this.#metadataJson = JSON.stringify([empty, notice]);
+    this.#metadataJson = JSON.stringify([emptyText, notice]);
   }
 }

@@ -14,8 +14,8 @@ function compareIds(a: TableRow, b: TableRow): number {
 
 /** Whether two versions of a row look the same. */
 export function sameTableRow(a: TableRow, b: TableRow): boolean {
-  if (a.tone !== b.tone || a.problem !== b.problem || a.haystack !== b.haystack) return false;
-  if (a.partOf !== b.partOf || a.menuTags !== b.menuTags) return false;
+  if (a.tone !== b.tone || a.hasProblem !== b.hasProblem || a.searchText !== b.searchText) return false;
+  if (a.parentId !== b.parentId || a.menuTags !== b.menuTags) return false;
   if (!sameFields(a.groups, b.groups) || JSON.stringify(a.open) !== JSON.stringify(b.open)) return false;
   const keys = Object.keys(a.cells);
   return (

@@ -5,7 +5,7 @@ export class WindowedRows<Row extends { readonly id: string }> {
   #rows: readonly Row[] = [];
   /** The current order, if the displayed one differs from it. */
   #pending: readonly Row[] | null = null;
-  #isHeld = false;
+  #isOrderFrozen = false;
   #first = 0;
   #count: number = gridRowLimits.initial;
   #selected = new Set<Row>();
@@ -40,19 +40,19 @@ export class WindowedRows<Row extends { readonly id: string }> {
 
   /** Applies new data. While the order is frozen, rows keep their positions and new ones are appended. */
   update(rows: readonly Row[], exists: (row: Row) => boolean): void {
-    if (!this.#isHeld || isSameList(rows, this.#rows)) {
+    if (!this.#isOrderFrozen || isSameList(rows, this.#rows)) {
       this.#show(rows);
       return;
     }
-    const shown = new Set(this.#rows);
-    const inPreviousOrder = this.#rows.filter(exists).concat(rows.filter((row) => !shown.has(row)));
+    const displayedRows = new Set(this.#rows);
+    const inPreviousOrder = this.#rows.filter(exists).concat(rows.filter((row) => !displayedRows.has(row)));
     this.#show(inPreviousOrder);
     if (!isSameList(rows, inPreviousOrder)) this.#pending = rows;
   }
 
-  setHeld(isHeld: boolean): void {
-    this.#isHeld = isHeld;
-    if (!isHeld) this.applyOrder();
+  setOrderFrozen(isFrozen: boolean): void {
+    this.#isOrderFrozen = isFrozen;
+    if (!isFrozen) this.applyOrder();
   }
 
   applyOrder(): void {

@@ -56,7 +56,7 @@ export class RecentTasks implements Disposable {
       blocks.push(
         warningNotice(requestErrorText(error, entry?.connection), staleDataText(value?.readAtMs ?? null)),
       );
-    else if (value === null) blocks.push(text([{ quiet: messages.loading() }]));
+    else if (value === null) blocks.push(text([{ muted: messages.loading() }]));
     if (value !== null && entry !== undefined) blocks.push(...this.#content(entry, value, nowMs));
     return [
       { id: filterInput, ...filter },
@@ -99,26 +99,29 @@ export class RecentTasks implements Disposable {
     nowMs: number,
   ): Block[] {
     // Without Sys.Audit on the nodes, Proxmox lists only the token's own tasks.
-    const hidden = explainHiddenData(entry.record, 'load');
-    const warnings = [...failureNotices(failedNodes), ...(hidden === null ? [] : [warningNotice(hidden)])];
+    const hiddenReason = explainHiddenData(entry.record, 'load');
+    const warnings = [
+      ...failureNotices(failedNodes),
+      ...(hiddenReason === null ? [] : [warningNotice(hiddenReason)]),
+    ];
     if (tasks.length === 0)
       return warnings.length > 0
         ? warnings
-        : [text([{ quiet: this.#isFailedOnly ? messages.noneFailed() : messages.empty() }])];
+        : [text([{ muted: this.#isFailedOnly ? messages.noneFailed() : messages.empty() }])];
     // Omit tasks older than the oldest one from a truncated node, because the list would have gaps there.
     const completeSinceS = Math.max(
       0,
       ...truncatedNodes.map(({ node }) => tasks.findLast((task) => task.node === node)?.startS ?? 0),
     );
-    const shown = tasks.filter(
+    const visibleTasks = tasks.filter(
       ({ startS, endS }, index) => endS === null || (index < maxRows && (startS ?? 0) >= completeSinceS),
     );
     const options = { nowMs, showsGuest: true, showsNode: !this.#isNode };
     return [
       ...warnings,
-      taskList(this.#services.model, entry, shown, options),
-      ...(truncatedNodes.length > 0 || shown.length < tasks.length
-        ? [text([{ quiet: messages.truncated({ count: shown.length }) }])]
+      taskList(this.#services.model, entry, visibleTasks, options),
+      ...(truncatedNodes.length > 0 || visibleTasks.length < tasks.length
+        ? [text([{ muted: messages.truncated({ count: visibleTasks.length }) }])]
         : []),
     ];
   }

@@ -33,7 +33,7 @@ export function taskList(
   const logLink = (task: ListedTask): Line => [
     {
       link: taskName(task.type),
-      about: messages.openLog({ task: taskName(task.type), time: startTimeText(task) }),
+      subject: messages.openLog({ task: taskName(task.type), time: startTimeText(task) }),
       action: { kind: 'taskLog', id: entry.id, upid: task.upid },
     },
   ];
@@ -83,7 +83,7 @@ export function taskUserText({ actor, user }: Pick<GuestTask, 'actor' | 'user'>)
 function userCell({ actor, user }: ListedTask): Line {
   if (actor == null) return taskUserText({ user });
   const actorSpan = { strong: plainText(actor, 60) };
-  return user === null ? [actorSpan] : [actorSpan, ' ', { quiet: messages.via({ user: nameText(user) }) }];
+  return user === null ? [actorSpan] : [actorSpan, ' ', { muted: messages.via({ user: nameText(user) }) }];
 }
 
 function duration({ startS, endS }: ListedTask): string {

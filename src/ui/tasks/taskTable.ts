@@ -57,7 +57,7 @@ export function failedTaskTable(
       { id: 'user', title: failedTaskMessages.user(), priority: 3 },
     ],
     rows,
-    empty:
+    emptyText:
       responses === null
         ? failedTaskMessages.loadingTasks()
         : warnings.length === 0
@@ -87,7 +87,7 @@ function taskRow(model: FleetModel, entry: ClusterEntry, task: FailedTask, nowMs
   const user = taskUserText(task);
   return {
     id: `task:${entry.connection.id}.${task.upid}`,
-    about: guest === undefined ? null : guestId,
+    recordId: guest === undefined ? null : guestId,
     tone: state.tone,
     groups: { task: taskName(task.type), node, cluster },
     cells: {
@@ -101,8 +101,8 @@ function taskRow(model: FleetModel, entry: ClusterEntry, task: FailedTask, nowMs
       user: { text: user },
     },
     open: { kind: 'taskLog', id: entry.id, upid: task.upid },
-    problem: state.tone === 'fail' || state.tone === 'warn',
-    haystack: [taskLabel, state.label, node, cluster, user].join(' ').toLowerCase(),
+    hasProblem: state.tone === 'fail' || state.tone === 'warn',
+    searchText: [taskLabel, state.label, node, cluster, user].join(' ').toLowerCase(),
   };
 }
 
@@ -122,7 +122,7 @@ function incompleteWarnings(
     return [
       failedTaskMessages.loadFailed({ source: nameText(connection.name), error: describeError(response) }),
     ];
-  const hidden = model
+  const hiddenReasons = model
     .clustersOf(connection.id)
     .filter(({ id }) => scope === allClusters || id === model.clusterIdOf(scope))
     .flatMap(({ record }) => explainHiddenData(record, 'load') ?? []);
@@ -136,6 +136,6 @@ function incompleteWarnings(
     ...response.cut.map(({ cluster, node }) =>
       failedTaskMessages.truncated({ node: nameText(node), cluster: nameOf(cluster) }),
     ),
-    ...new Set(hidden),
+    ...new Set(hiddenReasons),
   ];
 }

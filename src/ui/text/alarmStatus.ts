@@ -23,15 +23,15 @@ export function acknowledgementText({
   expiresAtMs,
   silenceId,
 }: Acknowledgement): string {
-  const [open, limited] =
+  const [withoutExpiry, withExpiry] =
     silenceId === undefined
       ? [messages.acknowledged, messages.acknowledgedUntil]
       : [messages.silenced, messages.silencedUntil];
   const time = formatDayAndTime(atMs);
   const text =
     expiresAtMs === null
-      ? open({ user, time })
-      : limited({ user, time, until: formatDayAndTime(expiresAtMs) });
+      ? withoutExpiry({ user, time })
+      : withExpiry({ user, time, until: formatDayAndTime(expiresAtMs) });
   return comment === null ? text : `${text} ${messages.comment({ comment: plainText(comment, 300) })}`;
 }
 

@@ -5,15 +5,15 @@ import { backupStepMessages as messages } from './backupStepMessages.ts';
 /** What to do about a backup problem. */
 export interface BackupRemedy {
   readonly nextStep: string;
-  /** Whether a new backup of the guest solves the problem. A hanging task blocks all backups on its node. */
+  /** Whether a new backup of the guest solves the problem. A stalled task blocks all backups on its node. */
   readonly needsBackup: boolean;
 }
 
 /** The remedy for each backup problem. */
 export const backupRemedies = {
-  hanging: { nextStep: backupAlarmMessages.hangingNextStep(), needsBackup: false },
+  stalled: { nextStep: backupAlarmMessages.stalledNextStep(), needsBackup: false },
   failed: { nextStep: upkeepAlarmMessages.backupNextStep(), needsBackup: true },
-  warnings: { nextStep: upkeepAlarmMessages.backupWarnedNextStep(), needsBackup: false },
+  warnings: { nextStep: upkeepAlarmMessages.backupWarningNextStep(), needsBackup: false },
   missed: { nextStep: messages.missed(), needsBackup: true },
   missing: { nextStep: messages.missing(), needsBackup: true },
   tooOld: { nextStep: messages.tooOld(), needsBackup: true },

@@ -22,18 +22,18 @@ export function isBlockedWithoutQuorum(model: FleetModel, clusterId: string, { c
 }
 
 /** Adds the health of Ceph to the state of a storage on it, because Proxmox lists it as available regardless. */
-export function withCephHealth(model: FleetModel, id: string, own: StateView): StateView {
+export function withCephHealth(model: FleetModel, id: string, baseState: StateView): StateView {
   const entry = model.entryOf(id);
   const ceph = entry?.record.ceph;
   const storage = ceph?.storages.find(({ name }) => name === model.storage(id)?.name);
-  if (entry === undefined || ceph == null || storage === undefined) return own;
+  if (entry === undefined || ceph == null || storage === undefined) return baseState;
   const state = cephState(ceph, model.offlineNodes(entry.id), storage);
   const { code, tone, icon, explanation, nextStep } = state;
   const isWorse =
-    own.tone === 'neutral'
+    baseState.tone === 'neutral'
       ? isProblemTone(tone) || tone === 'unknown'
-      : own.tone === 'warn' && tone === 'fail';
-  if (!isWorse && !isBlockedWithoutQuorum(model, entry.id, state)) return own;
+      : baseState.tone === 'warn' && tone === 'fail';
+  if (!isWorse && !isBlockedWithoutQuorum(model, entry.id, state)) return baseState;
   const label = labels.get(code) ?? (tone === 'fail' ? messages.error : messages.warning);
   return stateView(label, tone, icon, explanation, nextStep);
 }

@@ -19,16 +19,17 @@ export function downGuests(model: FleetModel, clusterId: string): ReadonlyMap<st
   const alarms = model.alarms.forCluster(clusterId);
   const cached = downGuestsCache.get(alarms);
   if (cached !== undefined) return cached;
-  const down = new Map<string, Tone>();
+  const tonesByGuest = new Map<string, Tone>();
   for (const { kind, guests } of alarms) {
     const { hasGuestsDown, isInformational } = alarmKind(kind);
     if (hasGuestsDown !== true) continue;
-    for (const { id } of guests) down.set(id, isInformational === true ? (down.get(id) ?? 'warn') : 'fail');
+    for (const { id } of guests)
+      tonesByGuest.set(id, isInformational === true ? (tonesByGuest.get(id) ?? 'warn') : 'fail');
   }
   for (const [id, { tone }] of outagesWithoutQuorum(model, clusterId))
-    if (tone === 'fail') down.set(id, tone);
-  downGuestsCache.set(alarms, down);
-  return down;
+    if (tone === 'fail') tonesByGuest.set(id, tone);
+  downGuestsCache.set(alarms, tonesByGuest);
+  return tonesByGuest;
 }
 
 /** Returns the state of a guest that is down. Proxmox often reports it as merely stopped, or as unknown. */

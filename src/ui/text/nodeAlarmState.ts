@@ -6,7 +6,7 @@ import { staticHeadline } from '../../domain/alarms/alarmText.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { isProblemTone, withLabel } from '../../domain/states/states.ts';
 import { severityCountsText } from './alarmStatus.ts';
-import { shownStateMessages } from './shownStateMessages.ts';
+import { displayedStateMessages } from './displayedStateMessages.ts';
 
 /** Adds the alarms about a node and its local storages to the node's display state. */
 
@@ -21,15 +21,18 @@ function nodeProblems(model: FleetModel, nodeId: string): Alarm[] {
 }
 
 /** Adds problems such as a degraded ZFS pool to the state of a node that has none of its own: "Online, 1 warning". */
-export function withNodeProblems(model: FleetModel, id: string, own: StateView): StateView {
-  if (toneRank[own.tone] >= toneRank.warn || own.tone === 'off') return own;
+export function withNodeProblems(model: FleetModel, id: string, baseState: StateView): StateView {
+  if (toneRank[baseState.tone] >= toneRank.warn || baseState.tone === 'off') return baseState;
   const problems = nodeProblems(model, id);
   const worst = problems.find(({ tone }) => tone === 'fail') ?? problems[0];
-  if (worst === undefined) return own;
+  if (worst === undefined) return baseState;
   return {
     ...withLabel(
-      own,
-      shownStateMessages.stateWithAlarms({ state: own.label, alarms: severityCountsText(problems) }),
+      baseState,
+      displayedStateMessages.stateWithAlarms({
+        state: baseState.label,
+        alarms: severityCountsText(problems),
+      }),
     ),
     tone: worst.tone,
     icon: worst.tone === 'fail' ? 'error' : 'warning',

@@ -47,7 +47,7 @@ export function outagesWithoutQuorum(model: FleetModel, clusterId: string): Gues
     const vmid = id.slice(id.lastIndexOf('/') + 1);
     const resource = ['vm', 'ct']
       .map((kind) => model.resource(model.resourceId(clusterId, `${kind}:${vmid}`)))
-      .find((found) => found !== undefined);
+      .find((candidate) => candidate !== undefined);
     const node = guest?.node ?? resource?.node ?? null;
     // Skip resources in the error state. They were already down, and restoring quorum will not start them.
     if (node === null || resource?.state === 'error') continue;

@@ -8,7 +8,7 @@ import type { RecordedState } from './recordedStates.ts';
 export function currentState(model: FleetModel, entry: ClusterEntry, subject: string): RecordedState | null {
   const reason = model.staleReason(entry.id);
   const { quorum, master, fencing } = entry.record;
-  if (reason === 'stale' || reason === 'neverRead') return null;
+  if (reason === 'stale' || reason === 'neverLoaded') return null;
   if (subject === 'quorum')
     return nullIfUnknown({ kind: 'quorum', subject, state: quorum.state, node: null });
   if (reason !== null) return null;

@@ -41,16 +41,16 @@ const stateChangingTask =
  */
 export function groupEvents(events: readonly FeedEvent[], nestGuests: boolean): EventGroup[] {
   const drafts: Draft[] = [];
-  const open = new Map<string, Draft>();
+  const openDrafts = new Map<string, Draft>();
   for (const item of events) {
     const { event } = item;
     const subjectKey = groupKeyOf(event);
     const key = `${item.connectionId}.${event.cluster}.${subjectKey}`;
-    let draft = subjectKey === null ? undefined : open.get(key);
+    let draft = subjectKey === null ? undefined : openDrafts.get(key);
     if (draft === undefined || (draft.inTransition.size === 0 && event.atMs - draft.lastMs > maxGapMs)) {
       draft = { subjectKey: key, events: [item], inTransition: new Set(), lastMs: 0 };
       drafts.push(draft);
-      if (subjectKey !== null) open.set(key, draft);
+      if (subjectKey !== null) openDrafts.set(key, draft);
     } else draft.events.push(item);
     draft.lastMs = Math.max(draft.lastMs, event.endMs ?? event.atMs);
     if (transitionalStates.has(event.to) || (event.kind === 'task' && event.endMs === null))
@@ -99,7 +99,7 @@ function nestGuestGroups(groups: readonly EventGroup[]): EventGroup[] {
     const key = `${failureEvent.connectionId}.${failureEvent.event.cluster}.${failureEvent.event.node}`;
     outages.set(key, [...(outages.get(key) ?? []), { group, guests: [] }]);
   }
-  const rest = groups.filter((group) => {
+  const topLevelGroups = groups.filter((group) => {
     const failureEvent = group.events.find(
       ({ event }) => event.vmid !== null && nodeFailureStates.has(event.to),
     );
@@ -112,7 +112,7 @@ function nestGuestGroups(groups: readonly EventGroup[]): EventGroup[] {
     return outage === undefined;
   });
   const guestsOf = new Map([...outages.values()].flat().map(({ group, guests }) => [group, guests]));
-  return rest.map((group) => ({ ...group, guests: guestsOf.get(group) ?? [] }));
+  return topLevelGroups.map((group) => ({ ...group, guests: guestsOf.get(group) ?? [] }));
 }
 
 const nodeFailureStates: ReadonlySet<string | null> = new Set(['nodeLost', 'fence']);

@@ -46,7 +46,7 @@ export interface RowContext {
   /** Whether a running guest stopped without a Proxmox task requesting it. */
   readonly isUnexpected: boolean;
   /** The ID of the parent row. */
-  readonly partOf: string | null;
+  readonly parentId: string | null;
 }
 
 /** Formats the subject of an event: "105 db-01", "Node pve3", "Quorum". */
@@ -155,7 +155,7 @@ function asUnexpected(state: StateView): StateView {
 /** Builds a row with the time and subject of an event, and with the given state and texts. */
 export function summaryRow(
   event: FleetEvent,
-  { id, recordId, menuTags, open, partOf, nameOf, nowMs, clusterName }: RowContext,
+  { id, recordId, menuTags, open, parentId, nameOf, nowMs, clusterName }: RowContext,
   {
     state,
     change,
@@ -166,9 +166,9 @@ export function summaryRow(
   const kind = event.kind === 'unknown' ? timelinePageMessages.other() : kindLabels[event.kind];
   return {
     id,
-    about: recordId,
+    recordId,
     menuTags,
-    ...(partOf === null ? {} : { partOf }),
+    ...(parentId === null ? {} : { parentId }),
     tone: state.tone,
     groups: { day: formatDay(event.atMs), kind, subject, cluster: clusterName },
     cells: {
@@ -180,7 +180,7 @@ export function summaryRow(
       details: { text: details },
     },
     ...(open === null ? {} : { open }),
-    problem: isProblemTone(state.tone),
-    haystack: [subject, change, kind, clusterName, details].join(' ').toLowerCase(),
+    hasProblem: isProblemTone(state.tone),
+    searchText: [subject, change, kind, clusterName, details].join(' ').toLowerCase(),
   };
 }

@@ -34,15 +34,15 @@ export interface TimelineInput {
 }
 
 /** Returns the loaded events that match the filter, grouped as in the table. */
-function shownGroups({ model, filter, snapshot }: TimelineInput): ReturnType<typeof groupEvents> {
+function visibleGroups({ model, filter, snapshot }: TimelineInput): ReturnType<typeof groupEvents> {
   const keys = new Set(selectedClusters(model, filter).map(clusterKeyOf));
-  const shown = snapshot.events.filter(
+  const visibleEvents = snapshot.events.filter(
     ({ connectionId, event }) =>
       keys.has(`${connectionId}.${event.cluster}`) &&
       // Kinds from a newer server have no checkbox, so they are shown only while all kinds are selected.
       (event.kind === 'unknown' ? areAllKindsSelected(filter) : filter.kinds.includes(event.kind)),
   );
-  return groupEvents(shown, filter.guest === null);
+  return groupEvents(visibleEvents, filter.guest === null);
 }
 
 function clusterKeyOf({ connection, record }: ClusterEntry): string {
@@ -55,7 +55,7 @@ function areAllKindsSelected({ kinds }: TimelineFilter): boolean {
 
 /** Returns the number in the table's heading, in which related events count as one. */
 export function eventRowCount(input: TimelineInput): number {
-  return shownGroups(input).length;
+  return visibleGroups(input).length;
 }
 
 /** Returns the table of the loaded events that match the filter. */
@@ -80,13 +80,13 @@ export function eventTable(input: TimelineInput): TableModel {
     menus.set(recordId, tags);
     return tags;
   };
-  const contextOf = (item: FeedEvent, id: string, partOf: string | null): RowContext => {
+  const contextOf = (item: FeedEvent, id: string, parentId: string | null): RowContext => {
     const { connectionId, event } = item;
     const entry = byKey.get(`${connectionId}.${event.cluster}`);
     const recordId = entry === undefined ? null : recordOfEvent(model, entry, event);
     return {
       id,
-      partOf,
+      parentId,
       clusterName: entry === undefined ? event.cluster : clusterDisplayName(model, entry),
       nowMs,
       nameOf: (vmid) =>
@@ -98,7 +98,7 @@ export function eventTable(input: TimelineInput): TableModel {
       isUnexpected: isUnexpected(item, entry),
     };
   };
-  const rows = shownGroups(input).flatMap((group) => groupRows(group, contextOf));
+  const rows = visibleGroups(input).flatMap((group) => groupRows(group, contextOf));
   const noEvents = areAllKindsSelected(filter)
     ? timelinePageMessages.noEvents()
     : timelinePageMessages.noEventsOfType();
@@ -110,7 +110,7 @@ export function eventTable(input: TimelineInput): TableModel {
     title: timelinePageMessages.eventsTitle(),
     columns: isSingleCluster ? columns : [...columns.slice(0, 1), clusterColumn, ...columns.slice(1)],
     rows,
-    empty: snapshot.isReading ? timelinePageMessages.loading() : emptyText,
+    emptyText: snapshot.isReading ? timelinePageMessages.loading() : emptyText,
     notice: snapshot.hasMore ? timelinePageMessages.olderNotLoaded() : null,
     sortedBy: 'time',
     groupings: [

@@ -11,21 +11,21 @@ import { timelinePageMessages } from './timelinePageMessages.ts';
 /** Formats groups of timeline events as expandable table rows. */
 
 /** Returns the context for the row of an event, given the IDs of the row and its parent. */
-export type RowContextFactory = (item: FeedEvent, id: string, partOf: string | null) => RowContext;
+export type RowContextFactory = (item: FeedEvent, id: string, parentId: string | null) => RowContext;
 
 /** Returns a summary row for a group, followed by its child rows. A single event needs no summary. */
 export function groupRows(
   group: EventGroup,
   contextOf: RowContextFactory,
-  partOf: string | null = null,
+  parentId: string | null = null,
 ): TableRow[] {
   const [first, ...others] = group.events;
   const id = `event:${first.connectionId}.${first.event.id}`;
   if (others.length === 0 && group.guests.length === 0)
-    return [eventRow(first.event, contextOf(first, id, partOf))];
-  const summary = summaryOf(group, (item) => contextOf(item, id, partOf).isUnexpected);
+    return [eventRow(first.event, contextOf(first, id, parentId))];
+  const summary = summaryOf(group, (item) => contextOf(item, id, parentId).isUnexpected);
   return [
-    summaryRow(summary.subjectEvent, contextOf(first, id, partOf), summary),
+    summaryRow(summary.subjectEvent, contextOf(first, id, parentId), summary),
     ...group.events.map((item) =>
       eventRow(item.event, contextOf(item, `step:${item.connectionId}.${item.event.id}`, id)),
     ),
@@ -67,11 +67,11 @@ function summaryOf({ events, guests }: EventGroup, isUnexpected: (item: FeedEven
   const ha = states.findLast(({ event }) => event.kind === 'service')?.event;
   const end = ha !== undefined && unresolvedStates.has(ha.to) ? ha : last;
   const before = stateBefore(start);
-  const down = states.find(({ event }) => downStates.has(event.to));
+  const downEvent = states.find(({ event }) => downStates.has(event.to));
   const upMs = upStates.has(end.to) ? end.atMs : null;
   const isUnplanned =
     states.some(({ event }) => errorStates.has(event.to)) ||
-    (down !== undefined &&
+    (downEvent !== undefined &&
       (first.vmid === null
         ? !isPlanned(events)
         : states.some((item) => isNodeFailure(item.event) || isUnexpected(item))));
@@ -86,9 +86,9 @@ function summaryOf({ events, guests }: EventGroup, isUnexpected: (item: FeedEven
   const formatOutage =
     first.vmid === null ? timelinePageMessages.afterOffline : timelinePageMessages.afterDowntime;
   const changeWithOutage =
-    down === undefined || upMs === null || upMs <= down.event.atMs
+    downEvent === undefined || upMs === null || upMs <= downEvent.event.atMs
       ? change
-      : formatOutage({ change, duration: formatDuration(upMs - down.event.atMs) });
+      : formatOutage({ change, duration: formatDuration(upMs - downEvent.event.atMs) });
   return {
     subjectEvent: { ...start, atMs: first.atMs },
     state,
@@ -117,12 +117,13 @@ function isPlanned(events: EventGroup['events']): boolean {
 /** Appends how many of a node's guests are down or running again. */
 function withGuestCounts(change: string, guests: readonly EventGroup[]): string {
   if (guests.length === 0) return change;
-  const down = guests.filter(({ events }) => {
+  const downGroups = guests.filter(({ events }) => {
     const last = events.findLast(({ event }) => isStateEvent(event))?.event;
     return last === undefined || !upStates.has(last.to);
   });
-  if (down.length === guests.length) return timelinePageMessages.guestsDown({ change, count: down.length });
-  return down.length === 0
+  if (downGroups.length === guests.length)
+    return timelinePageMessages.guestsDown({ change, count: downGroups.length });
+  return downGroups.length === 0
     ? timelinePageMessages.guestsRecovered({ change, count: guests.length })
-    : timelinePageMessages.someGuestsDown({ change, count: down.length, total: guests.length });
+    : timelinePageMessages.someGuestsDown({ change, count: downGroups.length, total: guests.length });
 }

@@ -28,8 +28,8 @@ export function mergeGuestIntervals(ha: readonly Interval[], power: readonly Int
     intervals.find(({ fromMs, toMs }) => fromMs <= ms && ms < toMs);
   return boundaries.slice(0, -1).flatMap((fromMs, index) => {
     const toMs = boundaries[index + 1] ?? fromMs;
-    const shown = pickInterval(intervalAt(ha, fromMs), intervalAt(power, fromMs), toMs - fromMs);
-    return shown === undefined ? [] : [{ ...shown, fromMs, toMs }];
+    const interval = pickInterval(intervalAt(ha, fromMs), intervalAt(power, fromMs), toMs - fromMs);
+    return interval === undefined ? [] : [{ ...interval, fromMs, toMs }];
   });
 }
 

@@ -11,9 +11,9 @@ import {
   gapSpans,
   type Interval,
   matchingSpans,
-  type Span,
   stripText,
   subjectIntervals,
+  type TimeSpan,
   toSegments,
 } from './strips.ts';
 import type { FeedSnapshot } from './timelineFeed.ts';
@@ -30,7 +30,7 @@ export interface StripRowsInput {
   /** The guest that the page is filtered to. */
   readonly vmid: number | null;
   readonly snapshot: FeedSnapshot;
-  readonly window: Span;
+  readonly window: TimeSpan;
   /** Returns a cluster's name, which prefixes the labels when several clusters are shown. */
   readonly nameOf: (entry: ClusterEntry) => string;
 }
@@ -62,7 +62,7 @@ function stripsOf(input: StripRowsInput, entry: ClusterEntry): Strip[] {
   const eventsOf = (subject: string): readonly FleetEvent[] => bySubject.get(subject) ?? [];
   const context = model.context(entry.id);
   const isStale =
-    context === undefined || context.staleReason === 'stale' || context.staleReason === 'neverRead';
+    context === undefined || context.staleReason === 'stale' || context.staleReason === 'neverLoaded';
   const gaps = [
     ...gapSpans(eventsOf('reading'), window),
     // The time since the extension last received an update also counts as a gap.
@@ -75,7 +75,7 @@ function stripsOf(input: StripRowsInput, entry: ClusterEntry): Strip[] {
       snapshot.recordedFromMs.get(`${connection.id}.${record.key}`) ?? Number.POSITIVE_INFINITY,
     ),
   );
-  const spansWhere = (subject: string, predicate: (state: string) => boolean): Span[] =>
+  const spansWhere = (subject: string, predicate: (state: string) => boolean): TimeSpan[] =>
     matchingSpans(eventsOf(subject), currentState(model, entry, subject), window, predicate);
   // Without quorum, HA data is stale. An offline node does not report its guests.
   const gapsWithoutQuorum = [...gaps, ...spansWhere('quorum', (state) => state === 'notQuorate')];
@@ -118,20 +118,20 @@ function stripsOf(input: StripRowsInput, entry: ClusterEntry): Strip[] {
   const clusterStrips = clusterSubjects(input, entry, bySubject).map((subject) =>
     toStrip(subject, subjectLabel(subject), intervalsOf(subject), null),
   );
-  const guestStrips = (vmid === null ? guestsOf(model, entry, bySubject) : [vmid]).map((number) => {
-    const sid = sidOf(model, entry, number, bySubject);
-    const powerIntervals = intervalsOf(`guest:${number}`);
+  const guestStrips = (vmid === null ? guestsOf(model, entry, bySubject) : [vmid]).map((guestVmid) => {
+    const sid = sidOf(model, entry, guestVmid, bySubject);
+    const powerIntervals = intervalsOf(`guest:${guestVmid}`);
     const name =
-      model.guest(model.guestId(entry.id, number))?.name ??
-      [...eventsOf(`guest:${number}`), ...(sid === null ? [] : eventsOf(sid))].findLast(
+      model.guest(model.guestId(entry.id, guestVmid))?.name ??
+      [...eventsOf(`guest:${guestVmid}`), ...(sid === null ? [] : eventsOf(sid))].findLast(
         (event) => event.name !== null,
       )?.name ??
       null;
     return toStrip(
-      `guest:${number}`,
-      name === null ? String(number) : `${number} ${nameText(name)}`,
+      `guest:${guestVmid}`,
+      name === null ? String(guestVmid) : `${guestVmid} ${nameText(name)}`,
       sid === null ? powerIntervals : mergeGuestIntervals(intervalsOf(sid), powerIntervals),
-      vmid === null ? { kind: 'input', name: 'guest', value: String(number) } : null,
+      vmid === null ? { kind: 'input', name: 'guest', value: String(guestVmid) } : null,
     );
   });
   const urgency = ({ segments }: Strip): number => toneRank[segments.at(-1)?.tone ?? 'off'];
@@ -163,28 +163,28 @@ function clusterSubjects(
         return name === undefined ? [] : [`node:${name}`];
       })
     : [];
-  const withEvents = [...events.keys()].filter((subject) => subject.startsWith('node:'));
-  return [...clusterWide, ...[...new Set([...nodes, ...withEvents])].sort(compareNatural)];
+  const subjectsWithEvents = [...events.keys()].filter((subject) => subject.startsWith('node:'));
+  return [...clusterWide, ...[...new Set([...nodes, ...subjectsWithEvents])].sort(compareNatural)];
 }
 
 /** Returns the guests that have events, and those whose node has been offline since before the time range. */
 function guestsOf(model: FleetModel, entry: ClusterEntry, events: EventsBySubject): number[] {
-  const withEvents = [...events.keys()].flatMap((subject) => {
-    const number = /^(?:vm|ct|guest):(\d+)$/.exec(subject)?.[1];
-    return number === undefined ? [] : [Number(number)];
+  const vmidsWithEvents = [...events.keys()].flatMap((subject) => {
+    const guestVmid = /^(?:vm|ct|guest):(\d+)$/.exec(subject)?.[1];
+    return guestVmid === undefined ? [] : [Number(guestVmid)];
   });
-  const down = [...model.index(entry.id).ids.node]
+  const downVmids = [...model.index(entry.id).ids.node]
     .flatMap((id) => [...(model.outageOf(id)?.runningGuests ?? [])])
     .flatMap((id) => model.guest(id) ?? [])
     .filter(({ vmid }) => currentState(model, entry, `guest:${vmid}`)?.state === 'nodeLost')
     .map(({ vmid }) => vmid);
-  return [...new Set([...withEvents, ...down])].sort((a, b) => a - b);
+  return [...new Set([...vmidsWithEvents, ...downVmids])].sort((a, b) => a - b);
 }
 
 /** Returns a guest's HA resource ID; `null` if HA has not managed it. */
 function sidOf(model: FleetModel, entry: ClusterEntry, vmid: number, events: EventsBySubject): string | null {
-  const known = model.resource(model.resourceIdOf(model.guestId(entry.id, vmid)) ?? '')?.sid;
-  return known ?? [`vm:${vmid}`, `ct:${vmid}`].find((sid) => events.has(sid)) ?? null;
+  const currentSid = model.resource(model.resourceIdOf(model.guestId(entry.id, vmid)) ?? '')?.sid;
+  return currentSid ?? [`vm:${vmid}`, `ct:${vmid}`].find((sid) => events.has(sid)) ?? null;
 }
 
 function subjectLabel(subject: string): string {

@@ -10,13 +10,13 @@ import { formatTimestamp } from './timeText.ts';
 /** Converts a subject's events into the state intervals and segments of its timeline strip. */
 
 /** A time span in epoch milliseconds. */
-export interface Span {
+export interface TimeSpan {
   readonly fromMs: number;
   readonly toMs: number;
 }
 
 export interface StripInput {
-  readonly window: Span;
+  readonly window: TimeSpan;
   /** Events of one subject, oldest first. */
   readonly events: readonly FleetEvent[];
   /** The current state; `null` if it is unknown. */
@@ -24,9 +24,9 @@ export interface StripInput {
   /** The time from which the events are complete. */
   readonly completeFromMs: number;
   /** Spans in which the cluster was not polled or its data was stale. */
-  readonly gaps: readonly Span[];
+  readonly gaps: readonly TimeSpan[];
   /** For each node, the spans in which the state of its guests was unknown. */
-  readonly gapsByNode?: ReadonlyMap<string, readonly Span[]>;
+  readonly gapsByNode?: ReadonlyMap<string, readonly TimeSpan[]>;
 }
 
 /** If a change may have occurred more than this long before it was detected, its time counts as unknown. */
@@ -53,7 +53,7 @@ const notPolled = stateView(
 const notReported = notReportedState();
 
 /** A span during which a subject was in one state. */
-export interface Interval extends Span {
+export interface Interval extends TimeSpan {
   /** `null` if the subject did not exist. */
   readonly state: StateView | null;
   /** The state as it was recorded; empty if it is unknown. */
@@ -135,13 +135,13 @@ function intervalsOf({
   return intervals.map((interval) => clip(interval, window)).filter(({ fromMs, toMs }) => toMs > fromMs);
 }
 
-function intervalOf(recorded: RecordedState | null): Omit<Interval, keyof Span> {
+function intervalOf(recorded: RecordedState | null): Omit<Interval, keyof TimeSpan> {
   if (recorded === null) return { state: notReported, rawState: '', node: null };
   const { state, node } = recorded;
   return { state: state === 'removed' ? null : formatRecordedState(recorded), rawState: state, node };
 }
 
-function clip<T extends Span>(interval: T, window: Span): T {
+function clip<T extends TimeSpan>(interval: T, window: TimeSpan): T {
   return {
     ...interval,
     fromMs: Math.max(interval.fromMs, window.fromMs),
@@ -152,7 +152,7 @@ function clip<T extends Span>(interval: T, window: Span): T {
 /** Replaces the state of the matching intervals within a span, except where the subject did not exist. */
 function overlay(
   intervals: readonly Interval[],
-  span: Span,
+  span: TimeSpan,
   state: StateView,
   appliesTo: (interval: Interval) => boolean = () => true,
 ): Interval[] {
@@ -167,8 +167,8 @@ function overlay(
   });
 }
 
-function mergeAdjacent(intervals: readonly Interval[]): (Span & { readonly state: StateView })[] {
-  const result: (Span & { readonly state: StateView })[] = [];
+function mergeAdjacent(intervals: readonly Interval[]): (TimeSpan & { readonly state: StateView })[] {
+  const result: (TimeSpan & { readonly state: StateView })[] = [];
   for (const { fromMs, toMs, state } of intervals) {
     if (state === null) continue;
     const last = result.at(-1);
@@ -197,8 +197,8 @@ export function stripText(label: string, segments: readonly StripSegment[], nowM
 }
 
 /** Returns the spans in which the cluster was not polled, given the events of the subject `reading`, oldest first. */
-export function gapSpans(events: readonly FleetEvent[], window: Span): Span[] {
-  const spans: Span[] = [];
+export function gapSpans(events: readonly FleetEvent[], window: TimeSpan): TimeSpan[] {
+  const spans: TimeSpan[] = [];
   let sinceMs: number | null = null;
   for (const [index, event] of events.entries()) {
     if (event.to !== 'read') sinceMs ??= event.afterMs ?? event.atMs;
@@ -217,10 +217,10 @@ export function gapSpans(events: readonly FleetEvent[], window: Span): Span[] {
 export function matchingSpans(
   events: readonly FleetEvent[],
   current: RecordedState | null,
-  window: Span,
+  window: TimeSpan,
   predicate: (state: string) => boolean,
-): Span[] {
-  const spans: Span[] = [];
+): TimeSpan[] {
+  const spans: TimeSpan[] = [];
   let state = events[0] === undefined ? (current?.state ?? '') : (events[0].from ?? '');
   let fromMs = window.fromMs;
   for (const event of events) {

@@ -16,7 +16,7 @@ import { commonMessages } from '../text/commonMessages.ts';
 import { kindLabels } from './eventRows.ts';
 import { eventRowCount, type TimelineInput } from './eventTable.ts';
 import { stripRows } from './stripRows.ts';
-import type { Span } from './strips.ts';
+import type { TimeSpan } from './strips.ts';
 import {
   rangeMs,
   selectedClusters,
@@ -45,12 +45,12 @@ export function timelineContent(input: TimelineInput, events: TableSource): Page
   const { window, recordedFromMs } = visibleSpan(input, entries);
   const nameOf = (entry: ClusterEntry): string => clusterDisplayName(model, entry);
   const { strips, notice } = stripRows({ model, entries, vmid: filter.guest, snapshot, window, nameOf });
-  const [only] = entries;
+  const [firstEntry] = entries;
   const isSingleCluster = filter.cluster !== allClusters;
   const scope = isSingleCluster
-    ? only === undefined
+    ? firstEntry === undefined
       ? timelinePageMessages.unknownCluster()
-      : nameOf(only)
+      : nameOf(firstEntry)
     : commonMessages.allClusters();
   const range = rangeLabels[filter.range];
   const subtitle =
@@ -75,17 +75,17 @@ export function timelineContent(input: TimelineInput, events: TableSource): Page
       section(
         'states',
         timelinePageMessages.statesTitle(),
-        { kind: 'strips', ...window, marks: axisTicks(window.fromMs, window.toMs), strips },
+        { kind: 'strips', ...window, ticks: axisTicks(window.fromMs, window.toMs), strips },
         recordedFromMs === null
           ? null
           : text([
               {
-                quiet: timelinePageMessages.recordingStartedAt({
+                muted: timelinePageMessages.recordingStartedAt({
                   time: formatTimestamp(recordedFromMs, nowMs),
                 }),
               },
             ]),
-        notice === null ? null : text([{ quiet: notice }]),
+        notice === null ? null : text([{ muted: notice }]),
       ),
       liveTable('events', JSON.stringify(filter), events),
       ...(snapshot.hasMore
@@ -116,7 +116,7 @@ const minSpanMs = 2 * 60_000;
 function visibleSpan(
   { filter, snapshot, nowMs }: TimelineInput,
   entries: readonly ClusterEntry[],
-): { readonly window: Span; readonly recordedFromMs: number | null } {
+): { readonly window: TimeSpan; readonly recordedFromMs: number | null } {
   const fromMs = nowMs - rangeMs[filter.range];
   const firstMs = Math.min(
     ...entries.flatMap(
@@ -136,9 +136,9 @@ function freshnessOf({ model, filter, nowMs }: TimelineInput, entries: readonly 
       'server',
       timelinePageMessages.allClustersExplanation(),
     );
-  const [only] = entries;
-  if (only === undefined) return notReportedState(timelinePageMessages.clusterNotConnected());
-  return model.context(only.id, nowMs)?.freshness ?? notReportedState();
+  const [firstEntry] = entries;
+  if (firstEntry === undefined) return notReportedState(timelinePageMessages.clusterNotConnected());
+  return model.context(firstEntry.id, nowMs)?.freshness ?? notReportedState();
 }
 
 /** Lists the guests that have events. The selected guest stays in the list even if it has none. */
@@ -194,12 +194,13 @@ function guestsOf(
   const names = new Map<number, string | null>();
   for (const { event } of snapshot.events)
     if (event.vmid !== null) names.set(event.vmid, event.name ?? names.get(event.vmid) ?? null);
-  const [only] = entries;
+  const [firstEntry] = entries;
   return [...names]
     .sort(([a], [b]) => a - b)
     .map(([vmid, name]) => {
       const resolvedName =
-        name ?? (only === undefined ? null : (model.guest(model.guestId(only.id, vmid))?.name ?? null));
+        name ??
+        (firstEntry === undefined ? null : (model.guest(model.guestId(firstEntry.id, vmid))?.name ?? null));
       return {
         value: String(vmid),
         label: resolvedName === null ? String(vmid) : `${vmid} ${nameText(resolvedName)}`,

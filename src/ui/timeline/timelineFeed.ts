@@ -106,8 +106,8 @@ export class TimelineFeed {
 
   /** Runs loads one at a time, in the order in which they were requested. */
   #run(read: (cursor: Cursor) => Promise<void>): Promise<void> {
-    const before = this.#running ?? Promise.resolve();
-    const run = before
+    const previousRun = this.#running ?? Promise.resolve();
+    const run = previousRun
       .then(() => Promise.all(this.#cursors.map((cursor) => this.#readSafely(cursor, read))))
       .then(() => {
         if (this.#running === run) this.#running = null;

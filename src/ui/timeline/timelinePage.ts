@@ -60,7 +60,7 @@ class TimelinePage extends BasePage implements PageController {
     this.disposables.add(watchBanners(services.model, alarms, () => this.changed.fire()));
   }
 
-  get about(): string {
+  get pageKey(): string {
     return JSON.stringify(this.#filter);
   }
 

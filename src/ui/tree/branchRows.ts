@@ -5,8 +5,8 @@ import { Tally } from '../../domain/model/health.ts';
 import { missingPrivilegeFor } from '../../ha/checks/missingPrivileges.ts';
 import { minorityNodes } from '../quorum/minorityNodes.ts';
 import { commonMessages } from '../text/commonMessages.ts';
+import { displayedHealth, displayedTally } from '../text/displayedState.ts';
 import { rollUpIcon } from '../text/rowFormatting.ts';
-import { shownHealth, shownTally } from '../text/shownState.ts';
 import { categoryFact } from './briefTexts.ts';
 import { guestGroupIcons, guestGroupLabel } from './guestGrouping.ts';
 import { primaryRecord, rowOf } from './guestPairs.ts';
@@ -54,7 +54,7 @@ export function branchRow(
   const tally =
     kind === 'guest' || kind === 'ha'
       ? tallyOfRows(model, clusterId, rows)
-      : (minority ?? shownTally(model, clusterId, kind));
+      : (minority ?? displayedTally(model, clusterId, kind));
   const isPartial = rows.length > 0 && rows.length < index.ids[kind].size;
   const partialLabel = kind === 'guest' ? treeMessages.otherGuests() : treeMessages.otherHaResources();
   // Templates never run, so they are counted separately.
@@ -85,8 +85,8 @@ function tallyOfRows(model: FleetModel, clusterId: string, rows: readonly Listed
     const { guestId = rowId } = row;
     // Fast path for long lists: most guests add nothing to the state of their HA resource.
     const isPlain = guestId === rowId || toneRank[index.health(guestId)?.state.tone ?? 'neutral'] === 0;
-    const shownId = isPlain ? rowId : primaryRecord(model, rowId);
-    const health = shownHealth(model, shownId, index.health(shownId));
+    const primaryId = isPlain ? rowId : primaryRecord(model, rowId);
+    const health = displayedHealth(model, primaryId, index.health(primaryId));
     if (health !== undefined) tally.add(health);
   }
   return tally;
@@ -104,11 +104,11 @@ function rollUp(
 ): Pick<TreeRow, 'tone' | 'icon'> & { readonly facts: readonly RowFact[] } {
   const { state, droppedRows } = record.sections[categories[name].section];
   const isOutdated = isStale || state === 'failed';
-  const hidden = missingPrivilegeIn(record, name);
-  const isComplete = state === 'read' && droppedRows === 0 && hidden === null;
+  const missingPrivilege = missingPrivilegeIn(record, name);
+  const isComplete = state === 'read' && droppedRows === 0 && missingPrivilege === null;
   const total = tally.total === 0 && !isComplete ? [] : [String(tally.total - templates)];
   const partialFact = { text: treeMessages.othersNotReported(), shorterTexts: [treeMessages.incomplete()] };
-  const hiddenFacts = hidden === null ? [] : [isEmpty ? commonMessages.notReported() : partialFact];
+  const hiddenFacts = missingPrivilege === null ? [] : [isEmpty ? commonMessages.notReported() : partialFact];
   const unsupportedFacts = state === 'notOffered' && tally.total === 0 ? [treeMessages.notSupported()] : [];
   const staleFacts = unsupportedFacts.length === 0 ? [treeMessages.lastKnown()] : [];
   const stateCounts = isOutdated
@@ -117,7 +117,9 @@ function rollUp(
   const notes = [...stateCounts, ...hiddenFacts, ...unsupportedFacts];
   const worstTone = isOutdated && tally.total > 0 ? 'unknown' : tally.worst;
   const tone =
-    (droppedRows > 0 || hidden !== null) && toneRank[worstTone] < toneRank.unknown ? 'unknown' : worstTone;
+    (droppedRows > 0 || missingPrivilege !== null) && toneRank[worstTone] < toneRank.unknown
+      ? 'unknown'
+      : worstTone;
   return {
     facts: [...total.map((text) => ({ text, isOptional: notes.length > 0 })), ...notes],
     tone,

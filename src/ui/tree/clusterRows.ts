@@ -41,7 +41,7 @@ export function clusterRow(
   if (context === undefined) return undefined;
   const state = clusterState(model, context, entry.id);
   const isStale = context.staleReason === 'stale';
-  const hasNoLiveData = isStale || context.staleReason === 'neverRead';
+  const hasNoLiveData = isStale || context.staleReason === 'neverLoaded';
   // Show a healthy standalone node in green, although quorum does not apply to it.
   const isHealthyStandalone = isStandalone(context) && state.tone === 'off' && context.staleReason === null;
   const { kind } = entry.connection;
@@ -89,18 +89,18 @@ function screenReaderFact(text: string | null): RowFact {
  * @param mergedCount the number of alarms that `alarm` covers, out of the cluster's `total`.
  * @param nowMs the time for the alarm's age; `null` to omit the age.
  */
-function alarmFact(alarm: Alarm, merged: number, total: number, nowMs: number | null): RowFact {
-  const others = { count: total - merged };
+function alarmFact(alarm: Alarm, mergedCount: number, total: number, nowMs: number | null): RowFact {
+  const otherAlarms = { count: total - mergedCount };
   const withOthers = (text: string): string =>
-    joinFacts([text, others.count > 0 ? treeMessages.moreAlarmsShort(others) : null]);
+    joinFacts([text, otherAlarms.count > 0 ? treeMessages.moreAlarmsShort(otherAlarms) : null]);
   const condition = { ...alarm, impact: null };
-  const shown = alarm.kind === 'nodeLost' ? alarm : condition;
+  const displayedAlarm = alarm.kind === 'nodeLost' ? alarm : condition;
   return {
-    text: withOthers(nowMs === null ? staticHeadline(shown) : rowHeadline(shown, nowMs)),
-    shorterTexts: [staticHeadline(condition), ...briefAlarmTexts(alarm, merged)].map(withOthers),
+    text: withOthers(nowMs === null ? staticHeadline(displayedAlarm) : rowHeadline(displayedAlarm, nowMs)),
+    shorterTexts: [staticHeadline(condition), ...briefAlarmTexts(alarm, mergedCount)].map(withOthers),
     accessibleText: accessibleText([
       staticHeadline(alarm),
-      others.count > 0 ? treeMessages.moreAlarms(others) : null,
+      otherAlarms.count > 0 ? treeMessages.moreAlarms(otherAlarms) : null,
     ]),
   };
 }
@@ -144,7 +144,7 @@ function clusterFacts(
       screenReaderFact(alarm.kind === 'quorumLost' ? reportedByText(cluster) : quorum.label),
       acknowledgedCountText(alarms),
     ];
-  if (staleReason === 'neverRead')
+  if (staleReason === 'neverLoaded')
     return [freshness.code === quorum.code ? null : stateFact(freshness, freshnessFact)];
   if (staleReason === 'stale') return [stateFact(freshness, freshnessFact), quorum.label];
   const lastUpdate =
@@ -158,7 +158,7 @@ function clusterFacts(
           text: treeMessages.possibleDuplicate({ cluster: nameText(cluster.duplicateOf) }),
           shorterTexts: [treeMessages.possibleDuplicateShort()],
         };
-  const persistent = alarms.find(needsAttention);
+  const persistentAlarm = alarms.find(needsAttention);
   return [
     {
       text: staleReason === null ? quorum.shortLabel : quorum.label,
@@ -168,8 +168,8 @@ function clusterFacts(
     },
     duplicate,
     lastUpdate,
-    ...(persistent !== undefined
-      ? [alarmFact(persistent, 1, alarms.length, null), acknowledgedCountText(alarms)]
+    ...(persistentAlarm !== undefined
+      ? [alarmFact(persistentAlarm, 1, alarms.length, null), acknowledgedCountText(alarms)]
       : staleReason === null && cluster.sections.status.state === 'read' && !isStandalone(context)
         ? nodeFacts(model, clusterId)
         : []),

@@ -12,9 +12,9 @@ import { nodesText, tallyText } from '../haStatus/haCards.ts';
 import { clusterState } from '../quorum/clusterState.ts';
 import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
+import { displayedState, displayedTally } from '../text/displayedState.ts';
 import { escapeCopiedMarkdown } from '../text/markdown.ts';
 import { problemIds } from '../text/problemIds.ts';
-import { shownState, shownTally } from '../text/shownState.ts';
 import { treeTooltipMessages } from './treeTooltipMessages.ts';
 
 /** The texts that the tree's copy commands put on the clipboard. */
@@ -45,7 +45,7 @@ export function copyMarkdown(model: FleetModel, id: string, nowMs: number): stri
   const context = entry === undefined ? undefined : model.context(entry.id, nowMs);
   if (entry === undefined || context === undefined) return null;
   if (id === entry.id) return clusterSummary(model, id, nowMs);
-  const state = shownState(model, id);
+  const state = displayedState(model, id);
   if (state === undefined) return null;
   const resource = model.resource(id);
   const guest = model.guest(id);
@@ -87,7 +87,7 @@ export function clusterSummary(model: FleetModel, clusterId: string, nowMs: numb
     `- ${clusterLabelMessages.manager()}: ${escapeCopiedMarkdown(context.master.label)}`,
     `- ${clusterLabelMessages.haStack()}: ${escapeCopiedMarkdown(stateText(context.fencing, nowMs))}`,
     `- ${commonMessages.nodes()}: ${nodesText(model, clusterId, context)}`,
-    `- ${clusterLabelMessages.haResources()}: ${tallyText(shownTally(model, clusterId, 'ha'), context)}`,
+    `- ${clusterLabelMessages.haResources()}: ${tallyText(displayedTally(model, clusterId, 'ha'), context)}`,
     `- ${treeTooltipMessages.proxmoxVersion()}: ${escapeCopiedMarkdown(entry.record.pveVersion ?? commonMessages.notReported())}`,
   ];
   if (alarms.length > 0)
@@ -100,11 +100,11 @@ export function clusterSummary(model: FleetModel, clusterId: string, nowMs: numb
       ),
     );
   const listed = [...problems].slice(0, 20).flatMap((id) => {
-    const shown = shownState(model, id);
-    return shown === undefined
+    const problemState = displayedState(model, id);
+    return problemState === undefined
       ? []
       : [
-          `- ${escapeCopiedMarkdown(copyId(model, id) ?? id)}: ${escapeCopiedMarkdown(stateText(shown, nowMs))}`,
+          `- ${escapeCopiedMarkdown(copyId(model, id) ?? id)}: ${escapeCopiedMarkdown(stateText(problemState, nowMs))}`,
         ];
   });
   if (listed.length > 0) lines.push('', `${treeTooltipMessages.affectedObjects()}:`, ...listed);

@@ -95,7 +95,7 @@ class ModelTree implements FleetTree {
   }
 
   include(id: string): void {
-    this.#lists.included = id;
+    this.#lists.pinnedRowId = id;
     this.#emitChanges([this.parent(id)], []);
   }
 
@@ -158,7 +158,7 @@ class ModelTree implements FleetTree {
       parents.add(null);
     }
     const regrouped = this.#members.groups
-      .updateShownStates()
+      .updateDisplayedStates()
       .filter((id) => this.#model.guest(id) !== undefined);
     const groups = new Set<string>();
     const categoriesByCluster = new Map<string, Set<CategoryName>>();

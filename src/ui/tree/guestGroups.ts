@@ -1,8 +1,8 @@
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { GuestGroupKind } from '../../domain/model/guestGroupKinds.ts';
 import { sortMemberIds } from '../../domain/model/memberOrder.ts';
+import { displayedStateGroups } from './displayedStateGroups.ts';
 import { compareGroupKeys, type GuestGrouping, groupKindOf } from './guestGrouping.ts';
-import { shownStateGroups } from './shownStateGroups.ts';
 import { guestGroupId } from './treeIds.ts';
 
 /** Groups the guests of each cluster in the Clusters tree. */
@@ -20,7 +20,7 @@ interface CachedGroup {
   readonly rowIds: readonly string[];
 }
 
-const noShownStates: ReadonlyMap<string, string> = new Map();
+const noDisplayedStates: ReadonlyMap<string, string> = new Map();
 
 /**
  * Groups the guests of each cluster. A group's list is cached until a guest is added, removed or moved, so that a
@@ -30,8 +30,8 @@ export class GuestGroups {
   readonly #source: GuestGroupsSource;
   /** The groups that were listed, by cluster id and row id. */
   readonly #clusters = new Map<string, Map<string, CachedGroup>>();
-  /** The result of {@link shownStateGroups} that the listed groups are based on, by cluster id. */
-  readonly #shownStates = new Map<string, ReadonlyMap<string, string>>();
+  /** The result of {@link displayedStateGroups} that the listed groups are based on, by cluster id. */
+  readonly #displayedStates = new Map<string, ReadonlyMap<string, string>>();
   #grouping: GuestGrouping = 'automatic';
 
   constructor(source: GuestGroupsSource) {
@@ -45,7 +45,7 @@ export class GuestGroups {
   set grouping(grouping: GuestGrouping) {
     this.#grouping = grouping;
     this.#clusters.clear();
-    this.#shownStates.clear();
+    this.#displayedStates.clear();
   }
 
   /** The property by which guests are grouped, or `null` for a flat list. */
@@ -55,8 +55,8 @@ export class GuestGroups {
 
   /** Returns the row ids of a cluster's groups that have visible guests. */
   groups(clusterId: string, kind: GuestGroupKind): readonly string[] {
-    const reported = this.#source.model.index(clusterId).guestGroups(kind);
-    return [...new Set([...reported, ...this.#shownStatesOf(clusterId, kind).values()])]
+    const reportedKeys = this.#source.model.index(clusterId).guestGroups(kind);
+    return [...new Set([...reportedKeys, ...this.#displayedStatesOf(clusterId, kind).values()])]
       .sort(compareGroupKeys)
       .filter((key) => this.guests(clusterId, kind, key).length > 0)
       .map((key) => guestGroupId(clusterId, kind, key));
@@ -69,8 +69,8 @@ export class GuestGroups {
     const cached = groups.get(id);
     if (cached !== undefined) return cached.rowIds;
     const inGroup = new Set(this.#source.model.index(clusterId).guestsIn(kind, key));
-    for (const [guestId, shown] of this.#shownStatesOf(clusterId, kind))
-      if (shown === key) inGroup.add(guestId);
+    for (const [guestId, stateKey] of this.#displayedStatesOf(clusterId, kind))
+      if (stateKey === key) inGroup.add(guestId);
       else inGroup.delete(guestId);
     const all = this.#source.guests(clusterId);
     // For a large group, filter the sorted list of all guests. A small group is cheaper to sort.
@@ -88,13 +88,14 @@ export class GuestGroups {
     const { kind } = this;
     const key = kind === null ? null : this.#source.model.index(clusterId).guestGroupKey(kind, guestId);
     if (kind === null || key === null) return null;
-    return guestGroupId(clusterId, kind, this.#shownStatesOf(clusterId, kind).get(guestId) ?? key);
+    return guestGroupId(clusterId, kind, this.#displayedStatesOf(clusterId, kind).get(guestId) ?? key);
   }
 
-  #shownStatesOf(clusterId: string, kind: GuestGroupKind): ReadonlyMap<string, string> {
-    if (kind !== 'state') return noShownStates;
-    const states = this.#shownStates.get(clusterId) ?? shownStateGroups(this.#source.model, clusterId);
-    this.#shownStates.set(clusterId, states);
+  #displayedStatesOf(clusterId: string, kind: GuestGroupKind): ReadonlyMap<string, string> {
+    if (kind !== 'state') return noDisplayedStates;
+    const states =
+      this.#displayedStates.get(clusterId) ?? displayedStateGroups(this.#source.model, clusterId);
+    this.#displayedStates.set(clusterId, states);
     return states;
   }
 
@@ -102,10 +103,10 @@ export class GuestGroups {
    * Reevaluates the shown states, which can change while a guest's record does not. Returns the guests that the caller
    * must invalidate.
    */
-  updateShownStates(): string[] {
-    return [...this.#shownStates].flatMap(([clusterId, before]) => {
-      const after = shownStateGroups(this.#source.model, clusterId);
-      this.#shownStates.set(clusterId, after);
+  updateDisplayedStates(): string[] {
+    return [...this.#displayedStates].flatMap(([clusterId, before]) => {
+      const after = displayedStateGroups(this.#source.model, clusterId);
+      this.#displayedStates.set(clusterId, after);
       return [...new Set([...before.keys(), ...after.keys()])].filter(
         (id) => before.get(id) !== after.get(id),
       );
@@ -130,7 +131,7 @@ export class GuestGroups {
   /** Clears the groups of a removed cluster. */
   evictCluster(clusterId: string): void {
     this.#clusters.delete(clusterId);
-    this.#shownStates.delete(clusterId);
+    this.#displayedStates.delete(clusterId);
   }
 
   /** Clears all cached lists. Call this when the set of visible guests changes. */

@@ -1,6 +1,6 @@
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { Tally } from '../../domain/model/health.ts';
-import { shownHealth } from '../text/shownState.ts';
+import { displayedHealth } from '../text/displayedState.ts';
 import { guestInRow, primaryRecord, rowOf } from './guestPairs.ts';
 
 /** Counts the guests that have a problem, or whose HA resource has one. The cost grows with the cluster's problems. */
@@ -14,7 +14,7 @@ export function countGuestProblems(
   const tally = new Tally();
   for (const guestId of new Set(affected)) {
     const health = guestIds.has(guestId)
-      ? shownHealth(model, primaryRecord(model, rowOf(model, guestId)))
+      ? displayedHealth(model, primaryRecord(model, rowOf(model, guestId)))
       : undefined;
     if (health !== undefined) tally.add(health);
   }

@@ -18,10 +18,10 @@ import {
   hiddenTreeTags,
 } from '../operations/hiddenOperations.ts';
 import { commonMessages } from '../text/commonMessages.ts';
+import { displayedState, isOnOfflineNode } from '../text/displayedState.ts';
 import { downGuestMessages } from '../text/downGuestMessages.ts';
 import { quorumLossMessages } from '../text/quorumLossMessages.ts';
 import { guestKindLabel } from '../text/rowFormatting.ts';
-import { isOnOfflineNode, shownState } from '../text/shownState.ts';
 import { stateFact } from './briefTexts.ts';
 import { additionalGuestState, guestInRow, primaryRecord } from './guestPairs.ts';
 import type { RowFact } from './rowDescription.ts';
@@ -98,12 +98,12 @@ export function memberBase(
   recordId: string,
   { clusterId }: MemberLocation,
 ) {
-  const state = shownState(model, recordId);
+  const state = displayedState(model, recordId);
   const entry = model.clusterEntry(clusterId);
   if (state === undefined || entry === undefined) return undefined;
   return {
     state,
-    demo: entry.connection.kind === 'demo' ? '+demo' : '',
+    demoTag: entry.connection.kind === 'demo' ? '+demo' : '',
     parts: {
       id: rowId,
       icon: state.icon === 'blank' ? null : state.icon,
@@ -140,31 +140,32 @@ function resourceRow(
   location: MemberLocation,
 ): RenderedRow | undefined {
   const resource = model.resource(id);
-  const state = shownState(model, id);
+  const state = displayedState(model, id);
   const primary = primaryRecord(model, id);
   const base = memberBase(model, rowId, primary, location);
   if (resource === undefined || state === undefined || base === undefined) return undefined;
   const requested = requestedStateOf(resource);
-  const differs = differsFromRequested(resource) === true && state.tone !== 'busy' && requested !== null;
+  const differsFromRequest =
+    differsFromRequested(resource) === true && state.tone !== 'busy' && requested !== null;
   const labelIncludesNode = resource.state === 'migrate' || resource.state === 'relocate';
   const guestId = resource.vmid === null ? null : model.guestId(location.clusterId, resource.vmid);
   const guest = model.guestOf(id);
   const isUnderNode = rowId !== id;
   const isInGuestList = isUnderNode || location.hasCombinedGuestList;
-  const asGuest = isInGuestList && guestInRow(model, id) !== undefined ? guest : undefined;
+  const displayedGuest = isInGuestList && guestInRow(model, id) !== undefined ? guest : undefined;
   const ha =
-    asGuest === undefined
+    displayedGuest === undefined
       ? resourceStateFact(state, resource.node !== null)
       : stateFact(state, treeMessages.haState({ state: state.label }));
   const additionalState = additionalGuestState(model, id);
   const additionalFact = additionalState === undefined ? null : stateFact(additionalState);
-  const guestState = asGuest === undefined ? undefined : shownState(model, guestId ?? '');
+  const guestState = displayedGuest === undefined ? undefined : displayedState(model, guestId ?? '');
   const isRunning =
     guestState !== undefined &&
     rowTone(guestState) === 'ok' &&
     base.parts.tone === 'ok' &&
     additionalFact === null;
-  const isDown = asGuest !== undefined && outageCodes.has(state.code);
+  const isDown = displayedGuest !== undefined && outageCodes.has(state.code);
   const haFacts = isDown
     ? [outageFact(model, guestId ?? '', state) ?? stateFact(state), treeMessages.haManaged()]
     : [ha];
@@ -174,16 +175,17 @@ function resourceRow(
     row: toRow({
       ...base.parts,
       ...(isRunning ? { icon: guestState.icon } : {}),
-      label: asGuest === undefined ? resourceLabel(resource) : guestLabel(asGuest),
+      label: displayedGuest === undefined ? resourceLabel(resource) : guestLabel(displayedGuest),
       facts: [
         ...(isRunning ? [guestState.label, treeMessages.haManaged()] : stateFacts),
         isUnderNode || resource.node === null || (labelIncludesNode && state.tone === 'busy')
           ? null
           : nameText(resource.node),
-        differs ? treeMessages.requestedState({ state: nameText(requested) }) : null,
+        differsFromRequest ? treeMessages.requestedState({ state: nameText(requested) }) : null,
       ],
-      contextValue: `ha${resource.state === 'error' ? '+error' : ''}${guest?.lock == null ? '' : '+locked'}${base.demo}${hiddenTreeTags([...hiddenResourceOperations(resource, guest), ...disabledTags(model, id)])}`,
-      kindLabel: asGuest === undefined ? treeMessages.haResource() : guestKindLabel(asGuest.kind),
+      contextValue: `ha${resource.state === 'error' ? '+error' : ''}${guest?.lock == null ? '' : '+locked'}${base.demoTag}${hiddenTreeTags([...hiddenResourceOperations(resource, guest), ...disabledTags(model, id)])}`,
+      kindLabel:
+        displayedGuest === undefined ? treeMessages.haResource() : guestKindLabel(displayedGuest.kind),
       open: guestId === null ? null : { kind: 'guest', guestId },
     }),
   };
@@ -208,7 +210,7 @@ function guestRow(model: FleetModel, id: string, location: MemberLocation): Rend
         node,
         managed,
       ],
-      contextValue: `guest${tag}${guest.template ? '+template' : ''}${guest.lock === null ? '' : '+locked'}${base.demo}${hiddenTreeTags([...hiddenGuestOperations(guest), ...disabledTags(model, id)])}`,
+      contextValue: `guest${tag}${guest.template ? '+template' : ''}${guest.lock === null ? '' : '+locked'}${base.demoTag}${hiddenTreeTags([...hiddenGuestOperations(guest), ...disabledTags(model, id)])}`,
       kindLabel: guestKindLabel(guest.kind),
       open: { kind: 'guest', guestId: id },
     }),
@@ -229,7 +231,7 @@ function storageRow(model: FleetModel, id: string, location: MemberLocation): Re
         { text: '', accessibleText: formatFreeSpace(storage) ?? '' },
         storage.node === null ? treeMessages.shared() : null,
       ],
-      contextValue: `storage${markTag(base.entry, 'storage', storage.name)}${base.demo}`,
+      contextValue: `storage${markTag(base.entry, 'storage', storage.name)}${base.demoTag}`,
       kindLabel: commonMessages.storage(),
       open: { kind: 'command', command: 'proxbox.cluster.capacity', argument: id },
     }),
@@ -255,7 +257,7 @@ function ruleRow(model: FleetModel, id: string, location: MemberLocation): Rende
         { text: describeRule(rule), shorterTexts: [describeRule(rule, nodeCountText(rule))] },
         treeMessages.resourceCount({ count: rule.resources.length }),
       ],
-      contextValue: `rule${base.state.tone === 'warn' ? '+warn' : ''}${base.demo}${hiddenTreeTags(disabledTags(model, id))}`,
+      contextValue: `rule${base.state.tone === 'warn' ? '+warn' : ''}${base.demoTag}${hiddenTreeTags(disabledTags(model, id))}`,
       kindLabel: treeMessages.haRule(),
       open: { kind: 'command', command: 'proxbox.cluster.openHaStatus', argument: location.clusterId },
     }),
@@ -281,7 +283,7 @@ function groupRow(model: FleetModel, id: string, location: MemberLocation): Rend
             ? treeMessages.noFailback()
             : null,
       ],
-      contextValue: `group${base.demo}${hiddenTreeTags(disabledTags(model, id))}`,
+      contextValue: `group${base.demoTag}${hiddenTreeTags(disabledTags(model, id))}`,
       kindLabel: treeMessages.haGroup(),
       open: { kind: 'command', command: 'proxbox.cluster.openHaStatus', argument: location.clusterId },
     }),

@@ -38,27 +38,27 @@ export function nodeRow(
   const isNormal = state.tone === 'neutral' && state.icon === 'server';
   const guests = index.guestsOn(node.name);
   const count = [...guests].filter((guestId) => index.fields(guestId)?.template !== true).length;
-  const ownTone = index.health(id)?.state.tone ?? 'unknown';
+  const baseTone = index.health(id)?.state.tone ?? 'unknown';
   const name = nameText(node.name);
-  const alarm = isStale || state.tone === ownTone ? undefined : alarmOfRow(model, location.clusterId, id);
-  const ownFact =
+  const alarm = isStale || state.tone === baseTone ? undefined : alarmOfRow(model, location.clusterId, id);
+  const nodeFact =
     alarm?.tone === state.tone ? alarmFactInRow(alarm, name) : stateFact(state, nodeRowLabel(node, state));
   // The guests of a failed node have no problem of their own.
   const problems =
-    isStale || isProblemTone(ownTone) ? null : countGuestProblems(model, location.clusterId, guests);
+    isStale || isProblemTone(baseTone) ? null : countGuestProblems(model, location.clusterId, guests);
   const [worst] = problems?.categories ?? [];
   const maintenanceTag = isInMaintenance(node) === true ? '+maintenance' : '';
   const row = toRow({
     ...base.parts,
     label: name,
     facts: [
-      isNormal && count > 0 ? { text: '', accessibleText: state.label } : ownFact,
+      isNormal && count > 0 ? { text: '', accessibleText: state.label } : nodeFact,
       // A narrow view cuts off the end, so the problem comes first.
       worst === undefined ? null : categoryFact(worst),
       count === 0 ? null : commonMessages.guestCount({ count }),
       isMaster && worst === undefined ? treeMessages.master() : null,
     ],
-    contextValue: `node${isOffline ? '+lost' : ''}${maintenanceTag}${markTag(entry, 'node', node.name)}${base.demo}${hiddenTreeTags(disabledTags(model, id))}`,
+    contextValue: `node${isOffline ? '+lost' : ''}${maintenanceTag}${markTag(entry, 'node', node.name)}${base.demoTag}${hiddenTreeTags(disabledTags(model, id))}`,
     collapsible: children.length === 0 ? 'none' : 'collapsed',
     kindLabel: commonMessages.node(),
     open: { kind: 'command', command: 'proxbox.openNode', argument: id },

@@ -51,15 +51,15 @@ export function detailedFacts(facts: readonly RowFact[]): DetailedFact[] {
  * leading fact is shortened if necessary, but never omitted.
  */
 export function fitDescription(facts: readonly RowFact[], width: number): string {
-  const shown = detailedFacts(facts).filter(({ text }) => text !== '');
-  const joined = (): string => joinFacts(shown.map(({ text }) => text));
-  while (shown.length > 1 && joined().length > width) {
-    const optional = shown.findLastIndex(({ isOptional }) => isOptional === true);
-    shown.splice(optional === -1 ? shown.length - 1 : optional, 1);
+  const visibleFacts = detailedFacts(facts).filter(({ text }) => text !== '');
+  const joined = (): string => joinFacts(visibleFacts.map(({ text }) => text));
+  while (visibleFacts.length > 1 && joined().length > width) {
+    const optional = visibleFacts.findLastIndex(({ isOptional }) => isOptional === true);
+    visibleFacts.splice(optional === -1 ? visibleFacts.length - 1 : optional, 1);
   }
   const text = joined();
   if (text.length <= width) return text;
-  const shorterTexts = shown[0]?.shorterTexts ?? [];
+  const shorterTexts = visibleFacts[0]?.shorterTexts ?? [];
   return shorterTexts.find(({ length }) => length <= width) ?? shorterTexts.at(-1) ?? text;
 }
 

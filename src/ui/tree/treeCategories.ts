@@ -18,8 +18,8 @@ interface CategoryDefinition {
   readonly icon: string;
   readonly kind: MemberKind;
   readonly section: SectionName;
-  readonly empty: string;
-  readonly loading: string;
+  readonly emptyText: string;
+  readonly loadingText: string;
 }
 
 export const categories: Readonly<Record<CategoryName, CategoryDefinition>> = {
@@ -28,48 +28,48 @@ export const categories: Readonly<Record<CategoryName, CategoryDefinition>> = {
     icon: 'server-environment',
     kind: 'node',
     section: 'status',
-    empty: treeMessages.noNodes(),
-    loading: treeMessages.loadingNodes(),
+    emptyText: treeMessages.noNodes(),
+    loadingText: treeMessages.loadingNodes(),
   },
   groups: {
     label: treeMessages.haGroups(),
     icon: 'layers',
     kind: 'group',
     section: 'haGroups',
-    empty: treeMessages.noHaGroups(),
-    loading: treeMessages.loadingHaGroups(),
+    emptyText: treeMessages.noHaGroups(),
+    loadingText: treeMessages.loadingHaGroups(),
   },
   rules: {
     label: treeMessages.haRules(),
     icon: 'law',
     kind: 'rule',
     section: 'haRules',
-    empty: treeMessages.noHaRules(),
-    loading: treeMessages.loadingHaRules(),
+    emptyText: treeMessages.noHaRules(),
+    loadingText: treeMessages.loadingHaRules(),
   },
   resources: {
     label: treeMessages.haResources(),
     icon: 'shield',
     kind: 'ha',
     section: 'haResources',
-    empty: treeMessages.noHaResources(),
-    loading: treeMessages.loadingHaResources(),
+    emptyText: treeMessages.noHaResources(),
+    loadingText: treeMessages.loadingHaResources(),
   },
   guests: {
     label: treeMessages.guests(),
     icon: 'vm',
     kind: 'guest',
     section: 'resources',
-    empty: treeMessages.noGuests(),
-    loading: treeMessages.loadingGuests(),
+    emptyText: treeMessages.noGuests(),
+    loadingText: treeMessages.loadingGuests(),
   },
   storages: {
     label: treeMessages.storage(),
     icon: 'database',
     kind: 'storage',
     section: 'resources',
-    empty: '',
-    loading: treeMessages.loadingStorage(),
+    emptyText: '',
+    loadingText: treeMessages.loadingStorage(),
   },
 };
 
@@ -163,10 +163,10 @@ export function renderPlaceholder(
   const clusterName = cluster.name;
   switch (kind) {
     case 'reading':
-      return placeholderRow(id, { label: category.loading, tone: 'busy', icon: 'sync', clusterName });
+      return placeholderRow(id, { label: category.loadingText, tone: 'busy', icon: 'sync', clusterName });
     case 'empty':
       return placeholderRow(id, {
-        label: category.empty,
+        label: category.emptyText,
         tone: 'off',
         icon: 'dash',
         clusterName,
@@ -175,7 +175,7 @@ export function renderPlaceholder(
     case 'hidden': {
       const privilege = missingPrivilegeIn(cluster, name);
       return placeholderRow(id, {
-        label: privilege === null ? category.empty : describeMissingPrivilege(privilege),
+        label: privilege === null ? category.emptyText : describeMissingPrivilege(privilege),
         tone: 'unknown',
         icon: 'key',
         clusterName,

@@ -1,7 +1,7 @@
 import { toneRank } from '../../contract/stateView.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { sidOf } from '../../ha/prediction/guestIds.ts';
-import { shownHealth } from '../text/shownState.ts';
+import { displayedHealth } from '../text/displayedState.ts';
 import { recordsInRow } from './guestPairs.ts';
 import { treeMessages } from './treeMessages.ts';
 import type { TreeFilter } from './treeRow.ts';
@@ -68,7 +68,7 @@ export function matchesFilter(
   }
   const records = recordsInRow(model, id);
   const isProblem = (recordId: string): boolean =>
-    toneRank[shownHealth(model, recordId)?.state.tone ?? 'neutral'] >= toneRank.warn;
+    toneRank[displayedHealth(model, recordId)?.state.tone ?? 'neutral'] >= toneRank.warn;
   if (filter.problemsOnly && !records.some(isProblem)) return false;
   if (terms.length === 0) return true;
   const searchText = records.map((recordId) => searchTextOf(model, recordId)).join('\n');

@@ -21,13 +21,13 @@ const maxNamedAlarms = 4;
 /** Returns the view's badge: the number of critical alarms, with the most severe ones in the tooltip. */
 export function treeBadge(model: FleetModel): { readonly count: number; readonly tooltip: string } {
   const critical = model.alarms.prominentAlarms().filter((alarm) => severityOf(alarm) === 'critical');
-  const named = critical
+  const headlines = critical
     .slice(0, maxNamedAlarms)
     .map((alarm) => headlineWithCluster(model, alarm, staticHeadline(alarm)));
-  const more = critical.length - named.length;
-  const list = named.join('; ');
+  const omittedCount = critical.length - headlines.length;
+  const list = headlines.join('; ');
   return {
     count: critical.length,
-    tooltip: more > 0 ? `${list}; ${commonMessages.andMore({ count: more })}` : list,
+    tooltip: omittedCount > 0 ? `${list}; ${commonMessages.andMore({ count: omittedCount })}` : list,
   };
 }

@@ -44,7 +44,7 @@ export class TreeLists {
   readonly #matches: TreeMatches;
   readonly #members: TreeMembers;
   /** A row that is included in its branch even if it is beyond the limit. */
-  included: string | null = null;
+  pinnedRowId: string | null = null;
   clusterOrder: ClusterOrder = 'name';
 
   constructor(model: FleetModel, clock: Clock, matches: TreeMatches, members: TreeMembers) {
@@ -186,7 +186,7 @@ export class TreeLists {
   #truncate(ids: readonly string[], branchId: string): readonly string[] {
     if (ids.length <= maxBranchRows) return ids;
     const pinned =
-      this.included !== null && ids.includes(this.included, maxBranchRows) ? [this.included] : [];
+      this.pinnedRowId !== null && ids.includes(this.pinnedRowId, maxBranchRows) ? [this.pinnedRowId] : [];
     return [...ids.slice(0, maxBranchRows - pinned.length), ...pinned, moreRowId(branchId)];
   }
 

@@ -119,15 +119,15 @@ export class TreeMembers {
 
   #visibleRows(clusterId: string, name: CategoryName): VisibleRows {
     return getOrCompute(this.#visibleCache, categoryId(clusterId, name), () => {
-      const shown = this.allRows(clusterId, name).filter(
+      const visibleRows = this.allRows(clusterId, name).filter(
         ({ rowId }) =>
           !this.#matches.isFiltering ||
           this.#matches.isShown(rowOf(this.#model, rowId)) ||
           (name === 'nodes' && this.guestsUnder(clusterId, rowId).length > 0),
       );
       const byGuest = new Map<string, string>();
-      for (const { rowId, guestId } of shown) if (guestId !== undefined) byGuest.set(guestId, rowId);
-      return { rowIds: shown.map(({ rowId }) => rowId), byGuest };
+      for (const { rowId, guestId } of visibleRows) if (guestId !== undefined) byGuest.set(guestId, rowId);
+      return { rowIds: visibleRows.map(({ rowId }) => rowId), byGuest };
     });
   }
 

@@ -33,7 +33,7 @@ export const treeTooltipMessages = defineMessages('treeTooltip', {
 
   fencing: 'Fencing',
   earliestRecovery: 'Earliest guest restart',
-  aboutTime: 'At about {time}',
+  approximateTime: 'At about {time}',
   latestTime: 'By {time}',
   maintenance: 'Maintenance',
   address: 'Address',

@@ -1,7 +1,7 @@
 import { formatBytes, formatPercent } from '../../base/format.ts';
 import { formatTimeWithSeconds } from '../../base/formatTime.ts';
 import { capitalize, joinSentences } from '../../base/text.ts';
-import type { CountdownMark } from '../../contract/countdown.ts';
+import type { CountdownMilestone } from '../../contract/countdown.ts';
 import type { Cluster } from '../../contract/model/cluster.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
@@ -36,9 +36,9 @@ import { flagCell } from '../table/tableCells.ts';
 import { acknowledgedCountText, severityCountsText } from '../text/alarmStatus.ts';
 import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
+import { displayedState } from '../text/displayedState.ts';
 import { escapeMarkdown } from '../text/markdown.ts';
 import { guestKindLabel } from '../text/rowFormatting.ts';
-import { shownState } from '../text/shownState.ts';
 import { alarmOfRow } from './alarmIcons.ts';
 import { guestInRow, primaryRecord, rowOf } from './guestPairs.ts';
 import { joinFacts } from './rowDescription.ts';
@@ -72,7 +72,7 @@ export function rowTooltip(
   const state =
     recordId === clusterId
       ? clusterState(model, context, clusterId)
-      : shownState(model, primaryRecord(model, recordId));
+      : displayedState(model, primaryRecord(model, recordId));
   if (state === undefined) return { markdown: '' };
   const lines =
     recordId === clusterId
@@ -205,7 +205,7 @@ function memberLines(model: FleetModel, id: string, clusterId: string, nowMs: nu
   if (resource !== undefined)
     return [
       ...resourceLines(model, resource, clusterId, nowMs),
-      [commonMessages.guest(), shownState(model, guestId)?.label],
+      [commonMessages.guest(), displayedState(model, guestId)?.label],
       ...(guest === undefined ? [] : guestLines(guest)),
     ];
   if (guest !== undefined)
@@ -279,8 +279,8 @@ function nodeLines(model: FleetModel, node: ClusterNode, clusterId: string): Fac
   const entry = model.clusterEntry(clusterId);
   const failover = entry === undefined ? null : failoverOf(model, entry, model.nodeId(clusterId, node.name));
   const formatTime =
-    failover?.isStartKnown === true ? treeTooltipMessages.aboutTime : treeTooltipMessages.latestTime;
-  const deadlineText = (mark: CountdownMark | null | undefined): string | undefined =>
+    failover?.isStartKnown === true ? treeTooltipMessages.approximateTime : treeTooltipMessages.latestTime;
+  const deadlineText = (mark: CountdownMilestone | null | undefined): string | undefined =>
     mark == null ? undefined : formatTime({ time: formatTimeWithSeconds(mark.atMs) });
   return [
     [treeTooltipMessages.fencing(), deadlineText(failover?.fence)],

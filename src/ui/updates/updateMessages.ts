@@ -40,7 +40,7 @@ export const updateMessages = defineMessages('updates', {
   noneListed: 'None listed',
   refreshFailedExplanation:
     "The last package list refresh failed, so updates may be missing. Check the node's repositories.",
-  refreshOldExplanation:
+  staleListsExplanation:
     'Proxmox has not refreshed the package lists recently, or the refresh task is not visible, so updates may be missing.',
   incomplete: 'Installation incomplete',
   incompleteExplanation:

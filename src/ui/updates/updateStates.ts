@@ -45,7 +45,7 @@ export function pendingState(node: NodeUpdates, serverNowMs: number): StateView 
   if (node.hasRefreshFailed === true)
     return stateView(messages.noneListed, 'unknown', 'question', messages.refreshFailedExplanation());
   return refreshedAtMs === null || serverNowMs - refreshedAtMs > maxListAgeMs
-    ? stateView(messages.noneListed, 'unknown', 'question', messages.refreshOldExplanation())
+    ? stateView(messages.noneListed, 'unknown', 'question', messages.staleListsExplanation())
     : stateView(messages.upToDate, 'ok', 'pass', messages.upToDateExplanation());
 }
 

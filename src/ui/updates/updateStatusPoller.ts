@@ -16,7 +16,7 @@ const intervalMs = 30_000;
 const loadingIntervalMs = 1_000;
 
 /** The accepted age of a node's status. Package lists are expensive for a node, and change about once a day. */
-const maxAgesS = { refreshed: 0, shown: 60, polled: 600 };
+const maxAgesS = { onRefresh: 0, onShow: 60, onPoll: 600 };
 
 /** The status of one cluster as a page shows it. */
 export interface ClusterUpdateResult {
@@ -68,7 +68,7 @@ export class UpdateStatusPoller implements Disposable {
 
   setVisible(isVisible: boolean): void {
     if (isVisible && !this.#isVisible)
-      for (const server of this.#servers.values()) server.maxAgeS = maxAgesS.shown;
+      for (const server of this.#servers.values()) server.maxAgeS = maxAgesS.onShow;
     this.#isVisible = isVisible;
     this.update();
   }
@@ -90,7 +90,7 @@ export class UpdateStatusPoller implements Disposable {
       this.#servers.delete(id);
     }
     for (const [id, { entry, cluster }] of requestedClusters) {
-      const server = this.#servers.get(id) ?? this.#open(entry, cluster);
+      const server = this.#servers.get(id) ?? this.#createServerState(entry, cluster);
       this.#servers.set(id, server);
       server.poller.setVisible(this.#isVisible);
     }
@@ -99,7 +99,7 @@ export class UpdateStatusPoller implements Disposable {
   /** Makes the servers read their nodes again. */
   refresh(): void {
     for (const server of this.#servers.values()) {
-      server.maxAgeS = maxAgesS.refreshed;
+      server.maxAgeS = maxAgesS.onRefresh;
       server.poller.refreshIfVisible();
     }
     this.update();
@@ -109,10 +109,10 @@ export class UpdateStatusPoller implements Disposable {
     for (const { poller } of this.#servers.values()) poller.dispose();
   }
 
-  #open({ connection }: ClusterEntry, cluster: string | null): ServerState {
+  #createServerState({ connection }: ClusterEntry, cluster: string | null): ServerState {
     const read = (): Promise<FleetUpdates> => {
       const query = { maxAgeS: String(server.maxAgeS), ...(cluster === null ? {} : { cluster }) };
-      server.maxAgeS = maxAgesS.polled;
+      server.maxAgeS = maxAgesS.onPoll;
       // A connection is replaced when its settings change.
       const current = this.#services.model.connections.find(({ id }) => id === connection.id) ?? connection;
       return fleetConnectionOf(current).read(routes.fleetUpdates, {}, query);
@@ -120,7 +120,7 @@ export class UpdateStatusPoller implements Disposable {
     const server: ServerState = {
       name: connection.name,
       cluster,
-      maxAgeS: maxAgesS.shown,
+      maxAgeS: maxAgesS.onShow,
       poller: new PagePoller({
         clock: this.#services.clock,
         read,

@@ -9,7 +9,7 @@ import { lastKnownState } from '../../domain/states/states.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { linkTo } from '../pages/blocks.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { shownState } from '../text/shownState.ts';
+import { displayedState } from '../text/displayedState.ts';
 import { updateMessages as messages } from './updateMessages.ts';
 import { differenceTexts, newerVersionIn, pendingState, readErrorText, rebootState } from './updateStates.ts';
 import type { ClusterUpdateResult } from './updateStatusPoller.ts';
@@ -37,11 +37,11 @@ export interface ClusterView {
 
 /** Evaluates a node. If the last request failed, its states become "last known". */
 export function toNodeView(status: NodeUpdates, { serverTimeMs, isStale }: ClusterUpdateResult): NodeView {
-  const toShownState = (state: StateView): StateView => (isStale ? lastKnownState(state) : state);
+  const markIfStale = (state: StateView): StateView => (isStale ? lastKnownState(state) : state);
   return {
     status,
-    pending: toShownState(pendingState(status, serverTimeMs)),
-    reboot: toShownState(rebootState(status)),
+    pending: markIfStale(pendingState(status, serverTimeMs)),
+    reboot: markIfStale(rebootState(status)),
   };
 }
 
@@ -78,15 +78,15 @@ export function countNodes(clusters: readonly ClusterView[]) {
 /** Returns the summary tiles. */
 export function updateTiles(clusters: readonly ClusterView[]): Tile[] {
   const { total, updates, reboots, unknown } = countNodes(clusters);
-  const isRead = clusters.some(({ nodes }) => nodes.some(({ status }) => status.readAtMs !== null));
-  const figure = (count: number, total: number): Line =>
-    isRead ? messages.countOfTotal({ count, total }) : [{ quiet: commonMessages.unknown() }];
-  const mixed = clusters.filter(({ result }) => (result?.status.differences.length ?? 0) > 0).length;
+  const hasData = clusters.some(({ nodes }) => nodes.some(({ status }) => status.readAtMs !== null));
+  const countLine = (count: number, total: number): Line =>
+    hasData ? messages.countOfTotal({ count, total }) : [{ muted: commonMessages.unknown() }];
+  const mixedCount = clusters.filter(({ result }) => (result?.status.differences.length ?? 0) > 0).length;
   return [
-    { label: messages.nodesWithUpdates(), value: figure(updates, total) },
-    { label: messages.nodesToReboot(), value: figure(reboots, total) },
-    { label: messages.mixedClusters(), value: figure(mixed, clusters.length) },
-    { label: messages.nodesNotChecked(), value: figure(unknown, total) },
+    { label: messages.nodesWithUpdates(), value: countLine(updates, total) },
+    { label: messages.nodesToReboot(), value: countLine(reboots, total) },
+    { label: messages.mixedClusters(), value: countLine(mixedCount, clusters.length) },
+    { label: messages.nodesNotChecked(), value: countLine(unknown, total) },
   ];
 }
 
@@ -127,11 +127,11 @@ export function clusterList(
     ],
     rows: clusters.map((cluster) => {
       const { total, updates, unknownUpdateCount, reboots, unknownRebootCount } = countNodes([cluster]);
-      const figure = (count: number, unknown: number): Line => {
-        if (unknown === total) return [{ quiet: commonMessages.unknown() }];
-        return unknown === 0
+      const countLine = (count: number, unknownCount: number): Line => {
+        if (unknownCount === total) return [{ muted: commonMessages.unknown() }];
+        return unknownCount === 0
           ? messages.countOfTotal({ count, total })
-          : messages.countAndUnknown({ count, total, unknown });
+          : messages.countAndUnknown({ count, total, unknown: unknownCount });
       };
       return {
         id: cluster.entry.id,
@@ -139,8 +139,8 @@ export function clusterList(
         cells: [
           [linkTo(cluster.entry.id, cluster.name)],
           versionsLine(cluster),
-          figure(updates, unknownUpdateCount),
-          figure(reboots, unknownRebootCount),
+          countLine(updates, unknownUpdateCount),
+          countLine(reboots, unknownRebootCount),
           rollingUpdateOf(cluster.entry),
         ],
       };
@@ -150,9 +150,11 @@ export function clusterList(
 
 function versionsLine({ result, nodes }: ClusterView): Line {
   if (result?.status.error != null)
-    return [{ toned: commonMessages.unknown(), tone: 'unknown', hint: readErrorText(result.status.error) }];
+    return [
+      { coloredText: commonMessages.unknown(), tone: 'unknown', hint: readErrorText(result.status.error) },
+    ];
   const [first, ...others] = result === null ? [] : differenceTexts(result.status);
-  if (first !== undefined) return [{ toned: first, tone: 'warn' }, ...others.map((note) => ({ note }))];
+  if (first !== undefined) return [{ coloredText: first, tone: 'warn' }, ...others.map((note) => ({ note }))];
   const isKnown =
     result?.isStale === false &&
     nodes.length > 0 &&
@@ -160,7 +162,7 @@ function versionsLine({ result, nodes }: ClusterView): Line {
       ({ status }) =>
         status.error === null && status.managerVersion !== null && status.runningKernel !== null,
     );
-  return isKnown ? messages.sameVersions() : [{ quiet: commonMessages.unknown() }];
+  return isKnown ? messages.sameVersions() : [{ muted: commonMessages.unknown() }];
 }
 
 /** Returns one row per node. */
@@ -181,7 +183,7 @@ export function nodeTable(model: FleetModel, clusters: readonly ClusterView[]): 
       const { result } = cluster;
       return result === null ? [] : cluster.nodes.map((node) => nodeRow(model, cluster, result, node));
     }),
-    empty: clusters.some(({ result }) => result === null) ? messages.loading() : messages.noNodes(),
+    emptyText: clusters.some(({ result }) => result === null) ? messages.loading() : messages.noNodes(),
     notice: null,
     sortedBy: 'cluster',
     isAscending: true,
@@ -198,32 +200,32 @@ function nodeRow(
   const id = model.nodeId(entry.id, status.node);
   const open = { kind: 'open', id, tab: 'versions' } as const;
   const versionCell = (component: 'manager' | 'kernel', version: string | null): Cell => {
-    const newer = newerVersionIn(result.status, component, version);
+    const newerVersion = newerVersionIn(result.status, component, version);
     const text = version === null ? commonMessages.unknown() : nameText(version);
-    return newer === null
+    return newerVersion === null
       ? { text }
-      : { text, icon: 'arrow-down', tone: 'warn', hint: messages.olderVersion({ version: newer }) };
+      : { text, icon: 'arrow-down', tone: 'warn', hint: messages.olderVersion({ version: newerVersion }) };
   };
-  const offline = model.isOffline(entry.id, status.node) ? shownState(model, id) : undefined;
+  const offlineState = model.isOffline(entry.id, status.node) ? displayedState(model, id) : undefined;
   const cells = {
     node: { text: nameText(status.node), action: open },
     cluster: { text: cluster },
     version: versionCell('manager', status.managerVersion),
     kernel: versionCell('kernel', status.runningKernel),
-    updates: { ...stateCell(offline ?? pending), sort: status.pending.length },
-    reboot: stateCell(offline === undefined ? reboot : lastKnownState(reboot)),
+    updates: { ...stateCell(offlineState ?? pending), sort: status.pending.length },
+    reboot: stateCell(offlineState === undefined ? reboot : lastKnownState(reboot)),
     refreshed: refreshCell(status, result.serverTimeMs),
   };
   const tone: Tone =
     toneRank[reboot.tone] > toneRank[pending.tone] && reboot.tone !== 'ok' ? reboot.tone : pending.tone;
   return {
     id,
-    tone: offline?.tone ?? tone,
+    tone: offlineState?.tone ?? tone,
     groups: { cluster },
     cells,
     open,
-    problem: offline !== undefined || pending.tone !== 'ok' || reboot.tone !== 'ok',
-    haystack: Object.values(cells)
+    hasProblem: offlineState !== undefined || pending.tone !== 'ok' || reboot.tone !== 'ok',
+    searchText: Object.values(cells)
       .map(({ text }) => text)
       .join(' ')
       .toLowerCase(),

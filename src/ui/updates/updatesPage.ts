@@ -12,7 +12,7 @@ import { rollingPageMessages } from '../rolling/rollingPageMessages.ts';
 import { activeRollingUpdate, rollingUpdateState } from '../rolling/rollingStates.ts';
 import { DiffedTable } from '../table/diffedTable.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { shownState } from '../text/shownState.ts';
+import { displayedState } from '../text/displayedState.ts';
 import { updateMessages as messages } from './updateMessages.ts';
 import { UpdateStatusPoller } from './updateStatusPoller.ts';
 import {
@@ -39,36 +39,36 @@ class UpdatesPage extends BasePage implements PageController {
   readonly #changes: Changes;
   readonly #status: UpdateStatusPoller;
   readonly #nodes: DiffedTable;
-  #selected: string;
+  #selectedCluster: string;
 
   constructor(selected: string, services: PageServices, changes: Changes) {
     super();
     const { model } = services;
     this.#services = services;
     this.#changes = changes;
-    this.#selected = selected;
+    this.#selectedCluster = selected;
     const fire = (): void => this.changed.fire();
     this.#status = this.disposables.add(new UpdateStatusPoller(services, () => this.#entries(), fire));
     this.#nodes = new DiffedTable(() => nodeTable(model, this.#clusters()));
     let offlineStates = this.#offlineStates();
     this.disposables.add(changes.onDidChange(fire));
-    this.disposables.add(watchBanners(model, () => headerBanners(model, this.#selected), fire));
+    this.disposables.add(watchBanners(model, () => headerBanners(model, this.#selectedCluster), fire));
     this.disposables.add(
       model.onDidChange(() => {
         this.#status.update();
-        const before = offlineStates;
+        const previousStates = offlineStates;
         offlineStates = this.#offlineStates();
-        if (offlineStates !== before) fire();
+        if (offlineStates !== previousStates) fire();
       }),
     );
   }
 
-  get about(): string {
-    return this.#selected;
+  get pageKey(): string {
+    return this.#selectedCluster;
   }
 
   navigateTo(pageKey: string): void {
-    this.#selected = pageKey;
+    this.#selectedCluster = pageKey;
     this.#status.update();
     this.changed.fire();
   }
@@ -77,15 +77,15 @@ class UpdatesPage extends BasePage implements PageController {
     const { model } = this.#services;
     const clusters = this.#clusters();
     const { updates, reboots, unknown } = countNodes(clusters);
-    const start = { kind: 'input', name: startInput, value: this.#selected } as const;
-    const banners = headerBanners(model, this.#selected);
+    const start = { kind: 'input', name: startInput, value: this.#selectedCluster } as const;
+    const banners = headerBanners(model, this.#selectedCluster);
     const isOutage = banners.some(({ tone }) => tone === 'fail');
     return {
       tab: messages.title(),
       title: messages.title(),
       subtitle: '',
       state: '',
-      choices: [clusterDropdown(model, this.#selected)],
+      choices: [clusterDropdown(model, this.#selectedCluster)],
       buttons: [
         { label: rollingPageMessages.startCommand(), action: start, isPrimary: !isOutage },
         pageButton('refresh', commonMessages.refresh()),
@@ -97,7 +97,7 @@ class UpdatesPage extends BasePage implements PageController {
         tiles('totals', ...updateTiles(clusters)),
         ...notCheckedReasons(clusters).map((reason, index) => ({ ...text(reason), id: `reason.${index}` })),
         { id: 'clusters', ...clusterList(clusters, (entry) => this.#rollingUpdateLine(entry)) },
-        liveTable('nodes', this.#selected, this.#nodes),
+        liveTable('nodes', this.#selectedCluster, this.#nodes),
       ],
     };
   }
@@ -114,7 +114,7 @@ class UpdatesPage extends BasePage implements PageController {
   }
 
   #entries(): readonly ClusterEntry[] {
-    return selectedClusters(this.#services.model, this.#selected);
+    return selectedClusters(this.#services.model, this.#selectedCluster);
   }
 
   /** Returns a key that changes whenever the displayed state of an offline node changes. */
@@ -122,7 +122,7 @@ class UpdatesPage extends BasePage implements PageController {
     const { model } = this.#services;
     return this.#entries()
       .flatMap(({ id }) => model.offlineNodes(id).map((name) => model.nodeId(id, name)))
-      .map((id) => `${id} ${shownState(model, id)?.label}`)
+      .map((id) => `${id} ${displayedState(model, id)?.label}`)
       .join();
   }
 
@@ -136,11 +136,11 @@ class UpdatesPage extends BasePage implements PageController {
     const run = activeRollingUpdate(this.#changes.snapshot(connection.id), record.key);
     const action = { kind: 'input', name: run === undefined ? startInput : 'progress', value: id } as const;
     return run === undefined
-      ? [{ link: rollingPageMessages.previewLink(), about: record.name, action }]
+      ? [{ link: rollingPageMessages.previewLink(), subject: record.name, action }]
       : [
           { state: rollingUpdateState(run) },
           ' ',
-          { link: rollingPageMessages.showProgress(), about: record.name, action },
+          { link: rollingPageMessages.showProgress(), subject: record.name, action },
         ];
   }
 }

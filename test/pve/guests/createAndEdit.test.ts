@@ -210,7 +210,7 @@ function defineTests(lab: Lab): void {
       assert.equal(String((await guest.config()).description).trimEnd(), `${options.description}more`);
       await guest.write('PUT', '/config', { description: 'theirs' });
       const stale = update(guest, { description: 'mine', expect: { description: after.description } });
-      assert.equal((await plan(stale)).verdicts[0]?.reason, 'changed_meanwhile');
+      assert.equal((await plan(stale)).verdicts[0]?.reason, 'changed_since_edit');
     });
 
   it('saves the cores and memory of a running VM as pending changes only when asked', async () => {

@@ -101,7 +101,7 @@ function defineTests(lab: Lab, kind: Guest['kind']): void {
     const request = approvalRequestSchema.parse(
       await aggregator.ok('POST', '/intent/deletion-requests', { ...target, cluster }),
     );
-    assert.equal(request.backup?.is_of_other_guest, false);
+    assert.equal(request.backup?.is_from_different_guest, false);
     await aggregator.approveAndExecute(request.id, target, async () =>
       assert.equal(Number((await original.config()).cores), 2),
     );

@@ -37,7 +37,7 @@ class DirectClient extends NetBoxClient {
   readonly #call: Call;
 
   constructor({ url, token }: ResolvedNetBox, call: Call) {
-    super({ url, token, trust: { mode: 'verified' }, deadlineMs: 1_000, maxConcurrency: 1 });
+    super({ url, token, trust: { mode: 'verified' }, timeoutMs: 1_000, maxConcurrency: 1 });
     this.#call = call;
   }
 

@@ -2,7 +2,7 @@ import type { AlarmFeed } from '../../../src/aggregator/alarms/alarmFeed.ts';
 import type { Channel } from '../../../src/aggregator/notifications/channels/channel.ts';
 import { NotificationService } from '../../../src/aggregator/notifications/notificationService.ts';
 import type { OutboxStore } from '../../../src/aggregator/notifications/outboxStore.ts';
-import type { WaitingRequest } from '../../../src/aggregator/notifications/waitingApprovals.ts';
+import type { PendingApprovalRequest } from '../../../src/aggregator/notifications/pendingApprovalPoller.ts';
 import type { Clock } from '../../../src/base/clock.ts';
 import { Emitter } from '../../../src/base/event.ts';
 import { type Disposable, toDisposable } from '../../../src/base/lifecycle.ts';
@@ -51,7 +51,7 @@ export class FakeFleet {
   isReadable = true;
   isProgressing = true;
   removedCluster: string | null = null;
-  requests: readonly WaitingRequest[] = [];
+  requests: readonly PendingApprovalRequest[] = [];
   /** The number of aggregators that keep the fleet polled. */
   watchCount = 0;
   readonly #clock: FakeClock;
@@ -109,7 +109,7 @@ export class FakeFleet {
         const channel = channelOf(name);
         return {
           send: whileAlive((notification) => channel.send(notification)),
-          prepareRepeat: (...args) => channel.prepareRepeat?.(...args) ?? null,
+          prepareResend: (...args) => channel.prepareResend?.(...args) ?? null,
           dispose: () => channel.dispose(),
         };
       },

@@ -9,7 +9,7 @@ import type { RollingControl } from '../../../src/aggregator/rolling/rollingCont
 import { RollingService } from '../../../src/aggregator/rolling/rollingService.ts';
 import { toWireRollingUpdate } from '../../../src/aggregator/rolling/rollingView.ts';
 import { readPredictionSnapshot } from '../../../src/aggregator/serve/readPredictionSnapshot.ts';
-import { createMemoryKernelObservations } from '../../../src/aggregator/updates/pinnedKernel.ts';
+import { createInMemoryKernelObservationStore } from '../../../src/aggregator/updates/pinnedKernel.ts';
 import type { RollingPreview } from '../../../src/contract/rolling/rollingPreview.ts';
 import type { RollingPreviewRequest } from '../../../src/contract/rolling/rollingRoutes.ts';
 import type { ManualStep, RollingUpdate } from '../../../src/contract/rolling/rollingUpdate.ts';
@@ -54,7 +54,7 @@ export class RollingRig {
   service: RollingService;
   #killSwitch = new KillSwitch(Number.POSITIVE_INFINITY, false);
   #processCount = 0;
-  readonly #kernels = createMemoryKernelObservations();
+  readonly #kernels = createInMemoryKernelObservationStore();
 
   private constructor({ nodes = 3, hasCeph = false, guests = [], spec, ...options }: RigOptions) {
     const shared = hasCeph ? ceph : nfs;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readNodeUpdates } from '../../../src/aggregator/updates/nodeUpdates.ts';
 import {
-  createMemoryKernelObservations,
+  createInMemoryKernelObservationStore,
   withPinnedKernel,
 } from '../../../src/aggregator/updates/pinnedKernel.ts';
 import { UpdateStatusReader } from '../../../src/aggregator/updates/updateStatusReader.ts';
@@ -79,7 +79,7 @@ describe('readNodeUpdates', () => {
 describe('withPinnedKernel', () => {
   const hourMs = 3_600_000;
   const statesOf = async (...reads: readonly Partial<NodeUpdates>[]) => {
-    const observations = createMemoryKernelObservations();
+    const observations = createInMemoryKernelObservationStore();
     const states = [];
     for (const fields of reads) {
       const status = buildNodeUpdates('pve1', {
@@ -126,7 +126,7 @@ describe('UpdateStatusReader', () => {
     };
     const reader = new UpdateStatusReader({
       collector,
-      kernels: createMemoryKernelObservations(),
+      kernels: createInMemoryKernelObservationStore(),
       clock,
       logger: nullLogger,
     });

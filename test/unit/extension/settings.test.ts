@@ -331,7 +331,7 @@ describe('turning off HTTPS', () => {
     const plain = prepareDisableHttps(server);
     assert.ok(plain?.state === 'ask');
     assert.equal(plain.detail, tlsPromptMessages.disableHttpsDetail());
-    assert.deepEqual(plain.changed, { ...server, useHttps: false });
+    assert.deepEqual(plain.updatedSetting, { ...server, useHttps: false });
   });
 
   it('is rejected for a connection with a pinned certificate', () => {

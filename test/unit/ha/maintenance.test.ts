@@ -227,7 +227,7 @@ describe('maintenance readiness', () => {
     const three = maintenanceReadiness(snapshotWith(), 'pve3');
     assert.deepEqual(
       [three.answer, three.reasons],
-      ['attention', [readinessMessages.noVotesToSpare({ node: 'pve3' })]],
+      ['attention', [readinessMessages.noSpareVotes({ node: 'pve3' })]],
     );
     const two = snapshotWith();
     const reported = maintenanceReadiness(

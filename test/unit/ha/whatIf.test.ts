@@ -450,7 +450,7 @@ describe('the node failure prediction', () => {
         { nodes: [] },
       ].map((fields): [Partial<ClusterSnapshot>, RegExp] => [
         { rules: [rule('home', { ...home, ...fields })] },
-        messagePattern(predictionMessages.ruleNotUnderstood),
+        messagePattern(predictionMessages.ruleNotSupported),
       ]),
       [
         {
@@ -459,7 +459,7 @@ describe('the node failure prediction', () => {
             rule('near', { resources: ['vm:102', 'vm:103'] }),
           ],
         },
-        messagePattern(predictionMessages.ruleNotUnderstood),
+        messagePattern(predictionMessages.ruleNotSupported),
       ],
       [
         { resources: [service(103, 'pve3', { requestState: 'sideways' })] },

@@ -21,7 +21,7 @@ async function connectionsFor(headers: readonly string[], forwardsConnectionClos
     forwardsConnectionClose,
   });
   for (let call = 0; call < 3; call += 1) {
-    const reply = await connection.request({ method: 'GET', path: '/', headers: {}, deadlineMs: 5_000 });
+    const reply = await connection.request({ method: 'GET', path: '/', headers: {}, timeoutMs: 5_000 });
     assert.equal(reply.body, '{}');
   }
   connection.dispose();

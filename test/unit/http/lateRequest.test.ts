@@ -18,9 +18,9 @@ describe('a connection that the server closes after its idle timeout', () => {
         trust: { mode: 'verified' },
         maxSockets: 2,
         maxBodyBytes: 1_000,
-        idleMs: 20,
+        idleTimeoutMs: 20,
       });
-      const reply = connection.request({ method, path: '/', headers: {}, deadlineMs: 5_000 });
+      const reply = connection.request({ method, path: '/', headers: {}, timeoutMs: 5_000 });
       if (method === 'GET') assert.equal((await reply).body, 'here');
       else await assert.rejects(reply, { code: 'connectionReset' });
       assert.equal(asked, method === 'GET' ? 2 : 1);

@@ -107,7 +107,7 @@ describe('a server behind a proxy', () => {
   const send = async (variables: ProxyVariables, origin = `https://pve.test:${port}`): Promise<string> => {
     const http = new HttpConnection({ origin, trust, proxy: variables, maxSockets: 1, maxBodyBytes: 1_000 });
     try {
-      return (await http.request({ method: 'GET', path: '/', headers: { 'x-key': key }, deadlineMs: 8_000 }))
+      return (await http.request({ method: 'GET', path: '/', headers: { 'x-key': key }, timeoutMs: 8_000 }))
         .body;
     } finally {
       http.dispose();
@@ -195,7 +195,7 @@ describe('a server behind a proxy', () => {
     process.env = { HTTPS_PROXY: proxyAddress };
     const opening = openWebSocket({
       ...{ origin: `https://pve.test:${port}`, trust, path: '/', headers: {}, protocol: 'binary' },
-      ...{ deadlineMs: 8_000, maxMessageBytes: 100 },
+      ...{ timeoutMs: 8_000, maxMessageBytes: 100 },
     });
     process.env = env;
     const socket = await opening;

@@ -14,10 +14,10 @@ describe('a request to an unresponsive server', () => {
         trust: { mode: 'notVerified' },
         maxSockets: 1,
         maxBodyBytes: 1_000,
-        idleMs: 20,
+        idleTimeoutMs: 20,
       });
       try {
-        const reply = connection.request({ method: 'GET', path: '/', headers: {}, deadlineMs: 60 });
+        const reply = connection.request({ method: 'GET', path: '/', headers: {}, timeoutMs: 60 });
         await rejects(reply, { code: 'timeout', message: httpMessages.timedOut({ duration: '60ms' }) });
       } finally {
         connection.dispose();

@@ -27,8 +27,8 @@ describe('a Proxmox list response', () => {
     const list = readPveList('resources', rows);
     assert.deepEqual(list?.rows, [rows[0], rows[2]]);
     assert.equal(list?.malformed, 2);
-    const { guests, untyped } = list?.parsed ?? readResources([]);
-    assert.deepEqual([guests.rows.map(({ vmid }) => vmid), guests.dropped, untyped], [[100], 1, 2]);
+    const { guests, untypedCount } = list?.parsed ?? readResources([]);
+    assert.deepEqual([guests.rows.map(({ vmid }) => vmid), guests.dropped, untypedCount], [[100], 1, 2]);
   });
 
   it('is rejected in the wrong format, and a single object becomes a list of one', () => {

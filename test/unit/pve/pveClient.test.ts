@@ -25,7 +25,7 @@ describe('a failed Proxmox call', () => {
       trust: { mode: 'verified' },
       credential: { kind: 'token', token: 'test@pve!x=00000000-0000-0000-0000-000000000000' },
       clock: new FakeClock(),
-      deadlineMs: 30_000,
+      timeoutMs: 30_000,
     });
   });
   after(() => {

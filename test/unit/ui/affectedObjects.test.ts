@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { PredictionMonitor } from '../../../src/domain/prediction/predictionMonitor.ts';
 import { storageTable } from '../../../src/ui/capacity/capacityTables.ts';
 import { tableRow } from '../../../src/ui/haStatus/haTables.ts';
-import { nodeSquares } from '../../../src/ui/overview/clusterFigures.ts';
+import { nodeStatusMarkers } from '../../../src/ui/overview/clusterStats.ts';
 import { downGuestMessages } from '../../../src/ui/text/downGuestMessages.ts';
 import { downResourceMessages } from '../../../src/ui/text/downResourceMessages.ts';
 import { createFleetTree } from '../../../src/ui/tree/fleetTree.ts';
@@ -65,7 +65,7 @@ describe('a node with a degraded ZFS pool', () => {
       header: typeof first === 'object' && 'state' in first ? first.state.tone : null,
       tabs: tabs?.options.flatMap(({ value, tone }) => (tone === undefined ? [] : value)),
       row: tableRow(model, 'nodes', 'node:demo.prod/pve1', model.clusters()[0] ?? assert.fail())?.tone,
-      square: nodeSquares(model, 'cluster:demo.prod')[0]?.tone,
+      square: nodeStatusMarkers(model, 'cluster:demo.prod')[0]?.tone,
     };
   };
 

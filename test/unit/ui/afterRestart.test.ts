@@ -18,7 +18,7 @@ describe('a node that went offline before monitoring started', () => {
   const facts = { resources: 2, clockOffsetMs: 0 };
   const stateLabel = (lastOnlineMs: number | null): string => {
     const node = buildOfflineNode('pve3', builtAtMs - 1_000, { lastOnlineMs });
-    return stateText(nodeState(node, facts), builtAtMs, 'stopwatch');
+    return stateText(nodeState(node, facts), builtAtMs, 'duration');
   };
 
   it('shows a minimum duration', () => {

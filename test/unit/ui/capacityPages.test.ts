@@ -81,7 +81,10 @@ describe('the Capacity page', () => {
       open('', openModel({ c0: { clusters: [buildCluster('prod', { backups })], nodes } })),
     );
     assert.equal(backupJobs?.rows[0]?.cells.state?.text, backupStateMessages.missed());
-    assert.match(backupJobs?.notice ?? '', messagePattern(storageHealthMessages.uncovered, { count: 3 }));
+    assert.match(
+      backupJobs?.notice ?? '',
+      messagePattern(storageHealthMessages.guestsWithoutJob, { count: 3 }),
+    );
     assert.deepEqual(
       disks?.rows.map(({ cells }) => [cells.pools?.tone, cells.pools?.hint]),
       [
@@ -206,7 +209,7 @@ describe('the storage page', () => {
     );
     assert.equal(banners.length, 1);
     assertIncludes(banners[0]?.summary, fullStorageHeadline('local-lvm', 'pve1'));
-    assert.deepEqual(banners[0]?.buttons[0]?.action, { kind: 'alarms', id: page.about });
+    assert.deepEqual(banners[0]?.buttons[0]?.action, { kind: 'alarms', id: page.pageKey });
     page.dispose();
   });
 

@@ -59,12 +59,12 @@ export function fullStorageHeadline(name: string, node: string): string {
 }
 
 /** Returns the countdown to the fencing of a node. */
-export function fencingIn(duration: string, certainty: 'exact' | 'about' | 'latest' = 'exact'): string {
+export function fencingIn(duration: string, certainty: 'exact' | 'approximate' | 'atMost' = 'exact'): string {
   return countdownMessages[certainty]({ event: recoveryMessages.fencing(), duration });
 }
 
 /** Returns the countdown to the recovery of a node's guests. */
-export function recoveryIn(duration: string, certainty: 'about' | 'latest' = 'about'): string {
+export function recoveryIn(duration: string, certainty: 'approximate' | 'atMost' = 'approximate'): string {
   return countdownMessages[certainty]({ event: recoveryMessages.earliestRecovery(), duration });
 }
 

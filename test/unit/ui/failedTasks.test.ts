@@ -3,8 +3,8 @@ import type { TableModel } from '../../../src/contract/panels.ts';
 import { taskName, taskState } from '../../../src/ui/changes/guestTasks.ts';
 import type { PageController } from '../../../src/ui/pages/pageController.ts';
 import { failedTaskMessages } from '../../../src/ui/tasks/failedTaskMessages.ts';
+import { failedTasksPageKey, openFailedTasksPage } from '../../../src/ui/tasks/failedTasksPage.ts';
 import { rangeStartMs } from '../../../src/ui/tasks/taskRange.ts';
-import { failedTasksPageKey, openTasksPage } from '../../../src/ui/tasks/tasksPage.ts';
 import { commonMessages } from '../../../src/ui/text/commonMessages.ts';
 import { settle } from '../../support/fakeClock.ts';
 import { buildError, buildFleet, builtAtMs, joinFleets } from '../../support/fleetBuilders.ts';
@@ -34,7 +34,7 @@ async function open(scope: string | null, reply: object) {
     queries.push(query);
     return { serverTimeMs: builtAtMs, ...reply };
   };
-  const page = openTasksPage(failedTasksPageKey(scope), {
+  const page = openFailedTasksPage(failedTasksPageKey(scope), {
     model: fixture.model,
     clock: fixture.clock,
     run: async () => undefined,
@@ -79,12 +79,12 @@ describe('failed tasks', () => {
     const { page, queries } = await open('node:demo.prod/pve2', { tasks: [] });
     assert.deepEqual([queries[0]?.cluster, queries[0]?.node], ['prod', 'pve2']);
     assert.equal(page.build(builtAtMs).title, failedTaskMessages.nodeTitle({ node: 'pve2' }));
-    assert.equal(table(page).empty, failedTaskMessages.empty());
+    assert.equal(table(page).emptyText, failedTaskMessages.empty());
     void page.handle({ kind: 'input', name: 'range', value: 'week' });
     void page.handle({ kind: 'input', name: 'cluster', value: 'all' });
     void page.handle({ kind: 'input', name: 'range', value: 'century' });
     await settle();
-    assert.equal(page.about, failedTasksPageKey(null, 'week'));
+    assert.equal(page.pageKey, failedTasksPageKey(null, 'week'));
     assert.deepEqual(queries.at(-1), { since: String(builtAtMs / 1000 - 7 * 86_400) });
     page.dispose();
   });
@@ -92,7 +92,7 @@ describe('failed tasks', () => {
   it('are queried as soon as the cluster is loaded, as after a window reload', async () => {
     const fixture = openModel({ demo: joinFleets() });
     onlyConnection(fixture).responder = () => ({ serverTimeMs: builtAtMs, tasks: [task] });
-    const page = openTasksPage(failedTasksPageKey('cluster:demo.prod'), {
+    const page = openFailedTasksPage(failedTasksPageKey('cluster:demo.prod'), {
       model: fixture.model,
       clock: fixture.clock,
       run: async () => undefined,
@@ -124,7 +124,7 @@ describe('failed tasks', () => {
       unread,
       cut: [{ cluster: 'prod', node: 'pve1' }],
     });
-    assert.equal(table(page).empty, failedTaskMessages.emptyIncomplete());
+    assert.equal(table(page).emptyText, failedTaskMessages.emptyIncomplete());
     assert.equal(page.build(builtAtMs).summary, failedTaskMessages.incomplete());
     assert.equal(
       table(page).notice,

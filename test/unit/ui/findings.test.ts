@@ -137,17 +137,17 @@ describe('watching for findings', () => {
 
 describe('findings on the HA status page', () => {
   const textOf = ({ cells }: TableRow): (string | undefined)[] =>
-    ['finding', 'severity', 'next', 'about'].map((id) => cells[id]?.text);
+    ['finding', 'severity', 'next', 'affects'].map((id) => cells[id]?.text);
 
   it('are reported as absent only after a check', async () => {
     const { model } = openModel({ demo: healthyFleet() });
     assert.equal(
-      new HaStatusHarness(model, prod).whole(builtAtMs).tables.findings.empty,
+      new HaStatusHarness(model, prod).whole(builtAtMs).tables.findings.emptyText,
       haTableMessages.notChecked(),
     );
     const fixture = await startWatch(healthyFleet());
     const { findings } = new HaStatusHarness(fixture.model, prod).whole(builtAtMs).tables;
-    assert.deepEqual([findings.rows.length, findings.empty], [0, haTableMessages.noFindings()]);
+    assert.deepEqual([findings.rows.length, findings.emptyText], [0, haTableMessages.noFindings()]);
     fixture.close();
   });
 
@@ -188,7 +188,7 @@ describe('findings on the HA status page', () => {
         patches.push({
           upserted: findings.upserted.length,
           removed: findings.removed.length,
-          empty: findings.empty,
+          empty: findings.emptyText,
         });
     });
     onlyConnection(fixture).change({ rules: [outside] });

@@ -5,7 +5,7 @@ import { bannerMessages } from '../../../src/ui/banners/bannerMessages.ts';
 import { headerBanners } from '../../../src/ui/banners/headerBanners.ts';
 import { openCapacityPage } from '../../../src/ui/capacity/capacityPage.ts';
 import type { PageController, PageServices } from '../../../src/ui/pages/pageController.ts';
-import { failedTasksPageKey, openTasksPage } from '../../../src/ui/tasks/tasksPage.ts';
+import { failedTasksPageKey, openFailedTasksPage } from '../../../src/ui/tasks/failedTasksPage.ts';
 import { openTimelinePage, timelinePageKey } from '../../../src/ui/timeline/timelinePage.ts';
 import { buildError, buildFleet, buildStorage, builtAtMs, joinFleets } from '../../support/fleetBuilders.ts';
 import { buildSite } from '../../support/overviewFleet.ts';
@@ -16,7 +16,7 @@ type Open = (cluster: string | null, services: PageServices) => PageController |
 
 const pages: Record<string, Open> = {
   capacity: (cluster, services) => openCapacityPage(cluster ?? '', services),
-  'failed tasks': (cluster, services) => openTasksPage(failedTasksPageKey(cluster), services),
+  'failed tasks': (cluster, services) => openFailedTasksPage(failedTasksPageKey(cluster), services),
   timeline: (cluster, services) => openTimelinePage(timelinePageKey(cluster, null), services),
 };
 

@@ -23,7 +23,7 @@ describe('the maintenance report', () => {
     assert.deepEqual(shown.verdict, {
       tone: 'warn',
       headline: predictionPageMessages.readyWithConcerns({ node: 'pve3' }),
-      details: [predictionPageMessages.howToStart()],
+      details: [predictionPageMessages.drainInstructions()],
     });
     assert.deepEqual(
       shown.tiles.map(({ value, detail }) => detail ?? value),
@@ -33,7 +33,7 @@ describe('the maintenance report', () => {
         '0',
       ],
     );
-    assert.deepEqual(shown.reasons, [readinessMessages.noVotesToSpare({ node: 'pve3' })]);
+    assert.deepEqual(shown.reasons, [readinessMessages.noSpareVotes({ node: 'pve3' })]);
     assert.deepEqual(
       shown.columns.map(({ node, load, after }) => [
         node,

@@ -55,7 +55,7 @@ describe('the warning of a request to overwrite a guest', () => {
       volume: 'v',
       taken_at: 0,
       guest_name: 'old',
-      is_of_other_guest: true,
+      is_from_different_guest: true,
     });
     assert.equal(
       overwriteWarning(backup, 3 * 3_600_000),

@@ -110,10 +110,10 @@ describe('the preview of a rolling update', () => {
     const { page, input, server } = await showRollingPage(previewAddress);
     server.isConfirmed = false;
     await input('start');
-    assert.notEqual(page.about, runPageKey(runAddress));
+    assert.notEqual(page.pageKey, runPageKey(runAddress));
     server.isConfirmed = true;
     await input('start');
-    assert.equal(page.about, runPageKey(runAddress));
+    assert.equal(page.pageKey, runPageKey(runAddress));
   });
 
   it('is computed again if the start is rejected', async () => {

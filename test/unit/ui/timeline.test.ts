@@ -129,9 +129,9 @@ describe('a guest that was destroyed', () => {
 
 describe('the timeline of a cluster that is not connected', () => {
   it('does not claim that there were no events', async () => {
-    assert.equal((await pageOf(fixtureWith([]))).table.empty, timelinePageMessages.noEvents());
+    assert.equal((await pageOf(fixtureWith([]))).table.emptyText, timelinePageMessages.noEvents());
     const { table } = await pageOf(fixtureWith([]), { ...defaultFilter, cluster: 'cluster:removed.prod' });
-    assert.equal(table.empty, timelinePageMessages.noCluster());
+    assert.equal(table.emptyText, timelinePageMessages.noCluster());
   });
 });
 
@@ -250,7 +250,7 @@ describe('event descriptions', () => {
       recordId: null,
       menuTags: '',
       isUnexpected: false,
-      partOf: null,
+      parentId: null,
     });
     assert.match(
       row.cells.details?.text ?? '',
@@ -503,7 +503,7 @@ describe('timeline page', () => {
   it("links each row's context menu to its record, unless the record no longer exists", async () => {
     const about = async (overrides: Partial<FleetEvent>): Promise<string | null | undefined> => {
       const page = await pageOf(fixtureWith([buildEvent({ id: 'one', atMs: ago(5), ...overrides })]));
-      return page.table.rows[0]?.about;
+      return page.table.rows[0]?.recordId;
     };
     const service = { kind: 'service', vmid: 101 } as const;
     assert.equal(await about({ ...service, subject: 'wanted:vm:101' }), 'ha:demo.prod/vm:101');

@@ -36,7 +36,8 @@ function rowsOf(
 
 const changes = (rows: readonly TableRow[]): (string | undefined)[] =>
   rows.map(({ cells }) => cells.change?.text);
-const heads = (rows: readonly TableRow[]): TableRow[] => rows.filter(({ partOf }) => partOf === undefined);
+const heads = (rows: readonly TableRow[]): TableRow[] =>
+  rows.filter(({ parentId }) => parentId === undefined);
 
 function task(type: string, minutes: number, vmid: number | null): FleetEvent {
   return buildEvent({
@@ -89,15 +90,15 @@ describe('groups of timeline events', () => {
       node?.cells.change?.text,
       timelinePageMessages.guestsRecovered({ change: nodeSummary, count: 1 }),
     );
-    assert.equal(node?.problem, true, 'an outage remains a problem after it has ended');
-    const parts = rows.filter(({ partOf }) => partOf === node?.id);
+    assert.equal(node?.hasProblem, true, 'an outage remains a problem after it has ended');
+    const parts = rows.filter(({ parentId }) => parentId === node?.id);
     assert.deepEqual(changes(parts), [
       `${online} → ${offline}`,
       `${offline} → ${fencing}`,
       `${fencing} → ${online}`,
       guestSummary,
     ]);
-    assert.equal(rows.filter(({ partOf }) => partOf === parts.at(-1)?.id).length, 6);
+    assert.equal(rows.filter(({ parentId }) => parentId === parts.at(-1)?.id).length, 6);
   });
 
   it('count the affected guests during an outage', () => {
@@ -115,7 +116,7 @@ describe('groups of timeline events', () => {
 
   it('are a problem if a guest stopped unexpectedly', () => {
     const shown = (...events: FleetEvent[]) =>
-      heads(rowsOf(events)).map(({ cells, problem }) => [cells.change?.text, problem]);
+      heads(rowsOf(events)).map(({ cells, hasProblem }) => [cells.change?.text, hasProblem]);
     const stop = guestEvent(20, 'running', 'stopped');
     assert.deepEqual(shown(stop), [[stopOnPve3, true]]);
     assert.deepEqual(shown(task('qmshutdown', 20.1, 101), stop), [[stopOnPve3, false]]);
@@ -133,7 +134,7 @@ describe('groups of timeline events', () => {
 
   it('are not a problem if a task requested the stop during a gap, or a hidden task may have', () => {
     const isProblem = (events: readonly FleetEvent[], missing: MissingPrivilege[] = []) =>
-      rowsOf(events, null, missing).find(({ cells }) => cells.change?.text === stopOnPve3)?.problem;
+      rowsOf(events, null, missing).find(({ cells }) => cells.change?.text === stopOnPve3)?.hasProblem;
     const seenLate = { ...guestEvent(5, 'running', 'stopped'), afterMs: ago(55) };
     assert.equal(isProblem([task('qmshutdown', 30, 101), seenLate]), false);
     assert.equal(isProblem([seenLate]), true);

@@ -35,7 +35,7 @@ describe('an open timeline page', () => {
   });
 
   const choose = (name: string, value: string) => page.handle({ kind: 'input', name, value });
-  const chosen = () => JSON.parse(page.about) as Record<string, unknown>;
+  const chosen = () => JSON.parse(page.pageKey) as Record<string, unknown>;
 
   it('polls every few seconds while visible, and not while hidden', async () => {
     assert.equal(requestCount, 0);

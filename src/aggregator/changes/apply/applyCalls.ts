@@ -23,38 +23,39 @@ export async function sendCalls(
       return changeResult('none', 'error', `${error.message}.`, 'change_forbidden');
     }
   };
-  let created: ChangeResult | null = null;
-  let changed: ChangeResult | null = null;
+  let creationResult: ChangeResult | null = null;
+  let updateResult: ChangeResult | null = null;
   for (const call of calls) {
     if (call.method === 'POST') {
-      created = await run(creationJob(api, diff, call.path), call);
-      if (created.status !== 'succeeded') return created;
+      creationResult = await run(creationJob(api, diff, call.path), call);
+      if (creationResult.status !== 'succeeded') return creationResult;
     } else {
       const job = call.path.endsWith('/resize')
         ? resizeJob(api, diff, call)
         : settingsJob(api, diff, changedKeysOf(call));
       const result = await run(job, call);
-      changed = changed === null ? result : mergeResults(changed, result);
+      updateResult = updateResult === null ? result : mergeResults(updateResult, result);
       if (result.status !== 'succeeded') break;
     }
   }
-  if (created !== null) return changed === null ? created : mergeCreationResult(created, changed);
-  if (changed === null) throw new Error('A change must have at least one call');
-  return changed;
+  if (creationResult !== null)
+    return updateResult === null ? creationResult : mergeCreationResult(creationResult, updateResult);
+  if (updateResult === null) throw new Error('A change must have at least one call');
+  return updateResult;
 }
 
 /** Combines the results of a settings change and a subsequent disk resize. */
-function mergeResults(changed: ChangeResult, next: ChangeResult): ChangeResult {
-  const message = `${changed.message} ${next.message}`;
+function mergeResults(updateResult: ChangeResult, next: ChangeResult): ChangeResult {
+  const message = `${updateResult.message} ${next.message}`;
   if (next.outcome === 'refused') return changeResult('partial', 'error', message, next.reason);
-  return next.outcome === 'done' ? { ...changed, message } : { ...next, message };
+  return next.outcome === 'done' ? { ...updateResult, message } : { ...next, message };
 }
 
 /** Combines the results of creating a guest and applying its settings. */
-export function mergeCreationResult(created: ChangeResult, settings: ChangeResult): ChangeResult {
-  if (settings.outcome === 'done') return created;
+export function mergeCreationResult(creationResult: ChangeResult, settings: ChangeResult): ChangeResult {
+  if (settings.outcome === 'done') return creationResult;
   if (settings.outcome === 'waits_for_restart' || settings.outcome === 'done_with_warnings')
-    return { ...settings, message: `${created.message} ${settings.message}` };
+    return { ...settings, message: `${creationResult.message} ${settings.message}` };
   return settings.outcome === 'refused'
     ? changeResult(
         'partial',

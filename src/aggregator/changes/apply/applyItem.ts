@@ -66,10 +66,10 @@ export async function applyItem(
     return finish('failed', 'plan_state_moved', applyResultMessages.guestChangedSincePlan());
   if (replanned.prepared.isNoChange && diff.op === 'delete') {
     const { vmid } = diff.payload;
-    const open = await options.withStoreRetry(() =>
+    const existingRequest = await options.withStoreRetry(() =>
       options.store.approvalRequests.findOpen(options.cluster.key, vmid),
     );
-    item = { ...item, deletion_request_id: open?.id ?? null };
+    item = { ...item, deletion_request_id: existingRequest?.id ?? null };
   }
   if (replanned.prepared.isNoChange)
     return finish(
@@ -113,7 +113,7 @@ export async function applyItem(
       payload: diff.payload,
     },
   };
-  const resolved = replanned.prepared.resolved ?? diff;
+  const resolved = replanned.prepared.resolvedDiff ?? diff;
   item = { ...item, options_json: serializeChange(resolved, replanned.prepared.calls) };
   const { cluster, isStopped, taskRunner } = options;
   return runAudited(item, auditFields, options, (onTask) =>
@@ -135,11 +135,11 @@ async function replan(
       applyResultMessages.keyRevoked({ actor: options.actor.actor }),
     );
   const settings = await options.settings();
-  const plan = await makePlan([planned.wire], {
+  const plan = await makePlan([planned.originalDiff], {
     cluster,
     actor,
     settings,
-    openRequest: (vmid) => options.store.approvalRequests.findOpen(cluster.key, vmid),
+    findOpenRequest: (vmid) => options.store.approvalRequests.findOpen(cluster.key, vmid),
   });
   const [blocker] = plan.blockers;
   if (blocker !== undefined)

@@ -75,7 +75,7 @@ export class ApplyService {
       cluster,
       actor,
       settings,
-      openRequest: (vmid) => store.approvalRequests.findOpen(cluster.key, vmid),
+      findOpenRequest: (vmid) => store.approvalRequests.findOpen(cluster.key, vmid),
     });
     if (storedPlan !== null) requireSameState(cluster, storedPlan, plan);
     for (const blocker of plan.blockers)

@@ -48,7 +48,7 @@ export function settingsJob(
 ): TaskJob<ChangeResult> {
   return {
     task: null,
-    async verify(call, waiting) {
+    async verify(call, waitState) {
       // Proxmox also returns an error for a device that the guest rejects, after it has saved the other settings.
       if (call.state === 'refused' && call.failure.code !== 'httpError')
         return rejectedResult(applyResultMessages.updateFailed({ error: call.message }));
@@ -57,8 +57,8 @@ export function settingsJob(
       if (call.state === 'refused') return settingsResult(settingsState, call.message);
       // Proxmox creates new disks first and writes the configuration last.
       if (settingsState.missing.length === 0) return settingsResult(settingsState, null);
-      if (!waiting.hasTimedOut) return 'pending';
-      const seconds = Math.round(waiting.elapsedMs / 1000);
+      if (!waitState.hasTimedOut) return 'pending';
+      const seconds = Math.round(waitState.elapsedMs / 1000);
       return unknownResult(
         causeSentence(call.message),
         settingsState.missing.length === keys.length

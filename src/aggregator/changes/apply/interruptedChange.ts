@@ -63,8 +63,8 @@ export async function interruptedChangeResult(
   const created = await taskRunner.finish<ChangeResult>(
     {
       ...creation,
-      async verify(call, waiting) {
-        if (hasTask) return creation.verify(call, waiting);
+      async verify(call, waitState) {
+        if (hasTask) return creation.verify(call, waitState);
         return (await isVmidFree(api, vmid))
           ? notAppliedResult(applyResultMessages.interruptedNotCreated({ vmid }))
           : interruptedUnknownResult(applyResultMessages.creatorUnknown({ vmid }));

@@ -59,9 +59,9 @@ export function parseRecordedChange(item: RunItemRecord): RecordedChange | null 
   const parsed = schema.safeParse(JSON.parse(text));
   if (!parsed.success) return null;
   const { payload, path, keys, hidden: unverifiableKeys } = parsed.data;
-  const head = { index: item.item_index, op, kind, netboxId: item.netbox_id, reason: null };
+  const diffFields = { index: item.item_index, op, kind, netboxId: item.netbox_id, reason: null };
   return {
-    diff: { ...head, payload: { ...payload, node: payload.node ?? item.node ?? '' } },
+    diff: { ...diffFields, payload: { ...payload, node: payload.node ?? item.node ?? '' } },
     path,
     keys,
     unverifiableKeys,

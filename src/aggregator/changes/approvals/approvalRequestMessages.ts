@@ -46,15 +46,16 @@ export const approvalRequestMessages = defineMessages('approvalRequest', {
 
   guestUnreadable:
     'Cannot read the state of guest {vmid} in {cluster}: {error}. No action was taken. Try again when the guest is reachable.',
-  materialDifferences:
+  significantDifferences:
     'These settings have changed since the request was created: {keys}. This request can only be rejected. Create a new request for the guest in its current state.',
-  minorDifferences: 'These settings have changed since the request was created: {keys}. Review the differences before you decide.',
+  minorDifferences:
+    'These settings have changed since the request was created: {keys}. Review the differences before you decide.',
   guestMoved: 'Guest {vmid} in {cluster} moved from {from} to {to}.',
   guestMovedNote: 'The guest moved from {from} to {to}.',
   reviewAgain: 'Review the request again.',
   vmidReused: 'VMID {vmid} in {cluster} now belongs to another guest.',
   guestRestored: 'Guest {vmid} in {cluster} was rolled back or restored after the request.',
-  tagLost:
+  tagMissing:
     'CT {vmid} in {cluster} no longer has the tag that this request added. It was recreated or restored, or the tag was removed.',
   quorumUnconfirmed: 'Cannot confirm that {cluster} has quorum.',
   guestLocked: 'Guest {vmid} in {cluster} is locked ({lock}).',
@@ -76,7 +77,7 @@ export const approvalRequestMessages = defineMessages('approvalRequest', {
     'Snapshot {snapshot} is required by rollback request {id} from {requester}. Execute or reject that request first.',
   snapshotInUse:
     'Snapshot {snapshot} is required by rollback request {id} from {requester}. Wait for the rollback to finish.',
-  snapshotChoiceNeeded: 'is required by an open rollback request',
+  choiceRequiredByRollback: 'is required by an open rollback request',
   replicationJobRemoved: 'Replication job {id} to {target} will be removed.',
   backupJobRemoved: 'Backup job {id} contains only this guest and will be removed.',
   backupJobReduced: 'Backup job {id} will keep {remaining} of its {total} guests.',

@@ -22,24 +22,24 @@ export function replacementReason(
   const [recordedIdentity, currentIdentity] = [record.snapshot.identity, live.snapshot.identity];
   if (recordedIdentity !== null && currentIdentity !== null && recordedIdentity !== currentIdentity) {
     const isSameMachine =
-      withoutGeneration(recordedIdentity) !== '' &&
-      withoutGeneration(recordedIdentity) === withoutGeneration(currentIdentity);
+      withoutGenerationId(recordedIdentity) !== '' &&
+      withoutGenerationId(recordedIdentity) === withoutGenerationId(currentIdentity);
     if (!isSameMachine) return reusedText;
     return mayBeRolledBack
       ? null
       : approvalRequestMessages.guestRestored({ vmid: record.vmid, cluster: record.cluster });
   }
   return record.kind === 'lxc' && record.tagged === 1 && !parseTags(live.tags).includes(pendingTag)
-    ? approvalRequestMessages.tagLost({ vmid: record.vmid, cluster: record.cluster })
+    ? approvalRequestMessages.tagMissing({ vmid: record.vmid, cluster: record.cluster })
     : null;
 }
 
 /** Returns whether a VM has a generation ID, by which a rollback can be detected. */
-export function hasGeneration({ identity }: Pick<GuestSnapshot, 'identity'>): boolean {
+export function hasGenerationId({ identity }: Pick<GuestSnapshot, 'identity'>): boolean {
   return identity?.startsWith('vmgenid=') === true;
 }
 
 /** Removes the generation ID, which Proxmox changes on every rollback or restore. */
-function withoutGeneration(identity: string): string {
+function withoutGenerationId(identity: string): string {
   return identity.replace(/^vmgenid=\S+\s*/, '');
 }

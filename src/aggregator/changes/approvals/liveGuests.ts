@@ -93,7 +93,7 @@ export class LiveGuests {
     if ('isDeleted' in live)
       return {
         live: 'gone',
-        message: changeServiceMessages.guestGone({ vmid: record.vmid, cluster: record.cluster }),
+        message: changeServiceMessages.guestNoLongerExists({ vmid: record.vmid, cluster: record.cluster }),
         ...emptyDetails,
       };
     const changes = snapshotChanges(record.snapshot, live.snapshot);
@@ -106,11 +106,11 @@ export class LiveGuests {
       ...{ changes, material: isSignificant, status: live.status, node: live.node, ha: live.snapshot.ha },
       ...{ along: sideEffects, last_backup: backup },
     };
-    const replaced = replacementReason(record, live);
-    if (replaced !== null)
+    const replacementText = replacementReason(record, live);
+    if (replacementText !== null)
       return {
         live: 'replaced',
-        message: `${replaced} ${approvalRequestMessages.rejectRequest()}`,
+        message: `${replacementText} ${approvalRequestMessages.rejectRequest()}`,
         ...details,
       };
     return changes.length === 0
@@ -118,7 +118,7 @@ export class LiveGuests {
       : {
           live: 'changed',
           message: (isSignificant
-            ? approvalRequestMessages.materialDifferences
+            ? approvalRequestMessages.significantDifferences
             : approvalRequestMessages.minorDifferences)({ keys: changes.map(({ key }) => key).join(', ') }),
           ...details,
         };
@@ -141,17 +141,17 @@ export class LiveGuests {
         409,
         'guest_gone',
         [
-          changeServiceMessages.guestGone({ vmid: record.vmid, cluster: cluster.key }),
+          changeServiceMessages.guestNoLongerExists({ vmid: record.vmid, cluster: cluster.key }),
           notPerformed,
           approvalRequestMessages.rejectRequest(),
         ].join(' '),
       );
-    const replaced = replacementReason(record, live);
-    if (replaced !== null)
+    const replacementText = replacementReason(record, live);
+    if (replacementText !== null)
       throw new ChangeRejectedError(
         409,
         'guest_replaced',
-        [replaced, notPerformed, approvalRequestMessages.rejectRequest()].join(' '),
+        [replacementText, notPerformed, approvalRequestMessages.rejectRequest()].join(' '),
       );
     if (live.node !== record.node) {
       const nowMs = this.#clock.now();

@@ -91,20 +91,20 @@ export class PendingTagManager {
   async #set(
     record: ApprovalRequestRecord,
     cluster: IntentCluster,
-    isOn: boolean,
+    shouldBeTagged: boolean,
     { actor, keyId }: TagActor,
   ): Promise<ApprovalRequestRecord> {
     const { store, clock, journal, logger } = this.#options;
     const entries: string[] = [];
-    let tagged: ApprovalRequestRecord['tagged'] = isOn ? 1 : 0;
+    let tagged: ApprovalRequestRecord['tagged'] = shouldBeTagged ? 1 : 0;
     let result: AuditResult = 'succeeded';
     try {
-      await setPendingTag(cluster.api, record.node, record.kind, record.vmid, isOn, async () => {
+      await setPendingTag(cluster.api, record.node, record.kind, record.vmid, shouldBeTagged, async () => {
         entries.push(
           await journal.begin({
             actor,
             keyId,
-            action: isOn ? 'deletion_request_mark' : 'deletion_request_unmark',
+            action: shouldBeTagged ? 'deletion_request_mark' : 'deletion_request_unmark',
             cluster: record.cluster,
             target: `${record.kind}/${record.vmid}`,
             details: { deletion_request_id: record.id, node: record.node },
@@ -117,10 +117,10 @@ export class PendingTagManager {
       logger.warn('could not update the pending-deletion tag', {
         cluster: record.cluster,
         vmid: record.vmid,
-        isOn,
+        isOn: shouldBeTagged,
         cause: error instanceof Error ? error.message : String(error),
       });
-      tagged = isOn && isNotApplied ? 0 : null;
+      tagged = shouldBeTagged && isNotApplied ? 0 : null;
       result = isNotApplied ? 'failed' : 'outcome_unknown';
     }
     for (const entry of entries)

@@ -40,7 +40,7 @@ export async function withApprovalBlockers(
 ): Promise<OptionChoices> {
   const marked = choices.map(async (choice) =>
     choice.obstacle === null && (await blockerOf(choice.value)) !== null
-      ? { ...choice, obstacle: approvalRequestMessages.snapshotChoiceNeeded() }
+      ? { ...choice, obstacle: approvalRequestMessages.choiceRequiredByRollback() }
       : choice,
   );
   return { obstacle: blocker, choices: await Promise.all(marked) };

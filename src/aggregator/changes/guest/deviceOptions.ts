@@ -34,7 +34,7 @@ const integer = (min?: number, max?: number): OptionFormat =>
     min === undefined
       ? deviceOptionMessages.integer()
       : max === undefined
-        ? deviceOptionMessages.integerFrom({ min })
+        ? deviceOptionMessages.integerAtLeast({ min })
         : deviceOptionMessages.integerBetween({ min, max }),
     min,
     max,
@@ -42,7 +42,7 @@ const integer = (min?: number, max?: number): OptionFormat =>
 const decimal = (min?: number): OptionFormat =>
   numeric(
     /^-?\d{1,15}(?:\.\d{1,15})?$/,
-    min === undefined ? deviceOptionMessages.number() : deviceOptionMessages.numberFrom({ min }),
+    min === undefined ? deviceOptionMessages.number() : deviceOptionMessages.numberAtLeast({ min }),
     min,
   );
 /** For options that are validated elsewhere, with more context. */
@@ -109,7 +109,7 @@ const mac = pattern(/^[0-9a-f][02468ace](?::[0-9a-f]{2}){5}$/i, deviceOptionMess
 const bridge = pattern(/^[-.\w]+$/, deviceOptionMessages.bridge());
 const tag = integer(1, 4094);
 
-const byBus: Readonly<Record<string, OptionFormats>> = {
+const diskOptionsByBus: Readonly<Record<string, OptionFormats>> = {
   scsi: {
     ...drive,
     ...ioOptions,
@@ -175,5 +175,5 @@ const nicOptions: Readonly<Record<'qemu' | 'lxc', OptionFormats>> = {
 /** Returns the valid options of a device such as `scsi0` or `net0`. */
 export function optionFormats(kind: 'qemu' | 'lxc', key: string): OptionFormats {
   const bus = key.replace(/\d+$/, '');
-  return bus === 'net' ? nicOptions[kind] : (byBus[bus] ?? {});
+  return bus === 'net' ? nicOptions[kind] : (diskOptionsByBus[bus] ?? {});
 }

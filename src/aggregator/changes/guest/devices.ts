@@ -51,10 +51,14 @@ export function desiredDevices(
   defaultStorage: string | null,
 ): DesiredDevice[] {
   return entries.map((entry, index) => {
-    const key = text(entry.key) ?? text(entry.slot) ?? deviceName(text(entry.name)) ?? `${prefix}${index}`;
-    const explicitValue = text(entry.value) ?? text(entry.config);
+    const key =
+      nonEmptyString(entry.key) ??
+      nonEmptyString(entry.slot) ??
+      deviceName(nonEmptyString(entry.name)) ??
+      `${prefix}${index}`;
+    const explicitValue = nonEmptyString(entry.value) ?? nonEmptyString(entry.config);
     const isNamed =
-      deviceName(text(entry.name)) !== null && entry.key === undefined && entry.slot === undefined;
+      deviceName(nonEmptyString(entry.name)) !== null && entry.key === undefined && entry.slot === undefined;
     const isOption = (name: string): boolean =>
       !reservedFields.has(name) || (name === 'name' && !isNamed && prefix === 'net');
     const pairs = Object.entries(entry)
@@ -66,7 +70,8 @@ export function desiredDevices(
       (name) => name === 'key' || name === 'slot' || (name === 'name' && !isOption(name)),
     );
     if (explicitValue !== null || prefix === 'net') {
-      const used = explicitValue === null ? null : text(entry.value) === null ? 'config' : 'value';
+      const valueField =
+        explicitValue === null ? null : nonEmptyString(entry.value) === null ? 'config' : 'value';
       const value = explicitValue ?? pairs.join(',');
       return {
         key,
@@ -78,22 +83,22 @@ export function desiredDevices(
           ...names.filter(
             (name) =>
               !identifyingFields.includes(name) &&
-              name !== used &&
+              name !== valueField &&
               (explicitValue !== null || !isOption(name)),
           ),
         ],
       };
     }
-    const storage = text(entry.storage);
+    const storage = nonEmptyString(entry.storage);
     const size = entry.size_gib ?? entry.size;
     const options = pairs.join(',');
-    const provided = sourceOf(options);
+    const sourceInOptions = sourceOf(options);
     const isNew = storage !== null || size !== undefined;
-    if (provided !== null || !isNew)
+    if (sourceInOptions !== null || !isNew)
       return {
         key,
         value: options,
-        source: provided,
+        source: sourceInOptions,
         options,
         ignored: [
           ...identifyingFields.slice(1),
@@ -102,10 +107,10 @@ export function desiredDevices(
       };
     const targetStorage = storage ?? defaultStorage;
     const sizeGib = parseGib(size);
-    const head = `${targetStorage ?? ''}:${sizeGib ?? 0}`;
+    const volumeSpec = `${targetStorage ?? ''}:${sizeGib ?? 0}`;
     return {
       key,
-      value: pairs.length === 0 ? head : `${head},${options}`,
+      value: pairs.length === 0 ? volumeSpec : `${volumeSpec},${options}`,
       source: { kind: 'new', storage: targetStorage, isDefault: storage === null, sizeGib },
       options,
       ignored: [
@@ -119,8 +124,8 @@ export function desiredDevices(
 
 /** Parses the volume from a disk's value; `null` when it has none. */
 export function sourceOf(value: string): VolumeSource | null {
-  const { head, pairs } = parsePropertyString(value);
-  const volid = head ?? pairs.get('file') ?? pairs.get('volume') ?? null;
+  const { head: volumeSpec, pairs } = parsePropertyString(value);
+  const volid = volumeSpec ?? pairs.get('file') ?? pairs.get('volume') ?? null;
   if (volid === null) return null;
   if (volid === 'none' && pairs.get('media') === 'cdrom') return { kind: 'empty' };
   const [, storage, rest] = /^([A-Za-z0-9][A-Za-z0-9._-]*):(\S+)$/.exec(volid) ?? [];
@@ -132,7 +137,7 @@ export function sourceOf(value: string): VolumeSource | null {
     : { kind: 'existing', volid };
 }
 
-function text(value: unknown): string | null {
+function nonEmptyString(value: unknown): string | null {
   return typeof value === 'string' && value !== '' ? value : null;
 }
 

@@ -36,7 +36,7 @@ export function planDiskChange(disk: DesiredDevice, live: string): DiskChangePla
   if (sizeOption !== undefined && sizeOption !== pairs.get('size'))
     return finding(
       'disk_size_misplaced',
-      guestSettingMessages.sizeAmongOptions({ disk: disk.key, size: sizeOption }),
+      guestSettingMessages.sizeOptionNotAllowed({ disk: disk.key, size: sizeOption }),
     );
   const format = parsePropertyString(disk.options).pairs.get('format');
   const currentFormat = /\.(qcow2|vmdk)$/.exec(head ?? '')?.[1] ?? 'raw';

@@ -68,13 +68,13 @@ export function guestChanges(
     else {
       const { findings: diskFindings, newSizeGib } = planDiskChange(disk, before);
       findings.push(...diskFindings);
-      const changed = mergeDisk(before, changeableOptions(disk.options));
-      if (newSizeGib === null) set(disk.key, changed);
+      const mergedValue = mergeDisk(before, changeableOptions(disk.options));
+      if (newSizeGib === null) set(disk.key, mergedValue);
       else {
         resized.set(disk.key, newSizeGib);
-        const after = displayValue(disk.key, mergeDisk(changed, `size=${newSizeGib}G`));
+        const after = displayValue(disk.key, mergeDisk(mergedValue, `size=${newSizeGib}G`));
         changes.push({ key: disk.key, before: displayValue(disk.key, before), after });
-        if (changed !== before) params[disk.key] = changed;
+        if (mergedValue !== before) params[disk.key] = mergedValue;
       }
     }
   }

@@ -17,7 +17,7 @@ export const guestSettingMessages = defineMessages('guestSetting', {
     '{first} and {second} are both cloud-init drives, but a guest can have only one. Remove one of them.',
   duplicateInterfaceName: '{key} and {other} are both named {name} in the container. Rename one of them.',
 
-  sizeAmongOptions: '{disk} has the option size={size}. Use size_gib to resize a disk.',
+  sizeOptionNotAllowed: '{disk} has the option size={size}. Use size_gib to resize a disk.',
   formatFixed:
     '{disk} uses the {format} format, which can only be changed by moving the disk. Move it in Proxmox, or remove the format option.',
   moveUnsupported:
@@ -42,7 +42,7 @@ export const guestSettingMessages = defineMessages('guestSetting', {
   hiddenPassword: 'set (hidden)',
   hiddenUserData: 'user data (hidden)',
 
-  dnsServerByName:
+  dnsServerIsHostName:
     '{server} is a host name, which the guest cannot resolve without a DNS server. Use its IP address.',
   invalidDnsServer: '{server} is not a valid DNS server address. Use an IP address such as 10.0.0.53.',
   incompletePublicKey: 'Public key {position} is incomplete. Copy the whole line from its .pub file.',

@@ -33,7 +33,7 @@ export function networkFindings(diff: Pick<ParsedDiff, 'kind' | 'payload'>): Pla
         findings.push({
           code: 'dns_server_by_name',
           verdict: 'warning',
-          message: guestSettingMessages.dnsServerByName({ server }),
+          message: guestSettingMessages.dnsServerIsHostName({ server }),
           field: 'cloud_init.dns_servers',
         });
       else blocked('cloud_init.dns_servers', guestSettingMessages.invalidDnsServer({ server }));

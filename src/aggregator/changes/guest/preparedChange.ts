@@ -42,7 +42,7 @@ export interface PreparedChange {
   readonly ha: readonly HaConsequence[];
   readonly calls: readonly PreparedCall[];
   /** The diff with its disks resolved, if the original left them implicit. */
-  readonly resolved?: ParsedDiff;
+  readonly resolvedDiff?: ParsedDiff;
   /** The size of the guest after the change. Absent unless the change creates a guest, or sets its memory or cores. */
   readonly size?: GuestSize;
   readonly isNoChange: boolean;

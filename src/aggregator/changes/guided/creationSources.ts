@@ -18,15 +18,15 @@ export async function listCreationSources(probe: ClusterProbe, kind: GuestKind):
     .filter((guest) => guest.template && guest.kind === kind)
     .sort((a, b) => compareNatural(a.name ?? '', b.name ?? ''))
     .map(({ vmid, name, node }): CreationSource => ({ type: 'template', vmid, name, node }));
-  const offline = new Set(nodes.filter(({ online }) => online !== true).map(({ name }) => name));
+  const offlineNodes = new Set(nodes.filter(({ online }) => online !== true).map(({ name }) => name));
   const problems = new Set<string>();
   const files = new Map<string, { readonly sizeBytes: number | null; readonly nodes: string[] }>();
   const read = async (rows: readonly StorageFacts[]): Promise<void> => {
-    const usable = rows.filter(({ available, node }) => available && !offline.has(node));
+    const usable = rows.filter(({ available, node }) => available && !offlineNodes.has(node));
     const { node, storage } = usable[0] ?? rows[0] ?? { node: '', storage: '' };
     if (usable.length === 0) {
       problems.add(
-        offline.has(node)
+        offlineNodes.has(node)
           ? guidedChangeMessages.nodeUnreachable({ node })
           : guidedChangeMessages.storageUnavailable({ storage, node }),
       );

@@ -64,13 +64,13 @@ export async function suggestPlacement(
 
 function toSuggestion({ node, findings, freeMemoryBytes, resources }: Candidate): NodeSuggestion {
   const warnings = findings.filter(isRiskOrUnknown).map(({ text }) => text);
-  const free =
+  const freeMemoryText =
     freeMemoryBytes === null || freeMemoryBytes < 0
       ? []
       : [guidedChangeMessages.freeMemory({ size: formatBytes(freeMemoryBytes) })];
   return {
     value: node,
-    detail: [...free, ...warnings].join(' · ') || null,
+    detail: [...freeMemoryText, ...warnings].join(' · ') || null,
     is_doubtful: warnings.length > 0,
     obstacle: summarize(findings.filter(({ level }) => level === 'blocker')) || null,
     ...resources,
@@ -80,10 +80,10 @@ function toSuggestion({ node, findings, freeMemoryBytes, resources }: Candidate)
 async function checkNode(
   probe: ClusterProbe,
   request: PlacementRequest,
-  place: { readonly vmid: number; readonly node: string },
+  target: { readonly vmid: number; readonly node: string },
   isOnline: boolean,
 ): Promise<Candidate> {
-  const { node } = place;
+  const { node } = target;
   const facts = await probe.facts();
   const content = request.kind === 'qemu' ? 'images' : 'rootdir';
   const storages = facts.storages.filter(
@@ -92,12 +92,12 @@ async function checkNode(
   const attempts: { readonly storage: string | undefined; readonly prepared: PreparedChange }[] = [];
   const { kind, ...settings } = request;
   for (const storage of storageCandidates(request, storages)) {
-    const payload = { ...settings, ...place, name: 'new-guest', storage };
+    const payload = { ...settings, ...target, name: 'new-guest', storage };
     const diff: ParsedDiff = { index: 0, op: 'create', kind, netboxId: null, reason: null, payload };
-    const invalid = deviceFindings(diff);
+    const deviceProblems = deviceFindings(diff);
     const prepared =
-      invalid.length > 0
-        ? blockedChange(invalid, '', null, node)
+      deviceProblems.length > 0
+        ? blockedChange(deviceProblems, '', null, node)
         : await prepareChange(diff, probe, createBudgets(), false);
     attempts.push({ storage, prepared });
     if (!isBlocked(prepared)) break;
@@ -108,7 +108,7 @@ async function checkNode(
     : [null, null];
   const memoryBytes = prepared?.size?.memoryBytes ?? null;
   const freeMemoryBytes = freeMemoryAfter(
-    planQuery(liveNode(facts, node, cacheBytes), { kind, memoryBytes, needs: {} }),
+    planQuery(liveNode(facts, node, cacheBytes), { kind, memoryBytes, requirements: {} }),
   );
   return {
     node,

@@ -74,8 +74,8 @@ export async function checkStep(
         permission: operation.subjectKind.permission,
       }),
     );
-  const readOnly = writeBlocker(currentSettings, cluster);
-  if (readOnly !== null) return rejectStep(readOnly.code, readOnly.message);
+  const readOnlyBlocker = writeBlocker(currentSettings, cluster);
+  if (readOnlyBlocker !== null) return rejectStep(readOnlyBlocker.code, readOnlyBlocker.message);
   const target = {
     subject: operation.subjectKind.label(step.subject) ?? operationStepMessages.unnamedSubject(),
     cluster: cluster.key,
@@ -90,7 +90,7 @@ export async function checkStep(
       operation.subjectKind.read(api, step.subject, isOffline),
       probe.privileges(),
     ]);
-    if (subject === null) return rejectStep('guest_gone', operationStepMessages.subjectGone(target));
+    if (subject === null) return rejectStep('guest_gone', operationStepMessages.subjectNotFound(target));
     if (expectedName !== null && subject.name !== expectedName)
       return rejectStep(
         'guest_renamed',
@@ -138,14 +138,14 @@ const maxConcurrentChecks = 4;
 export async function checkSteps(steps: readonly ParsedStep[], options: CheckOptions): Promise<StepCheck[]> {
   const results: StepCheck[] = [];
   await forEachBounded(steps.entries(), maxConcurrentChecks, async ([index, step]) => {
-    const checked = await checkStep(step, options);
+    const checkResult = await checkStep(step, options);
     results[index] =
-      'subject' in checked
+      'subject' in checkResult
         ? { verdict: 'ready', reason: null, message: null }
         : {
-            verdict: checked.status === 'failed' ? 'refused' : 'skipped',
-            reason: checked.reason,
-            message: redactText(checked.message),
+            verdict: checkResult.status === 'failed' ? 'refused' : 'skipped',
+            reason: checkResult.reason,
+            message: redactText(checkResult.message),
           };
   });
   return results;

@@ -11,7 +11,7 @@ import { Reservations } from '../../../ha/localResources/reservations.ts';
 import { reserveTarget } from '../../../ha/localResources/reserveTarget.ts';
 import type { ClusterSnapshot } from '../../../ha/prediction/clusterSnapshot.ts';
 import { isPlacementConfigMissing } from '../../../ha/prediction/missingInputs.ts';
-import { simulateDrain } from '../../../ha/prediction/settle.ts';
+import { simulateDrain } from '../../../ha/prediction/simulateRounds.ts';
 import type { LiveHaRules } from './haConstraints.ts';
 import { migrationCheckMessages as messages } from './migrationCheckMessages.ts';
 import { blockersOf, findingsOf, type MigrationTarget } from './migrationTargets.ts';
@@ -45,8 +45,8 @@ export class DrainAssignment {
   readonly #node: string;
   readonly #guests: AssessedGuests;
   /** The decisions for guests that move along with an earlier one. */
-  readonly #followers = new Map<string, DrainDecision>();
-  readonly #reserved = new Reservations();
+  readonly #partnerDecisions = new Map<string, DrainDecision>();
+  readonly #reservations = new Reservations();
   readonly #nodeBySid = new Map<string, string>();
   #simulation: ReturnType<typeof simulateDrain> | undefined;
 
@@ -60,8 +60,8 @@ export class DrainAssignment {
 
   /** Returns what happens to a guest, and reserves what it occupies on its target. */
   decide(sid: string): DrainDecision {
-    const followed = this.#followers.get(sid);
-    if (followed !== undefined) return followed;
+    const partnerDecision = this.#partnerDecisions.get(sid);
+    if (partnerDecision !== undefined) return partnerDecision;
     const targets = this.#guests.get(sid)?.targets ?? [];
     const candidates = rankTargets(targets.map((target) => this.#check(sid, target)));
     const [best] = candidates;
@@ -86,16 +86,16 @@ export class DrainAssignment {
   #check(sid: string, target: MigrationTarget): Candidate {
     const query: PlacementQuery = {
       ...target.query,
-      reserved: this.#reserved,
+      reserved: this.#reservations,
       ha: this.#rules.constraints(sid, this.#nodeBySid),
     };
     const node = query.target.name;
-    const own = findingsOf(target, query);
+    const ownFindings = findingsOf(target, query);
     const { partners, findings } = this.#checkPartners(sid, query);
-    const isReported = own.some(({ topic }) => topic === 'haPartner');
+    const isReported = ownFindings.some(({ topic }) => topic === 'haPartner');
     return {
       ...{ node, query, partners },
-      findings: isReported ? own : [...own, ...findings],
+      findings: isReported ? ownFindings : [...ownFindings, ...findings],
       freeMemoryBytes: freeMemoryAfter(query),
     };
   }
@@ -104,17 +104,17 @@ export class DrainAssignment {
   #checkPartners(sid: string, first: PlacementQuery): Pick<Candidate, 'partners' | 'findings'> {
     const partners = new Map<string, PlacementQuery>();
     const findings: PlacementFinding[] = [];
-    const together = this.#rules.colocatedWith(sid);
-    if (together.length === 0) return { partners, findings };
-    const reserved = this.#reserved.copy();
+    const colocatedSids = this.#rules.colocatedWith(sid);
+    if (colocatedSids.length === 0) return { partners, findings };
+    const reserved = this.#reservations.copy();
     reserveTarget(reserved, first);
-    for (const partner of together) {
+    for (const partner of colocatedSids) {
       const guest = this.#guests.get(partner);
       const target = guest?.targets.find(({ query }) => query.target.name === first.target.name);
       if (guest === undefined || target === undefined) continue;
       const ha = this.#rules.constraints(partner, this.#nodeBySid);
       const found = findingsOf(target, { reserved, ha }).filter(({ topic }) => topic !== 'haPartner');
-      findings.push(...found.flatMap((each) => asPartnerFinding(guest.vmid, each)));
+      findings.push(...found.flatMap((partnerFinding) => asPartnerFinding(guest.vmid, partnerFinding)));
       reserveTarget(reserved, target.query);
       partners.set(partner, target.query);
     }
@@ -133,15 +133,15 @@ export class DrainAssignment {
   /** Leaves the migration to HA maintenance mode. HA tries only one target node, so only that node is checked. */
   #delegateToHa(
     sid: string,
-    possible: readonly Candidate[],
-    all: readonly Candidate[],
+    eligibleCandidates: readonly Candidate[],
+    allCandidates: readonly Candidate[],
     reason: string,
   ): DrainDecision {
     const node = this.#haTarget(sid);
-    const selected = possible.find((candidate) => candidate.node === node);
+    const selected = eligibleCandidates.find((candidate) => candidate.node === node);
     if (selected !== undefined && !selected.findings.some(isRisk))
       return this.#assign(sid, selected, { verb: 'maintenance', target: null, reason });
-    const problems = (all.find((candidate) => candidate.node === node)?.findings ?? []).filter(
+    const problems = (allCandidates.find((candidate) => candidate.node === node)?.findings ?? []).filter(
       (found) => found.topic !== 'haFailback' && (found.level === 'blocker' || isRisk(found)),
     );
     return {
@@ -162,13 +162,13 @@ export class DrainAssignment {
 
   #assign(sid: string, { node, query, partners }: Candidate, decision: DrainDecision): DrainDecision {
     for (const [member, placement] of [[sid, query] as const, ...partners]) {
-      reserveTarget(this.#reserved, placement);
+      reserveTarget(this.#reservations, placement);
       this.#nodeBySid.set(member, node);
     }
     for (const partner of partners.keys())
-      this.#followers.set(partner, {
+      this.#partnerDecisions.set(partner, {
         ...decision,
-        reason: decision.reason && messages.movesWith({ sid, reason: decision.reason }),
+        reason: decision.reason && messages.migratesWithPartner({ sid, reason: decision.reason }),
       });
     return decision;
   }
@@ -194,7 +194,7 @@ function canRelocate({ query, findings }: Candidate): boolean {
   const isLiveOnly = ({ topic }: PlacementFinding): boolean => ['device', 'haFailback'].includes(topic);
   return (
     query.ha != null &&
-    query.guest.needs?.hostDevices?.some(({ mapping }) => mapping !== null) === true &&
+    query.guest.requirements?.hostDevices?.some(({ mapping }) => mapping !== null) === true &&
     blockersOf(findings).every(isLiveOnly) &&
     blockersOf(checkPlacement({ ...query, mode: 'migrateStopped', ha: null })).length === 0
   );

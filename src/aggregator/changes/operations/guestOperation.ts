@@ -31,20 +31,20 @@ export interface GuestOperationHooks<Options, Parameter extends string>
  * finds the blockers.
  */
 export function guestOperation<Declarations extends OptionDeclarations, Parameter extends string>(
-  declared: GuestOperationDeclaration<Declarations, Parameter>,
+  declaration: GuestOperationDeclaration<Declarations, Parameter>,
   { extraParams, ...hooks }: GuestOperationHooks<OptionsOf<Declarations>, Parameter> = {},
 ): Operation<GuestSubject, OptionsOf<Declarations>> {
-  const { call, isCancellable = false } = declared;
+  const { call, isCancellable = false } = declaration;
   return {
     subjectKind: guests,
-    successMessage: (options) => declared.successMessage(options),
-    ...(declared.noOpMessage === undefined ? {} : { noOpMessage: declared.noOpMessage }),
+    successMessage: (options) => declaration.successMessage(options),
+    ...(declaration.noOpMessage === undefined ? {} : { noOpMessage: declaration.noOpMessage }),
     taskTypes: call.taskTypes,
     isCancellable,
-    recoveryHint: (guest) => lockRecoveryHint(declared, guest),
+    recoveryHint: (guest) => lockRecoveryHint(declaration, guest),
     isVerifiedByTask: hooks.isInDesiredState === undefined,
     isInDesiredState: () => false,
-    blocker: (guest) => applicabilityBlocker(declared, guest),
+    blocker: (guest) => applicabilityBlocker(declaration, guest),
     call: async (guest, options, context) =>
       buildCall(call, guest, options, await extraParams?.(guest, options, context)),
     ...hooks,

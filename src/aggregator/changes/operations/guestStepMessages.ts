@@ -17,7 +17,7 @@ export const guestStepMessages = defineMessages('guestStep', {
   storageTooSmall: '{free} free, {needed} needed',
 
   backupCanceled: 'No backup was created.',
-  stopBackupUnderHa:
+  stopModeBlockedByHa:
     'Proxmox cannot stop guest {vmid} for a backup because HA is set to keep it running. Use snapshot mode, or shut the guest down first.',
 
   cloneCanceled: 'Check the storage for disks left behind by the unfinished clone.',
@@ -38,7 +38,7 @@ export const guestStepMessages = defineMessages('guestStep', {
   diskOnStorage: '{size} on {storage}',
   diskOnHost: '{size} on the host',
   diskChoiceInSnapshot: 'is used by snapshot {snapshot}, which must be deleted first',
-  storageChoiceCurrent: 'already contains this disk',
+  storageAlreadyHasDisk: 'already contains this disk',
 
   noPendingChanges: 'The guest has no pending changes.',
   revertChange: 'Keep {current} instead of {pending}',

@@ -21,7 +21,7 @@ export class LiveHaRules {
     const rules = (ha.rules ?? []).filter(
       ({ disable, errors }) => disable !== true && Object.keys(errors).length === 0,
     );
-    const all = [
+    const allRules = [
       ...readRules(rules.map((rule) => toSection(rule, facts))),
       ...(ha.groups ?? []).map(({ group, nodes: list, restricted }) =>
         ruleOfGroup(
@@ -30,10 +30,10 @@ export class LiveHaRules {
         ),
       ),
     ].filter((rule) => rule.resources.size > 0);
-    const infeasible = findInfeasibleRules(all, nodes.length);
+    const infeasible = findInfeasibleRules(allRules, nodes.length);
     this.#facts = facts;
     this.#resources = new Map(resources.map((resource) => [resource.sid, resource]));
-    this.#rules = all.filter((rule) => !infeasible.has(rule));
+    this.#rules = allRules.filter((rule) => !infeasible.has(rule));
     this.#compiled = compileFeasible(
       this.#rules,
       nodes.map(({ name }) => name),
@@ -72,7 +72,7 @@ export class LiveHaRules {
       ),
       priorities: this.#compiled.nodes.get(sid) ?? null,
       hasFailback: group === undefined ? resource.failback !== false : group.nofailback !== true,
-      apart: new Map(apart),
+      separatedResources: new Map(apart),
     };
   }
 }

@@ -19,10 +19,10 @@ export interface HaStatusSnapshot {
 
 /** Reads the current HA status. Rejects with `HttpFailure`. */
 export async function readHaStatusSnapshot(api: ClusterApi): Promise<HaStatusSnapshot> {
-  const reported = await api.get('/cluster/ha/status/current');
-  if (!Array.isArray(reported))
+  const response = await api.get('/cluster/ha/status/current');
+  if (!Array.isArray(response))
     throw new HttpFailure('unexpectedShape', 'the cluster', clusterProbeMessages.invalidHaStatus());
-  const { rows } = parsePveRows(pveHaStatusRow, reported);
+  const { rows } = parsePveRows(pveHaStatusRow, response);
   const fencing = rows.find((row) => row.type === 'fencing');
   return {
     armedState: fencing?.['armed-state'] ?? null,

@@ -26,7 +26,7 @@ export const haStepMessages = defineMessages('haStep', {
   notRunning: 'The guest is not running.',
   ignored: 'HA is set to ignore guest {vmid}. Migrate it without HA.',
   busy: 'HA is already processing guest {vmid} ({state}) and would discard another request. Wait for it to finish.',
-  guestGone: 'Guest {vmid} no longer exists. Remove it from HA.',
+  guestNoLongerExists: 'Guest {vmid} no longer exists. Remove it from HA.',
 
   disarmUnsupported:
     'HA cannot be disarmed on this cluster. Disarming requires pve-ha-manager 5.1.3 or later.',

@@ -13,7 +13,7 @@ export const migrationCheckMessages = defineMessages('migrationCheck', {
 
   partnerBlocked: 'HA would also migrate guest {vmid}, which cannot be moved to that node. {reason}',
   partnerAtRisk: 'HA would also migrate guest {vmid}. {reason}',
-  movesWith: 'HA will migrate it along with {sid}. {reason}',
+  migratesWithPartner: 'HA will migrate it along with {sid}. {reason}',
   localDrive: 'A local ISO image or host drive is attached to {drives}. Eject it first.',
   mappedDevices:
     'The guest cannot be live-migrated because of the mapped device in {devices}. Shut it down first.',
@@ -24,7 +24,7 @@ export const migrationCheckMessages = defineMessages('migrationCheck', {
   copiesDisks: 'local disks will be copied',
   copiesChanges: 'only changes since the last replication will be copied',
   memoryUnknown: 'free memory unknown',
-  memoryShort: 'needs {size} more memory',
+  memoryInsufficient: 'needs {size} more memory',
   memoryFree: '{size} of memory left',
 
   drainNodeOffline: 'Node {node} is offline, so its guests cannot be migrated. Check its power and network.',

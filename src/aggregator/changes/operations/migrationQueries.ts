@@ -2,7 +2,11 @@ import { mappingId } from '../../../contract/model/nodeCapabilities.ts';
 import type { Replica } from '../../../contract/model/replication.ts';
 import { isLocalDisk } from '../../../ha/localResources/checkReplicas.ts';
 import { expectedMemoryBytes } from '../../../ha/localResources/expectedMemory.ts';
-import type { GuestNeeds, PlacementNode, PlacementQuery } from '../../../ha/localResources/placementQuery.ts';
+import type {
+  GuestRequirements,
+  PlacementNode,
+  PlacementQuery,
+} from '../../../ha/localResources/placementQuery.ts';
 import { parseLocalResources } from '../../../pve/localResources.ts';
 import { withSharedFlags } from '../../model/localResourceRecords.ts';
 import type { ClusterFacts, NodeFacts } from '../probe/clusterFacts.ts';
@@ -36,14 +40,14 @@ export async function readMigrationQueries(
   check: MigrationCheck | null,
 ): Promise<PlacementQuery[]> {
   const facts = await probe.facts();
-  const needs = await readRequirements(probe, guest, facts, check);
+  const requirements = await readRequirements(probe, guest, facts, check);
   const nodes = await Promise.all(
     facts.nodes.map((node) =>
       node.online !== false && (node.name === guest.node || targets.includes(node.name))
-        ? readNode(probe, facts, node, needs, node.name !== guest.node)
+        ? readNode(probe, facts, node, requirements, node.name !== guest.node)
         : withState(liveNode(facts, node.name), node),
     ),
-  ).then((found) => found.map((node) => withMappings(node, guest, needs, check)));
+  ).then((found) => found.map((node) => withMappings(node, guest, requirements, check)));
   const { memoryBytes = null, memoryUsedBytes = null, template = false } = facts.guests.get(guest.vmid) ?? {};
   const isStopped = guest.status === 'stopped';
   const shared = {
@@ -51,7 +55,7 @@ export async function readMigrationQueries(
     guest: {
       kind: guest.kind,
       isTemplate: template,
-      needs,
+      requirements,
       memoryBytes: isStopped
         ? 0
         : expectedMemoryBytes({ ...guest, memoryBytes: memoryUsedBytes, maxMemoryBytes: memoryBytes }),
@@ -67,7 +71,7 @@ async function readRequirements(
   guest: MigratingGuest,
   facts: ClusterFacts,
   check: MigrationCheck | null,
-): Promise<GuestNeeds | null> {
+): Promise<GuestRequirements | null> {
   const configured = parseLocalResources(guest.kind, await readMigratingConfig(probe, guest));
   if (configured === null) return null;
   const storages = withSharedFlags(
@@ -86,19 +90,19 @@ async function readNode(
   probe: ClusterProbe,
   facts: ClusterFacts,
   node: NodeFacts,
-  needs: GuestNeeds | null,
+  needs: GuestRequirements | null,
   isTarget: boolean,
 ): Promise<PlacementNode> {
   const { name } = node;
-  const needed = facts.storages.filter(
+  const requiredStorages = facts.storages.filter(
     (row) => isTarget && row.node === name && needs?.storages?.some((used) => used.name === row.storage),
   );
-  const [bridges, cpu, cacheBytes, inactive] = await Promise.all([
+  const [bridges, cpu, cacheBytes, inactiveStorages] = await Promise.all([
     needs?.bridges === undefined ? null : probe.bridges(name),
     needs?.cpuType === undefined ? null : probe.cpu(name),
     isTarget ? probe.zfsCacheBytes(name) : null,
     Promise.all(
-      needed.map(async ({ storage, available, zfsPool }) => {
+      requiredStorages.map(async ({ storage, available, zfsPool }) => {
         if (!available && (await probe.isStorageActive(name, storage)) === false) return storage;
         return zfsPool !== null && (await probe.hasPoolFailed(name, zfsPool)) ? storage : null;
       }),
@@ -106,7 +110,7 @@ async function readNode(
   ]);
   const live = liveNode(facts, name, cacheBytes);
   const storages = live.storages?.map((storage) =>
-    inactive.includes(storage.name) ? { ...storage, available: false } : storage,
+    inactiveStorages.includes(storage.name) ? { ...storage, available: false } : storage,
   );
   return withState({ ...live, storages: storages ?? null, bridges: null, ...bridges, cpu }, node);
 }
@@ -118,7 +122,7 @@ function withState(node: PlacementNode, { online, maintenance }: NodeFacts): Pla
 function withMappings(
   node: PlacementNode,
   guest: MigratingGuest,
-  needs: GuestNeeds | null,
+  needs: GuestRequirements | null,
   check: MigrationCheck | null,
 ): PlacementNode {
   if (check === null) return node;

@@ -22,7 +22,7 @@ import type { StepBlocker } from './operation.ts';
 export interface MigrationTarget {
   readonly query: PlacementQuery;
   /** The blockers that Proxmox reports, and the problems of guests that HA would also migrate. */
-  readonly reported: readonly PlacementFinding[];
+  readonly reportedFindings: readonly PlacementFinding[];
 }
 
 /** The candidate nodes for a guest. */
@@ -69,7 +69,7 @@ export async function assessMigration(
     hasLocalDisks: check.hasLocalDisks,
     targets: queries.map((query) => ({
       query: { ...query, ha },
-      reported: [...reportedBlockers(check, query), ...(partners.get(query.target.name) ?? [])],
+      reportedFindings: [...reportedBlockers(check, query), ...(partners.get(query.target.name) ?? [])],
     })),
   };
 }
@@ -80,12 +80,12 @@ export async function assessMigration(
  * @param changes what earlier steps of a plan change about the query.
  */
 export function findingsOf(
-  { query, reported }: MigrationTarget,
+  { query, reportedFindings }: MigrationTarget,
   changes: Partial<PlacementQuery> = {},
 ): PlacementFinding[] {
   const findings = checkPlacement({ ...query, ...changes });
-  const blocked = new Set(blockersOf(findings).map(({ topic }) => topic));
-  return [...findings, ...reported.filter(({ topic }) => !blocked.has(topic))];
+  const blockedTopics = new Set(blockersOf(findings).map(({ topic }) => topic));
+  return [...findings, ...reportedFindings.filter(({ topic }) => !blockedTopics.has(topic))];
 }
 
 /** Returns the findings that prevent a migration. */

@@ -200,7 +200,7 @@ export class OperateService {
         throw new ChangeRejectedError(
           404,
           'guest_gone',
-          changeServiceMessages.guestGone({ vmid, cluster: cluster.key }),
+          changeServiceMessages.guestNoLongerExists({ vmid, cluster: cluster.key }),
         );
       const choices = await list(guest, { api: cluster.api, chosen, nowMs: this.#options.clock.now() });
       return await withApprovalBlockers(choices, (value) =>

@@ -38,13 +38,13 @@ export async function executeOperationStep(
 ): Promise<RunItemRecord> {
   const { clock } = options;
   const started: RunItemRecord = { ...queued, status: 'running', started_at_ms: clock.now() };
-  const checked = await checkStep(step, options);
-  if (!('subject' in checked)) {
-    const { rejectedSubject: subject, status, reason, message } = checked;
+  const checkResult = await checkStep(step, options);
+  if (!('subject' in checkResult)) {
+    const { rejectedSubject: subject, status, reason, message } = checkResult;
     const guest = subject?.kind == null ? {} : { kind: subject.kind, name: subject.name };
     return finishItem({ ...started, ...guest }, clock, status, reason, message);
   }
-  const { subject } = checked;
+  const { subject } = checkResult;
   const { kind, vmid, node, name } = subject;
   // Checking may have taken longer than the lease.
   await options.assertOwnership();

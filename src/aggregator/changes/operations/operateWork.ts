@@ -109,9 +109,9 @@ function skipIfLeftNode(node: string, { cluster, clock, executeStep }: Operation
         `${changeServiceMessages.clusterUnreadable({ cluster: cluster.key, error: guest.message })} ${changeServiceMessages.stepChangedNothing()}`,
       );
     if (guest === null || guest.node === null || guest.node === node) return executeStep(item, control);
-    const found = { ...item, kind: guest.type, node: guest.node, started_at_ms: clock.now() };
+    const movedItem = { ...item, kind: guest.type, node: guest.node, started_at_ms: clock.now() };
     return finishItem(
-      found,
+      movedItem,
       clock,
       'skipped',
       'already_so',

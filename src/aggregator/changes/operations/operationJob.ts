@@ -90,7 +90,7 @@ export class OperationJob<Target extends Subject, Options> implements TaskJob<Ch
     );
   }
 
-  async verify(call: CallResult, waiting: WaitState): Promise<ChangeResult | PendingVerification> {
+  async verify(call: CallResult, waitState: WaitState): Promise<ChangeResult | PendingVerification> {
     const { operation, options, context } = this.#options;
     const { api } = context.cluster;
     if (call.state === 'refused') {
@@ -116,7 +116,7 @@ export class OperationJob<Target extends Subject, Options> implements TaskJob<Ch
     if (await operation.isInDesiredState(current, options, api, sent)) {
       this.#firstCompletedSubject ??= current;
       const isSettled = operation.isSettled?.(current, this.#firstCompletedSubject, options) ?? true;
-      return isSettled || waiting.hasTimedOut
+      return isSettled || waitState.hasTimedOut
         ? successResult(operation.successMessage(options), call, this.#wasOverruled)
         : 'pending';
     }
@@ -130,17 +130,17 @@ export class OperationJob<Target extends Subject, Options> implements TaskJob<Ch
       }
       const progress = (await operation.progress?.(current, api)) ?? null;
       if (progress !== null && (await this.#isProgressing(current, progress))) return 'progressing';
-      if (!waiting.hasTimedOut) return 'pending';
+      if (!waitState.hasTimedOut) return 'pending';
     }
-    if (call.state === 'failed' && !waiting.hasTimedOut && (await this.#isOverruled(current, sent))) {
+    if (call.state === 'failed' && !waitState.hasTimedOut && (await this.#isOverruled(current, sent))) {
       this.#wasOverruled = true;
       return 'pending';
     }
     return unsuccessfulResult(current, call, {
-      waitedMs: waiting.elapsedMs,
+      waitedMs: waitState.elapsedMs,
       isRecovery: this.#options.isRecovery,
       isRecorded,
-      isVisible: operation.isVerifiedByTask !== true,
+      hasVisibleEffect: operation.isVerifiedByTask !== true,
       recoveryHint,
       cancelHint: operation.cancelHint ?? null,
     });

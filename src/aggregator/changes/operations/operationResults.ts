@@ -42,12 +42,12 @@ export function failedResult(message: string, recoveryHint: string | null): Chan
 }
 
 /** The details of an operation that did not reach its intended state. */
-export interface UnsuccessfulDetails {
+export interface FailureDetails {
   readonly waitedMs: number;
   readonly isRecovery: boolean;
   readonly isRecorded: boolean | null;
   /** Whether its effect would show in the subject. */
-  readonly isVisible: boolean;
+  readonly hasVisibleEffect: boolean;
   readonly recoveryHint: string | null;
   readonly cancelHint: string | null;
 }
@@ -56,7 +56,7 @@ export interface UnsuccessfulDetails {
 export function unsuccessfulResult(
   { statusText: state }: Subject,
   call: Exclude<CallResult, { state: 'refused' }>,
-  { waitedMs, isRecovery, isRecorded, isVisible, recoveryHint, cancelHint }: UnsuccessfulDetails,
+  { waitedMs, isRecovery, isRecorded, hasVisibleEffect, recoveryHint, cancelHint }: FailureDetails,
 ): ChangeResult {
   switch (call.state) {
     case 'failed':
@@ -77,7 +77,7 @@ export function unsuccessfulResult(
       }
       if (backupLimitPattern.test(call.message))
         return changeResult('none', 'error', formatProxmoxError(call.message), 'backup_limit');
-      return call.state === 'abandoned' && !isVisible
+      return call.state === 'abandoned' && !hasVisibleEffect
         ? unknownResult(operationStepMessages.cause({ reason: call.message }), state)
         : rejectedResult(`${formatProxmoxError(call.message)} ${state}`);
     case 'no_task':

@@ -11,7 +11,7 @@ export const operationStepMessages = defineMessages('operationStep', {
 
   keyRevoked: 'The API key for {actor} is no longer valid.',
   permissionMissing: 'The API key for {actor} lacks the {permission} permission.',
-  subjectGone: 'Cannot find {subject} in {cluster}.',
+  subjectNotFound: 'Cannot find {subject} in {cluster}.',
   renamed: 'The name of {subject} in {cluster} is now {name}, not {expected}.',
   nameRemoved: 'The name of {subject} in {cluster} is no longer {expected}.',
   confirmIdentity: 'Verify that this is the correct guest.',
@@ -49,5 +49,5 @@ export const operationStepMessages = defineMessages('operationStep', {
   nodeNotOnline: 'Node {node} is not online and cannot receive commands.',
   nodeRebooted: 'Rebooted.',
   nodeShutDown: 'Shut down.',
-  nodeWoken: 'Powered on.',
+  nodePoweredOn: 'Powered on.',
 });

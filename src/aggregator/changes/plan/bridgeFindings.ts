@@ -84,6 +84,7 @@ async function readNetworks(
 
 function isBridgeMissing(target: PlacementNode, bridge: string): boolean {
   return (
-    planProblem(planQuery(target, { kind: 'unknown', needs: { bridges: [bridge] } }))?.level === 'blocker'
+    planProblem(planQuery(target, { kind: 'unknown', requirements: { bridges: [bridge] } }))?.level ===
+    'blocker'
   );
 }

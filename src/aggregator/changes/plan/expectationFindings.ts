@@ -20,7 +20,7 @@ export function expectationFindings(
   const actual = editableSettings(kind, config);
   const { disks = {}, description, ...others } = expect;
   const expected = { ...others, description: description?.trimEnd() };
-  const differing = [
+  const changedFields = [
     ...(['name', 'description', 'onboot', 'cores', 'memory_mib'] as const).filter(
       (field) => expected[field] !== undefined && expected[field] !== actual[field],
     ),
@@ -28,14 +28,14 @@ export function expectationFindings(
       (disk) => actual.disks.find(({ key }) => key === disk)?.size_gib !== disks[disk],
     ),
   ];
-  return differing.length === 0
+  return changedFields.length === 0
     ? []
     : [
         blocked(
-          'changed_meanwhile',
+          'changed_since_edit',
           planFindingMessages.changedSinceEdit({
             vmid,
-            fields: differing.join(', '),
+            fields: changedFields.join(', '),
           }),
           'expect',
         ),

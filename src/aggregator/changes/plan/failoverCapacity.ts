@@ -15,13 +15,13 @@ import { planFindingMessages } from './planFindingMessages.ts';
 /** Checks whether a plan uses up the capacity that HA needs when a node fails, by running What If with and without it. */
 
 /** A guest that a plan creates or resizes. */
-export interface SizedGuest extends GuestSize {
+export interface PlannedGuestSize extends GuestSize {
   readonly vmid: number;
   readonly node: string;
 }
 
 /** Returns whether a plan gives a guest more memory or vCPUs than it has. */
-function isGrowing({ memoryBytes, vcpus }: SizedGuest, current: Guest | undefined): boolean {
+function isGrowing({ memoryBytes, vcpus }: PlannedGuestSize, current: Guest | undefined): boolean {
   return memoryBytes > (current?.maxMemoryBytes ?? 0) || (vcpus ?? 0) > (current?.maxCpu ?? 0);
 }
 
@@ -32,27 +32,27 @@ function isGrowing({ memoryBytes, vcpus }: SizedGuest, current: Guest | undefine
  */
 export async function failoverCapacityFindings(
   snapshot: ClusterSnapshot | null,
-  planned: readonly SizedGuest[],
+  planned: readonly PlannedGuestSize[],
 ): Promise<ReadonlyMap<number, PlanFinding>> {
-  const unknown = warning('failover_capacity_unknown', planFindingMessages.failoverCapacityUnknown());
-  if (snapshot === null) return new Map(planned.map(({ vmid }) => [vmid, unknown]));
+  const unknownFinding = warning('failover_capacity_unknown', planFindingMessages.failoverCapacityUnknown());
+  if (snapshot === null) return new Map(planned.map(({ vmid }) => [vmid, unknownFinding]));
   const current = new Map(snapshot.guests.map((guest) => [guest.vmid, guest]));
-  const growing = planned.filter((guest) => isGrowing(guest, current.get(guest.vmid)));
+  const growingGuests = planned.filter((guest) => isGrowing(guest, current.get(guest.vmid)));
   const findings = new Map<number, PlanFinding>();
-  if (growing.length === 0 || snapshot.resources.length === 0) return findings;
+  if (growingGuests.length === 0 || snapshot.resources.length === 0) return findings;
   const predictBefore = createFailurePredictor(snapshot);
   const predictAfter = createFailurePredictor(withPlannedSizes(snapshot, current, planned));
-  const worst = new Map<number, number>();
+  const maxSeverityByVmid = new Map<number, number>();
   const report = (vmid: number, severity: number, finding: PlanFinding): void => {
-    if (severity <= (worst.get(vmid) ?? -1)) return;
-    worst.set(vmid, severity);
+    if (severity <= (maxSeverityByVmid.get(vmid) ?? -1)) return;
+    maxSeverityByVmid.set(vmid, severity);
     findings.set(vmid, finding);
   };
-  for (const failed of nodesToSimulate(snapshot)) {
+  for (const failedNode of nodesToSimulate(snapshot)) {
     await yieldToEventLoop();
-    const [before, after] = [predictBefore([failed]), predictAfter([failed])];
+    const [before, after] = [predictBefore([failedNode]), predictAfter([failedNode])];
     const outcomes = new Map(after.resources.map((outcome) => [outcome.sid, outcome]));
-    for (const { vmid, node } of growing) {
+    for (const { vmid, node } of growingGuests) {
       const guest = current.get(vmid);
       const outcome = guest === undefined ? undefined : outcomes.get(sidOf(guest));
       if (
@@ -64,13 +64,13 @@ export async function failoverCapacityFindings(
           Number.POSITIVE_INFINITY,
           warning(
             'failover_capacity',
-            planFindingMessages.cannotFailOver({ failed, reason: outcome.why ?? '' }),
+            planFindingMessages.cannotFailOver({ failed: failedNode, reason: outcome.why ?? '' }),
             'cores',
           ),
         );
       const target = after.targets.find((candidate) => candidate.node === (outcome?.to ?? node));
       if (target === undefined || target.arriving === 0) continue;
-      if (target.afterBytes === null || target.maxBytes === null) report(vmid, 0, unknown);
+      if (target.afterBytes === null || target.maxBytes === null) report(vmid, 0, unknownFinding);
       else if (isShortOfMemory(target)) {
         const shortageBytes = target.afterBytes - target.maxBytes;
         const finding = shortageFinding(target, shortageBytes, before);
@@ -83,14 +83,14 @@ export async function failoverCapacityFindings(
 
 /** Describes a node that will lack memory after a failure; `null` if the plan does not make the shortage worse. */
 function shortageFinding(target: TargetNode, shortageBytes: number, before: WhatIf): PlanFinding | null {
-  const earlier = before.targets.find(({ node }) => node === target.node);
-  const hadShortage = earlier !== undefined && isShortOfMemory(earlier);
-  if (hadShortage && (earlier.afterBytes ?? 0) >= (target.afterBytes ?? 0)) return null;
+  const targetBefore = before.targets.find(({ node }) => node === target.node);
+  const hadShortage = targetBefore !== undefined && isShortOfMemory(targetBefore);
+  if (hadShortage && (targetBefore.afterBytes ?? 0) >= (target.afterBytes ?? 0)) return null;
   const describe = hadShortage
     ? planFindingMessages.failoverShortageGrows
     : planFindingMessages.usesFailoverCapacity;
   const message = describe({
-    failed: before.lost.join(', '),
+    failedNode: before.lost.join(', '),
     node: target.node,
     size: formatBytes(shortageBytes),
   });
@@ -101,21 +101,21 @@ function shortageFinding(target: TargetNode, shortageBytes: number, before: What
 function withPlannedSizes(
   snapshot: ClusterSnapshot,
   current: ReadonlyMap<number, Guest>,
-  planned: readonly SizedGuest[],
+  planned: readonly PlannedGuestSize[],
 ): ClusterSnapshot {
   const guests = new Map(current);
   const addedBytes = new Map<string, number>();
-  const started = new Set<string>();
-  for (const sized of planned) {
-    const { vmid, node, memoryBytes, vcpus } = sized;
+  const startedSids = new Set<string>();
+  for (const plannedGuest of planned) {
+    const { vmid, node, memoryBytes, vcpus } = plannedGuest;
     const guest = current.get(vmid);
     const isStopped = guest === undefined || guest.status === 'stopped';
-    if (isStopped && !isGrowing(sized, guest)) continue;
+    if (isStopped && !isGrowing(plannedGuest, guest)) continue;
     // A lower limit does not free memory that the guest never used.
     const growthBytes = isStopped ? memoryBytes : Math.max(0, memoryBytes - (guest.maxMemoryBytes ?? 0));
     addedBytes.set(node, (addedBytes.get(node) ?? 0) + growthBytes);
     if (guest === undefined) continue;
-    if (isStopped) started.add(sidOf(guest));
+    if (isStopped) startedSids.add(sidOf(guest));
     guests.set(vmid, {
       ...guest,
       status: 'running',
@@ -138,7 +138,7 @@ function withPlannedSizes(
         : { ...node, memoryBytes: node.memoryBytes + (addedBytes.get(node.name) ?? 0) },
     ),
     resources: snapshot.resources.map((resource) =>
-      started.has(resource.sid) && resource.requestState === 'stopped'
+      startedSids.has(resource.sid) && resource.requestState === 'stopped'
         ? { ...resource, requestState: 'started', crmState: 'started', state: 'started' }
         : resource,
     ),

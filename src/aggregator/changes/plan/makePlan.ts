@@ -43,7 +43,7 @@ export interface PlanContext {
   readonly actor: IntentActor;
   readonly settings: IntentSettings;
   /** Finds the open approval request for a guest in this cluster. */
-  readonly openRequest: (vmid: number) => Promise<OpenRequest | null>;
+  readonly findOpenRequest: (vmid: number) => Promise<OpenRequest | null>;
   /** Enables the warning about failover capacity. An apply omits it, because warnings do not affect the plan's hash. */
   readonly readSnapshot?: ReadSnapshot | undefined;
 }
@@ -51,7 +51,7 @@ export interface PlanContext {
 /** One change with the results of its checks. */
 export interface PlannedChange {
   /** The diff as the client sent it. */
-  readonly wire: IntentDiff;
+  readonly originalDiff: IntentDiff;
   readonly diff: ParsedDiff | InvalidDiff;
   readonly prepared: PreparedChange;
   readonly verdict: PlanVerdict;
@@ -104,12 +104,12 @@ export async function makePlan(diffs: readonly IntentDiff[], context: PlanContex
   const indexByVmid = new Map<number, number>();
   const changes: PlannedChange[] = [];
   for (const [index, diff] of parsed.entries()) {
-    const wire = diffs[index];
-    if (wire === undefined) break;
+    const originalDiff = diffs[index];
+    if (originalDiff === undefined) break;
     // Sequential, so that storage and memory are counted in the order of the changes. The reads are already in
     // flight.
     const prepared = await prepare(diff, probe, budgets, context, indexByVmid, connectionError);
-    changes.push({ wire, diff, prepared, verdict: toVerdict(diff, prepared) });
+    changes.push({ originalDiff, diff, prepared, verdict: toVerdict(diff, prepared) });
   }
   const diffsDigest = diffsHash(cluster.key, diffs);
   return {
@@ -131,14 +131,14 @@ async function withCapacityFindings(
   changes: readonly PlannedChange[],
   { cluster, readSnapshot }: PlanContext,
 ): Promise<readonly PlannedChange[]> {
-  const sized = changes.flatMap(({ prepared: { size }, verdict: { verdict, vmid, node } }) =>
+  const plannedSizes = changes.flatMap(({ prepared: { size }, verdict: { verdict, vmid, node } }) =>
     size === undefined || verdict === 'blocked' || vmid === null || node === null
       ? []
       : [{ ...size, vmid, node }],
   );
-  if (sized.length === 0 || readSnapshot === undefined) return changes;
-  const snapshot = await readSnapshot(cluster.key, new Set(sized.map(({ vmid }) => vmid)));
-  const findings = await failoverCapacityFindings(snapshot, sized);
+  if (plannedSizes.length === 0 || readSnapshot === undefined) return changes;
+  const snapshot = await readSnapshot(cluster.key, new Set(plannedSizes.map(({ vmid }) => vmid)));
+  const findings = await failoverCapacityFindings(snapshot, plannedSizes);
   return changes.map((change) => {
     const finding = change.verdict.verdict === 'blocked' ? undefined : findings.get(change.verdict.vmid ?? 0);
     if (finding === undefined) return change;
@@ -227,13 +227,13 @@ async function prepare(
       node,
     );
   if (diff.op !== 'delete') {
-    const devices = deviceFindings(diff);
+    const deviceProblems = deviceFindings(diff);
     // No call can be prepared for an invalid device.
-    if (devices.length > 0)
-      return blockedChange([...earlyFindings, ...devices], 'devices', desiredName(diff), node);
+    if (deviceProblems.length > 0)
+      return blockedChange([...earlyFindings, ...deviceProblems], 'devices', desiredName(diff), node);
     earlyFindings.push(...fieldFindings(diff), ...networkFindings(diff));
   }
-  const request = diff.op === 'delete' ? await context.openRequest(vmid) : null;
+  const request = diff.op === 'delete' ? await context.findOpenRequest(vmid) : null;
   const prepared = await prepareChange(diff, probe, budgets, context.settings.warnPlaintextPassword, request);
   if (earlyFindings.length === 0) return prepared;
   return {

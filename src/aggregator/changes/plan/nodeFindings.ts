@@ -44,10 +44,10 @@ export function nodeFindings(facts: ClusterFacts, node: string, isCreation: bool
  *
  * @param config the configuration after the change
  */
-export function processorFindings(facts: ClusterFacts, node: string, config: PveParams): PlanFinding[] {
+export function cpuFindings(facts: ClusterFacts, node: string, config: PveParams): PlanFinding[] {
   const target = liveNode(facts, node);
   const desired = Number(config.sockets ?? 1) * Number(config.cores ?? 1);
-  const problem = planProblem(planQuery(target, { kind: 'qemu', needs: { vcpus: desired } }));
+  const problem = planProblem(planQuery(target, { kind: 'qemu', requirements: { vcpus: desired } }));
   return problem?.level !== 'blocker'
     ? []
     : [
@@ -69,7 +69,7 @@ export class MemoryBudget {
   async add(probe: ClusterProbe, node: string, memoryMib: number): Promise<PlanFinding[]> {
     const target = liveNode(await probe.facts(), node, await probe.zfsCacheBytes(node));
     const memoryBytes = memoryMib * 1_048_576;
-    const query = planQuery(target, { kind: 'unknown', memoryBytes, needs: {} }, this.#reserved);
+    const query = planQuery(target, { kind: 'unknown', memoryBytes, requirements: {} }, this.#reserved);
     const [problem, freeBytes] = [planProblem(query), freeMemoryAfter(query)];
     this.#reserved.addMemory(node, memoryBytes);
     if (freeBytes === null)
@@ -78,7 +78,7 @@ export class MemoryBudget {
       return [
         warning(
           'memory_short',
-          planFindingMessages.memoryShort({ node, gib: formatGib(-freeBytes) }),
+          planFindingMessages.memoryInsufficient({ node, gib: formatGib(-freeBytes) }),
           'memory_mib',
         ),
       ];

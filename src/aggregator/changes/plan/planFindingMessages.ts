@@ -37,13 +37,13 @@ export const planFindingMessages = defineMessages('planFinding', {
   tooManyCpus:
     'The guest will not start on {node} because it has {vcpus} vCPUs and the node has only {cpus} CPUs.',
   memoryUnknown: 'Proxmox did not report the free memory of {node}.',
-  memoryShort: '{node} needs {gib} GiB more memory to run this guest.',
+  memoryInsufficient: '{node} needs {gib} GiB more memory to run this guest.',
   lowMemory: '{node} will have only {gib} GiB of free memory when this guest runs.',
 
   usesFailoverCapacity:
-    'This plan uses up the capacity needed to tolerate a node failure. If {failed} fails, {node} will need {size} more memory to run its own guests and those that HA moves to it.',
+    'This plan uses up the capacity needed to tolerate a node failure. If {failedNode} fails, {node} will need {size} more memory to run its own guests and those that HA moves to it.',
   failoverShortageGrows:
-    'The cluster already lacks the capacity to tolerate a node failure, and this plan increases the shortfall. If {failed} fails, {node} will need {size} more memory than it has.',
+    'The cluster already lacks the capacity to tolerate a node failure, and this plan increases the shortfall. If {failedNode} fails, {node} will need {size} more memory than it has.',
   cannotFailOver: 'After this change, HA cannot restart the guest if {failed} fails. {reason}',
   failoverCapacityUnknown:
     'Cannot determine whether the cluster will still tolerate a node failure, because the load or the HA state was not fully reported.',
@@ -136,7 +136,8 @@ export const planFindingMessages = defineMessages('planFinding', {
     'Cannot determine which disk disk_gb applies to, because guest {vmid} has no disk in its boot order. Specify the size under disks.',
   guestLocked: 'Guest {vmid} is locked ({lock}). Wait for the lock to be released, then create a new plan.',
   updatesTemplate: 'Guest {vmid} is a template. Future clones will inherit the change.',
-  templateDiskFixed: 'The disks of a template cannot be resized. Resize the disks of its clones instead.',
+  templateDiskNotResizable:
+    'The disks of a template cannot be resized. Resize the disks of its clones instead.',
   requiresStop:
     'Changing {keys} requires a stopped guest, but this guest is {status}. Shut it down, then create a new plan.',
   savedAsPending:
@@ -158,7 +159,7 @@ export const planFindingMessages = defineMessages('planFinding', {
   tagNotAllowed:
     'The datacenter options do not allow the API token to add or remove {tags}. Choose other tags, or allow them in Proxmox.',
 
-  cloudInitRunsAgain:
+  cloudInitWillRerun:
     'Changing {keys} gives the VM a new cloud-init instance ID. At its next start, cloud-init will repeat its first-boot steps, which by default replace the SSH host keys and upgrade packages.',
   appliesPendingChanges:
     'Proxmox will also apply the pending changes of this stopped VM ({keys}). To discard them, revert them first.',

@@ -22,7 +22,7 @@ import type { PlanBudgets } from './budgets.ts';
 import { driveFindings } from './cloudInitFindings.ts';
 import { newDiskFindings } from './diskFindings.ts';
 import { existingSettingFindings } from './existingSettingFindings.ts';
-import { processorFindings } from './nodeFindings.ts';
+import { cpuFindings } from './nodeFindings.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
 import { tagFindings } from './tagFindings.ts';
 
@@ -31,7 +31,7 @@ import { tagFindings } from './tagFindings.ts';
 interface PreparedClone {
   readonly findings: readonly PlanFinding[];
   readonly calls: readonly PreparedCall[];
-  readonly resolved: ParsedDiff;
+  readonly resolvedDiff: ParsedDiff;
   /** All settings of the new guest, for display. */
   readonly params: PveParams;
   readonly size?: GuestSize;
@@ -57,7 +57,7 @@ export async function prepareClone(
   const blockedClone = (code: string, message: string): PreparedClone => ({
     findings: [blocked(code, message, 'template_vmid')],
     calls: [],
-    resolved: diff,
+    resolvedDiff: diff,
     params: {},
     templateDigest: '',
   });
@@ -194,13 +194,13 @@ export async function prepareClone(
   }
   const base = guestPath(template.node, kind, templateVmid);
   const overrides = settingParams(kind, payload);
-  const resolved = withBootDisk(diff, config.values);
-  if (resolved === null)
+  const resolvedDiff = withBootDisk(diff, config.values);
+  if (resolvedDiff === null)
     findings.push(
       blocked('disk_unclear', planFindingMessages.templateDiskAmbiguous({ vmid: templateVmid }), 'disk_gb'),
     );
   const resized = new Map<string, number>();
-  for (const disk of desiredDisks(kind, resolved?.payload ?? { ...payload, disk_gb: undefined })) {
+  for (const disk of desiredDisks(kind, resolvedDiff?.payload ?? { ...payload, disk_gb: undefined })) {
     const live = config.values[disk.key];
     if (live === undefined) {
       findings.push(...(await newDiskFindings(diff, disk, { probe, facts, storage: budgets.storage })));
@@ -235,7 +235,7 @@ export async function prepareClone(
   findings.push(
     ...duplicateDeviceFindings(kind, mergedConfig),
     ...driveFindings(diff, mergedConfig),
-    ...(kind === 'qemu' ? processorFindings(facts, payload.node, mergedConfig) : []),
+    ...(kind === 'qemu' ? cpuFindings(facts, payload.node, mergedConfig) : []),
     ...(await inheritedBridgeFindings(config.values, overrides, payload.node, probe)),
     ...existingSettingFindings(
       kind,
@@ -259,7 +259,7 @@ export async function prepareClone(
   return {
     findings,
     calls,
-    resolved: resolved ?? diff,
+    resolvedDiff: resolvedDiff ?? diff,
     params: { ...cloneParams(diff), template: templateVmid, ...overrides, ...Object.fromEntries(sizes) },
     size: guestSize(kind, mergedConfig),
     templateDigest: config.digest ?? JSON.stringify(config.values),

@@ -17,7 +17,7 @@ import { bridgeFindings } from './bridgeFindings.ts';
 import type { PlanBudgets } from './budgets.ts';
 import { cloudInitFindings, driveFindings, snippetFindings } from './cloudInitFindings.ts';
 import { newDiskFindings } from './diskFindings.ts';
-import { nodeFindings, processorFindings } from './nodeFindings.ts';
+import { cpuFindings, nodeFindings } from './nodeFindings.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
 import { prepareClone } from './prepareClone.ts';
 import { fileFindings } from './storageFindings.ts';
@@ -77,7 +77,7 @@ export async function prepareCreate(
       changes: changesOf({ ...clone.params }),
       ha: [],
       calls: clone.calls,
-      resolved: clone.resolved,
+      resolvedDiff: clone.resolvedDiff,
       ...(clone.size === undefined ? {} : { size: clone.size }),
       isNoChange: false,
       name,
@@ -107,7 +107,7 @@ export async function prepareCreate(
   findings.push(
     ...duplicateDeviceFindings(kind, params),
     ...driveFindings(diff, params),
-    ...(kind === 'qemu' ? processorFindings(facts, node, params) : []),
+    ...(kind === 'qemu' ? cpuFindings(facts, node, params) : []),
     ...(await tagFindings('', params.tags, probe)),
   );
   return {

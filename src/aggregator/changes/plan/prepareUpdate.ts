@@ -27,7 +27,7 @@ import { cloudInitFindings, driveFindings, snippetFindings } from './cloudInitFi
 import { newDiskFindings } from './diskFindings.ts';
 import { existingSettingFindings } from './existingSettingFindings.ts';
 import { expectationFindings } from './expectationFindings.ts';
-import { nodeFindings, processorFindings } from './nodeFindings.ts';
+import { cpuFindings, nodeFindings } from './nodeFindings.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
 import { replicationFindings } from './replicationFindings.ts';
 import { sideEffectFindings } from './sideEffectFindings.ts';
@@ -106,13 +106,13 @@ export async function prepareUpdate(
     findings.push(
       blocked('disk_unclear', planFindingMessages.diskAmbiguous({ vmid: payload.vmid }), 'disk_gb'),
     );
-  const resolved = diff ?? {
+  const resolvedDiff = diff ?? {
     ...netBoxResolved.diff,
     payload: { ...netBoxResolved.diff.payload, disk_gb: undefined },
   };
   findings.push(
-    ...(await bridgeFindings(resolved, node, probe)),
-    ...(await snippetFindings(resolved, node, probe)),
+    ...(await bridgeFindings(resolvedDiff, node, probe)),
+    ...(await snippetFindings(resolvedDiff, node, probe)),
   );
   const lock = state.live.lock ?? guest.lock;
   if (lock !== null && lock !== undefined)
@@ -120,12 +120,18 @@ export async function prepareUpdate(
   if (guest.template)
     findings.push(warning('guest_is_template', planFindingMessages.updatesTemplate({ vmid: payload.vmid })));
   findings.push(...cloudInitFindings(kind, payload, warnPlainPassword));
-  const { changes, params, cleared, resized, findings: deviceFindings } = guestChanges(resolved, state.next);
-  const alreadyPending = pendingKeysOf(resolved, state);
+  const {
+    changes,
+    params,
+    cleared,
+    resized,
+    findings: deviceFindings,
+  } = guestChanges(resolvedDiff, state.next);
+  const alreadyPending = pendingKeysOf(resolvedDiff, state);
   findings.push(...expectationFindings(requested, state.next, changes), ...deviceFindings);
   const context = { probe, facts, storage: budgets.storage };
-  const added = desiredDisks(kind, resolved.payload).filter(({ key }) => state.next[key] === undefined);
-  for (const disk of added) findings.push(...(await newDiskFindings(resolved, disk, context)));
+  const added = desiredDisks(kind, resolvedDiff.payload).filter(({ key }) => state.next[key] === undefined);
+  for (const disk of added) findings.push(...(await newDiskFindings(resolvedDiff, disk, context)));
   findings.push(
     ...(await replicationFindings({ vmid: payload.vmid, node }, added, context)),
     ...(await tagFindings(state.live.tags, cleared.includes('tags') ? '' : params.tags, probe)),
@@ -139,7 +145,7 @@ export async function prepareUpdate(
     );
   }
   if (resized.size > 0 && guest.template)
-    findings.push(blocked('template_disk_fixed', planFindingMessages.templateDiskFixed(), 'disks'));
+    findings.push(blocked('template_disk_fixed', planFindingMessages.templateDiskNotResizable(), 'disks'));
   const offlineKeys = [...Object.keys(params), ...cleared].filter((key) =>
     requiresStop(kind, key, state.live),
   );
@@ -155,9 +161,9 @@ export async function prepareUpdate(
     findings.push(...(await budgets.memory.add(probe, node, addedMib)));
   const isResized = !guest.template && (params.memory ?? params.cores) !== undefined;
   findings.push(
-    ...driveFindings(resolved, { ...state.next, ...params }),
+    ...driveFindings(resolvedDiff, { ...state.next, ...params }),
     ...(kind === 'qemu' && params.cores !== undefined
-      ? processorFindings(facts, node, { ...state.next, ...params })
+      ? cpuFindings(facts, node, { ...state.next, ...params })
       : []),
   );
   findings.push(
@@ -195,7 +201,7 @@ export async function prepareUpdate(
           ]),
       ...resizeCalls({ node, kind, vmid: payload.vmid }, resized, state.next),
     ],
-    resolved,
+    resolvedDiff,
     ...(isResized ? { size: guestSize(kind, { ...state.next, ...params }) } : {}),
     isNoChange: changes.length === 0 && !findings.some(({ verdict }) => verdict === 'blocked'),
     name: state.live.name ?? state.live.hostname ?? guest.name,

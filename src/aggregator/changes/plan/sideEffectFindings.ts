@@ -56,7 +56,7 @@ function cloudInitRerunFindings(update: ConfigUpdate, changed: readonly string[]
   );
   if (keys.length === 0) return [];
   return [
-    warning('cloud_init_runs_again', planFindingMessages.cloudInitRunsAgain({ keys: keys.join(', ') })),
+    warning('cloud_init_runs_again', planFindingMessages.cloudInitWillRerun({ keys: keys.join(', ') })),
   ];
 }
 

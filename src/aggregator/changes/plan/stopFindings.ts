@@ -20,15 +20,15 @@ export function stopFindings(
   config: Readonly<Record<string, string>>,
 ): PlanFinding[] {
   if (status === 'stopped') return [];
-  const canWait = (key: string): boolean =>
+  const canBePending = (key: string): boolean =>
     payload.allow_pending === true && status !== null && (key === 'cores' || key === 'memory');
-  const refused = keys.filter((key) => !canWait(key));
-  if (refused.length > 0)
+  const blockedKeys = keys.filter((key) => !canBePending(key));
+  if (blockedKeys.length > 0)
     return [
       blocked(
         'update_requires_vm_stop',
         planFindingMessages.requiresStop({
-          keys: refused.join(', '),
+          keys: blockedKeys.join(', '),
           status: status ?? changeServiceMessages.unknownState(),
         }),
       ),

@@ -32,7 +32,7 @@ export class StorageBudget {
     const sizeBytes = isTooLarge ? 0 : (sizeGib ?? 0) * 1024 ** 3;
     const volume = { name: storage, shared: found?.shared ?? null, use: 'disk', sizeBytes } as const;
     const kind = content === 'images' ? 'qemu' : 'lxc';
-    const query = planQuery(target, { kind, needs: { storages: [volume] } }, this.#reserved);
+    const query = planQuery(target, { kind, requirements: { storages: [volume] } }, this.#reserved);
     const problem = planProblem(query);
     if (found === undefined)
       return [blocked('storage_unknown', planFindingMessages.storageUnknown({ node, storage }), field)];

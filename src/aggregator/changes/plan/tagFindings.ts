@@ -24,10 +24,15 @@ export async function tagFindings(
     ...desired.filter((tag) => !current.includes(tag)),
   ];
   if (changed.length === 0) return [];
-  const { allowsAnyTag: isFree, registered, allowed, isAdministrator } = await probe.tagRules();
+  const {
+    allowsAnyTag: areUnlistedTagsAllowed,
+    registered,
+    allowed,
+    isAdministrator,
+  } = await probe.tagRules();
   const forbidden = isAdministrator
     ? []
-    : changed.filter((tag) => !allowed.has(tag) && (!isFree || registered.has(tag)));
+    : changed.filter((tag) => !allowed.has(tag) && (!areUnlistedTagsAllowed || registered.has(tag)));
   return forbidden.length === 0
     ? []
     : [blocked('tag_not_allowed', planFindingMessages.tagNotAllowed({ tags: forbidden.join(', ') }), 'tags')];

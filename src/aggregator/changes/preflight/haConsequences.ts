@@ -49,7 +49,7 @@ export async function haConsequencesOfDeletion(
       subject: 'group',
       id: entry.group,
       effect: 'unchanged',
-      ...haMessageFields(preflightMessages.groupLosesMember.message({ sid, group: entry.group })),
+      ...haMessageFields(preflightMessages.removedFromGroup.message({ sid, group: entry.group })),
     });
   for (const rule of ha.rules) {
     const members = splitList(rule.resources);

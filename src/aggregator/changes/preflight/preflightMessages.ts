@@ -4,7 +4,7 @@ import { defineMessages } from '../../../base/messageCatalog.ts';
 export const preflightMessages = defineMessages('preflight', {
   haResourceRemoved: 'The HA resource {sid} will also be removed.',
   haResourceUnchanged: 'The HA resource {sid} is not affected.',
-  groupLosesMember: '{sid} will be removed from HA group {group}. The group remains.',
+  removedFromGroup: '{sid} will be removed from HA group {group}. The group remains.',
   ruleIneffective: 'HA rule {rule} will have no effect because only {remaining} resource will remain in it.',
   ruleReduced: 'HA rule {rule} will keep {remaining} of its {total} resources.',
   emptyRuleRemains:

@@ -114,12 +114,12 @@ function requirementsOf(
         ),
       ];
     const source = sourceOf(value);
-    const isDrive = parsePropertyString(value).pairs.get('media') === 'cdrom';
+    const isCdrom = parsePropertyString(value).pairs.get('media') === 'cdrom';
     return [
       // The privilege for a cloud-init drive depends on the Proxmox version, so it is not checked.
       ...(source?.kind === 'cloudinit'
         ? []
-        : [guestRequirement(key, isDrive ? 'VM.Config.CDROM' : 'VM.Config.Disk')]),
+        : [guestRequirement(key, isCdrom ? 'VM.Config.CDROM' : 'VM.Config.Disk')]),
       ...(source?.kind === 'new' && source.storage !== null ? [spaceRequirement(source.storage, key)] : []),
     ];
   };

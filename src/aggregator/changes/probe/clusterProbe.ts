@@ -268,11 +268,11 @@ export class ClusterProbe {
   #memoize<T>(key: string, load: () => Promise<T>): Promise<T> {
     const cached = this.#cache.get(key);
     if (cached !== undefined) return cached as Promise<T>;
-    const loading = load();
+    const promise = load();
     // Callers still get the rejection, but a prefetch must not cause an unhandled one.
-    loading.catch(() => undefined);
-    this.#cache.set(key, loading);
-    return loading;
+    promise.catch(() => undefined);
+    this.#cache.set(key, promise);
+    return promise;
   }
 }
 

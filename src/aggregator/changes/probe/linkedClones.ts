@@ -25,7 +25,9 @@ export async function linkedClones(
   api: ClusterApi,
   { vmid, kind, node, config }: TemplateDisks,
 ): Promise<readonly number[]> {
-  const linked = new RegExp(`[:/]base(?:vol)?-${vmid}-[^:/]+/(?:\\d+/)?(?:vm|base|subvol|basevol)-(\\d+)-`);
+  const linkedClonePattern = new RegExp(
+    `[:/]base(?:vol)?-${vmid}-[^:/]+/(?:\\d+/)?(?:vm|base|subvol|basevol)-(\\d+)-`,
+  );
   const storages = config.template === '1' ? new Set(volumesOf(kind, config).map(storageOf)) : [];
   const found = new Set<number>();
   for (const storage of storages)
@@ -33,7 +35,7 @@ export async function linkedClones(
       const storagePath = `/nodes/${encodeURIComponent(node)}/storage/${encodeURIComponent(storage)}`;
       const data = await api.get(`${storagePath}/content?content=${kind === 'lxc' ? 'rootdir' : 'images'}`);
       for (const { volid } of parsePveRows(contentRow, Array.isArray(data) ? data : []).rows) {
-        const clone = linked.exec(volid)?.[1];
+        const clone = linkedClonePattern.exec(volid)?.[1];
         if (clone !== undefined) found.add(Number(clone));
       }
     } catch (error) {

@@ -13,7 +13,7 @@ import { restoreMessages } from './restoreMessages.ts';
 /** Lists the backups on a cluster's storages. */
 
 /** The timeout for reading from a backup storage. A backup server can be much slower than the rest of the API. */
-export const backupReadDeadlineMs = 25_000;
+export const backupReadTimeoutMs = 25_000;
 
 const maxBackups = 5_000;
 const maxConcurrentReads = 8;
@@ -39,7 +39,7 @@ export async function readLocationBackups(
 ): Promise<ListedBackup[]> {
   const path = `/nodes/${encodeURIComponent(node)}/storage/${encodeURIComponent(storage)}/content`;
   const query = `content=backup${vmid === undefined ? '' : `&vmid=${vmid}`}`;
-  const rows = readBackups(await api.get(`${path}?${query}`, backupReadDeadlineMs));
+  const rows = readBackups(await api.get(`${path}?${query}`, backupReadTimeoutMs));
   if (rows === null) throw new HttpFailure('unexpectedShape', node, restoreMessages.invalidBackupList());
   return rows.flatMap(({ volid, vmid: owner, subtype, ctime, size, notes, verification }) => {
     const kind = subtype === 'qemu' || subtype === 'lxc' ? subtype : parseBackupName(volid)?.kind;
@@ -96,9 +96,9 @@ export async function listBackups(api: ClusterApi, query: BackupQuery): Promise<
       );
     }
   });
-  const all = lists.flat();
-  const backups = newestOfEachGuest(all, maxBackups);
-  return { backups, omitted: all.length - backups.length, problems };
+  const allBackups = lists.flat();
+  const backups = newestOfEachGuest(allBackups, maxBackups);
+  return { backups, omitted: allBackups.length - backups.length, problems };
 }
 
 /**

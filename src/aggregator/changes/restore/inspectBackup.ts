@@ -5,7 +5,7 @@ import { canSeeBackups } from '../../../pve/permissions.ts';
 import type { ClusterApi } from '../intentCluster.ts';
 import { blocked } from '../preflight/findings.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
-import { backupReadDeadlineMs, parseBackupName, readLocationBackups, usableLocations } from './backupList.ts';
+import { backupReadTimeoutMs, parseBackupName, readLocationBackups, usableLocations } from './backupList.ts';
 import { restoreMessages } from './restoreMessages.ts';
 import { parseSavedConfig, type SavedConfig } from './savedConfig.ts';
 
@@ -13,7 +13,7 @@ import { parseSavedConfig, type SavedConfig } from './savedConfig.ts';
 
 /** A backup that exists and shows no sign of damage. Proxmox has no call that tests the data of an archive. */
 export interface InspectedBackup {
-  readonly listed: ListedBackup;
+  readonly listEntry: ListedBackup;
   readonly config: SavedConfig;
 }
 
@@ -38,24 +38,27 @@ export async function inspectBackup(
     return blocked('backup_unreachable', restoreMessages.backupStorageUnavailable({ storage, node }));
   const owner = parseBackupName(volume)?.vmid;
   const permissions = await probe.privileges();
-  const hidden = blocked('token_lacks_privilege', restoreMessages.backupsHidden({ storage }));
+  const hiddenFinding = blocked('token_lacks_privilege', restoreMessages.backupsHidden({ storage }));
   if (permissions !== null && owner !== undefined && !canSeeBackups(permissions, storage, owner))
-    return hidden;
+    return hiddenFinding;
 
-  const listed = (await readLocationBackups(api, location, owner)).find((backup) => backup.volume === volume);
-  if (listed === undefined) return blocked('backup_gone', restoreMessages.backupGone({ volume, node }));
-  if (listed.verification === 'failed')
+  const listEntry = (await readLocationBackups(api, location, owner)).find(
+    (backup) => backup.volume === volume,
+  );
+  if (listEntry === undefined)
+    return blocked('backup_not_found', restoreMessages.backupNotFound({ volume, node }));
+  if (listEntry.verification === 'failed')
     return blocked('backup_corrupt', restoreMessages.verificationFailed({ volume }));
-  if (listed.size_bytes === 0) return blocked('backup_corrupt', restoreMessages.backupEmpty({ volume }));
+  if (listEntry.size_bytes === 0) return blocked('backup_corrupt', restoreMessages.backupEmpty({ volume }));
   try {
     const path = `/nodes/${encodeURIComponent(node)}/vzdump/extractconfig?volume=${encodeURIComponent(volume)}`;
-    const config = parseSavedConfig(listed.kind, await api.get(path, backupReadDeadlineMs));
+    const config = parseSavedConfig(listEntry.kind, await api.get(path, backupReadTimeoutMs));
     return config === null
       ? blocked('backup_corrupt', restoreMessages.noSavedConfig({ volume }))
-      : { listed, config };
+      : { listEntry, config };
   } catch (error) {
     if (!(error instanceof HttpFailure)) throw error;
-    if (error.httpStatus === 403) return hidden;
+    if (error.httpStatus === 403) return hiddenFinding;
     if (error.httpStatus !== 500) throw error;
     return blocked(
       'backup_corrupt',

@@ -18,12 +18,12 @@ import { restoreMessages } from './restoreMessages.ts';
 export async function newGuestFindings(check: RestoreCheck, options: CopyOptions): Promise<PlanFinding[]> {
   const { backup, target, probe } = check;
   const { vmid } = target;
-  const { listed, config } = backup;
-  const allocate = { privileges: ['VM.Allocate'], paths: [`/vms/${vmid}`] } as const;
-  const [facts, isFree, ...checked] = await Promise.all([
+  const { listEntry, config } = backup;
+  const allocateRequirement = { privileges: ['VM.Allocate'], paths: [`/vms/${vmid}`] } as const;
+  const [facts, isFree, ...checkResults] = await Promise.all([
     probe.facts(),
     probe.isVmidFree(vmid),
-    missingPrivilegeFindings([{ ...allocate, purpose: preflightMessages.forNewGuest() }], probe),
+    missingPrivilegeFindings([{ ...allocateRequirement, purpose: preflightMessages.forNewGuest() }], probe),
     restorePrivilegeFindings(check, newGuestCall(backup, target, options), isPrivileged(backup)),
     settingFindings(check),
   ]);
@@ -32,24 +32,26 @@ export async function newGuestFindings(check: RestoreCheck, options: CopyOptions
   if (!isFree) findings.push(blocked('vmid_taken', restoreMessages.vmidTaken({ vmid }), 'vmid'));
   else if (haState === undefined) findings.push(warning('ha_unknown', restoreMessages.haUnknown({ vmid })));
   else if (haState !== null) findings.push(blocked('vmid_in_ha', restoreMessages.vmidInHa({ vmid }), 'vmid'));
-  findings.push(...checked.flat(), ...spaceFindings(backup, target, facts));
+  findings.push(...checkResults.flat(), ...spaceFindings(backup, target, facts));
 
   const keys = config.disks.flatMap(({ key, hasData }) => (hasData ? [] : [key])).join(', ');
   const formatUnsaved =
-    listed.kind === 'qemu' ? restoreMessages.disksNotSaved : restoreMessages.mountsNotSaved;
+    listEntry.kind === 'qemu' ? restoreMessages.disksNotSaved : restoreMessages.mountsNotSaved;
   if (keys !== '') findings.push(warning('disks_not_saved', formatUnsaved({ keys })));
   if (isPrivileged(backup)) findings.push(warning('privileged_container', restoreMessages.privileged()));
 
-  if (listed.vmid !== null && facts.guests.has(listed.vmid) && options.disconnect_network !== true) {
+  if (listEntry.vmid !== null && facts.guests.has(listEntry.vmid) && options.disconnect_network !== true) {
     const addresses = staticAddresses(config.values).join(', ');
     if (addresses !== '')
       findings.push(
-        warning('duplicate_address', restoreMessages.duplicateAddress({ addresses, vmid: listed.vmid })),
+        warning('duplicate_address', restoreMessages.duplicateAddress({ addresses, vmid: listEntry.vmid })),
       );
     if (options.keep_mac_addresses === true)
-      findings.push(warning('duplicate_mac', restoreMessages.duplicateMac({ vmid: listed.vmid })));
-    else if (addresses === '' && listed.kind === 'qemu')
-      findings.push(note('address_inside_guest', restoreMessages.addressInsideGuest({ vmid: listed.vmid })));
+      findings.push(warning('duplicate_mac', restoreMessages.duplicateMac({ vmid: listEntry.vmid })));
+    else if (addresses === '' && listEntry.kind === 'qemu')
+      findings.push(
+        note('address_inside_guest', restoreMessages.staticAddressKept({ vmid: listEntry.vmid })),
+      );
   }
   if (config.values.onboot === '1') findings.push(note('onboot_off', restoreMessages.onbootOff()));
   if (config.values.template === '1') findings.push(note('template', restoreMessages.restoredAsTemplate()));

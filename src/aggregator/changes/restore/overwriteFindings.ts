@@ -32,11 +32,11 @@ export async function overwriteFindings(
   const { backup, target, probe } = check;
   const { vmid } = target;
   const { kind, config } = guest;
-  if (backup.listed.vmid !== vmid)
+  if (backup.listEntry.vmid !== vmid)
     return [
-      blocked('backup_of_other_vmid', restoreMessages.otherVmid({ volume: backup.listed.volume, vmid })),
+      blocked('backup_of_other_vmid', restoreMessages.otherVmid({ volume: backup.listEntry.volume, vmid })),
     ];
-  if (backup.listed.kind !== kind)
+  if (backup.listEntry.kind !== kind)
     return [blocked('backup_of_other_type', restoreMessages.otherType({ vmid }))];
   if (config.protection === '1')
     return [blocked('guest_protected', restoreMessages.guestProtected({ vmid }))];
@@ -50,7 +50,7 @@ export async function overwriteFindings(
     const sizeBytes = parseSize(parsePropertyString(config[volume.key] ?? '').pairs.get('size') ?? '') ?? 0;
     freedBytes.set(storageOf(volume), (freedBytes.get(storageOf(volume)) ?? 0) + sizeBytes);
   }
-  const [facts, ...checked] = await Promise.all([
+  const [facts, ...checkResults] = await Promise.all([
     probe.facts(),
     restorePrivilegeFindings(
       check,
@@ -59,5 +59,5 @@ export async function overwriteFindings(
     ),
     settingFindings(check),
   ]);
-  return [...checked.flat(), ...spaceFindings(backup, target, facts, freedBytes)];
+  return [...checkResults.flat(), ...spaceFindings(backup, target, facts, freedBytes)];
 }

@@ -35,27 +35,27 @@ export async function previewRestore(
     throw new ChangeRejectedError(
       409,
       'guest_gone',
-      changeServiceMessages.guestGone({ vmid: owner, cluster: key }),
+      changeServiceMessages.guestNoLongerExists({ vmid: owner, cluster: key }),
     );
-  const readers = locations.map(({ node }) => node).sort();
+  const nodesWithAccess = locations.map(({ node }) => node).sort();
   const node =
     (request.overwrite === true ? original?.node : request.node) ??
-    suggestNode(facts, readers, original?.node);
+    suggestNode(facts, nodesWithAccess, original?.node);
   if (node === undefined)
     throw new ChangeRejectedError(
       409,
       'backup_unreachable',
-      restoreMessages.noNodeCanRead({ storage: backupStorage }),
+      restoreMessages.storageUnavailableOnAllNodes({ storage: backupStorage }),
     );
   const backup = await inspectBackup(api, probe, node, request.backup);
   if ('code' in backup) throw new ChangeRejectedError(409, backup.code, backup.message);
 
-  const { listed, config } = backup;
+  const { listEntry, config } = backup;
   const describe = (vmid: number, storage: string | null, findings: PlanFinding[]): RestorePreview => ({
     name: config.values.name ?? config.values.hostname ?? null,
     ...{ vmid, node, storage, findings },
-    nodes: listed.node === null ? readers : [node],
-    storages: diskStorages(facts, node, listed.kind).map((row) => ({
+    nodes: listEntry.node === null ? nodesWithAccess : [node],
+    storages: diskStorages(facts, node, listEntry.kind).map((row) => ({
       name: row.storage,
       free_bytes: row.freeBytes,
     })),
@@ -69,11 +69,13 @@ export async function previewRestore(
   }
 
   const location = locations.find((row) => row.node === node);
-  const backedUp = new Set(location && (await readLocationBackups(api, location)).map((other) => other.vmid));
-  const vmid = request.vmid ?? (await suggestVmid(probe, listed.vmid, backedUp));
+  const vmidsWithBackups = new Set(
+    location && (await readLocationBackups(api, location)).map((other) => other.vmid),
+  );
+  const vmid = request.vmid ?? (await suggestVmid(probe, listEntry.vmid, vmidsWithBackups));
   const storage = request.storage ?? suggestStorage(backup, facts, { vmid, node });
   const findings = await newGuestFindings({ backup, target: { vmid, node, storage }, probe, users }, request);
-  if (vmid !== listed.vmid && backedUp.has(vmid) && !facts.guests.has(vmid))
+  if (vmid !== listEntry.vmid && vmidsWithBackups.has(vmid) && !facts.guests.has(vmid))
     findings.push(
       warning('vmid_has_backups', restoreMessages.vmidHasBackups({ vmid, storage: backupStorage }), 'vmid'),
     );
@@ -83,13 +85,13 @@ export async function previewRestore(
 /** Prefers the node of the original guest, which has its storages and bridges, and then the most free memory. */
 function suggestNode(
   { nodes }: ClusterFacts,
-  readers: readonly string[],
+  nodesWithAccess: readonly string[],
   originalNode: string | null | undefined,
 ): string | undefined {
   const freeBytes = ({ memoryBytes, memoryUsedBytes }: ClusterFacts['nodes'][number]): number =>
     (memoryBytes ?? 0) - (memoryUsedBytes ?? 0);
   return nodes
-    .filter(({ name }) => readers.includes(name))
+    .filter(({ name }) => nodesWithAccess.includes(name))
     .sort(
       (a, b) =>
         Number(a.maintenance === true) - Number(b.maintenance === true) ||
@@ -102,26 +104,26 @@ function suggestNode(
 async function suggestVmid(
   probe: ClusterProbe,
   ownVmid: number | null,
-  backedUp: ReadonlySet<number | null>,
+  vmidsWithBackups: ReadonlySet<number | null>,
 ): Promise<number> {
   if (ownVmid !== null && ownVmid >= 100 && (await probe.isVmidFree(ownVmid))) return ownVmid;
-  return probe.nextVmid(backedUp);
+  return probe.nextVmid(vmidsWithBackups);
 }
 
 /** Prefers the storages that the backup names if the disks fit there, and otherwise the one with the most free space. */
 function suggestStorage(
   backup: InspectedBackup,
   facts: ClusterFacts,
-  place: { readonly vmid: number; readonly node: string },
+  destination: { readonly vmid: number; readonly node: string },
 ): string | null {
   const [first = null, second] = disksByStorage(backup, null).keys();
-  const saved = second === undefined ? targetStorageOf(backup, first) : null;
-  const others = diskStorages(facts, place.node, backup.listed.kind).map(({ storage }) => storage);
-  const suitableStorage = [saved, ...others].find(
-    (storage) => spaceFindings(backup, { ...place, storage }, facts).length === 0,
+  const savedStorage = second === undefined ? targetStorageOf(backup, first) : null;
+  const others = diskStorages(facts, destination.node, backup.listEntry.kind).map(({ storage }) => storage);
+  const suitableStorage = [savedStorage, ...others].find(
+    (storage) => spaceFindings(backup, { ...destination, storage }, facts).length === 0,
   );
   if (suitableStorage !== undefined) return suitableStorage;
-  return saved === null || others.includes(saved) ? saved : (others[0] ?? saved);
+  return savedStorage === null || others.includes(savedStorage) ? savedStorage : (others[0] ?? savedStorage);
 }
 
 /** Returns the storage that a guest uses now, which HA and replication may rely on; `null` if a VM uses several. */

@@ -23,14 +23,17 @@ export interface RestoreCall {
 export type CopyOptions = Pick<RestoreOptions, 'keep_mac_addresses' | 'disconnect_network'>;
 
 /** Returns the `storage` parameter of a restore. It is always set for a container, which would default to `local`. */
-export function targetStorageOf({ listed, config }: InspectedBackup, storage: string | null): string | null {
-  if (storage !== null || listed.kind === 'qemu') return storage;
+export function targetStorageOf(
+  { listEntry, config }: InspectedBackup,
+  storage: string | null,
+): string | null {
+  if (storage !== null || listEntry.kind === 'qemu') return storage;
   return config.disks.find(({ key }) => key === 'rootfs')?.storage ?? null;
 }
 
 /** Returns the call that restores a guest as it was saved, apart from the pending-deletion tag. */
 export function restoreCall(backup: InspectedBackup, target: RestoreTarget): RestoreCall {
-  const { kind, volume } = backup.listed;
+  const { kind, volume } = backup.listEntry;
   const { values } = backup.config;
   const storage = targetStorageOf(backup, target.storage);
   const tags = parseTags(values.tags ?? '');
@@ -63,7 +66,7 @@ export function newGuestCall(
         )
       : [];
   // With `unique`, Proxmox discards a container's network parameters in favor of the saved ones.
-  const isUnique = !shouldKeepMacs && (backup.listed.kind === 'qemu' || disconnected.length === 0);
+  const isUnique = !shouldKeepMacs && (backup.listEntry.kind === 'qemu' || disconnected.length === 0);
   return {
     path,
     params: {

@@ -42,11 +42,11 @@ export function diskStorages({ storages }: ClusterFacts, node: string, kind: 'qe
 
 /** Groups the disks that a restore allocates by their target storage. */
 export function disksByStorage(backup: InspectedBackup, storage: string | null): Map<string, SavedDisk[]> {
-  const chosen = targetStorageOf(backup, storage);
+  const chosenStorage = targetStorageOf(backup, storage);
   // Proxmox restores a VM disk that was a passed-through host device to the `local` storage.
   return groupBy(
-    allocatedDisks(backup.listed.kind, backup.config),
-    (disk) => chosen ?? disk.storage ?? 'local',
+    allocatedDisks(backup.listEntry.kind, backup.config),
+    (disk) => chosenStorage ?? disk.storage ?? 'local',
   );
 }
 
@@ -57,12 +57,12 @@ export function disksByStorage(backup: InspectedBackup, storage: string | null):
  */
 export function spaceFindings(
   backup: InspectedBackup,
-  { node, storage: chosen }: RestoreTarget,
+  { node, storage: chosenStorage }: RestoreTarget,
   facts: ClusterFacts,
   freedBytes: ReadonlyMap<string, number> = new Map(),
 ): PlanFinding[] {
-  const { kind, volume, size_bytes: backupBytes } = backup.listed;
-  const groups = disksByStorage(backup, chosen);
+  const { kind, volume, size_bytes: backupBytes } = backup.listEntry;
+  const groups = disksByStorage(backup, chosenStorage);
   return [...groups].flatMap(([storage, disks]): PlanFinding[] => {
     const found = diskStorages(facts, node, kind).find((row) => row.storage === storage);
     if (found === undefined)
@@ -72,8 +72,8 @@ export function spaceFindings(
     const freeBytes = found.freeBytes + (freedBytes.get(storage) ?? 0);
     const diskBytes = disks.reduce((sum, { sizeBytes }) => sum + (sizeBytes ?? 0), 0);
     // The data is at least as large as its archive. A backup server reports the size of a VM's disks instead.
-    const isDataSize = groups.size === 1 && !volume.includes(':backup/vm/');
-    const dataBytes = isDataSize && backupBytes !== null ? backupBytes : minFreeBytes;
+    const isArchiveSizeUsable = groups.size === 1 && !volume.includes(':backup/vm/');
+    const dataBytes = isArchiveSizeUsable && backupBytes !== null ? backupBytes : minFreeBytes;
     const isThin = isThinType({ type: found.type, isSparse: found.sparse }, kind);
     const neededBytes = isThin && diskBytes > 0 ? Math.min(diskBytes, dataBytes) : diskBytes;
     const space = (bytes: number) => ({ storage, free: formatBytes(freeBytes), needed: formatBytes(bytes) });
@@ -92,17 +92,17 @@ export async function settingFindings({
   probe,
   users,
 }: RestoreCheck): Promise<PlanFinding[]> {
-  const { listed, config } = backup;
+  const { listEntry, config } = backup;
   const isRoot = users.length > 0 && users.every((user) => user === 'root@pam');
   const rootOnlyKeys =
-    listed.kind === 'lxc'
+    listEntry.kind === 'lxc'
       ? config.disks.flatMap(({ key, storage }) => (storage === null ? [key] : []))
       : Object.entries(config.values).flatMap(([key, value]) => (isUnmappedDevice(key, value) ? [key] : []));
-  const present = await probe.bridges(target.node);
+  const nodeBridges = await probe.bridges(target.node);
   const missingBridges = new Set(
     Object.entries(config.values)
       .flatMap(([key, nic]) => (isNicKey(key) ? (parsePropertyString(nic).pairs.get('bridge') ?? []) : []))
-      .filter((bridge) => present !== null && !present.bridges.includes(bridge)),
+      .filter((bridge) => nodeBridges !== null && !nodeBridges.bridges.includes(bridge)),
   );
   return [
     ...(isRoot || rootOnlyKeys.length === 0
@@ -125,8 +125,8 @@ function isUnmappedDevice(key: string, value: string): boolean {
 }
 
 /** Returns whether a backup is of a privileged container. */
-export function isPrivileged({ listed, config }: InspectedBackup): boolean {
-  return listed.kind === 'lxc' && config.values.unprivileged !== '1';
+export function isPrivileged({ listEntry, config }: InspectedBackup): boolean {
+  return listEntry.kind === 'lxc' && config.values.unprivileged !== '1';
 }
 
 const mappingTypes: Readonly<Record<string, string>> = { usb: 'usb', hostpci: 'pci', virtiofs: 'dir' };

@@ -11,10 +11,11 @@ export const restoreMessages = defineMessages('restore', {
   storageNotListed: 'The backups on {storage} are not listed because it is unavailable on {nodes}.',
   storageUnreadable: 'The backups on {storage} could not be listed on {node}: {error}.',
 
-  noNodeCanRead: 'Storage {storage} is not available on any online node. Check the storage, then try again.',
+  storageUnavailableOnAllNodes:
+    'Storage {storage} is not available on any online node. Check the storage, then try again.',
   backupStorageUnavailable:
     'Storage {storage}, which holds the backup, is not available on {node}. Use an online node that has access to it.',
-  backupGone:
+  backupNotFound:
     'Backup {volume} was not found on {node}. It was removed, or is stored on another node. Choose another backup.',
   verificationFailed: 'Backup {volume} is corrupt: its last verification failed. Choose another backup.',
   backupEmpty: 'Backup {volume} is an empty file. Choose another backup.',
@@ -52,7 +53,7 @@ export const restoreMessages = defineMessages('restore', {
     'The backup has the static address {addresses}, which guest {vmid} may still use. Disconnect the network or change the address before you start the copy.',
   duplicateMac:
     'Guest {vmid} may still use the same MAC addresses. Do not run both guests on the same network.',
-  addressInsideGuest:
+  staticAddressKept:
     'The restored VM will keep any static IP addresses of VM {vmid}. Disconnect its network to avoid a conflict.',
   onbootOff: 'Start at boot will be turned off.',
   restoredAsTemplate: 'This is a backup of a template, so it will be restored as a template.',

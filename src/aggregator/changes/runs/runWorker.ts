@@ -6,8 +6,8 @@ import type { RunItemRecord, RunRecord, RunWithItems } from '../../store/runRepo
 import { isStoreFailure } from '../../store/storeFailure.ts';
 import { changeResult } from '../changeResult.ts';
 import { RunInterruptedError, RunOwnershipLostError, RunStoreError } from '../runErrors.ts';
-import { keepLeaseAlive, maxInterruptionMs, renewLease } from './keepLease.ts';
 import { runEngineMessages } from './runEngineMessages.ts';
+import { keepLeaseAlive, maxInterruptionMs, renewLease } from './runLease.ts';
 import { doneEvent, overallResultOf, progressEvent, runCompletion } from './runView.ts';
 import type { RetryOnStoreOutage } from './storeRetry.ts';
 
@@ -135,9 +135,9 @@ export class RunWorker {
     onDidChangeRun(run.run_uuid);
   }
 
-  async #finishItem(found: RunItemRecord): Promise<RunItemRecord> {
+  async #finishItem(storedItem: RunItemRecord): Promise<RunItemRecord> {
     const { blocker, shouldRetry } = this.#work;
-    const item = await this.#recover(found);
+    const item = await this.#recover(storedItem);
     if (item.ended_at_ms !== null) return item;
     const wait = this.#createWaiter(item);
     while (await this.#waitUntilStartable(item)) {

@@ -25,10 +25,10 @@ export async function identifyCloneTask(
   upids: readonly string[],
 ): Promise<string | null> {
   const { vmid } = target;
-  const mention = new RegExp(`\\b(?:vm|subvol|basevol|base)-${vmid}-|\\bID ${vmid}\\b|\\bto ${vmid}\\b`);
+  const vmidPattern = new RegExp(`\\b(?:vm|subvol|basevol|base)-${vmid}-|\\bID ${vmid}\\b|\\bto ${vmid}\\b`);
   const matchingTasks: string[] = [];
   for (const upid of upids)
-    if ((await readLogLines(api, upid, maxLogLines)).some((line) => mention.test(line)))
+    if ((await readLogLines(api, upid, maxLogLines)).some((line) => vmidPattern.test(line)))
       matchingTasks.push(upid);
   // Some storages name no volume in the log. The VMID was free before the call, so a single clone that is creating it is ours.
   const matches =

@@ -1,5 +1,5 @@
 import type { Clock } from '../../../base/clock.ts';
-import { readNodeTimeAgo } from '../clusterTime.ts';
+import { readPastNodeTime } from '../clusterTime.ts';
 import type { IntentCluster } from '../intentCluster.ts';
 import { type ListedTask, listLoggedTasks, listRecentTasks, type TaskQuery } from './listTasks.ts';
 import { taskRunnerMessages } from './taskRunnerMessages.ts';
@@ -42,7 +42,7 @@ export async function findTaskCandidates(
   { cluster, clock, isClaimed }: TaskSearch,
 ): Promise<TaskCandidates> {
   const { api, users } = cluster;
-  const nodeTimeS = await readNodeTimeAgo(api, query.node, 0);
+  const nodeTimeS = await readPastNodeTime(api, query.node, 0);
   const ageS = (clock.now() - sentMs) / 1000;
   const sentAtS = nodeTimeS === null || ageS < -1 ? null : Math.floor(nodeTimeS - ageS);
   const filterUnclaimed = async (tasks: readonly ListedTask[]): Promise<ListedTask[]> => {

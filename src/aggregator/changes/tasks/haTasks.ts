@@ -1,5 +1,5 @@
 import { changeServiceMessages } from '../changeServiceMessages.ts';
-import { readNodeTimeAgo } from '../clusterTime.ts';
+import { readPastNodeTime } from '../clusterTime.ts';
 import type { ClusterApi } from '../intentCluster.ts';
 import { readTaskResult } from './followTask.ts';
 import { listRecentTasks } from './listTasks.ts';
@@ -35,7 +35,7 @@ export async function findFailedHaTask(
 ): Promise<OperationFailure | null> {
   const [task] = await listRecentTasks(api, { node, vmid, types });
   if (task === undefined || task.endS === null) return null;
-  const nodeTimeS = await readNodeTimeAgo(api, node, 0);
+  const nodeTimeS = await readPastNodeTime(api, node, 0);
   // Nodes report whole seconds.
   if (nodeTimeS === null || (task.startS ?? nodeTimeS) < Math.floor(nodeTimeS - sent.elapsedS - 1))
     return null;

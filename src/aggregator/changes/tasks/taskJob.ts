@@ -52,7 +52,7 @@ export interface TaskJob<Result extends object> {
   /** Asks Proxmox to stop the task. Only for tasks that can be stopped without harm. */
   stopTask?(upid: string): Promise<unknown>;
   /** Compares the call's result with the actual state. It is called again after an `HttpFailure`, until the timeout. */
-  verify(call: CallResult, waiting: WaitState): Promise<Result | PendingVerification>;
+  verify(call: CallResult, waitState: WaitState): Promise<Result | PendingVerification>;
   /** The result when the state could not be read until the timeout. */
   unverifiedResult(call: CallResult, reason: string): Result | PendingVerification;
   /** How long Proxmox may be unreachable, and how long the effect may lag behind the task. Default: that of the runner. */

@@ -54,7 +54,7 @@ const causePrecedesPattern =
   /check log$|failed: exit code \d+$|QEMU exited with code \d+$|^startup for container '\d+' failed$/;
 
 /** Lines that follow a cause without adding to it. */
-const noise =
+const noisePattern =
   /^(?:ERROR: |TASK ERROR: |INFO: |Requesting HA |task started by HA|trying to acquire lock|\s*(?:OK)?$)|\bFailed to (?:run|initialize|spawn)\b|\bScript exited with status\b|\bstartup for container\b/;
 
 /** Adds the cause from the log to an exit status that does not state one, such as `migration problems`. */
@@ -66,7 +66,7 @@ export async function withCause(api: ClusterApi, upid: string, exitStatus: strin
   const errorIndex = isSummary ? lines.findIndex((line) => line.startsWith('ERROR: ')) : lines.length;
   const error = isSummary ? (lines[errorIndex] ?? '') : exitStatus;
   const precedingLine = causePrecedesPattern.test(error)
-    ? lines.slice(0, errorIndex).findLast((line) => !noise.test(line))
+    ? lines.slice(0, errorIndex).findLast((line) => !noisePattern.test(line))
     : undefined;
   const cause = (precedingLine ?? (isSummary ? error : ''))
     .replace(/^ERROR: (?:migration [a-z ]+\(duration [\d:]+\):? ?)?/, '')

@@ -108,10 +108,10 @@ export class TaskRunner {
     call: () => Promise<unknown>,
     context: TaskContext,
   ): Promise<Dispatch | { readonly failure: HttpFailure; readonly sent: SentCall }> {
-    const earlier = task === null ? null : await orNull(listRecentTasks(context.cluster.api, task));
+    const existingTasks = task === null ? null : await orNull(listRecentTasks(context.cluster.api, task));
     const sent: SentCall = {
       sentMs: this.#options.clock.now(),
-      earlierTasks: earlier?.map(({ upid }) => upid) ?? null,
+      earlierTasks: existingTasks?.map(({ upid }) => upid) ?? null,
     };
     await context.onSending?.(sent);
     let reply: unknown;

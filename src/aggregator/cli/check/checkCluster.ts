@@ -60,13 +60,16 @@ function checkConnection(endpoint: ResolvedEndpoint, probe: EndpointProbe): Verd
  * Evaluates a credential's privileges. A missing read privilege is a failure, because Proxmox silently omits that data.
  */
 export function checkPrivileges(permissions: PvePermissions, isWritable: boolean): Verdict {
-  const unreadable = new Set(
+  const missingReadAccess = new Set(
     missingReadPrivileges(permissions).map(({ privilege, path }) =>
       checkMessages.privilegeOn({ privilege, path }),
     ),
   );
-  if (unreadable.size > 0)
-    return { state: 'failed', message: checkMessages.cannotRead({ privileges: [...unreadable].join(', ') }) };
+  if (missingReadAccess.size > 0)
+    return {
+      state: 'failed',
+      message: checkMessages.cannotRead({ privileges: [...missingReadAccess].join(', ') }),
+    };
   const privileges = missingOperationPrivileges(permissions).join(', ');
   if (privileges === '') return { state: 'ok', message: checkMessages.allPrivileges() };
   return isWritable

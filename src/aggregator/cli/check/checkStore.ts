@@ -28,8 +28,8 @@ export async function checkStore({ store }: ResolvedConfig): Promise<StoreCheck>
   if (store === null) return toCheck('ok', checkMessages.noStore(), false);
   const { inspectStore } = await import('../../store/inspectStore.ts');
   try {
-    return await inspectStore(store, { clock: systemClock, logger: nullLogger }, (found) =>
-      evaluateStore(store, found),
+    return await inspectStore(store, { clock: systemClock, logger: nullLogger }, (inspectedStore) =>
+      evaluateStore(store, inspectedStore),
     );
   } catch (error) {
     if (error instanceof StoreError) return toCheck('failed', error.message, null);
@@ -38,9 +38,9 @@ export async function checkStore({ store }: ResolvedConfig): Promise<StoreCheck>
   }
 }
 
-async function evaluateStore(store: ResolvedStore, found: InspectedStore): Promise<StoreCheck> {
-  const { location } = found;
-  switch (found.schema) {
+async function evaluateStore(store: ResolvedStore, inspectedStore: InspectedStore): Promise<StoreCheck> {
+  const { location } = inspectedStore;
+  switch (inspectedStore.schema) {
     case 'missing':
       if (store.mustExist === true) return toCheck('failed', storeMessages.missing({ location }), null);
       return store.kind === 'sqlite' && !canCreate(location)
@@ -53,7 +53,7 @@ async function evaluateStore(store: ResolvedStore, found: InspectedStore): Promi
     case 'current':
       return {
         ...toCheck('ok', checkMessages.storeWritable({ location }), null),
-        ...(await inspectDatabase(found.db)),
+        ...(await inspectDatabase(inspectedStore.db)),
       };
   }
 }

@@ -22,11 +22,11 @@ export async function setUpChannel(
   options: InitOptions,
   prompter: Prompter | null,
 ): Promise<NewChannel | null> {
-  const givenUrl = process.env[initVariables.channelUrl]?.trim() || null;
-  const type = await chooseType(options, givenUrl, prompter);
+  const urlFromEnv = process.env[initVariables.channelUrl]?.trim() || null;
+  const type = await chooseType(options, urlFromEnv, prompter);
   if (type === null) return null;
   const readUrl = async <T>(question: string, parse: (url: string) => T): Promise<T> => {
-    if (givenUrl !== null) return parse(givenUrl);
+    if (urlFromEnv !== null) return parse(urlFromEnv);
     if (prompter === null)
       throw new UsageError(initMessages.channelUrlRequired({ variable: initVariables.channelUrl }));
     return askUntilValid(() => prompter.askSecret(question), parse);
@@ -82,7 +82,7 @@ function toReceiverUrl(type: ChannelType, text: string): string {
 /** Parses `smtp://user:password@host:port`. `smtps://` encrypts from the start. */
 function toSmtp(text: string): { readonly smtp: SmtpInput; readonly secrets: NewChannel['secrets'] } {
   const url = /^smtps?:\/\/[^/]+\/?$/i.test(text) && URL.canParse(text) ? new URL(text) : null;
-  const [username, password] = [url?.username, url?.password].map(decodeLogin);
+  const [username, password] = [url?.username, url?.password].map(decodeCredential);
   if (
     url === null ||
     username === undefined ||
@@ -102,7 +102,7 @@ function toSmtp(text: string): { readonly smtp: SmtpInput; readonly secrets: New
 }
 
 /** Returns `undefined` for an invalid escape sequence or a line break. */
-function decodeLogin(text = ''): string | undefined {
+function decodeCredential(text = ''): string | undefined {
   try {
     const decoded = decodeURIComponent(text);
     return /[\r\n]/.test(decoded) ? undefined : decoded;

@@ -53,7 +53,7 @@ export async function setUpCluster(options: InitOptions, prompter: Prompter | nu
     caFile: options.caFile === undefined ? null : path.resolve(options.caFile),
     clusterCa: null,
   };
-  const { endpoint: trusted, probe } = await connect(enteredEndpoint, prompter);
+  const { endpoint: trustedEndpoint, probe } = await connect(enteredEndpoint, prompter);
   printInfo(
     initMessages.connected({
       cluster: plainText(probe.clusterName ?? url),
@@ -63,10 +63,10 @@ export async function setUpCluster(options: InitOptions, prompter: Prompter | nu
   const privileges = probe.permissions === null ? null : checkPrivileges(probe.permissions, false);
   if (privileges?.state === 'failed') warn(privileges.message);
 
-  const addresses = await withEndpoint(trusted, callDeadlineMs, (api) =>
+  const addresses = await withEndpoint(trustedEndpoint, callDeadlineMs, (api) =>
     readClusterAddresses(api, systemClock),
   );
-  const byClusterCa = {
+  const endpointWithClusterCa = {
     ...enteredEndpoint,
     fingerprint: null,
     caFile: null,
@@ -78,20 +78,22 @@ export async function setUpCluster(options: InitOptions, prompter: Prompter | nu
   };
   // Prefer the cluster's CA, because a pinned fingerprint stops working when Proxmox renews the node's certificate.
   const canUseCa =
-    trusted.fingerprint !== null && byClusterCa.clusterCa !== null && (await isSameCluster(byClusterCa));
-  const endpoints = [canUseCa ? byClusterCa : trusted];
+    trustedEndpoint.fingerprint !== null &&
+    endpointWithClusterCa.clusterCa !== null &&
+    (await isSameCluster(endpointWithClusterCa));
+  const endpoints = [canUseCa ? endpointWithClusterCa : trustedEndpoint];
   for (const otherUrl of otherUrls) {
     const other = await connect(
-      { ...(enteredEndpoint.caFile === null ? byClusterCa : enteredEndpoint), url: otherUrl },
+      { ...(enteredEndpoint.caFile === null ? endpointWithClusterCa : enteredEndpoint), url: otherUrl },
       prompter,
     );
     if (other.probe.clusterName !== probe.clusterName)
       throw new CommandError(initMessages.otherCluster({ url: otherUrl }));
     endpoints.push(other.endpoint);
   }
-  if (options.discover && otherUrls.length === 0 && byClusterCa.clusterCa !== null) {
+  if (options.discover && otherUrls.length === 0 && endpointWithClusterCa.clusterCa !== null) {
     const candidates = (await otherNodeUrls(url, addresses)).map((nodeUrl) => ({
-      ...byClusterCa,
+      ...endpointWithClusterCa,
       url: nodeUrl,
     }));
     const verdicts = await Promise.all(candidates.map(isSameCluster));
@@ -142,7 +144,12 @@ async function confirmCertificate(certificate: Certificate, prompter: Prompter):
 async function otherNodeUrls(url: string, { nodes }: ClusterAddresses): Promise<string[]> {
   const { hostname } = new URL(url);
   const resolved = await lookup(hostname.replace(/^\[|\]$/g, ''), { all: true }).catch(() => []);
-  if (!nodes.some(({ answered, address }) => answered && resolved.some((own) => own.address === address)))
+  if (
+    !nodes.some(
+      ({ answered, address }) =>
+        answered && resolved.some((resolvedAddress) => resolvedAddress.address === address),
+    )
+  )
     return [];
   const port = /:\d+$/.exec(url)?.[0] ?? '';
   return nodes.flatMap(({ answered, address, names: [host = address] }) =>
@@ -157,8 +164,8 @@ function askForUrl(prompter: Prompter | null): Promise<string> {
 
 /** Accepts a host name, or an address that was copied from the browser with its path and fragment. */
 function toOrigin(text: string): string {
-  const bare = isIPv6(text) ? `[${text}]` : text.trim();
-  const [, scheme = 'https://', authority = ''] = /^([a-z]+:\/\/)?([^/?#]*)/i.exec(bare) ?? [];
+  const hostText = isIPv6(text) ? `[${text}]` : text.trim();
+  const [, scheme = 'https://', authority = ''] = /^([a-z]+:\/\/)?([^/?#]*)/i.exec(hostText) ?? [];
   const url = `${scheme.toLowerCase()}${authority}${/:\d+$/.test(authority) ? '' : ':8006'}`;
   if (!endpointConfigSchema.safeParse({ url, noCredential: true }).success)
     throw new CommandError(initMessages.invalidUrl());

@@ -10,7 +10,7 @@ import { rollingCliMessages as messages } from './rollingCliMessages.ts';
 /** The HTTP client of the `rolling-update` command. */
 
 /** The request timeout. It is long because a preview reads every guest's configuration. */
-const deadlineMs = 60_000;
+const requestTimeoutMs = 60_000;
 
 interface CallOptions {
   readonly runUuid?: string;
@@ -35,7 +35,7 @@ export function createRollingApi(connection: ServerConnection): RollingApi {
     const reply = await connection.request(
       route.method === 'GET' ? 'GET' : 'POST',
       path + search,
-      deadlineMs,
+      requestTimeoutMs,
       body,
     );
     const { status, json } = reply;
@@ -45,7 +45,7 @@ export function createRollingApi(connection: ServerConnection): RollingApi {
         throw new CommandError(plainText(json.detail, 1_000));
       const isMissingRoute = status === 404 && !(isJsonObject(json) && 'message' in json);
       throw new CommandError(
-        isMissingRoute ? messages.notOffered({ server }) : connection.rejectionText(reply),
+        isMissingRoute ? messages.notSupported({ server }) : connection.rejectionText(reply),
       );
     }
     const parsed = route.reply.safeParse(json);

@@ -72,14 +72,14 @@ export function parseRollingArguments(args: readonly string[]): RollingArguments
     throw new UsageError(messages.actionRequired({ actions: Object.keys(actions).join(', ') }));
   if (run !== undefined && ['preview', 'start', 'list'].includes(action))
     throw new UsageError(cliMessages.unexpectedArgument({ argument: run }));
-  const specific = Object.values(actions).flatMap((entry): string[] => entry.options);
-  const accepted: readonly string[] = actions[action].options;
-  const misplaced = command.options.find((option) => {
+  const actionSpecificOptions = Object.values(actions).flatMap((entry): string[] => entry.options);
+  const acceptedOptions: readonly string[] = actions[action].options;
+  const inapplicableOption = command.options.find((option) => {
     const name = option.attributeName();
-    return name in options && specific.includes(name) && !accepted.includes(name);
+    return name in options && actionSpecificOptions.includes(name) && !acceptedOptions.includes(name);
   });
-  if (misplaced !== undefined)
-    throw new UsageError(messages.optionNotApplicable({ option: misplaced.long ?? '', action }));
+  if (inapplicableOption !== undefined)
+    throw new UsageError(messages.optionNotApplicable({ option: inapplicableOption.long ?? '', action }));
   return { ...options, action, run };
 }
 

@@ -39,12 +39,12 @@ export const rollingCliMessages = defineMessages('cliRolling', {
   consentRequired:
     'The run must shut down {count} {count:guest|guests}. To allow this, add --allow-shutdown {vmids}.',
   yesRequired: 'Cannot prompt for confirmation without a terminal, so nothing was started. Use --yes.',
-  question: 'Type {cluster} to start:',
-  declined: 'Nothing was started because the name did not match.',
+  confirmPrompt: 'Type {cluster} to start:',
+  confirmationMismatch: 'Nothing was started because the name did not match.',
   noRunOnCluster: 'No rolling update was found for {cluster}.',
-  notOffered:
+  notSupported:
     '{server} does not support rolling updates. Check the address, and make sure that the aggregator is up to date and has a store.',
-  startUnknown: '{reason} The run may have started as {run}. Use the "show" action to check.',
+  startResultUnknown: '{reason} The run may have started as {run}. Use the "show" action to check.',
 
   problem: 'Problem: {text}',
   warning: 'Warning: {text}',

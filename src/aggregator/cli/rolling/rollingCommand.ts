@@ -74,7 +74,7 @@ async function previewAndStart(api: RollingApi, options: RollingArguments): Prom
   };
   const run = await api(rollingRoutes.start, { body }).catch((error: unknown) => {
     throw error instanceof ServerUnreachableError
-      ? new CommandError(messages.startUnknown({ reason: error.message, run: runUuid }))
+      ? new CommandError(messages.startResultUnknown({ reason: error.message, run: runUuid }))
       : error;
   });
   output(options, run, ['', messages.started({ run: runUuid })]);
@@ -86,8 +86,8 @@ async function confirmStart(cluster: string): Promise<void> {
   const prompter = openTerminalPrompter();
   try {
     // The prompter rejects if the user presses Ctrl+C.
-    const answer = await prompter.ask(messages.question({ cluster })).catch(() => null);
-    if (answer !== cluster) throw new CommandError(messages.declined());
+    const answer = await prompter.ask(messages.confirmPrompt({ cluster })).catch(() => null);
+    if (answer !== cluster) throw new CommandError(messages.confirmationMismatch());
   } finally {
     prompter.close();
   }

@@ -102,23 +102,26 @@ export function detailLines({ nodes }: RollingUpdate): string[] {
  * @param commandFor returns the command line for an action on this run.
  */
 export function statusLines(run: RollingUpdate, commandFor: (action: string) => string): string[] {
-  const { state, reason, current, manual_step: manual, leftovers } = run;
+  const { state, reason, current, manual_step: manualStep, leftovers } = run;
   const suggest = (intro: string, command: string): string[] => [intro, `  ${command}`];
   const stepCommand = (
     action: string,
     { node, step }: { readonly node: string; readonly step: string },
   ): string => `${commandFor(action)} --node ${nameText(node)} --step ${step}`;
-  const isManual = state === 'waiting_for_user' && manual !== null;
+  const isManual = state === 'waiting_for_user' && manualStep !== null;
   return [
     stateLine(run),
     ...indent([
       ...(reason === null ? [] : [messageText(reason)]),
       ...(isManual
         ? [
-            messageText(manual.instruction),
-            ...suggest(messages.runOnNode({ node: nameText(manual.node) }), plainText(manual.command)),
-            ...(manual.needs_confirmation
-              ? suggest(messages.thenConfirm(), stepCommand('confirm', manual))
+            messageText(manualStep.instruction),
+            ...suggest(
+              messages.runOnNode({ node: nameText(manualStep.node) }),
+              plainText(manualStep.command),
+            ),
+            ...(manualStep.needs_confirmation
+              ? suggest(messages.thenConfirm(), stepCommand('confirm', manualStep))
               : []),
           ]
         : []),
@@ -131,7 +134,7 @@ export function statusLines(run: RollingUpdate, commandFor: (action: string) => 
           command === null ? [messageText(message)] : suggest(messageText(message), plainText(command)),
         ),
       ),
-      ...(run.ended_at !== null && leftovers.length === 0 ? [rollingLabelMessages.noLeftovers()] : []),
+      ...(run.ended_at !== null && leftovers.length === 0 ? [rollingLabelMessages.allChangesReverted()] : []),
     ]),
   ];
 }

@@ -77,15 +77,15 @@ function toClusterStatus(cluster: Cluster, fleet: FleetData): ClusterStatus {
     rows.filter((row) => row.cluster === cluster.key);
   const alarms = filterByCluster(fleet.alarms);
   const error = errorOf(cluster, alarms);
-  const head = { cluster: cluster.key, state: stateOf(alarms, error !== null), error };
-  if (error !== null) return { ...head, quorum: 'unknown', nodes: null, guests: null };
+  const commonFields = { cluster: cluster.key, state: stateOf(alarms, error !== null), error };
+  if (error !== null) return { ...commonFields, quorum: 'unknown', nodes: null, guests: null };
   const nodes = filterByCluster(fleet.nodes);
   const guests = filterByCluster(fleet.guests).filter(({ template }) => !template);
   // Proxmox reports the last known state of a guest for a while after its node has failed.
   const online = new Set(nodes.filter((node) => node.online === true).map(({ name }) => name));
   const running = guests.filter(({ status, node }) => status === 'running' && online.has(node ?? ''));
   return {
-    ...head,
+    ...commonFields,
     quorum: cluster.quorum.state,
     nodes: { online: online.size, total: nodes.length },
     guests: { running: running.length, total: guests.length },
@@ -103,10 +103,12 @@ function errorOf(
   const failure = freshness.error ?? Object.values(sections).find(({ state }) => state === 'failed')?.error;
   if (failure != null) return statusMessages.unreadable({ reason: failure.message.replace(/\.$/, '') });
   if (freshness.lastSuccessMs === null || sections.resources.state === 'never' || alarms.some(isNotRead))
-    return statusMessages.notRead();
+    return statusMessages.notLoaded();
   if (quorum.state === 'unknown') return statusMessages.quorumUnknown();
-  const hidden = missingRights?.find(({ part, extent }) => part === 'guests' && extent === 'all');
-  return hidden === undefined ? null : statusMessages.guestsHidden(hidden);
+  const missingGuestPrivilege = missingRights?.find(
+    ({ part, extent }) => part === 'guests' && extent === 'all',
+  );
+  return missingGuestPrivilege === undefined ? null : statusMessages.guestsHidden(missingGuestPrivilege);
 }
 
 /** Whether an alarm only says that a cluster has not been read completely since polling started. */

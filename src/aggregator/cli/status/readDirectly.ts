@@ -40,7 +40,7 @@ export async function readDirectly(config: ResolvedConfig, timeoutMs: number): P
 }
 
 /** Polls until no more data arrives. The first round has only the main lists, and would miss a failed backup. */
-async function readUntilStable({ collector, alarms }: OpenedAggregator, untilMs: number): Promise<void> {
+async function readUntilStable({ collector, alarms }: OpenedAggregator, deadlineMs: number): Promise<void> {
   let maxRuleCount = -1;
   let keys = collector.readers.map(({ key }) => key);
   for (let unchangedRounds = 0; ; ) {
@@ -48,12 +48,13 @@ async function readUntilStable({ collector, alarms }: OpenedAggregator, untilMs:
     // A cluster that has failed is not waited for again.
     keys = (await Promise.all(keys.map((key) => collector.refresh(key)))).flat();
     await alarms.ensureCurrent();
-    const rules = keys.flatMap((cluster) =>
+    const ruleCount = keys.flatMap((cluster) =>
       alarmKinds.filter((kind) => alarms.canConfirmEnd({ cluster, kind })),
     ).length;
-    unchangedRounds = rules > maxRuleCount ? 0 : unchangedRounds + 1;
-    maxRuleCount = Math.max(maxRuleCount, rules);
-    if (keys.length === 0 || unchangedRounds >= stableRounds || systemClock.monotonicMs() >= untilMs) return;
+    unchangedRounds = ruleCount > maxRuleCount ? 0 : unchangedRounds + 1;
+    maxRuleCount = Math.max(maxRuleCount, ruleCount);
+    if (keys.length === 0 || unchangedRounds >= stableRounds || systemClock.monotonicMs() >= deadlineMs)
+      return;
     await delay(systemClock, pauseMs);
   }
 }

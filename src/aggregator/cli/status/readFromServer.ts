@@ -22,7 +22,7 @@ export async function readFromServer(options: ServerOptions, timeoutMs: number):
     list: List,
   ): Promise<z.output<Reply>> => {
     const reply = await connection.request('GET', route.path, timeoutMs);
-    if (reply.status === 404) throw new CommandError(statusMessages.notOffered({ server }));
+    if (reply.status === 404) throw new CommandError(statusMessages.notSupported({ server }));
     if (reply.status !== 200) throw new CommandError(connection.rejectionText(reply));
     const rows = isJsonObject(reply.json) ? reply.json[list] : null;
     const { data } = route.reply.safeParse(reply.json);

@@ -56,10 +56,10 @@ async function readWithTimeout(options: StatusOptions): Promise<FleetData> {
   const seconds = /^\d{1,6}$/.test(timeout) ? Number(timeout) : 0;
   if (seconds < 1) throw new UsageError(cliMessages.invalidTimeout());
   let timer: NodeJS.Timeout | undefined;
-  const expired = new Promise<never>((_resolve, reject) => {
+  const timeoutPromise = new Promise<never>((_resolve, reject) => {
     timer = setTimeout(() => reject(new CommandError(statusMessages.timedOut({ seconds }))), seconds * 1000);
   });
-  return Promise.race([read(options, seconds * 1000), expired]).finally(() => clearTimeout(timer));
+  return Promise.race([read(options, seconds * 1000), timeoutPromise]).finally(() => clearTimeout(timer));
 }
 
 async function read(options: StatusOptions, timeoutMs: number): Promise<FleetData> {

@@ -10,10 +10,16 @@ const maxGuestNames = 8;
 export function statusLines(status: FleetStatus): string[] {
   const { state, counts, clusters, alarms } = status;
   if (counts === null) return [toLine(`${state.toUpperCase()}: ${status.error}`)];
-  const unknown = clusters.filter(({ error }) => error !== null).length;
-  const totals = { clusters: clusters.length, critical: counts.critical, warning: counts.warning, unknown };
-  const summary = unknown === 0 ? statusMessages.totals(totals) : statusMessages.totalsWithUnknown(totals);
-  const performanceData = Object.entries({ ...counts, unknown_clusters: unknown }).map(
+  const unknownCount = clusters.filter(({ error }) => error !== null).length;
+  const totals = {
+    clusters: clusters.length,
+    critical: counts.critical,
+    warning: counts.warning,
+    unknown: unknownCount,
+  };
+  const summary =
+    unknownCount === 0 ? statusMessages.totals(totals) : statusMessages.totalsWithUnknown(totals);
+  const performanceData = Object.entries({ ...counts, unknown_clusters: unknownCount }).map(
     ([name, count]) => `${name}=${count}`,
   );
   const width = Math.max(...clusters.map(({ cluster }) => cluster.length));

@@ -15,7 +15,7 @@ export const statusMessages = defineMessages('cliStatus', {
   sourceRequired: 'Specify either --url URL or --config FILE.',
   timedOut:
     'Timed out after {seconds}s while getting the status. Check the connections, or increase --timeout.',
-  notOffered: '{server} does not report alarms. Check the address, or upgrade the aggregator.',
+  notSupported: '{server} does not report alarms. Check the address, or upgrade the aggregator.',
   unknownCluster: 'Cluster {cluster} was not found. Check the name, and that the API key has access to it.',
   marksUnreadable:
     'Could not load the list of nodes and storages that are marked as intentionally off. {reason}',
@@ -32,7 +32,7 @@ export const statusMessages = defineMessages('cliStatus', {
   split: 'split',
   standalone: 'standalone',
   unreadable: 'Query failed ({reason}).',
-  notRead: 'Not fully loaded yet.',
+  notLoaded: 'Not fully loaded yet.',
   quorumUnknown: 'The quorum status was not reported.',
   guestsHidden: 'Guests are hidden because the credential lacks {privilege} on {path}.',
   alarmsHeading: 'Alarms:',

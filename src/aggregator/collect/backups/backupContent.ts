@@ -10,7 +10,7 @@ import { backupMessages } from './backupMessages.ts';
 /** Lists the backups on the storages of a cluster's backup jobs, to detect removed backups. */
 
 /** The timeout for listing a storage. It matches Proxmox's own timeout for a backup server. */
-const deadlineMs = 120_000;
+const listTimeoutMs = 120_000;
 
 /** A list is cached for this long or for ten times its read duration, whichever is longer. */
 const minCacheMs = 15_000;
@@ -68,7 +68,7 @@ export class BackupContent {
         const [startedMs, requestedAtMs] = [clock.monotonicMs(), clock.now()];
         const rows = await get(
           `/nodes/${encodeURIComponent(node)}/storage/${encodeURIComponent(storage)}/content?content=backup`,
-          deadlineMs,
+          listTimeoutMs,
         );
         const durationMs = clock.monotonicMs() - startedMs;
         const backups = readBackups(rows);
@@ -93,7 +93,7 @@ export class BackupContent {
 
   /** Reads the lists that are not current. Never rejects. */
   read(records: FleetRecords): Promise<void> {
-    this.locate(records);
+    this.selectNodes(records);
     return this.#lists.readDue([...this.#keys.values()].flat().flatMap((key) => key ?? []));
   }
 
@@ -123,7 +123,7 @@ export class BackupContent {
   }
 
   /** Selects the nodes that list each storage. */
-  locate({ nodes, storages }: FleetRecords): void {
+  selectNodes({ nodes, storages }: FleetRecords): void {
     const online = new Set(nodes.flatMap(({ name, online: isOnline }) => (isOnline === true ? [name] : [])));
     const keys = new Map<string, (string | null)[]>();
     for (const { name, content, nodes: candidates, silentNodes } of storages) {
@@ -137,15 +137,15 @@ export class BackupContent {
   /**
    * Returns whether a storage has a backup of a guest, according to the last lists that could be read.
    *
-   * @param savedAtMs when the guest's last backup to the storage had ended, or `null` if its task is still running.
+   * @param backedUpAtMs when the guest's last backup to the storage had ended, or `null` if its task is still running.
    */
-  checkPresence(storage: string, vmid: number, savedAtMs: number | null): BackupPresence {
+  checkPresence(storage: string, vmid: number, backedUpAtMs: number | null): BackupPresence {
     const lists = (this.#keys.get(storage) ?? [null]).map((key) =>
       key === null ? null : this.#lists.value(key),
     );
     if (lists.some((list) => list?.guests.has(vmid))) return 'present';
-    if (savedAtMs === null || !lists.every((list) => list?.covers(vmid))) return 'unknown';
-    return lists.every((list) => list !== null && list.requestedAtMs > savedAtMs) ? 'missing' : 'outdated';
+    if (backedUpAtMs === null || !lists.every((list) => list?.covers(vmid))) return 'unknown';
+    return lists.every((list) => list !== null && list.requestedAtMs > backedUpAtMs) ? 'missing' : 'outdated';
   }
 
   /** Returns what a storage lists for a guest. `lastSuccessMs` is the time of the newest listed backup. */
@@ -155,14 +155,14 @@ export class BackupContent {
       key === null ? [] : (this.#lists.value(key)?.guests.get(vmid) ?? []),
     );
     const [newest] = found.sort((a, b) => (b.newestMs ?? 0) - (a.newestMs ?? 0));
-    const listed = {
+    const commonFields = {
       storage,
       lastSuccessMs: newest?.newestMs ?? null,
       verification: newest?.verification ?? null,
     };
     if (found.length === 0 && permissions !== null && !canSeeBackups(permissions, storage, vmid))
       return {
-        ...listed,
+        ...commonFields,
         content: 'notVisible',
         reason: backupMessages.contentHidden({ storage }),
         count: null,
@@ -170,17 +170,22 @@ export class BackupContent {
     const reason =
       keys.map((key) => this.#problemOf(key, storage)).find((problem) => problem !== null) ??
       (found.length === 0 && permissions === null ? backupMessages.privilegesUnknown({ storage }) : null);
-    if (reason !== null) return { ...listed, content: 'unknown', reason, count: null };
-    return { ...listed, content: 'listed', reason, count: found.reduce((sum, { count }) => sum + count, 0) };
+    if (reason !== null) return { ...commonFields, content: 'unknown', reason, count: null };
+    return {
+      ...commonFields,
+      content: 'listed',
+      reason,
+      count: found.reduce((sum, { count }) => sum + count, 0),
+    };
   }
 
   #problemOf(key: string | null, storage: string): string | null {
     if (key === null) return backupMessages.storageUnavailable({ storage });
     const result = this.#lists.resultOf(key);
-    if (result === undefined) return backupMessages.contentNotRead({ storage });
+    if (result === undefined) return backupMessages.contentNotLoaded({ storage });
     if (result.error !== null) return backupMessages.contentUnreadable({ storage, reason: result.error });
     const ageMs = this.#clock.now() - (result.value?.requestedAtMs ?? 0);
-    return ageMs > maxAgeMs ? backupMessages.contentNotRead({ storage }) : null;
+    return ageMs > maxAgeMs ? backupMessages.contentNotLoaded({ storage }) : null;
   }
 }
 
@@ -190,11 +195,12 @@ function toGuestContent(backups: NonNullable<ReturnType<typeof readBackups>>): M
     (a, b) => (a.ctime ?? 0) - (b.ctime ?? 0),
   )) {
     const state = verification?.state ?? null;
-    const unverified = format?.startsWith('pbs-') === true ? 'notVerified' : null;
+    const defaultVerification = format?.startsWith('pbs-') === true ? 'notVerified' : null;
     guests.set(vmid, {
       count: (guests.get(vmid)?.count ?? 0) + 1,
       newestMs: ctime === null ? null : ctime * 1000,
-      verification: state === null ? unverified : state === 'ok' || state === 'failed' ? state : 'unknown',
+      verification:
+        state === null ? defaultVerification : state === 'ok' || state === 'failed' ? state : 'unknown',
     });
   }
   return guests;

@@ -4,7 +4,7 @@ import {
   type BackupJobState,
   type BackupStatus,
   backupJobStates,
-  type HangingBackup,
+  type StalledBackup,
 } from '../../../contract/model/backupStatus.ts';
 import { isSelected } from '../../../pve/backupSelection.ts';
 import { hasSucceeded } from './backupHistory.ts';
@@ -18,16 +18,16 @@ import { type BackupCandidate, type ScheduledJob, selectsGuest } from './schedul
 const hourMs = 3_600_000;
 
 /** A task counts as stalled after this long, if it has also taken twice as long as any successful task on its node. */
-const hangingAfterMs = 12 * hourMs;
-const hangingFactor = 2;
+const stalledAfterMs = 12 * hourMs;
+const stalledFactor = 2;
 
 /** The limit on a node without a successful task, because first backups are the slowest. */
-const firstHangingAfterMs = 24 * hourMs;
+const firstBackupStalledAfterMs = 24 * hourMs;
 
 /** The cluster record lists at most this many guests that are in no job, because it is sent with every update. */
 const maxUncoveredVmids = 100;
 
-export interface CoverageInputs extends Omit<JobStateInputs, 'hangingNodes'> {
+export interface CoverageInputs extends Omit<JobStateInputs, 'stalledNodes'> {
   /** The online nodes. */
   readonly nodes: readonly string[];
   readonly maxAgeHours: number | null;
@@ -44,7 +44,7 @@ export interface JobCoverage extends Pick<GuestCoverage, 'state' | 'reason' | 'l
 /** Evaluates the backup jobs of a cluster for each guest. */
 export class BackupCoverage {
   readonly #inputs: CoverageInputs;
-  readonly #hanging: readonly HangingBackup[];
+  readonly #stalledBackups: readonly StalledBackup[];
   readonly #evaluators: ReadonlyMap<ScheduledJob, JobEvaluator>;
   /** Why job membership is uncertain for guests that no known job selects; `null` if it is certain. */
   readonly #selectionProblem: string | null;
@@ -53,10 +53,12 @@ export class BackupCoverage {
   constructor(inputs: CoverageInputs) {
     this.#inputs = inputs;
     const { index, nodes, jobsProblem, isPoolVisible } = inputs;
-    this.#hanging = nodes.flatMap((node) => hangingBackups(index, node, inputs.nodeState(node).knownUntilMs));
-    const hangingNodes = new Set(this.#hanging.map(({ node }) => node));
+    this.#stalledBackups = nodes.flatMap((node) =>
+      stalledBackups(index, node, inputs.nodeState(node).knownUntilMs),
+    );
+    const stalledNodes = new Set(this.#stalledBackups.map(({ node }) => node));
     this.#evaluators = new Map(
-      index.sources.jobs?.map((job) => [job, new JobEvaluator({ ...inputs, hangingNodes }, job)]),
+      index.sources.jobs?.map((job) => [job, new JobEvaluator({ ...inputs, stalledNodes }, job)]),
     );
     const [pool] = index.enabledJobs.flatMap(({ selection }) =>
       selection.pool === null || isPoolVisible(selection.pool) ? [] : [selection.pool],
@@ -74,22 +76,22 @@ export class BackupCoverage {
     const jobs = [...this.#evaluators].flatMap(([job, evaluator]) =>
       selectsGuest(job, guest) ? [evaluator.stateFor(guest)] : [],
     );
-    const lastSuccessMs = index.lastSavedMs(guest.vmid, null);
-    const known = { jobs, lastSuccessMs };
+    const lastSuccessMs = index.lastBackupMs(guest.vmid, null);
+    const commonFields = { jobs, lastSuccessMs };
     const state = worstState(jobs);
     if (state === null || state === 'disabled')
       return {
-        ...known,
+        ...commonFields,
         state: this.#selectionProblem === null ? 'noJob' : 'unknown',
         reason: this.#selectionProblem,
       };
     const reason = jobs.find((job) => job.state === state)?.reason ?? null;
-    if (state === 'failed' || state === 'hanging' || state === 'missed' || state === 'missing')
-      return { ...known, state, reason };
-    if (this.#isTooOld(guest, lastSuccessMs)) return { ...known, state: 'tooOld', reason: null };
+    if (state === 'failed' || state === 'stalled' || state === 'missed' || state === 'missing')
+      return { ...commonFields, state, reason };
+    if (this.#isTooOld(guest, lastSuccessMs)) return { ...commonFields, state: 'tooOld', reason: null };
     return jobsProblem === null
-      ? { ...known, state, reason }
-      : { ...known, state: 'unknown', reason: jobsProblem };
+      ? { ...commonFields, state, reason }
+      : { ...commonFields, state: 'unknown', reason: jobsProblem };
   }
 
   /** Returns the storages whose content decides whether a backup is missing, and whether their lists are outdated. */
@@ -133,7 +135,7 @@ export class BackupCoverage {
     ];
     return {
       jobs: index.sources.jobs === null ? null : jobs,
-      hanging: [...this.#hanging],
+      stalled: [...this.#stalledBackups],
       tooOldVmids: covered
         .filter(({ guest, coverage }) => this.#isTooOld(guest, coverage.lastSuccessMs))
         .map(({ guest }) => guest.vmid),
@@ -210,7 +212,7 @@ function summarizeJob(
 }
 
 /** Returns a node's oldest running task if it is stalled. Newer tasks are only waiting for its lock. */
-function hangingBackups(index: BackupIndex, node: string, knownUntilMs: number | null): HangingBackup[] {
+function stalledBackups(index: BackupIndex, node: string, knownUntilMs: number | null): StalledBackup[] {
   const { history, guests, nowMs } = index.sources;
   const runs = history.runsOn(node);
   const run = runs.findLast(({ endMs }) => endMs === null);
@@ -218,8 +220,8 @@ function hangingBackups(index: BackupIndex, node: string, knownUntilMs: number |
   const durations = runs.filter(hasSucceeded).map(({ startMs, endMs }) => (endMs ?? startMs) - startMs);
   const limitMs =
     durations.length === 0
-      ? firstHangingAfterMs
-      : Math.max(hangingAfterMs, hangingFactor * Math.max(...durations));
+      ? firstBackupStalledAfterMs
+      : Math.max(stalledAfterMs, stalledFactor * Math.max(...durations));
   if ((knownUntilMs ?? nowMs) - run.startMs <= limitMs) return [];
   const selection = run.log?.command?.selection ?? null;
   const affected = guests.filter(

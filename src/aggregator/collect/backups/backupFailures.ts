@@ -64,25 +64,28 @@ export function unresolvedFailures(index: BackupIndex): FailedBackup[] {
 /** Returns the guests that a failed task did not back up, or `null` if none can be identified. */
 function failedGuests(index: BackupIndex, run: BackupRun): FailedGuests | null {
   const { node, vmid, status, log } = run;
-  const logged = [...(log?.failed ?? [])].map(([failedVmid, reason]) => ({ vmid: failedVmid, reason }));
-  if (logged.length > 0 && (status === 'job errors' || vmid !== null)) return logged;
+  const loggedFailures = [...(log?.failed ?? [])].map(([failedVmid, reason]) => ({
+    vmid: failedVmid,
+    reason,
+  }));
+  if (loggedFailures.length > 0 && (status === 'job errors' || vmid !== null)) return loggedFailures;
   if (vmid !== null) return [{ vmid, reason: status }];
   // Any other status means that the task was aborted, so its log lacks the remaining guests. A task that cannot reach
   // its storage ends before it logs its selection.
   const selection = log?.command?.selection ?? null;
   const selections = selection === null ? index.jobsOf(run).map((job) => job.selection) : [selection];
-  const unreached = index.sources.guests.filter(
+  const remainingGuests = index.sources.guests.filter(
     (guest) =>
       guest.node === node &&
       log?.failed.has(guest.vmid) !== true &&
       selections.some((candidate) => isSelected(candidate, guest)),
   );
   // A task can also fail after it has backed up every guest, for example in a hook script.
-  const isSavedByRun = (saved: number): boolean =>
-    index.savedBackups(saved).some((backup) => backup.run === run);
+  const isSavedByRun = (guestVmid: number): boolean =>
+    index.successfulBackups(guestVmid).some((backup) => backup.run === run);
   const guests = [
-    ...logged,
-    ...unreached
+    ...loggedFailures,
+    ...remainingGuests
       .filter((guest) => !isSavedByRun(guest.vmid))
       .map((guest) => ({ vmid: guest.vmid, reason: status })),
   ];
@@ -92,26 +95,24 @@ function failedGuests(index: BackupIndex, run: BackupRun): FailedGuests | null {
 function isResolved(index: BackupIndex, run: BackupRun, vmid: number): boolean {
   const storage = storageOfRun(run);
   const isScheduled = index.isScheduled(vmid, storage);
-  if ((index.lastSavedMs(vmid, isScheduled ? storage : null) ?? -1) >= run.startMs) return true;
+  if ((index.lastBackupMs(vmid, isScheduled ? storage : null) ?? -1) >= run.startMs) return true;
   if (!isScheduled && isExpired(index, run)) return true;
   const isDeleted = index.sources.hasAllGuests && index.guest(vmid) === undefined;
   // A job keeps failing while it names a deleted guest.
   if (isDeleted) return !isScheduled || laterRuns(index, run).some((later) => later.vmid === null);
   // The guest was removed from the job, and the job has worked since.
-  return (
-    !isScheduled && laterRuns(index, run).some((later) => hasSucceeded(later) && isRepetition(run, later))
-  );
+  return !isScheduled && laterRuns(index, run).some((later) => hasSucceeded(later) && isRerun(run, later));
 }
 
 /** Returns whether a task that names no failed guest has been repeated, or is too old to report. */
 function isSuperseded(index: BackupIndex, run: BackupRun): boolean {
   const isScheduled = index.jobsOf(run).some(({ isEnabled }) => isEnabled);
   if (!isScheduled && index.sources.jobs !== null && isExpired(index, run)) return true;
-  if (run.vmid !== null && (index.lastSavedMs(run.vmid, storageOfRun(run)) ?? -1) > run.startMs) return true;
-  return laterRuns(index, run).some((later) => isRepetition(run, later));
+  if (run.vmid !== null && (index.lastBackupMs(run.vmid, storageOfRun(run)) ?? -1) > run.startMs) return true;
+  return laterRuns(index, run).some((later) => isRerun(run, later));
 }
 
-function isRepetition(run: BackupRun, later: BackupRun): boolean {
+function isRerun(run: BackupRun, later: BackupRun): boolean {
   const command = run.log?.command ?? null;
   if (command !== null && later.log?.command === command) return true;
   return later.vmid === run.vmid && mayBeSameStorage(storageOfRun(run), storageOfRun(later));

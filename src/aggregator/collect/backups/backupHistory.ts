@@ -76,8 +76,8 @@ export class BackupHistory {
       if (replacingTasks.has(type) && status === 'OK' && vmid !== null)
         this.#replacedAtMs.set(vmid, Math.max(startMs, this.#replacedAtMs.get(vmid) ?? 0));
       if (type !== 'vzdump' || node === null) continue;
-      const known = this.#byNode.get(node)?.get(upid);
-      if (known !== undefined && (known.endMs !== null || endMs === null)) continue;
+      const existingRun = this.#byNode.get(node)?.get(upid);
+      if (existingRun !== undefined && (existingRun.endMs !== null || endMs === null)) continue;
       this.#set({ upid, node, vmid, startMs, endMs, status: status ?? '', log: null });
     }
     for (const [node, runs] of this.#byNode) {

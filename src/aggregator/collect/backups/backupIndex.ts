@@ -22,7 +22,7 @@ export interface BackupSources {
 }
 
 /** A successful backup of one guest. */
-export interface SavedBackup {
+export interface SuccessfulBackup {
   readonly run: BackupRun;
   /** `null` if the log does not name it or has not been read. */
   readonly storage: string | null;
@@ -33,15 +33,15 @@ export class BackupIndex {
   readonly sources: BackupSources;
   readonly enabledJobs: readonly ScheduledJob[];
   readonly #guests: ReadonlyMap<number, BackupCandidate>;
-  readonly #saved = new Map<number, SavedBackup[]>();
+  readonly #backupsByVmid = new Map<number, SuccessfulBackup[]>();
   readonly #jobsOfRun = new Map<BackupRun, readonly ScheduledJob[]>();
 
   constructor(sources: BackupSources) {
     this.sources = sources;
     this.enabledJobs = (sources.jobs ?? []).filter(({ isEnabled }) => isEnabled);
     this.#guests = new Map(sources.guests.map((guest) => [guest.vmid, guest]));
-    const add = (vmid: number, backup: SavedBackup): void => {
-      this.#saved.set(vmid, [...(this.#saved.get(vmid) ?? []), backup]);
+    const add = (vmid: number, backup: SuccessfulBackup): void => {
+      this.#backupsByVmid.set(vmid, [...(this.#backupsByVmid.get(vmid) ?? []), backup]);
     };
     for (const { command, saved } of sources.history.series)
       for (const [vmid, run] of saved) add(vmid, { run, storage: command.storage });
@@ -61,14 +61,14 @@ export class BackupIndex {
   }
 
   /** Returns the latest successful backups of a guest, one for each command. */
-  savedBackups(vmid: number): readonly SavedBackup[] {
-    return this.#saved.get(vmid) ?? [];
+  successfulBackups(vmid: number): readonly SuccessfulBackup[] {
+    return this.#backupsByVmid.get(vmid) ?? [];
   }
 
   /** Returns when the last successful backup of a guest to a storage started. With `null`, any storage counts. */
-  lastSavedMs(vmid: number, storage: string | null): number | null {
+  lastBackupMs(vmid: number, storage: string | null): number | null {
     return latest(
-      this.savedBackups(vmid).map((backup) =>
+      this.successfulBackups(vmid).map((backup) =>
         mayBeSameStorage(backup.storage, storage) ? backup.run.startMs : null,
       ),
     );

@@ -2,11 +2,11 @@ import { defineMessages } from '../../../base/messageCatalog.ts';
 
 /** Why a part of the backup coverage is unknown. */
 export const backupMessages = defineMessages('backupCoverage', {
-  notRead: 'The backup jobs have not been loaded yet.',
+  jobsNotLoaded: 'The backup jobs have not been loaded yet.',
   clusterUnreadable: 'The cluster could not be queried: {reason}',
   jobsUnreadable: 'The backup jobs could not be read: {reason}',
   tasksUnreadable: 'The backup tasks of {node} could not be read: {reason}',
-  tasksNotRead: 'The backup tasks on {node} have not been loaded yet.',
+  tasksNotLoaded: 'The backup tasks on {node} have not been loaded yet.',
   tasksHidden: 'The backup tasks of {node} are not visible. Grant Sys.Audit on /nodes/{node}.',
   nodeOffline: '{node} is offline or unreachable, so its backup tasks cannot be read.',
   logUnreadable: 'The log of a recent backup task on {node} could not be read.',
@@ -17,10 +17,10 @@ export const backupMessages = defineMessages('backupCoverage', {
   contentHidden:
     'Backups on {storage} are not visible. Listing them requires Datastore.AllocateSpace on the storage and VM.Backup on the guest.',
   contentUnreadable: 'The backups on {storage} could not be listed: {reason}',
-  contentNotRead: 'The backups on {storage} have not been listed yet.',
+  contentNotLoaded: 'The backups on {storage} have not been listed yet.',
   storageUnavailable: 'Storage {storage} is unavailable or not visible.',
   privilegesUnknown:
     "No backups are listed on {storage}, but they may be hidden. The API token's privileges could not be checked.",
-  configNotRead: "The guest's configuration has not been loaded yet.",
+  configNotLoaded: "The guest's configuration has not been loaded yet.",
   snapshotsUnreadable: 'The snapshots could not be read: {reason}',
 });

@@ -40,7 +40,7 @@ const clockMarginMs = 2_000;
 
 export interface BackupTrackerOptions {
   /** Sends a GET request and returns `data`. A failure does not trigger endpoint failover. */
-  readonly get: (path: string, deadlineMs?: number) => Promise<unknown>;
+  readonly get: (path: string, timeoutMs?: number) => Promise<unknown>;
   readonly clock: Clock;
   /** Returns the cluster's latest records. */
   readonly records: () => FleetRecords;
@@ -51,7 +51,7 @@ export interface BackupTrackerOptions {
 }
 
 /** The part of the cluster record that describes backups. Both fields are `null` until they have been read. */
-export interface KnownBackups {
+export interface BackupSummary {
   readonly failed: readonly FailedBackup[] | null;
   readonly status: BackupStatus | null;
 }
@@ -71,15 +71,18 @@ export class BackupTracker implements Disposable {
   readonly #taskLists: KeyedPoller<{ readonly readAtMs: number }>;
   readonly #nodeClocks: KeyedPoller<{ readonly timeZone: string; readonly clockOffsetMs: number }>;
   #observations: readonly JobObservation[] | null = null;
-  #known: KnownBackups = { failed: null, status: null };
+  #summary: BackupSummary = { failed: null, status: null };
   #storagesToList: ReadonlyMap<string, boolean> = new Map();
   #jobsJson = '';
   #hasClusterTasks = false;
   /** Whether the jobs and the nodes' histories are being read. */
   #isReadingAll = false;
   #isOutdated = true;
-  #evaluated: { readonly records: FleetRecords; readonly version: number; readonly atMs: number } | null =
-    null;
+  #lastEvaluation: {
+    readonly records: FleetRecords;
+    readonly version: number;
+    readonly atMs: number;
+  } | null = null;
   #inFlight: Promise<void> | null = null;
   #isDisposed = false;
 
@@ -126,8 +129,8 @@ export class BackupTracker implements Disposable {
     });
   }
 
-  get known(): KnownBackups {
-    return this.#known;
+  get summary(): BackupSummary {
+    return this.#summary;
   }
 
   /** The credential's privileges, or `null` if they are not known. */
@@ -210,22 +213,22 @@ export class BackupTracker implements Disposable {
     if (isReadingAll !== this.#isReadingAll || !this.#needsEvaluation()) return;
     this.#isOutdated = false;
     await this.#logs.readNeeded(() => (this.#isDisposed ? null : this.#index()), nodes);
-    if (isReadingAll && this.#known.status === null && !this.#isDisposed)
+    if (isReadingAll && this.#summary.status === null && !this.#isDisposed)
       await waitWithTimeout(
         this.content.poll(this.coverage().storagesToList()),
         clock,
         firstContentTimeoutMs,
       );
     if (this.#isDisposed) return;
-    this.#evaluated = { records: records(), version: this.#history.version, atMs: clock.monotonicMs() };
+    this.#lastEvaluation = { records: records(), version: this.#history.version, atMs: clock.monotonicMs() };
     const index = this.#index();
     const failures = unresolvedFailures(index);
     const hasTasks = this.#hasClusterTasks || nodes.some((node) => this.#taskLists.value(node) !== null);
     const coverage = isReadingAll ? this.#coverage(index, failures) : null;
     this.#storagesToList = coverage?.storagesToList() ?? new Map();
-    const known = { failed: hasTasks ? failures : null, status: coverage?.status() ?? null };
-    if (deepEqual(known, this.#known)) return;
-    this.#known = known;
+    const summary = { failed: hasTasks ? failures : null, status: coverage?.status() ?? null };
+    if (deepEqual(summary, this.#summary)) return;
+    this.#summary = summary;
     changed();
   }
 
@@ -236,12 +239,12 @@ export class BackupTracker implements Disposable {
   }
 
   #needsEvaluation(): boolean {
-    const last = this.#evaluated;
+    const last = this.#lastEvaluation;
     if (last === null || this.#isOutdated || last.version !== this.#history.version) return true;
     if (this.#logs.isRetrying && this.#options.clock.monotonicMs() - last.atMs >= logRetryCheckMs)
       return true;
     const records = this.#options.records();
-    this.#evaluated = { ...last, records };
+    this.#lastEvaluation = { ...last, records };
     return !haveSameInputs(last.records, records);
   }
 
@@ -305,7 +308,7 @@ export class BackupTracker implements Disposable {
     const nodes = this.#onlineNodes;
     const jobs = this.#jobs.resultOf(clusterKey);
     const states = new Map<string, NodeTaskState>();
-    this.content.locate(this.#options.records());
+    this.content.selectNodes(this.#options.records());
     return new BackupCoverage({
       index,
       failures,
@@ -314,7 +317,7 @@ export class BackupTracker implements Disposable {
       maxAgeHours: this.#options.records().clusters[0]?.thresholds.backupAgeHours ?? null,
       jobsProblem:
         jobs === undefined
-          ? backupMessages.notRead()
+          ? backupMessages.jobsNotLoaded()
           : jobs.error && backupMessages.jobsUnreadable({ reason: jobs.error }),
       isPoolVisible: (pool) => this.#mayHavePrivilege(`/pool/${pool}`, 'Pool.Audit'),
       presenceOf: (storage, vmid, runs) => this.#presence(storage, vmid, runs),
@@ -348,14 +351,14 @@ export class BackupTracker implements Disposable {
     if (!isOnline) return unknown(backupMessages.nodeOffline({ node }));
     if (!this.#canSeeTasks(node)) return unknown(backupMessages.tasksHidden({ node }));
     const tasks = this.#taskLists.resultOf(node);
-    if (tasks === undefined) return unknown(backupMessages.tasksNotRead({ node }));
+    if (tasks === undefined) return unknown(backupMessages.tasksNotLoaded({ node }));
     const clock = this.#nodeClocks.resultOf(node);
     return {
       knownUntilMs: tasks.value && tasks.value.readAtMs + (clock?.value?.clockOffsetMs ?? 0),
       problem: tasks.error && backupMessages.tasksUnreadable({ node, reason: tasks.error }),
       timeZoneProblem: clock?.error
         ? backupMessages.timeZoneUnknown({ node, reason: clock.error })
-        : backupMessages.notRead(),
+        : backupMessages.jobsNotLoaded(),
     };
   }
 }

@@ -29,7 +29,7 @@ export interface NodeTaskState {
 export interface JobStateInputs {
   readonly index: BackupIndex;
   readonly failures: readonly FailedBackup[];
-  readonly hangingNodes: ReadonlySet<string>;
+  readonly stalledNodes: ReadonlySet<string>;
   readonly observations: readonly JobObservation[];
   readonly nodeState: (node: string) => NodeTaskState;
   /** Returns whether a storage has a backup of a guest that these tasks backed up. */
@@ -81,7 +81,9 @@ export class JobEvaluator {
     const { index } = this.#inputs;
     const { id, schedule, storage } = this.#job;
     const node = guest.node ?? '';
-    const saved = index.savedBackups(guest.vmid).filter(({ run }) => index.jobsOf(run).includes(this.#job));
+    const saved = index
+      .successfulBackups(guest.vmid)
+      .filter(({ run }) => index.jobsOf(run).includes(this.#job));
     const lastSuccessMs = latest(saved.map(({ run }) => run.startMs));
     const lastRunMs = latest([this.#lastRuns.get(node)?.startMs, lastSuccessMs]);
     const verdict = this.#verdict(guest.vmid, node, lastRunMs);
@@ -98,7 +100,7 @@ export class JobEvaluator {
     const { isEnabled, storage } = this.#job;
     if (!isEnabled || storage === null) return null;
     const saved = index
-      .savedBackups(vmid)
+      .successfulBackups(vmid)
       .filter(
         (backup) =>
           mayBeSameStorage(backup.storage, storage) &&
@@ -114,10 +116,10 @@ export class JobEvaluator {
   }
 
   #verdict(vmid: number, node: string, lastRunMs: number | null): Verdict {
-    const { index, hangingNodes } = this.#inputs;
+    const { index, stalledNodes } = this.#inputs;
     const job = this.#job;
     if (!job.isEnabled) return { state: 'disabled' };
-    const savedMs = index.lastSavedMs(vmid, job.storage);
+    const savedMs = index.lastBackupMs(vmid, job.storage);
     const error = this.#errors.get(vmid) ?? this.#nodeErrors.get(node);
     // Unless it selects all guests, a job starts no task on a node that has none of them. If it has run elsewhere
     // since, the guest was added or moved to this node later.
@@ -127,8 +129,8 @@ export class JobEvaluator {
     const key = `${node} ${lastMs}`;
     const timing = this.#verdicts.get(key) ?? this.#timing(node, lastMs);
     this.#verdicts.set(key, timing);
-    if (hangingNodes.has(node))
-      return error === undefined ? { state: 'hanging' } : { state: 'failed', reason: error };
+    if (stalledNodes.has(node))
+      return error === undefined ? { state: 'stalled' } : { state: 'failed', reason: error };
     if (error !== undefined) return { ...timing, state: 'failed', reason: error };
     if (timing.state !== 'ok') return timing;
     if (this.#lastRuns.get(node)?.endMs === null) return { state: 'running' };
@@ -155,16 +157,17 @@ export class JobEvaluator {
         runMs === null || (observed?.isChange === true && observedMs > runMs)
           ? firstRun(event, timeZone, observedMs)
           : nextRun(event, timeZone, runMs);
-      return next !== null && knownUntilMs > next.missedMs ? next.dueMs : null;
+      return next !== null && knownUntilMs > next.missedAfterMs ? next.dueMs : null;
     };
     if (lastMs === null || missedAfter(lastMs) !== null) {
       // A task whose log could not be read may have been a run of this job.
-      const unread = possibleRuns(this.#job, index.sources.history.runsOn(node), timeZone).find(
+      const runWithoutLog = possibleRuns(this.#job, index.sources.history.runsOn(node), timeZone).find(
         ({ log, startMs }) => log === null && startMs > (lastMs ?? 0),
       );
-      const missedAtMs = missedAfter(unread?.startMs ?? lastMs);
+      const missedAtMs = missedAfter(runWithoutLog?.startMs ?? lastMs);
       if (missedAtMs !== null) return { state: 'missed', missedAtMs };
-      if (unread !== undefined) return { state: 'unknown', reason: backupMessages.logUnreadable({ node }) };
+      if (runWithoutLog !== undefined)
+        return { state: 'unknown', reason: backupMessages.logUnreadable({ node }) };
     }
     return problem === null ? { state: 'ok' } : { state: 'unknown', reason: problem };
   }

@@ -25,7 +25,9 @@ export function observeJobs(
 ): JobObservation[] {
   return jobs.map(({ id, isEnabled, schedule, storage, node }) => {
     const settings = JSON.stringify([isEnabled, schedule, storage, node]);
-    const known = previous?.find((observation) => observation.id === id && observation.settings === settings);
-    return known ?? { id, settings, sinceMs: nowMs, isChange: previous !== null };
+    const existing = previous?.find(
+      (observation) => observation.id === id && observation.settings === settings,
+    );
+    return existing ?? { id, settings, sinceMs: nowMs, isChange: previous !== null };
   });
 }

@@ -107,19 +107,19 @@ export function jobsOfRun(
 ): ScheduledJob[] {
   if (run.log === null) return [];
   const { command } = run.log;
-  const onNode = jobs.filter(({ node }) => node === null || node === run.node);
+  const jobsOnNode = jobs.filter(({ node }) => node === null || node === run.node);
   const isOnSchedule = (job: ScheduledJob): boolean => job.isEnabled && startedOnSchedule(job, run, timeZone);
   if (command === null) {
-    const enabled = onNode.filter(({ isEnabled }) => isEnabled);
+    const enabled = jobsOnNode.filter(({ isEnabled }) => isEnabled);
     const storage = storageInError(run.status);
     const candidates = enabled.filter((job) => mayBeSameStorage(job.storage, storage));
     const scheduled = candidates.filter(isOnSchedule);
     return scheduled.length > 0 || isRunCompleted(run) ? scheduled : candidates;
   }
-  if (command.jobId !== null) return onNode.filter(({ id }) => id === command.jobId);
-  const toStorage = onNode.filter(({ storage }) => mayBeSameStorage(storage, command.storage));
-  const identical = toStorage.filter(({ selection }) => deepEqual(selection, command.selection));
-  const scheduled = (identical.length > 0 ? identical : toStorage).filter(isOnSchedule);
+  if (command.jobId !== null) return jobsOnNode.filter(({ id }) => id === command.jobId);
+  const jobsForStorage = jobsOnNode.filter(({ storage }) => mayBeSameStorage(storage, command.storage));
+  const identical = jobsForStorage.filter(({ selection }) => deepEqual(selection, command.selection));
+  const scheduled = (identical.length > 0 ? identical : jobsForStorage).filter(isOnSchedule);
   return scheduled.length > 0 ? scheduled : identical;
 }
 
@@ -144,11 +144,11 @@ export function nextRun(
   event: CalendarEvent,
   timeZone: string,
   lastMs: number,
-): { readonly dueMs: number; readonly missedMs: number } | null {
+): { readonly dueMs: number; readonly missedAfterMs: number } | null {
   const dueMs = nextOccurrence(event, timeZone, lastMs);
   if (dueMs === null) return null;
   const intervalMs = dueMs - (previousOccurrence(event, timeZone, lastMs) ?? lastMs);
-  return { dueMs, missedMs: lastMs + intervalMs + graceMs(intervalMs) };
+  return { dueMs, missedAfterMs: lastMs + intervalMs + graceMs(intervalMs) };
 }
 
 /** Like {@link nextRun}, for the first run of a job that was created, enabled or rescheduled at `sinceMs`. */
@@ -158,7 +158,7 @@ export function firstRun(
   sinceMs: number,
 ): ReturnType<typeof nextRun> {
   const dueMs = nextOccurrence(event, timeZone, sinceMs);
-  return dueMs === null ? null : { dueMs, missedMs: dueMs + graceMs(dueMs - sinceMs) };
+  return dueMs === null ? null : { dueMs, missedAfterMs: dueMs + graceMs(dueMs - sinceMs) };
 }
 
 function graceMs(intervalMs: number): number {

@@ -28,7 +28,7 @@ export interface CephPollerOptions {
   readonly clock: Clock;
   readonly changed: () => void;
   /** Whether to read Ceph even if no storage uses it. */
-  readonly readsWithoutStorage?: boolean;
+  readonly shouldPollWithoutStorage?: boolean;
 }
 
 /**
@@ -38,7 +38,7 @@ export interface CephPollerOptions {
 export class CephPoller implements Disposable {
   readonly #clock: Clock;
   readonly #changed: () => void;
-  readonly #readsWithoutStorage: boolean;
+  readonly #shouldPollWithoutStorage: boolean;
   readonly #requests: CephRequests;
   readonly #reads: CephReads;
   readonly #timers = new Set<Disposable>();
@@ -48,15 +48,15 @@ export class CephPoller implements Disposable {
   #isNeeded = false;
   #isReadable = false;
   /** Set while the credential may not read the cluster status. Ceph is not polled then. */
-  #denial: CephFailure | null = null;
+  #permissionFailure: CephFailure | null = null;
   #isLate = false;
   #isDisposed = false;
   /** Changes when a node joins or leaves, or another endpoint takes over. */
   #membership = '';
   #requestedAtMs = Number.NEGATIVE_INFINITY;
 
-  constructor({ get, clock, changed, readsWithoutStorage = false }: CephPollerOptions) {
-    this.#readsWithoutStorage = readsWithoutStorage;
+  constructor({ get, clock, changed, shouldPollWithoutStorage = false }: CephPollerOptions) {
+    this.#shouldPollWithoutStorage = shouldPollWithoutStorage;
     this.#clock = clock;
     this.#changed = changed;
     this.#requests = new CephRequests(get, clock);
@@ -83,7 +83,7 @@ export class CephPoller implements Disposable {
     );
     const wasNeeded = this.#isNeeded;
     this.#isNeeded =
-      this.#readsWithoutStorage ||
+      this.#shouldPollWithoutStorage ||
       cephStorages.size > 0 ||
       cluster?.missingRights?.some(({ part }) => part === 'storages') === true;
     if (!this.#isNeeded && !wasNeeded) return;
@@ -93,8 +93,9 @@ export class CephPoller implements Disposable {
       .map(({ name }) => name);
     this.#isReadable = online.length > 0 && cluster?.sections.status.state === 'read';
     const error = cluster?.sections.status.error;
-    const wasDenied = this.#denial !== null;
-    this.#denial = error?.code === 'forbidden' ? { kind: 'forbidden', error: error.message } : null;
+    const wasDenied = this.#permissionFailure !== null;
+    this.#permissionFailure =
+      error?.code === 'forbidden' ? { kind: 'forbidden', error: error.message } : null;
     this.#nodes = nodes;
     this.#requests.setNodes(online);
     const membership = [source, ...[...online].sort()].join(' ');
@@ -104,7 +105,7 @@ export class CephPoller implements Disposable {
       this.#reads.invalidate('status', 'osds', 'pools');
     }
     const current = [...cephStorages.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
-    const isAccessUnchanged = wasDenied === (this.#denial !== null);
+    const isAccessUnchanged = wasDenied === (this.#permissionFailure !== null);
     if (wasNeeded === this.#isNeeded && isAccessUnchanged && deepEqual(current, this.#storages)) return;
     this.#storages = current;
     this.invalidate();
@@ -124,7 +125,7 @@ export class CephPoller implements Disposable {
     if (
       !reads.isDue('status') &&
       !reads.isDue('storages') &&
-      !this.#layout().some((part) => reads.isDue(part))
+      !this.#detailParts().some((part) => reads.isDue(part))
     )
       return;
     const timer = this.#clock.setTimeout(() => {
@@ -134,8 +135,8 @@ export class CephPoller implements Disposable {
     this.#timers.add(timer);
     await Promise.all([reads.readIfDue('storages'), reads.readIfDue('status')]);
     // One at a time, because each occupies one of the few workers of the Proxmox API.
-    for (const part of this.#layout()) if (!this.#isDisposed) await reads.readIfDue(part);
-    if (this.#layout().includes('osdHosts') && !this.#isDisposed) await reads.readIfDue('osdHosts');
+    for (const part of this.#detailParts()) if (!this.#isDisposed) await reads.readIfDue(part);
+    if (this.#detailParts().includes('osdHosts') && !this.#isDisposed) await reads.readIfDue('osdHosts');
     timer.dispose();
     this.#timers.delete(timer);
     this.#publish();
@@ -158,7 +159,7 @@ export class CephPoller implements Disposable {
   }
 
   /** Returns the parts that are needed besides the status and the storages. */
-  #layout(): CephPart[] {
+  #detailParts(): CephPart[] {
     const { values, failures } = this.#reads;
     // Proxmox lists the monitors even while they have no quorum, which may explain the failure.
     if (failures.status !== undefined) return failures.status.kind === 'timeout' ? ['monitors'] : [];
@@ -185,10 +186,11 @@ export class CephPoller implements Disposable {
     const record = isUsed
       ? buildCeph({
           values,
-          failures: this.#denial === null ? failures : { ...failures, status: this.#denial },
-          areOsdsOlder,
+          failures:
+            this.#permissionFailure === null ? failures : { ...failures, status: this.#permissionFailure },
+          isOsdListStale: areOsdsOlder,
           isStatusOutdated,
-          isLate: this.#isLate,
+          isOverdue: this.#isLate,
           storages: this.#storages,
           nodes: this.#nodes,
         })

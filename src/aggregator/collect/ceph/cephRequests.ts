@@ -7,15 +7,15 @@ import { collectMessages } from '../collectMessages.ts';
 /** Sends Ceph requests to a node that has Ceph installed. */
 
 /** The request timeout. It exceeds the 5s that Proxmox waits for the monitors, so that its error is received. */
-const deadlineMs = 12_000;
+const timeoutMs = 12_000;
 
 /** How long a node without Ceph is skipped. */
-const absentForMs = 10 * 60_000;
+const notInstalledTtlMs = 10 * 60_000;
 
 /** The number of nodes that may fail before a request is given up. Nodes without Ceph or without the route do not count. */
 const maxFailures = 2;
 
-const absentPattern = /binary not installed|pveceph configuration not (initialized|enabled)/;
+const notInstalledPattern = /binary not installed|pveceph configuration not (initialized|enabled)/;
 const timeoutPattern = /time(d )?out/i;
 const connectionCodes: ReadonlySet<string> = new Set([
   'connectionRefused',
@@ -25,14 +25,14 @@ const connectionCodes: ReadonlySet<string> = new Set([
 ]);
 
 /** Sends a GET request to the preferred endpoint. A failure never causes an endpoint failover. */
-export type CephGet = (path: string, deadlineMs: number) => Promise<unknown>;
+export type CephGet = (path: string, timeoutMs: number) => Promise<unknown>;
 
 /** Sends Ceph requests to a node that can answer them. Ceph may be installed on only some nodes. */
 export class CephRequests {
   readonly #get: CephGet;
   readonly #clock: Clock;
   /** When each path prefix last reported that it has no Ceph, and its message. */
-  readonly #absent = new Map<string, { readonly atMs: number; readonly failure: CephFailure }>();
+  readonly #notInstalled = new Map<string, { readonly atMs: number; readonly failure: CephFailure }>();
   /** The paths whose last request failed, oldest first. They are tried last. */
   readonly #failing = new Set<string>();
   #nodePrefixes: readonly string[] = [];
@@ -49,14 +49,14 @@ export class CephRequests {
 
   /** Clears the cached failures, so that all nodes are tried again. */
   reset(): void {
-    this.#absent.clear();
+    this.#notInstalled.clear();
     this.#failing.clear();
   }
 
   /** Reads one path. Never rejects. */
   async read<T>(path: string, parse: (data: unknown) => T | null): Promise<CephResult<T>> {
     try {
-      const value = parse(await this.#get(path, deadlineMs));
+      const value = parse(await this.#get(path, timeoutMs));
       return value === null ? { kind: 'error', error: collectMessages.unexpectedFormat() } : { value };
     } catch (error) {
       return classify(error);
@@ -73,21 +73,22 @@ export class CephRequests {
     parse: (data: unknown) => T | null,
     hasClusterPath = false,
   ): Promise<CephResult<T>> {
-    const all = [...(hasClusterPath ? ['/cluster/ceph'] : []), ...this.#nodePrefixes];
+    const allPrefixes = [...(hasClusterPath ? ['/cluster/ceph'] : []), ...this.#nodePrefixes];
     const failing = [...this.#failing];
     const rank = (prefix: string): number => failing.indexOf(`${prefix}/${name}`);
-    const prefixes = all.sort((a, b) => rank(a) - rank(b));
+    const prefixes = allPrefixes.sort((a, b) => rank(a) - rank(b));
     const failures: CephFailure[] = [];
     let unsupported: CephFailure | undefined;
     let absent: CephFailure = { kind: 'error', error: collectMessages.noNodeOnline() };
     for (const prefix of prefixes) {
-      const known = this.#absent.get(prefix);
-      const isAbsent = known !== undefined && this.#clock.monotonicMs() - known.atMs < absentForMs;
-      const result = isAbsent ? known.failure : await this.read(`${prefix}/${name}`, parse);
+      const cachedFailure = this.#notInstalled.get(prefix);
+      const isAbsent =
+        cachedFailure !== undefined && this.#clock.monotonicMs() - cachedFailure.atMs < notInstalledTtlMs;
+      const result = isAbsent ? cachedFailure.failure : await this.read(`${prefix}/${name}`, parse);
       this.#failing.delete(`${prefix}/${name}`);
       if ('value' in result || result.kind === 'forbidden') return result;
       if (result.kind === 'absent') {
-        if (!isAbsent) this.#absent.set(prefix, { atMs: this.#clock.monotonicMs(), failure: result });
+        if (!isAbsent) this.#notInstalled.set(prefix, { atMs: this.#clock.monotonicMs(), failure: result });
         absent = result;
         continue;
       }
@@ -105,8 +106,8 @@ export class CephRequests {
 }
 
 /** Returns whether an error means that the node that answered has no Ceph. */
-export function isCephAbsent(message: string): boolean {
-  return absentPattern.test(message);
+export function isCephNotInstalled(message: string): boolean {
+  return notInstalledPattern.test(message);
 }
 
 function classify(thrown: unknown): CephFailure {
@@ -115,7 +116,7 @@ function classify(thrown: unknown): CephFailure {
   const error = plainText(thrown.message, 300);
   if (code === 'forbidden' || code === 'timeout') return { kind: code, error };
   if (httpStatus === 501) return { kind: 'notOffered', error };
-  if (isCephAbsent(error)) return { kind: 'absent', error };
+  if (isCephNotInstalled(error)) return { kind: 'absent', error };
   if (connectionCodes.has(code)) return { kind: 'connection', error };
   return { kind: timeoutPattern.test(error) ? 'timeout' : 'error', error };
 }

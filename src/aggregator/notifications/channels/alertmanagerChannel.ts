@@ -13,7 +13,7 @@ const alertsPath = '/api/v2/alerts';
 /** How long an alert lasts unless it is repeated. It is long, so that a restart of the aggregator resolves nothing. */
 const alertLifetimeMs = 3_600_000;
 /** How long a resolved alert keeps being resent, and how long a test alert lasts. */
-const briefLifetimeMs = 300_000;
+const shortLifetimeMs = 300_000;
 
 interface Alert {
   /** The identity of the alert. */
@@ -34,7 +34,7 @@ export function alertsUrl(configured: string): string {
 /** Creates a channel that keeps one alert per incident active in Alertmanager, which does its own grouping. */
 export function createAlertmanagerChannel(receiver: HttpReceiver, clock: Clock): Channel {
   /** The recently ended alerts by their labels. */
-  const ended = new Map<string, { readonly alert: Alert; readonly atMs: number }>();
+  const resolvedAlerts = new Map<string, { readonly alert: Alert; readonly atMs: number }>();
   const post = (alerts: readonly Alert[]): Promise<void> =>
     receiver.request({
       method: 'POST',
@@ -42,30 +42,31 @@ export function createAlertmanagerChannel(receiver: HttpReceiver, clock: Clock):
       body: JSON.stringify(alerts),
     });
   const activeAlert = ({ alarm, startedAtMs }: Incident): Alert => {
-    const lifetimeMs = alarm.kind === testKind ? briefLifetimeMs : alertLifetimeMs;
+    const lifetimeMs = alarm.kind === testKind ? shortLifetimeMs : alertLifetimeMs;
     const alert = toAlert(alarm, startedAtMs, clock.now() + lifetimeMs);
-    ended.delete(identityOf(alert));
+    resolvedAlerts.delete(identityOf(alert));
     return alert;
   };
-  const endedAlert = (alarm: FleetAlarm, { incident, atMs }: IncidentEvent): Alert => {
+  const resolvedAlert = (alarm: FleetAlarm, { incident, atMs }: IncidentEvent): Alert => {
     const alert = toAlert(alarm, incident.startedAtMs, atMs);
-    ended.set(identityOf(alert), { alert, atMs: clock.monotonicMs() });
+    resolvedAlerts.set(identityOf(alert), { alert, atMs: clock.monotonicMs() });
     return alert;
   };
   const alertsOf = (event: IncidentEvent): Alert[] => {
-    if (event.change === 'resolved') return [endedAlert(event.incident.alarm, event)];
+    if (event.change === 'resolved') return [resolvedAlert(event.incident.alarm, event)];
     // Alertmanager identifies alerts by their labels, so the previous alert must be ended if the labels change.
-    const previous = event.replaces === null ? [] : [endedAlert(event.replaces, event)];
+    const previous = event.replaces === null ? [] : [resolvedAlert(event.replaces, event)];
     const current = activeAlert(event.incident);
     return [...previous.filter((alert) => identityOf(alert) !== identityOf(current)), current];
   };
   return {
     send: ({ events }) => post(events.flatMap(alertsOf)),
-    prepareRepeat(incidents, isFailing) {
-      for (const [identity, { atMs }] of ended)
-        if (clock.monotonicMs() - atMs > briefLifetimeMs) ended.delete(identity);
-      if (incidents.length + ended.size === 0 && !isFailing) return null;
-      return () => post([...incidents.map(activeAlert), ...[...ended.values()].map(({ alert }) => alert)]);
+    prepareResend(incidents, isFailing) {
+      for (const [identity, { atMs }] of resolvedAlerts)
+        if (clock.monotonicMs() - atMs > shortLifetimeMs) resolvedAlerts.delete(identity);
+      if (incidents.length + resolvedAlerts.size === 0 && !isFailing) return null;
+      return () =>
+        post([...incidents.map(activeAlert), ...[...resolvedAlerts.values()].map(({ alert }) => alert)]);
     },
     dispose: () => receiver.dispose(),
   };

@@ -5,7 +5,7 @@ import type { Incident, Notification } from '../incident.ts';
 /** The interface that every notification channel implements, and its delivery errors. */
 
 /** The time limit for one attempt to send a message, in milliseconds. */
-export const sendDeadlineMs = 10_000;
+export const sendTimeoutMs = 10_000;
 
 /** Sends messages in the protocol of one kind of receiver. Disposing of it aborts a running attempt. */
 export interface Channel extends Disposable {
@@ -15,7 +15,7 @@ export interface Channel extends Disposable {
    * Returns a function that resends the open incidents, for receivers on which they would otherwise expire. It returns
    * `null` if there is nothing to send, unless the channel is failing and needs a call to prove its recovery.
    */
-  prepareRepeat?(incidents: readonly Incident[], isFailing: boolean): (() => Promise<void>) | null;
+  prepareResend?(incidents: readonly Incident[], isFailing: boolean): (() => Promise<void>) | null;
 }
 
 /**

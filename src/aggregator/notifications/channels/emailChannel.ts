@@ -5,13 +5,13 @@ import { deliveryMessages as messages } from '../deliveryMessages.ts';
 import type { Notification } from '../incident.ts';
 import { notificationText } from '../notificationText.ts';
 import type { MailTarget } from '../resolveNotifications.ts';
-import { type Channel, DeliveryError, sendDeadlineMs } from './channel.ts';
+import { type Channel, DeliveryError, sendTimeoutMs } from './channel.ts';
 import { readReceiverCa } from './receiverCa.ts';
 
 /** The notification channel that sends plain-text email over SMTP. */
 
 /** The timeout is longer because SMTP takes several round trips, and some servers delay their greeting on purpose. */
-const mailDeadlineMs = 3 * sendDeadlineMs;
+const mailTimeoutMs = 3 * sendTimeoutMs;
 
 /** Creates a channel that sends plain-text mail over SMTP. */
 export function createEmailChannel(target: MailTarget, clock: Clock): Channel {
@@ -23,7 +23,7 @@ export function createEmailChannel(target: MailTarget, clock: Clock): Channel {
       const aborted = new Promise<never>((_, reject) => {
         abort = () => reject(new DeliveryError('temporary', messages.timedOut()));
       });
-      const deadline = clock.setTimeout(abort, mailDeadlineMs);
+      const deadline = clock.setTimeout(abort, mailTimeoutMs);
       try {
         await Promise.race([sendMail(notification, target, socket), aborted]);
       } catch (error) {
@@ -50,7 +50,7 @@ async function sendMail(notification: Notification, target: MailTarget, socket: 
     ignoreTLS: security === 'none',
     ...(login === null ? {} : { auth: { user: login.username, pass: login.password } }),
     tls: { rejectUnauthorized: verifyTls, ...(caFile === null ? {} : { ca: readReceiverCa(caFile) }) },
-    connectionTimeout: sendDeadlineMs,
+    connectionTimeout: sendTimeoutMs,
     disableFileAccess: true,
     disableUrlAccess: true,
   });

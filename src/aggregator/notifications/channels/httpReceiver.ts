@@ -7,7 +7,7 @@ import { HttpFailure } from '../../../http/httpFailure.ts';
 import type { TlsTrust } from '../../../http/tlsConnect.ts';
 import { deliveryMessages as messages } from '../deliveryMessages.ts';
 import type { HttpTarget } from '../resolveNotifications.ts';
-import { DeliveryError, sendDeadlineMs } from './channel.ts';
+import { DeliveryError, sendTimeoutMs } from './channel.ts';
 import { readReceiverCa } from './receiverCa.ts';
 
 /** The HTTP client that notification channels use to reach their receiver. */
@@ -18,7 +18,7 @@ export interface ReceiverRequest {
   readonly body?: string;
 }
 
-const maxDeadlineMs = 60_000;
+const maxTimeoutMs = 60_000;
 
 /** Statuses that reject the content of one message. */
 const invalidMessageStatuses = [400, 413, 422];
@@ -32,7 +32,7 @@ export class HttpReceiver implements Disposable {
   readonly #url: URL;
   readonly #clock: Clock;
   #connection: HttpConnection | null = null;
-  #deadlineMs = sendDeadlineMs;
+  #timeoutMs = sendTimeoutMs;
 
   constructor(target: HttpTarget, clock: Clock) {
     this.#target = target;
@@ -61,14 +61,14 @@ export class HttpReceiver implements Disposable {
           ...this.#authorization(),
           ...headers,
         },
-        deadlineMs: this.#deadlineMs,
+        timeoutMs: this.#timeoutMs,
       });
-      this.#deadlineMs = Math.min(maxDeadlineMs, sendDeadlineMs + this.#clock.monotonicMs() - startedMs);
+      this.#timeoutMs = Math.min(maxTimeoutMs, sendTimeoutMs + this.#clock.monotonicMs() - startedMs);
       if (reply.status < 200 || reply.status > 299) throw statusError(reply, this.#clock.now());
     } catch (error) {
       if (!(error instanceof HttpFailure)) throw error;
       // Increase the timeout. Otherwise a consistently slow receiver would get the same message forever.
-      if (error.code === 'timeout') this.#deadlineMs = Math.min(2 * this.#deadlineMs, maxDeadlineMs);
+      if (error.code === 'timeout') this.#timeoutMs = Math.min(2 * this.#timeoutMs, maxTimeoutMs);
       throw new DeliveryError('temporary', describeFailure(error));
     } finally {
       connection.dispose();

@@ -20,9 +20,9 @@ export const branchChangeMessages = defineMessages('branchChange', {
   namedVmNotFound: 'NetBox has no matching virtual machine for {vm}.',
   requestWithoutCluster: "NetBox's deletion request does not identify a cluster.",
   unresolved: '{cause} {detail} Nothing was changed. Check the NetBox endpoint and its token in the plugin.',
-  noVmidGiven: 'The change does not include a VMID.',
+  vmidMissing: 'The change does not include a VMID.',
   noClusterMatches: 'No registered cluster matches VMID {vmid}.',
-  severalClustersMatch: 'VMID {vmid} could be in any of these clusters: {clusters}.',
+  multipleClustersMatch: 'VMID {vmid} could be in any of these clusters: {clusters}.',
   nameMismatch: 'Guest {vmid} in {cluster} is named {actualName}, not {expectedName}.',
   guestNotInCluster: '{cluster} has no guest {vmid}. Run Full Update in NetBox, then try again.',
   guestNotInNetBox:
@@ -36,7 +36,7 @@ export const branchChangeMessages = defineMessages('branchChange', {
     'Guest {vmid} ({name}) in {cluster} has a different name than NetBox recorded for {vm}. Run Full Update, then try again.',
   guestUnreadable:
     'Guest {vmid} in {cluster} cannot be read: {reason}. Try again when its node is reachable.',
-  severalVmsMatch:
+  multipleVmsMatch:
     'NetBox has several virtual machines named {vm} with the same VMID ({clusters}), and the plugin does not identify which one changed. Change them in separate branches.',
   noCluster: 'no cluster',
   dataUnreadable:

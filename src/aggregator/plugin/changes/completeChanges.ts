@@ -36,13 +36,13 @@ export async function completeChanges(
   resolver: GuestResolver,
   reserved: Set<number>,
 ): Promise<(CompletedChange | ChangeRejectedError)[]> {
-  const read = changes.flatMap(({ diff, source }) =>
+  const vmSources = changes.flatMap(({ diff, source }) =>
     'vm' in source && diff.op !== 'delete' ? { ...source, isNew: diff.op === 'create' } : [],
   );
-  const idsOf = (sources: typeof read): number[] => sources.map(({ vm }) => vm.id);
+  const idsOf = (sources: typeof vmSources): number[] => sources.map(({ vm }) => vm.id);
   let pendingRead: ReturnType<typeof readVmParts> | undefined;
   const partsOf = async ({ client, vm }: ChangeSource): Promise<VmParts> => {
-    pendingRead ??= readVmParts(client, idsOf(read), idsOf(read.filter(({ isNew }) => isNew)));
+    pendingRead ??= readVmParts(client, idsOf(vmSources), idsOf(vmSources.filter(({ isNew }) => isNew)));
     return (await pendingRead)(vm.id);
   };
   const completed: (CompletedChange | ChangeRejectedError)[] = [];
@@ -67,8 +67,8 @@ async function complete(
     };
   const { vm, changes } = source;
   const kind = diff.kind === 'qemu' || diff.kind === 'lxc' ? diff.kind : kindOf(vm);
-  const head = { ...diff, kind, netbox_id: vm.id, name: null };
-  if (diff.op === 'delete') return { diff: { ...head, payload: { vmid: vmidOf(vm) } }, warnings: [] };
+  const baseDiff = { ...diff, kind, netbox_id: vm.id, name: null };
+  if (diff.op === 'delete') return { diff: { ...baseDiff, payload: { vmid: vmidOf(vm) } }, warnings: [] };
   const parts = await partsOf(source);
   // The plugin builds every update as if it were for a VM.
   const provided = withoutUnset(
@@ -81,12 +81,12 @@ async function complete(
       diff.desired_vmid ??
       vm.state?.proxmox_vm_id ??
       (await reserveVmid(cluster, reserved, await resolver.netbox()));
-    return { diff: normalizeNetBoxDiff({ ...head, payload: withoutUnset(payload) }), warnings };
+    return { diff: normalizeNetBoxDiff({ ...baseDiff, payload: withoutUnset(payload) }), warnings };
   }
   const vmid = vmidOf(vm) ?? 0;
   const live = (await resolver.liveGuest(cluster, vmid))?.values ?? {};
   const { payload, notes, warnings } = completeUpdate(provided, { vm, kind, parts, changes, live });
-  const normalized = normalizeNetBoxDiff({ ...head, payload: withoutUnset({ ...payload, vmid }) });
+  const normalized = normalizeNetBoxDiff({ ...baseDiff, payload: withoutUnset({ ...payload, vmid }) });
   return {
     diff:
       notes === null ? normalized : { ...normalized, payload: { ...normalized.payload, description: notes } },

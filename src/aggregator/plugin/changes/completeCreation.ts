@@ -70,11 +70,12 @@ function disksOf(
     if (vm.disk === null && !isClone) warnings.push(branchChangeMessages.noDisks());
     return { disk_gb: vm.disk };
   }
-  const unnamed = disks.filter(({ name }) => !isDiskKey(kind, name)).map(({ name }) => name);
-  if (isClone && unnamed.length > 0 && second !== undefined)
+  const invalidDiskNames = disks.filter(({ name }) => !isDiskKey(kind, name)).map(({ name }) => name);
+  if (isClone && invalidDiskNames.length > 0 && second !== undefined)
     throw new ChangeRejectedError(422, 'disk_unclear', branchChangeMessages.cloneDiskNames({ vm: vm.name }));
-  if (unnamed.length > 0) warnings.push(branchChangeMessages.renameDisks({ disks: unnamed.join(', ') }));
-  if (isClone && unnamed.length > 0) return { disk_gb: first.size };
+  if (invalidDiskNames.length > 0)
+    warnings.push(branchChangeMessages.renameDisks({ disks: invalidDiskNames.join(', ') }));
+  if (isClone && invalidDiskNames.length > 0) return { disk_gb: first.size };
   const keys = keysFor(disks, 'scsi', (name) => isDiskKey(kind, name));
   return { disks: disks.map(({ size }, index) => ({ key: keys[index], size_gib: mbToGib(size) })) };
 }

@@ -48,7 +48,7 @@ export function completeUpdate(
   const { vm, parts, changes, live } = context;
   // The target node is where the guest was created. It may have migrated since.
   const { node: _node, ...payload }: Payload = provided;
-  const sent = splitNotes(typeof provided.description === 'string' ? provided.description : null);
+  const providedNotes = splitNotes(typeof provided.description === 'string' ? provided.description : null);
   if (changes !== null) {
     for (const [field, name] of Object.entries(payloadFields))
       if (!changes.isChanged('vm', vm.id, field)) delete payload[name];
@@ -57,11 +57,11 @@ export function completeUpdate(
   }
   const disks = parts.disks.flatMap((disk) => changedDisk(disk, context) ?? []);
   if (disks.length > 0) Object.assign(payload, { disks, disk_gb: null });
-  const hasBlock = (sent.metadata ?? splitNotes(live.description ?? null).metadata) !== null;
-  const title = payload.description === undefined ? '' : sent.text;
+  const hasBlock = (providedNotes.metadata ?? splitNotes(live.description ?? null).metadata) !== null;
+  const title = payload.description === undefined ? '' : providedNotes.text;
   return {
     payload: hasBlock ? { ...payload, description: null } : payload,
-    notes: hasBlock ? buildNotes(live.description ?? null, title, sent.metadata) : null,
+    notes: hasBlock ? buildNotes(live.description ?? null, title, providedNotes.metadata) : null,
     warnings: changes === null ? [] : unappliedChanges(context, changes),
   };
 }
@@ -102,16 +102,18 @@ function changedDisk(
 
 /** Returns the notes with a new first line, where one is given, and exactly one metadata block at the end. */
 function buildNotes(notes: string | null, title: string, metadata: string | null): string | null {
-  const now = splitNotes(notes);
+  const currentNotes = splitNotes(notes);
   const shouldKeepTitle = title === '' || isPlaceholderDescription(title) || title === notesOf(notes).title;
-  const block = metadata ?? now.metadata;
-  if (shouldKeepTitle && block === now.metadata) return null;
-  const text = shouldKeepTitle ? now.text : [title, ...now.text.split('\n').slice(1)].join('\n');
+  const block = metadata ?? currentNotes.metadata;
+  if (shouldKeepTitle && block === currentNotes.metadata) return null;
+  const text = shouldKeepTitle
+    ? currentNotes.text
+    : [title, ...currentNotes.text.split('\n').slice(1)].join('\n');
   return `${text}\n\n\`\`\`netbox-metadata\n${block}\n\`\`\``.trimStart();
 }
 
 function unappliedChanges({ vm }: UpdateContext, changes: BranchChanges): string[] {
-  const moved = changes
+  const hasTargetNodeChanged = changes
     .listByVm('intent', vm.id)
     .some(({ id }) => changes.isChanged('intent', id, 'target_node'));
   const findings: readonly [boolean, string][] = [
@@ -121,7 +123,7 @@ function unappliedChanges({ vm }: UpdateContext, changes: BranchChanges): string
     ],
     [changes.listByVm('interface', vm.id).length > 0, branchChangeMessages.interfacesNotApplied()],
     [changes.isChanged('vm', vm.id, 'status'), branchChangeMessages.statusNotApplied()],
-    [moved || changes.isChanged('vm', vm.id, 'device'), branchChangeMessages.notMigrated()],
+    [hasTargetNodeChanged || changes.isChanged('vm', vm.id, 'device'), branchChangeMessages.notMigrated()],
   ];
   return findings.flatMap(([applies, text]) => (applies ? text : []));
 }

@@ -67,7 +67,7 @@ export class GuestResolver implements Disposable {
   readonly #probes = new Map<string, ClusterProbe>();
   readonly #clients: NetBoxClient[] = [];
   #main: Promise<NetBoxClient> | null = null;
-  #readLinks: Promise<ClusterLinks> | null = null;
+  #linksPromise: Promise<ClusterLinks> | null = null;
 
   constructor(options: GuestResolverOptions) {
     this.#options = options;
@@ -171,7 +171,7 @@ export class GuestResolver implements Disposable {
         ? await this.resolveWithoutNetBox(target, branchChangeMessages.requestWithoutCluster())
         : this.#cluster(key);
     links.requireWrites(cluster.key);
-    if (vm?.name != null) await this.#requireRecorded(cluster, target.vmid, { ...vm, name: vm.name });
+    if (vm?.name != null) await this.#requireRecordedIdentity(cluster, target.vmid, { ...vm, name: vm.name });
     return cluster;
   }
 
@@ -185,21 +185,17 @@ export class GuestResolver implements Disposable {
   async resolveWithoutNetBox(hint: GuestHint, readError: string): Promise<IntentCluster> {
     const { registrations, clusterOf } = this.#options;
     const reject = (detail: string, reason = 'guest_ambiguous'): ChangeRejectedError =>
-      new ChangeRejectedError(
-        409,
-        reason,
-        branchChangeMessages.unresolved({ cause: readError, detail }),
-      );
-    if (hint.vmid === null) throw reject(branchChangeMessages.noVmidGiven());
+      new ChangeRejectedError(409, reason, branchChangeMessages.unresolved({ cause: readError, detail }));
+    if (hint.vmid === null) throw reject(branchChangeMessages.vmidMissing());
     const keys = [...new Set(registrations.map(({ cluster }) => cluster))];
     const facts = await Promise.all(keys.map((key) => this.#facts(clusterOf(key))));
-    const possible = keys.filter((_key, index) => mayContainGuest(facts[index] ?? null, hint));
-    const [key, other] = possible;
+    const candidateKeys = keys.filter((_key, index) => mayContainGuest(facts[index] ?? null, hint));
+    const [key, other] = candidateKeys;
     if (key === undefined)
       throw reject(branchChangeMessages.noClusterMatches({ vmid: hint.vmid }), 'guest_missing');
     if (other !== undefined)
       throw reject(
-        branchChangeMessages.severalClustersMatch({ vmid: hint.vmid, clusters: possible.join(', ') }),
+        branchChangeMessages.multipleClustersMatch({ vmid: hint.vmid, clusters: candidateKeys.join(', ') }),
       );
     const cluster = this.#cluster(key);
     if (keys.length === 1 || hint.isNew === true || hint.name == null) return cluster;
@@ -229,8 +225,10 @@ export class GuestResolver implements Disposable {
   }
 
   #links(): Promise<ClusterLinks> {
-    this.#readLinks ??= this.main().then((client) => ClusterLinks.read(client, this.#options.registrations));
-    return this.#readLinks;
+    this.#linksPromise ??= this.main().then((client) =>
+      ClusterLinks.read(client, this.#options.registrations),
+    );
+    return this.#linksPromise;
   }
 
   async #readSources(diffs: readonly IntentDiff[], origin: ChangeOrigin) {
@@ -310,11 +308,14 @@ export class GuestResolver implements Disposable {
   }
 
   #requireSameGuest(cluster: IntentCluster, vm: NetBoxVm, previousName: string | null): Promise<void> {
-    return this.#requireRecorded(cluster, vmidOf(vm) ?? 0, vm, [previousName, vm.state?.proxmox_vm_name]);
+    return this.#requireRecordedIdentity(cluster, vmidOf(vm) ?? 0, vm, [
+      previousName,
+      vm.state?.proxmox_vm_name,
+    ]);
   }
 
   /** Proxmox reuses VMIDs, so a guest with a name or UUID that NetBox never recorded for the VM may be another guest. */
-  async #requireRecorded(
+  async #requireRecordedIdentity(
     cluster: IntentCluster,
     vmid: number,
     { name, synced }: Pick<NetBoxVm, 'name' | 'synced'>,

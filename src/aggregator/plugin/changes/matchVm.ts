@@ -38,7 +38,7 @@ export function matchVm(diff: IntentDiff, vms: readonly NetBoxVm[]): NetBoxVm | 
   throw new ChangeRejectedError(
     409,
     'guest_ambiguous',
-    branchChangeMessages.severalVmsMatch({ vm: String(getDiffName(diff)), clusters }),
+    branchChangeMessages.multipleVmsMatch({ vm: String(getDiffName(diff)), clusters }),
   );
 }
 

@@ -11,7 +11,7 @@ export interface PlannedDeletion {
   /** Name of the VM, under which the plugin's apply job lists its result. */
   readonly name: string;
   /** Files the approval request. */
-  readonly file: (job: ApplyJob) => Promise<void>;
+  readonly createRequest: (job: ApplyJob) => Promise<void>;
 }
 
 export interface MergeWatcherOptions {
@@ -96,9 +96,9 @@ export class MergeWatcher implements Disposable {
       return;
     }
     this.#watches.delete(branchId);
-    for (const { name, file } of watch.deletions)
+    for (const { name, createRequest } of watch.deletions)
       if (failedDeletionSchema.safeParse(job.per_vm_results[name]).success)
-        await file(job).catch((error: unknown) =>
+        await createRequest(job).catch((error: unknown) =>
           logger.warn('could not create a deletion request for a NetBox branch', { branchId, name, error }),
         );
   }

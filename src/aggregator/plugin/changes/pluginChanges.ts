@@ -73,7 +73,7 @@ export class PluginChanges implements Disposable {
       const deletions: PlannedDeletion[] = [];
       const planCluster = async (cluster: IntentCluster, changes: readonly Indexed<ResolvedChange>[]) => {
         const results = await completeChanges(changes, resolver, new Set(this.#reserved.get(cluster.key)));
-        const ready = changes.flatMap((change, position) => {
+        const completedChanges = changes.flatMap((change, position) => {
           const result = results[position];
           if (result instanceof ChangeRejectedError) reject(change, result);
           return result === undefined || result instanceof ChangeRejectedError
@@ -83,16 +83,16 @@ export class PluginChanges implements Disposable {
         const plan = await this.#options.intent.plan(
           cluster,
           actor,
-          ready.map(({ diff }) => diff),
+          completedChanges.map(({ diff }) => diff),
         );
-        for (const [position, { diff, index, source, warnings }] of ready.entries()) {
+        for (const [position, { diff, index, source, warnings }] of completedChanges.entries()) {
           const verdict = plan.verdicts[position];
           if (verdict === undefined) continue;
           verdicts.push(verdictForPlugin({ ...verdict, index }, cluster.key, warnings));
           if (diff.op === 'delete' && verdict.verdict !== 'blocked' && 'vm' in source)
             deletions.push({
               name: source.vm.name,
-              file: (job) => this.#requestDeletion(cluster, diff, job, actor),
+              createRequest: (job) => this.#requestDeletion(cluster, diff, job, actor),
             });
         }
         return plan;
@@ -168,9 +168,9 @@ export class PluginChanges implements Disposable {
     const reserved = this.#reserved.get(cluster.key) ?? new Set();
     this.#reserved.set(cluster.key, reserved);
     // Reuse the existing run for a repeated request, because completing the changes again would choose another VMID.
-    const earlier = await intent.store.runs.find(runUuid);
+    const existingRun = await intent.store.runs.find(runUuid);
     const results =
-      earlier?.run.actor === actor.actor ? null : await completeChanges(changes, resolver, reserved);
+      existingRun?.run.actor === actor.actor ? null : await completeChanges(changes, resolver, reserved);
     const completed =
       results?.filter((result): result is CompletedChange => !(result instanceof ChangeRejectedError)) ?? [];
     try {
@@ -178,15 +178,15 @@ export class PluginChanges implements Disposable {
       if (rejection !== undefined) throw rejection;
       const diffs = completed.map(({ diff }) => diff);
       const started =
-        results === null && earlier !== null
-          ? earlier
+        results === null && existingRun !== null
+          ? existingRun
           : await intent.apply.start(cluster, actor, { runUuid, diffs, planHash });
       if (shouldWait) await intent.runs.waitUntilSettled(runUuid, applyWaitMs);
       const run = toWireRun((await intent.store.runs.find(runUuid)) ?? started);
       const items: RunItem[] = [];
       for (const item of run.results) {
-        const linking = await this.#link(item, changes[item.index], resolver);
-        const sentences = [item.message ?? [], completed[item.index]?.warnings ?? [], linking].flat();
+        const linkWarnings = await this.#link(item, changes[item.index], resolver);
+        const sentences = [item.message ?? [], completed[item.index]?.warnings ?? [], linkWarnings].flat();
         items.push({ ...item, message: sentences.length === 0 ? null : sentences.join(' ') });
       }
       return { ...run, results: items };
@@ -243,10 +243,10 @@ async function resolveAll(resolver: GuestResolver, diffs: readonly IntentDiff[],
   const rejected: Indexed<{ readonly diff: IntentDiff; readonly rejection: ChangeRejectedError }>[] = [];
   const results = await resolver.resolve(diffs, origin);
   for (const [index, diff] of diffs.entries()) {
-    const read = parseDiff(diff, index);
+    const parsed = parseDiff(diff, index);
     const result =
-      diff.kind === 'firewall' && 'problem' in read
-        ? new ChangeRejectedError(422, read.problem.code, read.problem.message)
+      diff.kind === 'firewall' && 'problem' in parsed
+        ? new ChangeRejectedError(422, parsed.problem.code, parsed.problem.message)
         : results[index];
     if (result instanceof ChangeRejectedError) rejected.push({ diff, index, rejection: result });
     else if (result !== undefined)

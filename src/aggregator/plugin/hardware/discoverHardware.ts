@@ -19,7 +19,7 @@ export interface DiscoveryOptions {
   readonly signal: AbortSignal;
 }
 
-const nodeDeadlineMs = 60_000;
+const nodeTimeoutMs = 60_000;
 const maxConcurrentNodes = 4;
 
 /**
@@ -79,7 +79,7 @@ async function discoverNode(
     } = credential;
     const hardware = await withSshSession(
       { host, port, username, fingerprint, privateKey, password },
-      AbortSignal.any([options.signal, AbortSignal.timeout(nodeDeadlineMs)]),
+      AbortSignal.any([options.signal, AbortSignal.timeout(nodeTimeoutMs)]),
       (run) =>
         readHardware(run, {
           usesSudo: credential.sudo_required,

@@ -95,8 +95,8 @@ export async function readNodeRecords(
     listRows(client, credentialsPath, z.object({ node: relationId })),
   ]);
   const matching = allNodes.filter(({ endpoint }) => endpoint === endpointId);
-  const ready = matching.filter(({ id }) => credentials.some(({ node }) => node === id));
-  const ids = ready.flatMap(({ netbox_device: id }) => id ?? []);
+  const nodesWithCredentials = matching.filter(({ id }) => credentials.some(({ node }) => node === id));
+  const ids = nodesWithCredentials.flatMap(({ netbox_device: id }) => id ?? []);
   const [devices, states, allInterfaces] = await Promise.all([
     listRowsByIds(client, hardwarePaths.device, deviceSchema, 'id', ids),
     listRowsByIds(client, hardwarePaths.deviceState, deviceStateSchema, 'device_id', ids),
@@ -107,27 +107,30 @@ export async function readNodeRecords(
   const interfaceStates = await nullIfUnavailable(
     listRowsByIds(client, hardwarePaths.interfaceState, interfaceStateSchema, 'interface_id', interfaceIds),
   );
-  const nodes = ready.flatMap(({ id, name, netbox_device: deviceId, ip_address: ip }): NodeRecord[] => {
-    const device = devices.find((candidate) => candidate.id === deviceId);
-    if (device === undefined) return [];
-    const host = (device.primary_ip4?.address ?? device.primary_ip6?.address ?? ip)?.split('/', 1)[0] ?? null;
-    const nics = interfaces
-      .filter((nic) => nic.device === deviceId)
-      .map((nic) => ({
-        ...nic,
-        state: interfaceStates?.find((state) => state.interface === nic.id) ?? null,
-      }));
-    return [
-      {
-        id,
-        name,
-        host,
-        device,
-        state: states.find((state) => state.device === deviceId) ?? null,
-        interfaces: nics,
-      },
-    ];
-  });
+  const nodes = nodesWithCredentials.flatMap(
+    ({ id, name, netbox_device: deviceId, ip_address: ip }): NodeRecord[] => {
+      const device = devices.find((candidate) => candidate.id === deviceId);
+      if (device === undefined) return [];
+      const host =
+        (device.primary_ip4?.address ?? device.primary_ip6?.address ?? ip)?.split('/', 1)[0] ?? null;
+      const nics = interfaces
+        .filter((nic) => nic.device === deviceId)
+        .map((nic) => ({
+          ...nic,
+          state: interfaceStates?.find((state) => state.interface === nic.id) ?? null,
+        }));
+      return [
+        {
+          id,
+          name,
+          host,
+          device,
+          state: states.find((state) => state.device === deviceId) ?? null,
+          interfaces: nics,
+        },
+      ];
+    },
+  );
   return {
     nodes,
     skipped: matching.filter(({ id }) => !nodes.some((node) => node.id === id)).map(({ name }) => name),

@@ -56,7 +56,7 @@ export async function withSshSession<T>(
   signal: AbortSignal,
   work: (run: RunCommand) => Promise<T>,
 ): Promise<T> {
-  const presented: string[] = [];
+  const presentedFingerprints: string[] = [];
   for (const algorithms of hostKeyFamilies) {
     // Loaded on demand: most aggregators never open an SSH connection.
     const client = new (await import('ssh2')).default.Client();
@@ -71,7 +71,7 @@ export async function withSshSession<T>(
     signal.addEventListener('abort', onAbort);
     try {
       if (signal.aborted) onAbort();
-      await Promise.race([ended, connect(client, target, algorithms, presented)]);
+      await Promise.race([ended, connect(client, target, algorithms, presentedFingerprints)]);
       return await Promise.race([ended, work((command) => exec(client, command))]);
     } catch (error) {
       if (!(error instanceof SshError) || error.code !== 'hostKey') throw error;
@@ -83,7 +83,7 @@ export async function withSshSession<T>(
   throw new SshError(
     'hostKey',
     hardwareDiscoveryMessages.hostKeyMismatch({
-      fingerprint: presented[0] ?? hardwareDiscoveryMessages.noSupportedKey(),
+      fingerprint: presentedFingerprints[0] ?? hardwareDiscoveryMessages.noSupportedKey(),
     }),
   );
 }
@@ -92,7 +92,7 @@ function connect(
   client: Client,
   target: SshTarget,
   serverHostKey: ServerHostKeyAlgorithm[],
-  presented: string[],
+  presentedFingerprints: string[],
 ): Promise<void> {
   const { host, port, username, privateKey, password } = target;
   const pinned = target.fingerprint
@@ -112,7 +112,7 @@ function connect(
         algorithms: { serverHostKey },
         hostVerifier: (key: Buffer): boolean => {
           const digest = createHash('sha256').update(key).digest('base64').replace(/=+$/, '');
-          presented.push(`SHA256:${digest}`);
+          presentedFingerprints.push(`SHA256:${digest}`);
           return digest === pinned;
         },
       });

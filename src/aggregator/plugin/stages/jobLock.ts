@@ -54,7 +54,7 @@ export class JobLock<State> implements Disposable {
     signal: AbortSignal,
   ): Promise<JobSession<State>> {
     const { clock } = this.#options;
-    const untilMs = clock.monotonicMs() + lockWaitMs;
+    const deadlineMs = clock.monotonicMs() + lockWaitMs;
     for (;;) {
       const session = this.#isInUse ? null : this.#tryAcquire(netbox, branch);
       if (session !== null) {
@@ -62,7 +62,7 @@ export class JobLock<State> implements Disposable {
         this.#expiryTimer?.dispose();
         return session;
       }
-      if (clock.monotonicMs() > untilMs) throw new Error(netboxSyncMessages.lockTimeout());
+      if (clock.monotonicMs() > deadlineMs) throw new Error(netboxSyncMessages.lockTimeout());
       onWaiting();
       await delay(clock, lockRetryMs);
       signal.throwIfAborted();

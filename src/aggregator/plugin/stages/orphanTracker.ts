@@ -15,7 +15,7 @@ export interface ClusterOrphans {
   readonly marksOrphans: boolean;
 }
 
-type Requester = Pick<StageRequest, 'cluster' | 'netbox' | 'job'>;
+type Requester = Pick<StageRequest, 'cluster' | 'netbox' | 'jobId'>;
 
 /**
  * Tracks the orphaned VMs that jobs have reported. A job marks them only if an earlier job logged exactly the same
@@ -28,30 +28,30 @@ export class OrphanTracker {
   /** Whether this job should mark the orphans. */
   shouldMark(requester: Requester, { orphans, marksOrphans }: ClusterOrphans): boolean {
     const reported = this.#reported.get(keyOf(requester));
-    if (!marksOrphans || reported === undefined || requester.job === null) return false;
-    return reported.job !== requester.job && reported.code === sweepCodeOf(unmarkedOrphans(orphans));
+    if (!marksOrphans || reported === undefined || requester.jobId === null) return false;
+    return reported.job !== requester.jobId && reported.code === sweepCodeOf(unmarkedOrphans(orphans));
   }
 
   /** Returns the job log lines about the unmarked orphans, and records that they were reported. */
   report(requester: Requester, { orphans, marksOrphans }: ClusterOrphans): string[] {
     const unmarked = unmarkedOrphans(orphans);
-    this.forget(requester);
+    this.reset(requester);
     if (unmarked.length === 0) return [];
     const sync = `proxbox-aggregator sync --cluster ${requester.cluster}`;
     const names = namesOf(unmarked);
     if (names.length > maxNamesLength)
       return [syncStageMessages.manyOrphans({ count: unmarked.length, command: `${sync} --dry-run` })];
-    if (requester.job !== null)
-      this.#reported.set(keyOf(requester), { code: sweepCodeOf(unmarked), job: requester.job });
+    if (requester.jobId !== null)
+      this.#reported.set(keyOf(requester), { code: sweepCodeOf(unmarked), job: requester.jobId });
     return [
-      marksOrphans && requester.job !== null
+      marksOrphans && requester.jobId !== null
         ? syncStageMessages.orphansToMark({ names })
         : syncStageMessages.orphansFound({ names, command: `${sync} --sweep ${sweepCodeOf(orphans)}` }),
     ];
   }
 
   /** Requires the orphans to be reported again before they are marked, for example after a user removed the mark. */
-  forget(requester: Requester): void {
+  reset(requester: Requester): void {
     this.#reported.delete(keyOf(requester));
   }
 }

@@ -21,13 +21,13 @@ export function registerObjectSync(registrar: RouteRegistrar, plugin: Plugin): v
         throw ReplyError.application(422, syncStageMessages.oneEndpointRequired());
       const { cluster } = target;
       const vmKey = `vm:${cluster}/${query.vmid ?? ''}`;
-      const objects: Partial<Readonly<Record<ObjectKind, string>>> = {
+      const objectKeys: Partial<Readonly<Record<ObjectKind, string>>> = {
         node: `device:${cluster}/${query.node_name ?? ''}`,
         storage: `pluginStorage:${cluster}/${query.storage_name ?? ''}`,
         cluster: `cluster:${cluster}`,
         'backup-routines': `cluster:${cluster}`,
       };
-      const object = objects[kind] ?? vmKey;
+      const object = objectKeys[kind] ?? vmKey;
       const changeFilters: Readonly<Record<ObjectKind, (change: Change) => boolean>> = {
         cluster: ({ subject }) => subject === object,
         node: ({ subject }) => subject === object,
@@ -38,13 +38,17 @@ export function registerObjectSync(registrar: RouteRegistrar, plugin: Plugin): v
         'task-history': (change) => change.subject === vmKey && stageOf(change) === 'task-history',
         'backup-routines': (change) => stageOf(change) === 'backup-routines',
       };
-      const requested = Object.fromEntries(
+      const requestedResource = Object.fromEntries(
         Object.entries(query).filter(([name]) => !/^(overwrite|netbox|proxmox)_/.test(name)),
       );
       const stageRequest = {
         ...target,
         stage: 'devices' as const,
-        selection: { name: JSON.stringify([kind, requested]), object, isSelected: changeFilters[kind] },
+        selection: {
+          name: JSON.stringify([kind, requestedResource]),
+          requiredObjectKey: object,
+          isSelected: changeFilters[kind],
+        },
         startedBy: identityOf(request).actor,
       };
       const result = await plugin.stages
@@ -60,7 +64,7 @@ export function registerObjectSync(registrar: RouteRegistrar, plugin: Plugin): v
         object_type: kind,
         action:
           result.created > 0 ? 'created' : result.updated + result.deleted > 0 ? 'updated' : 'unchanged',
-        proxmox_resource: requested,
+        proxmox_resource: requestedResource,
         netbox_object: null,
         dry_run: false,
         dependencies_synced: [],

@@ -51,7 +51,7 @@ export function registerStageRoutes(registrar: RouteRegistrar, options: StageRou
 function selectVms(vmIds: ReadonlySet<number>, matches: (change: Change) => boolean): StageSelection {
   return {
     name: `machines ${[...vmIds].join()}`,
-    object: null,
+    requiredObjectKey: null,
     isSelected: (change, ids) =>
       change.subject?.startsWith('vm:') === true &&
       vmIds.has(ids.get(change.subject) ?? 0) &&

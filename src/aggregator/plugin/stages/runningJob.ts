@@ -7,9 +7,9 @@ import { stageOrder } from './stageScope.ts';
 /** Looks up which clusters and stages the NetBox plugin's running sync job covers. */
 
 /** Returns the scope of a _Full Update_: all registered clusters and all stages. */
-export function fullUpdateScope({ registered }: Pick<StageRequest, 'registered'>): JobScope {
+export function fullUpdateScope({ netboxIdsByCluster }: Pick<StageRequest, 'netboxIdsByCluster'>): JobScope {
   return {
-    clusters: [...registered].flatMap(([key, id]) => (id === null ? [] : key)),
+    clusters: [...netboxIdsByCluster].flatMap(([key, id]) => (id === null ? [] : key)),
     stages: stageOrder,
   };
 }
@@ -34,7 +34,7 @@ const parametersSchema = z.object({
  */
 export async function readRunningJob(
   client: NetBoxClient,
-  { cluster, stage, registered }: Pick<StageRequest, 'cluster' | 'stage' | 'registered'>,
+  { cluster, stage, netboxIdsByCluster }: Pick<StageRequest, 'cluster' | 'stage' | 'netboxIdsByCluster'>,
 ): Promise<JobScope | null> {
   const scopes: JobScope[] = [];
   for (const row of await listRunningJobs(client)) {
@@ -43,7 +43,7 @@ export async function readRunningJob(
     const parameters = parametersSchema.safeParse(job.data.proxbox_sync.params).data;
     if (parameters === undefined) return null;
     const { sync_types: types, proxmox_endpoint_ids: endpoints } = parameters;
-    const clusters = [...registered].flatMap(([key, id]) =>
+    const clusters = [...netboxIdsByCluster].flatMap(([key, id]) =>
       id !== null && (endpoints.length === 0 || endpoints.includes(id)) ? key : [],
     );
     const isForSingleObjects = parameters.netbox_vm_ids.length + parameters.batch_object_ids.length > 0;

@@ -9,7 +9,7 @@ export interface StageSelection {
   /** Identifies the selection. */
   readonly name: string;
   /** Key of the cluster, node or guest that must exist in NetBox afterward, or `null`. */
-  readonly object: string | null;
+  readonly requiredObjectKey: string | null;
   /** @param ids NetBox IDs by key */
   isSelected(change: Change, ids: ReadonlyMap<string, number>): boolean;
 }
@@ -31,7 +31,7 @@ export interface StageRequest {
   /** Key of the cluster. */
   readonly cluster: string;
   /** All clusters that the job may cover, each with its endpoint's NetBox ID if known. */
-  readonly registered: ReadonlyMap<string, number | null>;
+  readonly netboxIdsByCluster: ReadonlyMap<string, number | null>;
   readonly netbox: ResolvedNetBox;
   /** Schema ID of the NetBox branch to read and write, or `null` for the main schema. */
   readonly branch: string | null;
@@ -40,7 +40,7 @@ export interface StageRequest {
   /** The objects to write instead of the whole stage, or `null` for the whole stage. */
   readonly selection: StageSelection | null;
   /** Identifies the job. The plugin sends it only with the VM stage. */
-  readonly job: string | null;
+  readonly jobId: string | null;
   /** Recorded in NetBox's change log. */
   readonly startedBy: string;
 }

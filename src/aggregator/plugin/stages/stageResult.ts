@@ -45,7 +45,7 @@ export function missingReason(key: string, { possibleMatches }: NetBoxPlan): str
 }
 
 function possibleMatchText({ key, label, origin }: PossibleMatch): string {
-  return syncStageMessages.question({ label, name: nameOfKey(key), origin });
+  return syncStageMessages.possibleMatch({ label, name: nameOfKey(key), origin });
 }
 
 /** Formats a plan's problems, possible matches and remarks for the selected clusters. `null` selects shared objects. */

@@ -15,7 +15,7 @@ import type { ResolvedNetBox } from '../../netbox/resolveNetBox.ts';
 import { type WriteOutcome, writePlan } from '../../netbox/writePlan.ts';
 import type { StageResult } from '../../serve/stream/stageStream.ts';
 import { discoverHardware } from '../hardware/discoverHardware.ts';
-import { type ComparedJob, compareJob } from './comparedJob.ts';
+import { compareJob, type JobComparisonResult } from './compareJob.ts';
 import { JobLock, type JobSession } from './jobLock.ts';
 import { type ClusterOrphans, markedOrphansText, OrphanTracker, unmarkedOrphans } from './orphanTracker.ts';
 import { fullUpdateScope, readRunningJob } from './runningJob.ts';
@@ -49,14 +49,14 @@ interface Comparison {
   readonly run: string;
   readonly plan: NetBoxPlan;
   readonly staged: StagedPlan;
-  readonly done: Set<StageName>;
+  readonly completedStages: Set<StageName>;
 }
 
 /** The state that a job's stages share. */
 interface JobState {
   /** Unset until it is looked up, and `null` if the lookup fails. */
   scope?: JobScope | null;
-  written: WrittenJob | null;
+  writtenJob: WrittenJob | null;
   /** Key of the job's first cluster, if the job covers all clusters and stages. */
   fullUpdateFirstCluster?: string;
   /** Comparisons for stage-by-stage writes, by cluster and options. */
@@ -66,7 +66,7 @@ interface JobState {
   /** The plugin's endpoint of each cluster that was compared. */
   readonly endpoints: Map<string, PluginEndpoint>;
   /** Keys of the clusters whose last stage has ended. */
-  readonly ended: Set<string>;
+  readonly finishedClusters: Set<string>;
 }
 
 /** A request that holds the job lock. */
@@ -98,11 +98,11 @@ export class StageRunner implements Disposable {
     this.#jobLock = new JobLock<JobState>({
       ...options,
       createState: () => ({
-        written: null,
+        writtenJob: null,
         comparisons: new Map(),
         orphans: new Map(),
         endpoints: new Map(),
-        ended: new Set(),
+        finishedClusters: new Set(),
       }),
     });
   }
@@ -129,7 +129,7 @@ export class StageRunner implements Disposable {
     onProgress: (progress: SyncProgress) => void,
     signal: AbortSignal,
   ): Promise<StageResult> {
-    const { stage, cluster, registered, netbox, branch, selection } = request;
+    const { stage, cluster, netboxIdsByCluster, netbox, branch, selection } = request;
     const onWaiting = (): void => onProgress({ step: 'waiting', done: 0, total: null });
     const session = await this.#jobLock.acquire(netbox, branch, onWaiting, signal);
     const stop = (): void => session.client.dispose();
@@ -145,15 +145,17 @@ export class StageRunner implements Disposable {
         stage === 'network-interfaces' && selection === null
           ? await this.#discoverHardware(context, signal)
           : [];
-      const { scope, ended } = session.state;
-      if (stage === (scope?.stages ?? stageOrder).at(-1)) ended.add(cluster);
-      const isFinished = (scope?.clusters ?? [...registered.keys()]).every((key) => ended.has(key));
+      const { scope, finishedClusters } = session.state;
+      if (stage === (scope?.stages ?? stageOrder).at(-1)) finishedClusters.add(cluster);
+      const isFinished = (scope?.clusters ?? [...netboxIdsByCluster.keys()]).every((key) =>
+        finishedClusters.has(key),
+      );
       if (isFinished)
         this.#fullUpdateFirstCluster = session.state.fullUpdateFirstCluster ?? this.#fullUpdateFirstCluster;
-      keepLock = !isFinished && (selection?.object ?? null) === null;
+      keepLock = !isFinished && (selection?.requiredObjectKey ?? null) === null;
       return mergeResults([result, ...orphanResults, ...hardwareResults]);
     } catch (error) {
-      keepLock = error instanceof ClusterUnavailableError && session.state.written !== null;
+      keepLock = error instanceof ClusterUnavailableError && session.state.writtenJob !== null;
       throw error;
     } finally {
       signal.removeEventListener('abort', stop);
@@ -192,7 +194,7 @@ export class StageRunner implements Disposable {
   async #resultFromJob(context: StageContext): Promise<StageResult | null> {
     const { state, request } = context;
     if (state.scope === undefined) await this.#writeJob(context);
-    return state.written?.take(request.cluster, request.stage) ?? null;
+    return state.writtenJob?.take(request.cluster, request.stage) ?? null;
   }
 
   /**
@@ -201,26 +203,31 @@ export class StageRunner implements Disposable {
    */
   async #writeJob(context: StageContext): Promise<void> {
     const { client, state, request, onProgress } = context;
-    const compare = (scope: JobScope): Promise<ComparedJob | null> =>
+    const compare = (scope: JobScope): Promise<JobComparisonResult | null> =>
       compareJob({ ...context, scope, fleet: this.#options.openFleet(scope.clusters, onProgress) });
-    const isRepeated =
+    const isLikelyFullUpdate =
       request.scope === undefined &&
       request.cluster === this.#fullUpdateFirstCluster &&
       request.stage === stageOrder[0];
-    if (isRepeated) this.#fullUpdateFirstCluster = null;
-    const full = fullUpdateScope(request);
-    const fullComparison = isRepeated ? await compare(full) : null;
-    const hasNoChanges = fullComparison?.part.changes.length === 0;
-    const existing = request.scope !== undefined ? request.scope : hasNoChanges ? full : undefined;
+    if (isLikelyFullUpdate) this.#fullUpdateFirstCluster = null;
+    const fullScope = fullUpdateScope(request);
+    const fullComparison = isLikelyFullUpdate ? await compare(fullScope) : null;
+    const hasNoChanges = fullComparison?.planToWrite.changes.length === 0;
+    const existing = request.scope !== undefined ? request.scope : hasNoChanges ? fullScope : undefined;
     const scope = existing === undefined ? await readRunningJob(client, request) : existing;
     state.scope = scope;
     if (scope === null) return;
-    const job = isRepeated && isDeepStrictEqual(scope, full) ? fullComparison : await compare(scope);
+    const job =
+      isLikelyFullUpdate && isDeepStrictEqual(scope, fullScope) ? fullComparison : await compare(scope);
     if (job === null) return;
     for (const [cluster, orphans] of job.orphans) state.orphans.set(cluster, orphans);
     for (const [cluster, endpoint] of job.endpoints) state.endpoints.set(cluster, endpoint);
-    state.written = new WrittenJob(job.scope, job.plan, await this.#write(context, job.part, newRunId()));
-    if (isDeepStrictEqual(scope, full)) state.fullUpdateFirstCluster = request.cluster;
+    state.writtenJob = new WrittenJob(
+      job.scope,
+      job.plan,
+      await this.#write(context, job.planToWrite, newRunId()),
+    );
+    if (isDeepStrictEqual(scope, fullScope)) state.fullUpdateFirstCluster = request.cluster;
   }
 
   async #writeStage(context: StageContext): Promise<StageResult> {
@@ -230,7 +237,7 @@ export class StageRunner implements Disposable {
     const existing = state.comparisons.get(key);
     const isReusable =
       existing !== undefined &&
-      [...existing.done].every((done) => stageOrder.indexOf(done) < stageOrder.indexOf(stage));
+      [...existing.completedStages].every((done) => stageOrder.indexOf(done) < stageOrder.indexOf(stage));
     const comparison = isReusable ? existing : await this.#compare(context);
     const { run, plan, staged } = comparison;
     const { ids } = staged;
@@ -239,10 +246,10 @@ export class StageRunner implements Disposable {
     );
     const outcome = await this.#write(context, part, run);
     staged.updateIds(outcome.ids);
-    comparison.done.add(stage);
+    comparison.completedStages.add(stage);
     if (outcome.failed.length === 0) state.comparisons.set(key, comparison);
     const result = toStageResult(outcome, isReusable ? [] : warningsOf(plan));
-    const object = selection?.object ?? null;
+    const object = selection?.requiredObjectKey ?? null;
     return object === null || outcome.ids.has(object)
       ? result
       : { ...result, failed: [...result.failed, missingReason(object, plan)] };
@@ -272,21 +279,25 @@ export class StageRunner implements Disposable {
     };
     const shouldMark = (): boolean => this.#orphanTracker.shouldMark(request, currentOrphans());
     // The job's comparison may be outdated by now.
-    const fresh = shouldMark() ? await this.#compare(context) : null;
-    if (fresh === null || !shouldMark())
+    const freshComparison = shouldMark() ? await this.#compare(context) : null;
+    if (freshComparison === null || !shouldMark())
       return { ...mergeResults([]), warnings: this.#orphanTracker.report(request, currentOrphans()) };
     const pending = unmarkedOrphans(currentOrphans().orphans);
-    const outcome = await this.#write(context, sweepPlan(pending, false, fresh.plan), fresh.run);
+    const outcome = await this.#write(
+      context,
+      sweepPlan(pending, false, freshComparison.plan),
+      freshComparison.run,
+    );
     const marked = pending.filter(({ id }) =>
       outcome.written.some((change) => change.kind === 'vm' && change.id === id),
     );
-    this.#orphanTracker.forget(request);
+    this.#orphanTracker.reset(request);
     return toStageResult(outcome, marked.length === 0 ? [] : [markedOrphansText(marked)]);
   }
 
   async #compare({ client, state, request, onProgress }: StageContext): Promise<Comparison> {
     const { cluster, netbox, disabledModes, selection } = request;
-    state.ended.delete(cluster);
+    state.finishedClusters.delete(cluster);
     const fleet = this.#options.openFleet([cluster], onProgress);
     const { plan, unavailableClusters, templates, endpoints } = await compareWithNetBox({
       client,
@@ -311,7 +322,7 @@ export class StageRunner implements Disposable {
       run: newRunId(),
       plan,
       staged: new StagedPlan(withoutDisabledModes(plan, () => disabledModes, templates)),
-      done: new Set(),
+      completedStages: new Set(),
     };
   }
 

@@ -11,12 +11,14 @@ import { syncStageMessages } from './syncStageMessages.ts';
 /**
  * Returns the clusters that a plugin request selects, each with its NetBox settings.
  *
- * @throws ReplyError if there are none, or NetBox is not registered
+ * @throws ReplyError if there are none, or NetBox is not netboxIdsByCluster
  */
 export async function stageTargets(
   plugin: Plugin,
   query: StageQuery,
-): Promise<Pick<StageRequest, 'cluster' | 'registered' | 'netbox' | 'branch' | 'disabledModes' | 'job'>[]> {
+): Promise<
+  Pick<StageRequest, 'cluster' | 'netboxIdsByCluster' | 'netbox' | 'branch' | 'disabledModes' | 'jobId'>[]
+> {
   const netbox = await plugin.netbox.resolve().catch((error: unknown) => {
     throw error instanceof RegistrationError ? ReplyError.application(422, error.message) : error;
   });
@@ -26,21 +28,21 @@ export async function stageTargets(
     [...(parseIds(query.proxmox_endpoint_ids) ?? clusters.keys())].flatMap((id) => clusters.get(id) ?? []),
   );
   if (selected.size === 0) throw ReplyError.application(422, syncStageMessages.noEndpoint());
-  const registered = new Map<string, number | null>();
+  const netboxIdsByCluster = new Map<string, number | null>();
   const sites = { ...netbox.sites };
   for (const { id, fields } of endpoints) {
     const cluster = clusters.get(id);
     if (cluster === undefined) continue;
     // Two endpoints of one cluster may have different settings.
-    registered.set(cluster, registered.has(cluster) ? null : netboxIdOf(String(fields.name)));
+    netboxIdsByCluster.set(cluster, netboxIdsByCluster.has(cluster) ? null : netboxIdOf(String(fields.name)));
     if (typeof fields.site_slug === 'string' && fields.site_slug !== '') sites[cluster] = fields.site_slug;
   }
   return [...selected].map((cluster) => ({
     cluster,
-    registered,
+    netboxIdsByCluster,
     branch: query.netbox_branch_schema_id || null,
     disabledModes: disabledSyncModes(query),
-    job: query.run_id || null,
+    jobId: query.run_id || null,
     netbox: {
       ...netbox,
       // The request already contains the overwrite flags and sync modes.

@@ -12,7 +12,7 @@ export class StagedPlan {
   readonly #plan: NetBoxPlan;
   #remaining: readonly Change[];
   /** Changes with a field whose target does not exist yet. */
-  #waiting: readonly Change[] = [];
+  #deferredChanges: readonly Change[] = [];
   #ids: ReadonlyMap<string, number>;
 
   constructor(plan: NetBoxPlan) {
@@ -34,12 +34,15 @@ export class StagedPlan {
     const keys = new Set(selected.map(({ key }) => key));
     const isKnown = (field: FieldChange): boolean =>
       [field.after].flat().every((value) => !isRef(value) || this.#ids.has(value.ref) || keys.has(value.ref));
-    const ready = this.#waiting.filter(({ fields }) => fields.every(isKnown));
+    const ready = this.#deferredChanges.filter(({ fields }) => fields.every(isKnown));
     const deferred = selected.flatMap((change): Change[] => {
       const fields = change.fields.filter((field) => field.isDeferred && !isKnown(field));
       return fields.length === 0 ? [] : [{ ...change, action: 'update', fields }];
     });
-    this.#waiting = [...this.#waiting.filter((change) => !ready.includes(change)), ...deferred];
+    this.#deferredChanges = [
+      ...this.#deferredChanges.filter((change) => !ready.includes(change)),
+      ...deferred,
+    ];
     const changes = selected
       .map((change) => ({
         ...change,

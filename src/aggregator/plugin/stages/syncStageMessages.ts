@@ -16,7 +16,7 @@ export const syncStageMessages = defineMessages('syncStage', {
   clusterUnavailable: '{cluster} was skipped: {reason}',
   guestListTimeout: 'Timed out after one minute waiting for the guest list of {clusters}.',
   objectMissing: '{name} does not exist in Proxmox or cannot be written.',
-  question:
+  possibleMatch:
     '{label} ({name}) was skipped because it already exists in NetBox ({origin}). If it is the same object, adopt it in the Proxbox extension or run: proxbox-aggregator sync --adopt {name}',
   orphan: '{label} ({cluster}/{vmid}) no longer exists in Proxmox.',
   manyOrphans:

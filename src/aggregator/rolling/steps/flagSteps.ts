@@ -3,7 +3,7 @@ import { HttpFailure } from '../../../http/httpFailure.ts';
 import { mayHaveStartedTask, mayHaveTakenEffect } from '../../../pve/writeOutcome.ts';
 import { formatProxmoxError } from '../../changes/operations/proxmoxErrorText.ts';
 import { sendOperationCall } from '../../changes/operations/sendOperationCall.ts';
-import { isCephAbsent } from '../../collect/ceph/cephRequests.ts';
+import { isCephNotInstalled } from '../../collect/ceph/cephRequests.ts';
 import { isNooutSet, readCephStatus } from '../cephGate.ts';
 import { readLiveState } from '../liveState.ts';
 import { gateMessages, rollingMessages as messages } from '../rollingMessages.ts';
@@ -17,7 +17,8 @@ export const setNoout: Step = async (context) => {
   const { state } = context;
   const isSet = await readFlag(context);
   if (typeof isSet !== 'boolean') return isSet;
-  if (isSet && state.noout === null) return { kind: 'skipped', message: messages.foreignNoout.message() };
+  if (isSet && state.noout === null)
+    return { kind: 'skipped', message: messages.nooutSetExternally.message() };
   const result = isSet ? null : await changeFlag(context, true);
   if (result !== null) return result;
   state.noout = 'set';
@@ -26,7 +27,7 @@ export const setNoout: Step = async (context) => {
 
 export const clearNoout: Step = async (context) => {
   const { state } = context;
-  if (state.noout === null) return { kind: 'skipped', message: messages.foreignNoout.message() };
+  if (state.noout === null) return { kind: 'skipped', message: messages.nooutSetExternally.message() };
   const isSet = await readFlag(context);
   if (typeof isSet !== 'boolean') return isSet;
   const result = isSet ? await changeFlag(context, false) : null;
@@ -68,7 +69,7 @@ async function changeFlag(context: StepContext, value: boolean): Promise<StepRes
   } catch (error) {
     if (!(error instanceof HttpFailure)) throw error;
     // Proxmox does not forward this call, so it fails if the node that receives it has no Ceph.
-    const requiresManualStep = error.code === 'forbidden' || isCephAbsent(error.message);
+    const requiresManualStep = error.code === 'forbidden' || isCephNotInstalled(error.message);
     const isUnknown = !requiresManualStep && (mayHaveTakenEffect(error) || mayHaveStartedTask(error));
     await journal.complete(entry, {
       result: isUnknown ? 'outcome_unknown' : 'failed',

@@ -32,14 +32,14 @@ export const drain: Step = async (context) => {
   recordDepartures(node, input.live, active);
   const unplanned = [...active].filter((vmid) => !node.guests.some((guest) => guest.vmid === vmid));
   if (unplanned.length > 0) return replan(context, unplanned);
-  const present = node.guests.filter(({ vmid }) => active.has(vmid));
-  const unaccepted = present.find(
+  const remainingGuests = node.guests.filter(({ vmid }) => active.has(vmid));
+  const unaccepted = remainingGuests.find(
     (guest) => guest.downtime === 'restart' && !state.accepted.includes(restartKey(guest)),
   );
   if (unaccepted !== undefined)
     return concern(messages.restartNotPreviewed.message(guestParams(unaccepted)), restartKey(unaccepted));
-  const guest = present.find(({ action }) => action === 'migrate');
-  if (guest?.target == null) return finishDrain(context, present);
+  const guest = remainingGuests.find(({ action }) => action === 'migrate');
+  if (guest?.target == null) return finishDrain(context, remainingGuests);
   const findings = await checkTarget(input, guest, node.name, guest.target);
   if (!Array.isArray(findings)) return findings;
   if (blockersOf(findings).length > 0) return replan(context, [guest.vmid]);
@@ -50,7 +50,7 @@ export const drain: Step = async (context) => {
       messages.newRisk.message({ ...guestParams(guest), node: guest.target, reason: summarize(risks) }),
       riskKey,
     );
-  return migrate(context, guest, guest.target, 'leaving');
+  return migrate(context, guest, guest.target, 'evacuating');
 };
 
 /** Shuts down the guests that cannot move. It comes last before the reboot, so that their downtime is short. */
@@ -66,7 +66,7 @@ export const stopGuests: Step = async (context) => {
   const waitReason = (await busyNodeWaitReason(cluster, node.name)) ?? (await outageWaitReason(input));
   if (waitReason !== null) return waitReason;
   const message = messages.shuttingDown.message(guestParams(guest));
-  return startOperation(context, { verb: 'shutdown', vmid: guest.vmid }, message, track(guest, 'leaving'));
+  return startOperation(context, { verb: 'shutdown', vmid: guest.vmid }, message, track(guest, 'evacuating'));
 };
 
 /** Starts the guests that were shut down, then migrates the others back. HA brings its own guests back. */
@@ -77,7 +77,7 @@ export const returnGuests: Step = async (context) => {
   if (waitReason !== undefined) return waitReason;
   const active = await readActiveVmids(cluster.api, node.name);
   const locationOf = ({ vmid }: GuestState): string | null => input.live.facts.guests.get(vmid)?.node ?? null;
-  const isAbsent = ({ state }: GuestState): boolean => state !== 'returned' && state !== 'left';
+  const isAbsent = ({ state }: GuestState): boolean => state !== 'returned' && state !== 'not_returned';
   for (const guest of node.guests.filter(isAbsent))
     guest.state = stateOnReturn(guest, active.has(guest.vmid), locationOf(guest), node.name);
   const rank = ({ action }: GuestState): number => ['shutdown', 'migrate', 'ha'].indexOf(action);
@@ -115,9 +115,9 @@ function stateOnReturn(
   node: string,
 ): GuestState['state'] {
   if (isActive) return 'returned';
-  if (location === null) return 'left';
-  if (location !== node) return 'away';
-  return guest.action === 'shutdown' && guest.state !== 'pending' ? 'away' : 'left';
+  if (location === null) return 'not_returned';
+  if (location !== node) return 'evacuated';
+  return guest.action === 'shutdown' && guest.state !== 'pending' ? 'evacuated' : 'not_returned';
 }
 
 /** Records which guests have left the node or have been shut down, and drops those that a user has stopped or deleted. */
@@ -128,7 +128,7 @@ export function recordDepartures(node: NodeState, { facts }: LiveState, active: 
     // HA moves guests without an operation of the run, and a container is stopped while it moves.
     if (location === node.name && guest.state === 'pending') return guest.action === 'ha';
     if (location !== node.name) guest.target = location;
-    guest.state = 'away';
+    guest.state = 'evacuated';
     return location !== null;
   });
 }
@@ -167,16 +167,16 @@ async function replan({ cluster, state, node }: StepContext, vmids: readonly num
 /** Schedules the steps for the guests that are still running on the node. */
 async function finishDrain(
   { cluster, node }: StepContext,
-  present: readonly GuestState[],
+  remainingGuests: readonly GuestState[],
 ): Promise<StepResult> {
-  if (present.some(({ action }) => action === 'shutdown')) scheduleSteps(node, 'stop_guests');
-  if (present.some(({ action }) => action === 'ha') && !(await leavesGuestsToPolicy(cluster, node)))
+  if (remainingGuests.some(({ action }) => action === 'shutdown')) scheduleSteps(node, 'stop_guests');
+  if (remainingGuests.some(({ action }) => action === 'ha') && !(await reliesOnShutdownPolicy(cluster, node)))
     scheduleSteps(node, 'enter_maintenance', 'leave_maintenance');
   return { kind: 'done' };
 }
 
 /** Returns whether HA will move its guests when the node reboots, so that they may stay until then. */
-export async function leavesGuestsToPolicy({ api }: RollingCluster, node: NodeState): Promise<boolean> {
+export async function reliesOnShutdownPolicy({ api }: RollingCluster, node: NodeState): Promise<boolean> {
   return !node.isMaintenanceRequested && (await readShutdownPolicy(api)) === 'migrate';
 }
 

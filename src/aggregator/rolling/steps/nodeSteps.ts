@@ -21,7 +21,7 @@ import { guestParams, scheduleSteps } from '../rollingState.ts';
 import { maintenanceCommand, rebootCommand, upgradeCommand } from '../shellCommands.ts';
 import { readGateInput, type Step, type StepContext, type StepResult } from '../stepContext.ts';
 import { waitFor } from '../waitReason.ts';
-import { leavesGuestsToPolicy, recordDepartures } from './guestSteps.ts';
+import { recordDepartures, reliesOnShutdownPolicy } from './guestSteps.ts';
 
 /** The steps that update and reboot a node, and switch its maintenance mode. */
 
@@ -69,13 +69,14 @@ export const update: Step = async (context) => {
     instruction: messages.installUpdates.message({ node: node.name }),
   };
   if (state.request === null) {
-    const isOffered = state.wait?.manual != null;
+    const wasCommandShown = state.wait?.manual != null;
     // This can take hours, so Proxmox is read again only if the alarms indicate a problem.
-    const needsCheck = !isOffered || hasCriticalOrUnknownHealth(await cluster.readAlarms(), state.accepted);
+    const needsCheck =
+      !wasCommandShown || hasCriticalOrUnknownHealth(await cluster.readAlarms(), state.accepted);
     const waitReason = needsCheck ? await outageWaitReason(await readGateInput(context)) : null;
     // An update restarts the daemons of HA and Ceph, which closes their gates briefly.
-    if (waitReason !== null && (waitReason.kind === 'concern' || !isOffered)) return waitReason;
-    return { kind: 'manual', manual, message: isOffered ? (state.wait?.reason ?? null) : null };
+    if (waitReason !== null && (waitReason.kind === 'concern' || !wasCommandShown)) return waitReason;
+    return { kind: 'manual', manual, message: wasCommandShown ? (state.wait?.reason ?? null) : null };
   }
   const updates = await cluster.readUpdates(node.name);
   const isSkipped = state.request.action === 'skip';
@@ -89,7 +90,7 @@ export const update: Step = async (context) => {
         Object.assign(step, { state: 'skipped', message });
   }
   if (!isSkipped) {
-    const message = updates.pendingScope === 'all' ? messages.updated : messages.updatedMain;
+    const message = updates.pendingScope === 'all' ? messages.updated : messages.updatedProxmoxOnly;
     return { kind: 'done', message: message.message({ node: node.name }) };
   }
   state.warnings.push(messages.updateSkipped.message({ node: node.name }));
@@ -158,7 +159,7 @@ async function findRebootBlocker(context: StepContext): Promise<StepResult | nul
     scheduleSteps(node, 'set_noout');
     return { kind: 'pause', message: messages.nooutCleared.message() };
   }
-  const isDelegatedToHa = await leavesGuestsToPolicy(cluster, node);
+  const isDelegatedToHa = await reliesOnShutdownPolicy(cluster, node);
   const canRemainOnNode = (vmid: number): boolean =>
     isDelegatedToHa && node.guests.some((guest) => guest.vmid === vmid && guest.action === 'ha');
   if (![...(await readActiveVmids(cluster.api, node.name))].every(canRemainOnNode)) {

@@ -32,15 +32,15 @@ export class DeltaRing {
     if (last !== undefined && last.seq + 1 !== seq) this.clear();
     this.#entries.push({ seq, frame });
     this.#bytes += frame.length;
-    let surplus = 0;
+    let dropCount = 0;
     while (
-      this.#entries.length - surplus > this.#limits.maxCount ||
-      (this.#bytes > this.#limits.maxBytes && this.#entries.length - surplus > 1)
+      this.#entries.length - dropCount > this.#limits.maxCount ||
+      (this.#bytes > this.#limits.maxBytes && this.#entries.length - dropCount > 1)
     ) {
-      this.#bytes -= this.#entries[surplus]?.frame.length ?? 0;
-      surplus += 1;
+      this.#bytes -= this.#entries[dropCount]?.frame.length ?? 0;
+      dropCount += 1;
     }
-    if (surplus > 0) this.#entries = this.#entries.slice(surplus);
+    if (dropCount > 0) this.#entries = this.#entries.slice(dropCount);
   }
 
   /** Returns the delta with this sequence number, or `undefined` if it is not in the buffer. */

@@ -14,12 +14,12 @@ export function eventFrame<Name extends FleetStreamEventName>(
   data: FleetStreamEvents[Name],
 ): Buffer {
   // Serialized JSON contains no line breaks, so one data line is enough.
-  return Buffer.from(`${eventHead(name, data)}${JSON.stringify(data)}\n\n`);
+  return Buffer.from(`${eventHeader(name, data)}${JSON.stringify(data)}\n\n`);
 }
 
 /** Yields the `snapshot` event in chunks. Nothing else may be written between them. */
 export function* snapshotFrames(snapshot: FleetSnapshot): Generator<Buffer, void> {
-  yield Buffer.from(eventHead('snapshot', snapshot));
+  yield Buffer.from(eventHeader('snapshot', snapshot));
   for (const text of serializeSnapshot(snapshot)) yield Buffer.from(text);
   yield Buffer.from('\n\n');
 }
@@ -28,7 +28,7 @@ export function* snapshotFrames(snapshot: FleetSnapshot): Generator<Buffer, void
 const recordsPerPart = 200;
 
 /** The record lists in the order in which they are sent. The cluster record comes last. */
-const memberLists = ['nodes', 'groups', 'rules', 'resources', 'storages', 'guests'] as const;
+const recordLists = ['nodes', 'groups', 'rules', 'resources', 'storages', 'guests'] as const;
 
 /** Yields all records of one cluster as `part` events. */
 export function* partFrames(
@@ -38,7 +38,7 @@ export function* partFrames(
 ): Generator<Buffer, void> {
   let part = emptyRecords();
   let count = 0;
-  for (const name of memberLists) {
+  for (const name of recordLists) {
     const list: readonly unknown[] = records[name];
     for (let at = 0; at < list.length; ) {
       const slice = list.slice(at, at + recordsPerPart - count);
@@ -64,7 +64,7 @@ export function retryFrame(retryMs: number): Buffer {
   return Buffer.from(`retry: ${retryMs}\n\n`);
 }
 
-function eventHead(
+function eventHeader(
   name: FleetStreamEventName,
   { epoch, seq }: { readonly epoch: string; readonly seq: number },
 ): string {

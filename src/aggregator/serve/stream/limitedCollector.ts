@@ -20,7 +20,7 @@ export class LimitedCollector implements StreamSource, Disposable {
   readonly #source: StreamSource;
   readonly #limit: ClusterLimit;
   readonly #epoch = randomBytes(8).toString('hex');
-  readonly #changed = new Emitter<FleetDelta>();
+  readonly #changeEmitter = new Emitter<FleetDelta>();
   readonly #subscription: Disposable;
   /** The filtered form of each cluster's records, so that unchanged records keep their identity. */
   readonly #filtered = new WeakMap<FleetRecords, FleetRecords>();
@@ -29,13 +29,19 @@ export class LimitedCollector implements StreamSource, Disposable {
   constructor(source: StreamSource, limit: ClusterLimit) {
     this.#source = source;
     this.#limit = limit;
-    this.onDidChange = this.#changed.event;
+    this.onDidChange = this.#changeEmitter.event;
     this.#subscription = source.onDidChange((delta) => {
       const changes = limitChanges(delta, limit);
       if (changes === null) return;
       this.#seq += 1;
       const { schemaVersion, serverTimeMs } = delta;
-      this.#changed.fire({ schemaVersion, epoch: this.#epoch, seq: this.#seq, serverTimeMs, ...changes });
+      this.#changeEmitter.fire({
+        schemaVersion,
+        epoch: this.#epoch,
+        seq: this.#seq,
+        serverTimeMs,
+        ...changes,
+      });
     });
   }
 
@@ -46,8 +52,8 @@ export class LimitedCollector implements StreamSource, Disposable {
   snapshot(): FleetSnapshot {
     const all = this.#source.snapshot();
     const { schemaVersion, serverTimeMs, aggregatorVersion } = all;
-    const head = { schemaVersion, epoch: this.#epoch, seq: this.#seq, serverTimeMs, aggregatorVersion };
-    return { ...head, ...limitRecords(all, this.#limit) };
+    const header = { schemaVersion, epoch: this.#epoch, seq: this.#seq, serverTimeMs, aggregatorVersion };
+    return { ...header, ...limitRecords(all, this.#limit) };
   }
 
   records(clusterKey: string): FleetRecords | null {
@@ -64,6 +70,6 @@ export class LimitedCollector implements StreamSource, Disposable {
 
   dispose(): void {
     this.#subscription.dispose();
-    this.#changed.dispose();
+    this.#changeEmitter.dispose();
   }
 }

@@ -22,7 +22,7 @@ const pollsPerHeartbeat = 10;
 /** Streams run events to clients. Events are read from the store, so a client can resume after any interruption. */
 export class RunEventStreams implements Disposable {
   readonly #options: RunEventStreamsOptions;
-  readonly #open = new Set<RunStream>();
+  readonly #openStreams = new Set<RunStream>();
   /** The key of each open migration stream. */
   readonly #migrations = new Map<ServerResponse, string>();
   readonly #subscription: Disposable;
@@ -30,12 +30,12 @@ export class RunEventStreams implements Disposable {
   constructor(options: RunEventStreamsOptions) {
     this.#options = options;
     this.#subscription = options.intent.onDidChangeRun((uuid) => {
-      for (const stream of this.#open) if (stream.uuid === uuid) stream.wake();
+      for (const stream of this.#openStreams) if (stream.uuid === uuid) stream.wake();
     });
   }
 
   get isFull(): boolean {
-    return this.#open.size >= this.#options.maxStreams;
+    return this.#openStreams.size >= this.#options.maxStreams;
   }
 
   /** Streams the events after `afterSeq`, and ends the response after the `done` event. */
@@ -43,9 +43,9 @@ export class RunEventStreams implements Disposable {
     // The response may have been closed while the run was looked up, and would never report that again.
     if (reply.destroyed) return;
     const stream = new RunStream(reply, keyId, uuid, afterSeq, this.#options, () =>
-      this.#open.delete(stream),
+      this.#openStreams.delete(stream),
     );
-    this.#open.add(stream);
+    this.#openStreams.add(stream);
     stream.start();
   }
 
@@ -59,13 +59,13 @@ export class RunEventStreams implements Disposable {
 
   /** Ends the streams of a key that is no longer valid. */
   endStreamsOfKey(keyId: string): void {
-    for (const stream of [...this.#open]) if (stream.keyId === keyId) stream.end();
+    for (const stream of [...this.#openStreams]) if (stream.keyId === keyId) stream.end();
     for (const [reply, owner] of this.#migrations) if (owner === keyId) reply.end();
   }
 
   dispose(): void {
     this.#subscription.dispose();
-    for (const stream of [...this.#open]) stream.end();
+    for (const stream of [...this.#openStreams]) stream.end();
     for (const reply of this.#migrations.keys()) reply.end();
   }
 }

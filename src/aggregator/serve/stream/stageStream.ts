@@ -69,11 +69,11 @@ export class StageStream implements Disposable {
    */
   complete(result: StageResult, skippedClusters: readonly string[]): void {
     const { created, updated, deleted, failed, warnings } = result;
-    const done = created + updated + deleted;
-    const all = [...skippedClusters, ...failed, ...warnings];
+    const writtenCount = created + updated + deleted;
+    const allWarnings = [...skippedClusters, ...failed, ...warnings];
     // The plugin's job log keeps every `error` event, but throttles other events to one per 1.5s. Only `complete`
     // determines the stage's result.
-    for (const message of all.slice(0, maxDetails))
+    for (const message of allWarnings.slice(0, maxDetails))
       this.#send(this.#warningEvent, { step: this.#stage, status: 'warning', message });
     const counts = {
       created,
@@ -81,7 +81,7 @@ export class StageStream implements Disposable {
       deleted,
       failed: failed.length,
       skipped: 0,
-      total: done + failed.length,
+      total: writtenCount + failed.length,
     };
     const message = [
       stageStreamMessages.counts({ created, updated, deleted }),
@@ -97,7 +97,7 @@ export class StageStream implements Disposable {
       message,
       result: counts,
     });
-    if (result.hasFailed && done === 0) {
+    if (result.hasFailed && writtenCount === 0) {
       this.fail(
         stageStreamMessages.allRejected({ stage: this.#stage, errors: failed.slice(0, 3).join('; ') }),
       );
@@ -109,7 +109,7 @@ export class StageStream implements Disposable {
       message: `${this.#stage}: ${message}`,
       result: {
         ...counts,
-        ...(all.length > 0 ? { degraded: true, warnings: all.slice(0, maxDetails) } : {}),
+        ...(allWarnings.length > 0 ? { degraded: true, warnings: allWarnings.slice(0, maxDetails) } : {}),
       },
     });
     this.dispose();

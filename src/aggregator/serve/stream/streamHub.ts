@@ -18,7 +18,7 @@ import { SharedFrames } from './sharedFrames.ts';
 export interface StreamLimits extends DeltaRingLimits {
   readonly heartbeatMs: number;
   /** A client that reads nothing for this long is disconnected. It must exceed the heartbeat interval. */
-  readonly stalledMs: number;
+  readonly stallTimeoutMs: number;
   readonly maxStreams: number;
   /** The reconnection delay that is sent to clients. */
   readonly retryMs: number;
@@ -26,7 +26,7 @@ export interface StreamLimits extends DeltaRingLimits {
 
 export const defaultStreamLimits: StreamLimits = {
   heartbeatMs: 10_000,
-  stalledMs: 30_000,
+  stallTimeoutMs: 30_000,
   maxStreams: 200,
   retryMs: 2_000,
   maxCount: 1_000,
@@ -34,7 +34,7 @@ export const defaultStreamLimits: StreamLimits = {
 };
 
 /** How long clients share one serialized snapshot. It is short because the snapshot includes the server time. */
-const snapshotShareMs = 200;
+const snapshotCacheMs = 200;
 
 /** How long deltas are kept for a client that may resume after the last stream has closed. Serializing them is expensive. */
 const resumeWindowMs = 60_000;
@@ -132,7 +132,7 @@ export class StreamHub implements Disposable {
     client.onDidDrain = () => this.#pump(client);
     // Any sent byte resets this timeout, so only a stalled client is disconnected. Heartbeats keep an idle stream
     // alive.
-    response.setTimeout(this.#limits.stalledMs, () => {
+    response.setTimeout(this.#limits.stallTimeoutMs, () => {
       this.#logger.warn('disconnected a stalled stream client');
       client.destroy();
     });
@@ -268,7 +268,7 @@ export class StreamHub implements Disposable {
     const now = this.#clock.monotonicMs();
     const seq = this.#currentPosition().seq;
     const shared = this.#snapshot;
-    if (shared !== null && shared.seq === seq && now - shared.atMs < snapshotShareMs) return shared;
+    if (shared !== null && shared.seq === seq && now - shared.atMs < snapshotCacheMs) return shared;
     const snapshot = this.#collector.snapshot();
     const frames = new SharedFrames(snapshotFrames(snapshot));
     this.#snapshot = { frames, seq: snapshot.seq, atMs: now };
@@ -299,7 +299,7 @@ export class StreamHub implements Disposable {
       this.#heartbeat = this.#scheduleHeartbeat();
       const frame = this.#heartbeatFrame();
       for (const client of [...this.#clients]) {
-        if (!client.isCongested && !client.isWithinEvent) client.write(frame);
+        if (!client.isCongested && !client.isMidEvent) client.write(frame);
       }
     }, this.#limits.heartbeatMs);
   }
@@ -347,7 +347,7 @@ class StreamClient {
   }
 
   /** Whether a frame sequence is partly written. */
-  get isWithinEvent(): boolean {
+  get isMidEvent(): boolean {
     return this.#frames !== null;
   }
 

@@ -1,6 +1,6 @@
 import { systemClock } from '../../../base/clock.ts';
 import { isUnsupportedRoute } from '../../../client/contractCalls.ts';
-import { isWithinAcknowledged } from '../../../domain/alarms/acknowledgement.ts';
+import { isCoveredByAcknowledgement } from '../../../domain/alarms/acknowledgement.ts';
 import { type Alarm, severityOf } from '../../../domain/alarms/alarm.ts';
 import { toneOfAlarm } from '../../../domain/alarms/alarmProminence.ts';
 import { staticHeadline } from '../../../domain/alarms/alarmText.ts';
@@ -41,7 +41,7 @@ export async function acknowledgeAlarm(
   // The alarm may have worsened while the prompts were open. Acknowledge only what the user saw.
   const current = model.alarms
     .all()
-    .find((other) => isWithinAcknowledged(acknowledgedScopeOf(alarm), acknowledgedScopeOf(other)));
+    .find((other) => isCoveredByAcknowledgement(acknowledgedScopeOf(alarm), acknowledgedScopeOf(other)));
   if (current === undefined) return void showWarning(messages.alarmChanged());
   await saveAcknowledgement(services, changes, current, note);
 }

@@ -24,13 +24,13 @@ export async function promptForNote(
   title: string,
   unlimited: { readonly label: string; readonly isDefault: boolean },
 ): Promise<Note | undefined> {
-  const limited = [
+  const withExpiry = [
     ...[1, 4, 12].map((count) => ({ label: messages.hours({ count }), durationMs: count * hourMs })),
     ...[1, 3, 7, 30].map((count) => ({ label: messages.days({ count }), durationMs: count * 24 * hourMs })),
   ];
-  const open = { label: unlimited.label, durationMs: null };
+  const withoutExpiry = { label: unlimited.label, durationMs: null };
   const duration = await showQuickPick<{ label: string; durationMs: number | null }>(
-    unlimited.isDefault ? [open, ...limited] : [...limited, open],
+    unlimited.isDefault ? [withoutExpiry, ...withExpiry] : [...withExpiry, withoutExpiry],
     { title: escapeIcons(title), placeHolder: messages.selectDuration() },
   );
   if (duration === undefined) return undefined;

@@ -133,10 +133,10 @@ function watchExecution(
   const ended = new Promise<void>((resolve) => {
     const check = (): void => {
       const isConnected = views.services.registry.active.has(connectionId);
-      const { state, executed_at: executedAtS } = views.poller.request(connectionId, requestId) ?? {};
+      const { state, executed_at: executedAtSeconds } = views.poller.request(connectionId, requestId) ?? {};
       hasStarted ||= state === 'executing';
       // After a restart, the aggregator resumes an execution that was requested earlier.
-      const isExecutionPending = state === 'approved' && (!hasStarted || executedAtS !== null);
+      const isExecutionPending = state === 'approved' && (!hasStarted || executedAtSeconds !== null);
       if (isConnected && (state === 'executing' || isExecutionPending)) return;
       disposables.dispose();
       resolve();

@@ -94,8 +94,8 @@ export async function chooseRequestAddress(
   argument: unknown,
   decision: Decision | null,
 ): Promise<RequestAddress | undefined> {
-  const provided = addressOf(argument);
-  if (provided !== null) return provided;
+  const commandTarget = addressOf(argument);
+  if (commandTarget !== null) return commandTarget;
   const items = views.poller.snapshots.flatMap(({ connectionId, connectionName, requests }) =>
     requests
       .filter((request) => decision === null || permissionFor(request, decision)?.allowed === true)
@@ -114,8 +114,8 @@ export async function chooseRequestAddress(
 
 /** Pages pass an address, view menus pass a row, and notifications pass a row ID. */
 function addressOf(argument: unknown): RequestAddress | null {
-  const provided = addressSchema.safeParse(argument);
-  if (provided.success) return provided.data;
+  const parsedAddress = addressSchema.safeParse(argument);
+  if (parsedAddress.success) return parsedAddress.data;
   const [, connectionId, requestId] =
     /^request\/([a-z0-9-]+)\/(\d{1,15})$/.exec(rowIdOf(argument) ?? '') ?? [];
   return connectionId === undefined || requestId === undefined

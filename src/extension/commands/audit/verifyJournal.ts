@@ -18,7 +18,7 @@ export async function verifyJournal({ poller, services }: ChangeViews): Promise<
       if (intact)
         void showInfo(
           rows == null
-            ? editorCommandMessages.journalIntactUncounted({ name })
+            ? editorCommandMessages.journalIntactWithoutCount({ name })
             : editorCommandMessages.journalIntact({ name, count: rows }),
         );
       else

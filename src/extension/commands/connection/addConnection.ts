@@ -8,7 +8,7 @@ import { connectionSetupMessages } from '../../connections/connectionSetupMessag
 import { runConnectionWizard } from '../../connections/connectionWizard.ts';
 import type { Services } from '../../services.ts';
 import { unusedConnectionId } from '../../settings/connectionSettings.ts';
-import { offerToRemoveDemo } from '../demo/removeDemo.ts';
+import { promptToRemoveDemo } from '../demo/removeDemo.ts';
 
 /** The Add Connection command. */
 
@@ -35,5 +35,5 @@ export async function addConnection(services: Services): Promise<void> {
   if (secret !== null) await services.secrets.store(id, secret);
   const setting = draftToSetting(draft, id);
   await services.registry.save(setting);
-  if (setting.kind !== 'demo') void offerToRemoveDemo(services);
+  if (setting.kind !== 'demo') void promptToRemoveDemo(services);
 }

@@ -35,12 +35,12 @@ export async function reviewCertificate(services: Services, argument: unknown): 
     (candidate) => candidate.kind === 'proxmox' || (candidate.kind === 'aggregator' && candidate.useHttps),
   );
   if (setting === undefined) return;
-  const verified = withFullVerification(setting);
+  const verifiedSetting = withFullVerification(setting);
   const result = await withProgressNotification(
     tlsPromptMessages.readingCertificates({ name: setting.name }),
     () =>
       probeConnection(
-        verified,
+        verifiedSetting,
         { ...services.openOptions, secrets: services.secrets },
         new AbortController().signal,
         { withAddresses: setting.kind === 'proxmox' },
@@ -50,8 +50,8 @@ export async function reviewCertificate(services: Services, argument: unknown): 
   const forEndpoint = all.filter(({ endpoint }) => endpoint !== null && endpoint === endpointOf(argument));
   const rejected = forEndpoint.length > 0 ? forEndpoint : all;
   if (rejected.length > 0) {
-    const changed = await promptToTrust(verified, rejected);
-    if (changed !== null) await services.registry.save(changed);
+    const updatedSetting = await promptToTrust(verifiedSetting, rejected);
+    if (updatedSetting !== null) await services.registry.save(updatedSetting);
     return;
   }
   if (result.state !== 'reached')
@@ -66,7 +66,7 @@ export async function reviewCertificate(services: Services, argument: unknown): 
     tlsPromptMessages.enableVerifyDetail(),
     enableButton,
   );
-  if (answer === enableButton) await services.registry.save(verified);
+  if (answer === enableButton) await services.registry.save(verifiedSetting);
 }
 
 interface RejectedCertificate {
@@ -98,7 +98,7 @@ async function promptToTrust(
   const [first] = rejected;
   if (first === undefined) return null;
   if (setting.kind === 'proxmox' && first.cluster !== null) {
-    const authorityResult = await offerAuthority(setting, first, first.cluster);
+    const authorityResult = await promptToTrustAuthority(setting, first, first.cluster);
     if (authorityResult !== 'certificate') return authorityResult;
   }
   const isTrusted =
@@ -112,7 +112,7 @@ async function promptToTrust(
 }
 
 /** Offers to trust the cluster's CA if other nodes report that it signed the certificate. That avoids future prompts. */
-async function offerAuthority(
+async function promptToTrustAuthority(
   setting: ProxmoxSetting,
   { certificate }: RejectedCertificate,
   { key, name, endpoints, addresses }: ProbedCluster,
@@ -167,10 +167,10 @@ function withPins(setting: ConnectionSetting, rejected: readonly RejectedCertifi
     clusters: setting.clusters.map((cluster) => ({
       ...cluster,
       endpoints: cluster.endpoints.map((node) => {
-        const presented = rejected.find(({ endpoint }) => isEndpoint(node, endpoint));
-        return presented === undefined
+        const rejectedCertificate = rejected.find(({ endpoint }) => isEndpoint(node, endpoint));
+        return rejectedCertificate === undefined
           ? node
-          : withPinnedCertificate(node, presented.certificate.fingerprint256);
+          : withPinnedCertificate(node, rejectedCertificate.certificate.fingerprint256);
       }),
     })),
   };

@@ -5,7 +5,7 @@ import { nodePath, pickDemoNode } from './pickDemoNode.ts';
 import { postToSimulator } from './simulatorAdmin.ts';
 
 /** Powers a simulated node off or on, to demonstrate a node failure. */
-export async function powerNode(services: Services, argument: unknown, on: boolean): Promise<void> {
+export async function setNodePower(services: Services, argument: unknown, on: boolean): Promise<void> {
   const placeholder = on
     ? demoCommandMessages.selectNodeToPowerOn()
     : demoCommandMessages.selectNodeToPowerOff();

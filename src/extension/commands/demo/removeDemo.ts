@@ -18,7 +18,7 @@ async function removeDemo({ registry }: Services): Promise<void> {
 }
 
 /** Offers to remove the demo after a real connection is added, because the two are easy to confuse. */
-export async function offerToRemoveDemo(services: Services): Promise<void> {
+export async function promptToRemoveDemo(services: Services): Promise<void> {
   if (!services.registry.settings.some(({ kind }) => kind === 'demo')) return;
   const remove = demoCommandMessages.removeButton();
   const answer = await showInfo(demoCommandMessages.stillListed(), remove);

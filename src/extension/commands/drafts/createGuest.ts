@@ -70,7 +70,13 @@ export async function createGuest(
   );
   if (access === null) return;
   const cluster = plainText(clusterDisplayName(model, entry), 60);
-  const target = { model, entry, access, cluster, title: messages.titleOn({ title: flowName, cluster }) };
+  const target = {
+    model,
+    entry,
+    access,
+    cluster,
+    title: messages.titleOnCluster({ title: flowName, cluster }),
+  };
   const source = await pickSource(target, kind);
   const name =
     source && (await promptForValue({ title: target.title, prompt: messages.namePrompt() }, parseName));
@@ -146,7 +152,7 @@ class CreationFlow {
           summary: creationSummary(placed),
           applyButton: this.#draft.title,
           reviseButton: draftMessages.changeSettings(),
-          reportSuccess: () => this.#offerStart(guest, placed),
+          reportSuccess: () => this.#promptToStart(guest, placed),
         });
         if (result !== 'revise') return;
       }
@@ -180,7 +186,7 @@ class CreationFlow {
     }
   }
 
-  async #offerStart(guest: string, { vmid, node }: PlacedGuest): Promise<void> {
+  async #promptToStart(guest: string, { vmid, node }: PlacedGuest): Promise<void> {
     const { model, entry } = this.#target;
     const choice = await showInfo(
       messages.created({ guest, node: plainText(node.value, 60) }),

@@ -143,9 +143,9 @@ async function promptForDiskSize(
       storage: plainText(disk.storage, 60),
     }),
   }));
-  const known =
+  const preselected =
     requested === undefined && items.length === 1 ? items[0] : items.find(({ key }) => key === requested);
-  const disk = known ?? (await showQuickPick(items, { title, placeHolder: messages.selectDisk() }));
+  const disk = preselected ?? (await showQuickPick(items, { title, placeHolder: messages.selectDisk() }));
   if (disk === undefined) return null;
   const { key, size_gib: current } = disk;
   const answer = await promptForValue(

@@ -47,13 +47,14 @@ async function editMultipleGuests(
     group.guests.push(guest);
     clusters.set(entry.id, group);
   }
-  const all = [...clusters.values()].flatMap(({ guests }) => guests);
-  const shared = all[0]?.tags.filter((tag) => all.every(({ tags }) => tags.includes(tag))) ?? [];
-  const subject = messages.guestCount({ count: all.length });
+  const allGuests = [...clusters.values()].flatMap(({ guests }) => guests);
+  const commonTags =
+    allGuests[0]?.tags.filter((tag) => allGuests.every(({ tags }) => tags.includes(tag))) ?? [];
+  const subject = messages.guestCount({ count: allGuests.length });
   const edit = await promptForTags(
-    messages.titleFor({ title: messages.tagsTitle(), subject }),
+    messages.titleWithSubject({ title: messages.tagsTitle(), subject }),
     messages.sharedTagsPrompt(),
-    shared,
+    commonTags,
   );
   if (edit === null) return;
   const groups = [...clusters.values()].map(({ entry, guests }) => ({
@@ -63,14 +64,14 @@ async function editMultipleGuests(
   const drafts = groups.map(({ draft }) => draft);
   await withDrafts(drafts, async () => {
     const skipped = await withProgressNotification(intentCommandMessages.planning(), () =>
-      Promise.all(groups.map(({ draft, guests }) => planWithoutBlocked(draft, guests, fieldsOf(edit)))),
+      Promise.all(groups.map(({ draft, guests }) => planWithoutBlockedGuests(draft, guests, fieldsOf(edit)))),
     );
     await reviewDrafts(drafts, { summary: summaryOf(edit), skipped: skipped.flat() });
   });
 }
 
 /** Plans an edit, leaving out blocked guests such as locked ones. Returns a message for each skipped guest. */
-async function planWithoutBlocked(
+async function planWithoutBlockedGuests(
   draft: Draft,
   guests: readonly Guest[],
   fields: EditedFields,

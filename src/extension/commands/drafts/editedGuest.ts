@@ -53,7 +53,7 @@ export async function beginEdit(
     guest.kind === 'lxc' ? 'intent_update_lxc' : 'intent_update_vm',
   );
   if (access === null) return null;
-  const promptTitle = editMessages.titleFor({ title, subject: changeLabel(guest) });
+  const promptTitle = editMessages.titleWithSubject({ title, subject: changeLabel(guest) });
   return { guest, entry, access, title, promptTitle, settings: await readSettings(access, guest) };
 }
 

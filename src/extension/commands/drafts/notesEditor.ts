@@ -87,7 +87,7 @@ export class NotesEditor implements Disposable {
       edited,
       { description, expect: { description: notes.baseline } },
       (codes) =>
-        codes.includes('changed_meanwhile')
+        codes.includes('changed_since_edit')
           ? { summary, reviseButton: messages.compareNotes() }
           : { summary },
     );

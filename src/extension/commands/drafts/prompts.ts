@@ -18,8 +18,8 @@ export async function promptForValue<T>(
 ): Promise<{ readonly value: T } | null> {
   const text = await promptForText({
     ...options,
-    validateInput: (typed) => {
-      const parsed = parse(typed);
+    validateInput: (input) => {
+      const parsed = parse(input);
       return 'error' in parsed ? parsed.error : null;
     },
   });

@@ -129,18 +129,18 @@ async function showRunProgress(
 /** Returns a progress message, such as "1 of 3, VM 141", and the percentage completed. */
 function progressOf(follower: RunFollower): { readonly message: string; readonly percent: number } {
   const items = follower.run?.results ?? [];
-  const ended = items.filter(isItemFinished).length;
+  const finishedCount = items.filter(isItemFinished).length;
   const current = items.find(({ status }) => status === 'running');
-  const { failure, canceling } = follower.snapshot();
+  const { failure, isCanceling } = follower.snapshot();
   const parts = [
-    extensionMessages.progressCount({ done: ended, total: items.length }),
+    extensionMessages.progressCount({ done: finishedCount, total: items.length }),
     current === undefined ? null : changeLabel(current),
-    canceling ? intentCommandMessages.canceling() : null,
+    isCanceling ? intentCommandMessages.canceling() : null,
     failure === null ? null : intentCommandMessages.progressUnavailable(),
   ];
   return {
     message: parts.filter((part) => part !== null).join(', '),
-    percent: items.length === 0 ? 0 : (100 * ended) / items.length,
+    percent: items.length === 0 ? 0 : (100 * finishedCount) / items.length,
   };
 }
 

@@ -74,10 +74,10 @@ async function promptForChange(
       };
     }
     case 'plaintextWarning': {
-      const on = !settings.intent_warn_plaintext_password;
+      const isEnabled = !settings.intent_warn_plaintext_password;
       return {
-        patch: { intent_warn_plaintext_password: on },
-        successMessage: on
+        patch: { intent_warn_plaintext_password: isEnabled },
+        successMessage: isEnabled
           ? intentCommandMessages.passwordWarningEnabled()
           : intentCommandMessages.passwordWarningDisabled(),
       };

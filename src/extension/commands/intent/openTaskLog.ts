@@ -11,8 +11,8 @@ import { intentCommandMessages } from './intentCommandMessages.ts';
 export async function openTaskLog(changes: ChangesFeature, argument: unknown): Promise<void> {
   // View menus pass the whole row.
   const candidate = argument instanceof Object && 'task' in argument ? argument.task : argument;
-  const provided = taskAddressSchema.safeParse(candidate);
-  const address = provided.success ? provided.data : await pickTask(changes);
+  const parsedAddress = taskAddressSchema.safeParse(candidate);
+  const address = parsedAddress.success ? parsedAddress.data : await pickTask(changes);
   if (address === undefined) return;
   const uri = taskLogUri(address);
   changes.refreshDocument(uri);

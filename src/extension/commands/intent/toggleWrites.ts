@@ -24,7 +24,9 @@ export async function turnOnWrites(
   const chosen = await chooseCluster(services, argument, intentCommandMessages.selectClusterToEnableWrites());
   if (chosen === undefined) return;
   if (
-    !(await requestConfirmation(enableWritesConfirmation(chosen.setting.name, chosen.ownName, chosen.name)))
+    !(await requestConfirmation(
+      enableWritesConfirmation(chosen.setting.name, chosen.reportedName, chosen.name),
+    ))
   )
     return;
   await patchSettings(chosen, {
@@ -86,7 +88,7 @@ async function chooseCluster(services: Services, argument: unknown, placeholder:
     intent,
     setting,
     key: entry.record.key,
-    ownName: entry.record.name,
+    reportedName: entry.record.name,
     name: plainText(clusterDisplayName(model, entry), 60),
   };
 }

@@ -30,16 +30,16 @@ export async function chooseReport(
   if (target === undefined) return undefined;
   const { poller } = views;
   const { connectionId, subjects } = target;
-  if (poller.snapshot(connectionId)?.difference === null)
+  if (poller.snapshot(connectionId)?.driftReport === null)
     await withProgressNotification(netboxCommandMessages.comparing(), () => poller.compare(connectionId));
   const snapshot = poller.snapshot(connectionId);
   if (snapshot === undefined) throw new UserFacingError(netboxCommandMessages.noLongerConfigured());
-  const { difference, failure } = snapshot;
-  if (difference === null)
+  const { driftReport, failure } = snapshot;
+  if (driftReport === null)
     throw new UserFacingError(
       failure ?? netboxCommandMessages.comparisonInProgress({ host: hostOf(snapshot) }),
     );
-  return { snapshot, difference, subjects };
+  return { snapshot, difference: driftReport, subjects };
 }
 
 /** Returns the target passed by a page or by rows of the view. Otherwise prompts for a server if several use NetBox. */
@@ -52,8 +52,8 @@ export async function chooseTarget(
 }
 
 function targetOf(argument: unknown, selection: unknown): NetBoxTarget | null {
-  const provided = targetSchema.safeParse(argument);
-  if (provided.success) return provided.data;
+  const parsedTarget = targetSchema.safeParse(argument);
+  if (parsedTarget.success) return parsedTarget.data;
   const rows = rowIdsOf(argument, selection).flatMap((id) => targetOfRow(id) ?? []);
   const [first] = rows;
   if (first === undefined) return null;

@@ -30,7 +30,7 @@ import { type RunRequest, startAndTrackRun } from './trackRun.ts';
 /** Commands that run an operation, such as start or migrate, on one or more guests. */
 
 /** An operation that normally needs no confirmation asks for one if at least this many guests are selected. */
-const largeBatchGuests = 10;
+const largeBatchThreshold = 10;
 
 /** State that is shared by the per-cluster runs of one command. */
 interface Batch {
@@ -109,7 +109,7 @@ async function promptForSteps(
   const options =
     prompt === undefined ? {} : await runPrompt(() => prompt(active, [first, ...others]), connection.name);
   if (options === undefined) return null;
-  const isUnconfirmedBatch = warning === null && prompt === undefined && guestCount >= largeBatchGuests;
+  const isUnconfirmedBatch = warning === null && prompt === undefined && guestCount >= largeBatchThreshold;
   const effects = isHa
     ? haImpact(model, clusterId, { verb: operation, guests, options }, systemClock.now())
     : // Containers cannot be migrated live.
@@ -159,7 +159,7 @@ async function runOnCluster(
   };
   await startAndTrackRun(views, {
     ...request,
-    report: (run, summary) => offerProtectedBackup(views, request, run, summary),
+    report: (run, summary) => promptForProtectedBackup(views, request, run, summary),
   });
 }
 
@@ -167,7 +167,7 @@ async function runOnCluster(
  * Offers a protected backup for guests whose storage is at its backup limit, as is usual with a nightly job. Resolves
  * to `false` if no step failed for that reason.
  */
-async function offerProtectedBackup(
+async function promptForProtectedBackup(
   views: ChangeViews,
   request: RunRequest,
   { results }: IntentRun,

@@ -80,8 +80,8 @@ export async function runHaRuleOperation(
   if (operation === 'create_ha_rule') {
     const draft = await promptForNewRule(views, clusterId, rowIdsOf(argument, selection));
     if (draft === undefined) return;
-    const taken = rules.map(({ name }) => name);
-    const name = await promptForName('rule', taken, unusedName(draft.kind, taken));
+    const existingNames = rules.map(({ name }) => name);
+    const name = await promptForName('rule', existingNames, unusedName(draft.kind, existingNames));
     if (name !== undefined) await confirmAndSend(views, clusterId, operation, toSectionUpdate(name, draft));
     return;
   }
@@ -160,8 +160,8 @@ async function promptForRuleChange(
     case 'isDisabled':
       return { ...current, isDisabled: !isDisabled };
     case 'comment': {
-      const typed = await promptForComment(comment);
-      return typed === undefined ? undefined : { ...current, comment: typed };
+      const newComment = await promptForComment(comment);
+      return newComment === undefined ? undefined : { ...current, comment: newComment };
     }
     default:
       return undefined;
@@ -193,8 +193,12 @@ export async function runHaGroupOperation(
     const { prefer, only } = ruleKinds;
     const kind = await pickKey({ prefer, only }, haCommandMessages.selectGroupRestriction());
     if (kind === undefined) return;
-    const taken = groups.map(({ name }) => name);
-    const name = await promptForName('group', taken, unusedName(`on-${nodes[0]?.name ?? 'nodes'}`, taken));
+    const existingNames = groups.map(({ name }) => name);
+    const name = await promptForName(
+      'group',
+      existingNames,
+      unusedName(`on-${nodes[0]?.name ?? 'nodes'}`, existingNames),
+    );
     const draft = { nodes, isRestricted: kind === 'only', hasFailback: true, comment: '' };
     if (name !== undefined) await confirmAndSend(views, clusterId, operation, toSectionUpdate(name, draft));
     return;
@@ -255,8 +259,8 @@ async function promptForGroupChange(
     case 'hasFailback':
       return { ...current, hasFailback: !hasFailback };
     case 'comment': {
-      const typed = await promptForComment(comment);
-      return typed === undefined ? undefined : { ...current, comment: typed };
+      const newComment = await promptForComment(comment);
+      return newComment === undefined ? undefined : { ...current, comment: newComment };
     }
     case undefined:
       return undefined;
@@ -316,9 +320,9 @@ async function chooseRuleOrGroup<RuleOrGroup extends HaRule | HaGroup>(
 }
 
 /** Returns the preferred name, with a number appended if it is taken: "apart", then "apart-2". */
-function unusedName(preferred: string, taken: readonly string[]): string {
+function unusedName(preferred: string, existingNames: readonly string[]): string {
   for (let count = 1; ; count += 1) {
     const name = count === 1 ? preferred : `${preferred}-${count}`;
-    if (!taken.includes(name)) return name;
+    if (!existingNames.includes(name)) return name;
   }
 }

@@ -54,8 +54,8 @@ export async function promptForNodes(
     title: haCommandMessages.prioritiesTitle(),
     prompt: haCommandMessages.prioritiesPrompt({ node: nodes[0]?.name ?? '' }),
     value: nodesText(nodes),
-    validateInput: (typed) => {
-      const parsed = parseNodes(typed, nodeNames);
+    validateInput: (input) => {
+      const parsed = parseNodes(input, nodeNames);
       return typeof parsed === 'string' ? parsed : null;
     },
   });
@@ -97,14 +97,14 @@ function describeResource({ state, node }: HaResource): string {
 /** Prompts for an unused rule or group name. */
 export async function promptForName(
   kind: 'group' | 'rule',
-  taken: readonly string[],
+  existingNames: readonly string[],
   value: string,
 ): Promise<string | undefined> {
   const name = await promptForText({
     title: kind === 'rule' ? haCommandMessages.ruleNameTitle() : haCommandMessages.groupNameTitle(),
     value,
     validateInput: (text) => {
-      if (taken.includes(text.trim()))
+      if (existingNames.includes(text.trim()))
         return (kind === 'rule' ? haCommandMessages.ruleExists : haCommandMessages.groupExists)({
           name: text.trim(),
         });

@@ -31,7 +31,7 @@ import { startAndTrackRun } from './trackRun.ts';
 
 /** More parallel migrations would only compete for the same network. */
 export const maxConcurrentMigrations = 2;
-const maxConcurrentWakes = 10;
+const maxConcurrentWakeUps = 10;
 /** VS Code truncates a notification after this many characters. */
 const maxNotificationLength = 1_000;
 
@@ -65,11 +65,11 @@ export async function runNodeOperation(
   views: ChangeViews,
   operation: NodeOperation,
   argument: unknown,
-  all: unknown,
+  selection: unknown,
 ): Promise<void> {
   const { title, progressTitle, warning } = operationLabels[operation];
   const { model } = views.services;
-  const rows = rowIdsOf(argument, all).flatMap((row) => knownRecordId(model, row) ?? []);
+  const rows = rowIdsOf(argument, selection).flatMap((row) => knownRecordId(model, row) ?? []);
   const selected = rows.filter((id) => model.node(id) !== undefined);
   if (warning !== null && selected.length > 1)
     throw new UserFacingError(operationCommandMessages.oneNodeAtATime({ operation: title }));
@@ -102,7 +102,7 @@ export async function runNodeOperation(
     connection,
     cluster,
     steps: nodes.map((name) => ({ verb: operation, node: name })),
-    concurrency: Math.min(nodes.length, maxConcurrentWakes),
+    concurrency: Math.min(nodes.length, maxConcurrentWakeUps),
     progressTitle,
     targetLabel:
       nodes.length === 1
@@ -173,21 +173,21 @@ export async function drainNode(views: ChangeViews, argument: unknown): Promise<
       const lines = remainingGuestLines(plan, run);
       if (lines.length === 0) return false;
       const nodeId = views.services.model.nodeId(clusterId, node);
-      await offerRetry(views, nodeId, plan, drainSummary(node, plan, run), lines);
+      await promptToRetryDrain(views, nodeId, plan, drainSummary(node, plan, run), lines);
       return true;
     },
   });
 }
 
 /** Lists the guests that are still on the node after a drain, and offers ways to finish it. */
-async function offerRetry(
+async function promptToRetryDrain(
   views: ChangeViews,
   nodeId: string,
   plan: DrainPlan,
   summary: string,
   lines: readonly string[],
 ): Promise<void> {
-  const [retry, terminal, all] = [
+  const [retry, terminal, showAll] = [
     operationCommandMessages.retryDrain(),
     operationCommandMessages.openMaintenanceTerminal(),
     operationCommandMessages.showAll(),
@@ -197,11 +197,11 @@ async function offerRetry(
     text,
     retry,
     ...(plan.steps.some(({ verb: operation }) => operation === 'maintenance') ? [terminal] : []),
-    ...(text.length > maxNotificationLength ? [all] : []),
+    ...(text.length > maxNotificationLength ? [showAll] : []),
   );
   if (choice === retry) await drainNode(views, nodeId);
   if (choice === terminal) await setNodeMaintenance(views, true, nodeId);
-  if (choice === all) {
+  if (choice === showAll) {
     const content = [summary, '', ...lines, ''].join('\n');
     await vscode.window.showTextDocument(await vscode.workspace.openTextDocument({ content }));
   }

@@ -101,7 +101,7 @@ async function promptForOption(
         title,
         prompt: option.description,
         value: initial,
-        validateInput: (typed) => validateText(option, typed.trim()),
+        validateInput: (input) => validateText(option, input.trim()),
       });
       return text?.trim();
     }

@@ -26,7 +26,7 @@ const runsPerPage = 200;
 const maxPages = 10;
 
 /** Maximum delay between an operation and its effect on the guest list, in seconds. */
-const guestListLagS = 30;
+const guestListLagSeconds = 30;
 
 /** Brings back every guest that left a node and has not returned. */
 export async function returnGuests(views: ChangeViews, argument: unknown): Promise<void> {
@@ -39,14 +39,14 @@ export async function returnGuests(views: ChangeViews, argument: unknown): Promi
   if (chosen === undefined) return;
   const { model } = views.services;
   const { node, connection, cluster, clusterId } = chosen;
-  const all = returnSteps(
+  const allSteps = returnSteps(
     await readRuns(chosen),
     cluster,
     node,
     knownGuests(model, clusterId, connection.id),
   );
-  if (all.length === 0) throw new UserFacingError(operationCommandMessages.nothingToReturn({ node }));
-  if (all.some(({ verb }) => verb === 'migrate') && isInMaintenance(model, clusterId, node)) {
+  if (allSteps.length === 0) throw new UserFacingError(operationCommandMessages.nothingToReturn({ node }));
+  if (allSteps.some(({ verb }) => verb === 'migrate') && isInMaintenance(model, clusterId, node)) {
     const choice = await showModal(
       operationCommandMessages.stillInMaintenance({ node }),
       operationCommandMessages.stillInMaintenanceDetail(),
@@ -55,8 +55,8 @@ export async function returnGuests(views: ChangeViews, argument: unknown): Promi
     if (choice !== undefined) await setNodeMaintenance(views, false, model.nodeId(clusterId, node));
     return;
   }
-  await preflightSteps(chosen, operationCommandMessages.returnOperation(), all);
-  const steps = await confirmSteps(views, clusterId, node, all);
+  await preflightSteps(chosen, operationCommandMessages.returnOperation(), allSteps);
+  const steps = await confirmSteps(views, clusterId, node, allSteps);
   if (steps.length === 0) return;
   await startAndTrackRun(views, {
     connection,
@@ -108,9 +108,12 @@ async function readRuns({ active, connection }: ClusterAccess): Promise<IntentRu
   let before: number | null = null;
   try {
     for (let page = 0; page < maxPages; page += 1) {
-      const found = await active.intent.runs({ limit: runsPerPage, ...(before === null ? {} : { before }) });
-      runs.push(...found.rows);
-      before = found.nextBefore;
+      const runPage = await active.intent.runs({
+        limit: runsPerPage,
+        ...(before === null ? {} : { before }),
+      });
+      runs.push(...runPage.rows);
+      before = runPage.nextBefore;
       if (before === null) break;
     }
   } catch (error) {
@@ -123,7 +126,7 @@ function knownGuests(model: FleetModel, clusterId: string, connectionId: string)
   if (model.staleReason(clusterId) !== null || model.cluster(clusterId)?.sections.resources.state !== 'read')
     return null;
   return {
-    asOfS: (Date.now() - model.clockOffsetMs(connectionId)) / 1000 - guestListLagS,
+    asOfS: (Date.now() - model.clockOffsetMs(connectionId)) / 1000 - guestListLagSeconds,
     find: (vmid) => model.guest(model.guestId(clusterId, vmid)),
   };
 }

@@ -85,15 +85,15 @@ export async function startAndTrackRun(views: ChangeViews, request: RunRequest):
 
 function progressOf({ run }: RunFollower): { readonly message: string; readonly percent: number } {
   const items = run?.results ?? [];
-  const ended = items.filter(isItemFinished).length;
+  const finishedCount = items.filter(isItemFinished).length;
   const partialProgress = items.reduce(
     (sum, { status, progress }) => sum + (status === 'running' ? (progress ?? 0) : 0),
     0,
   );
   const count =
-    items.length > 1 ? extensionMessages.progressCount({ done: ended, total: items.length }) : null;
+    items.length > 1 ? extensionMessages.progressCount({ done: finishedCount, total: items.length }) : null;
   return {
     message: [count, waitingMessage({ results: items })].filter((part) => part !== null).join('. '),
-    percent: items.length === 0 ? 0 : (100 * (ended + partialProgress)) / items.length,
+    percent: items.length === 0 ? 0 : (100 * (finishedCount + partialProgress)) / items.length,
   };
 }

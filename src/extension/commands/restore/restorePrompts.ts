@@ -28,7 +28,7 @@ export async function promptForVmid(prompt: string, value = ''): Promise<number 
   const text = await promptForText({
     prompt,
     value,
-    validateInput: (typed) => (/^[1-9]\d{2,8}$/.test(typed.trim()) ? null : messages.invalidVmid()),
+    validateInput: (input) => (/^[1-9]\d{2,8}$/.test(input.trim()) ? null : messages.invalidVmid()),
   });
   return text === undefined ? undefined : Number(text);
 }

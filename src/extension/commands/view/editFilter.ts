@@ -26,12 +26,12 @@ export function editFilter(services: Services): void {
   pick.items = flagLabels.map((item) => ({ ...item, alwaysShow: true }));
   pick.selectedItems = pick.items.filter((item) => before[item.flag]);
   const current = (): TreeFilter => {
-    const on = new Set(pick.selectedItems.map((item) => item.flag));
+    const enabledFlags = new Set(pick.selectedItems.map((item) => item.flag));
     return {
       text: pick.value.trim(),
-      problemsOnly: on.has('problemsOnly'),
-      haOnly: on.has('haOnly'),
-      showTemplates: on.has('showTemplates'),
+      problemsOnly: enabledFlags.has('problemsOnly'),
+      haOnly: enabledFlags.has('haOnly'),
+      showTemplates: enabledFlags.has('showTemplates'),
     };
   };
   pick.onDidChangeValue(() => setFilter(services, current()));

@@ -13,20 +13,20 @@ import { newUid } from './uid.ts';
 /** Runs the HA daemons of a simulated cluster: a CRM and an LRM per node. */
 
 /** Daemon loop intervals in seconds. In Proxmox, both managers run every 10s, and an idle LRM every 5s. */
-const crmRoundS = 10;
-const lrmRoundS = 10;
-const idleLrmRoundS = 5;
+const crmIntervalSeconds = 10;
+const lrmIntervalSeconds = 10;
+const idleLrmIntervalSeconds = 5;
 /** The daemons start shortly after their node has booted. */
-const startDelayS = 2;
+const startDelaySeconds = 2;
 /** Limits one step, so that a stalled process does not expire all locks and watchdogs at once. */
-const maxStepS = 10;
+const maxStepSeconds = 10;
 
 /** The HA daemons of one running node. */
 interface Daemons {
   readonly crm: Crm;
   readonly lrm: Lrm;
-  nextCrmS: number;
-  nextLrmS: number;
+  nextCrmSeconds: number;
+  nextLrmSeconds: number;
   /** Set while the node shuts down. The LRM stops first, then the CRM. */
   pendingShutdown: ShutdownKind | null;
   hasLrmStopped: boolean;
@@ -60,7 +60,7 @@ export class HaStack implements HaHost {
   readonly #options: HaStackOptions;
   readonly #daemons = new Map<string, Daemons>();
   #nowMs: number;
-  #nowS = 0;
+  #nowSeconds = 0;
 
   constructor(options: HaStackOptions) {
     this.#options = options;
@@ -70,8 +70,8 @@ export class HaStack implements HaHost {
     const { managerStatus, lrmStatus } = this.cluster.store;
     for (const node of this.cluster.nodes.values()) {
       const isMaster = managerStatus?.master_node === node.name;
-      const offsetS = node.nodeId % crmRoundS;
-      this.#start(node, isMaster ? 0 : offsetS, offsetS);
+      const offsetSeconds = node.nodeId % crmIntervalSeconds;
+      this.#start(node, isMaster ? 0 : offsetSeconds, offsetSeconds);
       // The stack has been running for a while, so its locks are held before the first round of their holders.
       if (isMaster) this.locks.acquire(managerLock, node.name, 0);
       if (lrmStatus.get(node.name)?.state === 'active')
@@ -83,8 +83,8 @@ export class HaStack implements HaHost {
     return this.#nowMs;
   }
 
-  get nowS(): number {
-    return this.#nowS;
+  get nowSeconds(): number {
+    return this.#nowSeconds;
   }
 
   log(source: string, event: string, fields: HaEventFields): void {
@@ -92,7 +92,7 @@ export class HaStack implements HaHost {
   }
 
   step(nowMs: number): void {
-    this.#nowS += Math.min(maxStepS, ((nowMs - this.#nowMs) / 1000) * this.#options.speed);
+    this.#nowSeconds += Math.min(maxStepSeconds, ((nowMs - this.#nowMs) / 1000) * this.#options.speed);
     this.#nowMs = nowMs;
     for (const node of this.cluster.nodes.values()) {
       const daemons = this.#daemons.get(node.name);
@@ -101,11 +101,11 @@ export class HaStack implements HaHost {
         this.#run(node, daemons);
     }
     for (const node of this.cluster.nodes.values())
-      if (this.watchdogs.expire(node.name, this.#nowS)) this.#options.onReset(node, nowMs);
+      if (this.watchdogs.expire(node.name, this.#nowSeconds)) this.#options.onReset(node, nowMs);
   }
 
   onNodeBooted(node: SimNode): void {
-    this.#start(node, startDelayS, startDelayS);
+    this.#start(node, startDelaySeconds, startDelaySeconds);
   }
 
   /** Removes the daemons and watchdogs of a node that lost power. */
@@ -129,17 +129,17 @@ export class HaStack implements HaHost {
       if (node === undefined || daemons.crm.state !== 'master') continue;
       daemons.crm.requestExit();
       this.#tryIteration(node, 'crm', () => daemons.crm.iterate());
-      this.locks.acquire(managerLock, name, this.#nowS);
+      this.locks.acquire(managerLock, name, this.#nowSeconds);
       this.#daemons.set(name, { ...daemons, crm: this.#newCrm(node) });
     }
   }
 
-  #start(node: SimNode, crmDelayS: number, lrmDelayS: number): void {
+  #start(node: SimNode, crmDelaySeconds: number, lrmDelaySeconds: number): void {
     this.#daemons.set(node.name, {
       crm: this.#newCrm(node),
       lrm: new Lrm(new NodeEnvironment(this, node, 'lrm'), () => this.cluster.store.lrmStatus.size > 0),
-      nextCrmS: this.#nowS + crmDelayS,
-      nextLrmS: this.#nowS + lrmDelayS,
+      nextCrmSeconds: this.#nowSeconds + crmDelaySeconds,
+      nextLrmSeconds: this.#nowSeconds + lrmDelaySeconds,
       pendingShutdown: null,
       hasLrmStopped: false,
     });
@@ -150,14 +150,14 @@ export class HaStack implements HaHost {
   }
 
   #run(node: SimNode, daemons: Daemons): void {
-    if (!daemons.hasLrmStopped && this.#nowS >= daemons.nextLrmS) {
+    if (!daemons.hasLrmStopped && this.#nowSeconds >= daemons.nextLrmSeconds) {
       daemons.hasLrmStopped = this.#tryIteration(node, 'lrm', () => daemons.lrm.iterate());
       const isIdle = daemons.lrm.state === 'wait_for_agent_lock';
-      daemons.nextLrmS = this.#nowS + (isIdle ? idleLrmRoundS : lrmRoundS);
+      daemons.nextLrmSeconds = this.#nowSeconds + (isIdle ? idleLrmIntervalSeconds : lrmIntervalSeconds);
       if (daemons.hasLrmStopped && daemons.pendingShutdown !== null) daemons.crm.requestExit();
     }
-    if (this.#nowS < daemons.nextCrmS) return;
-    daemons.nextCrmS = this.#nowS + crmRoundS;
+    if (this.#nowSeconds < daemons.nextCrmSeconds) return;
+    daemons.nextCrmSeconds = this.#nowSeconds + crmIntervalSeconds;
     const hasExited = this.#tryIteration(node, 'crm', () => daemons.crm.iterate());
     if (!hasExited || daemons.pendingShutdown === null) return;
     this.#daemons.delete(node.name);

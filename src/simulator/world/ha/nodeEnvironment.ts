@@ -45,7 +45,7 @@ export interface HaHost {
   /** Wall time, milliseconds. */
   readonly nowMs: number;
   /** HA time in seconds, which is wall-clock time multiplied by the simulation speed. */
-  readonly nowS: number;
+  readonly nowSeconds: number;
   log(source: string, event: string, fields: HaEventFields): void;
 }
 
@@ -67,7 +67,7 @@ export class NodeEnvironment implements HaEnvironment {
   }
 
   now(): number {
-    return Math.floor(this.#host.nowS);
+    return Math.floor(this.#host.nowSeconds);
   }
 
   emit(event: string, fields: HaEventFields = {}): void {
@@ -235,23 +235,23 @@ export class NodeEnvironment implements HaEnvironment {
 
   acquire(lock: string): boolean {
     if (!this.isQuorate()) return false;
-    const { locks, nowS } = this.#host;
-    const outcome = locks.acquire(lock, this.node, nowS);
+    const { locks, nowSeconds } = this.#host;
+    const outcome = locks.acquire(lock, this.node, nowSeconds);
     if (outcome === 'taken') this.emit('lock', { lock });
     return outcome !== 'refused';
   }
 
   release(lock: string): void {
-    const { locks, nowS } = this.#host;
-    if (this.isQuorate()) locks.release(lock, this.node, nowS);
+    const { locks, nowSeconds } = this.#host;
+    if (this.isQuorate()) locks.release(lock, this.node, nowSeconds);
   }
 
   openWatchdog(): number {
-    return this.#host.watchdogs.open(this.node, this.#host.nowS);
+    return this.#host.watchdogs.open(this.node, this.#host.nowSeconds);
   }
 
   refreshWatchdog(id: number): void {
-    this.#host.watchdogs.refresh(id, this.#host.nowS);
+    this.#host.watchdogs.refresh(id, this.#host.nowSeconds);
   }
 
   closeWatchdog(id: number): void {

@@ -68,7 +68,7 @@ describe('alarm engine', () => {
     const first = await aggregator.read();
     assert.deepEqual(
       first.filter(({ kind }) => kind === 'notRead').map(({ cluster, summary }) => [cluster, summary]),
-      [['west', alarmEngineMessages.backupsNotRead()]],
+      [['west', alarmEngineMessages.backupsNotLoaded()]],
     );
     await clock.advance(10_000);
     assert.equal(kindsOf(await aggregator.read(), 'west').includes('notRead'), false);
@@ -85,9 +85,9 @@ describe('alarm engine', () => {
     content: 'images',
   };
   for (const [path, summary] of [
-    ['/cluster/ceph/status', alarmEngineMessages.cephNotRead()],
-    ['/nodes/w2/disks/list', alarmEngineMessages.disksNotRead()],
-    ['/nodes/w2/disks/zfs', alarmEngineMessages.disksNotRead()],
+    ['/cluster/ceph/status', alarmEngineMessages.cephNotPolled()],
+    ['/nodes/w2/disks/list', alarmEngineMessages.disksNotLoaded()],
+    ['/nodes/w2/disks/zfs', alarmEngineMessages.disksNotLoaded()],
   ] as const)
     it(`marks a reply as incomplete until ${path} has responded`, async () => {
       Object.assign(west.lists, {

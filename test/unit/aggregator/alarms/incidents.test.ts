@@ -234,7 +234,7 @@ describe('alarms in a simulated incident', () => {
       cluster.command((behavior, nowMs) => behavior.setNodePower(node, false, nowMs));
       await runUntil(() => cluster.alarms('nodeLost').length > 0);
       const hasCaveat = (): boolean | undefined =>
-        cluster.alarms('nodeLost')[0]?.explanation.includes(nodeAlarmMessages.mayOnlyBeIsolated());
+        cluster.alarms('nodeLost')[0]?.explanation.includes(nodeAlarmMessages.guestsMayStillBeRunning());
       const atFirst = hasCaveat();
       await cluster.run(80_000);
       assert.deepEqual([atFirst, hasCaveat()], expected);

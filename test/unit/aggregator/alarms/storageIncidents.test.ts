@@ -180,7 +180,7 @@ describe('storage incidents', () => {
 
   it('report a backup that hangs', async () => {
     cluster.truth.tasks.start(node, 'vzdump', '', cluster.clock.now() - 2 * dayS * 1000);
-    assert.deepEqual(await alarmsAfter(5_000), ['backupHanging warning']);
+    assert.deepEqual(await alarmsAfter(5_000), ['backupStalled warning']);
   });
 
   it('report a guest whose backups were removed, until it has one again', async () => {

@@ -44,7 +44,7 @@ describe('the validation of disks, network interfaces and addresses', () => {
       cluster,
       actor: actorNamed('mira'),
       settings: settingsWith(),
-      openRequest: () => Promise.resolve(null),
+      findOpenRequest: () => Promise.resolve(null),
     });
     const [change] = plan.changes;
     assert.ok(change);

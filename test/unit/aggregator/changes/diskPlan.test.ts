@@ -24,7 +24,7 @@ describe('the disks of a plan', () => {
       cluster,
       actor: actorNamed('mira'),
       settings: settingsWith(),
-      openRequest: () => Promise.resolve(null),
+      findOpenRequest: () => Promise.resolve(null),
     });
     const [change] = plan.changes;
     assert.ok(change);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import {
   failoverCapacityFindings,
-  type SizedGuest,
+  type PlannedGuestSize,
 } from '../../../../src/aggregator/changes/plan/failoverCapacity.ts';
 import { planFindingMessages } from '../../../../src/aggregator/changes/plan/planFindingMessages.ts';
 import type { ClusterSnapshot } from '../../../../src/ha/prediction/clusterSnapshot.ts';
@@ -42,7 +42,7 @@ function snapshotWith({ usedBytes = (30 * gib) as number | null, isStopped = fal
   };
 }
 
-const sized = (vmid: number, node: string, memoryGib: number, vcpus = 2): SizedGuest => ({
+const sized = (vmid: number, node: string, memoryGib: number, vcpus = 2): PlannedGuestSize => ({
   vmid,
   node,
   memoryBytes: memoryGib * gib,
@@ -50,10 +50,10 @@ const sized = (vmid: number, node: string, memoryGib: number, vcpus = 2): SizedG
 });
 
 describe('the failover capacity of a plan', () => {
-  const warned = async (...planned: SizedGuest[]) => [
+  const warned = async (...planned: PlannedGuestSize[]) => [
     ...(await failoverCapacityFindings(snapshotWith(), planned)).keys(),
   ];
-  const messageFor = async (snapshot: ClusterSnapshot | null, guest: SizedGuest) =>
+  const messageFor = async (snapshot: ClusterSnapshot | null, guest: PlannedGuestSize) =>
     (await failoverCapacityFindings(snapshot, [guest])).get(guest.vmid)?.message ?? '';
 
   it('warns about a new guest that fits on its node, but not together with a recovered one', async () => {
@@ -61,7 +61,7 @@ describe('the failover capacity of a plan', () => {
     assert.match(
       await messageFor(snapshotWith(), sized(140, 'pve2', 16)),
       messagePattern(planFindingMessages.usesFailoverCapacity, {
-        failed: 'pve1',
+        failedNode: 'pve1',
         node: 'pve2',
         size: '2 GiB',
       }),

@@ -87,7 +87,7 @@ describe('the fields of a plan', () => {
       cluster,
       actor: actorNamed('mira'),
       settings: settingsWith(),
-      openRequest: () => Promise.resolve(null),
+      findOpenRequest: () => Promise.resolve(null),
     });
     const [change] = plan.changes;
     assert.ok(change);

@@ -126,7 +126,7 @@ describe('guided changes', () => {
         cluster,
         actor: actorNamed('mira'),
         settings: settingsWith(),
-        openRequest: () => Promise.resolve(null),
+        findOpenRequest: () => Promise.resolve(null),
       });
       const [{ verdict, prepared } = assert.fail()] = changes;
       const { digest: _digest, ...params } = prepared.calls[0]?.params ?? {};
@@ -178,7 +178,7 @@ describe('guided changes', () => {
       for (const [field, value] of Object.entries(stale))
         assert.equal(
           (await plan(105, { cores: 4, expect: { [field]: value } })).reason,
-          'changed_meanwhile',
+          'changed_since_edit',
           field,
         );
       assert.equal((await plan(105, { cores: 2, expect: { cores: 1 } })).reason, 'no_change');

@@ -35,7 +35,7 @@ describe('a plan', () => {
       cluster,
       actor: actorNamed('mira'),
       settings: settingsWith(),
-      openRequest: () => Promise.resolve(null),
+      findOpenRequest: () => Promise.resolve(null),
       ...changes,
     });
   const verdictOf = async (diff: IntentDiff, changes: Partial<PlanContext> = {}) => {
@@ -357,7 +357,7 @@ describe('a plan', () => {
 
     it('is a no-op when the deletion was already requested', async () => {
       const verdict = await verdictOf(remove({}), {
-        openRequest: () => Promise.resolve({ id: 42, action: 'destroy' }),
+        findOpenRequest: () => Promise.resolve({ id: 42, action: 'destroy' }),
       });
       assert.equal(verdict.no_change, true);
       assert.match(verdict.message ?? '', /42/);
@@ -365,7 +365,7 @@ describe('a plan', () => {
 
     it('is blocked by an open rollback request', async () => {
       const { reason, message } = await verdictOf(remove({}), {
-        openRequest: () => Promise.resolve({ id: 42, action: 'rollback' }),
+        findOpenRequest: () => Promise.resolve({ id: 42, action: 'rollback' }),
       });
       assert.equal(reason, 'other_request_open');
       assert.match(

@@ -74,7 +74,7 @@ describe('the parameters that reach Proxmox', () => {
       cluster,
       actor: actorNamed('mira'),
       settings: settingsWith(),
-      openRequest: () => Promise.resolve(null),
+      findOpenRequest: () => Promise.resolve(null),
     });
     const [change] = plan.changes;
     assert.ok(change);

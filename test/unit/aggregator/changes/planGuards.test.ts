@@ -20,7 +20,7 @@ describe('the plan check', () => {
         cluster,
         actor: actorNamed('mira'),
         settings: settingsWith(),
-        openRequest: () => Promise.resolve(null),
+        findOpenRequest: () => Promise.resolve(null),
       })
     ).changes;
     assert.ok(change);

@@ -29,7 +29,7 @@ describe('a plan', () => {
       cluster,
       actor: actorNamed('mira'),
       settings: settingsWith(),
-      openRequest: () => Promise.resolve(null),
+      findOpenRequest: () => Promise.resolve(null),
     });
     return changes.map(({ verdict, prepared }) => ({ ...verdict, calls: prepared.calls }));
   };
@@ -56,7 +56,7 @@ describe('a plan', () => {
           cluster,
           actor: actorNamed('mira'),
           settings: settingsWith(),
-          openRequest: () => Promise.resolve(null),
+          findOpenRequest: () => Promise.resolve(null),
         },
       );
       return changes[0]?.prepared.fingerprint;

@@ -42,7 +42,7 @@ describe('a container recreated with the same VMID', () => {
     assert.match(
       rejection.detail,
       patternSequence(
-        messagePattern(approvalRequestMessages.tagLost),
+        messagePattern(approvalRequestMessages.tagMissing),
         messagePattern(approvedActionMessages.notDeleted),
       ),
     );

@@ -14,7 +14,7 @@ describe('side effects in a plan', () => {
       cluster,
       actor: actorNamed('mira'),
       settings: settingsWith(),
-      openRequest: () => Promise.resolve(null),
+      findOpenRequest: () => Promise.resolve(null),
     });
     return changes.flatMap(({ verdict }) => verdict.findings.map(({ code }) => code));
   };

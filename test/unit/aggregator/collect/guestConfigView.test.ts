@@ -21,11 +21,11 @@ describe('two guest configuration views of one cluster', () => {
         schedule,
         clock,
         random: () => 0.5,
-        changed: () => undefined,
+        onDidChange: () => undefined,
         refreshAfterMs: 3_600_000,
         read: async () => starts.push({ name, atMs: clock.monotonicMs() }),
       });
-      reader.setGuests(guests, { online: new Set(['pve1']), isReadable: true });
+      reader.setGuests(guests, { onlineNodes: new Set(['pve1']), isReadable: true });
       return reader;
     });
     for (const reader of readers) reader.setEnabled(true);

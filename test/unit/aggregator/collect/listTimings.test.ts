@@ -8,12 +8,12 @@ function guestList() {
   const clock = new FakeClock();
   const times = new ListTimings(clock, 5_000);
   const call = async (durationMs: number, othersResponded = true): Promise<number> => {
-    const deadlineMs = times.deadlineMs('resources');
+    const deadlineMs = times.timeoutMs('resources');
     times.start('resources');
     await clock.advance(Math.min(durationMs, deadlineMs));
     const error = durationMs > deadlineMs ? fleetError('timeout', 'no answer') : null;
     times.end('resources', { error, isRepresentative: true, othersResponded });
-    return times.deadlineMs('resources') / 1000;
+    return times.timeoutMs('resources') / 1000;
   };
   return { times, call };
 }
@@ -52,7 +52,7 @@ describe('the timeout of a list', () => {
   it('is a whole number of milliseconds', async () => {
     const { times, call } = guestList();
     await call(2_000.123);
-    assert.equal(times.deadlineMs('resources'), 6_001);
+    assert.equal(times.timeoutMs('resources'), 6_001);
   });
 
   it('exceeds 30s only if configured', async () => {
@@ -62,12 +62,12 @@ describe('the timeout of a list', () => {
     await clock.advance(60_000);
     const error = fleetError('timeout', 'no answer');
     times.end('resources', { error, isRepresentative: true, othersResponded: true });
-    assert.equal(times.deadlineMs('resources'), 60_000);
+    assert.equal(times.timeoutMs('resources'), 60_000);
   });
 
   it('does not affect other lists', async () => {
     const { times, call } = guestList();
     await call(7_000);
-    assert.equal(times.deadlineMs('status'), 5_000);
+    assert.equal(times.timeoutMs('status'), 5_000);
   });
 });

@@ -47,10 +47,10 @@ describe('late replication jobs', () => {
     [
       'a sync that takes much longer',
       { pid: 7, last_sync: hoursAgo(3), last_try: hoursAgo(2), duration: 4 },
-      'hanging',
+      'stalled',
     ],
     ['a long first sync', { pid: 7, last_sync: 0, last_try: hoursAgo(5) }, 'neverCompleted'],
-    ['a first sync that runs for days', { pid: 7, last_sync: 0, last_try: hoursAgo(50) }, 'hanging'],
+    ['a first sync that runs for days', { pid: 7, last_sync: 0, last_try: hoursAgo(50) }, 'stalled'],
   ] as const)
     it(`${expected === null ? 'exclude' : `include as ${expected}`} ${title}`, () => {
       const [state] =

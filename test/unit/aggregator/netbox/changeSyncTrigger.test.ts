@@ -19,7 +19,7 @@ function startTrigger() {
   const records = { ...emptyRecords(), clusters: [buildCluster('prod')], guests };
   const updates: (readonly string[] | null)[] = [];
   let isBusy = false;
-  const update: ChangeSyncTriggerOptions['update'] = ({ changed }) => {
+  const update: ChangeSyncTriggerOptions['startSync'] = ({ changed }) => {
     if (isBusy) return false;
     updates.push(changed ?? null);
     return true;
@@ -33,7 +33,7 @@ function startTrigger() {
       onDidChange: changes.event,
     } as unknown as FleetCollector,
     clock,
-    update,
+    startSync: update,
   });
   trigger.start();
   return {

@@ -105,7 +105,7 @@ describeOnNetBox('IP addresses', (use, isReal) => {
       mark_populated: true,
     });
     const fleet = reporting('10.50.0.9/24', '10.50.0.8/24', '10.50.0.150/24', '10.50.0.7/24');
-    assert.equal((await settle(netbox, fleet)).outcome?.declined?.length, 1);
+    assert.equal((await settle(netbox, fleet)).outcome?.rejectedDuplicates?.length, 1);
     const { plan } = await update(netbox, fleet);
     assert.deepEqual([remarkLabels(plan).length, plan.possibleMatches], [3, []]);
     assert.equal(await primary(), (await rowsOf('10.50.0.7'))[0]?.id);

@@ -85,7 +85,7 @@ describeOnNetBox('matching', (use, isReal) => {
     const { plan, sent } = await update(netbox, fleet);
     assert.equal(sent.writes, 0);
     assert.deepEqual(
-      plan.possibleMatches.map(({ key, after }) => [key, after]),
+      plan.possibleMatches.map(({ key, prerequisiteKey }) => [key, prerequisiteKey]),
       [
         ['cluster:prod', null],
         ['device:prod/pve1', 'cluster:prod'],

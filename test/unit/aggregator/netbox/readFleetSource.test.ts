@@ -33,7 +33,7 @@ describe('guests whose configuration cannot be read', () => {
       sites: new Map(),
       hasVmTypes: true,
       endpoints: null,
-      withRecords: false,
+      syncsPluginRecords: false,
     });
     assert.deepEqual(
       problems.map(({ text }) => text),

@@ -112,11 +112,11 @@ describe('a failing receiver', () => {
   it('gets the open incidents again if it forgets them, and raises an alarm if that fails', async () => {
     const repeats: string[][] = [];
     let isDown = false;
-    const prepareRepeat: Channel['prepareRepeat'] = (incidents) => async () => {
+    const prepareResend: Channel['prepareResend'] = (incidents) => async () => {
       if (isDown) throw down;
       repeats.push(incidents.map(({ alarm }) => alarm.subject));
     };
-    Object.assign(failing, { prepareRepeat });
+    Object.assign(failing, { prepareResend });
     fleet.set(nodeAlarm('pve3'));
     await clock.advance(90_000);
     assert.deepEqual(repeats, [['pve3'], ['pve3'], ['pve3']]);

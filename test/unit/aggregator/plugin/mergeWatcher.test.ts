@@ -21,7 +21,10 @@ function watching(earlier: ApplyJob[] = []) {
     state.reads += 1;
     return state.jobs ?? Promise.reject(new Error('NetBox is down'));
   };
-  const deletions = ['a', 'b'].map((name) => ({ name, file: async () => void state.filed.push(name) }));
+  const deletions = ['a', 'b'].map((name) => ({
+    name,
+    createRequest: async () => void state.filed.push(name),
+  }));
   new MergeWatcher({ clock, logger: nullLogger, readJobs }).watch(7, deletions, earlier);
   return { clock, state };
 }

@@ -54,11 +54,18 @@ describe("the stages of a plugin job that is not in NetBox's job list", () => {
     const { url, token } = netbox;
     const target = { ...netboxConfigSchema.parse({ url, token }), token };
     const registered = new Map(Object.keys(fleets).map((key) => [key, null]));
-    const request = { cluster, registered, netbox: target, branch: null, disabledModes: [], selection };
+    const request = {
+      cluster,
+      netboxIdsByCluster,
+      netbox: target,
+      branch: null,
+      disabledModes: [],
+      selection,
+    };
     for (const stage of stageNames) {
       const signal = new AbortController().signal;
       const { failed } = await runner.run(
-        { ...request, stage, job: null, startedBy: 'netbox' },
+        { ...request, stage, jobId: null, startedBy: 'netbox' },
         () => undefined,
         signal,
       );
@@ -138,7 +145,7 @@ describe("the stages of a plugin job that is not in NetBox's job list", () => {
     await run('east', stages.slice(0, 3));
     const singleVm: StageSelection = {
       name: 'one',
-      object: null,
+      requiredObjectKey: null,
       isSelected: ({ subject }) => subject === 'vm:east/101',
     };
     await run('east', ['virtual-machines'], singleVm);

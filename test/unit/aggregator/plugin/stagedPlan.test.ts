@@ -45,7 +45,7 @@ const plan: NetBoxPlan = {
   problems: [],
   remarks: [],
   ids: new Map(),
-  unchanged: 0,
+  unchangedCount: 0,
 };
 
 describe('a plan that is written in stages', () => {

@@ -120,7 +120,7 @@ export class FakeCollector implements FleetCollector {
     return this.recordsByCluster.get(clusterKey) ?? null;
   }
 
-  setStoppedRollingUpdate(): void {
+  setBlockedRollingUpdate(): void {
     // No test of the routes runs a rolling update.
   }
 

@@ -6,7 +6,7 @@ function record(secrets: string[] = []) {
   const lines: string[] = [];
   const logger = createJsonLogger({
     clock: new FakeClock(0),
-    minimum: 'info',
+    minLevel: 'info',
     secrets,
     writeLine: (line) => lines.push(line),
   });

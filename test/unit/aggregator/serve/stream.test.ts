@@ -258,7 +258,7 @@ describe('GET /fleet/stream', () => {
   });
 
   it('disconnects a stalled client', async () => {
-    const { server, open } = await listen({ stalledMs: 50 });
+    const { server, open } = await listen({ stallTimeoutMs: 50 });
     server.collector.padding = 'x'.repeat(16 * 1024 * 1024);
     const stalled = await open();
     stalled.pause();

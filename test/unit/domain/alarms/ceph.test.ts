@@ -75,9 +75,9 @@ describe('Ceph alarms', () => {
     [
       'a pool that needs every copy',
       { pools: [{ name: 'vms', size: 2 }, { name: 'bulk' }] },
-      ['warning cephNoSpare 101'],
+      ['warning cephNoRedundancy 101'],
     ],
-    ['two monitors', { monitors: ['pve1', 'pve2'] }, ['warning cephNoSpare 101 104']],
+    ['two monitors', { monitors: ['pve1', 'pve2'] }, ['warning cephNoRedundancy 101 104']],
     ['a stopped OSD', { down: [2] }, ['warning cephDegraded 101 104']],
     ['a stopped monitor', { quorum: ['pve1', 'pve2'] }, ['warning cephDegraded 101 104']],
     ['no manager', { hasManager: false }, ['warning cephUnknown 101 104']],
@@ -123,7 +123,7 @@ describe('Ceph alarms', () => {
         model.failureTolerance(clusterId)?.cause,
       ];
     };
-    assert.deepEqual(await risks(), [['cephNoSpare'], 'ceph']);
+    assert.deepEqual(await risks(), [['cephNoRedundancy'], 'ceph']);
     const guest = model.guest(model.guestId(clusterId, 101));
     await fixture.change(
       { ceph: model.cluster(clusterId)?.ceph ?? null },

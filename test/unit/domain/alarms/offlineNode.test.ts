@@ -44,7 +44,7 @@ describe('offline node alarm', () => {
         unmanagedStaysDown,
         recoveryMessages.notRecoverable({ name: 'cad-licence', reason: ruleAllowsOnlyPve3 }),
         recoveryMessages.willRestartAt({ count: 1, names: 'web-1', time: formatTime(lostMs + 120_000) }),
-        nodeAlarmMessages.mayOnlyBeIsolated(),
+        nodeAlarmMessages.guestsMayStillBeRunning(),
         nodeAlarmMessages.noMarginLeft(),
       ].join(' '),
     );

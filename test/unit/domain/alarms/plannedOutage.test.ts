@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { Lrm } from '../../../../src/contract/model/node.ts';
-import { failoverMarks, failoverOf } from '../../../../src/domain/alarms/failover.ts';
+import { failoverMilestones, failoverOf } from '../../../../src/domain/alarms/failover.ts';
 import { recoveryMessages } from '../../../../src/domain/alarms/recoveryMessages.ts';
 import { haResourceStateMessages } from '../../../../src/domain/states/haResourceStateMessages.ts';
 import {
@@ -45,7 +45,7 @@ async function openStopped(overrides: Parameters<typeof openAlarmFixture>[0] = {
       const failover = failoverOf(fixture.model, entry, nodeId);
       return failover === null
         ? []
-        : failoverMarks(failover).map(({ event, atMs }) => [event, (atMs - failover.sinceMs) / 1000]);
+        : failoverMilestones(failover).map(({ event, atMs }) => [event, (atMs - failover.sinceMs) / 1000]);
     },
   };
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { IntentionallyOffMark, Silence } from '../../../../src/contract/model/acknowledgement.ts';
-import { isWithinAcknowledged } from '../../../../src/domain/alarms/acknowledgement.ts';
+import { isCoveredByAcknowledgement } from '../../../../src/domain/alarms/acknowledgement.ts';
 import { isIntentionallyOffState } from '../../../../src/domain/states/intentionallyOffStates.ts';
 import { storageStateMessages } from '../../../../src/domain/states/storageStateMessages.ts';
 import {
@@ -20,7 +20,7 @@ describe('the extent of an acknowledgement', () => {
   const critical = { id: 'storageFull s critical', severity: 'critical', guests: [1, 2] } as const;
 
   it('includes an alarm that has improved', () => {
-    assert.equal(isWithinAcknowledged(critical, { ...warning, guests: [2] }), true);
+    assert.equal(isCoveredByAcknowledgement(critical, { ...warning, guests: [2] }), true);
   });
 
   it('excludes a higher severity, another guest and another subject', () => {
@@ -30,7 +30,7 @@ describe('the extent of an acknowledgement', () => {
       { ...warning, guests: [3] },
       { ...warning, id: 'storageFull t' },
     ] as const;
-    for (const other of others) assert.equal(isWithinAcknowledged<number>(warning, other), false);
+    for (const other of others) assert.equal(isCoveredByAcknowledgement<number>(warning, other), false);
   });
 });
 

@@ -105,7 +105,7 @@ describe('upkeep alarms', () => {
       lastSyncMs: fixture.clock.now(),
       runningSinceMs: null,
     };
-    await fixture.change({ lateReplications: [{ ...job, problem: 'unknown' }] });
+    await fixture.change({ delayedReplications: [{ ...job, problem: 'unknown' }] });
     assert.deepEqual(
       fixture.alarms().map(({ kind, guests }) => [kind, guests.map(({ id }) => id)]),
       [['replicationUnknown', ['guest:c0.prod/102']]],

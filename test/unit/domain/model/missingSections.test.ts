@@ -114,8 +114,8 @@ describe('a list in which no row could be parsed', () => {
 
   it('is not described as empty', () => {
     const reported = show({ haResources: dropped, haRules: dropped, resources: dropped }, empty);
-    assert.equal(reported.page.tables.resources.empty, droppedNotice);
-    assert.equal(reported.page.tables.rules.empty, droppedNotice);
+    assert.equal(reported.page.tables.resources.emptyText, droppedNotice);
+    assert.equal(reported.page.tables.rules.emptyText, droppedNotice);
     for (const name of ['resources', 'rules', 'guests'])
       assert.match(reported.notes(name) ?? '', droppedNote, name);
     const stack = reported.page.header.cards.find(({ id }) => id === 'stack');
@@ -130,14 +130,17 @@ describe('a list in which no row could be parsed', () => {
 
   it('is not described as empty if the HA status had unparsable rows', () => {
     const reported = show({ haStatus: dropped }, empty);
-    assert.equal(reported.page.tables.resources.empty, droppedNotice);
+    assert.equal(reported.page.tables.resources.emptyText, droppedNotice);
     assert.match(reported.notes('resources') ?? '', droppedNote);
-    assert.equal(reported.page.tables.rules.empty, haTableMessages.noRules());
+    assert.equal(reported.page.tables.rules.emptyText, haTableMessages.noRules());
   });
 
   it('is distinguished from a list that really is empty', () => {
     const reported = show({}, empty);
-    assert.equal(reported.page.tables.resources.empty, haTableMessages.noResourcesOn({ cluster: 'prod' }));
+    assert.equal(
+      reported.page.tables.resources.emptyText,
+      haTableMessages.noResourcesOn({ cluster: 'prod' }),
+    );
     assert.equal(reported.notes('guests'), treeMessages.noGuests());
   });
 });

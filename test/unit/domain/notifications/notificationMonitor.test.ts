@@ -347,7 +347,7 @@ describe('node notifications', () => {
         offlineHeadline('pve4', 11),
         unmanagedStayDown,
         nineRestartAt(at + 120_000),
-        nodeAlarmMessages.mayOnlyBeIsolated(),
+        nodeAlarmMessages.guestsMayStillBeRunning(),
         stateMessages.checkPowerAndNetwork(),
       ),
     );
@@ -408,7 +408,7 @@ describe('node notifications', () => {
         offlineHeadline('pve4, pve5', 11),
         unmanagedStayDown,
         nineRestartAt(builtAtMs + 120_000),
-        nodeAlarmMessages.mayOnlyBeIsolated(),
+        nodeAlarmMessages.guestsMayStillBeRunning(),
         nodeAlarmMessages.noMarginLeft(),
         stateMessages.checkPowerAndNetwork(),
       ),

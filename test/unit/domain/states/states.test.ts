@@ -317,8 +317,8 @@ describe('freshness', () => {
 
   const rows: [string, number, ConnectionState, string, string, string][] = [
     ['15s on a stream', 15_000, live, messages.liveWithAge({ age: '15s' }), 'neutral', 'circle-filled'],
-    ['16s on a stream', 16_000, live, messages.late({ age: '16s' }), 'neutral', 'clock'],
-    ['60s on a stream', 60_000, live, messages.late({ age: '1m' }), 'neutral', 'clock'],
+    ['16s on a stream', 16_000, live, messages.delayed({ age: '16s' }), 'neutral', 'clock'],
+    ['60s on a stream', 60_000, live, messages.delayed({ age: '1m' }), 'neutral', 'clock'],
     ['61s on a stream', 61_000, live, messages.staleWithAge({ age: '1m' }), 'unknown', 'history'],
     [
       'two slow polls',
@@ -332,7 +332,7 @@ describe('freshness', () => {
       'four slow polls',
       120_000,
       { kind: 'live', via: 'polling', intervalMs: 30_000 },
-      messages.late({ age: '2m' }),
+      messages.delayed({ age: '2m' }),
       'neutral',
       'clock',
     ],
@@ -485,7 +485,7 @@ describe('node state', () => {
     const lost = buildOfflineNode('pve4', builtAtMs - 42_000);
     const shown = nodeState(lost, node);
     assert.deepEqual(
-      [stateText(shown, builtAtMs, 'stopwatch'), shown.tone],
+      [stateText(shown, builtAtMs, 'duration'), shown.tone],
       [messages.offlineWithAge({ age: '42s' }), 'fail'],
     );
     assert.equal(nodeState(lost, { ...node, resources: 0 }).tone, 'fail');

@@ -43,7 +43,7 @@ describe('HA checks with missing data', () => {
       ['noQuorum', messagePattern(dataGapMessages.noQuorum)],
       ['quorumUnknown', messagePattern(dataGapMessages.quorumUnknown)],
       ['stale', messagePattern(dataGapMessages.stale)],
-      ['neverRead', messagePattern(dataGapMessages.neverRead)],
+      ['neverLoaded', messagePattern(dataGapMessages.neverLoaded)],
     ] as const) {
       const found = find({ rules: [broken] }, reason);
       assert.deepEqual(codes(found), ['not-checked']);

@@ -182,7 +182,7 @@ describe('the history on the Alarms page', () => {
     await view.click(view.lists()[0]?.rows[0]?.expander?.action);
     const [details] = view.lists()[0]?.rows[0]?.expander?.details ?? [];
     assert.ok(details?.kind === 'facts');
-    assert.deepEqual(details.facts[1], { label: messages.worstSummary(), line: 'worst' });
+    assert.deepEqual(details.facts[1], { label: messages.peakSummary(), line: 'worst' });
   });
 
   it('shows an inactive alarm without a confirmed end as neither active nor ended', async () => {

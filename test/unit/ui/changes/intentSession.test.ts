@@ -361,7 +361,7 @@ describe('IntentSession', () => {
     const failed = (guest: string) =>
       planPageMessages.itemResult({ guest, state: runStateMessages.failed() });
     assert.equal(
-      page().run?.end,
+      page().run?.resultText,
       [
         planPageMessages.resultPartial({ succeeded: 2, total: 3 }),
         failed(vmLabel(101, 'guest-101')),

@@ -160,7 +160,7 @@ describe('the page of an approval request', () => {
     const withBackup = (backup: object | null, live = 'same') =>
       lead({ kind: 'read', comparison: compared({ live, last_backup: backup }) });
     assert.deepEqual(withBackup({ state: 'none_visible' }), [
-      ['busy', requestPageMessages.awaitsApproval({ action: destroyRequestMessages.command({ guest }) })],
+      ['busy', requestPageMessages.awaitingApproval({ action: destroyRequestMessages.command({ guest }) })],
       ['warn', requestPageMessages.noBackup()],
     ]);
     const unknown = ['warn', requestPageMessages.backupNotReported()];
@@ -188,7 +188,7 @@ describe('the page of an approval request', () => {
     assert.deepEqual(primary(read('none_visible')), [{ kind: 'operate', verb: 'backup', ids: [id] }]);
     assert.deepEqual(primary(read('none_visible'), 'Not permitted.'), []);
     assert.deepEqual(primary(read('unknown')), []);
-    assert.deepEqual(primary({ kind: 'reading' }), []);
+    assert.deepEqual(primary({ kind: 'loading' }), []);
     assert.deepEqual(primary({ kind: 'failed', message: 'timeout' }), []);
   });
 
@@ -293,8 +293,8 @@ describe('the page of an approval request', () => {
     const error = 'Guest 105 of prod is locked (backup).';
     const banner = (fields: Record<string, unknown>) =>
       page({ request: requestWith({ state: 'approved', error, ...fields }) }).banners[0];
-    const { summary: what, reason: why, nextStep } = banner({}) ?? {};
-    assert.deepEqual([what, why], [destroyRequestMessages.blocked(), error]);
+    const { summary: what, reason, nextStep } = banner({}) ?? {};
+    assert.deepEqual([what, reason], [destroyRequestMessages.blocked(), error]);
     assert.equal(nextStep, requestPageMessages.executeWhenUnblocked());
     assert.equal(
       banner({ executed_by: 'tom', executed_at: 1 })?.nextStep,

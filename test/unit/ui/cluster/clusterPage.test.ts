@@ -139,7 +139,7 @@ describe('the cluster page', () => {
     const { page, input } = open(buildFleet());
     for (const tab of clusterTabs) {
       void input('tab', tab);
-      const restored = openClusterPage(page.about, setUp(buildFleet()).services);
+      const restored = openClusterPage(page.pageKey, setUp(buildFleet()).services);
       assert.ok(restored);
       assert.equal(selectedTab(restored.build(builtAtMs)), tab);
       restored.dispose();
@@ -323,7 +323,7 @@ describe('the Storage tab', () => {
   it('distinguishes no replication from an unknown status', () => {
     const textOf = (list: [] | null, replicationError: string | null = null) =>
       open(
-        buildFleet('prod', { failedReplications: list, lateReplications: list, replicationError }),
+        buildFleet('prod', { failedReplications: list, delayedReplications: list, replicationError }),
         'storage',
       ).text();
     assertIncludes(textOf([]), messages.noReplication());
@@ -389,7 +389,7 @@ describe('the Backups tab', () => {
       const fleet = buildFleet('prod', { backups: buildBackups({ jobs }), failedBackups: [] });
       return open(fleet, 'backups');
     };
-    assert.equal(withJobs('ok').table('backupProblems').empty, messages.noBackupProblems());
+    assert.equal(withJobs('ok').table('backupProblems').emptyText, messages.noBackupProblems());
     const { build, text } = withJobs('unknown');
     assert.ok(build().blocks.every(({ id }) => id !== 'backupProblems'));
     assertIncludes(text(), messages.backupProblemsUnknown());

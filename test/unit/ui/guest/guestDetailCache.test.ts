@@ -45,10 +45,10 @@ const time = /\d\d:\d\d/;
 describe("the cache of a guest's details", () => {
   it('keeps a part that later fails, with the time it was loaded', () => {
     const cache = new GuestDetailCache();
-    const good = show(cache.read(complete, builtAtMs));
+    const good = show(cache.update(complete, builtAtMs));
     assert.deepEqual(good.counts, [true, 1, 2]);
     assert.deepEqual(good.notices, [null, null, null]);
-    const failing = show(cache.read(buildDetail(broken), laterMs));
+    const failing = show(cache.update(buildDetail(broken), laterMs));
     assert.deepEqual(failing.counts, [true, 1, 2]);
     for (const notice of failing.notices)
       assert.match(notice ?? '', messagePattern(guestPageMessages.cachedAt, { time }));
@@ -57,9 +57,9 @@ describe("the cache of a guest's details", () => {
 
   it('keeps all parts and their load times when the request fails', () => {
     const cache = new GuestDetailCache();
-    cache.read(complete, builtAtMs);
-    cache.read(buildDetail({ ...broken, config: complete.config, configError: null }), laterMs);
-    const reading = cache.failed(error);
+    cache.update(complete, builtAtMs);
+    cache.update(buildDetail({ ...broken, config: complete.config, configError: null }), laterMs);
+    const reading = cache.recordFailure(error);
     assert.deepEqual(show(reading).counts, [true, 1, 2]);
     assert.equal(show(reading).notices[0], guestPageMessages.cachedAt({ time: formatTime(laterMs) }));
     assert.ok(reading.state === 'failed');
@@ -68,25 +68,25 @@ describe("the cache of a guest's details", () => {
 
   it('replaces a cached part once it loads again', () => {
     const cache = new GuestDetailCache();
-    cache.read(complete, builtAtMs);
-    cache.read(buildDetail(broken), builtAtMs + 10_000);
-    const reported = cache.read(buildDetail({ tasks: [], load: [point(3)] }), laterMs);
+    cache.update(complete, builtAtMs);
+    cache.update(buildDetail(broken), builtAtMs + 10_000);
+    const reported = cache.update(buildDetail({ tasks: [], load: [point(3)] }), laterMs);
     assert.deepEqual(show(reported).counts, [true, 0, 1]);
     assert.deepEqual(show(reported).notices, [null, guestPageMessages.noTasks(), null]);
   });
 
   it('does not reuse data from another timeframe or guest', () => {
     const cache = new GuestDetailCache();
-    cache.read(complete, builtAtMs);
-    const day = cache.read(buildDetail({ ...broken, loadTimeframe: 'day' }), laterMs);
+    cache.update(complete, builtAtMs);
+    const day = cache.update(buildDetail({ ...broken, loadTimeframe: 'day' }), laterMs);
     assert.deepEqual(show(day, 'day').counts, [true, 1, 0]);
     const other = new GuestDetailCache();
-    other.read({ ...complete, vmid: 999 }, builtAtMs);
-    assert.deepEqual(show(other.read(buildDetail(broken), laterMs)).counts, [false, 0, 0]);
+    other.update({ ...complete, vmid: 999 }, builtAtMs);
+    assert.deepEqual(show(other.update(buildDetail(broken), laterMs)).counts, [false, 0, 0]);
   });
 
   it('is empty before the first response', () => {
-    const reading = new GuestDetailCache().failed(error);
+    const reading = new GuestDetailCache().recordFailure(error);
     assert.ok(reading.state === 'failed');
     assert.deepEqual([reading.detail, reading.cachedAtMs], [null, {}]);
   });

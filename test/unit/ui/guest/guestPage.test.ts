@@ -129,8 +129,8 @@ describe('guest page', () => {
     await fixture.clock.advance(250);
     changes.splice(0);
     const view = new GuestView(fixture.model, 'guest:demo.prod/101');
-    const placement = (isExplained = true) =>
-      view.build(read(), 'hour', builtAtMs, { isExplained }).ha.placement;
+    const placement = (shouldExplainPlacement = true) =>
+      view.build(read(), 'hour', builtAtMs, { shouldExplainPlacement }).ha.placement;
     assert.equal(placement(false), null);
     const part = placement();
     assert.ok(part !== null);
@@ -170,7 +170,10 @@ describe('guest page', () => {
     const { model } = openModel({ demo: buildFleet() });
     for (const vmid of [103, 999]) {
       const view = new GuestView(model, `guest:demo.prod/${vmid}`);
-      assert.equal(view.build(read(), 'hour', builtAtMs, { isExplained: true }).ha.placement, null);
+      assert.equal(
+        view.build(read(), 'hour', builtAtMs, { shouldExplainPlacement: true }).ha.placement,
+        null,
+      );
     }
   });
 
@@ -432,7 +435,7 @@ describe('guest page', () => {
       view.build(read(), 'day', builtAtMs).load.notice,
       guestPageMessages.loadingTimeframe({ timeframe: 'day' }),
     );
-    assert.equal(view.build({ state: 'reading' }, 'hour', builtAtMs).load.isLoading, true);
+    assert.equal(view.build({ state: 'loading' }, 'hour', builtAtMs).load.isLoading, true);
     assert.equal(page(101).load.isLoading, false);
   });
 

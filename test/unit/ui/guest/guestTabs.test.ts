@@ -132,7 +132,7 @@ describe('the summary of the guest page', () => {
     const facts = networkFacts({ ...emptyFactsResult, facts: { value: null, error } });
     assert.deepEqual(
       facts.map(({ value }) => value),
-      [messages.notOffered()],
+      [messages.notSupportedByServer()],
     );
     assert.match(
       pageText(await open({ detail: { tasksError: error } })),

@@ -52,7 +52,7 @@ describe('backups and snapshots in the guest table', () => {
   it('list a guest as having no backup only if every storage was listed', async () => {
     const { shown } = open();
     await shown.send('preset', 'noBackup');
-    assert.deepEqual([shown.vmids, shown.grid.empty], [[], messages.noKnownMatches()]);
+    assert.deepEqual([shown.vmids, shown.grid.emptyText], [[], messages.noKnownMatches()]);
     assert.deepEqual((await shown.settle()).vmids, [101, 104]);
     const [[text, , link] = []] = shown.grid.notices;
     assert.equal(text, messages.backupsUnknown({ count: 2 }));
@@ -108,8 +108,8 @@ describe('backups and snapshots in the guest table', () => {
     for (const column of ['backup', 'snapshot', 'address'])
       assert.ok(shown.cell(100, column).includes(commonMessages.unknown()), column);
     assert.deepEqual(shown.grid.notices, [
-      messages.backupsNotOffered({ connection: 'c' }),
-      messages.addressesNotOffered({ connection: 'c' }),
+      messages.backupsNotSupported({ connection: 'c' }),
+      messages.addressesNotSupported({ connection: 'c' }),
     ]);
   });
 

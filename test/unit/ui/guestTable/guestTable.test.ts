@@ -99,7 +99,7 @@ describe('the guest table', () => {
   it('lists the guests of an offline node as down, without their last usage', async () => {
     const { shown, connection } = await open();
     await shown.send('preset', 'down');
-    assert.equal(shown.grid.empty, messages.noneDown());
+    assert.equal(shown.grid.emptyText, messages.noneDown());
     connection.change({ nodes: [buildOfflineNode('pve3', builtAtMs)] });
     assert.deepEqual((await shown.settle()).vmids, [102]);
     assert.equal(shown.grid.rows[0]?.tone, 'fail');
@@ -114,8 +114,8 @@ describe('the guest table', () => {
       const { shown, connection } = await open();
       await shown.send('preset', 'down');
       connection.change({ clusters: buildFleet('prod', overrides).clusters });
-      const { empty, notices } = (await shown.settle()).grid;
-      assert.equal(empty, messages.noKnownMatches());
+      const { emptyText, notices } = (await shown.settle()).grid;
+      assert.equal(emptyText, messages.noKnownMatches());
       assert.match(String(notices.at(-1)), messagePattern(messages.clusterNotice, { cluster: 'prod' }));
     }
   });
@@ -254,7 +254,7 @@ describe('the guest table', () => {
     assert.match(shown.toolbar.buttons[0]?.disabledReason ?? '', messagePattern(messages.tooManySelected));
     assert.ok(!requests.includes('backups b'));
     await shown.send('preset', 'noBackup');
-    assert.equal((await shown.settle()).grid.empty, messages.allBackedUp());
+    assert.equal((await shown.settle()).grid.emptyText, messages.allBackedUp());
     shown.table.setVisible(false);
     requests.length = 0;
     await fixture.clock.advance(120_000);
@@ -277,6 +277,6 @@ describe('the guest table', () => {
       content.blocks.flatMap((block) => (block.kind === 'grid' ? block.rows.map(({ id }) => id) : [])),
       ['guest:c.prod/101', 'guest:c.prod/102'],
     );
-    assert.deepEqual(openGuestsPage(page.about, services).build(builtAtMs), content);
+    assert.deepEqual(openGuestsPage(page.pageKey, services).build(builtAtMs), content);
   });
 });

@@ -168,7 +168,7 @@ describe('the HA tab', () => {
     assert.equal(banner(model, 'nodeLost')?.sinceMs, builtAtMs - 42_000);
     assert.equal(
       bannerText(banner(model, 'nodeLost')).trim(),
-      `${offlineHeadline('pve2', 1)} ${recoveryMessages.calculating({ count: 1 })} ${nodeAlarmMessages.mayOnlyBeIsolated()} ${stateMessages.checkPowerAndNetwork()}`,
+      `${offlineHeadline('pve2', 1)} ${recoveryMessages.calculating({ count: 1 })} ${nodeAlarmMessages.guestsMayStillBeRunning()} ${stateMessages.checkPowerAndNetwork()}`,
     );
     assert.equal(model.header.announcement, `${offlineHeadline('pve2', 1, { cluster: 'prod' })}.`);
   });
@@ -200,7 +200,7 @@ describe('the HA tab', () => {
       ['ha:demo.prod/vm:500', 'ha:demo.prod/vm:99', 'ha:demo.prod/vm:1000'],
     );
     assert.deepEqual(
-      model.tables.resources.rows.map(({ problem }) => problem),
+      model.tables.resources.rows.map(({ hasProblem }) => hasProblem),
       [true, false, false],
     );
   });
@@ -320,7 +320,7 @@ describe('the HA tab', () => {
     const paused = { ...fleet, guests: [buildGuest(105, { name: 'debug-vm', status: 'paused' })] };
     assert.deepEqual(
       page(paused).header.banners.map(({ tone, summary, buttons }) => [tone, summary, buttons[0]?.label]),
-      [['ok', alarmViewMessages.onlyInformation(), bannerMessages.showAlarms({ count: 1 })]],
+      [['ok', alarmViewMessages.onlyInfoAlarms(), bannerMessages.showAlarms({ count: 1 })]],
     );
   });
 
@@ -328,23 +328,23 @@ describe('the HA tab', () => {
     const empty = (overrides: ClusterOverrides) =>
       page({ clusters: [buildCluster('prod', overrides)] }).tables;
     const tables = empty({});
-    assert.equal(tables.resources.empty, haTableMessages.noResourcesOn({ cluster: 'prod' }));
-    assert.equal(tables.rules.empty, haTableMessages.noRules());
-    assert.equal(tables.groups.empty, haTableMessages.groupsMigrated());
+    assert.equal(tables.resources.emptyText, haTableMessages.noResourcesOn({ cluster: 'prod' }));
+    assert.equal(tables.rules.emptyText, haTableMessages.noRules());
+    assert.equal(tables.groups.emptyText, haTableMessages.groupsMigrated());
     assert.equal(
-      empty({ sections: { haGroups: { state: 'read' } } }).groups.empty,
+      empty({ sections: { haGroups: { state: 'read' } } }).groups.emptyText,
       haTableMessages.noGroups(),
     );
     assert.equal(
-      empty({ sections: { haRules: { state: 'notOffered' } } }).rules.empty,
+      empty({ sections: { haRules: { state: 'notOffered' } } }).rules.emptyText,
       haTableMessages.notSupported({ table: clusterLabelMessages.rules() }),
     );
     assert.equal(
-      empty({ sections: { haResources: { state: 'failed' } } }).resources.empty,
+      empty({ sections: { haResources: { state: 'failed' } } }).resources.emptyText,
       haTableMessages.loadFailedOn({ cluster: 'prod' }),
     );
     assert.equal(
-      empty({ sections: { haResources: { state: 'never' } } }).resources.empty,
+      empty({ sections: { haResources: { state: 'never' } } }).resources.emptyText,
       stateMessages.notLoadedExplanation(),
     );
   });

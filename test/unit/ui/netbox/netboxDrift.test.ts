@@ -55,7 +55,7 @@ describe('the NetBox facts on a page', () => {
       objectOf('device:prod/pve1', 'pve1', 'Hypervisor'),
       objectOf('vm:prod/105', 'web-1', 'Web server'),
     ],
-    difference: differenceOfAllKinds,
+    driftReport: differenceOfAllKinds,
     comparedAtMs: 0,
     isComparing: false,
     failure: null,

@@ -54,7 +54,7 @@ describe('NetBoxPoller', () => {
     const watch = poller.watch();
     await settle();
     assert.equal(server.times('difference'), 1);
-    assert.equal(poller.snapshot('api')?.difference?.unchanged, 10);
+    assert.equal(poller.snapshot('api')?.driftReport?.unchanged, 10);
     await clock.advance(590_000);
     assert.equal(server.times('difference'), 1);
     await clock.advance(20_000);
@@ -94,7 +94,7 @@ describe('NetBoxPoller', () => {
       await poller.compare('api');
       server.state = state;
       await poller.refresh();
-      assert.deepEqual([poller.snapshot('api')?.difference, server.times('objects')], [null, 2]);
+      assert.deepEqual([poller.snapshot('api')?.driftReport, server.times('objects')], [null, 2]);
     });
 
   it('keeps the error of a failed comparison, and retries after a minute', async () => {
@@ -106,7 +106,7 @@ describe('NetBoxPoller', () => {
     server.comparisonFailure = null;
     await clock.advance(20_000);
     assert.deepEqual(
-      [poller.snapshot('api')?.failure, poller.snapshot('api')?.difference?.unchanged],
+      [poller.snapshot('api')?.failure, poller.snapshot('api')?.driftReport?.unchanged],
       [null, 10],
     );
     watch.dispose();
@@ -131,7 +131,7 @@ describe('NetBoxPoller', () => {
     await settle();
     server.failure = new ClientError(fleetError('timeout', 'no answer in time'));
     await poller.refresh();
-    assert.equal(poller.snapshot('api')?.difference?.unchanged, 10);
+    assert.equal(poller.snapshot('api')?.driftReport?.unchanged, 10);
     assert.match(poller.snapshot('api')?.failure ?? '', /prod-api/);
     const before = server.times('difference');
     await clock.advance(60_000);

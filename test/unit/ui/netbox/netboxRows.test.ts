@@ -12,7 +12,7 @@ const snapshot = (overrides: Partial<NetBoxSnapshot> = {}): NetBoxSnapshot => ({
   connectionName: 'prod-api',
   state: stateOf(),
   objects: [],
-  difference: reportOf(),
+  driftReport: reportOf(),
   comparedAtMs: 0,
   isComparing: false,
   failure: null,
@@ -37,7 +37,7 @@ describe('the rows of the NetBox view', () => {
       url: null,
       fields: [],
     });
-    const { children, description } = rowsOf({ difference: reportOf({ changes: [changeOf(), disk] }) });
+    const { children, description } = rowsOf({ driftReport: reportOf({ changes: [changeOf(), disk] }) });
     const oneDifference = netboxViewMessages.differences({ count: 1 });
     assert.equal(description, `${oneDifference} · prod-api`);
     assert.deepEqual(
@@ -50,7 +50,7 @@ describe('the rows of the NetBox view', () => {
   });
 
   it('have IDs that identify their subjects', () => {
-    const { id, children } = rowsOf({ difference: differenceOfAllKinds });
+    const { id, children } = rowsOf({ driftReport: differenceOfAllKinds });
     const prod = children.find(({ label }) => label === 'prod') ?? assert.fail();
     assert.deepEqual(
       [id, prod.id, ...prod.children.map((row) => row.id)].map((each) => targetOfRow(each)?.subject),
@@ -63,7 +63,7 @@ describe('the rows of the NetBox view', () => {
   it('show NetBox as in sync only after a complete and successful comparison', () => {
     const stateFor = (overrides: Partial<NetBoxSnapshot>) => rowsOf(overrides).state;
     assert.equal(
-      stateFor({ difference: null, comparedAtMs: null })?.code,
+      stateFor({ driftReport: null, comparedAtMs: null })?.code,
       netboxViewMessages.notCompared.code,
     );
     assert.equal(
@@ -71,12 +71,12 @@ describe('the rows of the NetBox view', () => {
       netboxViewMessages.unavailable.code,
     );
     const unread = reportOf({ unreadClusters: [{ cluster: 'prod', why: 'no answer in time' }] });
-    assert.equal(stateFor({ difference: unread })?.tone, 'unknown');
-    assert.equal(rowsOf({ difference: unread }).children[1]?.description, netboxViewMessages.notCompared());
+    assert.equal(stateFor({ driftReport: unread })?.tone, 'unknown');
+    assert.equal(rowsOf({ driftReport: unread }).children[1]?.description, netboxViewMessages.notCompared());
     const left = reportOf({ failed: [{ object: 'web-1', cluster: 'prod', why: 'disks were not read' }] });
-    assert.equal(stateFor({ difference: left })?.label, netboxViewMessages.cannotSync({ count: 1 }));
+    assert.equal(stateFor({ driftReport: left })?.label, netboxViewMessages.cannotSync({ count: 1 }));
     assert.deepEqual(
-      rowsOf({ difference: left }).children.map(({ description }) => description),
+      rowsOf({ driftReport: left }).children.map(({ description }) => description),
       [netboxViewMessages.inSync(), netboxViewMessages.cannotSync({ count: 1 })],
     );
     assert.match(

@@ -63,7 +63,7 @@ describe('the impact of an HA operation', () => {
     assert.deepEqual(rulesAfterRemoval(rules, ['vm:101']), [
       haImpactMessages.ruleIneffective({ rule: 'pair', count: 1 }),
       haImpactMessages.ruleRemoved({ rule: 'alone' }),
-      haImpactMessages.ruleShrinks({ rule: 'three', count: 2, total: 3 }),
+      haImpactMessages.ruleLosesResources({ rule: 'three', count: 2, total: 3 }),
     ]);
   });
 

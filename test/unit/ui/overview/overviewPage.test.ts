@@ -44,7 +44,7 @@ function openOverview(...sites: readonly FleetRecords[]) {
         const cell = cells[columns.findIndex((column) => column.title === title)] ?? '';
         const [span] = cell;
         const isUnknown =
-          typeof span === 'object' && 'toned' in span && span.toned === commonMessages.unknown();
+          typeof span === 'object' && 'coloredText' in span && span.coloredText === commonMessages.unknown();
         return isUnknown ? (span.hint ?? '') : lineText(cell);
       });
     },
@@ -132,7 +132,7 @@ describe('the Overview', () => {
     assert.deepEqual(view.order(), ['c', 'b', 'a']);
     await view.input('sort', 'cpu');
     assert.deepEqual(view.order(), ['b', 'c', 'a']);
-    assert.deepEqual(openListPage(openOverviewPage, view, view.page.about).lists(), view.lists());
+    assert.deepEqual(openListPage(openOverviewPage, view, view.page.pageKey).lists(), view.lists());
   });
 
   it('filters clusters by name, but never hides an alarm', async () => {
@@ -275,7 +275,7 @@ describe('the Overview', () => {
     const view = openOverview(...Array.from({ length: 40 }, (_, index) => buildSite(`site-${index}`)));
     const differ = new PageDiffer();
     const next = () => {
-      const { blocks, hasMore } = differ.next('', view.content(), builtAtMs) ?? assert.fail();
+      const { blocks, hasMore } = differ.computeUpdate('', view.content(), builtAtMs) ?? assert.fail();
       const clusters = blocks.find(({ id }) => id === 'clusters');
       const [list] = clusters?.kind === 'section' ? clusters.blocks : [];
       return [list?.kind === 'list' && list.rows.length, blocks.at(-1)?.id, hasMore];

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { Emitter } from '../../../../src/base/event.ts';
 import { BackgroundQueue } from '../../../../src/domain/model/backgroundQueue.ts';
 import type { PageController } from '../../../../src/ui/pages/pageController.ts';
-import { followPage } from '../../../../src/ui/pages/pageUpdates.ts';
+import { watchPage } from '../../../../src/ui/pages/pageUpdates.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 
 function follow() {
@@ -10,7 +10,7 @@ function follow() {
   const changed = new Emitter<void>();
   const counts = { updates: 0 };
   const page = { onDidChange: changed.event } as PageController;
-  const subscription = followPage(page, new BackgroundQueue(clock), () => {
+  const subscription = watchPage(page, new BackgroundQueue(clock), () => {
     counts.updates += 1;
   });
   return { clock, changed, counts, subscription };

@@ -52,7 +52,7 @@ describe('the prediction page', () => {
       changes += 1;
     });
     void choose(page, 'pve2');
-    assert.equal(page.about, '["cluster:demo.prod",["pve1","pve2"],"failure"]');
+    assert.equal(page.pageKey, '["cluster:demo.prod",["pve1","pve2"],"failure"]');
     assert.equal(
       page.build(0).tab,
       `${predictionPageMessages.whatIfTitle()}: ${failureSubtitle('pve1, pve2', 2)}`,

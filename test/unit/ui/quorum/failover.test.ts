@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { formatTimeWithSeconds } from '../../../../src/base/formatTime.ts';
-import { countdownText, nextMark } from '../../../../src/contract/countdown.ts';
+import { countdownText, nextMilestone } from '../../../../src/contract/countdown.ts';
 import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
 import {
   type Failover,
   failoverCountdowns,
-  failoverMarks,
+  failoverMilestones,
   failoverOf,
 } from '../../../../src/domain/alarms/failover.ts';
 import { recoveryMessages } from '../../../../src/domain/alarms/recoveryMessages.ts';
@@ -59,12 +59,12 @@ describe('the failover countdown of an offline node', () => {
     assert.deepEqual(facts(59), [fencingIn('1s')]);
     assert.deepEqual(facts(60), [fencingDue, recoveryIn('1m')]);
     assert.deepEqual(facts(500), bothDue);
-    const marks = failoverMarks(failover() as Failover);
+    const marks = failoverMilestones(failover() as Failover);
     const reported = (atMs: number) => marks.map((mark) => countdownText(mark, builtAtMs + atMs));
     assert.deepEqual(reported(42_000), [fencingIn('18s'), recoveryIn('1m 18s')]);
     assert.deepEqual(reported(59_600), [fencingIn('1s'), recoveryIn('1m 1s')]);
     assert.deepEqual(reported(1e9), bothDue);
-    assert.equal(nextMark(marks, builtAtMs + 70_000)?.event, recoveryMessages.earliestRecovery());
+    assert.equal(nextMilestone(marks, builtAtMs + 70_000)?.event, recoveryMessages.earliestRecovery());
   });
 
   it('counts down only to recovery once fencing has started', () => {
@@ -75,20 +75,20 @@ describe('the failover countdown of an offline node', () => {
   it('shows an upper bound if the node was not seen online shortly before', () => {
     for (const lastOnlineMs of [null, builtAtMs - 60_000]) {
       const { facts } = openLoss({}, { nodes: [buildOfflineNode('pve2', builtAtMs, { lastOnlineMs })] });
-      assert.deepEqual(facts(42), [fencingIn('18s', 'latest')]);
-      assert.deepEqual(facts(61), [fencingDue, recoveryIn('59s', 'latest')]);
+      assert.deepEqual(facts(42), [fencingIn('18s', 'atMost')]);
+      assert.deepEqual(facts(61), [fencingDue, recoveryIn('59s', 'atMost')]);
     }
     const unreported = openLoss({}, { nodes: [buildOfflineNode('pve2', builtAtMs, { lostSinceMs: null })] });
-    assert.deepEqual(unreported.facts(42), [fencingIn('18s', 'latest')]);
+    assert.deepEqual(unreported.facts(42), [fencingIn('18s', 'atMost')]);
   });
 
   it('takes longer if the node was the master, even after a new one is elected', () => {
     const fixture = openLoss({ master: buildMaster({ node: 'pve2' }) });
-    assert.deepEqual(fixture.facts(70), [fencingIn('1m 50s', 'about')]);
+    assert.deepEqual(fixture.facts(70), [fencingIn('1m 50s', 'approximate')]);
     onlyConnection(fixture).change({
       clusters: [buildCluster('prod', { ...long, master: buildMaster({ node: 'pve1' }) })],
     });
-    assert.deepEqual(fixture.facts(130), [fencingIn('50s', 'about')]);
+    assert.deepEqual(fixture.facts(130), [fencingIn('50s', 'approximate')]);
     assert.deepEqual(fixture.facts(181), bothDue);
   });
 
@@ -137,7 +137,9 @@ describe('failover countdowns in the UI', () => {
     assertStartsWith(tree.row(nodeId)?.description, nodeStateMessages.offline());
     assert.equal(tree.row(nodeId)?.tone, 'fail');
     const dueAt = (delayMs: number): string =>
-      escapeMarkdown(treeTooltipMessages.aboutTime({ time: formatTimeWithSeconds(builtAtMs + delayMs) }));
+      escapeMarkdown(
+        treeTooltipMessages.approximateTime({ time: formatTimeWithSeconds(builtAtMs + delayMs) }),
+      );
     assertIncludes(
       (await tree.tooltip(nodeId)).markdown,
       `\n- ${treeTooltipMessages.fencing()}: ${dueAt(60_000)}\n- ${treeTooltipMessages.earliestRecovery()}: ${dueAt(120_000)}\n`,
@@ -159,7 +161,7 @@ describe('failover countdowns in the UI', () => {
     const { tables } = new HaStatusHarness(fixture.model, 'cluster:c0.prod').whole(builtAtMs);
     const cell = tables.nodes.rows.find(({ id }) => id === nodeId)?.cells.state;
     assert.deepEqual(
-      cell?.marks?.map(({ event }) => event),
+      cell?.milestones?.map(({ event }) => event),
       [recoveryMessages.fencing(), recoveryMessages.earliestRecovery()],
     );
     assert.deepEqual([cell?.text, cell?.sinceMs], [nodeStateMessages.offline(), undefined]);

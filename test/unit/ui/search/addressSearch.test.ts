@@ -38,7 +38,7 @@ describe('searching by address', () => {
     });
     const find = (query: string) => {
       search.setQuery(query);
-      return searchFleet(fixture.model, query, builtAtMs, search.found).hits.map(
+      return searchFleet(fixture.model, query, builtAtMs, search.matches).hits.map(
         ({ label, description }) => `${label} | ${description}`,
       );
     };
@@ -64,7 +64,7 @@ describe('searching by address', () => {
     const search = new AddressSearch(fixture.model, fixture.clock, () => undefined);
     search.setQuery('10.0.0.5');
     await fixture.clock.advance(300);
-    assert.deepEqual([search.hint, search.found.size], [null, 0]);
+    assert.deepEqual([search.hint, search.matches.size], [null, 0]);
     search.dispose();
   });
 });

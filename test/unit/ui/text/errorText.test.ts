@@ -149,7 +149,7 @@ describe('error text', () => {
       connectionName: 'prod-api',
       nowMs: builtAtMs,
       retryAtMs: builtAtMs + 41_000,
-      dataFromMs: builtAtMs - 55_000,
+      dataLoadedAtMs: builtAtMs - 55_000,
     };
     const rateLimited = formatFleetError(buildError({ code: 'rateLimited' }), context);
     assert.match(rateLimited, messagePattern(messages.pollingResumes, { duration: '41s' }));

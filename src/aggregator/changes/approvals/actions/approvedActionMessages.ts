@@ -12,7 +12,7 @@ export const approvedActionMessages = defineMessages('approvedAction', {
     'Check the guest, its disks and its tasks on {node} in Proxmox before you create a new request.',
   responseLost: 'no response was received ({error})',
   responseLostWithoutTask: 'No response was received ({error}), and Proxmox has no task for the request.',
-  guestGone: 'The guest no longer exists.',
+  guestNoLongerExists: 'The guest no longer exists.',
   guestStillListed: 'The cluster still lists the guest.',
   vmidReused: 'VMID {vmid} now appears to belong to another guest.',
 

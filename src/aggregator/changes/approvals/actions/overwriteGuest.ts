@@ -12,7 +12,7 @@ import { sendOverwrite } from '../../irreversible/sendOverwrite.ts';
 import { blocked } from '../../preflight/findings.ts';
 import { ClusterProbe } from '../../probe/clusterProbe.ts';
 import { readSnapshots } from '../../probe/guestSnapshots.ts';
-import { earlierFailureFindings } from '../../restore/earlierFailure.ts';
+import { earlierFailureFindings } from '../../restore/earlierFailureFindings.ts';
 import { type InspectedBackup, inspectBackup } from '../../restore/inspectBackup.ts';
 import { overwriteFindings } from '../../restore/overwriteFindings.ts';
 import { type RestoreCall, restoreCall, targetStorageOf } from '../../restore/restoreCall.ts';
@@ -30,10 +30,10 @@ import { overwriteMessages } from './overwriteMessages.ts';
 const checkedCalls = new WeakMap<LiveGuest, RestoreCall>();
 
 /** Identifies the content of a backup, because a file can be replaced under the same name. */
-function fingerprintOf({ listed, config }: InspectedBackup): string {
+function fingerprintOf({ listEntry, config }: InspectedBackup): string {
   const settings = Object.entries(redactedConfig(config.values) ?? {});
   return createHash('sha256')
-    .update(JSON.stringify([listed.taken_at, listed.size_bytes, settings]))
+    .update(JSON.stringify([listEntry.taken_at, listEntry.size_bytes, settings]))
     .digest('hex');
 }
 
@@ -69,25 +69,31 @@ export const overwriteGuest: GuardedAction = {
   shouldTagGuest: false,
 
   async findTarget({ api }, { node, backup: volume = '', storage = null }, live) {
-    const opened = await inspectBackup(api, new ClusterProbe(api), node, volume);
-    if ('code' in opened)
+    const inspectedBackup = await inspectBackup(api, new ClusterProbe(api), node, volume);
+    if ('code' in inspectedBackup)
       throw new ChangeRejectedError(
         409,
-        opened.code,
-        `${opened.message} ${approvalRequestMessages.notCreated()}`,
+        inspectedBackup.code,
+        `${inspectedBackup.message} ${approvalRequestMessages.notCreated()}`,
       );
-    const { listed, config } = opened;
+    const { listEntry, config } = inspectedBackup;
     const backup: RequestBackup = {
       volume,
-      taken_at: listed.taken_at,
-      size_bytes: listed.size_bytes,
-      verification: listed.verification,
+      taken_at: listEntry.taken_at,
+      size_bytes: listEntry.size_bytes,
+      verification: listEntry.verification,
       guest_name: config.values.name ?? config.values.hostname ?? null,
-      is_of_other_guest: isFromOtherGuest(opened, live),
-      target_storage: targetStorageOf(opened, storage),
-      fingerprint: fingerprintOf(opened),
+      is_from_different_guest: isFromOtherGuest(inspectedBackup, live),
+      target_storage: targetStorageOf(inspectedBackup, storage),
+      fingerprint: fingerprintOf(inspectedBackup),
     };
-    return { name: volume, taken_at: listed.taken_at, description: listed.notes, with_memory: null, backup };
+    return {
+      name: volume,
+      taken_at: listEntry.taken_at,
+      description: listEntry.notes,
+      with_memory: null,
+      backup,
+    };
   },
 
   requestBlocker: async (subject, live, cluster) =>
@@ -114,15 +120,15 @@ export const overwriteGuest: GuardedAction = {
   },
 
   async sideEffects(subject, live, cluster) {
-    const located = { ...subject, node: live.node };
+    const currentSubject = { ...subject, node: live.node };
     try {
       const [{ backup, findings }, snapshots] = await Promise.all([
-        inspect(located, live, cluster),
-        readSnapshots(cluster.api, located),
+        inspect(currentSubject, live, cluster),
+        readSnapshots(cluster.api, currentSubject),
       ]);
       const storage = subject.target?.backup?.target_storage ?? null;
       const failures =
-        backup === null ? [] : await earlierFailureFindings(cluster.api, live.node, backup.listed);
+        backup === null ? [] : await earlierFailureFindings(cluster.api, live.node, backup.listEntry);
       return [
         ...[...failures, ...findings].map(({ code, message }) => ({
           subject: 'state' as const,

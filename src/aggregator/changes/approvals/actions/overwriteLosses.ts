@@ -15,9 +15,9 @@ import { settingChanges } from './settingChanges.ts';
  * Returns whether a backup appears to be of an earlier guest with the same VMID, or of a guest in another cluster
  * that shares the storage. A container without network devices is compared by name.
  */
-export function isFromOtherGuest({ listed, config }: InspectedBackup, { snapshot }: LiveGuest): boolean {
+export function isFromOtherGuest({ listEntry, config }: InspectedBackup, { snapshot }: LiveGuest): boolean {
   const partsOf = (values: Readonly<Record<string, string>>): string[] =>
-    (identityOf(listed.kind, values) ?? '')
+    (identityOf(listEntry.kind, values) ?? '')
       .split(' ')
       .filter((part) => part !== '' && !part.startsWith('vmgenid='));
   const [saved, current] = [partsOf(config.values), partsOf(snapshot.config)];
@@ -27,7 +27,7 @@ export function isFromOtherGuest({ listed, config }: InspectedBackup, { snapshot
     return name !== undefined && name !== (config.values.name ?? config.values.hostname);
   }
   // Clones share their creation time, so a VM must match in all parts. A container may have gained an interface.
-  return listed.kind === 'qemu'
+  return listEntry.kind === 'qemu'
     ? saved.join() !== current.join()
     : !saved.some((part) => current.includes(part));
 }
@@ -39,7 +39,7 @@ export function overwriteLosses(
   snapshots: readonly { readonly name: string }[],
   targetStorage: string | null,
 ): SideEffect[] {
-  const { kind } = backup.listed;
+  const { kind } = backup.listEntry;
   const current = live.snapshot.config;
   const volumes = volumesOf(kind, current);
   const savedKeys = new Set(backup.config.disks.flatMap(({ key, hasData }) => (hasData ? [key] : [])));
@@ -48,21 +48,21 @@ export function overwriteLosses(
       disks.map(({ key }) => [key, storage]),
     ),
   );
-  const data = (id: string, message: string): SideEffect => ({ subject: 'data', id, message });
+  const dataLoss = (id: string, message: string): SideEffect => ({ subject: 'data', id, message });
   // Proxmox deletes all volumes of a container. It keeps those disks of a VM that the backup does not replace.
   const unsaved = volumes.flatMap(({ key, volid }) => {
     if (savedKeys.has(key) || (kind === 'qemu' && key.startsWith('unused'))) return [];
     const format =
       kind === 'lxc' ? overwriteMessages.unsavedVolumeDeleted : overwriteMessages.unsavedDiskDetached;
-    return [data(key, format({ key, volume: volid }))];
+    return [dataLoss(key, format({ key, volume: volid }))];
   });
   const replaced = volumes.flatMap((volume) => {
     const { key, volid } = volume;
     const storage = newStorages.get(key);
     if (!savedKeys.has(key) || storage === undefined) return [];
     return storage === storageOf(volume)
-      ? [data(key, overwriteMessages.diskReplaced({ key, volume: volid }))]
-      : [data(key, overwriteMessages.diskReplacedElsewhere({ key, volume: volid, storage }))];
+      ? [dataLoss(key, overwriteMessages.diskReplaced({ key, volume: volid }))]
+      : [dataLoss(key, overwriteMessages.diskReplacedElsewhere({ key, volume: volid, storage }))];
   });
   const names = snapshots.map(({ name }) => name).join(', ');
   const { tags = '', ...saved } = redactedConfig(backup.config.values) ?? {};
@@ -79,7 +79,7 @@ export function overwriteLosses(
     ...replaced,
     ...(names === ''
       ? []
-      : [data('snapshots', overwriteMessages.snapshotsDeleted({ count: snapshots.length, names }))]),
+      : [dataLoss('snapshots', overwriteMessages.snapshotsDeleted({ count: snapshots.length, names }))]),
     {
       subject: 'state',
       id: null,

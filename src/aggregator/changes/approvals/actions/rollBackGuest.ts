@@ -7,7 +7,7 @@ import { permissionFor } from '../../intentActor.ts';
 import { guestPath } from '../../intentCluster.ts';
 import { sendRollback } from '../../irreversible/sendRollback.ts';
 import { readSnapshots } from '../../probe/guestSnapshots.ts';
-import { hasGeneration, replacementReason } from '../guestReplacement.ts';
+import { hasGenerationId, replacementReason } from '../guestReplacement.ts';
 import { approvedActionMessages } from './approvedActionMessages.ts';
 import { type ActionResult, type GuardedAction, unknownResult } from './guardedAction.ts';
 import { findLatestOnlyDisk } from './latestOnlyDisks.ts';
@@ -84,9 +84,9 @@ export const rollBackGuest: GuardedAction = {
 
   async sideEffects({ node, kind, vmid, target }, live, { api }) {
     const config = `${guestPath(node, kind, vmid)}/config?snapshot=${encodeURIComponent(target?.name ?? '')}`;
-    let snapshotValue: Record<string, string>;
+    let snapshotConfig: Record<string, string>;
     try {
-      snapshotValue = redactedConfig(await api.get(config)) ?? {};
+      snapshotConfig = redactedConfig(await api.get(config)) ?? {};
     } catch (error) {
       if (error instanceof HttpFailure) return null;
       throw error;
@@ -98,7 +98,7 @@ export const rollBackGuest: GuardedAction = {
         id: null,
         message: describePowerChange(live.status === 'running', target?.with_memory === true),
       },
-      ...settingChanges(live.snapshot.config, snapshotValue),
+      ...settingChanges(live.snapshot.config, snapshotConfig),
     ];
   },
 
@@ -129,7 +129,7 @@ export const rollBackGuest: GuardedAction = {
         ? approvedActionMessages.responseLost({ error: evidence.message })
         : evidence.message;
     const unknown = (detail?: string): ActionResult => unknownResult(record, rollBackGuest, reason, detail);
-    if (live === null) return unknown(approvedActionMessages.guestGone());
+    if (live === null) return unknown(approvedActionMessages.guestNoLongerExists());
     if (replacementReason(record, live, { mayBeRolledBack: true }) !== null)
       return unknown(approvedActionMessages.vmidReused({ vmid }));
     if (live.lock === rollBackGuest.lock)
@@ -160,7 +160,7 @@ export const rollBackGuest: GuardedAction = {
       };
     // A VM without a generation ID may have been rolled back and then failed to resume from the saved RAM.
     const isUndetectable =
-      record.kind === 'qemu' && target?.with_memory === true && !hasGeneration(record.snapshot);
+      record.kind === 'qemu' && target?.with_memory === true && !hasGenerationId(record.snapshot);
     if (evidence.kind === 'task_lost' || isUndetectable) return unknown();
     return {
       outcome: deriveOutcome('none', evidence.kind === 'no_task' ? 'noReply' : 'error'),

@@ -30,7 +30,7 @@ export async function restartWarnings(
   const hasTimedOut = success.sinceFinishedS >= startTimeoutS;
   try {
     const guest = await locateGuest(api, record.vmid);
-    if (guest === null) return [approvedActionMessages.guestGone()];
+    if (guest === null) return [approvedActionMessages.guestNoLongerExists()];
     const { status, qmpstatus, ha } = await readGuestStatus(api, guest.node, guest.type, guest.vmid);
     const state = status === 'running' ? (qmpstatus ?? status) : status;
     if (state === 'running') return [];

@@ -28,7 +28,7 @@ export const backup = guestOperation(declaration, {
     (mode === 'stop' && guest.isManaged === true && guest.status !== 'stopped'
       ? {
           code: 'ha_managed',
-          message: guestStepMessages.stopBackupUnderHa({ vmid: guest.vmid }),
+          message: guestStepMessages.stopModeBlockedByHa({ vmid: guest.vmid }),
         }
       : null),
 

@@ -33,8 +33,8 @@ export const clone = guestOperation(declaration, {
 
   async blocker(guest, { linked }, api) {
     const { node, kind, vmid } = guest;
-    const inapplicable = applicabilityBlocker(declaration, guest);
-    if (inapplicable !== null) return inapplicable;
+    const stateBlocker = applicabilityBlocker(declaration, guest);
+    if (stateBlocker !== null) return stateBlocker;
     if (linked === true && !guest.isTemplate)
       return {
         code: 'guest_is_no_template',

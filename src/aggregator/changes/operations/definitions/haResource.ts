@@ -212,7 +212,7 @@ function haMoveOperation(
         };
       const guest = await readGuestSubject(api, vmid);
       return guest === null
-        ? { code: 'guest_gone', message: haStepMessages.guestGone({ vmid }) }
+        ? { code: 'guest_gone', message: haStepMessages.guestNoLongerExists({ vmid }) }
         : migrate.blocker(guest, options, api);
     },
     call: ({ sid }, { target }) => ({

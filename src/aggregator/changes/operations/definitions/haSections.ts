@@ -23,9 +23,9 @@ function nodesText(nodes: Nodes): string {
 }
 
 function sameNodes(text: string | null, nodes: Nodes): boolean {
-  const listed = parsePrioritizedNodes(text).map(({ name, priority }) => `${name}:${priority}`);
+  const currentNodes = parsePrioritizedNodes(text).map(({ name, priority }) => `${name}:${priority}`);
   return (
-    listed.sort().join() ===
+    currentNodes.sort().join() ===
     nodes
       .map(({ name, priority = 0 }) => `${name}:${priority}`)
       .sort()
@@ -39,7 +39,7 @@ function optionalParams(
   entry: Readonly<Record<string, unknown>> | null,
 ): PveParams {
   const isSet = (value: unknown): boolean => value !== undefined && value !== false && value !== '';
-  const dropped = Object.keys(desired).filter(
+  const clearedKeys = Object.keys(desired).filter(
     (key) => !isSet(desired[key]) && isSet(entry?.[key]) && entry?.[key] !== null,
   );
   return {
@@ -48,7 +48,7 @@ function optionalParams(
         isSet(value) ? [[key, value === true ? 1 : String(value)]] : [],
       ),
     ),
-    ...(dropped.length === 0 ? {} : { delete: dropped.join(',') }),
+    ...(clearedKeys.length === 0 ? {} : { delete: clearedKeys.join(',') }),
   };
 }
 
@@ -73,7 +73,7 @@ const groups: SectionOperations<PveHaGroup, HaGroupOptions> = sectionOperations(
   sectionType: 'group',
   subjectKind: haGroups,
   path: '/cluster/ha/groups',
-  unsupported: haStepMessages.groupsUnsupported(),
+  unsupportedMessage: haStepMessages.groupsUnsupported(),
   isSame: (entry, { nodes, restricted = false, nofailback = false }) =>
     sameNodes(entry.nodes, nodes) && entry.restricted === restricted && entry.nofailback === nofailback,
   params: ({ nodes, restricted, nofailback, comment }, entry) => ({
@@ -100,7 +100,7 @@ const rules: SectionOperations<PveHaRule, HaRuleOptions> = sectionOperations({
   sectionType: 'rule',
   subjectKind: haRules,
   path: '/cluster/ha/rules',
-  unsupported: haStepMessages.rulesUnsupported(),
+  unsupportedMessage: haStepMessages.rulesUnsupported(),
   isSame: (entry, options) =>
     entry.type === options.type &&
     splitList(entry.resources).sort().join() === [...options.resources].sort().join() &&

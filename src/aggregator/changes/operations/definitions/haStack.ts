@@ -5,7 +5,7 @@ import type { Operation, StepBlocker } from '../operation.ts';
 
 /** The operations that arm and disarm HA. */
 
-const unsupported: StepBlocker = {
+const unsupportedBlocker: StepBlocker = {
   code: 'not_offered',
   message: haStepMessages.disarmUnsupported(),
 };
@@ -16,7 +16,7 @@ export const armHa: Operation<HaStackSubject, HaStackOperationOptions<'arm_ha'>>
   noOpMessage: () => haStepMessages.alreadyArmed(),
   taskTypes: [],
   isInDesiredState: ({ armedState }) => armedState === 'armed' || armedState === 'standby',
-  blocker: (stack) => (stack.armedState === null ? unsupported : null),
+  blocker: (stack) => (stack.armedState === null ? unsupportedBlocker : null),
   call: () => ({ path: '/cluster/ha/status/arm-ha', params: {} }),
 };
 
@@ -31,7 +31,7 @@ export const disarmHa: Operation<HaStackSubject, HaStackOperationOptions<'disarm
     armedState === 'disarmed' && disarmMode === mode,
   blocker(stack, { mode }) {
     const { armedState, disarmMode } = stack;
-    if (armedState === null) return unsupported;
+    if (armedState === null) return unsupportedBlocker;
     return disarmMode !== null && disarmMode !== mode
       ? {
           code: 'ha_disarmed',

@@ -42,8 +42,8 @@ export const migrate = guestOperation(declaration, {
     const haState = await readHaState(guest, api);
     if (haState === 'migrate' || haState === 'relocate')
       return { code: 'ha_busy', message: migrationCheckMessages.haAlreadyMoving({ vmid }) };
-    const inapplicable = applicabilityBlocker(declaration, guest);
-    if (inapplicable !== null) return inapplicable;
+    const stateBlocker = applicabilityBlocker(declaration, guest);
+    if (stateBlocker !== null) return stateBlocker;
     const assessment = await assessMigration(api, guest, { target });
     const blocker = guestBlocker(vmid, assessment);
     if (blocker !== null) return blocker;
@@ -79,7 +79,7 @@ export const migrate = guestOperation(declaration, {
         choices: rankTargets(targets).map(({ node, findings, freeMemoryBytes }) => {
           const warnings = findings.filter(isRiskOrUnknown);
           const hasReplica = findings.some(({ level, topic }) => level === 'note' && topic === 'replica');
-          const copy = hasReplica
+          const copyText = hasReplica
             ? migrationCheckMessages.copiesChanges()
             : migrationCheckMessages.copiesDisks();
           return {
@@ -87,7 +87,7 @@ export const migrate = guestOperation(declaration, {
             detail: [
               formatFreeMemory(freeMemoryBytes),
               ...(isLive ? [migrationCheckMessages.liveMigration()] : []),
-              ...(assessment.hasLocalDisks ? [copy] : []),
+              ...(assessment.hasLocalDisks ? [copyText] : []),
               ...warnings.flatMap(({ topic, text }) => (topic === 'memory' ? [] : [text])),
             ].join(' · '),
             is_doubtful: warnings.length > 0,
@@ -102,6 +102,6 @@ export const migrate = guestOperation(declaration, {
 function formatFreeMemory(freeBytes: number | null): string {
   if (freeBytes === null) return migrationCheckMessages.memoryUnknown();
   return freeBytes < 0
-    ? migrationCheckMessages.memoryShort({ size: formatBytes(-freeBytes) })
+    ? migrationCheckMessages.memoryInsufficient({ size: formatBytes(-freeBytes) })
     : migrationCheckMessages.memoryFree({ size: formatBytes(freeBytes) });
 }

@@ -188,7 +188,7 @@ export const moveDisk = guestOperation(declaration, {
         choices: choices
           .map((choice) =>
             choice.value === disk?.storage
-              ? { ...choice, obstacle: guestStepMessages.storageChoiceCurrent() }
+              ? { ...choice, obstacle: guestStepMessages.storageAlreadyHasDisk() }
               : choice,
           )
           .sort((a, b) => Number(a.obstacle !== null) - Number(b.obstacle !== null)),

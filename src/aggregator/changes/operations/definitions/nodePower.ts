@@ -44,7 +44,7 @@ export const shutDownNode: NodePowerOperation = {
 
 export const wakeNode: NodePowerOperation = {
   subjectKind: nodes,
-  successMessage: () => operationStepMessages.nodeWoken(),
+  successMessage: () => operationStepMessages.nodePoweredOn(),
   taskTypes: [],
   timeoutMs,
   isInDesiredState: ({ isOnline }) => isOnline === true,

@@ -2,7 +2,7 @@ import { parsePropertyString } from '../../../../base/propertyString.ts';
 import * as declarations from '../../../../contract/operate/guest/power.ts';
 import { pveHaResource } from '../../../../pve/haConfig.ts';
 import { parsePveRows } from '../../../../pve/values.ts';
-import { readNodeTimeAgo } from '../../clusterTime.ts';
+import { readPastNodeTime } from '../../clusterTime.ts';
 import type { ClusterApi } from '../../intentCluster.ts';
 import { haSid } from '../../preflight/haConsequences.ts';
 import { readGuestConfig } from '../../probe/clusterProbe.ts';
@@ -48,7 +48,7 @@ async function hasQueuedStop(guest: GuestSubject, api: ClusterApi): Promise<bool
   const [request] = await listRecentTasks(api, { ...guest, types: ['hastop'] });
   if (request?.startS == null) return false;
   const ageS = Math.min(haCommandDelayS, guest.uptimeS ?? haCommandDelayS);
-  return request.startS >= ((await readNodeTimeAgo(api, guest.node, ageS)) ?? Number.POSITIVE_INFINITY);
+  return request.startS >= ((await readPastNodeTime(api, guest.node, ageS)) ?? Number.POSITIVE_INFINITY);
 }
 
 /** For an HA guest, the call only queues a request. It is complete when HA has finished with it. */

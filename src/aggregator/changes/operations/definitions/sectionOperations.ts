@@ -22,7 +22,7 @@ export interface SectionDefinition<Entry, Options extends DigestOption> {
   readonly sectionType: 'group' | 'rule';
   readonly subjectKind: SubjectKind<HaSectionSubject<Entry>>;
   readonly path: string;
-  readonly unsupported: string;
+  readonly unsupportedMessage: string;
   /** Compares everything but the comment. */
   isSame(entry: Entry, options: Options): boolean;
   /** Returns the complete parameters. `entry` is the current section, whose dropped settings must be deleted by name. */
@@ -46,7 +46,7 @@ export function sectionOperations<Entry extends WithComment, Options extends Dig
   const { sectionType, subjectKind, path } = definition;
   type Section = HaSectionSubject<Entry>;
   const availabilityBlocker = ({ name, isSupported }: Section): StepBlocker | null => {
-    if (!isSupported) return { code: 'not_offered', message: definition.unsupported };
+    if (!isSupported) return { code: 'not_offered', message: definition.unsupportedMessage };
     return haSectionName.safeParse(name).success
       ? null
       : {
@@ -68,7 +68,7 @@ export function sectionOperations<Entry extends WithComment, Options extends Dig
     hasComment(entry.comment, options.comment ?? '', sent);
   const isDeleted = ({ entry, isSupported }: Section): boolean => isSupported && entry === null;
   const common = {
-    subjectKind: subjectKind,
+    subjectKind,
     taskTypes: [],
     isIdempotent: true,
     isInDesiredState: (section: Section, options: Options, _api: unknown, sent: SentOperation | null) =>

@@ -19,8 +19,8 @@ export const snapshot = guestOperation(declarations.snapshot, {
 
   async blocker(guest, { name, with_memory: withMemory }, api) {
     const { vmid, kind } = guest;
-    const inapplicable = applicabilityBlocker(declarations.snapshot, guest);
-    if (inapplicable !== null) return inapplicable;
+    const stateBlocker = applicabilityBlocker(declarations.snapshot, guest);
+    if (stateBlocker !== null) return stateBlocker;
     if (reservedNames[kind].test(name))
       return {
         code: 'name_reserved',

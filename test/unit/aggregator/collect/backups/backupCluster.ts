@@ -72,7 +72,7 @@ export class BackupCluster {
   async read(): Promise<BackupStatus> {
     this.tracker.invalidate();
     await this.tracker.readAll();
-    const { status } = this.tracker.known;
+    const { status } = this.tracker.summary;
     if (status === null) throw new Error('the tracker published no status');
     return status;
   }
@@ -80,7 +80,7 @@ export class BackupCluster {
   /** Returns the guests of each unresolved failure, or its node if they are unknown. */
   async failures(): Promise<unknown> {
     await this.read();
-    return this.tracker.known.failed?.map(({ node, guests }) => guests?.map(({ vmid }) => vmid) ?? node);
+    return this.tracker.summary.failed?.map(({ node, guests }) => guests?.map(({ vmid }) => vmid) ?? node);
   }
 
   /** Returns the state of each guest. */

@@ -12,7 +12,7 @@ describe('failed backups', () => {
   });
 
   it('are unknown until a task list has been read', async () => {
-    assert.equal(cluster.tracker.known.failed, null);
+    assert.equal(cluster.tracker.summary.failed, null);
     for (const node of ['pve1', 'pve2']) cluster.responses.set(`/nodes/${node}/tasks`, new Error('timeout'));
     assert.equal(await cluster.failures(), undefined);
   });
@@ -21,7 +21,7 @@ describe('failed backups', () => {
     cluster.addTask(10, [toPbs, saved(101), ...Array(6_000).fill('INFO: 1%'), locked(102)], jobErrors);
     await cluster.read();
     await cluster.read();
-    assert.deepEqual(cluster.tracker.known.failed?.[0]?.guests, [
+    assert.deepEqual(cluster.tracker.summary.failed?.[0]?.guests, [
       { vmid: 102, reason: 'VM is locked (snapshot)' },
     ]);
     assert.equal(cluster.logRequests, 2);
@@ -45,7 +45,7 @@ describe('failed backups', () => {
     cluster.addTask(9, [begun('--all 1 --storage nas'), locked(101)], jobErrors);
     await cluster.read();
     assert.deepEqual(
-      cluster.tracker.known.failed?.map(({ storage, guests }) => [storage, guests?.length]),
+      cluster.tracker.summary.failed?.map(({ storage, guests }) => [storage, guests?.length]),
       [
         ['pbs', 1],
         ['nas', 1],
@@ -78,7 +78,7 @@ describe('failed backups', () => {
     it(`include the guests that an aborted task did not reach: vzdump ${options}`, async () => {
       cluster.addTask(10, [begun(options), saved(101)], { status: 'interrupted by signal' });
       assert.deepEqual(await cluster.failures(), [missed]);
-      assert.equal(cluster.tracker.known.failed?.[0]?.mayBeFewer, false);
+      assert.equal(cluster.tracker.summary.failed?.[0]?.mayBeFewer, false);
       cluster.addRun(1);
       assert.deepEqual(await cluster.failures(), []);
     });
@@ -92,7 +92,7 @@ describe('failed backups', () => {
     ];
     cluster.addTask(10, [], { status: "could not activate storage 'pbs': timeout" });
     assert.deepEqual(await cluster.failures(), [[101, 102]]);
-    assert.equal(cluster.tracker.known.failed?.[0]?.mayBeFewer, true);
+    assert.equal(cluster.tracker.summary.failed?.[0]?.mayBeFewer, true);
   });
 
   it('name only the node if the log cannot be read, until the next job', async () => {
@@ -107,7 +107,7 @@ describe('failed backups', () => {
       status: 'WARNINGS: 2',
     });
     await cluster.read();
-    const [{ hasFailed, warnings } = {}] = cluster.tracker.known.failed ?? [];
+    const [{ hasFailed, warnings } = {}] = cluster.tracker.summary.failed ?? [];
     assert.deepEqual([hasFailed, warnings], [false, ['old certificates']]);
     cluster.addRun(10);
     assert.deepEqual(await cluster.failures(), []);

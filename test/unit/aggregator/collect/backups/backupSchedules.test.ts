@@ -137,14 +137,14 @@ describe('backup schedules', () => {
     assert.deepEqual(await states(), ['missed', 'missed']);
   });
 
-  it('report a task that runs for twice as long as any before as hanging, instead of the runs that it blocks', async () => {
+  it('report a task that runs for twice as long as any before as stalled, instead of the runs that it blocks', async () => {
     cluster.addTask(82, [begun('--all 1 --storage pbs'), saved(101)], { durationMs: 20 * hourMs });
     cluster.addTask(34, [begun('--all 1 --storage pbs')], { status: null });
-    assert.deepEqual((await cluster.read()).hanging, []);
+    assert.deepEqual((await cluster.read()).stalled, []);
     await cluster.clock.advance(7 * hourMs);
-    const { hanging, jobs } = await cluster.read();
+    const { stalled, jobs } = await cluster.read();
     assert.deepEqual(
-      hanging.map(({ node, vmids }) => [node, vmids]),
+      stalled.map(({ node, vmids }) => [node, vmids]),
       [['pve1', [101, 102, 103]]],
     );
     assert.deepEqual(jobs?.[0]?.missedVmids, []);

@@ -25,7 +25,7 @@ describe('a backup that was removed from its storage', () => {
       await cluster.tracker.readAll();
       await cluster.clock.advance(5_000);
     }
-    const job = cluster.tracker.known.status?.jobs?.[0];
+    const job = cluster.tracker.summary.status?.jobs?.[0];
     return [job?.missingVmids, job?.isStorageChecked];
   }
   const listCount = (): number => cluster.calls.filter((path) => path === contentPath).length;
@@ -42,7 +42,7 @@ describe('a backup that was removed from its storage', () => {
 
   it('is missing in the first result', async () => {
     assert.deepEqual(await cluster.states(), ['ok', 'missing', 'ok', 'ok']);
-    assert.equal(cluster.tracker.known.status?.jobs?.[0]?.state, 'missing');
+    assert.equal(cluster.tracker.summary.status?.jobs?.[0]?.state, 'missing');
   });
 
   it('is noticed with one request per half hour', async () => {
@@ -106,6 +106,6 @@ describe('a backup that was removed from its storage', () => {
     const reading = cluster.tracker.readAll();
     await cluster.clock.advance(5_000);
     await reading;
-    assert.equal(cluster.tracker.known.status?.jobs?.[0]?.isStorageChecked, false);
+    assert.equal(cluster.tracker.summary.status?.jobs?.[0]?.isStorageChecked, false);
   });
 });

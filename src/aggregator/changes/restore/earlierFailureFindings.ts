@@ -12,7 +12,7 @@ import { restoreMessages } from './restoreMessages.ts';
 
 const maxTasks = 10;
 /** The number of log lines to search. A restore logs the name of its backup after at most one line per disk. */
-const logLines = 40;
+const maxLogLines = 40;
 
 /**
  * Warns if the latest restore of a backup on a node has failed, which is the only evidence of a corrupt backup file. It
@@ -29,7 +29,7 @@ export async function earlierFailureFindings(
     const data = await api.get(`/nodes/${encodeURIComponent(node)}/tasks?${query}`);
     // Proxmox lists the newest task first.
     for (const { upid, status } of parsePveRows(pveTaskRow, Array.isArray(data) ? data : []).rows) {
-      if (!(await readLogLines(api, upid, logLines)).some((line) => line.includes(name))) continue;
+      if (!(await readLogLines(api, upid, maxLogLines)).some((line) => line.includes(name))) continue;
       return status === null || /^(?:OK$|WARNINGS)/.test(status)
         ? []
         : [warning('restore_failed_before', restoreMessages.previousRestoreFailed({ node }))];

@@ -3,7 +3,7 @@ import { formatDay, formatTime } from '../src/base/formatTime.ts';
 import type { Line, Span } from '../src/contract/page.ts';
 import { sendAction } from './host.ts';
 import { actionLink } from './links.ts';
-import { meter, sparkline, squares } from './miniCharts.ts';
+import { meter, sparkline, statusMarkers } from './miniCharts.ts';
 import { stateBadge, toneIcon } from './stateBadge.ts';
 import { age, countdown, deadlineTimer, stopwatch } from './timers.ts';
 import { webviewMessages } from './webviewMessages.ts';
@@ -21,14 +21,14 @@ export function renderLine(line: Line): RenderedSpan | RenderedSpan[] {
 function renderSpan(span: Span): RenderedSpan {
   if (typeof span === 'string') return span;
   if ('strong' in span) return html`<strong>${span.strong}</strong>`;
-  if ('quiet' in span) return html`<span class="subtitle">${span.quiet}</span>`;
+  if ('muted' in span) return html`<span class="subtitle">${span.muted}</span>`;
   if ('aside' in span) return html`<span class="subtitle aside" title=${span.aside}>${span.aside}</span>`;
   if ('code' in span) return html`<code>${span.code}</code>`;
   if ('state' in span) return stateBadge(span.state);
-  if ('badge' in span || 'toned' in span) {
+  if ('badge' in span || 'coloredText' in span) {
     const { tone, hint, action } = span;
     const [style, text] =
-      'badge' in span ? [`badge badge-${tone}`, span.badge] : [`toned edge-${tone}`, span.toned];
+      'badge' in span ? [`badge badge-${tone}`, span.badge] : [`toned edge-${tone}`, span.coloredText];
     const content = html`<span class=${style} title=${hint ?? nothing}>${text}</span>`;
     return action === undefined ? content : actionLink(content, () => sendAction(action));
   }
@@ -38,17 +38,17 @@ function renderSpan(span: Span): RenderedSpan {
     return html`<span class="state" role="img" aria-label=${span.label} title=${span.label}>${toneIcon(span.icon, span.tone)}</span>`;
   if ('meter' in span) return meter(span.meter, span.tone);
   if ('sparkline' in span) return sparkline(span.sparkline);
-  if ('squares' in span) return squares(span.squares, span.label);
+  if ('statusMarkers' in span) return statusMarkers(span.statusMarkers, span.label);
   if ('ageSinceMs' in span) return age(span.ageSinceMs);
   if ('sinceMs' in span) return stopwatch(span.sinceMs);
-  if ('marks' in span) return deadlineTimer(span.marks, span.about);
+  if ('milestones' in span) return deadlineTimer(span.milestones, span.subject);
   if ('untilMs' in span) return countdown(span.untilMs);
   if ('ratio' in span)
     return html`<progress max="1" .value=${span.ratio} aria-label=${span.label}></progress>`;
   if ('note' in span) return html`<span class="note">${span.note}</span>`;
   if ('link' in span)
     return actionLink(
-      html`${span.link}${span.about === undefined ? nothing : html`<span class="sr"> ${webviewMessages.linkTarget({ target: span.about })}</span>`}`,
+      html`${span.link}${span.accessibleLabel === undefined ? nothing : html`<span class="sr"> ${webviewMessages.linkTarget({ target: span.accessibleLabel })}</span>`}`,
       () => sendAction(span.action),
     );
   return html`<time datetime=${new Date(span.atMs).toISOString()}>${formatDay(span.atMs)} ${formatTime(span.atMs)}</time>`;

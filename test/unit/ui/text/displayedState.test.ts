@@ -18,8 +18,8 @@ import { guestTableMessages } from '../../../../src/ui/guestTable/guestTableMess
 import { nodesText } from '../../../../src/ui/haStatus/haCards.ts';
 import { tableRow } from '../../../../src/ui/haStatus/haTables.ts';
 import { nodePageMessages } from '../../../../src/ui/node/nodePageMessages.ts';
-import { nodeSquares } from '../../../../src/ui/overview/clusterFigures.ts';
 import { ClusterRowCache } from '../../../../src/ui/overview/clusterRowCache.ts';
+import { nodeStatusMarkers } from '../../../../src/ui/overview/clusterStats.ts';
 import { fleetTotals } from '../../../../src/ui/overview/fleetTotals.ts';
 import { overviewMessages } from '../../../../src/ui/overview/overviewMessages.ts';
 import type { PageController } from '../../../../src/ui/pages/pageController.ts';
@@ -27,11 +27,11 @@ import { openPredictionPage, predictionPageKey } from '../../../../src/ui/predic
 import { searchFleet } from '../../../../src/ui/search/search.ts';
 import { cephStorageMessages } from '../../../../src/ui/text/cephStorageMessages.ts';
 import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
+import { displayedState } from '../../../../src/ui/text/displayedState.ts';
+import { displayedStateMessages } from '../../../../src/ui/text/displayedStateMessages.ts';
 import { downGuestMessages } from '../../../../src/ui/text/downGuestMessages.ts';
 import { escapeCopiedMarkdown, escapeMarkdown } from '../../../../src/ui/text/markdown.ts';
 import { quorumLossMessages } from '../../../../src/ui/text/quorumLossMessages.ts';
-import { shownState } from '../../../../src/ui/text/shownState.ts';
-import { shownStateMessages } from '../../../../src/ui/text/shownStateMessages.ts';
 import { clusterSummary, copyId, copyMarkdown } from '../../../../src/ui/tree/copyText.ts';
 import { createFleetTree } from '../../../../src/ui/tree/fleetTree.ts';
 import { emptyFilter } from '../../../../src/ui/tree/treeFilter.ts';
@@ -84,7 +84,7 @@ function assertListedAsProblem(
   category: 'nodes' | 'storages',
   tone: Tone,
 ): void {
-  const { label } = shownState(model, id) ?? assert.fail();
+  const { label } = displayedState(model, id) ?? assert.fail();
   const hitFor = (query: string) => searchFleet(model, query, builtAtMs).hits.find((hit) => hit.id === id);
   assert.deepEqual(
     {
@@ -212,7 +212,7 @@ describe('every view of a node', () => {
         {
           header: statesIn(content().state)[0]?.tone,
           table: tableRow(model, 'nodes', nodeId, model.clusters()[0] ?? assert.fail())?.cells.state?.tone,
-          square: nodeSquares(model, clusterId)[0]?.tone,
+          square: nodeStatusMarkers(model, clusterId)[0]?.tone,
           predicted,
         },
         { header: tone, table: tone, square: tone, predicted: [tone, tone] },
@@ -223,7 +223,7 @@ describe('every view of a node', () => {
   it('counts a node with alarms', async () => {
     const { model } = await open(withNode(pool('DEGRADED')));
     const context = model.context(clusterId) ?? assert.fail();
-    assertIncludes(nodesText(model, clusterId, context), `1 ${shownStateMessages.withAlarms()}`);
+    assertIncludes(nodesText(model, clusterId, context), `1 ${displayedStateMessages.withAlarms()}`);
   });
 
   it('keeps the problem of a guest visible on the row of a node with alarms', async () => {
@@ -256,7 +256,7 @@ describe('the HA resources of a node that has just gone offline', () => {
       tree.row(category)?.description,
       clusterSummary(model, clusterId, clock.now()),
     ])
-      assertIncludes(text ?? '', `3 ${shownStateMessages.down()}`);
+      assertIncludes(text ?? '', `3 ${displayedStateMessages.down()}`);
     assert.equal(tree.row(category)?.tone, 'fail');
   });
 
@@ -344,7 +344,7 @@ describe('every view of a guest in a cluster without quorum', () => {
         Array(3).fill([code, tone]),
       );
       assert.deepEqual([tree.row(id)?.tone, haRow?.tone ?? tone], [tone, tone]);
-      assertIncludes(tree.row(id)?.accessibleLabel ?? '', shownState(model, id)?.label ?? assert.fail());
+      assertIncludes(tree.row(id)?.accessibleLabel ?? '', displayedState(model, id)?.label ?? assert.fail());
     });
 
   it('warns at the top of its page that a stopped HA guest may be running elsewhere', async () => {
@@ -430,7 +430,7 @@ describe('every view of a guest in a cluster without quorum', () => {
     const { model, tree } = await loseQuorum();
     tree.guestGrouping = 'state';
     for (const id of [101, 102, 103, 106].map(guestId))
-      assert.equal(tree.row(tree.parent(tree.rowOf(id)) ?? '')?.label, shownState(model, id)?.label);
+      assert.equal(tree.row(tree.parent(tree.rowOf(id)) ?? '')?.label, displayedState(model, id)?.label);
   });
 
   for (const [query, vmids] of Object.entries({ 'is:down': [101], 'is:outage': [101, 102, 103] }))
@@ -478,15 +478,15 @@ describe('a view', () => {
     'src/ui/guest/guestStatusPart.ts',
     'src/ui/guestTable/',
     'src/ui/haStatus/haTables.ts',
-    'src/ui/overview/clusterFigures.ts',
+    'src/ui/overview/clusterStats.ts',
     'src/ui/quorum/minorityNodes.ts',
     'src/ui/search/search.ts',
     'src/ui/text/quorumLoss.ts',
-    'src/ui/text/shownState.ts',
+    'src/ui/text/displayedState.ts',
     'src/ui/tree/branchRows.ts',
     'src/ui/tree/guestPairs.ts',
     'src/ui/tree/nodeRow.ts',
-    'src/ui/tree/shownStateGroups.ts',
+    'src/ui/tree/displayedStateGroups.ts',
   ];
 
   it('reads the state of a record through shownState.ts', () => {

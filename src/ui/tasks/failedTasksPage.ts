@@ -40,13 +40,13 @@ export function failedTasksPageKey(scope: string | null, range: TaskRange = 'nig
 }
 
 /** Opens the Failed Tasks page for all clusters, one cluster or one node. */
-export function openTasksPage(pageKey: string, services: PageServices): PageController | null {
+export function openFailedTasksPage(pageKey: string, services: PageServices): PageController | null {
   const params = parsePageParams(pageKey, paramsSchema);
-  return params === null ? null : new TasksPage(params[0], params[1], services);
+  return params === null ? null : new FailedTasksPage(params[0], params[1], services);
 }
 
 /** Only one instance is open at a time, and the user switches the cluster and time range within it. */
-class TasksPage extends BasePage implements PageController {
+class FailedTasksPage extends BasePage implements PageController {
   readonly #services: PageServices;
   readonly #poller: PagePoller<readonly ServerTasks[]>;
   readonly #table: DiffedTable;
@@ -67,18 +67,18 @@ class TasksPage extends BasePage implements PageController {
         read: () => this.#read(),
       }),
     );
-    const clusters = (): string =>
+    const clusterIdsKey = (): string =>
       model
         .clusters()
         .map(({ id }) => id)
         .sort()
         .join();
-    let known = clusters();
+    let previousClusterIds = clusterIdsKey();
     this.disposables.add(
       model.onDidChange(() => {
-        if (known === clusters()) return;
+        if (previousClusterIds === clusterIdsKey()) return;
         // A cluster that appears after the page was opened, as after a window reload, has not been queried yet.
-        known = clusters();
+        previousClusterIds = clusterIdsKey();
         this.#poller.refreshIfVisible();
         this.changed.fire();
       }),
@@ -93,7 +93,7 @@ class TasksPage extends BasePage implements PageController {
     this.#table = new DiffedTable(() => failedTaskTable(model, this.#scope, this.#poller.value, clock.now()));
   }
 
-  get about(): string {
+  get pageKey(): string {
     return failedTasksPageKey(this.#scope, this.#range);
   }
 
@@ -130,7 +130,7 @@ class TasksPage extends BasePage implements PageController {
       buttons: [pageButton('refresh', commonMessages.refresh())],
       banners: this.#banners(),
       summary: responses === null ? '' : states.map(({ label }) => label).join(', '),
-      blocks: [liveTable('tasks', this.about, this.#table)],
+      blocks: [liveTable('tasks', this.pageKey, this.#table)],
     };
   }
 

@@ -17,7 +17,7 @@ function perOnlineNode(samples: (node: ClusterNode) => readonly Sample[]): Metri
 }
 
 /** Returns a part of a node's disk health, unless its last read failed. */
-function current<Part extends 'zfsPools' | 'disks'>({ diskHealth }: ClusterNode, name: Part) {
+function currentDiskHealth<Part extends 'zfsPools' | 'disks'>({ diskHealth }: ClusterNode, name: Part) {
   return diskHealth?.unread.some(({ part }) => part === name) === false ? diskHealth[name] : null;
 }
 
@@ -27,7 +27,7 @@ export const backupMetrics: readonly Metric<ScrapedCluster>[] = [
     name: 'proxbox_zfs_pool_healthy',
     help: 'Whether the ZFS pool is online and not degraded.',
     samples: perOnlineNode((node) =>
-      (current(node, 'zfsPools') ?? []).map(({ name, health }) => {
+      (currentDiskHealth(node, 'zfsPools') ?? []).map(({ name, health }) => {
         const condition = zfsPoolCondition(health);
         return [{ pool: name }, condition === 'unknown' ? null : condition === 'online'];
       }),
@@ -52,7 +52,7 @@ export const backupMetrics: readonly Metric<ScrapedCluster>[] = [
     name: 'proxbox_disks',
     help: "Number of the node's physical disks by SMART result: passed, failed or unknown.",
     samples: perOnlineNode((node) => {
-      const disks = current(node, 'disks');
+      const disks = currentDiskHealth(node, 'disks');
       if (disks === null) return [];
       const failed = disks.flagged.filter(({ smartFailure }) => smartFailure !== null).length;
       const counts = {
@@ -67,15 +67,15 @@ export const backupMetrics: readonly Metric<ScrapedCluster>[] = [
     name: 'proxbox_ssd_life_left_ratio',
     help: "Lowest remaining write endurance of the node's SSDs, from 0 to 1.",
     samples: perOnlineNode((node) => {
-      const percent = current(node, 'disks')?.minLifeLeftPercent ?? null;
+      const percent = currentDiskHealth(node, 'disks')?.minLifeLeftPercent ?? null;
       return singleSample(percent === null ? null : percent / 100);
     }),
   },
   {
     name: 'proxbox_replication_problems',
-    help: 'Number of replication jobs by problem: failed, stale, hanging, neverCompleted or unknown.',
+    help: 'Number of replication jobs by problem: failed, stale, stalled, neverCompleted or unknown.',
     samples: onlyIfCurrent(
-      ({ cluster: { failedReplications: failed, lateReplications: late, replicationError } }) =>
+      ({ cluster: { failedReplications: failed, delayedReplications: late, replicationError } }) =>
         failed === null && late === null
           ? []
           : countBy(
@@ -83,7 +83,7 @@ export const backupMetrics: readonly Metric<ScrapedCluster>[] = [
               [...(failed ?? []).map(() => 'failed'), ...(late ?? []).map(({ problem }) => problem)],
               failed === null || late === null || replicationError !== null
                 ? []
-                : ['failed', 'stale', 'hanging', 'neverCompleted', 'unknown'],
+                : ['failed', 'stale', 'stalled', 'neverCompleted', 'unknown'],
             ),
     ),
   },

@@ -31,12 +31,12 @@ export function infeasibleRules(snapshot: ClusterSnapshot, { conflicts }: RuleAn
       .filter(isRejected)
       .map(({ name, errors }) => [name, Object.values(errors).flat().join(' ')]),
   );
-  const explained = new Set<string>();
-  const found = conflicts.map((conflict): Finding => {
+  const reportedRuleIds = new Set<string>();
+  const conflictFindings = conflicts.map((conflict): Finding => {
     const { check, rules, resources } = conflict;
     const ids = rules.map(({ id }) => id);
     const subjects = ids.map((id) => ruleSubject(id, snapshot));
-    for (const id of ids) explained.add(id);
+    for (const id of ids) reportedRuleIds.add(id);
     const { title, reason, nextStep } = conflictTexts(check);
     const reported = ids.map((id) => proxmoxErrors.get(id) ?? '').find((text) => text !== '');
     return {
@@ -63,9 +63,9 @@ export function infeasibleRules(snapshot: ClusterSnapshot, { conflicts }: RuleAn
       }),
     };
   });
-  const others = [...proxmoxErrors].filter(([name]) => !explained.has(name));
+  const others = [...proxmoxErrors].filter(([name]) => !reportedRuleIds.has(name));
   return [
-    ...found,
+    ...conflictFindings,
     ...others.map(
       ([name, text]): Finding => ({
         id: `rule-refused/${name}`,

@@ -40,23 +40,25 @@ export function simulateUntilStable(snapshot: ClusterSnapshot): SimulationResult
  * @returns whether the placement became stable.
  */
 export function simulateRounds(round: SimulatedRound, { nodes }: Pick<ClusterSnapshot, 'nodes'>): boolean {
-  const alive = nodes.filter(({ online }) => online === true);
-  const members: Members = {
-    alive: new Set(alive.map(({ name }) => name)),
-    inMaintenance: new Set(alive.filter(({ haState }) => haState === 'maintenance').map(({ name }) => name)),
+  const onlineNodes = nodes.filter(({ online }) => online === true);
+  const membership: ClusterMembership = {
+    onlineNodes: new Set(onlineNodes.map(({ name }) => name)),
+    inMaintenance: new Set(
+      onlineNodes.filter(({ haState }) => haState === 'maintenance').map(({ name }) => name),
+    ),
   };
-  const { movable } = round;
+  const { movableSids } = round;
   // A service that is about to start is first started on its current node.
-  for (const sid of movable) {
+  for (const sid of movableSids) {
     const record = round.records[sid];
     if (record?.state === 'request_start') round.set(sid, { ...record, state: 'started' });
   }
   for (let count = 0; count < maxRounds; count += 1) {
-    const completedWork = new Set(movable.filter((sid) => hasLrmWork(round.records[sid], members)));
+    const completedWork = new Set(movableSids.filter((sid) => hasLrmWork(round.records[sid], membership)));
     let isChanged = false;
     for (let hasProgress = true; hasProgress; isChanged ||= hasProgress) {
       hasProgress = false;
-      for (const sid of movable) if (step(round, sid, members, completedWork)) hasProgress = true;
+      for (const sid of movableSids) if (step(round, sid, membership, completedWork)) hasProgress = true;
     }
     if (!isChanged) return true;
   }
@@ -64,24 +66,29 @@ export function simulateRounds(round: SimulatedRound, { nodes }: Pick<ClusterSna
 }
 
 /** Names of the online nodes, and of those among them that are in maintenance. */
-interface Members {
-  readonly alive: ReadonlySet<string>;
+interface ClusterMembership {
+  readonly onlineNodes: ReadonlySet<string>;
   readonly inMaintenance: ReadonlySet<string>;
 }
 
 /** Returns whether the LRM of a service's node is moving or stopping it. */
-function hasLrmWork(record: ServiceRecord | undefined, { alive }: Members): boolean {
-  if (record?.node === undefined || !alive.has(record.node)) return false;
+function hasLrmWork(record: ServiceRecord | undefined, { onlineNodes }: ClusterMembership): boolean {
+  if (record?.node === undefined || !onlineNodes.has(record.node)) return false;
   return record.target !== undefined || record.state === 'request_stop';
 }
 
 /** Processes one service in one pass. Returns whether its record changed. */
-function step(round: SimulatedRound, sid: string, members: Members, completedWork: Set<string>): boolean {
+function step(
+  round: SimulatedRound,
+  sid: string,
+  membership: ClusterMembership,
+  completedWork: Set<string>,
+): boolean {
   const record = round.records[sid];
   if (record?.node === undefined) return false;
-  if (hasLrmWork(record, members)) {
+  if (hasLrmWork(record, membership)) {
     if (!completedWork.delete(sid)) return false;
-    round.set(sid, completeLrmWork(record, members));
+    round.set(sid, completeLrmWork(record, membership));
     return true;
   }
   const shouldRun = round.configs[sid]?.state === 'started';
@@ -93,13 +100,16 @@ function step(round: SimulatedRound, sid: string, members: Members, completedWor
     round.set(sid, { ...rest, node, state: shouldRun ? 'started' : 'request_stop' });
     return true;
   }
-  return record.state === 'started' && shouldRun && tryStartMigration(round, sid, record, members);
+  return record.state === 'started' && shouldRun && tryStartMigration(round, sid, record, membership);
 }
 
 /** Completes a move or stop. A move to an offline node leaves the service on its source node. */
-function completeLrmWork({ target, ...record }: ServiceRecord, { alive }: Members): ServiceRecord {
+function completeLrmWork(
+  { target, ...record }: ServiceRecord,
+  { onlineNodes }: ClusterMembership,
+): ServiceRecord {
   if (target === undefined) return { ...record, state: 'stopped' };
-  return { ...record, state: 'started', ...(alive.has(target) ? { node: target } : {}) };
+  return { ...record, state: 'started', ...(onlineNodes.has(target) ? { node: target } : {}) };
 }
 
 /** Starts migrating a running service if placement selects a different node. */
@@ -107,11 +117,11 @@ function tryStartMigration(
   round: SimulatedRound,
   sid: string,
   record: ServiceRecord,
-  { inMaintenance }: Members,
+  { inMaintenance }: ClusterMembership,
 ): boolean {
   const { node = '' } = record;
   const isOnMaintenanceNode = inMaintenance.has(node);
-  if (!isOnMaintenanceNode && (round.isUnconstrained(sid, record) || !round.usable.includes(node)))
+  if (!isOnMaintenanceNode && (round.isUnconstrained(sid, record) || !round.usableNodes.includes(node)))
     return false;
   const currentRecord: ServiceRecord = isOnMaintenanceNode ? { ...record, maintenance_node: node } : record;
   round.set(sid, currentRecord);

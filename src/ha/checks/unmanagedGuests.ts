@@ -13,9 +13,9 @@ export function unmanagedGuests(snapshot: ClusterSnapshot): CheckResult {
   );
   if (!usesHa) return emptyResult;
   const running = snapshot.guests.filter(({ status, template }) => status === 'running' && !template);
-  const unreported = running.filter(({ haManaged }) => haManaged === 'unknown').length;
+  const unreportedCount = running.filter(({ haManaged }) => haManaged === 'unknown').length;
   const unknowns =
-    unreported === 0 ? [] : [missingDataMessages.runningHaMembershipMissing({ count: unreported })];
+    unreportedCount === 0 ? [] : [missingDataMessages.runningHaMembershipMissing({ count: unreportedCount })];
   const guests = running
     .filter(({ haManaged }) => haManaged === 'notManaged')
     .sort((a, b) => a.vmid - b.vmid);

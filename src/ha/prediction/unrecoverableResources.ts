@@ -11,17 +11,17 @@ const reasons: ReadonlyMap<string | null, string> = new Map([
 ]);
 
 /** Returns the running resources that HA would not recover, as a map from ID to reason. */
-export function unrecoverable({
+export function findUnrecoverableResources({
   resources,
   guests,
 }: Pick<ClusterSnapshot, 'resources' | 'guests'>): ReadonlyMap<string, string> {
-  const found = new Map(
+  const reasonBySid = new Map(
     resources.flatMap(({ sid, crmState }) => {
       const reason = reasons.get(crmState);
       return reason === undefined ? [] : [[sid, reason] as const];
     }),
   );
-  if (found.size === 0) return found;
+  if (reasonBySid.size === 0) return reasonBySid;
   const running = new Set(guests.filter(({ status }) => status === 'running').map(sidOf));
-  return new Map([...found].filter(([sid]) => running.has(sid)));
+  return new Map([...reasonBySid].filter(([sid]) => running.has(sid)));
 }

@@ -11,18 +11,18 @@ import type { JobScope, StageRequest } from './stageRequest.ts';
 import { stageOf } from './stageScope.ts';
 
 /** The differences between Proxmox and NetBox for all clusters and stages of a plugin job. */
-export interface ComparedJob {
+export interface JobComparisonResult {
   /** Excludes clusters that could not be read, or whose endpoint is not visible in NetBox. */
   readonly scope: JobScope;
   readonly plan: NetBoxPlan;
   /** The part of the plan that the job writes. */
-  readonly part: NetBoxPlan;
+  readonly planToWrite: NetBoxPlan;
   /** The orphaned VMs by cluster. */
   readonly orphans: ReadonlyMap<string, ClusterOrphans>;
   readonly endpoints: ReadonlyMap<string, PluginEndpoint>;
 }
 
-export interface JobComparison {
+export interface CompareJobOptions {
   readonly client: NetBoxClient;
   readonly request: StageRequest;
   readonly scope: JobScope;
@@ -32,7 +32,7 @@ export interface JobComparison {
 }
 
 /** Compares a job's scope without writing. Resolves with `null` if the token cannot view the plugin's settings. */
-export async function compareJob(options: JobComparison): Promise<ComparedJob | null> {
+export async function compareJob(options: CompareJobOptions): Promise<JobComparisonResult | null> {
   const { client, request, scope, fleet, onProgress } = options;
   const comparison = await compareWithNetBox({
     client,
@@ -51,7 +51,7 @@ export async function compareJob(options: JobComparison): Promise<ComparedJob | 
   const { stages } = scope;
   const clusters = scope.clusters.filter(
     (key) =>
-      endpoints.get(key)?.id === request.registered.get(key) &&
+      endpoints.get(key)?.id === request.netboxIdsByCluster.get(key) &&
       !unavailableClusters.some(({ cluster }) => cluster === key),
   );
   const orphans = await confirmOrphans(plan.orphans, fleet.apiClients);
@@ -59,7 +59,7 @@ export async function compareJob(options: JobComparison): Promise<ComparedJob | 
     orphans: orphans.filter(({ cluster }) => cluster === key),
     marksOrphans: endpoints.get(key)?.marksOrphans === true,
   });
-  const part = new StagedPlan(plan).take((change) => {
+  const planToWrite = new StagedPlan(plan).take((change) => {
     const stage = stageOf(change);
     const belongsToJob = change.cluster === null ? clusters.length > 0 : clusters.includes(change.cluster);
     return belongsToJob && stage !== null && stages.includes(stage);
@@ -67,7 +67,7 @@ export async function compareJob(options: JobComparison): Promise<ComparedJob | 
   return {
     scope: { clusters, stages },
     plan,
-    part,
+    planToWrite,
     endpoints,
     orphans: new Map(clusters.map((key) => [key, orphansOf(key)])),
   };

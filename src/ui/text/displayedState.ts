@@ -6,12 +6,12 @@ import { guestStateMessages } from '../../domain/states/guestStateMessages.ts';
 import { rollUpMessages } from '../../domain/states/rollUpMessages.ts';
 import { stateMessages } from '../../domain/states/stateMessages.ts';
 import { withCephHealth } from './cephStorageState.ts';
+import { displayedStateMessages as messages } from './displayedStateMessages.ts';
 import { downGuests, downState } from './downGuests.ts';
 import { downResourceState } from './downResourceState.ts';
 import { withNodeProblems } from './nodeAlarmState.ts';
 import { hasLostQuorum, idleStateWithoutQuorum, outagesWithoutQuorum } from './quorumLoss.ts';
 import { quorumLossMessages } from './quorumLossMessages.ts';
-import { shownStateMessages as messages } from './shownStateMessages.ts';
 
 /** Combines a record's own state with the alarms that affect it into the state that views show. */
 
@@ -21,18 +21,18 @@ import { shownStateMessages as messages } from './shownStateMessages.ts';
  */
 
 /** Adds the problems that a record's own state does not reflect. Returns `baseState` if there are none. */
-export function withRelatedProblems(model: FleetModel, id: string, own: StateView): StateView {
-  if (id.startsWith('node:')) return withNodeProblems(model, id, own);
-  if (id.startsWith('storage:')) return withCephHealth(model, id, own);
+export function withRelatedProblems(model: FleetModel, id: string, baseState: StateView): StateView {
+  if (id.startsWith('node:')) return withNodeProblems(model, id, baseState);
+  if (id.startsWith('storage:')) return withCephHealth(model, id, baseState);
   const clusterId = model.clusterIdOf(id) ?? '';
-  const isUnreported = isOnOfflineNode(model, id, own);
-  if (!isUnreported && !hasLostQuorum(model, clusterId)) return own;
+  const isUnreported = isOnOfflineNode(model, id, baseState);
+  if (!isUnreported && !hasLostQuorum(model, clusterId)) return baseState;
   const vmid = model.resource(id)?.vmid;
   const guestId = vmid == null ? id : model.guestId(clusterId, vmid);
   const tone = isUnreported ? downGuests(model, clusterId).get(guestId) : undefined;
   return (
     outagesWithoutQuorum(model, clusterId).get(guestId) ??
-    (tone === undefined ? own : downState(own, tone, true))
+    (tone === undefined ? baseState : downState(baseState, tone, true))
   );
 }
 
@@ -52,7 +52,7 @@ function stateWithoutQuorum(model: FleetModel, clusterId: string, id: string): S
 }
 
 /** Returns the state of a guest for a page that does not also show its HA state. An outage is shown as "Down". */
-export function shownGuestState(
+export function displayedGuestState(
   model: FleetModel,
   clusterId: string,
   id: string,
@@ -68,7 +68,7 @@ export function shownGuestState(
 }
 
 /** Returns the state of an HA resource on a page. If its guest is down with its node, it says what HA will do. */
-export function shownResourceState(
+export function displayedResourceState(
   model: FleetModel,
   clusterId: string,
   { sid, vmid }: HaResource,
@@ -84,36 +84,43 @@ export function shownResourceState(
 }
 
 /** Returns the state to show for a record; `undefined` if it does not exist. */
-export function shownState(model: FleetModel, id: string): StateView | undefined {
-  const own = model.state(id);
+export function displayedState(model: FleetModel, id: string): StateView | undefined {
+  const baseState = model.state(id);
   return (
-    own && (stateWithoutQuorum(model, model.clusterIdOf(id) ?? '', id) ?? withRelatedProblems(model, id, own))
+    baseState &&
+    (stateWithoutQuorum(model, model.clusterIdOf(id) ?? '', id) ?? withRelatedProblems(model, id, baseState))
   );
 }
 
 /** Returns the health by which a record is counted, filtered and ranked. It ignores the age of the data. */
-export function shownHealth(model: FleetModel, id: string, own = model.health(id)): Health | undefined {
-  if (own === undefined) return undefined;
-  const state = withRelatedProblems(model, id, own.state);
-  return state === own.state ? own : { ...own, state, category: categoryOf(id, own, state) };
+export function displayedHealth(
+  model: FleetModel,
+  id: string,
+  baseHealth = model.health(id),
+): Health | undefined {
+  if (baseHealth === undefined) return undefined;
+  const state = withRelatedProblems(model, id, baseHealth.state);
+  return state === baseHealth.state
+    ? baseHealth
+    : { ...baseHealth, state, category: categoryOf(id, baseHealth, state) };
 }
 
-function categoryOf(id: string, own: Health, { tone, code }: StateView): string {
+function categoryOf(id: string, baseHealth: Health, { tone, code }: StateView): string {
   if (code === quorumLossMessages.mayBeDown.code) return messages.mayBeDown();
-  if (id.startsWith('node:')) return own.category ?? messages.withAlarms();
+  if (id.startsWith('node:')) return baseHealth.category ?? messages.withAlarms();
   if (!id.startsWith('storage:')) return messages.down();
   return tone === 'unknown' ? rollUpMessages.unknown() : messages.onUnhealthyCeph();
 }
 
-/** Counts a cluster's records of one kind by {@link shownHealth}. */
-export function shownTally(model: FleetModel, clusterId: string, kind: MemberKind): Tally {
+/** Counts a cluster's records of one kind by {@link displayedHealth}. */
+export function displayedTally(model: FleetModel, clusterId: string, kind: MemberKind): Tally {
   const { ids, tallies } = model.index(clusterId);
   // Lists of guests and HA resources are long, and differ from the model's counts only during an outage.
   const hasOutage = hasLostQuorum(model, clusterId) || downGuests(model, clusterId).size > 0;
   if (kind !== 'node' && kind !== 'storage' && !hasOutage) return tallies[kind];
   const tally = new Tally();
   for (const id of ids[kind]) {
-    const health = shownHealth(model, id);
+    const health = displayedHealth(model, id);
     if (health !== undefined) tally.add(health);
   }
   return tally;

@@ -1,6 +1,6 @@
 import { compareNatural } from '../../base/text.ts';
 import type { ClusterStorage } from '../../contract/model/storage.ts';
-import type { Square } from '../../contract/page.ts';
+import type { StatusMarker } from '../../contract/page.ts';
 import type { StateView, Tone } from '../../contract/stateView.ts';
 import type { Alarm } from '../../domain/alarms/alarm.ts';
 import { clusterCapacity, type Usage } from '../../domain/fleet/clusterCapacity.ts';
@@ -16,15 +16,15 @@ import { nameText } from '../../domain/text/labels.ts';
 import { missingPrivilegeFor } from '../../ha/checks/missingPrivileges.ts';
 import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
 import { clusterState } from '../quorum/clusterState.ts';
+import { displayedState } from '../text/displayedState.ts';
 import { downGuests } from '../text/downGuests.ts';
 import { outagesWithoutQuorum } from '../text/quorumLoss.ts';
-import { shownState } from '../text/shownState.ts';
 import { overviewMessages as messages } from './overviewMessages.ts';
 
 /** Computes the counts and resource usage of one cluster for the Overview. */
 
 /** The statistics of one cluster. A value is `null` if it is not reported, hidden by a privilege, or stale. */
-export interface ClusterFigures {
+export interface ClusterStats {
   readonly entry: ClusterEntry;
   readonly name: string;
   readonly context: ClusterContext;
@@ -72,25 +72,23 @@ export interface FullestStorage {
 }
 
 /** Computes the statistics of a cluster. The cost does not depend on the number of its guests. */
-export function clusterFigures(
-  model: FleetModel,
-  entry: ClusterEntry,
-  context: ClusterContext,
-): ClusterFigures {
+export function clusterStats(model: FleetModel, entry: ClusterEntry, context: ClusterContext): ClusterStats {
   const { id, record } = entry;
   const isCurrent = context.staleReason === null;
   const hasResources = isCurrent && record.sections.resources.state === 'read';
   const alarms = model.alarms.forCluster(id);
-  const down = downGuests(model, id);
+  const downGuestTones = downGuests(model, id);
   const guests =
-    hasResources && missingPrivilegeFor(record, 'guests') === null ? guestCounts(model, id, down) : null;
+    hasResources && missingPrivilegeFor(record, 'guests') === null
+      ? guestCounts(model, id, downGuestTones)
+      : null;
   const isNoneDown =
     guests !== null &&
     record.sections.haStatus.state !== 'failed' &&
     model.index(id).tallies.guest.count('unknown') === 0;
   const nodes = record.sections.status.state === 'read' ? nodeCounts(model, id, context) : null;
   const mayBeDownCount = [...outagesWithoutQuorum(model, id).keys()].filter(
-    (guestId) => !down.has(guestId),
+    (guestId) => !downGuestTones.has(guestId),
   ).length;
   const index = model.index(id);
   const { cpu = null, memory = null } = hasResources ? clusterCapacity(model, id) : {};
@@ -102,13 +100,16 @@ export function clusterFigures(
     alarms,
     nodes,
     guests,
-    downCount: down.size > 0 || isNoneDown ? down.size : null,
+    downCount: downGuestTones.size > 0 || isNoneDown ? downGuestTones.size : null,
     mayBeDownCount,
     uncounted: {
       nodes: nodes === null ? index.ids.node.size : 0,
       guests: hasResources
-        ? countUnknownGuests(index, down)
-        : Math.max(0, index.ids.guest.size - index.guestCounts.templates - down.size - mayBeDownCount),
+        ? countUnknownGuests(index, downGuestTones)
+        : Math.max(
+            0,
+            index.ids.guest.size - index.guestCounts.templates - downGuestTones.size - mayBeDownCount,
+          ),
     },
     cpu,
     memory,
@@ -118,10 +119,10 @@ export function clusterFigures(
 }
 
 /** Returns one status marker per node, sorted by name. */
-export function nodeSquares(model: FleetModel, clusterId: string): Square[] {
+export function nodeStatusMarkers(model: FleetModel, clusterId: string): StatusMarker[] {
   return nodesOf(model, clusterId)
     .sort((a, b) => compareNatural(a.name, b.name))
-    .map(({ id, name }) => nodeSquare(model, id, name));
+    .map(({ id, name }) => nodeStatusMarker(model, id, name));
 }
 
 /** Returns the nodes of a cluster, in no particular order. */
@@ -129,8 +130,8 @@ export function nodesOf(model: FleetModel, clusterId: string): { id: string; nam
   return [...model.index(clusterId).ids.node].map((id) => ({ id, name: model.node(id)?.name ?? '' }));
 }
 
-function nodeSquare(model: FleetModel, id: string, name: string): Square {
-  const { tone, label } = shownState(model, id) ?? notReportedState();
+function nodeStatusMarker(model: FleetModel, id: string, name: string): StatusMarker {
+  const { tone, label } = displayedState(model, id) ?? notReportedState();
   return {
     tone: tone === 'neutral' ? 'ok' : tone,
     hint: messages.nodeState({ node: nameText(name), state: label }),
@@ -169,11 +170,15 @@ function nodeCounts(
   return counts;
 }
 
-function guestCounts(model: FleetModel, clusterId: string, down: ReadonlyMap<string, Tone>): GuestCounts {
+function guestCounts(
+  model: FleetModel,
+  clusterId: string,
+  downGuestTones: ReadonlyMap<string, Tone>,
+): GuestCounts {
   const index = model.index(clusterId);
   const countWithout = (runState: string): number =>
     index.tallies.guest.countRunState(runState) -
-    [...down.keys()].filter((id) => index.health(id)?.runState === runState).length;
+    [...downGuestTones.keys()].filter((id) => index.health(id)?.runState === runState).length;
   return {
     total: index.tallies.guest.total - index.guestCounts.templates,
     running: countWithout(guestStateMessages.running()),
@@ -181,10 +186,12 @@ function guestCounts(model: FleetModel, clusterId: string, down: ReadonlyMap<str
   };
 }
 
-function countUnknownGuests(index: ClusterIndex, down: ReadonlyMap<string, Tone>): number {
+function countUnknownGuests(index: ClusterIndex, downGuestTones: ReadonlyMap<string, Tone>): number {
   return [...index.unusualGuests].filter(
     (id) =>
-      index.health(id)?.state.tone === 'unknown' && !down.has(id) && index.fields(id)?.template === false,
+      index.health(id)?.state.tone === 'unknown' &&
+      !downGuestTones.has(id) &&
+      index.fields(id)?.template === false,
   ).length;
 }
 

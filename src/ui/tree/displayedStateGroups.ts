@@ -1,8 +1,8 @@
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { isProblemTone } from '../../domain/states/states.ts';
+import { displayedState } from '../text/displayedState.ts';
 import { downGuests } from '../text/downGuests.ts';
 import { hasLostQuorum } from '../text/quorumLoss.ts';
-import { shownState } from '../text/shownState.ts';
 import { guestInRow, primaryRecord, rowOf } from './guestPairs.ts';
 import { treeMessages } from './treeMessages.ts';
 
@@ -10,7 +10,7 @@ import { treeMessages } from './treeMessages.ts';
  * Returns the state group of each guest whose row shows an outage or an HA problem instead of its reported state, by
  * guest id. While the cluster has quorum, the cost grows only with its problems.
  */
-export function shownStateGroups(model: FleetModel, clusterId: string): ReadonlyMap<string, string> {
+export function displayedStateGroups(model: FleetModel, clusterId: string): ReadonlyMap<string, string> {
   const index = model.index(clusterId);
   const candidates = hasLostQuorum(model, clusterId)
     ? index.ids.guest
@@ -20,17 +20,17 @@ export function shownStateGroups(model: FleetModel, clusterId: string): Readonly
       ];
   const groups = new Map<string, string>();
   for (const guestId of candidates) {
-    const label = index.fields(guestId)?.template === false ? shownLabel(model, guestId) : undefined;
+    const label = index.fields(guestId)?.template === false ? displayedLabel(model, guestId) : undefined;
     if (label !== undefined) groups.set(guestId, label);
   }
   return groups;
 }
 
-function shownLabel(model: FleetModel, guestId: string): string | undefined {
+function displayedLabel(model: FleetModel, guestId: string): string | undefined {
   const recordId = primaryRecord(model, rowOf(model, guestId));
-  const shown = shownState(model, recordId);
-  if (shown === undefined) return undefined;
-  if (shown.label !== model.state(recordId)?.label) return shown.label;
+  const state = displayedState(model, recordId);
+  if (state === undefined) return undefined;
+  if (state.label !== model.state(recordId)?.label) return state.label;
   if (recordId === guestId) return undefined;
-  return isProblemTone(shown.tone) ? treeMessages.haState({ state: shown.label }) : undefined;
+  return isProblemTone(state.tone) ? treeMessages.haState({ state: state.label }) : undefined;
 }

@@ -11,7 +11,7 @@ import { notificationTextMessages as messages } from './notificationTextMessages
 /** Polls the store for pending approval requests, so that channels can announce them. */
 
 /** The fields of an approval request that its notification shows. */
-export type WaitingRequest = Pick<
+export type PendingApprovalRequest = Pick<
   ApprovalRequestRow,
   | 'id'
   | 'action'
@@ -28,12 +28,12 @@ export type WaitingRequest = Pick<
 const pollIntervalMs = 2_000;
 
 /** Polls the store for requests that wait for a second person, because any aggregator may have created them. */
-export class WaitingApprovals implements Disposable {
+export class PendingApprovalPoller implements Disposable {
   readonly #poller: Poller;
   #alarms: readonly FleetAlarm[] = [];
   #isCurrent = false;
 
-  constructor(listPending: () => Promise<readonly WaitingRequest[]>, clock: Clock) {
+  constructor(listPending: () => Promise<readonly PendingApprovalRequest[]>, clock: Clock) {
     this.#poller = new Poller(clock, async () => {
       const requests = await listPending().catch(() => null);
       this.#isCurrent = requests !== null;
@@ -59,10 +59,10 @@ export class WaitingApprovals implements Disposable {
   }
 }
 
-function toAlarm(request: WaitingRequest): FleetAlarm {
+function toAlarm(request: PendingApprovalRequest): FleetAlarm {
   const { id, vmid, name, reason } = request;
-  const unnamed = (request.kind === 'lxc' ? messages.container : messages.vm)({ vmid });
-  const guest = name === null ? unnamed : messages.namedGuest({ guest: unnamed, name });
+  const guestId = (request.kind === 'lxc' ? messages.container : messages.vm)({ vmid });
+  const guest = name === null ? guestId : messages.namedGuest({ guest: guestId, name });
   return {
     id: `${approvalKind} request:${id}`,
     kind: approvalKind,
