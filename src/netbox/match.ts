@@ -48,7 +48,7 @@ export function willBeCreated(match: Match): boolean {
 /**
  * Returns whether the user adopts the NetBox object that matches this key.
  *
- * @param isPrompted false if the object is not offered as a possible match, in which case it must be adopted by name
+ * @param isSuggested false if the object is not offered as a possible match, in which case it must be adopted by name
  */
 export type AdoptionPredicate = (key: string, isSuggested: boolean) => boolean;
 

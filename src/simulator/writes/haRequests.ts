@@ -17,7 +17,7 @@ export function requestHaStart(context: WriteContext, guest: SimGuest): string {
 
 /**
  * Stops a guest through HA. The task only queues a command. The HA manager sets the requested state when it processes
- * the command, so nothing changes while the resource is frozen. HA powers the guest off after `timeoutS`.
+ * the command, so nothing changes while the resource is frozen. HA powers the guest off after `timeoutSeconds`.
  */
 export function requestHaStop(context: WriteContext, guest: SimGuest, timeoutSeconds: number): string {
   return startHaTask(context, guest, 'hastop', (task) => {

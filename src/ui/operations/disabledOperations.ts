@@ -25,7 +25,7 @@ interface DisabledCommand {
 }
 
 /**
- * Returns the commands that apply to a record but are disabled, by group. `isAll` is set if the whole group is
+ * Returns the commands that apply to a record but are disabled, by group. `isGroupDisabled` is set if the whole group is
  * disabled.
  */
 function disabledCommands(

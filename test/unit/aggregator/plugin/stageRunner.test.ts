@@ -53,7 +53,7 @@ describe("the stages of a plugin job that is not in NetBox's job list", () => {
   ): Promise<void> => {
     const { url, token } = netbox;
     const target = { ...netboxConfigSchema.parse({ url, token }), token };
-    const registered = new Map(Object.keys(fleets).map((key) => [key, null]));
+    const netboxIdsByCluster = new Map(Object.keys(fleets).map((key) => [key, null]));
     const request = {
       cluster,
       netboxIdsByCluster,
