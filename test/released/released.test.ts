@@ -201,7 +201,7 @@ for (const version of versions) {
             assert.deepEqual(
               broken.filter((sentence) => !corrected.includes(sentence)),
               [],
-              `These promises of ${version} are broken. CONTRIBUTING.md, "Promises", says what to do.`,
+              `These promises of ${version} are broken. CONTRIBUTING.md, "Compatibility guarantees", says what to do.`,
             );
           });
       });
