@@ -39,7 +39,7 @@ function isCephPending(ceph: Ceph, isStarting: boolean): boolean {
 function areDisksPending({ online, diskHealth }: ClusterNode): boolean {
   if (online !== true || diskHealth === null) return false;
   return (['zfsPools', 'disks'] as const).some(
-    (name) => diskHealth[name] === null && !diskHealth.unread.some(({ part }) => part === name),
+    (name) => diskHealth[name] === null && !diskHealth.readErrors.some(({ part }) => part === name),
   );
 }
 

@@ -195,7 +195,7 @@ export class DiskHealthTracker {
         zfsPools:
           this.#zfsPools.value(node)?.map((pool) => ({ ...pool, storages: storagesIn(pool.name) })) ?? null,
         disks: this.#disks.value(node),
-        unread: errors.flatMap(([part, reason]) => (reason == null ? [] : [{ part, reason }])),
+        readErrors: errors.flatMap(([part, reason]) => (reason == null ? [] : [{ part, reason }])),
       },
     };
   }

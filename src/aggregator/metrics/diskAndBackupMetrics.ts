@@ -18,7 +18,7 @@ function perOnlineNode(samples: (node: ClusterNode) => readonly Sample[]): Metri
 
 /** Returns a part of a node's disk health, unless its last read failed. */
 function currentDiskHealth<Part extends 'zfsPools' | 'disks'>({ diskHealth }: ClusterNode, name: Part) {
-  return diskHealth?.unread.some(({ part }) => part === name) === false ? diskHealth[name] : null;
+  return diskHealth?.readErrors.some(({ part }) => part === name) === false ? diskHealth[name] : null;
 }
 
 /** The metrics of a cluster's disks, replication and backups. */

@@ -47,7 +47,7 @@ export const diskHealthSchema = z.object({
     .catch(null)
     .default(null),
   /** The parts whose last read failed, with the reason. Their previous values are kept. */
-  unread: lenientRows(
+  readErrors: lenientRows(
     z.object({ part: openEnum(['zfsPools', 'disks', 'thinPools', 'zfsCache']), reason: z.string() }),
   ),
 });

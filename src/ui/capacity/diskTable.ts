@@ -11,7 +11,7 @@ import { linkCell, listText, unknownCell } from '../table/tableCells.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { storageHealthMessages as messages } from './storageHealthMessages.ts';
 
-type Part = DiskHealth['unread'][number]['part'];
+type Part = DiskHealth['readErrors'][number]['part'];
 type Disks = NonNullable<DiskHealth['disks']>;
 
 /** Builds the table of each node's ZFS pools and physical disks, worst first. */
@@ -58,7 +58,7 @@ function nodeRow(
       : messages.outOfDate();
   /** A problem stays visible when its part can no longer be read, but a good result does not. */
   const cellOf = (part: Part, cell: Cell | null): Cell => {
-    const reason = health.unread.find((failure) => failure.part === part)?.reason;
+    const reason = health.readErrors.find((failure) => failure.part === part)?.reason;
     const problem =
       staleReason ?? (reason === undefined ? null : messages.readFailed({ reason: plainText(reason, 200) }));
     if (cell === null) return unknownCell(problem ?? messages.notLoaded());

@@ -99,7 +99,7 @@ function remainingLifeLine(lifeLeftPercent: number | null): Line {
 
 function poolBlocks({ node, isOutdated }: NodeContext): Block[] {
   const pools = node.diskHealth?.zfsPools ?? null;
-  const reason = node.diskHealth?.unread.find(({ part }) => part === 'zfsPools')?.reason;
+  const reason = node.diskHealth?.readErrors.find(({ part }) => part === 'zfsPools')?.reason;
   const notices =
     reason === undefined
       ? []

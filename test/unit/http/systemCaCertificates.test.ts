@@ -12,7 +12,7 @@ import { createAuthority, createNodeCertificate } from '../../../src/simulator/c
 const childScript = `
   const { HttpConnection } = await import('${new URL('../../../src/http/httpConnection.ts', import.meta.url)}');
   const http = new HttpConnection({ origin: process.argv[1], trust: { mode: 'verified' }, maxSockets: 1, maxBodyBytes: 100 });
-  const reply = http.request({ method: 'GET', path: '/', headers: {}, deadlineMs: 20000 });
+  const reply = http.request({ method: 'GET', path: '/', headers: {}, timeoutMs: 20000 });
   process.stdout.write(await reply.then(({ body }) => body, ({ code }) => code));
   http.dispose();`;
 

@@ -119,7 +119,7 @@ describe('Ceph alarms', () => {
     const risks = async () => {
       await fixture.clock.advance(3_000);
       return [
-        fixture.kinds().filter((kind) => /nospare/i.test(kind)),
+        fixture.kinds().filter((kind) => kind === 'cephNoRedundancy'),
         model.failureTolerance(clusterId)?.cause,
       ];
     };
