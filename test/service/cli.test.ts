@@ -3,7 +3,6 @@ import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { cliMessages } from '../../src/aggregator/cli/cliMessages.ts';
 import { configFileMessages } from '../../src/aggregator/configFileMessages.ts';
 import { productVersion } from '../../src/base/productVersion.ts';
@@ -11,12 +10,10 @@ import { permissions } from '../../src/contract/intent/permissions.ts';
 import { enableWritesPhrase } from '../../src/contract/intent/settings.ts';
 import { type Simulator, startSimulator } from '../../src/simulator/simulator.ts';
 import { messagePattern } from '../support/messagePattern.ts';
+import { aggregatorBundle } from '../support/processes.ts';
 import { TunnelProxy } from '../support/tunnelProxy.ts';
 import { EventReader } from '../unit/aggregator/serve/eventReader.ts';
 import { configFor, request, serviceKey, until } from './harness.ts';
-
-// The bundle starts three times faster than the sources.
-const cli = fileURLToPath(new URL('../../dist/aggregator.js', import.meta.url));
 
 interface Child {
   readonly process: ChildProcessWithoutNullStreams;
@@ -46,7 +43,9 @@ describe('command line of the aggregator', () => {
   });
 
   function start(args: readonly string[], environment: Record<string, string> = {}): Child {
-    const process_ = spawn(process.execPath, [cli, ...args], { env: { ...process.env, ...environment } });
+    const process_ = spawn(process.execPath, [aggregatorBundle, ...args], {
+      env: { ...process.env, ...environment },
+    });
     let stdout = '';
     let stderr = '';
     const firstLine = new Promise<string>((resolve, reject) => {

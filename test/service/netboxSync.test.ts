@@ -3,7 +3,6 @@ import { spawn } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { cliMessages } from '../../src/aggregator/cli/cliMessages.ts';
 import { UsageError } from '../../src/aggregator/cli/commandLine.ts';
 import { readSyncArguments, type SyncArguments } from '../../src/aggregator/cli/syncArguments.ts';
@@ -22,9 +21,9 @@ import { messagePattern } from '../support/messagePattern.ts';
 import { registerClusters } from '../support/netbox/netboxEndpoint.ts';
 import { syncOnce } from '../support/netbox/netboxSetting.ts';
 import { type NetBoxUnderTest, startStandIn } from '../support/netbox/netboxUnderTest.ts';
+import { aggregatorBundle } from '../support/processes.ts';
 import { configFor } from './harness.ts';
 
-const cli = fileURLToPath(new URL('../../src/aggregator/cli.ts', import.meta.url));
 const vms = '/virtualization/virtual-machines/';
 
 interface ProcessResult {
@@ -57,7 +56,7 @@ describe('the sync command', () => {
   });
 
   function sync(...args: readonly string[]): Promise<ProcessResult> {
-    const child = spawn(process.execPath, [cli, 'sync', '--config', config, ...args], {
+    const child = spawn(process.execPath, [aggregatorBundle, 'sync', '--config', config, ...args], {
       env: { ...process.env, TEST_NETBOX_TOKEN: netbox.token },
     });
     let stdout = '';

@@ -2,11 +2,10 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { rootDir } from '../../scripts/lib/base.mjs';
 import { testNotificationMessages } from '../../src/aggregator/cli/testNotificationMessages.ts';
 import { deliveryMessages } from '../../src/aggregator/notifications/deliveryMessages.ts';
 import { startWebhookReceiver, type WebhookReceiver } from '../support/notifications/webhookReceiver.ts';
-import { startOwned } from '../support/processes.ts';
+import { aggregatorBundle, startOwned } from '../support/processes.ts';
 import { configFor, startService, until } from './harness.ts';
 
 describe('notifications of an aggregator', () => {
@@ -61,12 +60,7 @@ describe('notifications of an aggregator', () => {
     ];
     writeFileSync(file, JSON.stringify({ clusters, notifications: { channels } }));
     receiver.respond = (response, { url }) => response.writeHead(url === '/good' ? 204 : 404).end();
-    const run = startOwned(process.execPath, [
-      path.join(rootDir, 'src/aggregator/cli.ts'),
-      'test-notification',
-      '--config',
-      file,
-    ]);
+    const run = startOwned(process.execPath, [aggregatorBundle, 'test-notification', '--config', file]);
     await new Promise((resolve) => run.child.once('close', resolve));
     rmSync(folder, { recursive: true });
     assert.equal(await run.exited, 1);

@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { syncStageMessages } from '../../src/aggregator/plugin/stages/syncStageMessages.ts';
 import { stageStreamMessages } from '../../src/aggregator/serve/stream/stageStreamMessages.ts';
@@ -12,10 +11,10 @@ import { registerClusters } from '../support/netbox/netboxEndpoint.ts';
 import { syncOnce } from '../support/netbox/netboxSetting.ts';
 import { type NetBoxUnderTest, startStandIn } from '../support/netbox/netboxUnderTest.ts';
 import { type PluginCalls, pushedNetBox, type StageEnd } from '../support/plugin/pluginCalls.ts';
+import { aggregatorBundle } from '../support/processes.ts';
 import { configFor } from './harness.ts';
 import { PluginFixture } from './pluginHarness.ts';
 
-const cli = fileURLToPath(new URL('../../src/aggregator/cli.ts', import.meta.url));
 const netboxPlugin = { encryptionKey: 'what-encrypts-credentials-of-netbox-01' };
 const vms = '/virtualization/virtual-machines/';
 
@@ -50,7 +49,7 @@ describe("the stages of the NetBox plugin's sync job", () => {
     const lab = fixture.simulator.clusters.filter(({ name }) => name === 'lab');
     const store = { sqlite: path.join(fixture.folder, 'store.db') };
     writeFileSync(file, JSON.stringify(configFor(lab, { store, netboxPlugin, callDeadlineMs: 20_000 })));
-    await promisify(execFile)(process.execPath, [cli, ...args, '--config', file]);
+    await promisify(execFile)(process.execPath, [aggregatorBundle, ...args, '--config', file]);
   };
   const writes = (): number =>
     netbox.standIn?.requests.filter(({ method }) => method !== 'GET').length ?? assert.fail();

@@ -11,7 +11,14 @@ import { enableWritesPhrase } from '../../src/contract/intent/settings.ts';
 import { type Certificate, createAuthority, createNodeCertificate } from '../../src/simulator/certificate.ts';
 import { type Simulator, startSimulator } from '../../src/simulator/simulator.ts';
 import { SocketReader } from '../support/consoles/socketReader.ts';
-import { freePort, type OwnedProcess, startOwned, startProgram, waitUntil } from '../support/processes.ts';
+import {
+  aggregatorBundle,
+  freePort,
+  type OwnedProcess,
+  startOwned,
+  startProgram,
+  waitUntil,
+} from '../support/processes.ts';
 import { configFor } from './harness.ts';
 
 const name = 'aggregator.example.net';
@@ -101,7 +108,7 @@ describe('an aggregator behind a TLS proxy that is configured as in the manual',
       store: { sqlite: path.join(folder, 'store.db') },
     });
     writeFileSync(config, JSON.stringify(all));
-    aggregator = await startProgram('src/aggregator/cli.ts', ['--config', config, '--port', '0']);
+    aggregator = await startProgram(aggregatorBundle, ['--config', config, '--port', '0']);
     const { url } = aggregator.ready as { url: string };
     upstream = new URL(url).host;
     const switched = await fetch(`${url}/intent/settings`, {

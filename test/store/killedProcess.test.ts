@@ -3,29 +3,24 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { fileURLToPath } from 'node:url';
 import type { ApprovalRequest } from '../../src/contract/intent/approvalRequest.ts';
 import { permissions } from '../../src/contract/intent/permissions.ts';
 import { configFor, eventually } from '../service/harness.ts';
 import { enableWrites, type IntentService, people, startIntentService } from '../service/intentHarness.ts';
-import { type PostgresServer, startPostgres } from '../support/postgresServer.ts';
+import { aggregatorBundle } from '../support/processes.ts';
+import { createPostgresDatabase } from './support/sharedPostgres.ts';
 
 const target = { vmid: 105, node: 'pve2', kind: 'qemu' };
 
 describe('an aggregator that is killed', () => {
-  let postgres: PostgresServer;
   let folder: string;
   let service: IntentService;
   const children: ChildProcess[] = [];
 
-  before(async () => {
-    postgres = await startPostgres();
-  });
-  after(() => postgres.stop());
   beforeEach(async () => {
     folder = mkdtempSync(path.join(tmpdir(), 'proxbox-killed-'));
     service = await startIntentService({
-      store: { kind: 'postgres', url: await postgres.createDatabase() },
+      store: { kind: 'postgres', url: await createPostgresDatabase() },
     });
     await enableWrites(service);
   });
@@ -52,8 +47,7 @@ describe('an aggregator that is killed', () => {
         }),
       ),
     );
-    const cli = fileURLToPath(new URL('../../src/aggregator/cli.ts', import.meta.url));
-    const child = spawn(process.execPath, [cli, '--config', file, '--port', '0'], {
+    const child = spawn(process.execPath, [aggregatorBundle, '--config', file, '--port', '0'], {
       env: {
         ...process.env,
         TEST_STORE: service.store.kind === 'postgres' ? service.store.url : '',

@@ -3,7 +3,7 @@ import type { ResolvedStore } from '../../src/aggregator/store/store.ts';
 import type { ApprovalRequest } from '../../src/contract/intent/approvalRequest.ts';
 import { eventually } from '../service/harness.ts';
 import { enableWrites, type IntentService, startIntentService } from '../service/intentHarness.ts';
-import { type PostgresServer, startPostgres } from '../support/postgresServer.ts';
+import { createPostgresDatabase } from './support/sharedPostgres.ts';
 
 const target = { vmid: 105, node: 'pve2', kind: 'qemu' };
 const run = {
@@ -13,18 +13,15 @@ const run = {
 const isOver = ({ state }: ApprovalRequest): boolean => !['approved', 'executing'].includes(state);
 
 describe('several aggregators with one PostgreSQL database', () => {
-  let postgres: PostgresServer;
   let store: ResolvedStore;
   let service: IntentService;
   let aheadMs: readonly number[];
 
-  before(async () => {
-    postgres = await startPostgres();
+  before(() => {
     aheadMs = [0, 0];
   });
-  after(() => postgres.stop());
   beforeEach(async () => {
-    store = { kind: 'postgres', url: await postgres.createDatabase() };
+    store = { kind: 'postgres', url: await createPostgresDatabase() };
     service = await startIntentService({ store, processes: 2, aheadMs });
     await enableWrites(service);
   });

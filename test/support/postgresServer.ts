@@ -98,9 +98,9 @@ export async function startPostgres(): Promise<PostgresServer> {
   let count = 0;
   return {
     async createDatabase() {
-      count += 1;
-      await run(`create database test${count}`);
-      return urlOf(`test${count}`);
+      const name = `test${++count}`;
+      await run(`create database ${name}`);
+      return urlOf(name);
     },
     async down(how) {
       server.child.kill(how === 'fast' ? 'SIGINT' : 'SIGQUIT');

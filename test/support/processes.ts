@@ -5,6 +5,9 @@ import { type OwnedProcess, startOwned } from '../../scripts/lib/processes.ts';
 
 export { freePort, type OwnedProcess, startOwned, waitUntil } from '../../scripts/lib/processes.ts';
 
+/** The bundled aggregator, which starts three times as fast as its sources. The test runner builds it. */
+export const aggregatorBundle = path.join(rootDir, 'dist', 'aggregator.js');
+
 export interface ReadyProgram {
   readonly process: OwnedProcess;
   /** The first line of JSON it printed on stdout. */

@@ -5,7 +5,7 @@ import { openStore } from '../../../src/aggregator/store/openStore.ts';
 import type { ResolvedStore, Store } from '../../../src/aggregator/store/store.ts';
 import { nullLogger } from '../../../src/base/logger.ts';
 import { FakeClock } from '../../support/fakeClock.ts';
-import { startPostgres } from '../../support/postgresServer.ts';
+import { createPostgresDatabase } from './sharedPostgres.ts';
 
 /** Runs store tests on both SQLite and PostgreSQL. */
 
@@ -35,13 +35,10 @@ const engines: Readonly<Record<string, () => Promise<StoreLocations>>> = {
       stop: () => Promise.resolve(rmSync(folder, { recursive: true })),
     };
   },
-  PostgreSQL: async () => {
-    const server = await startPostgres();
-    return {
-      next: async () => ({ kind: 'postgres', url: await server.createDatabase() }),
-      stop: () => server.stop(),
-    };
-  },
+  PostgreSQL: async () => ({
+    next: async () => ({ kind: 'postgres', url: await createPostgresDatabase() }),
+    stop: () => Promise.resolve(),
+  }),
 };
 
 /** Defines a suite once and runs it on every engine. Stores are closed after each test. */
