@@ -3,13 +3,14 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import path from 'node:path';
 import { announce, resultsDir, rootDir } from './lib/base.mjs';
+import { CpuBudget } from './lib/cpuBudget.ts';
 import { startOwned } from './lib/processes.ts';
 import { type Counts, runSuite } from './lib/runSuite.ts';
-import { slowComponents, suiteComponents } from './lib/suites.mjs';
+import { slowComponents, suiteComponents, suitesDuringSetUp } from './lib/suites.mjs';
 import { ensureVsix } from './lib/vsix.ts';
 
 /** The suites that require the bundle, and those that require the VSIX. */
-const needsBundle = new Set(['webview', 'service', 'smoke', 'host', 'oldest', 'e2e']);
+const needsBundle = new Set(['store', 'service', 'smoke', 'host', 'oldest', 'e2e']);
 const needsVsix = new Set(['smoke', 'e2e']);
 
 const separator = process.argv.indexOf('--', 2);
@@ -54,19 +55,17 @@ async function finishSetUp(): Promise<boolean> {
   interruption.signal.addEventListener('abort', () => void setUp.stop());
   return (await setUp.exited) === 0;
 }
-let finishedSetUp: Promise<boolean> | undefined;
 
 const netBoxTablesDeadlineMs = 75 * 60_000;
 
 /** NetBox's migrations take up to half an hour, so they run in the background. Its suite repeats them after a failure. */
 async function createNetBoxTables(): Promise<void> {
-  if (names.length === 1 || !names.includes('netbox')) return;
+  if (interruption.signal.aborted) return;
   const program = startOwned(process.execPath, [path.join(rootDir, 'test', 'netbox', 'createTables.ts')]);
   const deadline = AbortSignal.any([interruption.signal, AbortSignal.timeout(netBoxTablesDeadlineMs)]);
   deadline.addEventListener('abort', () => void program.stop());
   await program.exited;
 }
-let createdNetBoxTables: Promise<void> | undefined;
 
 /** Keeps the start of a failure report, the expected values that were missing and the places in the tests. */
 function shorten(report: string): string {
@@ -75,46 +74,38 @@ function shorten(report: string): string {
   return [...lines.slice(0, 8), ...details.slice(0, 4), ...details.slice(4).slice(-4)].join('\n');
 }
 
-/** With fewer cores, parallel suites slow each other down enough to cause timeouts. */
-const minCoresForTwoLanes = 4;
+/** Some overbooking keeps the cores busy while tests wait. Much more would slow them enough to cause timeouts. */
+const overbookingFactor = 1.5;
+const budget = new CpuBudget(availableParallelism() * overbookingFactor);
 
-/**
- * Runs all suites, in two parallel lanes if there are enough cores. One lane takes the fast suites from the start of
- * the list, and the other takes the slow ones from the end.
- */
-async function runLanes(preparationProblem: string | undefined): Promise<void> {
-  const waiting = [...names];
-  const isShared = names.length > 1 && availableParallelism() >= minCoresForTwoLanes;
-  const runLane = async (next: () => string | undefined): Promise<void> => {
-    for (let name = next(); name !== undefined && !interruption.signal.aborted; name = next()) {
-      const print = (text: string): void => {
-        const isNamed = !isShared || text.startsWith(name);
-        process.stdout.write(`${isNamed ? text : text.replaceAll(/^/gm, `${name}: `)}\n`);
-      };
-      let counts: Counts = { passed: 0, failed: 1, skipped: 0 };
-      // Finish the setup first, so that suites with servers and browsers do not compete with an installation for CPU.
-      if (suiteComponents[name]?.length !== 0) finishedSetUp ??= finishSetUp();
-      if ((await finishedSetUp) === true) createdNetBoxTables ??= createNetBoxTables();
-      if (name === 'netbox') await createdNetBoxTables;
-      if ((await finishedSetUp) === false && slowComponentsOf(name).length > 0) {
-        print(`${name}: setup failed, see above`);
-      } else if (preparationProblem && needsBundle.has(name)) {
-        print(`${name}: the bundle could not be built\n${preparationProblem}`);
-      } else {
-        counts = await runSuite(name, {
-          mochaArgs,
-          listsTests: names.length === 1,
-          print,
-          onFailure: (report) => failures.push(`${name}:${shorten(report)}`),
-          signal: interruption.signal,
-        });
-      }
-      totals.passed += counts.passed;
-      totals.failed += counts.failed;
-      totals.skipped += counts.skipped;
-    }
+/** Runs a suite as soon as its components and enough cores are available. */
+async function runWhenReady(name: string): Promise<void> {
+  const print = (text: string): void => {
+    const isNamed = names.length === 1 || text.startsWith(name);
+    process.stdout.write(`${isNamed ? text : text.replaceAll(/^/gm, `${name}: `)}\n`);
   };
-  await Promise.all([runLane(() => waiting.shift()), ...(isShared ? [runLane(() => waiting.pop())] : [])]);
+  // Finish the setup first, so that suites with servers and browsers do not compete with an installation for CPU.
+  const isSetUp = suitesDuringSetUp.includes(name) || (await finishedSetUp);
+  if (isSetUp && name === 'netbox' && names.length > 1)
+    await budget.run({ cores: 1, rank: 0 }, createNetBoxTables);
+  let counts: Counts = { passed: 0, failed: 1, skipped: 0 };
+  if (!isSetUp && slowComponentsOf(name).length > 0) {
+    print(`${name}: setup failed, see above`);
+  } else if (preparationProblem && needsBundle.has(name)) {
+    print(`${name}: the bundle could not be built\n${preparationProblem}`);
+  } else {
+    counts = await runSuite(name, {
+      budget,
+      mochaArgs,
+      listsTests: names.length === 1,
+      print,
+      onFailure: (report) => failures.push(`${name}:${shorten(report)}`),
+      signal: interruption.signal,
+    });
+  }
+  totals.passed += counts.passed;
+  totals.failed += counts.failed;
+  totals.skipped += counts.skipped;
 }
 
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP', 'disconnect'] as const) {
@@ -126,7 +117,9 @@ for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP', 'disconnect'] as const) {
   });
 }
 
-await runLanes(await prepare());
+const preparationProblem = await prepare();
+const finishedSetUp = interruption.signal.aborted || finishSetUp();
+await Promise.all(names.map(runWhenReady));
 mkdirSync(resultsDir, { recursive: true });
 writeFileSync(path.join(resultsDir, 'summary.json'), `${JSON.stringify({ suites: names, ...totals })}\n`);
 // Repeated at the end, because a long run's output is often truncated.

@@ -1,4 +1,4 @@
-// How long each test file takes, for splitting a suite evenly over two processes.
+// How long each test file takes, for splitting a suite evenly over several processes.
 import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { resultsDir, rootDir } from './base.mjs';
@@ -23,27 +23,31 @@ export function saveDurations(measured: Durations): void {
 }
 
 /**
- * Splits files into two lists of about the same duration, each in the original order. A file without a recorded duration
- * is estimated from its size, at the rate of the others.
+ * Splits files into at most `count` lists of about the same duration, each in the original order. A file without a
+ * recorded duration is estimated from its size, at the rate of the others.
  */
 export function splitByDuration(
   files: readonly string[],
+  count: number,
   durations: Durations = read(recordedFile),
   sizeOf: (file: string) => number = (file) => statSync(path.join(rootDir, file)).size,
 ): string[][] {
   const recorded = files.filter((file) => durations[file] !== undefined);
   const total = (of: (file: string) => number): number => recorded.reduce((sum, file) => sum + of(file), 0);
   const msPerByte = total((file) => durations[file] ?? 0) / total(sizeOf) || 1;
-  // At least 1, so that neither list stays empty.
+  // At least 1, so that no list stays empty.
   const weighted = files.map((file) => ({
     file,
     ms: Math.max(1, durations[file] ?? sizeOf(file) * msPerByte),
   }));
-  const halves = [0, 1].map(() => ({ ms: 0, files: new Set<string>() }));
+  const parts = Array.from({ length: Math.min(count, files.length) }, () => ({
+    ms: 0,
+    files: new Set<string>(),
+  }));
   for (const { file, ms } of weighted.sort((a, b) => b.ms - a.ms)) {
-    const shorter = halves.reduce((a, b) => (b.ms < a.ms ? b : a));
-    shorter.files.add(file);
-    shorter.ms += ms;
+    const shortest = parts.reduce((a, b) => (b.ms < a.ms ? b : a));
+    shortest.files.add(file);
+    shortest.ms += ms;
   }
-  return halves.map((half) => files.filter((file) => half.files.has(file)));
+  return parts.map((part) => files.filter((file) => part.files.has(file)));
 }

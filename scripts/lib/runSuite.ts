@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { cacheDir, rootDir, secondsSince } from './base.mjs';
+import type { CpuBudget } from './cpuBudget.ts';
 import { saveDurations, splitByDuration } from './fileDurations.ts';
 import { startOwned } from './processes.ts';
 
@@ -24,10 +25,12 @@ type ReportEvent =
   | { readonly kind: 'end' };
 
 interface Suite {
-  /** A folder or file for mocha, split over two processes unless serial, or a program that runs mocha elsewhere. */
+  /** A folder or file for mocha, split over some processes, or a program that runs mocha elsewhere. */
   readonly run:
-    | { readonly files: string; readonly timeoutMs?: number; readonly isSerial?: boolean }
+    | { readonly files: string; readonly processes?: number; readonly timeoutMs?: number }
     | { readonly program: string; readonly args?: readonly string[] };
+  /** The average number of cores that each process keeps busy, including its children. */
+  readonly cores: number;
   readonly deadlineMs: number;
   /** Prints each test as it passes. Used for long suites. */
   readonly listsTests?: boolean;
@@ -37,40 +40,52 @@ interface Suite {
 
 const minuteMs = 60_000;
 
+/** The suites in the order in which they start. Long processes come first, so that none is left running alone. */
 const suites: Readonly<Record<string, Suite>> = {
-  unit: { run: { files: 'test/unit' }, deadlineMs: 15 * minuteMs },
-  store: { run: { files: 'test/store' }, deadlineMs: 15 * minuteMs },
-  released: {
-    run: { files: 'test/released', timeoutMs: 240_000, isSerial: true },
-    deadlineMs: 15 * minuteMs,
-  },
-  simulator: { run: { files: 'test/simulator' }, deadlineMs: 15 * minuteMs },
-  contract: { run: { files: 'test/contract' }, deadlineMs: 15 * minuteMs },
-  webview: { run: { files: 'test/webview' }, deadlineMs: 15 * minuteMs },
-  service: { run: { files: 'test/service' }, deadlineMs: 20 * minuteMs, listsTests: true },
-  'pve-simulated': { run: { program: 'test/pve/run.ts', args: ['simulator'] }, deadlineMs: 15 * minuteMs },
-  smoke: { run: { files: 'test/e2e/start.test.ts' }, deadlineMs: 10 * minuteMs, listsTests: true },
-  host: { run: { program: 'test/host/run.ts' }, deadlineMs: 20 * minuteMs, listsTests: true },
-  oldest: {
-    run: { program: 'test/host/run.ts', args: ['--oldest'] },
-    deadlineMs: 20 * minuteMs,
-    listsTests: true,
-  },
-  e2e: {
-    run: { files: 'test/e2e', timeoutMs: 300_000, isSerial: true },
-    deadlineMs: 45 * minuteMs,
-    listsTests: true,
-  },
-  netbox: { run: { program: 'test/netbox/run.ts' }, deadlineMs: 45 * minuteMs, listsTests: true },
   pve: {
     run: { program: 'test/pve/run.ts', args: ['cluster'] },
+    cores: 0.5,
     deadlineMs: 90 * minuteMs,
     listsTests: true,
     stopGraceMs: 10 * minuteMs,
   },
+  netbox: { run: { program: 'test/netbox/run.ts' }, cores: 1, deadlineMs: 45 * minuteMs, listsTests: true },
+  e2e: {
+    run: { files: 'test/e2e', processes: 2, timeoutMs: 300_000 },
+    cores: 1,
+    deadlineMs: 45 * minuteMs,
+    listsTests: true,
+  },
+  host: { run: { program: 'test/host/run.ts' }, cores: 0.75, deadlineMs: 20 * minuteMs, listsTests: true },
+  oldest: {
+    run: { program: 'test/host/run.ts', args: ['--oldest'] },
+    cores: 0.75,
+    deadlineMs: 20 * minuteMs,
+    listsTests: true,
+  },
+  service: {
+    run: { files: 'test/service', processes: 4 },
+    cores: 0.5,
+    deadlineMs: 20 * minuteMs,
+    listsTests: true,
+  },
+  released: { run: { files: 'test/released', timeoutMs: 240_000 }, cores: 1, deadlineMs: 15 * minuteMs },
+  unit: { run: { files: 'test/unit', processes: 2 }, cores: 1, deadlineMs: 15 * minuteMs },
+  webview: { run: { files: 'test/webview', processes: 2 }, cores: 1, deadlineMs: 15 * minuteMs },
+  'pve-simulated': {
+    run: { program: 'test/pve/run.ts', args: ['simulator'] },
+    cores: 1,
+    deadlineMs: 15 * minuteMs,
+  },
+  smoke: { run: { files: 'test/e2e/start.test.ts' }, cores: 1, deadlineMs: 10 * minuteMs, listsTests: true },
+  store: { run: { files: 'test/store', processes: 2 }, cores: 0.75, deadlineMs: 15 * minuteMs },
+  simulator: { run: { files: 'test/simulator' }, cores: 1, deadlineMs: 15 * minuteMs },
+  contract: { run: { files: 'test/contract' }, cores: 1, deadlineMs: 15 * minuteMs },
 };
 
 export interface SuiteOptions {
+  /** Decides when each process starts. */
+  readonly budget: CpuBudget;
   /** Options for mocha and names of test files. */
   readonly mochaArgs: readonly string[];
   /** Prints each test, even in suites that normally print only failures. */
@@ -122,9 +137,8 @@ function commandsOf(suite: Suite, mochaArgs: readonly string[]): string[][] {
     ...(suite.run.timeoutMs ? ['--timeout', String(suite.run.timeoutMs)] : []),
     ...mochaArgs,
   ];
-  // With options such as --grep, one half of the files may contain no matching test.
-  const isSingleProcess = suite.run.isSerial || mochaArgs.length > 0 || files.length < 2;
-  const parts = isSingleProcess ? [files] : splitByDuration(files);
+  // With options such as --grep, a part of the files may contain no matching test.
+  const parts = mochaArgs.length > 0 ? [files] : splitByDuration(files, suite.run.processes ?? 1);
   return parts.map((part) => [...command, ...part]);
 }
 
@@ -194,14 +208,23 @@ export async function runSuite(name: string, options: SuiteOptions): Promise<Cou
     print(`${name}: no tests found, which counts as a failure`);
     return { passed: 0, failed: 1, skipped: 0 };
   }
-  const startedAt = performance.now();
-  print(`${name} …`);
-  const parts = await Promise.all(commands.map((command) => runCommand(name, suite, command, options)));
+  let startedAt: number | undefined;
+  const demand = { cores: suite.cores, rank: Object.keys(suites).indexOf(name) };
+  const runPart = async (command: readonly string[]): Promise<Counts> => {
+    if (options.signal.aborted) return { passed: 0, failed: 0, skipped: 0 };
+    if (startedAt === undefined) print(`${name} …`);
+    startedAt ??= performance.now();
+    return runCommand(name, suite, command, options);
+  };
+  const parts = await Promise.all(
+    commands.map((command) => options.budget.run(demand, () => runPart(command))),
+  );
   const sum = (count: keyof Counts): number => parts.reduce((total, part) => total + part[count], 0);
   const counts: Counts = { passed: sum('passed'), failed: sum('failed'), skipped: sum('skipped') };
-  print(
-    `${name}: ${counts.passed} passed, ${counts.failed} failed, ${counts.skipped} skipped (${secondsSince(startedAt)})`,
-  );
+  if (startedAt !== undefined)
+    print(
+      `${name}: ${counts.passed} passed, ${counts.failed} failed, ${counts.skipped} skipped (${secondsSince(startedAt)})`,
+    );
   return counts;
 }
 

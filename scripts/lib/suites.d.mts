@@ -4,5 +4,7 @@ export const suiteNames: readonly string[];
 export const allSuiteNames: readonly string[];
 /** The suites that run by default. */
 export const defaultSuiteNames: readonly string[];
+/** The suites that run while the slow components are installed. */
+export const suitesDuringSetUp: readonly string[];
 /** The components that take minutes to install. */
 export const slowComponents: readonly string[];

@@ -1,5 +1,4 @@
-// The test suites in the order in which they run, and the components that each requires. The first ones require none,
-// so CI runs them during setup.
+// The test suites, and the components that each requires.
 export const suiteComponents = {
   unit: [],
   simulator: [],
@@ -25,10 +24,13 @@ export const suiteNames = Object.keys(suiteComponents);
  */
 export const allSuiteNames = suiteNames.filter((name) => name !== 'pve' && name !== 'smoke');
 
-const slowSuites = ['released', 'host', 'oldest', 'e2e', 'netbox'];
+const slowSuites = ['released', 'webview', 'host', 'oldest', 'e2e', 'netbox'];
 
 /** The suites that run by default. */
 export const defaultSuiteNames = suiteNames.filter((name) => name !== 'pve' && !slowSuites.includes(name));
 
-/** The components that take minutes to install. The first suites do not wait for them. */
+/** The suites that run while the slow components are installed, because they hardly depend on real time. */
+export const suitesDuringSetUp = ['unit', 'simulator', 'contract'];
+
+/** The components that take minutes to install. */
 export const slowComponents = ['editor-host', 'editor-host-oldest', 'netbox'];
