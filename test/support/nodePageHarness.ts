@@ -133,7 +133,7 @@ const tasks = ['mira', undefined].map((actor, index) => ({
 export function nodePageFleet(): FleetRecords {
   const fleet = buildFleet('prod');
   const zfsPools = [{ name: 'rpool', health: 'DEGRADED', storages: ['local-zfs'] }];
-  const diskHealth = { zfsPools, disks: null, unread: [] };
+  const diskHealth = { zfsPools, disks: null, readErrors: [] };
   return {
     ...fleet,
     nodes: [

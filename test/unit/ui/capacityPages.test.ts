@@ -72,10 +72,10 @@ describe('the Capacity page', () => {
     };
     const backups = backupStatusSchema.parse({ jobs: [{ ...job, state: 'missed' }], uncoveredCount: 3 });
     const pool = (health: string) => [{ name: 'rpool', health, storages: [] }];
-    const unread = [{ part: 'zfsPools', reason: 'timeout' } as const];
+    const readErrors = [{ part: 'zfsPools', reason: 'timeout' } as const];
     const nodes = [
-      buildNode('pve1', { diskHealth: { zfsPools: pool('DEGRADED'), disks: null, unread } }),
-      buildNode('pve2', { diskHealth: { zfsPools: pool('ONLINE'), disks: null, unread } }),
+      buildNode('pve1', { diskHealth: { zfsPools: pool('DEGRADED'), disks: null, readErrors } }),
+      buildNode('pve2', { diskHealth: { zfsPools: pool('ONLINE'), disks: null, readErrors } }),
     ];
     const { backupJobs, disks } = tables(
       open('', openModel({ c0: { clusters: [buildCluster('prod', { backups })], nodes } })),

@@ -171,7 +171,7 @@ describe('every view of a storage on Ceph', () => {
 
 describe('every view of a node', () => {
   const pool = (health: string): Partial<ClusterNode> => ({
-    diskHealth: { zfsPools: [{ name: 'rpool', health, storages: [] }], disks: null, unread: [] },
+    diskHealth: { zfsPools: [{ name: 'rpool', health, storages: [] }], disks: null, readErrors: [] },
   });
   const flagged = [
     { path: '/dev/sda', model: null, serial: null, smartFailure: 'FAILED!', lifeLeftPercent: null },
@@ -184,7 +184,7 @@ describe('every view of a node', () => {
   const cases: [title: string, Partial<FleetRecords>, Tone][] = [
     ['a degraded pool', withNode(pool('DEGRADED')), 'warn'],
     ['a failed pool', withNode(pool('SUSPENDED')), 'fail'],
-    ['a failing disk', withNode({ diskHealth: { zfsPools: null, disks, unread: [] } }), 'warn'],
+    ['a failing disk', withNode({ diskHealth: { zfsPools: null, disks, readErrors: [] } }), 'warn'],
     ['a full local storage', { storages: [buildStorage('local-lvm', { usedRatio: 1 })] }, 'fail'],
     [
       'a degraded pool in maintenance mode',
