@@ -1,4 +1,4 @@
-// Runs the named test suites and prints the totals. Usage: node runSuites.ts SUITES… -- [MOCHA OPTIONS]
+// Runs the named test suites and prints the totals. Usage: node runSuites.ts [--quick] SUITES… -- [MOCHA OPTIONS]
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import path from 'node:path';
@@ -14,7 +14,8 @@ const needsBundle = new Set(['store', 'service', 'smoke', 'host', 'oldest', 'e2e
 const needsVsix = new Set(['smoke', 'e2e']);
 
 const separator = process.argv.indexOf('--', 2);
-const names = process.argv.slice(2, separator);
+const isQuick = process.argv[2] === '--quick';
+const names = process.argv.slice(isQuick ? 3 : 2, separator);
 const mochaArgs = process.argv.slice(separator + 1);
 
 const interruption = new AbortController();
@@ -96,6 +97,7 @@ async function runWhenReady(name: string): Promise<void> {
   } else {
     counts = await runSuite(name, {
       budget,
+      isQuick,
       mochaArgs,
       listsTests: names.length === 1,
       print,

@@ -8,7 +8,7 @@ const { allSuiteNames, suiteNames, suiteComponents, defaultSuiteNames } = await 
 
 const usage = `Usage: npm test -- [suites…] [mocha options or test files]
 Runs the named suites: ${suiteNames.join(', ')}.
-Without a name it runs ${defaultSuiteNames.join(', ')}.
+Without a name it runs ${defaultSuiteNames.join(', ')}, and skips files named *.slow.test.ts.
 \`all\` runs every suite but \`pve\`. \`smoke\` is one test of \`e2e\`, in the real editor and browser.
 \`oldest\` is the host suite in the oldest supported editor, and \`netbox\` uses a real NetBox. Both are installed when
 they are first needed, which takes minutes.
@@ -36,6 +36,11 @@ if (rest.includes('--help')) {
     await setUp([...new Set(['dependencies', ...names.flatMap((name) => suiteComponents[name])])], {
       skipSlow: true,
     });
-    runTypeScript('scripts/runSuites.ts', [...names, '--', ...rest]);
+    runTypeScript('scripts/runSuites.ts', [
+      ...(named.length > 0 ? [] : ['--quick']),
+      ...names,
+      '--',
+      ...rest,
+    ]);
   });
 }

@@ -86,6 +86,8 @@ const suites: Readonly<Record<string, Suite>> = {
 export interface SuiteOptions {
   /** Decides when each process starts. */
   readonly budget: CpuBudget;
+  /** Skips the files that are named `*.slow.test.ts`. */
+  readonly isQuick: boolean;
   /** Options for mocha and names of test files. */
   readonly mochaArgs: readonly string[];
   /** Prints each test, even in suites that normally print only failures. */
@@ -120,12 +122,15 @@ function listTestFiles(folder: string): string[] {
 }
 
 /** Returns the commands that run a suite in parallel; none if it has no tests. */
-function commandsOf(suite: Suite, mochaArgs: readonly string[]): string[][] {
+function commandsOf(suite: Suite, { mochaArgs, isQuick }: SuiteOptions): string[][] {
   if ('program' in suite.run) {
     return [[path.join(rootDir, suite.run.program), ...(suite.run.args ?? []), ...mochaArgs]];
   }
   const namedFiles = mochaArgs.filter((arg) => arg.endsWith('.ts'));
-  const files = namedFiles.length > 0 ? [] : listTestFiles(suite.run.files);
+  const files =
+    namedFiles.length > 0
+      ? []
+      : listTestFiles(suite.run.files).filter((file) => !(isQuick && file.endsWith('.slow.test.ts')));
   if (files.length + namedFiles.length === 0) {
     return [];
   }
@@ -203,7 +208,7 @@ function lineBuffer(print: (text: string) => void): {
 export async function runSuite(name: string, options: SuiteOptions): Promise<Counts> {
   const { print } = options;
   const suite = suites[name];
-  const commands = suite === undefined ? [] : commandsOf(suite, options.mochaArgs);
+  const commands = suite === undefined ? [] : commandsOf(suite, options);
   if (suite === undefined || commands.length === 0) {
     print(`${name}: no tests found, which counts as a failure`);
     return { passed: 0, failed: 1, skipped: 0 };

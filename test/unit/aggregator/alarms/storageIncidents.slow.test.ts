@@ -99,7 +99,7 @@ describe('storage incidents', () => {
     assert.deepEqual(await alarmsAfter(3 * minuteMs), ['zfsPoolUnhealthy warning']);
     const record = cluster.collector.snapshot().nodes.find(({ name }) => name === node);
     assert.deepEqual(
-      record?.diskHealth?.unread.map(({ part }) => part),
+      record?.diskHealth?.readErrors.map(({ part }) => part),
       ['zfsPools'],
     );
   });
