@@ -4,7 +4,7 @@ import { ref } from 'lit/directives/ref.js';
 import type { ChoicesBlock, FilterField } from '../src/contract/page.ts';
 import { sendAction } from './host.ts';
 
-/** The form controls whose values go to the page's controller. */
+/** Renders a page's form controls, which send their values to the extension host. */
 
 /** Renders a dropdown, radio buttons or checkboxes. The user's selection is shown until the extension sends an update. */
 export function renderChoices({ name, legend, control, options }: ChoicesBlock): TemplateResult {

@@ -3,7 +3,7 @@ import type { StatusMarker } from '../src/contract/page.ts';
 import type { Tone } from '../src/contract/stateView.ts';
 import { sendAction } from './host.ts';
 
-/** Small graphics that fit into a line of text. */
+/** Renders inline usage meters, sparklines and status markers. */
 
 const widthPx = 44;
 const sparklineHeightPx = 16;

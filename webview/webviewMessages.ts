@@ -5,7 +5,7 @@ export const webviewMessages = defineMessages('webview', {
   loading: 'Loading…',
   skipToContent: 'Skip to content',
   renderFailed:
-    'This page could not display the latest data and is out of date. Close and reopen it. See the Proxbox log for details.',
+    'This page is out of date because the latest data could not be displayed. Close and reopen the page. See the Proxbox log for details.',
   messages: 'Messages',
   showFewer: 'Show fewer',
   showMore: '+{count} more',
@@ -15,7 +15,7 @@ export const webviewMessages = defineMessages('webview', {
   hasCritical: 'Has a critical alarm',
   hasWarning: 'Has a warning',
   breadcrumb: 'Breadcrumb',
-  detailsOf: 'Details of {subject}',
+  detailsOf: 'Details for {subject}',
   before: 'Before',
   after: 'After',
 

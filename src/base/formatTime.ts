@@ -1,3 +1,5 @@
+/** Formats local times, dates and UTC offsets for display. */
+
 /** Formats the local time in 24-hour form: "12:03". */
 export function formatTime(epochMs: number): string {
   const date = new Date(epochMs);

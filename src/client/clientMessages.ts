@@ -20,14 +20,14 @@ export const clientMessages = defineMessages('client', {
   invalidHaSummary: 'the HA summary has an unexpected format',
   invalidClusterStatus: 'the cluster status has an unexpected format',
   invalidClusterResources: 'the cluster resource list has an unexpected format',
-  ambiguousCluster: 'the server has several clusters named {name}, so their data cannot be distinguished',
+  ambiguousCluster: 'the cluster name {name} is ambiguous because the server has more than one cluster with that name',
   statusMissing: 'the server returned no status for this cluster',
   statusForbidden: 'access to the cluster status was denied',
   guestsMissing: 'the server returned no guest list for this cluster',
   haStatusMissing: 'the server returned no HA status for this cluster',
 
   webSocketFailed:
-    'The console was opened, but its WebSocket connection failed ({reason}). If the server is behind a proxy, allow WebSocket connections there.',
+    'Could not establish the WebSocket connection to the console ({reason}). If the server is behind a proxy, make sure that the proxy allows WebSocket connections.',
   consoleClosed: 'The console was closed.',
   consoleConnectionLost: 'The connection was lost.',
 });

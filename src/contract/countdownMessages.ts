@@ -4,5 +4,5 @@ import { defineMessages } from '../base/messageCatalog.ts';
 export const countdownMessages = defineMessages('countdown', {
   exact: '{event} in {duration}',
   approximate: '{event} in about {duration}',
-  atMost: '{event} in at most {duration}',
+  atMost: '{event} within {duration}',
 });

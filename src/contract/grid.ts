@@ -1,4 +1,4 @@
-/** The inputs, limits and columns of a grid block. */
+/** Input events, row limits and column types of the grid, a webview table that loads only its visible rows. */
 
 /**
  * The inputs of a grid, and their values:

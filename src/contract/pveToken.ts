@@ -1,3 +1,5 @@
+/** Parses and formats Proxmox API tokens. */
+
 /** A parsed Proxmox API token. */
 export interface PveToken {
   /** `user@realm!name`. */

@@ -1,3 +1,5 @@
+/** Version constants for compatibility checks between clients and servers. */
+
 /** The schema version of fleet records and stream events. A client rejects a newer version with an error. */
 export const fleetSchemaVersion = 1;
 

@@ -29,7 +29,7 @@ export const extensionMessages = defineMessages('extension', {
   badgeUnknown: 'Unknown',
   secretsChangedElsewhere:
     'Keys were saved in another browser tab after this tab was loaded. To avoid overwriting them, nothing was saved. Reload this tab and try again.',
-  secretFormatUnknown: 'The stored secret has a format that this version does not support.',
+  secretFormatUnknown: 'The stored secret is in a format that this version does not support.',
   keyNotStored: 'No API key is stored for this connection.',
   tokenNotStored: 'No API token is stored for {clusters}.',
   caFileUnreadable: 'The CA file {file} could not be read.',

@@ -1,6 +1,8 @@
 import * as vscode from 'vscode';
 import type { Tone } from '../contract/stateView.ts';
 
+/** Maps status tones to VS Code theme colors. */
+
 /**
  * The theme color of each tone's icon. `neutral` (normal) uses the text color, and `held` means paused or in
  * maintenance.

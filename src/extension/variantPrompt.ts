@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import { setInputBoxText } from './dialogs.ts';
 
-/** An input box with a button that accepts the text like Enter does, but for a variant of the action. */
+/** An input box with an extra button that submits the text for an alternative action. */
 export interface VariantPrompt {
   readonly title: string;
   readonly prompt: string;

@@ -1,3 +1,5 @@
+/** The error class for failed HTTP requests, with its codes and details. */
+
 /** Kinds of request failure. The values match the fleet error codes of the contract. */
 export type HttpFailureCode =
   | 'timeout'

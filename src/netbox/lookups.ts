@@ -7,7 +7,7 @@ import { type NetBoxKind, pluginKinds } from './kinds.ts';
 import { isListNeeded } from './nestedObjects.ts';
 import type { SubjectMatching } from './subjectMatching.ts';
 
-/** Decides which additional NetBox objects a comparison has to read. */
+/** Determines which additional objects must be fetched from NetBox to compare it with Proxmox. */
 
 /**
  * Returns the IDs of the NetBox clusters that are synced, are linked by the plugin, or have the name of a desired

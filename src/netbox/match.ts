@@ -52,7 +52,7 @@ export function willBeCreated(match: Match): boolean {
  */
 export type AdoptionPredicate = (key: string, isSuggested: boolean) => boolean;
 
-/** The value of a mapping that rejects every likely match. */
+/** The `mappings` value that means: ignore suggested matches and create a new object. */
 export const createNewMapping = 'new';
 
 /** The user's decisions, and the scope of the run. */

@@ -5,7 +5,7 @@ import type { Match, MatchOptions } from './match.ts';
 import type { Ownership } from './ownershipRecord.ts';
 import type { SubjectMatching } from './subjectMatching.ts';
 
-/** Read access to the matches made so far, for the matchers of later kinds. `Matching` documents the members. */
+/** A view of the NetBox matches found so far, used to match dependent objects. See `Matching` for the members. */
 export interface MatchResults {
   readonly options: MatchOptions;
   readonly subjects: SubjectMatching;

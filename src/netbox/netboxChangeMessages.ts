@@ -3,7 +3,7 @@ import { defineMessages } from '../base/messageCatalog.ts';
 /** Short phrases in a NetBox plan: the reason for a change, the origin of a likely match, and field values. */
 export const netboxChangeMessages = defineMessages('netboxChange', {
   notInNetBox: 'not in NetBox',
-  duplicateAddress: 'already assigned in NetBox, so it is added only if NetBox allows duplicates',
+  duplicateAddress: 'already assigned in NetBox and will be added only if duplicates are allowed',
   differs: 'differs from Proxmox',
   adopted: 'entered manually and now adopted',
   matchedByName: 'matched by name',
@@ -18,7 +18,7 @@ export const netboxChangeMessages = defineMessages('netboxChange', {
 
   originManual: 'entered manually',
   originManualAs: 'entered manually as "{name}"',
-  originSameShortName: 'entered manually as "{name}", with the same name except for the domain',
+  originSameShortName: 'entered manually as "{name}", which differs only in the domain',
   originSameMembers: 'entered manually as "{name}", with the same nodes or guests',
   originSameIp: 'entered manually as "{name}", with the same IP address',
   originSameMac: 'entered manually as "{name}", with the same MAC address',

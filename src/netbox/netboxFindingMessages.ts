@@ -10,7 +10,7 @@ export const netboxFindingMessages = defineMessages('netboxFinding', {
   settingsUnreadable:
     "The plugin's settings cannot be read, so its device name template and default roles were not applied. {reason}",
   siteUndecided:
-    'The cluster was not created because its site is taken from its devices, and some device matches are unconfirmed. Confirm or reject all of the matches in a single sync.',
+    'The cluster was not created because its site depends on device matches that have not been confirmed. Confirm or reject all of the matches in a single sync.',
   allOfKind: 'All {kind} objects',
   kindSkipped: 'These objects were skipped. {reason}',
   nodeInterfacesUnreadable: "The node's interfaces could not be read: {reason}",
@@ -19,9 +19,9 @@ export const netboxFindingMessages = defineMessages('netboxFinding', {
   unknownGuestType: 'The guest was skipped because it is neither a VM nor a container.',
   invalidHostName: 'The host name "{hostName}" is not a valid DNS name.',
   nameTaken: 'The object is named "{name}" in NetBox because "{takenName}" is already in use.',
-  nameTruncated: 'The object is named "{name}" in NetBox, which allows at most {limit} characters.',
+  nameTruncated: 'The name was shortened to "{name}" because NetBox allows at most {limit} characters.',
   configuredObjectMissing:
-    'The configuration refers to the {kind} with the slug {slug}, which does not exist in NetBox.',
+    'The configured {kind} (slug {slug}) does not exist in NetBox.',
   requiredFieldMissing: 'The object cannot be created because its {field} does not exist.',
   customFieldWrongType: 'NetBox already has a custom field {name} of type {type}. Rename that field.',
   customFieldNotAssigned:
@@ -35,14 +35,14 @@ export const netboxFindingMessages = defineMessages('netboxFinding', {
   ownerHidden:
     'The object was skipped because it matches the {kind} {name} (ID {id}), which the token cannot see. Allow the token to view and change it.',
   duplicateObject:
-    'NetBox has two records of this object. The {kind} {syncedId} ({syncedName}) is synced, and the {kind} {otherId} ({otherName}) is not. Delete one of them.',
+    'NetBox has two records for this object: {kind} {syncedId} ({syncedName}), which is synced, and {kind} {otherId} ({otherName}), which is not. Delete one of them.',
   manualValuesPreserved:
     'The object was entered manually, so its values were kept ({differences}). To sync them, use --adopt {name}.',
   valueDifference: '{field} is {netboxValue} in NetBox and {proxmoxValue} in Proxmox',
   tagRestricted: 'The tag {tag} was not added because NetBox restricts it to other object types.',
   diskNotInProxmox: "This disk does not exist in Proxmox, but NetBox includes it in the VM's disk size.",
   diskMayExist:
-    'The disk was not added because it may be the same as one of the manually entered disks ({disks}). Rename that disk to {disk}, or add this one with --adopt {name}.',
+    'The disk was not added because it may duplicate a manually entered disk ({disks}). Rename the existing disk to {disk}, or use --adopt {name} to add the new one.',
   preservedForUserData:
     'The object no longer exists in Proxmox. It was kept because it has manually entered data ({userData}).',
   sharedAddress: 'This address is marked as shared in NetBox, so it was not changed.',

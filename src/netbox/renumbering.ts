@@ -7,6 +7,8 @@ import { findObsoleteParts } from './obsoleteParts.ts';
 import type { FieldChange } from './plan.ts';
 import { vrfOf } from './vrfSelector.ts';
 
+/** Handles a changed IP address by updating the interface's existing address object in NetBox. */
+
 /**
  * Reuses an address object that would be removed from an interface for a new address on the same interface. This
  * takes one write instead of five, because the primary address field and the plugin's records keep referring to it.

@@ -60,7 +60,7 @@ const connectTimeoutMs = 10_000;
 const maxMessageBytes = 16 * 1_048_576;
 const greeting = 'OK';
 
-/** Parses Proxmox's response to a {@link ConsoleOptions}. Throws an `HttpFailure` if it is invalid. */
+/** Parses the response to a `termproxy` or `vncproxy` request. Throws an `HttpFailure` if it is invalid. */
 export function parseConsoleTicket(data: unknown, endpoint: string): ConsoleTicket {
   const parsed = consoleTicketSchema.safeParse(data);
   if (parsed.success) return parsed.data;

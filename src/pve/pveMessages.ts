@@ -8,6 +8,6 @@ export const pveMessages = defineMessages('pve', {
   terminalLoginRejected: 'the terminal rejected the login',
   consoleResponseInvalid: 'the console response has an unexpected format',
   consoleTicketRejected: 'the console ticket was rejected',
-  consoleClosedEarly: 'the console closed while it was opening',
+  consoleClosedEarly: 'the console connection closed before it was established',
   unreadableRuleConflict: 'conflict details could not be parsed',
 });

@@ -7,7 +7,7 @@ import type { MutableFleetCollector } from '../collect/fleetCollector.ts';
 import type { AlarmEngine } from './alarmEngine.ts';
 import type { AlarmStore } from './alarmStore.ts';
 
-/** Saves and restores what the alarm rules have observed, so that it survives a restart. */
+/** Saves and restores the state of the alarm rules across restarts. */
 
 const ids = z.array(z.string());
 const vmids = z.array(z.number());

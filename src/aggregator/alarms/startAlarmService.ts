@@ -4,6 +4,8 @@ import { AlarmRecorder } from './alarmRecorder.ts';
 import type { AlarmStore } from './alarmStore.ts';
 import { RuleStates } from './ruleStates.ts';
 
+/** Starts the alarm engine and connects it to the alarm store. */
+
 export interface AlarmServiceOptions extends AlarmEngineOptions {
   readonly store: AlarmStore;
   readonly retention: Pick<HistoryConfig, 'retentionDays' | 'maxRows'>;

@@ -1,6 +1,6 @@
 import type { PveDestroyer, PveParams } from '../../pve/pveClient.ts';
 
-/** The access to a cluster that plans, operations and approval requests use. */
+/** Interfaces for reading and changing a cluster. Used by plans, operations and approval requests. */
 
 /** Reads and changes one cluster through any reachable endpoint. Methods reject with `HttpFailure`. */
 export interface ClusterApi {

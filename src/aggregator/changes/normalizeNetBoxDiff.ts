@@ -3,7 +3,7 @@ import { isSyncTag } from '../../netbox/sharedObjects.ts';
 
 /** Translates the diffs that the NetBox plugin sends into the aggregator's own payload fields. */
 
-/** A smaller total disk size comes from NetBox before 4.1, which used GB. */
+/** Totals below this value are treated as GB, the unit that NetBox used before 4.1. */
 const minTotalMb = 1_000;
 
 /** Fields that apply only to a creation. The NetBox plugin repeats them with every later change. */

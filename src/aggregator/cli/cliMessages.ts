@@ -31,7 +31,7 @@ export const cliMessages = defineMessages('cli', {
   unknownAction: "Unknown action '{action}'. Use one of {actions}.",
   idRequired: '--id ID is required. Run "keys list" to see the IDs.',
   actorRequired:
-    '--actor needs a name. Use at most 80 ASCII letters, digits, spaces and the characters . _ - @ +',
+    '--actor requires a valid name. Use at most 80 ASCII letters, digits, spaces and the characters . _ - @ +',
   labelTooLong: '--label must be at most 80 characters long.',
   invalidPermissions:
     '--permissions must be a comma-separated list without duplicates. Valid permissions: {permissions}.',
@@ -53,7 +53,7 @@ export const cliMessages = defineMessages('cli', {
   unknownCluster: '{file} has no cluster named {cluster}.',
   syncTimedOut:
     'The sync timed out after {seconds}s. Completed changes are kept, and the next run will continue from there.',
-  syncBusy: 'Another sync to this NetBox instance is running on this machine. Use --wait to wait for it.',
+  syncBusy: 'Another sync to this NetBox instance is running on this machine. Use --wait to wait until it finishes.',
   progressWaiting: 'Waiting for another sync',
   progressClusters: 'Reading clusters',
   progressGuests: 'Reading guests',

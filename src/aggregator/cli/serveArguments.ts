@@ -4,6 +4,8 @@ import { cliHelpMessages } from './cliHelpMessages.ts';
 import { collect, createCommand, helpSection, parseOptions } from './commandLine.ts';
 import { subcommands } from './commands.ts';
 
+/** Parses the arguments of the default command, which starts the server. */
+
 /** The options of the aggregator's default command, which starts the server. The values are not validated yet. */
 export interface ServeOptions {
   readonly config?: string;

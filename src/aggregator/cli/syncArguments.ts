@@ -2,6 +2,8 @@ import { cliHelpMessages } from './cliHelpMessages.ts';
 import { cliMessages } from './cliMessages.ts';
 import { collect, createCommand, parseOptions, UsageError } from './commandLine.ts';
 
+/** Parses the arguments of the `sync` command, which syncs Proxmox to NetBox. */
+
 /** The validated arguments of `aggregator sync`. */
 export interface SyncArguments {
   readonly config: string;

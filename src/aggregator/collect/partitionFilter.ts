@@ -3,7 +3,7 @@ import type { QuorumView } from '../../contract/model/cluster.ts';
 import type { RoundResults } from '../model/clusterParts.ts';
 import { reportedQuorum } from './reportedQuorum.ts';
 
-/** Identifies responses from the side without quorum, when a load balancer is in front of a split cluster. */
+/** Identifies responses from nodes without quorum when a partitioned cluster is behind a load balancer. */
 
 /** The minimum lifetime of a node's report. Behind a load balancer, each node responds within a few rounds. */
 const minViewTtlMs = 30_000;

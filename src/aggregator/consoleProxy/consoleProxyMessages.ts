@@ -9,7 +9,7 @@ export const consoleProxyMessages = defineMessages('consoleProxy', {
   guestUnknown:
     "Guest {vmid} was not found in {cluster}. It may have been removed, or the cluster's API token may lack VM.Audit on it.",
   guestReplaced:
-    '{guest} was named {name} when you selected it. Refresh and verify that it is the correct guest.',
+    '{guest} has been renamed since you selected it (previously {name}). Refresh and verify that it is the correct guest.',
   guestTemplate: '{guest} is a template and has no console.',
   guestStopped: '{guest} is not running. Start it to open its console.',
   guestMoved: '{guest} was just migrated or removed from {node}. Try again.',

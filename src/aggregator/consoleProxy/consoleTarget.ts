@@ -9,6 +9,8 @@ import { guestPath, type IntentCluster } from '../changes/intentCluster.ts';
 import { findGuest, readGuestStatus } from '../changes/probe/guestState.ts';
 import { consoleProxyMessages } from './consoleProxyMessages.ts';
 
+/** Finds the guest or node that a console request refers to. */
+
 /** The guest or node that a console is opened for, resolved against the live cluster. */
 export interface ConsoleTarget {
   readonly consoleRequest: ConsoleOptions;

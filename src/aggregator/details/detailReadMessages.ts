@@ -5,7 +5,7 @@ export const detailReadMessages = defineMessages('detailRead', {
   nodesUnknown: 'The nodes of this cluster have not been loaded yet.',
   guestNodeUnknown: "The guest's node is not known.",
   guestNotFound: 'Guest {vmid} was not found in {cluster}.',
-  storageNodesOffline: 'All nodes that have this storage are offline.',
+  storageNodesOffline: 'All nodes with access to this storage are offline.',
   timedOut: 'no response within {seconds}s',
   malformedResponse: 'the response has an unexpected format',
   malformedSnapshotConfig: 'the snapshot configuration has an unexpected format',

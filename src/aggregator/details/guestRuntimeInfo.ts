@@ -10,6 +10,8 @@ import {
 } from '../../pve/guestHardware.ts';
 import type { ClusterApiClient } from '../clusterApiClient.ts';
 
+/** Reads the network interfaces and host name of a running guest. */
+
 /** The network state that a running guest reports, merged with its configuration. */
 export interface GuestRuntimeInfo {
   readonly nics: readonly (GuestNic & Omit<ConfiguredNic, 'staticAddresses'>)[];

@@ -15,7 +15,7 @@ import {
 import { diskSchema, smartVerdict } from '../../pve/nodeDisks.ts';
 import { parsePveRows } from '../../pve/values.ts';
 
-/** The Proxmox request behind each part of a node's details, and the conversion of its response. */
+/** Defines the Proxmox request and the response parser for each section of a node's details. */
 
 export interface NodePartOptions {
   readonly timeframe: LoadTimeframe;

@@ -6,7 +6,7 @@ import { HttpFailure } from '../../http/httpFailure.ts';
 import { type FailureScope, type GuestLocation, GuestQueue, type QueuedGuest } from './guestQueue.ts';
 import { GuestReadThrottle } from './guestReadThrottle.ts';
 
-/** One view of the guest configuration cache: a cached value per guest, refreshed at a limited rate. */
+/** Caches one value derived from each guest's configuration, and refreshes it at a limited rate. */
 
 /** The last value read for a guest. */
 export interface CachedGuestValue<T> {

@@ -8,7 +8,7 @@ import type { MissingPrivilege } from '../../contract/model/missingPrivilege.ts'
 import type { UnexpectedStop } from '../../contract/model/unexpectedStop.ts';
 import type { KnownLocalResources } from './localResourceRecords.ts';
 
-/** The inputs, other than a round's lists, from which a cluster's records are built. */
+/** Types for the data that a cluster's records are built from, in addition to the polled Proxmox lists. */
 
 /** Slowly changing cluster data that is read in the background. Fields are `null` until they have been read. */
 export interface KnownMetadata {

@@ -1,5 +1,7 @@
 import { type AdoptionPredicate, createNewMapping, nameOfKey } from '../../netbox/match.ts';
 
+/** Parses the `--adopt` option, which links guests and nodes to objects that already exist in NetBox. */
+
 /** The user's decisions about objects that already exist in NetBox. */
 export interface Adoptions {
   readonly shouldAdopt: AdoptionPredicate;

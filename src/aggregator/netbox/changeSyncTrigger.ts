@@ -10,7 +10,7 @@ import { SyncThrottle } from './syncThrottle.ts';
 
 /** Triggers NetBox syncs when guests or nodes change in Proxmox. */
 
-/** The options in which a triggered sync differs from a full sync. */
+/** The request options that a change-triggered sync overrides. */
 export type TriggeredRequest = Pick<RunRequest, 'startedBy'> &
   Partial<Pick<RunRequest, 'subjects' | 'changed'>>;
 

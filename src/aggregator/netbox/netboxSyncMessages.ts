@@ -20,7 +20,7 @@ export const netboxSyncMessages = defineMessages('netboxSync', {
   httpsRequired: 'the port expects HTTPS. Use https in the URL',
   emptyError: 'HTTP {status} with an empty body. Check any proxy in front of NetBox',
   htmlResponse:
-    'HTTP {status} with a web page{title} instead of JSON. Check the URL, and whether a login page is in front of NetBox',
+    'HTTP {status} with a web page{title} instead of JSON. Check the URL and make sure NetBox is not behind a login page',
   invalidJson: 'HTTP {status} with a body that is not valid JSON',
   serverError: 'NetBox reported an internal error{title}.',
 

@@ -17,9 +17,9 @@ export const pluginRuleMessages = defineMessages('pluginRule', {
     'No tenant was assigned because NetBox has no tenant with the slug "{slug}". Create that tenant.',
   metadataInvalid: "The netbox-metadata block is invalid. {errors} Correct the guest's notes in Proxmox.",
   unsupportedKey: 'The key "{key}" is not supported.',
-  idNotFound: 'NetBox has no {field} with the ID {id}.',
+  idNotFound: 'No {field} with ID {id} was found in NetBox.',
   clusterInUse: 'The cluster {cluster} is synced from another Proxmox cluster.',
   deviceOutsideCluster: "Device {device} is not in the VM's cluster.",
-  siteConflict: "The site with the ID {id} is not the site of the VM's cluster or device.",
+  siteConflict: "Site ID {id} does not match the site of the VM's cluster or device.",
   deviceDiffers: 'The guest runs on {node}, but its netbox-metadata block assigns it to the device {device}.',
 });

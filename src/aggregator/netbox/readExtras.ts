@@ -12,6 +12,8 @@ import { parseSnapshots } from '../../pve/guestSnapshots.ts';
 import type { ClusterApiClient } from '../clusterApiClient.ts';
 import { readStorageBackups } from '../details/backups.ts';
 
+/** Reads the additional Proxmox data, such as snapshots, that only the NetBox plugin's models store. */
+
 /**
  * Reads the cluster data that only the plugin stores. Never rejects: an unreadable list is `null` and stays unchanged
  * in NetBox.

@@ -17,7 +17,7 @@ export const syncReportMessages = defineMessages('syncReport', {
   orphan: '{object} ({cluster} {vmid}) no longer exists in Proxmox.',
   markedOrphan: '{object} ({cluster} {vmid}) no longer exists in Proxmox and is marked as decommissioning.',
   alsoDeleted: 'Also deleted: {object}',
-  addressKept: 'Unassigned and kept: IP address {address}',
+  addressKept: 'Unassigned but not deleted: IP address {address}',
   markHint: 'To mark these VMs as decommissioning, use --sweep {code}',
   deleteHint: 'To delete these VMs, use --sweep {code} --delete',
   sourceInfo: 'link to the Proxmox object',

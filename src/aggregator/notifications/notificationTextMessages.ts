@@ -13,7 +13,7 @@ export const notificationTextMessages = defineMessages('notificationText', {
   firingDigest: '{count} alarms. {headline}',
   resolvedDigest: '{count} alarms resolved. {headline}',
   moreAlarms:
-    '{count} more {count:alarm is|alarms are} not shown. Run "proxbox-aggregator status" for the current alarms.',
+    '{count} more {count:alarm is|alarms are} not shown. Run "proxbox-aggregator status" to list the current alarms.',
 
   guest: '{vmid} ({name})',
   guests: 'Affected guests: {guests}',
@@ -21,10 +21,10 @@ export const notificationTextMessages = defineMessages('notificationText', {
   since: 'Since: {time}',
   reminderNote: 'The acknowledgment or silence has ended, but the alarm is still active.',
   flapsOmitted:
-    'Until then, outages of this node are reported only if they last {seconds}s or take guests down.',
-  ended: 'The alarm ended after {duration}.',
+    'While this node is flapping, its outages are reported only if they last at least {seconds}s or cause guest downtime.',
+  ended: 'The alarm was resolved after {duration}.',
   stillActive: 'Still active: {alarms}.',
-  stillRecovering: 'Not yet back to normal: {alarms}. Another message will follow if this continues.',
+  stillRecovering: 'Still recovering: {alarms}. You will be notified if the problem persists.',
 
   vm: 'VM {vmid}',
   container: 'CT {vmid}',

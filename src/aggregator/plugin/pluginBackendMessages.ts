@@ -7,25 +7,25 @@ export const pluginBackendMessages = defineMessages('pluginBackend', {
   clusterNotConfigured:
     '{name} cannot be registered because no cluster is configured at {address}, and storing credentials is turned off. Add the cluster to the aggregator configuration, or set netboxPlugin.encryptionKeyEnv.',
   credentialsRequired:
-    '{name} has a new address or user. Enter its password or API token again (user@realm, token name and secret).',
+    'No credentials are stored for the current address and user of {name}. Enter the password or API token (user@realm, token name and secret).',
   netboxNotFound: 'No NetBox instance is registered yet. Register one with POST /netbox/endpoint first.',
   netboxNotConfigured:
     'The aggregator cannot store the NetBox token. Set netboxPlugin.encryptionKeyEnv in its configuration, or add a netbox section with the URL {url} and a token.',
-  tokenRequired: '{url} is a new address. Enter its token again.',
+  tokenRequired: 'No token is stored for {url}. Enter the NetBox API token.',
   tokenUnreadable:
     'The token for {url} can no longer be decrypted. Save the NetBox endpoint in NetBox again.',
   netboxNotRegistered: 'NetBox has not registered its address yet. Add a NetBox endpoint in the plugin.',
-  tokenAccepted: 'NetBox accepts the token. Each sync creates any missing tags and custom fields.',
+  tokenAccepted: 'The NetBox token is valid. Each sync creates any missing tags and custom fields.',
   noResponse: 'No response from {clusters}',
   endpointAmbiguous:
-    'Use name or proxmox_endpoint_ids to select the registered endpoint that has the node {node}.',
+    'Cannot determine which registered endpoint node {node} belongs to. Specify name or proxmox_endpoint_ids.',
   approvalNeeded:
     'Proxbox approval request {id} was created for this deletion. Nothing has been deleted yet. A second person must approve and execute it in the Proxbox extension. NetBox cannot show the outcome.',
   trustHint:
     'If this key is used only by NetBox, you can trust approvals made in NetBox by adding "{actor}" to approvals.trustedNetBoxActors in the aggregator configuration.',
-  notDeleted: 'Proxbox approval request {id} is in the state {state}. Review it in the Proxbox extension.',
+  notDeleted: 'Proxbox approval request {id} is in the {state} state. Review it in the Proxbox extension.',
   notDeletedWithError:
-    'Proxbox approval request {id} is in the state {state} ({error}). Review it in the Proxbox extension.',
+    'Proxbox approval request {id} is in the {state} state ({error}). Review it in the Proxbox extension.',
   withdrawnInNetBox: 'Rejected or expired in NetBox',
   requestedInNetBox: 'Requested in NetBox',
   approvedInNetBox: 'Approved in NetBox (deletion request {id})',

@@ -6,8 +6,8 @@ import { guestParams, type RollingRunState } from './rollingState.ts';
 import { authorize, type StepContext, type StepResult } from './stepContext.ts';
 
 /**
- * Executes each migration, shutdown, start and reboot as an ordinary run with one step. Such a run checks, journals,
- * sends and verifies its call. After a crash it only looks up what happened, so a call is always preceded by the gates.
+ * Executes each migration, shutdown, start and reboot of a rolling update as an ordinary single-step run, which checks,
+ * logs, sends and verifies its call. Crash recovery only looks up the result, so no call bypasses the safety checks.
  */
 
 /** The reasons for which a step was not sent, and which usually resolve on their own. */

@@ -20,7 +20,7 @@ import {
 } from './rollingState.ts';
 import { maintenanceCommand, nooutCommand } from './shellCommands.ts';
 
-/** Finds what a rolling update left behind, such as a node in maintenance mode or a Ceph flag. */
+/** Finds changes that a rolling update has not reverted, such as maintenance mode or a Ceph flag. */
 
 /**
  * Lists the changes of a run that have not been reverted. It compares the run's record with the live cluster. Anything

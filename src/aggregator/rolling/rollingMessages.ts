@@ -30,7 +30,7 @@ export const gateMessages = defineMessages('rollingGate', {
   cephWarning: 'Ceph reports a warning: {check}',
   cephDaemonsDown: 'Some Ceph daemons are not running: {check}',
   cephRecovering: '{count} Ceph placement {count:group is|groups are} not active and clean.',
-  cephFlagSet: 'The Ceph flag "{flag}" is set, so Ceph would not recover from a reboot.',
+  cephFlagSet: 'The Ceph flag "{flag}" is set, which would prevent Ceph from recovering after a reboot.',
 });
 
 /** The blockers and warnings of a preview, and the reasons for rejecting a request. */
@@ -109,15 +109,15 @@ export const rollingMessages = defineMessages('rolling', {
   keyRevoked:
     'The API key for {actor} is no longer authorized for this run. Resume the run with another key.',
   writesDisabled: 'The run cannot make changes to the cluster. {reason}',
-  operationFailed: 'An operation on {subject} did not succeed. {error}',
+  operationFailed: 'An operation on {subject} did not complete successfully. {error}',
   flagFailed: 'The Ceph flag "noout" could not be changed. {error}',
   nooutCleared: 'The Ceph flag "noout" was cleared outside this run. It will be set again when you resume.',
   shutdownNotAllowed:
-    '{guest} cannot be migrated off {node}, and the preview did not include shutting it down. Move it or shut it down, then resume. {reason}',
+    '{guest} cannot be migrated off {node}, and shutting it down was not part of the preview. Move or shut down the guest, then resume. {reason}',
   restartNotPreviewed:
     'Migrating {guest} requires a restart, which was not shown in the preview. Resume to allow the restart.',
   newRisk:
-    'Migrating {guest} to {node} carries a risk that the preview did not show. Resume to accept it. {reason}',
+    'Migrating {guest} to {node} involves a risk that was not shown in the preview. Resume to accept the risk. {reason}',
   cannotReturn:
     '{guest} cannot be migrated back to {node}. Fix the cause and resume, or skip this step. {reason}',
   nodeDidNotReturn:

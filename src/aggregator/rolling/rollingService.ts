@@ -21,7 +21,7 @@ import { RollingScheduler, type RollingSchedulerOptions } from './rollingSchedul
 import { parseRunState, type RollingPlan, type RollingRunState } from './rollingState.ts';
 import { rollingPermissions } from './stepContext.ts';
 
-/** The service behind the `/rolling-updates` routes. Its methods reject with {@link ChangeRejectedError}. */
+/** Previews, starts and controls rolling updates. Its methods reject with {@link ChangeRejectedError}. */
 
 export interface RollingServiceOptions extends RollingSchedulerOptions {
   readonly intent: RollingSchedulerOptions['intent'] & Pick<IntentService, 'onDidChangeRun'>;

@@ -1,4 +1,4 @@
-/** The commands for what Proxmox's API cannot do. A user enters them in a root shell on a node. */
+/** Root shell commands that the user runs on a node when a rolling update cannot perform a step through the API. */
 
 export const upgradeCommand = 'apt update && apt dist-upgrade';
 export const rebootCommand = 'systemctl reboot';

@@ -8,24 +8,24 @@ export const apiErrorMessages = defineMessages('apiError', {
   permissionMissing:
     'Your API key lacks the {permission} permission. Ask an administrator for a key that has it.',
   fleetAccessRequired:
-    'This request affects all clusters, but your API key is limited to some of them. Use a key that has access to all clusters.',
+    'This request affects all clusters, but your API key is restricted to specific clusters. Use a key that has access to all clusters.',
 
   storeUnreachable: "The aggregator's store is unreachable",
   storeUnreachableHint:
     "Try again in a few seconds. If the problem persists, ask the administrator to check the aggregator's database.",
   storeFailed: "The aggregator's store is not working",
   storeFailedHint: "Ask the administrator to check the aggregator's log.",
-  mayHaveStarted: 'The change may have started, so check the run or approval request before you retry.',
+  mayHaveStarted: 'The change may already have started. Check the run or approval request before you retry.',
 
   unknownCluster: 'No cluster with this name is configured',
   unknownClusterInSettings: 'Unknown cluster {cluster}. Configured clusters: {clusters}',
   clusterNotRead: 'This cluster has not been polled yet',
   tryAgainShortly: 'Try again in a moment.',
-  clustersUnreachable: 'No usable response from {clusters}',
+  clustersUnreachable: 'No valid response from {clusters}',
   noResponseYet: 'no response after {milliseconds}ms',
   malformedEntries: 'the response has {count} malformed {count:entry|entries}',
   rowsWithoutId: 'the response has rows without a valid {field} field',
-  noClusterStatus: 'this server does not provide a cluster status',
+  noClusterStatus: 'this server does not report the cluster status',
   nodeNotListed: 'Node {node} was not found in {cluster}.',
   nodeNotListedHint: 'GET /fleet lists the nodes of every cluster that has been polled.',
   storageNotFound: 'Storage {storage} was not found in {cluster}',
@@ -33,7 +33,7 @@ export const apiErrorMessages = defineMessages('apiError', {
   storageNotFoundHint:
     'For a local storage, specify the node. The API token requires Datastore.Audit on the storage.',
   historyInMemory:
-    'This aggregator has no store. The timeline keeps only the newest events in memory and is lost on restart.',
+    'This aggregator has no store, so only recent timeline events are kept in memory. They are lost on restart.',
 
   tooManyStreams: 'Too many open streams',
   tooManyFleetStreamsHint: 'Close a stream, or poll GET /fleet instead.',
@@ -41,12 +41,12 @@ export const apiErrorMessages = defineMessages('apiError', {
   tooManyAcknowledgements:
     'The alarm was not acknowledged because {cluster} has reached the limit of {alarms} acknowledged alarms or {guests} affected guests. Acknowledgments are removed when their alarm ends, or after 30 days.',
   consoleUnknown:
-    'The console session was not found for your API key. A session accepts only one connection and expires quickly. Open a new console.',
+    'No console session was found for your API key. It may have expired or already been used. Open a new console.',
   websocketRequired: 'This path requires a WebSocket connection.',
 
   runUnknown: 'Run {run} was not found.',
   wrongGuestType: 'Guest {vmid} in {cluster} is not of type {type}. No changes were made.',
-  migrationUnknown: 'No recent migration on this aggregator has the task ID {upid}.',
+  migrationUnknown: 'No recent migration with task ID {upid} was found on this aggregator.',
   dispatchTimedOut: 'Proxmox has not responded yet. Check run {run} for the result.',
   operationFailed: 'The operation was not performed.',
 

@@ -7,7 +7,7 @@ export const silenceMessages = defineMessages('silenceApi', {
   unknownOwnAlarm:
     'The alarm was not acknowledged because the aggregator has no internal alarm with this ID. It may have ended. For a cluster alarm, use /fleet/clusters/CLUSTER/acknowledgements.',
   expiryNotInFuture:
-    'The request was rejected because expiresAtMs is not in the future. Send a Unix timestamp in milliseconds, or omit the field.',
+    'expiresAtMs must be in the future. Send a Unix timestamp in milliseconds, or omit the field.',
   expiryBeforeStart:
     'The silence was not created because it would expire before it starts. Correct the times.',
   guestAndStorage:
@@ -22,5 +22,5 @@ export const silenceMessages = defineMessages('silenceApi', {
   configuredMark:
     "{name} is marked as intentionally off in the aggregator's configuration file, so it cannot be changed here. Edit intentionallyOff in that file.",
   permissionMissing:
-    'Silencing alarms and marking objects as intentionally off require one of these permissions: {permissions}. Ask an administrator for a key that has one, or acknowledge the alarm instead.',
+    'To silence alarms or mark objects as intentionally off, you need one of these permissions: {permissions}. Ask an administrator for a key that has one, or acknowledge the alarm instead.',
 });

@@ -3,6 +3,8 @@ import { apiErrorMessages } from './apiErrorMessages.ts';
 import { type ClusterResponse, failureOf } from './queryClusters.ts';
 import { ReplyError } from './replyError.ts';
 
+/** Builds the 502 response for requests that fail because clusters are unreachable. */
+
 type QueriedCluster = Pick<ClusterResponse<ClusterList>, 'reader' | 'clusterName'>;
 
 /** Returns a 502 that names the unreachable clusters and their errors. */

@@ -6,16 +6,16 @@ export const storeMessages = defineMessages('store', {
     'The store was written by a newer version of the aggregator. Use that version or a later one.',
   migrationFailed: 'Could not upgrade the database schema. The store was not changed.',
   missing:
-    'No store was found at {location}. Check the location and that its volume is mounted. The store is created on first start unless store.mustExist is set.',
+    'No store was found at {location}. Check that the location is correct and the volume is mounted. The store is created on first start unless store.mustExist is set.',
   sqliteFailed:
     'Could not open the store {file} ({reason}). Check that the file is a Proxbox store and that this user can write to it.',
   sqliteUnsupported:
-    'A SQLite store requires Node 22.16 or later, but this is Node {version}. Upgrade Node or use a PostgreSQL store.',
+    'A SQLite store requires Node 22.16 or later (found {version}). Upgrade Node or use a PostgreSQL store.',
   postgresFailed:
     'Could not connect to PostgreSQL at {location} ({reason}). Check the connection string, the server and the password.',
   nothingToBackUp: 'No store was found at {location}, so no backup was written. Check the location.',
   backupFailed:
-    'Could not back up the store ({reason}). Check the free space at the destination, and that the store is intact.',
+    'Could not back up the store ({reason}). Check that the destination has enough free space and the store is not corrupted.',
   pgDumpMissing:
     'Backing up a PostgreSQL store requires pg_dump, which is not in PATH. Install a PostgreSQL client that is at least as new as the server.',
   pgDumpFailed: 'Could not back up the store. pg_dump reported: {reason}',
@@ -24,7 +24,7 @@ export const storeMessages = defineMessages('store', {
   unparsedUrl: 'the configured address',
   timedOut: 'timed out',
   unknownError: 'unknown error',
-  unreadableGuestRecord: 'The guest state recorded with this request cannot be read.',
+  unreadableGuestRecord: 'Could not read the guest state that was saved with this request.',
   confirmationMissing:
     'The confirmation phrase is missing or incorrect. Type {phrase} to allow changes in Proxmox.',
   selfApprovalForbidden:

@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { lenientFlag, lenientNumber, lenientText, openEnum } from '../lenient.ts';
 
 /**
- * What a cluster reports about Ceph. A list that cannot be parsed completely is `null`, because a missing row would
+ * Schemas of a cluster's Ceph status. A list that cannot be parsed completely is `null`, because a missing row would
  * look like a daemon or pool that does not exist.
  */
 

@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { lenientText } from '../lenient.ts';
 import { fleetErrorSchema } from './fleetError.ts';
 
-/** Body of `GET /fleet/clusters/{cluster}/guests/{vmid}/snapshots/{snapshot}`. */
+/** A snapshot's configuration, as returned by `GET /fleet/clusters/{cluster}/guests/{vmid}/snapshots/{snapshot}`. */
 export const guestSnapshotSchema = z.object({
   serverTimeMs: z.number(),
   cluster: z.string(),

@@ -4,7 +4,7 @@ import { diskHealthSchema } from './diskHealth.ts';
 import { nodeStorageSchema } from './guestLocalResources.ts';
 import { nodeCapabilitiesSchema } from './nodeCapabilities.ts';
 
-/** The node record. */
+/** Schemas of a cluster node and its HA local resource manager. */
 
 /** The status of a node's local resource manager (LRM), parsed from its row in `/cluster/ha/status/current`. */
 export const lrmSchema = z.object({

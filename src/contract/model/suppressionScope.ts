@@ -1,6 +1,6 @@
 import type { Silence } from './acknowledgement.ts';
 
-/** How long an acknowledgment, a silence or a mark applies, and to which alarm. */
+/** Helpers for checking whether an alarm suppression has expired and which alarm it applies to. */
 
 /** Whether an acknowledgment, a silence or a mark has expired. */
 export function hasExpired({ expiresAtMs }: Pick<Silence, 'expiresAtMs'>, nowMs: number): boolean {

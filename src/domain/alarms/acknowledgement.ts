@@ -1,7 +1,7 @@
 import { type AlarmSeverity, isAtLeast } from '../../contract/model/alarmSeverity.ts';
 import { baseAlarmId } from '../../contract/model/suppressionScope.ts';
 
-/** The record of who acknowledged or silenced an alarm, and the check whether it still applies. */
+/** Defines an alarm acknowledgment, and checks whether it still applies. */
 
 /** Records who acknowledged or silenced an alarm. It stops notifications, and affects no color, count or order. */
 export interface Acknowledgement {

@@ -7,9 +7,9 @@ import { type AlarmKind, alarmKind, isAlarmKind } from './alarmKinds.ts';
 import type { AlarmSource } from './alarmSource.ts';
 import { failedNodes, isNextFailureRelevant } from './failedNodes.ts';
 
-/** Determines whether an alarm rule had all of its data, so that an absent alarm can count as ended. */
+/** Checks that an alarm rule had all of its input data, so that missing data is not mistaken for a resolved alarm. */
 
-/** What is needed to decide whether a rule could have raised an alarm. */
+/** The data used to decide whether a rule could have raised an alarm. */
 export interface InputContext {
   readonly source: AlarmSource;
   readonly clusterId: string;

@@ -6,7 +6,7 @@ export const alarmMessages = defineMessages('alarm', {
   withAge: '{condition} for {age}',
   withImpact: '{headline}, {impact}',
   withCluster: '{cluster}: {headline}',
-  previousAlarms: 'Alarms before the connection was lost: {alarms}.',
+  previousAlarms: 'These alarms were active before the connection was lost: {alarms}.',
   serverTimeZone: 'Times are in {zone}.',
 
   evaluationFailed: 'Alarms incomplete',

@@ -3,9 +3,9 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 /** Alarms about backup jobs that do not run. A condition in lowercase follows its subject. */
 export const backupAlarmMessages = defineMessages('backupAlarm', {
   job: 'Backup job {job}',
-  missed: 'missed its schedule',
+  missed: 'missed a scheduled run',
   missedRun: 'The run scheduled for {time} did not start (schedule: "{schedule}").',
-  lastRun: 'Its last run on any node started at {time}.',
+  lastRun: 'The job last ran at {time}.',
   noRun: 'There is no record that this job has ever run.',
   missedNextStep:
     'Run "systemctl status pvescheduler" on the nodes that host these guests, then run the job now.',
@@ -23,11 +23,11 @@ export const backupAlarmMessages = defineMessages('backupAlarm', {
   backups: 'Backups',
   tooOld: 'older than {hours}h',
   tooOldExplanation:
-    'The last successful backup of {count} {count:guest|guests} is more than {hours} hours old.',
-  tooOldNextStep: 'Back up these guests now, and check the schedules of their jobs.',
+    '{count} {count:guest has|guests have} not had a successful backup in more than {hours} hours.',
+  tooOldNextStep: 'Back up these guests now, and check their backup schedules.',
 
   uncovered: '{count} {count:guest is|guests are} not in a backup job',
   uncoveredExplanation:
     'No enabled backup job includes {count:this guest|these guests}. This may be intentional.',
-  uncoveredNextStep: 'Add the guests that need backups to a job in Proxmox (Datacenter > Backup).',
+  uncoveredNextStep: 'If these guests need backups, add them to a backup job in Proxmox (Datacenter > Backup).',
 });

@@ -22,6 +22,6 @@ export const capacityAlarmMessages = defineMessages('capacityAlarm', {
   outOfMemoryExplanation: 'The kernel will kill guests when the node runs out of memory.',
   cpuOverloaded: 'CPU overloaded',
   cpuOverloadedExplanation:
-    'Guests on this node are slow. HA may fence the node if its services are starved of CPU time.',
+    'Guests on this node are running slowly. HA may fence the node if its services are starved of CPU time.',
   migrateGuests: 'Migrate guests to other nodes.',
 });

@@ -15,6 +15,8 @@ import { capacityAlarmMessages as messages } from './capacityAlarmMessages.ts';
 import { expectedGuests } from './expectedGuests.ts';
 import { describeStorageUsers, runningGuestsOn } from './storageUsers.ts';
 
+/** The alarm rules for storage capacity and availability, and for node memory and CPU usage. */
+
 /** Returns alarms for storages that are almost full or unreachable. Guests stop when they cannot write. */
 export function storageAlarms(input: AlarmContext): Alarm[] {
   const { source, entry } = input;

@@ -15,7 +15,7 @@ export const connectivityAlarmMessages = defineMessages('connectivityAlarm', {
   haIncomplete: 'HA status incomplete',
   haResourcesUnknown: '{count} HA {count:resource|resources} in an unknown state',
   haResourcesUnknownExplanation: 'The state of these HA resources was not reported.',
-  haIncompleteNextStep: 'Refresh. If this persists, see the Proxbox log.',
+  haIncompleteNextStep: 'Try refreshing. If the problem persists, see the Proxbox log.',
   statusUnavailable: 'Guest and storage status unavailable',
   statusUnavailableExplanation:
     'The list of guests and storages cannot be read, so stopped guests and full storages cannot be detected. {error}',

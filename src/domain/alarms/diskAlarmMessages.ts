@@ -17,6 +17,6 @@ export const diskAlarmMessages = defineMessages('diskAlarm', {
   smartFailedNextStep: 'Check that its data is redundant or backed up, and replace the disk.',
   wornOut: 'worn out ({percent} life left)',
   wornOutExplanation:
-    'The SSD has reached or is close to its rated write endurance, and may fail or become read-only.',
+    'The SSD is at or near its rated write endurance and may fail or become read-only.',
   wornOutNextStep: 'Plan to replace the SSD.',
 });

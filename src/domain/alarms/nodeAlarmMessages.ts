@@ -16,7 +16,7 @@ export const nodeAlarmMessages = defineMessages('nodeAlarm', {
   notReturnedWithAge: 'still offline {age} after a planned shutdown',
   frozenNextStep:
     'Bring the node back online. If that is not possible, make sure that it stays powered off, and move the configuration files of the frozen guests to another node.',
-  noMarginLeft: 'The cluster cannot lose another vote.',
+  noMarginLeft: 'The cluster will lose quorum if it loses another vote.',
 
   flapping: 'flapping',
   flappingExplanation:
@@ -24,11 +24,11 @@ export const nodeAlarmMessages = defineMessages('nodeAlarm', {
   flappingNextStep: "Check the node's Corosync links and its log.",
 
   shuttingDown: 'shutting down',
-  shutdownStuck: 'stuck while shutting down',
+  shutdownStuck: 'stuck shutting down',
   shutdownStuckNextStep: "Check the node's console for a service or guest that is not stopping.",
   backOnline: 'back online',
   backOnlineExplanation:
-    '{count} {count:guest has|guests have} not started since the node returned ({names}).',
+    '{count} {count:guest|guests} ({names}) {count:has|have} not started since the node came back online.',
   backOnlineNextStep: 'Wait for the guests to start. Manually start any that are not set to start at boot.',
   plannedUnreachable: 'Unreachable (planned)',
   plannedUnreachableWithAge: 'Unreachable for {age} (planned)',
@@ -41,7 +41,7 @@ export const nodeAlarmMessages = defineMessages('nodeAlarm', {
   shuttingDownFailoverExplanation:
     'The node stopped its guests ({names}). HA will try to restart the HA guests on other nodes about a minute after the node goes offline.',
   frozenGuests: '{count} {count:guest|guests} ({names}) will stay down until the node is back.',
-  waitForNode: 'Wait for the node to return.',
+  waitForNode: 'Wait for the node to come back online.',
   waitForHa: 'Wait for HA to recover the guests.',
 
   rejoining: 'rejoining HA',

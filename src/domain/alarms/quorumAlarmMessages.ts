@@ -12,16 +12,16 @@ export const quorumAlarmMessages = defineMessages('quorumAlarm', {
     'The connected node has no quorum, so no changes can be made and no guests can be started.',
   unreachableNodes: '{count:Node|Nodes} {nodes} {count:is|are} unreachable.',
   cephBlocked: 'Ceph I/O is blocked.',
-  restoreNodes: 'Restore network or power to {nodes}.',
-  unreachableGuests: '{count} {count:guest|guests} on {nodes} (unreachable) may be down.',
+  restoreNodes: 'Restore power or network connectivity to {nodes}.',
+  unreachableGuests: '{count} {count:guest|guests} may be down because {nodes} cannot be reached.',
   othersMayHaveQuorum: 'If the network is partitioned, {nodes} may still have quorum.',
   checkOthersFirst:
-    'Check the power and network of {nodes}. Do not force quorum or move guests unless {count:that node is|those nodes are} powered off.',
+    'Check power and network connectivity on {nodes}. Do not force quorum or move guests unless {count:that node is|those nodes are} powered off.',
   selfFencing: 'Nodes with HA guests self-fence after about 60s without quorum.',
   watchdogReset:
-    'After about 60s, the watchdog will reset {nodes}, which will stop {count} {count:guest|guests}.',
+    'After about 60s, the watchdog will reset {nodes}, stopping {count} {count:guest|guests}.',
   watchdogOverdue: 'The watchdog has probably reset {nodes} by now.',
-  booted: '{nodes} {count:has|have} restarted without quorum.',
+  booted: '{nodes} restarted and still {count:has|have} no quorum.',
   bootedGuests: '{count} {count:guest is|guests are} down because {nodes} restarted.',
   certificateRejected:
     '{nodes} could not be queried because of a certificate error and may still have quorum.',
@@ -35,7 +35,7 @@ export const quorumAlarmMessages = defineMessages('quorumAlarm', {
   guestsIsolated: '{count} {count:guest|guests} isolated',
   nodesIsolated: '{nodes} isolated',
   partitionExplanation:
-    '{minority} {count:is|are} running without quorum. The partition with {majority} has quorum.',
+    '{minority} {count:is|are} running without quorum. The partition that contains {majority} has quorum.',
   alsoUnreachable: '{nodes} {count:is|are} also unreachable.',
 
   deviceDisconnected: 'Quorum device disconnected',

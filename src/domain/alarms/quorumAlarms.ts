@@ -20,6 +20,8 @@ import { offlineNodeGuests } from './offlineNodeGuests.ts';
 import { quorumAlarmMessages as messages } from './quorumAlarmMessages.ts';
 import { describeRecovery } from './recoveryText.ts';
 
+/** The alarm rules for lost quorum, network partitions and missing votes. */
+
 /** Returns the alarm for a loss of quorum or a network partition. It is raised even if the rest of the data is stale. */
 export function quorumAlarms(input: AlarmContext): Alarm[] {
   if (!input.context.hasCurrentQuorumFailure) return [];

@@ -10,11 +10,11 @@ export const recoveryMessages = defineMessages('recovery', {
   willRestart: 'HA will restart {count} {count:guest|guests} ({names}) on {count:another node|other nodes}.',
   willRestartAt: 'At about {time}, HA will restart {count} {count:guest|guests} ({names}).',
   restartOverdue:
-    'The HA restart of {count} {count:guest|guests} ({names}) was expected at {time} and is still pending.',
-  storageMayPrevent: 'A problem with storage {storages} may prevent this.',
+    'HA was expected to restart {count} {count:guest|guests} ({names}) at {time} but has not done so yet.',
+  storageMayPrevent: 'A problem with storage {storages} may prevent recovery.',
   notRecoverable: '{name} will not be recovered. {reason}',
   uncertain: '{name} might not be recovered. {reason}',
-  waiting: 'The recovery of {name} is blocked. {reason}',
+  waiting: 'Recovery of {name} is blocked. {reason}',
   frozen:
     '{count} HA {count:guest is|guests are} frozen ({names}) and will not be recovered on another node.',
   sameForOthers: 'The same applies to {names}.',
@@ -23,7 +23,7 @@ export const recoveryMessages = defineMessages('recovery', {
   withState: '{name} (state: {state})',
   withRequestedState: '{name} (requested state: {state})',
   unmanaged: '{count} non-HA {count:guest|guests} ({names}) will stay down.',
-  unknownGuests: 'It is unknown whether {count} {count:guest was|guests were} running on this node.',
+  unknownGuests: '{count} {count:guest|guests} may have been running on this node.',
 
   fencing: 'Fencing',
   fencingDue: 'Waiting for fencing',

@@ -6,6 +6,6 @@ export const rollingUpdateAlarmMessages = defineMessages('rollingUpdateAlarm', {
   waiting: 'Rolling update waiting at {node}',
   open: 'Show Rolling Update',
   pausedNextStep:
-    'Open the rolling update, review the changes that have not been reverted, then resume or cancel it.',
-  waitingNextStep: 'Open the rolling update. It will continue automatically once this is resolved.',
+    'Open the rolling update, review the changes that are still in effect, then resume or cancel it.',
+  waitingNextStep: 'Open the rolling update for details. It will continue automatically once the issue is resolved.',
 });

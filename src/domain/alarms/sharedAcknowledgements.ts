@@ -6,6 +6,8 @@ import type { StoredAcknowledgement } from './acknowledgements.ts';
 import type { Alarm } from './alarm.ts';
 import { serverAlarmId } from './reportedAlarms.ts';
 
+/** Converts alarm acknowledgments between the server's format and the client's. */
+
 /** Returns the acknowledgements stored on a cluster's server, converted to local ids and the local clock. */
 export function sharedAcknowledgements(
   source: ConnectedRecords,

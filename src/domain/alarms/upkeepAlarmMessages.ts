@@ -8,7 +8,7 @@ export const upkeepAlarmMessages = defineMessages('upkeepAlarm', {
   completedWithWarnings: 'completed with warnings',
   notBackedUp: '{count} {count:guest|guests} not backed up',
   maxNotBackedUp: 'up to {count} {count:guest|guests} not backed up',
-  backupEnded: 'The backup ended at {time} with "{status}".',
+  backupEnded: 'The backup ended at {time} with status "{status}".',
   backupCompleted: 'No guest backups failed.',
   backupWarning: 'The log contains the warning "{warning}".',
   backupWarningNextStep: 'Check the warnings in the task log.',
@@ -36,23 +36,23 @@ export const upkeepAlarmMessages = defineMessages('upkeepAlarm', {
     'Check the job log, the connection between the nodes, and "zpool status" on both nodes.',
   replicationUnknown: 'has no sync scheduled',
   noNextSync:
-    "Proxmox reports no next sync, and the job's schedule either cannot be interpreted or never triggers again.",
+    "Proxmox has not scheduled another sync. The job's schedule either could not be parsed or has no future runs.",
   noNextSyncNextStep: 'Check the schedule in Proxmox (Datacenter > Replication).',
   replicationDisabled: 'disabled',
   disabledRisk:
     "If a guest's node fails, HA may restart it from the outdated replica, and all data written since the last sync will be lost.",
-  replicationDisabledNextStep: 'Enable the job again, or remove it together with its replica.',
+  replicationDisabledNextStep: 'Re-enable the job, or remove the job and its replica.',
   replicationIncomplete: 'has never completed',
   firstSyncRunning: 'The first sync is running.',
   firstSyncNextStep: 'Wait for the first sync to complete before you rely on this replica.',
   replicationError: 'Proxmox reported: "{error}".',
   replicationNextStep: 'Fix the cause. Proxmox will retry automatically.',
 
-  certificate: 'Certificate of {node}',
+  certificate: 'Certificate for {node}',
   certificateUnnamed: 'Node certificate',
   certificateExpired: 'expired {age} ago',
   certificateExpires: 'expires in {duration}',
-  certificateRejected: 'clients reject it',
+  certificateRejected: 'rejected by clients',
   certificateExpiredExplanation:
     'Guests keep running, but browsers and API clients that verify the certificate cannot connect to this node.',
   certificateExpiresExplanation:

@@ -5,7 +5,7 @@ import { isNodeOffline } from '../states/nodeStates.ts';
 import type { Usage } from './clusterCapacity.ts';
 import type { FleetModel } from './fleetModel.ts';
 
-/** How much memory a cluster has allocated to guests, and how much would remain after a node failure. */
+/** Computes a cluster's allocated memory, and the free memory that would remain after a node failure. */
 
 function onlineNodes(model: FleetModel, clusterId: string) {
   return [...model.index(clusterId).ids.node]

@@ -47,7 +47,7 @@ export class BackgroundResults {
     if (state !== undefined && toneRank[state.tone] < toneRank.warn) this.#failureTolerance.delete(clusterId);
   }
 
-  /** Returns the findings of a cluster, unless its data has become stale or current since they were computed. */
+  /** Returns a cluster's findings, or `undefined` if its stale reason has changed since they were computed. */
   findings(clusterId: string, staleReason: StaleReason | null): readonly Finding[] | undefined {
     const found = this.#findings.get(clusterId);
     return found?.staleReason === staleReason ? found.reported : undefined;

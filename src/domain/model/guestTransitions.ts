@@ -1,6 +1,6 @@
 import type { Guest } from '../../contract/model/guest.ts';
 
-/** Tracks since when each guest has not been running, which Proxmox does not report. */
+/** Tracks when each guest stopped running, which Proxmox does not report. */
 
 /** The recent history of a guest that is not running. Times are epoch milliseconds on the local clock. */
 export interface GuestTransition {
@@ -14,7 +14,7 @@ export interface GuestTransition {
   readonly isPersistent: boolean;
 }
 
-/** Tracks since when guests are not running, which Proxmox does not report. */
+/** Records the time at which each guest stopped running. */
 export class GuestTransitionTracker {
   readonly #transitions = new Map<string, GuestTransition>();
 

@@ -2,9 +2,9 @@ import type { NodeDepartureTracker, TrackedDepartures } from './nodeDepartures.t
 import { stableAfterMs } from './nodeDepartures.ts';
 import type { NodeOutageTracker, SavedOutageState } from './nodeOutages.ts';
 
-/** Saves and restores what the alarm rules have observed about a node. */
+/** Saves and restores a node's outage and flapping history, which the alarm rules need after a restart. */
 
-/** What the rules have observed about a node and cannot read again, as plain data. */
+/** A node's outage and flapping history as plain data. It cannot be read again from Proxmox. */
 export interface SavedNodeState extends SavedOutageState {
   readonly departures: TrackedDepartures | null;
 }

@@ -15,7 +15,7 @@ export const cephStateMessages = defineMessages('cephState', {
   blockedNextStep:
     'Run "ceph health detail" on a node, then restore the missing OSDs or monitors, or free up space. Do not restart the guests. They will recover once I/O resumes.',
   noMonitorQuorumNextStep:
-    'Restore power or network to the nodes that run Ceph monitors. Do not restart frozen guests. They will recover once I/O resumes.',
+    'Restore power or network connectivity to the nodes that run Ceph monitors. Do not restart frozen guests. They will recover once I/O resumes.',
 
   degraded: 'degraded',
   recovering: 'recovering',
@@ -23,7 +23,7 @@ export const cephStateMessages = defineMessages('cephState', {
   osdsDownWithoutNodes: '{count} {count:OSD is|OSDs are} down.',
   monitorsDown: '{count} of {total} monitors ({monitors}) {count:is|are} down.',
   pgsDegraded: '{count} of {total} placement groups {count:has|have} missing or outdated copies.',
-  requiredNodesWarning: 'Guests on Ceph may freeze if {nodes} goes down now.',
+  requiredNodesWarning: 'Guests on Ceph storage may freeze if {nodes} goes down.',
   degradedNextStep: 'Start the Ceph daemons that are down.',
   nodesOfflineNextStep: 'Bring {nodes} back online.',
   recoveringNextStep: 'Wait for recovery to finish.',
@@ -32,7 +32,7 @@ export const cephStateMessages = defineMessages('cephState', {
 
   noRedundancy: 'cannot tolerate a node failure',
   noRedundancyNextStep:
-    'Keep these nodes running until Ceph has at least three monitors, and each pool has a "size" greater than its "min_size" and stores one copy per host.',
+    'Keep these nodes running until Ceph is fully redundant. This requires at least three monitors, and each pool must store one copy per host and have a "size" greater than its "min_size".',
 
   check: '{code}: {message}',
   checkExplanation: 'Ceph reports {code}: {message}.',

@@ -11,7 +11,7 @@ import { formatNames, sanitizeName } from '../../ha/checks/formatNames.ts';
 import { cephStateMessages as messages } from './cephStateMessages.ts';
 import { stateView, worstState } from './states.ts';
 
-/** The states of a Ceph cluster. Each function returns `null` if its condition does not hold. */
+/** Maps Ceph health to display states. Each function returns `null` if its condition does not apply. */
 
 /** A placeholder for the storages that the credential cannot see. */
 const hiddenStorage: CephStorage = {

@@ -6,7 +6,7 @@ export const failureToleranceMessages = defineMessages('failureTolerance', {
   toleratedBadge: 'Tolerates one node failure',
   toleratedShortBadge: 'Tolerated',
   toleratedExplanation:
-    'If any one node fails, the cluster will keep quorum and every HA resource can start on another node. Guests without HA will stay down.',
+    'If any single node fails, the cluster will keep quorum and all HA resources can start on other nodes. Non-HA guests will stay down.',
   probablyTolerated: 'Yes, based on the available data',
   probablyToleratedBadge: 'Probably tolerates one node failure',
   probablyToleratedShortBadge: 'Probably tolerated',
@@ -17,11 +17,11 @@ export const failureToleranceMessages = defineMessages('failureTolerance', {
   disarmedExplanation: 'While HA is disarmed, the guests of a failed node will not be restarted.',
   notTolerated: 'No ({failures})',
   notToleratedExplanation: 'If one of these nodes fails, HA cannot keep all guests running.',
-  runWhatIf: 'Run What If… on the node.',
+  runWhatIf: 'Run What If… on the node for details.',
   losesQuorum: '{node}: quorum will be lost',
-  blocksCeph: '{node}: Ceph I/O will block',
-  probablyBlocksCeph: '{node}: Ceph I/O will probably block',
-  cephProbablyBlockedBadge: 'Ceph probably stalls if {node} fails',
+  blocksCeph: '{node}: Ceph I/O will be blocked',
+  probablyBlocksCeph: '{node}: Ceph I/O will probably be blocked',
+  cephProbablyBlockedBadge: 'Ceph likely to stall if {node} fails',
   cephBadge: 'Ceph stalls if {node} fails',
   cephAnyNodeBadge: 'Ceph stalls if any one of {count} nodes fails',
   cephMultipleNodesBadge:
@@ -46,10 +46,10 @@ export const failureToleranceMessages = defineMessages('failureTolerance', {
   lowMemoryDetail: '{target} will run low on memory if {node} fails.',
   unknownBadge: 'Failover unknown',
   loadingBadge: 'Checking failover ({percent}% done)',
-  loadingExplanation: 'Loaded the configurations of {loaded} of {total} HA guests so far.',
+  loadingExplanation: 'Loading HA guest configurations ({loaded} of {total}).',
   noNodeOnline: 'No node is reported as online, so the effect of a node failure cannot be predicted.',
   unknownExplanation: 'The effect of a node failure cannot be predicted. {reason}',
   missingInput: 'Required data is missing.',
   uncertainStarts:
-    'It is unknown whether {count} {count:guest|guests} can start on another node. {sid}: {reason}',
+    '{count} {count:guest|guests} might not be able to start on another node. {sid}: {reason}',
 });

@@ -12,7 +12,7 @@ export const freshnessStateMessages = defineMessages('freshnessState', {
   stale: 'Stale',
   staleWithAge: 'Stale, updated {age} ago',
   staleExplanation: 'The data is out of date and might not reflect the current state.',
-  staleNextStep: 'Refresh. If no data arrives, test the connection.',
+  staleNextStep: 'Try refreshing. If the data does not update, test the connection.',
   unreachableSince: 'Unreachable since {time}',
   noResponseYet: 'No response yet',
   loading: 'Loading',
@@ -36,7 +36,7 @@ export const freshnessStateMessages = defineMessages('freshnessState', {
   tlsNotReported: 'The TLS status was not reported.',
 
   sectionLoaded: 'Loaded',
-  sectionLoadedExplanation: 'This data was loaded.',
+  sectionLoadedExplanation: 'The data was loaded successfully.',
   sectionUnsupported: 'Not supported',
   sectionUnsupportedExplanation:
     'This server or Proxmox VE version does not provide this data, so the list may be incomplete. {requirement}',

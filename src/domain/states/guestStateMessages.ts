@@ -8,11 +8,11 @@ export const guestStateMessages = defineMessages('guestState', {
   stoppedExplanation: 'The guest is not running.',
   stoppedUnexpectedly: 'Stopped unexpectedly',
   stoppedUnexpectedlyExplanation:
-    'The guest was not stopped by a Proxmox task. It crashed, was shut down from inside the guest, or did not start after its node rebooted.',
+    'The guest was not stopped by a Proxmox task. It may have crashed, been shut down from within the guest OS, or failed to start after its node rebooted.',
   stoppedUnexpectedlyNextStep: 'Start the guest, or acknowledge the alarm to leave it stopped.',
   notStartedAtBoot: 'Not started at boot',
   notStartedAtBootExplanation:
-    'The guest is set to start at boot but is not running. No task has stopped it since its node started.',
+    'The guest is set to start at boot but is not running. No stop task has been recorded since its node booted.',
   notStartedAtBootNextStep: "Check the guest's recent tasks, then start it.",
   paused: 'Paused',
   pausedExplanation: 'The guest is paused and remains in memory.',

@@ -7,7 +7,7 @@ export const haResourceStateMessages = defineMessages('haResourceState', {
   notStartedByHa: '{state}, not running',
   notStartedByHaExplanation: 'The guest is stopped but should be running. {explanation}',
   justStarted: 'Just started',
-  justStartedExplanation: 'HA has started the guest, but the guest list does not reflect this yet.',
+  justStartedExplanation: 'HA has started the guest, but the guest list has not been updated yet.',
   notRunning: 'Not running',
   notRunningExplanation: 'HA reports the resource as started, but the guest is not running.',
   notRunningNextStep: 'If this lasts more than 3 minutes, check pve-ha-lrm on its node.',
@@ -37,15 +37,15 @@ export const haResourceStateMessages = defineMessages('haResourceState', {
   relocating: 'Relocating',
   relocatingFrom: 'Relocating from {node}',
   relocatingExplanation:
-    'The guest is being stopped, moved and started again, which causes a short downtime.',
+    'The guest is being stopped, moved and restarted. It will be briefly unavailable.',
   awaitingFencing: 'Waiting for fencing',
   awaitingFencingExplanation:
-    'The node is offline. HA will restart the guest on another node after fencing it.',
+    'The node is offline. Once it has been fenced, HA will restart the guest on another node.',
   awaitingFencingNextStep: 'Wait for fencing to complete.',
   recovering: 'Recovering',
   recoveringExplanation: 'HA is selecting a new node for the guest.',
   noEligibleNode: 'No eligible node',
-  noEligibleNodeExplanation: 'No node is allowed or able to run this guest. HA will keep retrying.',
+  noEligibleNodeExplanation: 'No available node is eligible to run this guest. HA will keep retrying.',
   noEligibleNodeNextStep: 'Relax the HA rule, or bring an eligible node back online.',
   frozen: 'Frozen',
   frozenExplanation:

@@ -42,10 +42,10 @@ export const haStackStateMessages = defineMessages('haStackState', {
   disarmedExplanation: 'HA will not fence nodes or recover guests.',
   disarmedFreezeExplanation:
     'HA will not fence nodes or recover guests. Guests remain in their current state.',
-  disarmedIgnoreExplanation: 'HA will not fence nodes or recover guests. HA is not monitoring any guests.',
+  disarmedIgnoreExplanation: 'HA will not fence nodes, monitor guests or recover them.',
   armStateUnsupported: 'Disarming not supported',
   armStateUnsupportedExplanation:
-    'Reporting the armed status requires pve-ha-manager 5.1.3 or later. This does not mean that HA is disarmed.',
+    'HA may be armed, but its armed status is reported only by pve-ha-manager 5.1.3 or later.',
   armStateNotReported: 'The server did not report whether HA is armed.',
 
   lrmActive: 'Active',
@@ -61,17 +61,17 @@ export const haStackStateMessages = defineMessages('haStackState', {
   lrmWaitingForLockNextStep: 'If this lasts more than 2 minutes, check quorum.',
   lrmLostLock: 'Agent lock lost',
   lrmLostLockExplanation: 'The node can no longer run HA guests and will self-fence.',
-  lrmLostLockNextStep: "Check the node's network.",
+  lrmLostLockNextStep: "Check the node's network connection.",
   lrmRestarting: 'Restarting LRM',
   lrmRestartingShort: 'Restarting',
   lrmShuttingDown: 'Shutting down',
   lrmShutdownExplanation:
-    'This is planned. HA will freeze or move the guests according to the shutdown policy.',
+    'This is a planned shutdown or restart. HA will freeze or move the guests according to the shutdown policy.',
   lrmUnresponsive: 'Not responding',
   lrmUnresponsiveWithAge: 'Not responding for {age}',
   lrmUnresponsiveExplanation:
-    'The LRM has not reported for more than 30s. This status is unreliable if the connected node has no quorum.',
-  lrmUnresponsiveNextStep: 'Check the node. HA will fence it if it does not recover.',
+    'The LRM has not reported its status for more than 30s. This may be inaccurate if the connected node has no quorum.',
+  lrmUnresponsiveNextStep: 'Check the node. If it does not recover, HA will fence it.',
   lrmMaintenance: 'Maintenance',
   lrmDraining: 'Maintenance ({count} HA {count:resource|resources} remaining)',
   lrmMaintenanceExplanation: 'HA will move guests off this node and move them back after maintenance.',
@@ -92,5 +92,5 @@ export const haStackStateMessages = defineMessages('haStackState', {
   watchdogStandby: 'Not armed',
   watchdogStandbyExplanation: 'The node will not self-fence if it loses quorum.',
   watchdogReleasedExplanation: "The node's watchdog has been released because HA is disarmed.",
-  watchdogNotReported: 'The watchdog status was not reported. It requires pve-ha-manager 5.1.3 or later.',
+  watchdogNotReported: 'The watchdog status was not reported. This feature requires pve-ha-manager 5.1.3 or later.',
 });

@@ -3,7 +3,7 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 /** States of a node. */
 export const nodeStateMessages = defineMessages('nodeState', {
   online: 'Online',
-  onlineExplanation: 'The node is a member of the quorate cluster.',
+  onlineExplanation: 'The node is online, and the cluster has quorum.',
   membershipNotReported: 'The server did not report whether this node is online.',
   rejoining: 'Online, rejoining HA',
   rejoiningExplanation:
@@ -14,16 +14,16 @@ export const nodeStateMessages = defineMessages('nodeState', {
     'The node has just come back online and has not reported its HA status or statistics yet.',
   noLrmStatus: 'Online, no LRM status',
   noLrmStatusExplanation:
-    'The node is online, but it is unknown whether it is running and protecting HA guests.',
+    'The node is online but has not reported its LRM status, so its HA guests might not be running or protected.',
   noStatistics: 'No statistics',
   noStatisticsExplanation:
-    'The node is online, but pvestatd is not reporting. It may be stopped, or blocked by a hung storage. The status and load of its guests are stale.',
+    'The node is online, but pvestatd is not reporting statistics. The service may be stopped or blocked by an unresponsive storage. Guest status and usage data for this node are stale.',
   noStatisticsNextStep: 'Check pvestatd and the storages on this node.',
   inMinority: 'Online, without quorum',
   inMinorityExplanation: 'The node is running in a partition that has no quorum.',
   unreachable: 'Unreachable',
   unreachableExplanation:
-    'The connected node cannot reach this node. It is powered off or in another network partition.',
+    'This node cannot be reached from the connected node. It is either powered off or in another network partition.',
 
   offline: 'Offline',
   offlineWithAge: 'Offline for {age}',
@@ -46,7 +46,7 @@ export const nodeStateMessages = defineMessages('nodeState', {
   plannedOffline: 'Offline (planned)',
   plannedOfflineWithAge: 'Offline for {age} (planned)',
   plannedOfflineExplanation: 'The node stopped its guests and shut down cleanly.',
-  waitOrPowerOn: 'Wait for the node to return, or power it on.',
+  waitOrPowerOn: 'Wait for the node to come back online, or power it on.',
   powerOnAfterMaintenance: 'Power the node on when maintenance is complete.',
   beingFenced: 'Being fenced',
   beingFencedWithAge: '{offline}, being fenced',
@@ -59,7 +59,7 @@ export const nodeStateMessages = defineMessages('nodeState', {
   maintenanceExplanation: 'The node is in maintenance mode. HA will not place guests on it.',
   drained: 'Maintenance (drained)',
   drainedExplanation: 'No running HA resources remain on the node. Non-HA guests must be moved manually.',
-  willReturn: '{count} HA {count:resource|resources} will return after maintenance.',
+  willReturn: '{count} HA {count:resource|resources} will be moved back after maintenance.',
   draining: 'Maintenance ({count} to move)',
   drainingExplanation: "HA is moving this node's resources to other nodes.",
   drainProgress: '{moved} of {total} resources {moved:has|have} been moved.',

@@ -14,20 +14,20 @@ export const placementStateMessages = defineMessages('placementState', {
   statusUnknown: 'Status unknown',
   disabledUnknownExplanation: 'The server did not report whether this rule is disabled.',
   conflictsUnknownExplanation:
-    'This server does not report conflicts between rules. HA ignores rules that conflict.',
+    'This server does not report rule conflicts. HA ignores conflicting rules.',
   conflictsUnknownNextStep: 'Check the rule in the Proxmox web interface, or update the server.',
   violated: 'Violated',
   violatedExplanation: 'The current placement violates this rule: {violations}.',
   violatedNextStep: "Check which nodes the rule's resources are running on.",
   fromGroup: 'From group {group}',
-  fromGroupExplanation: 'This rule was migrated from an HA group and has the same constraint.',
+  fromGroupExplanation: 'This rule was migrated from an HA group and has the same effect.',
   unknownType: 'Unknown type',
   unknownTypeExplanation: 'This version of Proxbox does not recognize this type of rule.',
   groupMigrated: 'Active (also a rule)',
   groupMigratedExplanation:
-    'This cluster is migrating HA groups to rules. The same constraint is listed as a rule.',
-  groupRestrictedExplanation: 'Resources in this group can run only on its nodes.',
-  groupPreferredExplanation: 'Resources in this group prefer its nodes.',
+    'This cluster is migrating HA groups to rules. This group also appears as an equivalent rule.',
+  groupRestrictedExplanation: "Resources in this group can run only on the group's nodes.",
+  groupPreferredExplanation: "Resources in this group run on the group's nodes when possible.",
   groupRestrictionUnknownExplanation:
     'The group is active, but the server did not report whether it is restricted.',
 

@@ -8,13 +8,13 @@ export const quorumStateMessages = defineMessages('quorumState', {
   votes: '{votes} {votes:vote|votes}',
   votesOfExpected: '{votes}/{expected} votes',
   margin: 'can lose {count} {count:vote|votes}',
-  noMargin: 'cannot lose a vote',
+  noMargin: 'no spare votes',
   marginUnknown: 'spare votes unknown',
   votesUnknown: 'Unknown',
   voteCountOfExpected: '{votes} of {expected}',
   voteCountWithRequired: '{votes}, {needed} required',
   quorateExplanation: 'The cluster has quorum and can lose {count} more {count:vote|votes}.',
-  marginUnknownExplanation: 'The cluster has quorum. The server did not report how many votes it can lose.',
+  marginUnknownExplanation: 'The cluster has quorum, but the server did not report the number of spare votes.',
   tooFewVotesExplanation:
     'Proxmox reports quorum with fewer votes than required. The expected votes may have been lowered manually.',
   tooFewVotesNextStep: 'Run "pvecm status" on a node to verify.',
@@ -28,7 +28,7 @@ export const quorumStateMessages = defineMessages('quorumState', {
     'The connected node ({node}) has no quorum. The cluster is read-only, and nodes with active HA self-fence about 60s after losing quorum. The last known state is shown.',
   noQuorumUnnamedExplanation:
     'The connected node has no quorum. The cluster is read-only, and nodes with active HA self-fence about 60s after losing quorum. The last known state is shown.',
-  noQuorumNextStep: 'Restore network or power to a majority of the nodes.',
+  noQuorumNextStep: 'Restore power or network connectivity to a majority of the nodes.',
   split: 'Partitioned',
   splitExplanation:
     'The nodes disagree about quorum, so the network is probably partitioned. The quorate partition is shown.',
@@ -43,7 +43,7 @@ export const quorumStateMessages = defineMessages('quorumState', {
   deviceConnectedExplanation: "The quorum device's vote is being counted.",
   deviceDisconnected: 'Device disconnected',
   deviceDisconnectedExplanation:
-    "The quorum device's votes are missing. With an odd number of nodes, the cluster cannot tolerate a node failure.",
+    'The quorum device is not providing its votes. If the cluster has an odd number of nodes, it cannot tolerate a node failure.',
   deviceDisconnectedNextStep: 'Check the QNetd host.',
   noDevice: 'No device',
   noDeviceExplanation: 'No quorum device is configured.',

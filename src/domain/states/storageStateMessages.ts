@@ -18,11 +18,11 @@ export const storageStateMessages = defineMessages('storageState', {
   poolDegradedExplanation:
     'A disk in the ZFS pool has failed or is missing. The pool still works, but another disk failure may destroy it.',
   poolFailed: 'Pool not working',
-  poolFailedExplanation: 'The ZFS pool cannot be read or written.',
+  poolFailedExplanation: 'The ZFS pool cannot be read from or written to.',
   poolNextStep: 'Run "zpool status -x" on the node, and replace or reconnect the failed disks.',
   metadataFull: 'Metadata {percent} full',
   metadataFullExplanation:
-    'A thin pool with full metadata rejects writes even if it has free space, and it can become corrupted.',
+    'When a thin pool runs out of metadata space, it rejects writes even if it has free data space, and it can become corrupted.',
   metadataFullNextStep: 'Extend the metadata with "lvextend --poolmetadatasize" on the node.',
   unavailable: 'Unavailable',
   unavailableOn: 'Unavailable on {nodes}',

@@ -4,7 +4,7 @@ import type { HaStackOperation } from '../../contract/operate/haOperations.ts';
 import { operationLabelMessages as messages } from './operationLabelMessages.ts';
 import type { OperationLabels } from './operationLabelTypes.ts';
 
-/** How each HA operation is presented. */
+/** The user-facing labels of each HA operation. */
 export const haOperationLabels: Readonly<
   Record<HaResourceOperation | HaStackOperation | HaGroupOperation | HaRuleOperation, OperationLabels>
 > = {

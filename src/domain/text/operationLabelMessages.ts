@@ -5,7 +5,7 @@ export const operationLabelMessages = defineMessages('operationLabel', {
   rebootNode: 'Reboot Node',
   rebootNodeProgress: 'Rebooting',
   rebootNodeWarning:
-    'Running guests will be shut down. Guests set to start at boot will start again with the node.',
+    'Running guests will be shut down. Guests set to start at boot will start again after the reboot.',
   shutDownNode: 'Shut Down Node',
   shutDownNodeProgress: 'Shutting down',
   shutDownNodeWarning: 'Running guests will be shut down.',
@@ -19,7 +19,7 @@ export const operationLabelMessages = defineMessages('operationLabel', {
   addToHa: 'Add to HA',
   addToHaProgress: 'Enabling HA for',
   removeFromHa: 'Remove from HA',
-  removeFromHaProgress: 'Removing the HA resource of',
+  removeFromHaProgress: 'Disabling HA for',
   removeFromHaWarning:
     'The guest will no longer be restarted if its node fails. The guest itself is not affected.',
   setHaState: 'Set Requested State',

@@ -1,4 +1,4 @@
-/** How an operation is presented to the user. */
+/** The user-facing labels of one operation. */
 export interface OperationLabels {
   /** The title of its command and button: "Shut Down". */
   readonly title: string;

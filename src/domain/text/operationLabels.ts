@@ -4,7 +4,7 @@ import { haOperationLabels } from './haOperationLabels.ts';
 import { operationLabelMessages } from './operationLabelMessages.ts';
 import type { OperationLabels } from './operationLabelTypes.ts';
 
-/** How each operation is presented. */
+/** The user-facing labels of each operation. */
 export const operationLabels: Readonly<Record<OperationName, OperationLabels>> = {
   ...guestOperations,
   reboot_node: {

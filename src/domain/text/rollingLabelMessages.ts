@@ -5,10 +5,10 @@ export const rollingLabelMessages = defineMessages('rollingLabel', {
   updateTitle: 'Rolling update of {cluster}',
   rebootTitle: 'Rolling reboot of {cluster}',
   ready: 'Ready to start. No guest downtime is expected.',
-  readyWithDowntime: 'Ready to start. {count} {count:guest|guests} will have downtime.',
+  readyWithDowntime: 'Ready to start. Downtime is expected for {count} {count:guest|guests}.',
   cannotStart: 'The run cannot start.',
   changesNotReverted: 'Changes not reverted',
-  allChangesReverted: 'All flags have been cleared, and no guests were left moved or stopped.',
+  allChangesReverted: 'All flags have been cleared, and all guests that were moved or stopped are back to their original state.',
 
   check: 'Check cluster health',
   drain: 'Migrate guests',

@@ -4,7 +4,7 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 export const pickerMessages = defineMessages('picker', {
   selectClusterToOpen: 'Select a cluster to open',
   selectGuestToOpen: 'Select a guest to open',
-  selectGuestToExplain: 'Select the guest whose placement you want to explain',
+  selectGuestToExplain: 'Select a guest to explain its placement',
   selectGuestToRollBack: 'Select a guest to roll back',
   selectGuestToCompare: 'Select the guest whose snapshots you want to compare',
   selectGuestToRecover: 'Select a guest to recover',

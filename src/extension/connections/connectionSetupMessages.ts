@@ -26,12 +26,12 @@ export const connectionSetupMessages = defineMessages('connectionSetup', {
 
   aggregatorAddressPrompt: 'Enter the address or URL of the aggregator.',
   nodesPrompt:
-    'Enter the address of a node, or several separated by commas. The other nodes are discovered automatically.',
+    'Enter one or more node addresses, separated by commas. The other nodes are discovered automatically.',
   addressRequired: 'Enter a host name or IP address.',
   nodesRequired: 'Enter at least one address.',
   addressInvalid: 'Enter a valid address, such as pve1.example.net, 192.0.2.11:8006 or [2001:db8::1]:8006.',
   addressHasCredentials:
-    'Remove the user name and password. You enter credentials in a later step, and they are kept in secret storage.',
+    'Remove the user name and password from the address. You will enter credentials in a later step, and they will be kept in secret storage.',
   schemeUnsupported: '{scheme}:// is not supported. Use http:// or https://.',
   hostTooLong: 'The host name must be at most 253 characters long.',
   portOutOfRange: 'The port must be between 1 and 65535.',
@@ -40,7 +40,7 @@ export const connectionSetupMessages = defineMessages('connectionSetup', {
     'Enter the timeout for Proxmox API calls in seconds (4 to 120). Increase it for a slow cluster.',
   timeoutOutOfRange: 'Enter a number from 4 to 120.',
 
-  keyPrompt: 'Enter the API key of the aggregator (X-Proxbox-API-Key). It is kept in secret storage.',
+  keyPrompt: "Enter the aggregator's API key (X-Proxbox-API-Key). It will be kept in secret storage.",
   newKeyTitle: 'New API Key for {name}',
   keyRequired: 'Enter an API key.',
   tokenTitle: 'API Token for {name}',
@@ -48,7 +48,7 @@ export const connectionSetupMessages = defineMessages('connectionSetup', {
     'Enter the token ID or the full API token. The PVEAuditor role on / is sufficient for read-only access.',
   tokenIdInvalid: 'Enter a token ID such as ops@pve!console.',
   secretInsteadOfId: 'That looks like a token secret. Enter the token ID first, such as ops@pve!console.',
-  tokenSecretPrompt: 'Enter the secret of {id}. It is kept in secret storage.',
+  tokenSecretPrompt: 'Enter the secret for {id}. It will be kept in secret storage.',
   secretRequired: 'Enter the token secret.',
   idInsteadOfSecret: 'That is a token ID. Enter its secret or the full token.',
   secretHasSpaces: 'The secret must not contain spaces.',

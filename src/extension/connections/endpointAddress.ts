@@ -1,4 +1,4 @@
-/** Returns whether a configured address matches the `host:port` in an error. */
+/** Returns whether a configured address is the endpoint (`host:port`) that a connection error refers to. */
 export function isEndpoint(
   address: { readonly host: string; readonly port: number },
   endpoint: string | null,

@@ -15,17 +15,17 @@ export const rollingCommandMessages = defineMessages('rollingCommand', {
   restarts: '{count:This container|These containers} will restart twice: {guests}.',
   noDowntime: 'No guest downtime is expected.',
   keepEditorOpen:
-    'The run makes progress only while this editor is open. If you close it, you can continue the run later.',
+    'Keep this editor open during the run. If you close it, you can resume the run later.',
   startButton: 'Start',
   startWithShutdownButton: 'Start and Allow Shutdowns',
   cancelQuestion: 'Cancel the run on {cluster}?',
   cancelDetail:
-    'Operations in progress will finish, and nothing will be reverted. The page will list any flags that are still set and any guests that are still moved or stopped.',
+    'Operations in progress will finish, and nothing will be reverted. The page will list any flags that are still set and any guests that have not been moved back or restarted.',
   cancelButton: 'Cancel Run',
   skipQuestion: 'Skip this step on {node}?',
   skipDetail: 'The run will continue without completing the step "{step}".',
   skipUpdateDetail:
-    'Make sure that no installation is running on the node, because the run may reboot it next.',
+    'Make sure that no packages are being installed on the node, because it may be rebooted next.',
   skipButton: 'Skip Step',
   manualStep: '{title} is waiting for you to run a command on {node}.',
   ended: '{title}: {state}.',

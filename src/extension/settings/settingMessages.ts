@@ -14,5 +14,5 @@ export const settingMessages = defineMessages('setting', {
     'A pinned certificate requires "useHttps". Without it, the certificate is not checked and the key is sent unencrypted',
   notAList: 'Expected a list of connections',
   tooManyConnections:
-    'At most {max} connections are supported, so the last {ignored} {ignored:is|are} ignored',
+    'At most {max} connections are supported, so {ignored} {ignored:entry|entries} at the end of the list will be ignored',
 });

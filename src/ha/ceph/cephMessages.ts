@@ -5,7 +5,7 @@ export const cephMessages = defineMessages('haCeph', {
   monitorsLoseQuorum:
     'The Ceph monitors will lose quorum ({left} of {total} left, {needed} needed), so all Ceph I/O will block.',
   monitorsHaveNoQuorum:
-    'Ceph is not responding, and only {left} of its {total} monitors {left:is on a node that is|are on nodes that are} online ({needed} needed).',
+    'Ceph is not responding. Only {left} of its {total} monitors {left:is on an online node|are on online nodes} ({needed} required).',
   tooFewCopies:
     'Some data in Ceph pool {pool} will have only {left} of {size} copies ({needed} required), so I/O will block.',
   tooFewShards:
@@ -21,19 +21,19 @@ export const cephMessages = defineMessages('haCeph', {
     '{count} Ceph placement {count:group is|groups are} inactive, which blocks I/O on pool {pool}.',
   poolFull: 'Ceph pool {pool} is full, which blocks all writes.',
   paused: 'The Ceph flag "pause" is set, which blocks all I/O.',
-  noDownFlag: 'The Ceph flag "nodown" is set, so I/O on pool {pool} will wait for the stopped OSDs.',
+  noDownFlag: 'The Ceph flag "nodown" is set, so I/O on pool {pool} will block until the stopped OSDs are back up.',
   filesystemDown: 'CephFS has no active metadata server.',
   noStandbyMetadataServer: 'CephFS will have no standby metadata server to take over.',
 
   unknownCheck:
-    'Ceph reports the health check {code}, whose effect on I/O is unknown. Resolve or mute the check to get a prediction.',
+    'The effect of Ceph health check {code} on I/O is unknown. Resolve or mute the check to get a prediction.',
   unexplainedHealth: 'Ceph is not reporting HEALTH_OK, and the reason is unknown.',
-  external: 'Storage {storage} is on an external Ceph cluster, whose health is not available.',
+  external: 'Storage {storage} is on an external Ceph cluster, so its health status is not available.',
   notLoaded: 'The Ceph status has not been loaded yet.',
   absent: 'Ceph is not set up on any online node, so its health is unknown. Proxmox reported: {error}',
   forbidden: 'The Ceph status is not visible because the credential lacks Sys.Audit on /.',
   failed: 'The Ceph status could not be loaded: {error}',
-  noManager: 'Ceph is not reporting current placement group states. This requires an active manager.',
+  noManager: 'Placement group states are not up to date because Ceph needs an active manager to report them.',
   pgsInTransition: 'Some Ceph placement groups are peering or have not reported their state.',
   storagesMissing: 'Cannot determine which Ceph pools storage {storage} uses.',
   poolsMissing: 'The Ceph pools have not been loaded.',

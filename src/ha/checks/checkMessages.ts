@@ -14,7 +14,7 @@ export const checkMessages = defineMessages('haCheck', {
   colocationViolated: 'Current placement: {placements}.',
   colocationViolatedTruncated: 'Current placement: {placements}, and {count} more {count:node|nodes}.',
   colocationViolatedStep:
-    'Migrate one of them to the node where the others are running. HA will move the rest along with it.',
+    'Migrate one of the resources to the node where the others are running. HA will move the rest automatically.',
   affinityBlocked: 'HA will not fix this: {sid} prefers {nodes}, but must be kept apart from {blockers}.',
   relaxConflictingRulesStep: 'Relax one of the conflicting rules.',
 
@@ -36,7 +36,7 @@ export const checkMessages = defineMessages('haCheck', {
   allowedNodesBlockedStep: 'Relax one of the two rules, or move the conflicting resources to other nodes.',
   singleNodeTitle: '{rule} allows only one node ({node})',
   singleNode: 'If {node} fails, {sids} cannot be started on another node.',
-  singleNodeStep: 'Allow a second node, or accept that these guests stay down if their node fails.',
+  singleNodeStep: 'Allow a second node if these guests need to fail over.',
 
   severalNodeRulesTitle: 'More than one node affinity rule ({rules}) applies to {sids}',
   severalNodeRules: 'A resource can be in only one node affinity rule.',
@@ -52,7 +52,7 @@ export const checkMessages = defineMessages('haCheck', {
     'Resources in a resource affinity rule cannot use nodes with different priorities.',
   prioritiesWithResourceRuleStep:
     'Give all nodes in the node affinity rule the same priority, or remove the resources from one of the rules.',
-  togetherAndApartTitle: '{sids} must be kept both together and apart ({rules})',
+  togetherAndApartTitle: 'Rules require {sids} to be both together and apart ({rules})',
   togetherAndApart: 'The rules contradict each other.',
   togetherAndApartStep: 'Remove or disable one of the rules.',
   togetherInSeveralNodeRulesTitle: 'Colocated resources are in different node affinity rules ({rules})',
@@ -68,9 +68,9 @@ export const checkMessages = defineMessages('haCheck', {
 
   unknownNodeTitle: '{rule} lists {count:an unknown node|unknown nodes}: {nodes}',
   unknownNode:
-    'HA can use only nodes that are in the cluster, so fewer nodes are available than the list suggests.',
+    'HA can use only nodes that are in the cluster, so fewer nodes are available than are listed.',
   unknownNodeStep: 'Correct the name, or remove the node from the list.',
-  resourceWithoutGuestTitle: 'HA resource {sid} has no guest',
+  resourceWithoutGuestTitle: 'The guest for HA resource {sid} does not exist',
   resourceWithoutGuest: 'HA is configured to manage a guest that does not exist.',
   resourceWithoutGuestStep: 'Remove the HA resource, or restore the guest.',
   unknownGuestTitle: 'Rule {rule} lists {sids}, which {count:does|do} not exist',

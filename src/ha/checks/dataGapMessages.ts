@@ -6,7 +6,7 @@ export const dataGapMessages = defineMessages('dataGap', {
   quorumUnknown: 'The quorum state of the responding node is unknown, so its data may be stale.',
   stale: 'The data for this cluster is stale.',
   neverLoaded: 'No data has been loaded for this cluster yet.',
-  sectionHasInvalidRows: '{section} has entries that could not be parsed.',
+  sectionHasInvalidRows: '{section} contains entries that could not be parsed.',
   sectionUnsupported: '{section} is not available from this server.',
   sectionFailed: '{section} could not be loaded.',
   sectionNotLoaded: '{section} has not been loaded yet.',

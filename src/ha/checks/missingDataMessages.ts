@@ -2,8 +2,8 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 
 /** Reasons why an HA check or a prediction is incomplete: data that is missing, stale or not understood. */
 export const missingDataMessages = defineMessages('haMissingData', {
-  nodeNotFound: 'The cluster has no node {node}.',
-  onlineStateMissing: 'The online state of some nodes was not reported.',
+  nodeNotFound: 'Node {node} was not found in the cluster.',
+  onlineStateMissing: 'Proxmox did not report whether some nodes are online.',
   nodeHaStateMissing:
     'The HA state of some nodes was not reported, so a node in maintenance may appear available.',
   bestNodeNotChecked: 'The HA state of some nodes was not reported, so preferred nodes were not checked.',
@@ -14,9 +14,9 @@ export const missingDataMessages = defineMessages('haMissingData', {
 
   armStateMissing: 'The cluster did not report whether HA is armed.',
   armStateMissingForRecovery:
-    'The cluster did not report whether HA is armed. A disarmed HA stack recovers no guests.',
-  disarmTimeMissing: 'HA is disarmed, but the cluster did not report for how long.',
-  disarmedBeforeMonitoring: 'HA was disarmed before monitoring started, so the duration is unknown.',
+    'The cluster did not report whether HA is armed. If it is disarmed, guests will not be recovered.',
+  disarmTimeMissing: 'HA is disarmed, but the cluster did not report when it was disarmed.',
+  disarmedBeforeMonitoring: 'Cannot determine how long HA has been disarmed because it was disarmed before monitoring started.',
   resourcesIgnoredWhileDisarmed:
     'HA is disarmed and ignores its resources, so their placement was not checked.',
   masterMissing:
@@ -31,9 +31,9 @@ export const missingDataMessages = defineMessages('haMissingData', {
   requestStateMissing: 'The requested state of {count} HA {count:resource|resources} was not reported.',
   resourcesOnUnknownNodes:
     '{count} HA {count:resource is|resources are} assigned to nodes outside this cluster: {nodes}.',
-  haMembershipMissing: 'It is unknown whether some guests are managed by HA.',
+  haMembershipMissing: 'Cannot determine whether some guests are managed by HA.',
   runningHaMembershipMissing:
-    'It is unknown whether {count} running {count:guest is|guests are} managed by HA.',
+    'Cannot determine whether {count} running {count:guest is|guests are} managed by HA.',
 
   ruleConflictsMissing: 'Rule conflicts were not reported, so the result may include rules that HA ignores.',
   ruleListsUnknownGuest: 'Rule {rule} lists {sid}, which is not in this cluster.',
@@ -43,7 +43,7 @@ export const missingDataMessages = defineMessages('haMissingData', {
   groupRestrictedMissing: 'The "restricted" setting of group {group} was not reported.',
   ruleResourcesMissing: 'The resources of rule {rule} were not reported.',
   ruleNodesMissing: 'The nodes of rule {rule} were not reported.',
-  ruleDisabledMissing: 'The enabled state of rule {rule} was not reported.',
+  ruleDisabledMissing: 'Proxmox did not report whether rule {rule} is enabled.',
   ruleTypeUnsupported: 'Rule {rule} has an unsupported type.',
   ruleStrictMissing: 'The "strict" setting of rule {rule} was not reported.',
   invalidPriority: '{rule} has an invalid priority for node {node}.',

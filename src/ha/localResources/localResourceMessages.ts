@@ -10,11 +10,11 @@ export const localResourceMessages = defineMessages('haLocalResource', {
 
   storagesMissing: 'The storages on {node} were not reported.',
   storageHidden: 'Storage {storage} is not listed on any node. The token may lack Datastore.Audit on it.',
-  sharedFlagMissing: 'It is unknown whether storage {storage} is shared.',
-  diskStorageAbsent: 'Its disk is on storage {storage}, which {node} does not have.',
-  cloudInitStorageAbsent: 'Its cloud-init drive is on storage {storage}, which {node} does not have.',
-  fileStorageAbsent: 'It uses a file on storage {storage}, which {node} does not have.',
-  volumeStorageAbsent: 'It uses a volume on storage {storage}, which {node} does not have.',
+  sharedFlagMissing: 'Cannot determine whether storage {storage} is shared.',
+  diskStorageAbsent: 'Its disk is on storage {storage}, which does not exist on {node}.',
+  cloudInitStorageAbsent: 'Its cloud-init drive is on storage {storage}, which does not exist on {node}.',
+  fileStorageAbsent: 'It uses a file on storage {storage}, which does not exist on {node}.',
+  volumeStorageAbsent: 'It uses a volume on storage {storage}, which does not exist on {node}.',
   storageUnavailable: 'Storage {storage} is unavailable on {node}.',
   storageStateMissing:
     '{node} did not report the status of storage {storage}, so the storage may be unreachable from that node.',
@@ -24,13 +24,13 @@ export const localResourceMessages = defineMessages('haLocalResource', {
   copyMayFillStorage:
     'Its disks need up to {size} of space, but storage {storage} on {node} has only {free} free. Copying them could fill the storage.',
   fileMayBeAbsent: 'It uses a file on storage {storage} that might not exist on {node}.',
-  localImage: 'It has a local ISO image from storage {storage}. Eject the image first.',
+  localImage: 'It has an ISO image attached from local storage {storage}. Eject the image first.',
 
-  replicationUnknown: 'It is unknown whether {node} has a replica of its disk on {storage}.',
+  replicationUnknown: "Cannot determine whether the guest's disk on {storage} is replicated to {node}.",
   diskOnlyOnSource: 'Its disk on {storage} exists only on {node}.',
   diskNotReplicated:
     'A disk on {storage} is excluded from replication (replicate=0) and exists only on {node}.',
-  replicaIncomplete: 'The replication of its disk on {storage} to {node} has never completed.',
+  replicaIncomplete: 'Its disk on {storage} has never been fully replicated to {node}.',
   startsFromReplica: 'It will start from the last replica on {storages}, and newer data will be lost.',
   startsFromReplicaOfAge:
     'It will start from the last replica on {storages}, and data written in the last {age} will be lost.',
@@ -40,10 +40,10 @@ export const localResourceMessages = defineMessages('haLocalResource', {
   linkedClone: 'It is a linked clone on {storages} and cannot be migrated.',
   templateMayHaveClones: 'The template cannot be migrated if linked clones use its disks on {storages}.',
   snapshotNotReplicated: 'It has a snapshot, and its disks on {storages} are not replicated to {node}.',
-  snapshotCannotMigrate: 'It has a snapshot, which storage {storage} ({type}) cannot migrate.',
-  copiesChanges: 'Changes to its disks on {storages} since the last replication will be copied to {node}.',
+  snapshotCannotMigrate: 'It has a snapshot, and snapshots on storage {storage} ({type}) cannot be migrated.',
+  copiesChanges: 'Changes made to its disks on {storages} since the last replication will be copied to {node}.',
   copiesWhileStopped:
-    'Its disks on {storages} will be copied to {node} while it is stopped, which can take a long time.',
+    'Its disks on {storages} will be copied to {node} while the guest is stopped. This can take a long time.',
   copiesDisks: 'Its disks on {storages} will be copied to {node}, which can take a long time.',
 
   pathMayBeAbsent: '{path} might not exist on {node}.',
@@ -55,11 +55,11 @@ export const localResourceMessages = defineMessages('haLocalResource', {
   passthroughBlocksMigration:
     'It uses the host device {device}, which prevents migration. Remove the device first.',
   settingBlocksLive: 'Its {key} setting prevents live migration.',
-  mappingAbsent: '{node} has no mapped device for {device} (mapping {mapping}).',
+  mappingAbsent: 'Resource mapping {mapping} (used by {device}) has no device on {node}.',
   mappingMayBeAbsent:
-    'It is unknown whether mapping {mapping} ({device}) has a device on {node}. The token may lack Mapping.Audit on it.',
+    'Cannot determine whether resource mapping {mapping} (used by {device}) has a device on {node}. The token may lack Mapping.Audit on the mapping.',
   mappingBlocksLive:
-    'It cannot be live-migrated because of the mapped device in {device} (mapping {mapping}). Shut it down first.',
+    'It cannot be live-migrated because it uses a mapped device ({device}, mapping {mapping}). Shut down the guest first.',
 
   bridgeAbsent: 'It uses bridge {bridge}, which does not exist on {node}.',
   bridgeInactive: 'Bridge {bridge} is configured on {node} but is not active.',
@@ -71,7 +71,7 @@ export const localResourceMessages = defineMessages('haLocalResource', {
   tooManyVcpus: 'It has {vcpus} vCPUs, but {node} allows at most {cpus} per VM.',
   cpuCountMissing: 'The number of CPUs on {node} was not reported.',
   cpuMissing: "Cannot determine whether {node} supports the guest's CPU type ({type}).",
-  cpuLacksFeatures: 'Its CPU type {type} needs {features}, which the CPU of {node} lacks.',
+  cpuLacksFeatures: 'Its CPU type ({type}) requires {features}, which the CPU in {node} does not support.',
   cpuTypeOfOtherVendor:
     'It currently runs on an {source} CPU, and its CPU type ({type}) might not be supported by the {target} CPU in {node}.',
   otherCpuVendor:

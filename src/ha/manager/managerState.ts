@@ -12,7 +12,7 @@ import { selectNode } from '../placement.ts';
 import type { CompiledRules } from '../rules/compileRules.ts';
 import type { UsageModel } from '../usage/usageModel.ts';
 
-/** The state that the steps of one HA manager round share. */
+/** The state shared by all steps in one round of the simulated HA manager. */
 
 /** Settings of the scheduler. */
 export interface SchedulerSettings {

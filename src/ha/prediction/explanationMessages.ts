@@ -19,7 +19,7 @@ export const explanationMessages = defineMessages('haExplanation', {
   inErrorOutlook: 'HA will not manage it until it is disabled and started again.',
   frozen: '{sid} is frozen on {node}, so HA will not move it.',
   frozenOutlook: 'HA will resume managing it when the node is back or HA is armed.',
-  stopped: '{sid} is on {node} because that is where it was stopped.',
+  stopped: '{sid} was stopped on {node} and has remained there.',
   disabledOutlook: 'HA does not move disabled resources, even if their node fails.',
   startingOutlook: 'HA is about to start it. Its rules will then determine whether it stays on this node.',
   stoppedOutlook: 'HA moves a stopped resource only if its node fails.',
@@ -36,11 +36,11 @@ export const explanationMessages = defineMessages('haExplanation', {
   alreadyRunning:
     '{sid} stays on {node} because it is already running there. {candidates} are equally eligible, and HA does not move a resource just to balance load.',
   onlyAvailableNode: '{sid} is on {node} because no other node is available.',
-  keptTogether: '{sid} is on {node} because it is kept together with {others}.',
+  keptTogether: '{sid} is on {node} because it must run on the same node as {others}.',
   onlyAllowedNode: '{sid} is on {node}. {rule} does not allow any other available node.',
   preferredNode: '{sid} is on {node}. {rule} prefers this node.',
-  keptApart: '{sid} is on {node} because it is kept apart from resources on the other nodes.',
-  violatesRulesStuck: '{sid} violates its rules on {node}, but no other node is eligible. {reason}',
+  keptApart: '{sid} is on {node} because it must be kept apart from resources on the other nodes.',
+  violatesRulesStuck: 'Running {sid} on {node} violates its rules, but no other node is eligible. {reason}',
   nodeNotAllowed: '{sid} is on {node}. {rule} does not allow this node.',
   violatesSeparation:
     '{sid} is on {node}, although a rule requires it to be kept apart from another resource on that node.',
@@ -58,7 +58,7 @@ export const explanationMessages = defineMessages('haExplanation', {
   movesOnlyManually:
     'It will move only if it is migrated manually, or if its node fails or enters maintenance.',
 
-  onlineStateMissing: 'The online state of this node was not reported.',
+  onlineStateMissing: 'Proxmox did not report whether this node is online.',
   nodeOffForMaintenance: 'This node is powered off for maintenance.',
   nodeOffline: 'This node is offline.',
   nodeInMaintenance: 'This node is in maintenance.',
@@ -67,15 +67,15 @@ export const explanationMessages = defineMessages('haExplanation', {
   excludedBySeparation:
     '{others} {count:is|are} on this node. {rule} requires the resources to be on separate nodes.',
   otherNodesPreferred: '{rule} prefers {nodes}.',
-  lowerPriority: '{rule} gives this node priority {priority}, which is lower than that of {nodes}.',
-  colocatedElsewhere: 'The resource is kept together with {others} on {node}.',
+  lowerPriority: '{rule} gives this node a lower priority ({priority}) than {nodes}.',
+  colocatedElsewhere: 'The resource must stay with {others} on {node}.',
   eligible: 'This node is eligible.',
 
   ruleAllowsOnly: '{rule} allows only {nodes}.',
   rulePrefers: '{rule} prefers {nodes}.',
   ruleForbids: '{rule} excludes {nodes}.',
   ruleAvoids: '{rule} avoids {nodes}.',
-  ruleInherited: 'This rule applies because {sid} is kept together with {others}.',
+  ruleInherited: 'This rule applies because {sid} must run on the same node as {others}.',
   ruleKeepsApart: '{rule} keeps {sid} apart from {others}.',
   ruleKeepsTogether: '{rule} keeps {sid} together with {others}.',
   ruleDisabled: 'This rule is disabled.',

@@ -6,7 +6,7 @@ export const readinessMessages = defineMessages('haReadiness', {
   noQuorumToMove: 'HA cannot move resources without quorum.',
   quorumStateUnknown: 'The quorum state of the cluster is unknown.',
   disarmed: 'HA is disarmed and will not accept maintenance requests until it is armed again.',
-  onlineStateMissing: 'The online state of {node} was not reported.',
+  onlineStateMissing: 'Proxmox did not report whether {node} is online.',
   nodeOffline: '{node} is offline, so its resources cannot be migrated.',
 
   alreadyMigrating: 'It is already being migrated. The target node was not reported.',
@@ -16,11 +16,11 @@ export const readinessMessages = defineMessages('haReadiness', {
   otherNodesPossible: 'You can migrate it to {nodes} first.',
   migrationRisk: '{sid}: {risk}',
   migrationsAtRisk:
-    'The live migration of {count} {count:guest|guests} to a node with a different CPU may fail.',
+    'Live migration may fail for {count} {count:guest|guests} because the target node has a different CPU.',
   inError: 'HA does not move resources in the error state.',
   frozen: 'HA does not move frozen resources.',
   stopped: 'HA does not move stopped resources.',
-  inRecovery: 'It is waiting for a new node.',
+  inRecovery: 'It is waiting to be recovered on another node.',
   ignored: 'HA is configured to ignore it.',
   notManaged: 'It is not managed by HA.',
   managementUnknown: 'Cannot determine whether this guest is managed by HA.',

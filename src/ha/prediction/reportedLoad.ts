@@ -5,6 +5,8 @@ import { compareCodeUnits } from '../haRecords.ts';
 import { type ClusterSnapshot, isIgnored } from './clusterSnapshot.ts';
 import { guestsBySid } from './guestIds.ts';
 
+/** Converts a cluster snapshot to the load metrics that HA's schedulers use in a prediction. */
+
 /**
  * Provides the load schedulers with the reported node capacity, guest sizes and guest usage. Unreported values are
  * omitted, and a running service without metrics counts as idle. Guests are indexed on first use.

@@ -3,7 +3,7 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 /** Texts on how a storage outage affects guests. Unlike `cephMessages`, they are not loaded at activation. */
 export const storageOutageMessages = defineMessages('storageOutage', {
   storageBlocks: 'It cannot start because I/O on storage {storage} will block. {reason}',
-  storageUncertain: 'It is unknown whether storage {storage} will accept I/O. {reason}',
+  storageUncertain: 'Cannot determine whether storage {storage} will accept I/O. {reason}',
   guestsFreeze: '{count} running {count:guest|guests} will freeze: {guests}.',
   guestsProbablyFreeze: '{count} running {count:guest|guests} will probably freeze: {guests}.',
   guestsMayFreeze:

@@ -3,6 +3,8 @@ import { WorldCommandError } from '../world/behavior.ts';
 import { installUpdates, publishUpdates } from '../world/packages.ts';
 import { type AdminRoute, post, runCommand } from './adminRoute.ts';
 
+/** The admin route that simulates package and kernel updates on a node. */
+
 const packageChangeSchema = z.strictObject({
   /** `pin` pins the running kernel. */
   action: z.enum(['offer', 'offerKernel', 'install', 'pin', 'unpin']),

@@ -31,7 +31,10 @@ export const taskFaultSchema = z.strictObject({
   error: z.string().min(1).max(500).optional(),
   /** The HTTP status of a rejected call. Defaults to 500. */
   status: z.int().min(400).max(599).optional(),
-  /** The setting to reject, or the one that names the volume. Defaults to the last one. */
+  /**
+   * For `partly`: the configuration key to reject or, for a destroy task, the key of the disk at which it stops.
+   * Defaults to the last key or disk.
+   */
   key: z.string().min(1).optional(),
   /** How many times longer a slow task takes. */
   factor: z.number().min(1).max(10_000).optional(),

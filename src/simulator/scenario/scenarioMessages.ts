@@ -4,7 +4,7 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 export const scenarioMessages = defineMessages('scenario', {
   cephOsdFailureTitle: 'Ceph OSD Failure',
   cephOsdFailureDescription:
-    'Stops the OSDs on one more node every two minutes until I/O blocks. All nodes stay online, and Ceph recovers at the end.',
+    'Stops the OSDs on one node at a time, two minutes apart, until I/O blocks. All nodes stay online, and Ceph recovers at the end.',
   osdsStopped: 'The OSDs on {node} have stopped. Ceph is degraded but is still serving I/O.',
   cephBlocked: 'The OSDs on {node} have stopped. Too few copies remain, so I/O is blocked.',
   cephRecovering: 'The OSDs are back up, and Ceph is recovering.',
@@ -18,7 +18,7 @@ export const scenarioMessages = defineMessages('scenario', {
 
   groupMigrationTitle: 'Group Migration',
   groupMigrationDescription:
-    'Adds an HA group like one left over from an upgrade to Proxmox VE 9. The HA manager migrates it to a rule within a minute.',
+    'Simulates an HA group left over from an upgrade to Proxmox VE 9. The HA manager migrates it to a rule within a minute.',
   groupCreated: '{resources} are in the HA group "{group}", as they would be before an upgrade.',
   groupMigrated: 'The HA manager has migrated the group to the rule "ha-group-{group}".',
   migratedRuleRemoved: 'The rule has been removed.',
@@ -28,16 +28,16 @@ export const scenarioMessages = defineMessages('scenario', {
     'The busiest node other than the HA master loses power. It is fenced after one minute, its guests are recovered after two minutes, and it comes back after six minutes.',
   powerLost: '{node} has lost power.',
   fencing: "The HA manager is fencing {node} and waiting for the node's lock to expire.",
-  recovered: 'The guests of {node} have been recovered on other nodes.',
+  recovered: 'The guests from {node} have been recovered on other nodes.',
   powerRestored: 'Power to {node} has been restored.',
-  nodeReturned: '{node} is back online, and the guests that prefer it have returned.',
+  nodeReturned: '{node} is back online, and HA has moved guests back to their preferred node.',
 
   rollingRebootTitle: 'Rolling Reboot',
   rollingRebootDescription:
     'Puts each node into maintenance mode, reboots it once its HA guests have moved, and returns it to service.',
   rollingRebootCompleted: 'All nodes that could be drained have been rebooted.',
   draining: '{node} is in maintenance mode. HA is migrating its guests.',
-  nodeSkipped: '{node} is skipped because {count} HA {count:guest has|guests have} no eligible node.',
+  nodeSkipped: 'Skipping {node} because {count} HA {count:guest has|guests have} no eligible node.',
   rebooting: '{node} has been drained and is rebooting.',
   leavingMaintenance: '{node} is leaving maintenance mode.',
 
@@ -61,7 +61,7 @@ export const scenarioMessages = defineMessages('scenario', {
   backupFailureDescription:
     'The backup job fails for two guests. A second run backs them up after four minutes.',
   backupFailed: 'The backup of {count} {count:guest|guests} on {node} has failed.',
-  backupRetried: 'The backup job has run again on {node} without errors.',
+  backupRetried: 'The backup job on {node} was rerun and completed without errors.',
 
   replicationFailureTitle: 'Replication Failure',
   replicationFailureDescription:
@@ -76,7 +76,7 @@ export const scenarioMessages = defineMessages('scenario', {
   diskReplaced: 'The disk in {node} has been replaced.',
 
   alreadyRunning: "The scenario '{id}' is still running. Stop it first.",
-  unknownScenario: "There is no scenario '{id}'.",
+  unknownScenario: "Unknown scenario '{id}'.",
   noSuitableCluster: "No simulated cluster is suitable for the scenario '{id}'.",
   unsuitableCluster: "The cluster '{cluster}' is not suitable for the scenario '{id}'.",
 });

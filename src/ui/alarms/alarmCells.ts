@@ -8,7 +8,7 @@ import { linkTo } from '../pages/blocks.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { alarmViewMessages as messages } from './alarmViewMessages.ts';
 
-/** The parts that the tables of active and past alarms share. */
+/** Columns and cells shared by the tables of active and past alarms. */
 
 /** The maximum number of guests listed by name in an alarm's details. The rest are only counted. */
 const maxNamedGuests = 50;

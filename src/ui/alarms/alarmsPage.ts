@@ -25,6 +25,8 @@ import { noAlarmsLine } from './noAlarmsLine.ts';
 import { readAlarmHistory, type ServerHistory } from './readAlarmHistory.ts';
 import { silenceBlocks } from './silenceBlocks.ts';
 
+/** The Alarms page, with its Active, History and Silences tabs. */
+
 const tabNames = ['active', 'history', 'silences'] as const;
 const rowsPerPage = 200;
 /** Longer tables show explanations only in expanded rows, so that an incident's alarms fit on one screen. */

@@ -19,7 +19,7 @@ export const approvalViewMessages = defineMessages('approvalView', {
   noPermissions: 'No permissions were reported.',
   fourEyesEnforced: 'Two-person approval enforced',
   fourEyesEnforcedExplanation:
-    'The server uses the API key to ensure that users do not approve their own requests.',
+    'The server identifies users by their API keys and prevents them from approving their own requests.',
   fourEyesNotEnforced: 'Two-person approval not enforced',
   fourEyesNotEnforcedExplanation: 'This server does not check that the approver differs from the requester.',
   selfApprovalExplanation: 'An administrator has allowed users to approve their own requests.',

@@ -46,7 +46,7 @@ export const bannerMessages = defineMessages('banner', {
 
   hiddenByPrivileges: 'Lists may look empty because Proxmox omits objects that the token cannot access.',
   privilegeOnPath: '{privilege} on {path}',
-  grantOnObject: 'Grant the token {privileges}. A role on a specific path replaces the inherited role.',
+  grantOnObject: 'Grant the token {privileges}. Roles assigned on a specific path override inherited roles.',
   grantAuditor: 'Grant the token {privileges}. The PVEAuditor role on / includes all required privileges.',
 
   duplicateCluster: '{cluster} appears to be the same cluster as {other}.',
@@ -60,9 +60,9 @@ export const bannerMessages = defineMessages('banner', {
   migrationBlocked: 'The migration is blocked: {blockers}.',
   migrationNeedsQuorum: 'The migration is waiting for quorum.',
   migrationNeedsNodes:
-    'The migration will start when every node runs Proxmox VE 9, is online and has its LRM in active mode.',
+    'The migration will start when all nodes are online and running Proxmox VE 9, and all LRMs are in active mode.',
   migrationEffect: 'Until the migration completes, constraints are listed twice and rules cannot be changed.',
-  migrationNextStep: 'Make sure that every node runs Proxmox VE 9, is online and is not in maintenance mode.',
+  migrationNextStep: 'Make sure that all nodes are online, running Proxmox VE 9 and not in maintenance mode.',
   blockerOffline: '{node} is offline',
   blockerNotDetected: 'the HA manager has not detected {node} yet',
   blockerMaintenance: '{node} is in maintenance mode',

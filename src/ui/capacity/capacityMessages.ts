@@ -9,9 +9,9 @@ export const capacityMessages = defineMessages('capacity', {
   freeStorage: 'Free storage',
   allocated: 'Allocated / physical',
   allocation: '{allocated} / {physical} ({percent})',
-  allocationExplanation: 'Running guests are allocated {allocated} of {physical} physical memory.',
+  allocationExplanation: '{allocated} of {physical} physical memory is allocated to running guests.',
   overcommitted:
-    'Memory is overcommitted. Running guests are allocated {allocated}, but there is only {physical} of physical memory.',
+    'Memory is overcommitted: {allocated} is allocated to running guests, but only {physical} is installed.',
   allocationNotReported: 'Memory data for at least one guest or node is missing or stale.',
   headroom: 'N+1 headroom',
   headroomExplanation:

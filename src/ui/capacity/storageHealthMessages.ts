@@ -8,7 +8,7 @@ export const storageHealthMessages = defineMessages('storageHealth', {
   jobGuests: 'Guests and templates',
   lastRun: 'Last run',
   defaultStorage: 'Default',
-  noJobs: 'No backup jobs are listed.',
+  noJobs: 'No backup jobs found.',
   jobsNotReported: 'The backup jobs were not reported.',
   guestsWithoutJob: '{count} {count:guest is|guests are} not in a backup job.',
   clusterNotice: '{cluster}: {notice}',
@@ -28,6 +28,6 @@ export const storageHealthMessages = defineMessages('storageHealth', {
   smartPassed: '{count} passed',
   smartFailed: '{disks} failed',
   smartPartial: '{passed} passed, {unknown} unknown',
-  smartPartialExplanation: 'Disks behind a RAID controller, and disks with SMART disabled, report no result.',
+  smartPartialExplanation: 'SMART status is not available for disks that are behind a RAID controller or have SMART disabled.',
   lifeNotReported: 'None of the disks reports a wear level.',
 });

@@ -7,7 +7,7 @@ import { changeLabel } from './planText.ts';
 import { runStateMessages } from './runStateMessages.ts';
 import { isItemFinished, isItemSuccessful, runItemState } from './runStates.ts';
 
-/** Formats the titles and results of runs that consist of operations. */
+/** Formats the titles and results of operation runs, such as starting or migrating guests. */
 
 /** Names of operations for titles in which the subject follows: "Wake Node pve3". */
 const shortOperationNames: Partial<Record<RunItem['op'], () => string>> = {

@@ -11,7 +11,7 @@ import { restoreRequestMessages } from './restoreRequestMessages.ts';
 import { rollbackRequestMessages } from './rollbackRequestMessages.ts';
 import { unknownRequestMessages } from './unknownRequestMessages.ts';
 
-/** Selects the texts and the data loss warning for the action of an approval request. */
+/** Selects the texts and data loss warning of an approval request by its action: destroy, roll back or overwrite. */
 
 /** The texts that depend on the action of an approval request. Every action has a catalog with these keys. */
 export type RequestActionMessages = typeof destroyRequestMessages;

@@ -7,7 +7,7 @@ export const requestStateMessages = defineMessages('requestState', {
   reviewRequest: 'Review the request.',
   awaitingApproval: 'Awaiting approval',
   awaitingApprovalExplanation:
-    'Another user must approve this request because you created it or do not have permission to approve it.',
+    'Another user must approve this request. Either you created it, or you do not have permission to approve it.',
   approved: 'Approved by {approver}',
   executeRequest: 'Execute the request.',
   approvedButBlocked: 'Approved by {approver}, blocked',

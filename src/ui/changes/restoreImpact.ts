@@ -4,7 +4,7 @@ import { joinSentences, plainText } from '../../base/text.ts';
 import type { RequestBackup } from '../../contract/intent/approvalRequest.ts';
 import { restoreImpactMessages as messages } from './restoreImpactMessages.ts';
 
-/** Describes the backup of a request to overwrite a guest. */
+/** Describes the backup to restore and the resulting data loss for an approval request that overwrites a guest. */
 
 /** Names the backup and its age. */
 export function backupTargetLine(

@@ -54,7 +54,7 @@ export const runStateMessages = defineMessages('runState', {
   partiallyApplied: 'Partially applied ({succeeded} of {total})',
   someNotApplied: 'Some changes were not applied.',
   someOutcomesUnknown: 'The outcome of {count} {count:change|changes} is unknown.',
-  onlyPartiallyApplied: 'No change was fully applied. Some were partially applied.',
+  onlyPartiallyApplied: 'Some changes were partially applied, but none completed.',
   noneApplied: 'No changes were applied.',
   nothingToDo: 'Nothing to do',
   nothingToDoExplanation: 'The cluster was already in the desired state.',

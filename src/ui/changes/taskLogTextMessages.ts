@@ -12,7 +12,7 @@ export const taskLogTextMessages = defineMessages('taskLogText', {
   finishedWithoutStatus: 'The task finished without an exit status.',
   finished: 'The task finished with status: {status}.',
   startOmitted: 'The beginning of the log is omitted. See Proxmox for the full log.',
-  endOmitted: 'The log was too long to load in time. Reopen it, or view it in Proxmox.',
+  endOmitted: 'The log is incomplete because loading timed out. Reopen it, or view it in Proxmox.',
   mayBeIncomplete: 'The server did not report whether the log is complete.',
   noOutput: 'No output yet.',
 });

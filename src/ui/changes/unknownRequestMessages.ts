@@ -18,9 +18,9 @@ export const unknownRequestMessages = defineMessages('unknownRequest', {
   succeeded: 'Executed',
   succeededExplanation: 'This version of Proxbox does not recognize the requested action.',
   succeededWithWarnings: 'Executed with warnings',
-  warningsExplanation: 'An action that this version of Proxbox does not recognize completed with warnings.',
+  warningsExplanation: 'The action completed with warnings. This version of Proxbox does not recognize the action.',
   partial: 'Partially executed',
   partialExplanation:
-    'An action that this version of Proxbox does not recognize was only partially completed.',
+    'The action was only partially completed. This version of Proxbox does not recognize the action.',
   outcomeUnknown: 'It is unknown whether the guest was changed.',
 });

@@ -24,9 +24,9 @@ import type { ClusterView } from './clusterTabView.ts';
 import { clusterTiles } from './clusterTiles.ts';
 import { bannerKinds, clusterTabTones } from './tabTones.ts';
 
-/** The part of the cluster page that all tabs share. */
+/** Builds the header of the cluster page, which is shown above every tab. */
 
-/** The commands that the head's inputs run, with the cluster as their argument. */
+/** The command for each control in the header. Each takes the cluster as its argument. */
 export const headCommands: ReadonlyMap<string, string> = new Map([
   ['overview', 'proxbox.showOverview'],
   ['refresh', 'proxbox.view.refresh'],

@@ -24,9 +24,9 @@ export const clusterPageMessages = defineMessages('clusterPage', {
   toleratesFailure: 'Tolerates a node failure',
   toleratesAnotherFailure: 'Tolerates another node failure',
   anyOnlineNode: 'Any single node',
-  exceptUnmanaged: 'Except {count} {count:guest|guests} without HA',
+  exceptUnmanaged: 'Excludes {count} non-HA {count:guest|guests}',
   toleranceScope:
-    'This check covers quorum, HA guests and Ceph. Guests without HA will stay down if their node fails.',
+    'This check covers quorum, HA guests and Ceph. Guests that are not managed by HA will stay down if their node fails.',
   showReason: 'Show Reason',
   probably: 'Probably',
   guestsRunning: 'Guests running',
@@ -80,7 +80,7 @@ export const clusterPageMessages = defineMessages('clusterPage', {
 
   inJob: 'Guests in a backup job',
   withoutJob: 'Guests without a job',
-  oldestBackup: 'Oldest last backup',
+  oldestBackup: 'Least recent backup',
   coverage: 'Coverage (excluding templates)',
   showWithoutBackup: 'Show Guests Without Backup',
   backupProblems: 'Backup problems',

@@ -3,7 +3,7 @@ import type { PageServices } from '../pages/pageController.ts';
 import { RecentTasks } from '../tasks/recentTasks.ts';
 import type { ClusterTabView } from './clusterTabView.ts';
 
-/** The tabs whose content the cluster page shares with other pages. */
+/** The Guests and Tasks tabs of the cluster page, which embed the shared guest table and task list. */
 
 /** Creates the Guests tab. */
 export function guestsTab(services: PageServices, clusterId: string, onChange: () => void): ClusterTabView {

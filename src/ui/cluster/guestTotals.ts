@@ -3,7 +3,7 @@ import type { ClusterIndex } from '../../domain/model/clusterIndex.ts';
 import { RevisionCache } from '../../domain/model/revisionCache.ts';
 import { downGuests } from '../text/downGuests.ts';
 
-/** Counts guests for the cluster page. The counts are cached until a guest changes in more than its load. */
+/** Counts guests for the cluster page. The counts are cached, and load changes do not invalidate them. */
 
 type RunState = 'running' | 'stopped' | 'paused' | 'unknown';
 

@@ -8,6 +8,8 @@ import { availabilityMessages } from '../operations/availabilityMessages.ts';
 import { checkWriteAccess, type OperationRejection } from '../operations/operationChecks.ts';
 import { consoleTargetMessages } from './consoleTargetMessages.ts';
 
+/** Determines which console belongs to a record, and whether the user can open it. */
+
 /** A guest or node whose console can be opened. */
 export interface ConsoleTarget {
   /** The id of the guest or node in the fleet model. */

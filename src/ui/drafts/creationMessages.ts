@@ -13,9 +13,9 @@ export const creationMessages = defineMessages('creation', {
   selectVmSource: 'Select a template or an ISO image',
   selectContainerSource: 'Select a template',
   noVmSources:
-    '{cluster} has no VM template or ISO image that the API token can see. Upload an ISO image in Proxmox, or give the token Datastore.Audit on its storage.',
+    'The API token cannot see any VM templates or ISO images on {cluster}. Upload an ISO image in Proxmox, or grant the token Datastore.Audit on the ISO storage.',
   noContainerSources:
-    '{cluster} has no container template that the API token can see. Download one in Proxmox, or give the token Datastore.Audit on its storage.',
+    'The API token cannot see any container templates on {cluster}. Download one in Proxmox, or grant the token Datastore.Audit on the template storage.',
   noNodes: '{cluster} did not report any nodes. Try again later.',
   listIncomplete: 'This list is incomplete. {reason}',
   templateOnNode: 'Template {vmid} on {node}',
@@ -27,7 +27,7 @@ export const creationMessages = defineMessages('creation', {
   reviewPlan: 'Review Plan',
   notStartedNote: 'The guest will be created but not started.',
   created: '{guest} was created on {node}.',
-  notListedYet: 'Proxmox does not list {guest} yet. Try again in a few seconds.',
+  notListedYet: '{guest} has not appeared in Proxmox yet. Try again in a few seconds.',
   start: 'Start',
   openGuest: 'Open Guest',
 
@@ -62,10 +62,10 @@ export const creationMessages = defineMessages('creation', {
 
   vmidPrompt: 'Enter a VMID that is not in use.',
   diskSizePrompt: 'Enter the disk size in GiB.',
-  vlanPrompt: 'Enter a VLAN tag, or leave the box empty for none.',
+  vlanPrompt: 'Enter a VLAN tag (optional).',
   addressPrompt: 'Enter "dhcp", or an address and a gateway, such as 10.0.0.5/24 10.0.0.1.',
   userPrompt: 'Enter the name of the user that cloud-init will create.',
-  sshKeyPrompt: 'Paste an SSH public key, or leave the box empty for none.',
+  sshKeyPrompt: 'Paste an SSH public key (optional).',
   passwordPrompt:
-    'Enter the root password, or leave the box empty for none. It is never saved in a document.',
+    'Enter a root password (optional). The password is never saved to an intent document.',
 });

@@ -24,7 +24,7 @@ import {
   wholeNumber,
 } from './settingInputs.ts';
 
-/** The settings of a new guest as the user sees them, each with the prompt that changes it. */
+/** Lists the editable settings in Create VM and Create Container, each with its display value and prompt. */
 
 type Patch = Partial<NewGuest>;
 

@@ -3,7 +3,7 @@ import { redactFreeText } from '../../base/redactFreeText.ts';
 import type { DocumentGuest, IntentDocument } from '../../contract/intent/intentDocument.ts';
 import { draftMessages } from './draftMessages.ts';
 
-/** Writes the intent document of a guided flow. Such a draft has a plan, but no file. */
+/** Generates the YAML intent document for a command that creates or edits guests. */
 
 /** Returns the YAML text of a document. Fields that are `undefined` are left out. */
 export function draftText(cluster: string, guests: readonly DocumentGuest[]): string {

@@ -13,9 +13,9 @@ export const draftMessages = defineMessages('draft', {
   guestWarning: 'Warning for {guest}: {message}',
   skippedHeading: 'The following will be skipped:',
   skipped: '{subject}: {reason}',
-  notPossible: '{title} is not possible. {reason}',
+  notPossible: '"{title}" cannot be completed. {reason}',
   nothingToChange: 'Nothing was changed because the settings already have these values.',
-  serverTooOld: 'The aggregator is too old for this command. Update it, or use an intent document.',
+  serverTooOld: 'This command requires a newer version of the aggregator. Update the aggregator, or use an intent document.',
   savedComment: 'Select Plan above to check this document against the cluster.',
   passwordOmitted: 'The root password was left out because documents must not contain passwords.',
   secretInNotes:

@@ -8,7 +8,7 @@ import { type BackupRemedy, backupRemedies } from '../text/backupRemedies.ts';
 import type { GuestPageInput } from './guestPageInput.ts';
 import { guestPageMessages as messages } from './guestPageMessages.ts';
 
-/** Why a guest lacks a current backup, and what to do about it. */
+/** The cause of a guest's backup problem and the recommended fix, as shown on the guest page. */
 export interface BackupAdvice extends BackupRemedy {
   readonly cause: string;
   /** Opens the log of the task that failed or hangs. */

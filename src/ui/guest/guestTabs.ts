@@ -15,7 +15,7 @@ import type { GuestPageModel } from './guestModel.ts';
 import { guestPageMessages as messages } from './guestPageMessages.ts';
 import { hardwareMessages } from './hardwareMessages.ts';
 
-/** Lays out the tabs of the guest page that follow the summary. */
+/** Lays out the tabs of the guest page other than Summary, such as Hardware, Snapshots and Backups. */
 
 /** Returns the paragraph that explains missing or stale data, if there is an explanation. */
 export function noticeBlocks(id: string, notice: string | null): PageBlock[] {

@@ -11,7 +11,7 @@ export const hardwareMessages = defineMessages('hardware', {
   processors: 'Processors',
   vmProcessors: '{count} ({sockets} {sockets:socket|sockets}, {cores} {cores:core|cores})',
   cores: '{count} {count:core|cores}',
-  allCores: 'All cores of the node',
+  allCores: 'All host cores',
   ballooningOff: 'Ballooning disabled',
   minimumMemory: 'Minimum {size}',
   swap: 'Swap',

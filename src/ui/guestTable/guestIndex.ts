@@ -25,7 +25,7 @@ interface ClusterRows extends RowCluster {
   columns: ClusterColumns | null;
   /** The guests whose rows are outdated. */
   readonly dirty: Set<string>;
-  /** Whether all guests are outdated. They enter `dirty` only when their cluster is rebuilt. */
+  /** Whether every row needs rebuilding. The guest IDs are added to `dirty` when `rebuild` reaches this cluster. */
   isAllDirty: boolean;
   /** The properties of the cluster that affect all of its rows. */
   signature: string;
@@ -52,7 +52,10 @@ export class GuestIndex {
     return [...this.#clusters.values()].map(({ entry }) => entry);
   }
 
-  /** The filter over all rows. It keeps its identity until a row is added or removed, or changes how it matches. */
+  /**
+   * The filter over all rows. The same instance is returned until a row is added or removed, or a row's searchable
+   * fields change.
+   */
   get filter(): GuestFilter {
     this.#filter ??= new GuestFilter([...this.#clusters.values()].map(columnsOf));
     return this.#filter;

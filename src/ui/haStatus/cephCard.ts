@@ -11,7 +11,7 @@ import { isBlockedWithoutQuorum } from '../text/cephStorageState.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { cephCardMessages as messages } from './cephCardMessages.ts';
 
-/** The facts about Ceph on the cluster page and on the page of a storage. */
+/** Builds the Ceph status cards for the cluster page and the Ceph details for the storage page. */
 
 /** Marks a state as last known while its cluster's data is not current. */
 export function markIfStale(model: FleetModel, clusterId: string, state: StateView): StateView {

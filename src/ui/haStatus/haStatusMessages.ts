@@ -13,7 +13,7 @@ export const haStatusMessages = defineMessages('haStatus', {
   versionNotReported: 'The Proxmox VE version was not reported.',
 
   votesCalculated:
-    'Calculated from the cluster configuration and membership because Proxmox does not report votes.',
+    'Proxmox does not report votes, so they are calculated from the cluster configuration and membership.',
   reportedByNode: 'Reported by {node}',
   quorate: 'Quorate',
   noQuorum: 'No quorum',

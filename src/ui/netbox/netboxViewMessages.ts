@@ -22,7 +22,7 @@ export const netboxViewMessages = defineMessages('netboxView', {
   differences: '{count} {count:difference|differences}',
   differencesExplanation: '{count} {count:object in NetBox differs|objects in NetBox differ} from Proxmox.',
   differencesNextStep: 'Review the differences, then update NetBox.',
-  clusterDifferencesExplanation: 'Update NetBox to apply the differences.',
+  clusterDifferencesExplanation: 'Update NetBox to resolve the differences.',
   clustersNotCompared: '{count} {count:cluster|clusters} not compared',
   otherClustersInSync: 'The other clusters are in sync.',
   clusterSkipped: 'This cluster was skipped: {reason}',
@@ -55,7 +55,7 @@ export const netboxViewMessages = defineMessages('netboxView', {
   matchesCaption: 'NetBox objects that may belong to {cluster}',
   existingObjectColumn: 'Existing NetBox object',
   possibleMatchColumn: 'Possible match',
-  matchExplanation: 'This object ({origin}) may be {name}. It will not be updated until you adopt it.',
+  matchExplanation: 'This object ({origin}) may correspond to {name}. It will not be updated until you adopt it.',
   dependentObjects: 'Confirm this match to sync {count} related {count:object|objects}.',
   adopt: 'Adopt…',
   orphansCaption: 'Guests deleted from {cluster}',
@@ -75,10 +75,10 @@ export const netboxViewMessages = defineMessages('netboxView', {
   previewWrite: 'write {kind} {object}',
   deletesAllParts: 'Deleting the VM also deletes its interfaces, disks, IP addresses and services.',
   deletesParts: 'Deleting the VM also deletes: {objects}.',
-  keepsAddresses: 'These addresses will be unassigned and kept: {addresses}.',
+  keepsAddresses: 'These IP addresses will be unassigned but not deleted: {addresses}.',
 
   reportHeader:
-    'Differences between Proxmox and NetBox at {host}. Run "Proxbox: Update NetBox…" to apply them.',
+    'Differences between Proxmox and NetBox at {host}. Run "Proxbox: Update NetBox…" to resolve them.',
   reportClusterSkipped: '{cluster} was not compared. {reason}',
   driftProblem: '{object} on {cluster} differs in NetBox: {differences}.',
   matchProblem:

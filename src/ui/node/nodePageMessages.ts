@@ -8,7 +8,7 @@ export const nodePageMessages = defineMessages('nodePage', {
   uptime: 'Uptime {duration}',
   notFound: 'Not found',
   notFoundExplanation:
-    'This node is not listed. Its cluster may still be loading, or the node or its connection was removed.',
+    'This node was not found. The cluster may still be loading, or the node or its connection may have been removed.',
 
   summaryTab: 'Summary',
   guestsTab: 'Guests ({count})',
@@ -34,7 +34,7 @@ export const nodePageMessages = defineMessages('nodePage', {
 
   loading: 'Loading…',
   notLoaded: 'Not loaded',
-  statusFailed: 'The status of the node could not be loaded.',
+  statusFailed: 'The node status could not be loaded.',
   loadFailed: 'The load history could not be loaded.',
   disksFailed: 'The disks could not be loaded.',
   networkFailed: 'The network interfaces could not be loaded.',
@@ -46,7 +46,7 @@ export const nodePageMessages = defineMessages('nodePage', {
     'The Proxmox API token lacks the {privilege} privilege. Grant it on /nodes to see this data.',
   notReported: 'The server did not report this data.',
   omittedRows:
-    '{count} {count:entry was|entries were} malformed or exceeded the limit and {count:is|are} not shown.',
+    '{count} {count:entry is|entries are} not shown because {count:it is|they are} malformed or over the limit.',
 
   cpuUsage: '{percent} of {count} {count:CPU|CPUs}',
   ioDelay: 'IO delay',
@@ -90,7 +90,7 @@ export const nodeFailureMessages = defineMessages('nodeFailure', {
   details: 'Open What If',
   unavailable: 'No prediction is available because the cluster data is out of date.',
   quorum: 'Quorum',
-  quorumKept: 'Holds',
+  quorumKept: 'Maintained',
   quorumLost: 'Lost',
   votes: '({votes} {votes:vote|votes} left, {needed} needed)',
   selfFencing: 'Self-fencing nodes',

@@ -3,7 +3,7 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 /** Texts of the Disks tab of the node page. */
 export const nodeDiskMessages = defineMessages('nodeDisk', {
   disks: 'Physical disks',
-  noDisks: 'Proxmox lists no disks on this node.',
+  noDisks: 'No disks were found on this node.',
   device: 'Device',
   size: 'Size',
   usage: 'Usage',
@@ -20,11 +20,11 @@ export const nodeDiskMessages = defineMessages('nodeDisk', {
   pool: 'Pool',
   health: 'Health',
   noPools: 'This node has no ZFS pools.',
-  poolsNotReported: 'The ZFS pools of this node have not been reported.',
+  poolsNotReported: 'ZFS pool information is not available for this node.',
   poolOnline: 'Online',
   poolDegraded: 'Degraded',
   poolFailed: 'Failed',
-  poolResult: 'ZFS reports the state {health}.',
+  poolResult: 'ZFS reports this pool as {health}.',
   checkPool: 'Run "zpool status" on the node.',
 
   name: 'Name',
@@ -39,8 +39,8 @@ export const nodeDiskMessages = defineMessages('nodeDisk', {
 /** The Network tab of the node page. */
 export const nodeNetworkMessages = defineMessages('nodeNetwork', {
   interfaces: 'Network interfaces',
-  empty: 'Proxmox lists no network interfaces on this node.',
-  noBridges: 'No bridges are listed. Proxmox hides bridges from a token that lacks the SDN.Audit privilege.',
+  empty: 'No network interfaces were found on this node.',
+  noBridges: 'No bridges were found. The API token needs the SDN.Audit privilege to see bridges.',
   scope:
     'The list includes changes that have not been applied yet. "Active" does not guarantee that an interface has a link.',
   name: 'Name',
@@ -64,7 +64,7 @@ export const nodeNetworkMessages = defineMessages('nodeNetwork', {
 /** The Services tab of the node page. */
 export const nodeServiceMessages = defineMessages('nodeService', {
   services: 'Services',
-  empty: 'Proxmox lists no services on this node.',
+  empty: 'No services were found on this node.',
   service: 'Service',
   startup: 'Startup',
   description: 'Description',
@@ -83,7 +83,7 @@ export const nodeServiceMessages = defineMessages('nodeService', {
 /** The Versions tab of the node page. */
 export const nodeVersionMessages = defineMessages('nodeVersion', {
   packages: 'Main packages',
-  empty: 'Proxmox lists no packages on this node.',
+  empty: 'No packages were found on this node.',
   package: 'Package',
   installed: 'Installed',
   update: 'Update',
@@ -101,7 +101,7 @@ export const nodeLogMessages = defineMessages('nodeLog', {
   log: 'System log',
   filter: 'Filter log',
   empty: 'The system log is empty.',
-  noMatches: 'None of the last {total} lines matches the filter.',
+  noMatches: 'No matches in the last {total} lines.',
   scope: 'Showing {count} of the last {total} lines as of {time}, newest first.',
   copy: 'Copy Log',
   time: 'Node time',

@@ -8,7 +8,7 @@ export const availabilityMessages = defineMessages('availability', {
   missingPrivilege:
     "The cluster's API token does not have the {privilege} privilege on {path}. Grant it in Proxmox, then refresh.",
   noQuorum: 'The cluster has no quorum.',
-  haNeedsQuorum: 'HA cannot be changed while the cluster has no quorum. Bring the offline nodes back first.',
+  haNeedsQuorum: 'HA settings cannot be changed without quorum. Bring the offline nodes back online first.',
   isTemplate: 'The guest is a template.',
   isContainer: 'This operation is not available for containers.',
   alreadyManaged: 'The guest is already managed by HA.',

@@ -5,7 +5,7 @@ export const haImpactMessages = defineMessages('haImpact', {
   stateStarted: 'Keep running, and restart on another node if the node fails',
   stateStopped: 'Keep stopped, and relocate if the node fails',
   stateDisabled: 'Keep stopped, and do not relocate',
-  stateIgnored: 'Bypass HA, so that start and stop act directly on the guest',
+  stateIgnored: 'Bypass HA, and start or stop the guest directly',
   shutsDownOne: 'HA will shut down the guest. Its services will be unavailable until it is started again.',
   shutsDownSome:
     'HA will shut down {count} of the guests. Their services will be unavailable until they are started again.',
@@ -39,11 +39,11 @@ export const haImpactMessages = defineMessages('haImpact', {
   liveMigration: '{resource} will be live-migrated from {from} to {to}.',
 
   keepApart: 'Keep apart',
-  keepApartDetail: 'Run each guest on a different node, so that they do not fail together.',
+  keepApartDetail: 'Run each guest on a different node, so that one node failure does not affect them all.',
   keepTogether: 'Keep together',
   keepTogetherDetail: 'Run all guests on the same node and move them together.',
   preferNodes: 'Prefer nodes',
-  preferNodesDetail: 'Run on the selected nodes while one of them is online, otherwise on any node.',
+  preferNodesDetail: 'Run on the selected nodes if any of them are online. Otherwise, run on any node.',
   onlyNodes: 'Restrict to nodes',
   onlyNodesDetail: 'Never run on other nodes, even if all selected nodes are offline.',
   unknownNode: 'Node {node} does not exist. Available nodes: {nodes}.',
@@ -60,16 +60,16 @@ export const haImpactMessages = defineMessages('haImpact', {
   taskFailed: 'Task {task} failed: {status}.',
   taskFailedAt: 'Task {task} failed at {time}: {status}.',
   recoverySteps:
-    'Fix the cause first, or the error will recur. The {count:resource|resources} will be disabled to clear the error, then enabled again.',
+    'Fix the underlying problem first, or the error will recur. The {count:resource|resources} will be disabled to clear the error, then re-enabled.',
   recoveryShutsDownOne: 'The guest is running and will be shut down during recovery.',
   recoveryShutsDownSome:
     '{count} of the guests {count:is|are} running and will be shut down during recovery.',
 
   confirmQuestion: '{operation} {subject} on {cluster}?',
   typeClusterToContinue: '{cluster} is protected. Type {cluster} to continue.',
-  containerRebootTimeout: 'Proxmox will force-stop a container that has not shut down after 60s.',
+  containerRebootTimeout: 'If a container does not shut down within 60s, Proxmox will force it to stop.',
   keepsOneStopped: 'HA will keep the guest stopped. Its requested state will change to "stopped".',
   keepsSomeStopped:
     'HA will keep {count} of the guests stopped. Their requested state will change to "stopped".',
-  haShutdownTimeout: 'HA will power off a guest that has not shut down after 3 minutes.',
+  haShutdownTimeout: 'If a guest does not shut down within 3 minutes, HA will power it off.',
 });

@@ -9,22 +9,22 @@ export const nodeImpactMessages = defineMessages('nodeImpact', {
   targetUnchecked: 'The target node could not be fully checked for these guests:',
   alreadyMigrating: 'Already migrating: {guests}.',
   movedByHa:
-    'HA will migrate {count} {count:guest|guests} once the node is in maintenance mode, which can only be enabled from the Proxmox shell.',
+    'HA will migrate {count} {count:guest|guests} once the node is in maintenance mode. You can enable maintenance mode only from the Proxmox shell.',
   willShutDown: '{count} {count:guest|guests} cannot be migrated and will be shut down:',
   undecided:
-    'No safe target could be determined for {count} {count:guest|guests}. You will choose what to do in the next step:',
+    'No safe target node was found for {count} {count:guest|guests}. You can choose how to handle {count:it|them} in the next step:',
   stoppedRemain: '{count} stopped {count:guest|guests} will remain on the node.',
   noReason: 'No reason was reported.',
 
-  incomplete: 'Drain of {node} incomplete: {count} {count:guest is|guests are} still running on it.',
-  unconfirmed: 'The drain of {node} could not be confirmed.',
+  incomplete: '{node} was not fully drained. {count} {count:guest is|guests are} still running on it.',
+  unconfirmed: 'Could not verify that {node} was drained.',
   runningAgain: 'The guest is running on this node again.',
   stepFailed: 'The step failed.',
   notInPlan: 'The guest was not running on this node when the drain was planned.',
   awaitingMaintenance: 'HA will migrate the guest once the node is in maintenance mode.',
   leftRunning: 'The guest was left running.',
   remainingUnknown:
-    "The node's guests could not be listed after the drain, so others may still be running on it.",
+    'The guest list could not be loaded after the drain, so other guests may still be running on the node.',
 
   willMigrateBack: '{count} {count:guest|guests} will be migrated back: {guests}.',
   willStart: '{count} {count:guest|guests} will be started: {guests}.',
@@ -34,7 +34,7 @@ export const nodeImpactMessages = defineMessages('nodeImpact', {
   noRunningGuests: 'No running guests were found on this node.',
   drainFirst: 'Drain the node first to keep its guests running.',
   unmanagedPoweredOff:
-    '{count} {count:guest|guests} not managed by HA will be shut down, and powered off if that takes longer than {seconds}s (the default timeout).',
+    '{count} {count:guest|guests} not managed by HA will be shut down. Any guest still running after {seconds}s (the default timeout) will be powered off.',
   unknownStopped: '{count} {count:guest|guests} with unknown HA status will be stopped.',
   haCannotRestart:
     '{count} HA {count:guest|guests} will be stopped, and HA cannot restart {count:it|them} on another node.',
@@ -44,7 +44,7 @@ export const nodeImpactMessages = defineMessages('nodeImpact', {
     'By default, {count} HA {count:guest|guests} will be stopped. HA will restart {count:it on another node|them on other nodes} a minute or two later, if the HA rules allow.',
   shutdownPolicy: "The datacenter's HA shutdown policy can override this behavior.",
   noQuorumNow: 'The cluster currently has no quorum.',
-  quorumUnknown: 'It is unknown whether the cluster will keep quorum without this node.',
+  quorumUnknown: 'Could not determine whether the cluster will keep quorum without this node.',
   cephContinues: 'Ceph will keep serving I/O.',
   keepsQuorum: 'The cluster will keep quorum.',
   losesQuorum:

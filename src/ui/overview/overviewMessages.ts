@@ -62,12 +62,12 @@ export const overviewMessages = defineMessages('overview', {
   toleranceHint: 'Whether the cluster can tolerate the failure of any one node',
   downHint: 'Guests that should be running but are not',
   storage: 'Max storage',
-  storageHint: 'The usage of the fullest storage',
+  storageHint: 'Highest usage of any storage',
   filteredClusters: 'Clusters ({count} of {total})',
   ceph: 'Ceph',
   backups: 'Backup jobs',
   backupsHint:
-    'Whether the jobs cover all guests and are succeeding. The Guests page shows which backups exist.',
+    'Whether backup jobs cover all guests and are succeeding. To see the backups themselves, open the Guests page.',
   noMatch: 'No clusters match the filter.',
 
   healthy: 'Healthy',
@@ -90,12 +90,12 @@ export const overviewMessages = defineMessages('overview', {
   minimumCount: '{count}+',
   downRange: '{min}–{max}',
   downRangeHint: '{down} down, {uncertain} more may be down',
-  downUnknown: 'It is unknown whether guests are down.',
+  downUnknown: 'Could not determine whether any guests are down.',
   valueUnknown: 'This value is unknown.',
   valueStale: 'This value is unknown because the data is out of date.',
   fullestHint: 'The fullest storage is {storage}.',
   fullestOnNodeHint: 'The fullest storage is {storage} on {node}.',
-  storagesUnknown: 'The usage of {count} {count:storage|storages} is unknown.',
+  storagesUnknown: 'Usage is unknown for {count} {count:storage|storages}.',
   noCeph: 'This cluster does not use Ceph.',
   cephWarning: 'Warning',
   cephError: 'Error',
@@ -105,7 +105,7 @@ export const overviewMessages = defineMessages('overview', {
   noJobCount: '{count} not covered',
   noJobHint: '{count} {count:guest is|guests are} not in any enabled backup job.',
   backupsOk:
-    'Every guest is in a backup job, and all jobs run as scheduled. The Guests page shows which backups exist.',
+    'Every guest is in a backup job, and all jobs are running on schedule. To see the backups themselves, open the Guests page.',
   oldestBackup: "The longest time since a guest's last backup is {age}.",
   backupsUnknown: 'The backup jobs have not been loaded.',
 });

@@ -5,6 +5,8 @@ import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import { checkWriteAccess } from '../operations/operationChecks.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 
+/** Builds the read-only indicator in the header of a page. */
+
 const changePermissions = ['operate_guests', 'operate_nodes', 'manage_ha'] as const;
 
 /**

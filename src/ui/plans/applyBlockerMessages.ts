@@ -12,7 +12,7 @@ export const applyBlockerMessages = defineMessages('applyBlocker', {
     '{count} {count:change is|changes are} blocked. No changes were made. Fix the document and plan again.',
   unrecognized: 'Unrecognized changes',
   unrecognizedText:
-    'The extension does not recognize the result that the server reported for {count} {count:change|changes}. No changes were made. Update the extension.',
+    'The server returned an unrecognized result for {count} {count:change|changes}. No changes were made. Update the extension.',
   noQuorum: 'No quorum',
   noQuorumText: 'The cluster has no quorum. No changes were made. Plan again once quorum is restored.',
   noQuorumWithVotesText:
@@ -20,7 +20,7 @@ export const applyBlockerMessages = defineMessages('applyBlocker', {
   writesDisabled: 'Read-only',
   notConnected: 'Cluster not connected',
   notConnectedText: 'The extension is not connected to this cluster. No changes were made.',
-  clusterUnreadable: 'Cluster not readable',
+  clusterUnreadable: 'Cluster unavailable',
   stale: 'Stale data',
   staleText: "The cluster's data is out of date. No changes were made. Refresh, then plan again.",
   quorumUnknown: 'Quorum unknown',
@@ -33,16 +33,16 @@ export const applyBlockerMessages = defineMessages('applyBlocker', {
   pendingRestartText:
     'There is nothing to apply. The remaining changes will take effect when their guests restart.',
   deletionRequestedText:
-    'There is nothing to apply. The deletion has already been requested. See the request for its state.',
+    'There is nothing to apply. The deletion has already been requested. Open the request to check its status.',
   upToDateText: 'The cluster already matches the document.',
   notPermitted: 'Not permitted',
   notPermittedText:
-    'The server does not permit this plan. No changes were made. Review the listed changes, then plan again.',
+    'The server rejected this plan. No changes were made. Review the listed changes, then plan again.',
   notPlannedText: 'There is no plan yet. Create a plan first.',
   planningText: 'The plan is still being created. Wait for it to finish.',
   documentErrors: 'Document has errors',
   documentErrorsText:
-    'The document has errors, so this plan is for an earlier version. No changes were made. Fix the errors and plan again.',
+    'This plan is based on an earlier version of the document because the current version has errors. No changes were made. Fix the errors and plan again.',
   documentChangedText:
     'The document has changed since this plan was created. No changes were made. Plan again.',
   clusterChangedText: '{change} No changes were made. Plan again.',

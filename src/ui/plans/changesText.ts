@@ -4,7 +4,7 @@ import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import { changeText } from '../changes/planText.ts';
 import { planPageMessages as messages } from './planPageMessages.ts';
 
-/** Summarizes the settings that one change of a plan sets. */
+/** Formats a short summary of the settings that a plan changes on one guest. */
 
 const maxListedChanges = 6;
 

@@ -5,7 +5,7 @@ import { changeLabel, haChanges, haConsequenceText } from '../changes/planText.t
 import { runStateMessages } from '../changes/runStateMessages.ts';
 import { planPageMessages } from './planPageMessages.ts';
 
-/** The two sides of a change for a diff editor. */
+/** The before and after texts of a planned change, for the diff editor. */
 export interface PlanDiff {
   readonly title: string;
   readonly now: string;

@@ -9,7 +9,7 @@ import { isFailingOutcome } from '../../ha/prediction/failingOutcomes.ts';
 import { nodeListParams } from './offlineNodeNotes.ts';
 import { blockedCauseMessages as messages } from './predictionPageMessages.ts';
 
-/** Finds the main cause of a negative prediction, and the next step for the user. */
+/** Finds the main reason why a failure or maintenance prediction reports a problem, and suggests a next step. */
 
 /** Why a prediction has a bad result, and what to do about it. */
 export interface BlockedCause {

@@ -1,7 +1,7 @@
 import type { CephPrediction } from '../../contract/model/ceph.ts';
 import type { ClusterSnapshot } from '../../ha/prediction/clusterSnapshot.ts';
 
-/** Whether Ceph loses OSDs with these nodes, but keeps serving I/O. */
+/** Returns whether Ceph would lose OSDs but keep serving I/O if the given nodes went offline. */
 export function degradesCeph(
   { cluster }: ClusterSnapshot,
   prediction: CephPrediction | null,

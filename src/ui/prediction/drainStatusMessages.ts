@@ -6,7 +6,7 @@ export const drainStatusMessages = defineMessages('drainStatus', {
   drained: '{node} is drained. No running HA resources remain on it.',
   poweredOff: '{node} was drained and is powered off.',
   lost: '{node} went offline before it was drained, with {count} HA {count:resource|resources} remaining.',
-  unknown: 'The maintenance progress of {node} is unknown.',
+  unknown: 'The drain status of {node} is unknown.',
   remainingUnknown: 'remaining resources unknown',
   remaining: '{count} remaining',
   moved: '{moved} of {total} moved',

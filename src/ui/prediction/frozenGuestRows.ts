@@ -5,7 +5,7 @@ import { commonMessages } from '../text/commonMessages.ts';
 import { predictionPageMessages as messages } from './predictionPageMessages.ts';
 import type { GuestOutcome } from './predictionReport.ts';
 
-/** Adds the rows for guests that will hang. For a guest that moves first, the freeze replaces the move. */
+/** Adds prediction rows for guests that will hang on blocked storage. They replace a guest's row for a move. */
 export function withFrozenGuests(
   rows: readonly GuestOutcome[],
   frozen: readonly FrozenGuest[],

@@ -3,6 +3,8 @@ import { Tally } from '../../domain/model/health.ts';
 import { rollUpCategory } from '../../domain/states/rollUpCategory.ts';
 import { rollUpMessages } from '../../domain/states/rollUpMessages.ts';
 
+/** Counts the nodes by state in a cluster that has lost quorum. */
+
 /**
  * Counts the nodes of a cluster without quorum as the connected node sees them. Unlike the cluster's other data, this
  * is current. Returns `null` for any other cluster.

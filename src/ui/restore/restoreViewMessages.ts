@@ -30,10 +30,10 @@ export const restoreViewMessages = defineMessages('restoreView', {
   vmid: 'VMID',
   node: 'Node',
   storage: 'Storage',
-  originalStorages: 'As in the backup',
+  originalStorages: 'Same as backup',
   macAddresses: 'MAC Addresses',
   newAddresses: 'New',
-  originalAddresses: 'As in the backup',
+  originalAddresses: 'Same as backup',
   network: 'Network',
   connected: 'Connected',
   disconnected: 'Disconnected',
@@ -54,6 +54,6 @@ export const restoreViewMessages = defineMessages('restoreView', {
 
   overwriteTitle: 'Request to Overwrite {guest}',
   reasonPrompt:
-    'Enter a reason for the approver and the audit journal. Nothing changes until the request is approved and executed.',
+    'Enter a reason. It will be shown to the approver and recorded in the audit journal. Nothing will change until the request is approved and executed.',
   overwriteRequested: 'A request to overwrite {guest} was created. Another user must approve it.',
 });

@@ -6,7 +6,7 @@ import { messageText } from '../../domain/text/rollingLabels.ts';
 import { cephMessages } from '../../ha/ceph/cephMessages.ts';
 import { rollingPageMessages as messages } from './rollingPageMessages.ts';
 
-/** Condenses the blockers of a preview, because one cause often produces several. */
+/** Summarizes the blockers in a rolling update's preview, where one cause often produces several blockers. */
 
 const nodeOfflineCode = 'rollingGate.nodeOffline';
 

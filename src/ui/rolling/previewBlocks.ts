@@ -18,7 +18,7 @@ import { summarizeBlockers } from './previewBlockers.ts';
 import { guestList, messageLines, nodeExpander, type PageScope, recordLink } from './rollingBlocks.ts';
 import { rollingPageMessages as messages } from './rollingPageMessages.ts';
 
-/** The content of a preview: the verdict, the guests with downtime, and the nodes in their order. */
+/** Builds the preview of a rolling update: the verdict, the guests with downtime, and the node order. */
 
 /** With more guests than this, the nodes start collapsed. */
 const maxExpandedGuests = 40;

@@ -24,7 +24,7 @@ import { guestList, messageLines, nodeExpander, type PageScope, recordLink } fro
 import { rollingPageMessages as messages } from './rollingPageMessages.ts';
 import { currentStepText, progressState, rollingUpdateState, stepKey } from './rollingStates.ts';
 
-/** Builds the progress page of a rolling update: its state, the manual step, the leftovers, and each node and step. */
+/** Builds a rolling update's progress page: its state, manual step, unreverted changes, nodes and steps. */
 
 export interface ProgressScope extends PageScope {
   /** Added to the aggregator's times to get local times. */

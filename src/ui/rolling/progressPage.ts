@@ -28,7 +28,7 @@ const endedIntervalMs = 60_000;
 
 type PolledRun = { readonly run: RollingUpdate; readonly atMs: number };
 
-/** Follows and controls one rolling update. */
+/** The page that shows the progress of a rolling update and lets the user control it. */
 export class ProgressPage extends BasePage implements PageController {
   readonly pageKey: string;
   readonly #address: RunAddress;

@@ -7,7 +7,7 @@ import { linkTo, text } from '../pages/blocks.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { rollingPageMessages as messages } from './rollingPageMessages.ts';
 
-/** Blocks that the preview and the progress page share. */
+/** Page blocks shared by the preview and progress pages of a rolling update. */
 
 /** The name of the input that expands or collapses a node's row. */
 export const expandInput = 'expand';

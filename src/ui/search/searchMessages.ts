@@ -6,5 +6,5 @@ export const searchMessages = defineMessages('search', {
   noProblems: 'No problems found. Type to search.',
   noResults: 'No results. Available filters: {filters}',
   searchingAddress: 'Searching for this address…',
-  addressProgress: 'Scanned the addresses of {scanned} of {total} guests so far.',
+  addressProgress: 'Searching IP addresses ({scanned} of {total} guests scanned).',
 });

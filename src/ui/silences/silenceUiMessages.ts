@@ -5,17 +5,17 @@ export const silenceUiMessages = defineMessages('silenceUi', {
   selectAlarm: 'Select the alarm to acknowledge',
   noAlarmToAcknowledge: 'There are no alarms to acknowledge.',
   acknowledgeTitle: 'Acknowledge {alarm}',
-  untilAlarmEnds: 'Until the alarm ends or gets worse',
+  untilAlarmEnds: 'Until the alarm clears or escalates',
   alarmChanged:
-    'The alarm was not acknowledged because it has ended or gotten worse. Review the current alarms.',
+    'The alarm was not acknowledged because it has cleared or escalated. Review the current alarms.',
   acknowledgedLocally:
-    "The alarm is acknowledged only in your editor because the aggregator could not store the acknowledgment. The aggregator's notification channels are not affected. See the Proxbox log for details.",
+    "The aggregator could not save the acknowledgment, so it applies only in this editor and does not affect the aggregator's notification channels. See the Proxbox log for details.",
 
   selectDuration: 'Select a duration',
-  untilRemoved: 'Until it is removed',
+  untilRemoved: 'Until removed',
   hours: '{count} {count:hour|hours}',
   days: '{count} {count:day|days}',
-  commentPrompt: 'Enter a comment for other operators, or leave it empty.',
+  commentPrompt: 'Enter a comment for other operators (optional).',
   commentTooLong: 'The comment is too long. Use at most {limit} characters.',
 
   selectClusterToSilence: 'Select the cluster whose alarms you want to silence',
@@ -35,7 +35,7 @@ export const silenceUiMessages = defineMessages('silenceUi', {
   selectObjectToMark: 'Select the node or storage to mark as intentionally off',
   markTitle: 'Mark {scope} as Intentionally Off',
   marked:
-    '{scope} is marked as intentionally off. Guests that are down because of it will still raise an alarm.',
+    '{scope} is marked as intentionally off. Any guests that are down as a result will still raise an alarm.',
   selectMarkToRemove: 'Select the node or storage to unmark',
   noMarks: 'No node or storage is marked as intentionally off.',
   configuredMark:
@@ -55,7 +55,7 @@ export const silenceUiMessages = defineMessages('silenceUi', {
   acknowledgementType: 'Acknowledgment',
   localAcknowledgementType: 'Acknowledgment in this editor',
   silenceType: 'Silence',
-  scheduledSilenceType: 'Silence from {time}',
+  scheduledSilenceType: 'Silence starting {time}',
   markType: 'Intentionally off',
   markedBy: 'Marked by {user} on {time}.',
   markedByUntil: 'Marked by {user} on {time}. Expires {until}.',
@@ -63,5 +63,5 @@ export const silenceUiMessages = defineMessages('silenceUi', {
 
   notConnected: 'The change was not saved because {connection} is not connected. Reconnect and try again.',
   notSupported:
-    'The change was not saved because {connection} does not support this feature. Connect to an up-to-date aggregator that has a store.',
+    'The change was not saved because {connection} does not support this feature. Connect to an up-to-date aggregator with a store configured.',
 });

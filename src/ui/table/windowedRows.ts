@@ -1,6 +1,6 @@
 import { gridRowLimits } from '../../contract/grid.ts';
 
-/** The rows of a grid in display order, with the part that is in view and the selection. */
+/** Tracks the rows of a virtualized grid: their display order, the visible range and the selection. */
 export class WindowedRows<Row extends { readonly id: string }> {
   #rows: readonly Row[] = [];
   /** The current order, if the displayed one differs from it. */

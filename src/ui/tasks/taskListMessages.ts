@@ -8,7 +8,7 @@ export const taskListMessages = defineMessages('taskList', {
   user: 'Started by',
   duration: 'Duration',
   result: 'Result',
-  openLog: 'Log of {task} at {time}',
+  openLog: 'Log for {task} at {time}',
   actorVia: '{actor} (via {user})',
   via: 'via {user}',
 
@@ -17,7 +17,7 @@ export const taskListMessages = defineMessages('taskList', {
   failed: 'Errors and warnings',
   loading: 'Loading tasks…',
   empty: 'No tasks were found.',
-  noneFailed: 'No task has failed or completed with warnings.',
+  noneFailed: 'No tasks failed or completed with warnings.',
   truncated: 'Only the {count} most recent tasks are listed.',
   nodeFailed: 'The tasks on {node} could not be loaded.',
   clusterNotLoaded: 'The cluster has not been loaded yet.',

@@ -2,7 +2,7 @@ import { backupAlarmMessages } from '../../domain/alarms/backupAlarmMessages.ts'
 import { upkeepAlarmMessages } from '../../domain/alarms/upkeepAlarmMessages.ts';
 import { backupStepMessages as messages } from './backupStepMessages.ts';
 
-/** What to do about a backup problem. */
+/** The recommended fix for a backup problem. */
 export interface BackupRemedy {
   readonly nextStep: string;
   /** Whether a new backup of the guest solves the problem. A stalled task blocks all backups on its node. */

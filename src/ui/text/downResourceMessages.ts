@@ -5,7 +5,7 @@ export const downResourceMessages = defineMessages('downResource', {
   restartPending: 'Down, HA will restart it',
   restartPendingShort: 'Failover',
   restartPendingExplanation:
-    'Its node is offline. After fencing the node, HA will probably restart it on {node}.',
+    "The guest's node is offline. After fencing that node, HA will probably restart the guest on {node}.",
   staysDown: 'Down, HA cannot restart it',
   nodeOffline: 'Its node is offline.',
 });

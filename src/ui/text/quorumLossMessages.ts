@@ -9,7 +9,7 @@ export const quorumLossMessages = defineMessages('quorumLoss', {
     'This guest may be down because {node} is unreachable. It cannot be restarted until quorum is restored.',
   downOnNode: 'Down on {node}',
   mayHaveRestartedElsewhere:
-    'The unreachable nodes may have quorum among themselves and may have restarted this guest. Check them before you force quorum on {node}, because doing so could start a second copy.',
+    'The unreachable nodes may have formed their own quorum and restarted this guest. Check those nodes before you force quorum on {node}, or the guest could end up running on two nodes.',
   downCount: '{count} down',
   mayBeDownCount: '{count} may be down',
   haInactive: 'Cannot act without quorum',

@@ -27,7 +27,7 @@ export const recordedStateMessages = defineMessages('recordedState', {
   unreachableExplanation:
     'The reporting node had no quorum and could not reach this node, so its actual state is unknown.',
   fencing: 'Being fenced',
-  fencingExplanation: 'HA considered the node failed and was waiting for its watchdog to reset it.',
+  fencingExplanation: 'HA had marked the node as failed and was waiting for the watchdog to reset it.',
   maintenance: 'Maintenance',
   maintenanceExplanation: 'The node was in the cluster, but HA did not place guests on it.',
 
@@ -38,7 +38,7 @@ export const recordedStateMessages = defineMessages('recordedState', {
   split: 'Nodes disagree',
   splitExplanation: 'The nodes reported conflicting quorum states.',
   standalone: 'Standalone',
-  standaloneExplanation: 'A single node does not use quorum.',
+  standaloneExplanation: 'Quorum does not apply to a standalone node.',
   deviceConnected: 'QDevice connected',
   deviceConnectedExplanation: "The quorum device's vote was counted.",
   deviceDisconnected: 'QDevice disconnected',
@@ -48,7 +48,7 @@ export const recordedStateMessages = defineMessages('recordedState', {
 
   unknownNode: 'unknown node',
   master: 'Master: {node}',
-  masterExplanation: 'This node made the HA decisions for the cluster.',
+  masterExplanation: 'This node was running the active HA manager.',
   haIdle: 'HA idle',
   haIdleExplanation: 'The HA manager was idle because there were no HA resources.',
   haNeverUsed: 'HA never used',

@@ -2,6 +2,8 @@ import type { FleetEvent } from '../../contract/model/fleetEvent.ts';
 import { explainsStop, type StoppingTask } from '../../contract/model/unexpectedStop.ts';
 import type { FeedEvent } from './timelineFeed.ts';
 
+/** Distinguishes requested guest stops from unexpected ones in the timeline. */
+
 /** Returns a predicate that checks whether a task among the given events requested a guest's stop. */
 export function requestedStops(events: readonly FeedEvent[], nowMs: number): (stop: FeedEvent) => boolean {
   const tasks = new Map<string, StoppingTask[]>();

@@ -28,7 +28,7 @@ export const timelinePageMessages = defineMessages('timelinePage', {
   loadOlder: 'Load Older Events',
   loading: 'Loading events…',
   moreGuests:
-    '{count} more {count:guest has|guests have} events, which are listed in the table. Select a guest or a shorter time range.',
+    'Events for {count} more {count:guest|guests} are listed in the table. Select a guest or a shorter time range.',
 
   notSupported: '{connection} does not provide a timeline.',
   notSupportedReason: 'The server is not a Proxbox aggregator, or is an older version.',
@@ -75,7 +75,7 @@ export const timelinePageMessages = defineMessages('timelinePage', {
   byUser: 'By {user}',
   endedAt: 'Ended at {time}',
   notBefore: 'Occurred no earlier than {time}',
-  unexpectedStop: 'The guest stopped, but not as a result of a Proxmox task.',
+  unexpectedStop: 'The guest stopped without a corresponding Proxmox task.',
   pastOutage: 'There was an unplanned outage.',
 
   segmentHint: '{state} from {from} to {to}. {explanation}',

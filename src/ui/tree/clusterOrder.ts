@@ -1,6 +1,8 @@
 import { compareNatural } from '../../base/text.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 
+/** Sorts the clusters in the tree by name or by severity. */
+
 /** The order of the clusters in the tree. With `name`, an alarm never moves a row. */
 export type ClusterOrder = 'name' | 'severity';
 

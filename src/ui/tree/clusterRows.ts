@@ -25,6 +25,8 @@ import { treeMessages } from './treeMessages.ts';
 import type { TreeRow } from './treeRow.ts';
 import { type RenderedRow, toRow } from './treeRowParts.ts';
 
+/** Renders the cluster and connection rows of the Clusters tree. */
+
 /**
  * Renders a cluster with its alarms, or else its quorum. Elapsed times are in minutes, never seconds: while the
  * editor redraws a row it briefly drops all rows below it, and a context menu command clicked at that moment receives

@@ -6,6 +6,8 @@ import { hasLostQuorum } from '../text/quorumLoss.ts';
 import { guestInRow, primaryRecord, rowOf } from './guestPairs.ts';
 import { treeMessages } from './treeMessages.ts';
 
+/** Supports grouping guests by state in the tree when the displayed state differs from the reported one. */
+
 /**
  * Returns the state group of each guest whose row shows an outage or an HA problem instead of its reported state, by
  * guest id. While the cluster has quorum, the cost grows only with its problems.

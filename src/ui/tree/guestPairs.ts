@@ -3,7 +3,7 @@ import { type StateView, toneRank } from '../../contract/stateView.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { guestStateMessages } from '../../domain/states/guestStateMessages.ts';
 
-/** A guest and its HA resource are two records that are shown together. The pair is identified by the id of the resource. */
+/** Maps between a guest and its HA resource, which share one tree row. The row has the resource's ID. */
 
 /** Returns the id of a guest's HA resource, or else the id itself. */
 export function rowOf(model: FleetModel, id: string): string {

@@ -7,6 +7,8 @@ import { filterSummary } from './treeFilter.ts';
 import type { TreeMatches } from './treeMatches.ts';
 import { treeMessages } from './treeMessages.ts';
 
+/** Builds the description and the badge of the Clusters view. */
+
 /** Returns the text next to the view's title: the active filter, or a note that all clusters are simulated. */
 export function treeDescription(model: FleetModel, matches: TreeMatches): string {
   if (matches.isFiltering) return filterSummary(matches.filter, matches.count);

@@ -50,12 +50,12 @@ export const updateMessages = defineMessages('updates', {
 
   rebootNeeded: 'Needed',
   rebootNeededExplanation:
-    'Kernel {newest} is installed, but {running} is running. A reboot starts the new kernel unless another one is pinned.',
+    'Kernel {newest} is installed, but {running} is running. Rebooting will load the new kernel unless another kernel is pinned.',
   rebootNotNeeded: 'Not needed',
   rebootNotNeededExplanation: 'The newest installed kernel is running.',
   pinned: 'Kernel pinned',
   pinnedExplanation:
-    'The node booted {running} although a newer kernel was installed, so a reboot will not start {newest}. Check the pin with "proxmox-boot-tool kernel list". After you remove the pin, reboot the node.',
+    'The node booted into {running} even though a newer kernel was installed, so rebooting will not load {newest}. Run "proxmox-boot-tool kernel list" to check for a pinned kernel. Unpin it, then reboot the node.',
   rebootUnknownExplanation: 'The running kernel cannot be compared with the installed Proxmox kernels.',
 
   sameVersions: 'Same on all nodes',

@@ -26,7 +26,7 @@ export const applyResultMessages = defineMessages('applyResult', {
   leftoverLockedGuest:
     'Proxmox reported: {error}. Guest {vmid} exists on {node}, but is incomplete and locked ({lock}). Remove it once its tasks have finished, then try again.',
   leftoverUnknown:
-    'Proxmox reported: {error}. Cannot check whether guest {vmid} was partly created: {readError}. Check {node} before you try again.',
+    'Proxmox reported: {error}. Cannot check whether guest {vmid} was partially created: {readError}. Check {node} before you try again.',
   ownerUnreadable: 'Cannot verify that guest {vmid} was created by this change: {error}.',
   nameMismatch: 'Guest {vmid} is named {actual} instead of {expected}, so another user may have created it.',
   stillLocked: 'Guest {vmid} is still locked ({lock}).',
@@ -43,11 +43,11 @@ export const applyResultMessages = defineMessages('applyResult', {
 
   resultUnknown: 'The result of this change is unknown.',
   cause: 'Cause: {reason}.',
-  guestUnchanged: 'The guest was still unchanged after {seconds}s.',
-  settingsUnchanged: 'After {seconds}s, {keys} still had not changed.',
+  guestUnchanged: 'No change to the guest was detected within {seconds}s.',
+  settingsUnchanged: 'No change to {keys} was detected within {seconds}s.',
   acceptedButUnreadable:
     'Proxmox accepted the change, but the aggregator could not determine whether it is active or pending.',
-  diskSizeUnchanged: '{disk} still has its previous size.',
+  diskSizeUnchanged: 'The size of {disk} has not changed.',
   diskSizeUnreadable: 'The size of {disk} could not be read afterward.',
 
   interrupted: 'The aggregator stopped while this change was in progress.',

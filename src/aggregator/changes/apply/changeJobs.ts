@@ -16,7 +16,7 @@ import {
   identifyCreationTask,
 } from './unconfirmedCreation.ts';
 
-/** Task jobs that verify the calls of an intent change. */
+/** `TaskJob` implementations that verify guest creation, settings changes and disk resizes. */
 
 /** Verifies the creation or cloning of a guest. `path` is the path of the call. */
 export function creationJob(api: ClusterApi, diff: ParsedDiff, path: string): TaskJob<ChangeResult> {

@@ -26,7 +26,7 @@ export const approvalRequestMessages = defineMessages('approvalRequest', {
   alreadyRequested: 'Guest {vmid} in {cluster} already has an open {action} request ({id}).',
   otherRequestOpen: 'Guest {vmid} in {cluster} already has an open request.',
   requestUnknown: 'Request {id} does not exist.',
-  concurrentChange: 'Request {id} was changed concurrently. Its state is now "{state}".',
+  concurrentChange: 'Request {id} was modified by another operation. Its state is now "{state}".',
   targetMismatch: 'Request {id} is for the {expected}, not the {actual}. Nothing was changed.',
   deletionTarget: 'deletion of {kind} {vmid} on {node}',
   rollbackTarget: 'rollback of {kind} {vmid} on {node} to snapshot {snapshot}',
@@ -40,8 +40,8 @@ export const approvalRequestMessages = defineMessages('approvalRequest', {
   createNewRequest: 'Create a new request.',
   rejectRequest: 'Reject this request.',
   changedSinceRequest:
-    'Guest {vmid} in {cluster} has changed since the request ({keys}). The request was not approved. Review the differences, reject this request and create a new one.',
-  changedSinceApproval: 'Guest {vmid} in {cluster} has changed since the approval.',
+    'Guest {vmid} in {cluster} has changed since the request was created ({keys}). The request was not approved. Review the differences, reject this request and create a new one.',
+  changedSinceApproval: 'Guest {vmid} in {cluster} has changed since the request was approved.',
   reviewAndRecreate: 'Review the differences, reject this request and create a new one.',
 
   guestUnreadable:
@@ -54,7 +54,7 @@ export const approvalRequestMessages = defineMessages('approvalRequest', {
   guestMovedNote: 'The guest moved from {from} to {to}.',
   reviewAgain: 'Review the request again.',
   vmidReused: 'VMID {vmid} in {cluster} now belongs to another guest.',
-  guestRestored: 'Guest {vmid} in {cluster} was rolled back or restored after the request.',
+  guestRestored: 'Guest {vmid} in {cluster} was rolled back or restored after the request was created.',
   tagMissing:
     'CT {vmid} in {cluster} no longer has the tag that this request added. It was recreated or restored, or the tag was removed.',
   quorumUnconfirmed: 'Cannot confirm that {cluster} has quorum.',
@@ -62,8 +62,8 @@ export const approvalRequestMessages = defineMessages('approvalRequest', {
   waitForLock: 'Wait for the lock to be released.',
   haEffectUnknown: 'The effect on HA is unknown.',
 
-  executionExpired: 'The execution did not start within {minutes} minutes. Execute the request again.',
-  executorKeyRevoked: '{actor} started the execution but no longer has a key with the required permission.',
+  executionExpired: 'Execution did not start within {minutes} minutes. Execute the request again.',
+  executorKeyRevoked: '{actor} started executing this request but no longer has a key with the required permission.',
   otherUserCanExecute: 'Another user can execute the request.',
   resumedAfterRestart: 'Resumed after the aggregator restarted.',
   stoppedBeforeSending:

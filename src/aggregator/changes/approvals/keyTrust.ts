@@ -5,7 +5,7 @@ import { type IntentActor, serverActorSuffix } from '../intentActor.ts';
 import type { IntentSettings } from '../intentSettings.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
 
-/** Determines how far a key is trusted under the two-person rule. */
+/** Decides whether an API key belongs to a trusted NetBox or is shared, for the two-person rule. */
 
 /** Permissions that mark a key as a person's, whatever its name. */
 const personalPermissions: readonly Permission[] = ['operate_nodes', 'manage_ha', 'open_console', 'admin'];

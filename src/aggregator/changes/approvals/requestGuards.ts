@@ -5,7 +5,7 @@ import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { IntentActor } from '../intentActor.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
 
-/** Checks of an actor's permissions and of a request's target. */
+/** Validates the caller's permissions and the confirmed target of an approval request. */
 
 /** Throws a 403 when the actor lacks the permission. */
 export function requirePermission(actor: IntentActor, permission: string): void {

@@ -17,13 +17,13 @@ export const guestSettingMessages = defineMessages('guestSetting', {
     '{first} and {second} are both cloud-init drives, but a guest can have only one. Remove one of them.',
   duplicateInterfaceName: '{key} and {other} are both named {name} in the container. Rename one of them.',
 
-  sizeOptionNotAllowed: '{disk} has the option size={size}. Use size_gib to resize a disk.',
+  sizeOptionNotAllowed: '{disk}: the option size={size} is not allowed. Use size_gib to resize a disk.',
   formatFixed:
     '{disk} uses the {format} format, which can only be changed by moving the disk. Move it in Proxmox, or remove the format option.',
   moveUnsupported:
     '{disk} is on {storage}, and plans cannot move disks. Move it to {target} in Proxmox, then create a new plan.',
   replaceUnsupported:
-    '{disk} contains {volume}, and a plan cannot replace it with {target}. Change it in Proxmox, then create a new plan.',
+    '{disk}: a plan cannot replace {volume} with {target}. Change it in Proxmox, then create a new plan.',
   noStorage: 'no storage',
   noVolume: 'no volume',
   cloudInitDrive: 'a cloud-init drive',
@@ -38,7 +38,7 @@ export const guestSettingMessages = defineMessages('guestSetting', {
   nameKept:
     'Guest {vmid} will keep the name {name} because its NetBox name "{netBoxName}" is not valid in Proxmox.',
   cpusNotDivisible:
-    '{cpus} vCPUs cannot be divided among the {sockets} sockets of guest {vmid}. Choose a multiple of {sockets}.',
+    '{cpus} vCPUs cannot be divided evenly among the {sockets} sockets of guest {vmid}. Choose a multiple of {sockets}.',
   hiddenPassword: 'set (hidden)',
   hiddenUserData: 'user data (hidden)',
 
@@ -46,7 +46,7 @@ export const guestSettingMessages = defineMessages('guestSetting', {
     '{server} is a host name, which the guest cannot resolve without a DNS server. Use its IP address.',
   invalidDnsServer: '{server} is not a valid DNS server address. Use an IP address such as 10.0.0.53.',
   incompletePublicKey: 'Public key {position} is incomplete. Copy the whole line from its .pub file.',
-  invalidIpConfigPart: '{text} is not a valid IP setting. Start it with ip=, gw=, ip6= or gw6=.',
+  invalidIpConfigPart: '{text} is not a valid IP setting. It must start with ip=, gw=, ip6= or gw6=.',
   prefixMissing: '{address} needs a prefix length, as in {example}.',
   invalidAddress: '{address} is not a valid address in CIDR notation, such as {example}.',
   invalidGateway: '{address} is not a valid gateway address. Enter it without a prefix length.',

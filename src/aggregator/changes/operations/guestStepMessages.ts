@@ -5,7 +5,7 @@ export const guestStepMessages = defineMessages('guestStep', {
   isTemplate: 'Guest {vmid} is a template.',
   wrongState: 'Guest {vmid} is {status}.',
   leftLocked: 'See the task log, then unlock the guest in Proxmox before you try again.',
-  shuttingDown: 'Guest {vmid} is shutting down. Start it once it has stopped.',
+  shuttingDown: 'Guest {vmid} is shutting down. Wait for it to stop, then start it.',
   pausedCannotStart: 'Guest {vmid} is paused. Resume it instead.',
   pausedCannotShutDown: 'Guest {vmid} is paused and cannot shut down. Resume or stop it.',
   startAfterFailedReboot: 'Start the guest again.',
@@ -27,10 +27,10 @@ export const guestStepMessages = defineMessages('guestStep', {
 
   diskMoveCanceled: 'The disk was not moved. Check the target storage for a partial copy.',
   containerNotStopped:
-    'CT {vmid} is {status}, and its volumes can only be moved while it is stopped. Shut it down first.',
+    'CT {vmid} is {status}. Volumes can only be moved while the container is stopped. Shut it down first.',
   diskUnknown: 'Guest {vmid} has no disk {disk}.',
   diskShared:
-    'Disk {disk} of guest {vmid} belongs to, or is shared with, another guest, and moving it would delete the original. Use the keep_original option to move it.',
+    'Disk {disk} of guest {vmid} is owned by or shared with another guest. Moving it would delete the original, so the keep_original option is required.',
   diskInSnapshot:
     'Snapshot {snapshot} of guest {vmid} uses {disk}, so the original cannot be deleted. Delete the snapshot first.',
   storageNotForDisks: 'Node {node} has no storage named {storage} that allows guest disks.',

@@ -25,7 +25,7 @@ export const haStepMessages = defineMessages('haStep', {
   resourceNotManaged: '{sid} is not managed by HA. Add it to HA first.',
   notRunning: 'The guest is not running.',
   ignored: 'HA is set to ignore guest {vmid}. Migrate it without HA.',
-  busy: 'HA is already processing guest {vmid} ({state}) and would discard another request. Wait for it to finish.',
+  busy: 'An HA operation is already in progress for guest {vmid} ({state}), so a new request would be ignored. Wait for the operation to finish.',
   guestNoLongerExists: 'Guest {vmid} no longer exists. Remove it from HA.',
 
   disarmUnsupported:

@@ -9,15 +9,15 @@ export const migrationCheckMessages = defineMessages('migrationCheck', {
   targetBlocked: 'Guest {vmid} cannot be migrated to {node}. {reason}',
   canceled: 'A partial copy of the local disks may remain on the target node. Check its storage.',
   startFailedOnTarget: 'HA could not start the guest on {node}.',
-  leftStopped: 'The guest was running before it was moved. Fix the cause, then start it.',
+  leftStopped: 'The guest was running before the migration but is now stopped. Fix the problem, then start the guest.',
 
   partnerBlocked: 'HA would also migrate guest {vmid}, which cannot be moved to that node. {reason}',
   partnerAtRisk: 'HA would also migrate guest {vmid}. {reason}',
   migratesWithPartner: 'HA will migrate it along with {sid}. {reason}',
   localDrive: 'A local ISO image or host drive is attached to {drives}. Eject it first.',
   mappedDevices:
-    'The guest cannot be live-migrated because of the mapped device in {devices}. Shut it down first.',
-  targetLacksMappedDevice: '{node} has no mapped device for {devices}.',
+    'The guest cannot be live-migrated because it uses a mapped device ({devices}). Shut down the guest first.',
+  targetLacksMappedDevice: 'A required mapped device ({devices}) is not available on {node}.',
   targetViolatesNodeAffinity: "{node} is not allowed by the guest's HA node affinity rule.",
 
   liveMigration: 'live migration',
@@ -29,8 +29,8 @@ export const migrationCheckMessages = defineMessages('migrationCheck', {
 
   drainNodeOffline: 'Node {node} is offline, so its guests cannot be migrated. Check its power and network.',
   targetsNotReported: 'Proxmox did not report which nodes the guest can migrate to.',
-  noOtherNode: 'There is no other node.',
-  relocateOrShutDown: 'Shut it down, or relocate it with HA, which restarts it on another node.',
-  haTargetUnknown: 'Cannot determine whether HA will move the guest in maintenance mode.',
-  haTargetUnsafe: 'In maintenance mode, HA will select {node}. {reason}',
+  noOtherNode: 'No other nodes are available.',
+  relocateOrShutDown: 'Shut down the guest, or use HA to relocate it. Relocating restarts the guest on another node.',
+  haTargetUnknown: 'Cannot determine whether HA will move the guest when the node enters maintenance mode.',
+  haTargetUnsafe: 'HA will select {node} as the target when maintenance mode is enabled. {reason}',
 });

@@ -44,7 +44,7 @@ import { operationByName } from './operationRegistry.ts';
 import { operationStepMessages } from './operationStepMessages.ts';
 import { VmidAllocator } from './vmidAllocator.ts';
 
-/** The service behind the `/operate` routes. */
+/** Implements the `/operate` routes, which check and start operations on guests, nodes and HA. */
 
 export interface OperateServiceOptions {
   readonly runs: RunEngine;

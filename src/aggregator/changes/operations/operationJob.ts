@@ -21,7 +21,7 @@ import { sendDelete } from './sendDelete.ts';
 import type { SentRecord } from './sentRecord.ts';
 import type { Subject, SubjectRef } from './subject.ts';
 
-/** The task job that verifies an operation. */
+/** Adapts an operation to the `TaskJob` interface, so that the task runner can verify its result. */
 
 export interface OperationJobOptions<Target extends Subject, Options> {
   readonly operation: Operation<Target, Options>;

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { parseJson } from '../../../base/parseJson.ts';
 
-/** The record that a step stores about its call, for recovery after a crash. */
+/** Defines the details that a run step saves about its Proxmox call, for crash recovery. */
 
 const sentRecordSchema = z.object({
   /** `null` until the moment before the call is sent. */
@@ -13,7 +13,7 @@ const sentRecordSchema = z.object({
   newVmid: z.number().nullable().default(null),
 });
 
-/** What a step stores about its call, so that another process can verify it. */
+/** The saved details of a step's call, which let another process verify its result. */
 export type SentRecord = z.infer<typeof sentRecordSchema>;
 
 /** The record of a step that has not sent its call. */

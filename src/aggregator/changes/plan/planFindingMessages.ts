@@ -6,7 +6,7 @@ export const planFindingMessages = defineMessages('planFinding', {
   quorumUnknown: '{cluster} did not report whether it has quorum. Try again later.',
   duplicateVmid: 'VMID {vmid} is also targeted by change #{position}. Remove one of the two changes.',
   dependencyUnreadable:
-    'Data required for this change could not be read: {error}. Try again when Proxmox responds.',
+    'Data required for this change could not be read: {error}. Try again when Proxmox is reachable.',
   noChange: 'The guest already has the desired configuration.',
   permitted: 'Ready to apply.',
   summary: '{create} to create, {update} to update, {remove} to delete after approval',
@@ -35,22 +35,22 @@ export const planFindingMessages = defineMessages('planFinding', {
   targetInMaintenance: 'Node {node} is in maintenance mode. Disable maintenance mode or choose another node.',
   maintenanceUnknown: 'Proxmox did not report whether {node} is in maintenance mode.',
   tooManyCpus:
-    'The guest will not start on {node} because it has {vcpus} vCPUs and the node has only {cpus} CPUs.',
+    'The guest has {vcpus} vCPUs and will not start on {node}, which has only {cpus} CPUs.',
   memoryUnknown: 'Proxmox did not report the free memory of {node}.',
   memoryInsufficient: '{node} needs {gib} GiB more memory to run this guest.',
-  lowMemory: '{node} will have only {gib} GiB of free memory when this guest runs.',
+  lowMemory: '{node} will have only {gib} GiB of free memory while this guest is running.',
 
   usesFailoverCapacity:
     'This plan uses up the capacity needed to tolerate a node failure. If {failedNode} fails, {node} will need {size} more memory to run its own guests and those that HA moves to it.',
   failoverShortageGrows:
     'The cluster already lacks the capacity to tolerate a node failure, and this plan increases the shortfall. If {failedNode} fails, {node} will need {size} more memory than it has.',
-  cannotFailOver: 'After this change, HA cannot restart the guest if {failed} fails. {reason}',
+  cannotFailOver: 'After this change, HA will not be able to restart the guest if {failed} fails. {reason}',
   failoverCapacityUnknown:
     'Cannot determine whether the cluster will still tolerate a node failure, because the load or the HA state was not fully reported.',
 
   bridgesUnknown: 'Proxmox did not report the bridges of {node}, so they were not checked.',
   bridgeMissing:
-    '{key}: node {node} has no bridge {bridge} that the API token can use. Available bridges: {available}.',
+    '{key}: bridge {bridge} does not exist on {node}, or the API token cannot use it. Available bridges: {available}.',
   templateBridgeMissing:
     '{key} inherits bridge {bridge} from the template. {node} does not have this bridge, so the guest will not start there. Set another bridge under nics.',
   mtuUnknown:
@@ -79,8 +79,8 @@ export const planFindingMessages = defineMessages('planFinding', {
   mountPathMissing: '{disk} needs a mount path in the container, such as mp=/srv.',
   volumeMissing: '{disk} does not exist yet. Specify its storage and size.',
   newDiskAsCdrom: '{disk}: a new disk cannot be a CD/DVD drive. Remove media=cdrom.',
-  diskStorageMissing: '{disk} has no storage. Specify one.',
-  diskSizeMissing: '{disk} has no valid size. Specify it in GiB.',
+  diskStorageMissing: 'No storage is specified for {disk}. Specify a storage.',
+  diskSizeMissing: 'The size of {disk} is missing or invalid. Specify it in GiB.',
   existingVolume: '{disk}: a plan cannot attach the existing volume {volume}. Attach it in Proxmox.',
   notBackedUp: 'Backups will not include {disk}. To include it, set the backup option to true.',
   notReplicable:
@@ -93,7 +93,7 @@ export const planFindingMessages = defineMessages('planFinding', {
   diskTooLarge: '{size} GiB exceeds the maximum disk size. Sizes are in GiB, not bytes.',
   freeSpaceUnknown: 'Proxmox did not report the free space of {storage}.',
   overcommitted:
-    '{size} GiB exceeds the {free} GiB free on {storage} ({node}). The disk will be created, but the guest will stop if the storage fills up.',
+    'The disk is {size} GiB, but {storage} on {node} has only {free} GiB free. The disk will be created, but the guest will stop if the storage fills up.',
   storageFull: 'Storage {storage} has {free} GiB free on {node}, but this plan needs {needed} GiB.',
   fileMissing: '{volume} does not exist on {node}.',
   filesUnreadable: 'Cannot list the contents of {storage} on {node}: {error}.',
@@ -103,8 +103,8 @@ export const planFindingMessages = defineMessages('planFinding', {
   unknownNode: 'an unknown node',
   vmidTakenByHiddenGuest:
     'VMID {vmid} is used by a guest that the API token cannot see. Choose another VMID.',
-  nameMissing: 'A new guest needs a name.',
-  osTemplateMissing: 'A new container needs ostemplate or template_vmid.',
+  nameMissing: 'A name is required for a new guest.',
+  osTemplateMissing: 'Either ostemplate or template_vmid is required for a new container.',
   rootVolumeMissing:
     'A container with mount points also needs an explicit root disk. Set storage and disk_gb.',
 
@@ -117,11 +117,11 @@ export const planFindingMessages = defineMessages('planFinding', {
   linkedCloneUnsupported:
     'The storage of template {vmid} does not support linked clones. Remove full_clone to create a full clone.',
   templateOnLocalStorage:
-    '{disk} of template {vmid} is on storage {storage} on {source}, which is not shared with {node}. Create the guest on {source}.',
+    '{disk} of template {vmid} is on {storage}, which is local to {source} and not accessible from {node}. Create the guest on {source}.',
   cloneTargetNotShared:
     'Cloning to another node requires shared storage, but {storage} is local to {node}. Create the guest on {source}, or choose a shared storage.',
   cloneStorageMissingOnSource:
-    'Template {vmid} is on {source}, which has no storage {storage}. Choose a storage that is available on both nodes.',
+    'Storage {storage} is not available on {source}, where template {vmid} is located. Choose a storage that is available on both nodes.',
   templateDiskAmbiguous:
     'Cannot determine which disk of template {vmid} the size applies to. Specify the size under disks.',
   diskFromTemplate:
@@ -133,20 +133,20 @@ export const planFindingMessages = defineMessages('planFinding', {
   guestUnreadable: 'Cannot read the state of guest {vmid}: {error}.',
   configUnreadable: 'Cannot read the configuration of guest {vmid}: {error}.',
   diskAmbiguous:
-    'Cannot determine which disk disk_gb applies to, because guest {vmid} has no disk in its boot order. Specify the size under disks.',
+    'Cannot apply disk_gb because guest {vmid} has no disk in its boot order. Specify the size under disks.',
   guestLocked: 'Guest {vmid} is locked ({lock}). Wait for the lock to be released, then create a new plan.',
   updatesTemplate: 'Guest {vmid} is a template. Future clones will inherit the change.',
   templateDiskNotResizable:
     'The disks of a template cannot be resized. Resize the disks of its clones instead.',
   requiresStop:
-    'Changing {keys} requires a stopped guest, but this guest is {status}. Shut it down, then create a new plan.',
+    'Cannot change {keys} while the guest is {status}. Shut it down, then create a new plan.',
   savedAsPending:
     'The VM is running, so {key} will be saved as a pending change. It will take effect when the VM is stopped and started, or rebooted through Proxmox.',
   memoryHotplugged: 'The VM has memory hotplug enabled, so Proxmox will change its memory immediately.',
   changedSinceEdit:
-    'Guest {vmid} has changed since this edit began ({fields}). Nothing was overwritten. Check its current settings, then edit it again.',
+    'Guest {vmid} has changed since you started editing it ({fields}). Nothing was overwritten. Check its current settings, then edit it again.',
   coresBelowVcpus:
-    '{guest} is set to start with {vcpus} vCPUs, so it will not start with only {total} in total. Reduce its vCPU count in Proxmox.',
+    '{guest} will fail to start because its vCPU count ({vcpus}) exceeds the new total number of cores ({total}). Reduce its vCPU count in Proxmox.',
   alreadyPending: '{keys} {count:is|are} already saved and will take effect the next time the guest starts.',
   haMembershipUnknown: 'Proxmox did not report whether the guest is managed by HA.',
   pendingValue: '{current} ({pending} after the next start)',
@@ -162,11 +162,11 @@ export const planFindingMessages = defineMessages('planFinding', {
   cloudInitWillRerun:
     'Changing {keys} gives the VM a new cloud-init instance ID. At its next start, cloud-init will repeat its first-boot steps, which by default replace the SSH host keys and upgrade packages.',
   appliesPendingChanges:
-    'Proxmox will also apply the pending changes of this stopped VM ({keys}). To discard them, revert them first.',
+    'Proxmox will also apply the pending changes of this stopped VM ({keys}). If you do not want these changes, revert them first.',
   memoryBelowUsage:
     'The container is using {used} of memory. The lower limit applies immediately, so the kernel may kill its processes. Shut the container down first, or choose a higher limit.',
   networkDeviceReplaced:
-    "Proxmox will remove {keys} from the running guest and add it again. This interrupts the guest's connections on that interface.",
+    "Proxmox will detach and reattach {keys} while the guest is running. This interrupts the guest's connections on that interface.",
 
   requiresApproval: 'Applying this change creates a deletion request, which a second person must approve.',
   deletionAlreadyRequested: 'Deletion request {id} is already open for this guest.',

@@ -6,7 +6,7 @@ export const clusterProbeMessages = defineMessages('clusterProbe', {
   invalidClusterStatus: 'the cluster status or resource list has an unexpected format',
   invalidGuestConfig: 'the configuration of {kind}/{vmid} has an unexpected format',
   invalidGuestStatus: 'the status of {kind}/{vmid} has an unexpected format',
-  invalidVmidCheck: 'the response to the availability check for VMID {vmid} has an unexpected format',
+  invalidVmidCheck: 'the availability check for VMID {vmid} returned an unexpected response',
   invalidSnapshots: 'the snapshot list has an unexpected format',
   invalidHaStatus: 'the HA status has an unexpected format',
   invalidResponse: 'the response from {path} has an unexpected format',

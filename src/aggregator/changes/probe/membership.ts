@@ -2,6 +2,8 @@ import { HttpFailure } from '../../../http/httpFailure.ts';
 import { isStandalone, parseClusterStatus } from '../../../pve/clusterStatus.ts';
 import type { ClusterApi } from '../intentCluster.ts';
 
+/** Reads a cluster's quorum state and offline nodes. */
+
 /** Quorum and offline nodes, as Corosync currently reports them. */
 export interface Membership {
   /** `null` if not reported. A node without a cluster counts as quorate. */

@@ -4,6 +4,8 @@ import { isJsonObject, type RawRow } from '../../../pve/values.ts';
 import { parseTags } from '../guest/tags.ts';
 import type { ClusterApi } from '../intentCluster.ts';
 
+/** Reads the tag restrictions from the datacenter options. */
+
 /** The tag restrictions that the datacenter options impose on a token. */
 export interface TagRules {
   /** Whether the token may set tags that are not listed. */

@@ -5,10 +5,10 @@ export const restoreMessages = defineMessages('restore', {
   invalidBackupList: 'the response is not a list of backups',
   noBackupStorage:
     'No matching backup storage was found. Check that a storage allows backups and that the API token has Datastore.Audit on it.',
-  privilegesUnknown: "The API token's privileges could not be read, so Proxmox may be hiding backups.",
+  privilegesUnknown: "The API token's privileges could not be read, so some backups may not be listed.",
   backupsHidden:
-    'Proxmox hides backups on {storage} from the API token. Grant it Datastore.AllocateSpace on /storage/{storage} and VM.Backup on /vms.',
-  storageNotListed: 'The backups on {storage} are not listed because it is unavailable on {nodes}.',
+    'The API token cannot see the backups on {storage}. Grant the token Datastore.AllocateSpace on /storage/{storage} and VM.Backup on /vms.',
+  storageNotListed: 'Storage {storage} is unavailable on {nodes}, so its backups are not listed.',
   storageUnreadable: 'The backups on {storage} could not be listed on {node}: {error}.',
 
   storageUnavailableOnAllNodes:
@@ -26,13 +26,13 @@ export const restoreMessages = defineMessages('restore', {
   previousRestoreFailed:
     'The last restore of this backup on {node} failed, so the backup may be corrupt. Check that task before you overwrite the guest.',
 
-  storageUnusable: 'Storage {storage} cannot hold the disks on {node}. Choose another storage or node.',
+  storageUnusable: 'The disks cannot be restored to storage {storage} on {node}. Choose another storage or node.',
   spaceUnknown:
     'The free space of {storage} is unknown. The restore will fail if the storage runs out of space.',
   storageFull:
     'Storage {storage} has {free} free, but the restore needs at least {needed}. Free up space or choose another storage.',
   storageMayFill:
-    'Storage {storage} has {free} free, and the disks can take up to {needed}. If it fills up, the restore will fail and other guests on it may stop.',
+    'Storage {storage} has {free} free, but the disks may need up to {needed}. If the storage fills up, the restore will fail and other guests on it may stop.',
   rootOnly:
     'The backup uses host paths or devices ({keys}), which only root@pam can restore. Restore it in Proxmox.',
   rawOptionsSkipped:
@@ -50,9 +50,9 @@ export const restoreMessages = defineMessages('restore', {
     'The backup does not contain {keys}. These volumes will be empty in the restored container.',
   privileged: 'The container is privileged. Its root user is also root on the node.',
   duplicateAddress:
-    'The backup has the static address {addresses}, which guest {vmid} may still use. Disconnect the network or change the address before you start the copy.',
+    'The backup contains a static IP address ({addresses}) that guest {vmid} may still be using. Disconnect the network or change the address before you start the restored guest.',
   duplicateMac:
-    'Guest {vmid} may still use the same MAC addresses. Do not run both guests on the same network.',
+    'Guest {vmid} may still be using the same MAC addresses. Do not run both guests on the same network.',
   staticAddressKept:
     'The restored VM will keep any static IP addresses of VM {vmid}. Disconnect its network to avoid a conflict.',
   onbootOff: 'Start at boot will be turned off.',
@@ -60,7 +60,7 @@ export const restoreMessages = defineMessages('restore', {
 
   otherVmid: 'Backup {volume} does not belong to VMID {vmid}. Restore it to a new VMID instead.',
   otherType:
-    'The backup is for a different guest type than guest {vmid}. A VM cannot be overwritten with a container, or vice versa. Restore the backup to a new VMID instead.',
+    'The backup and guest {vmid} are of different types. A VM cannot be overwritten with a container, or vice versa. Restore the backup to a new VMID instead.',
   guestProtected:
     'Guest {vmid} is protected and cannot be overwritten. Disable its protection in Proxmox first.',
   guestIsTemplate:

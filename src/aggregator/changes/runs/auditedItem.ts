@@ -10,7 +10,7 @@ import type { IntentCluster } from '../intentCluster.ts';
 import type { RunControl } from './runEngine.ts';
 import { runEngineMessages } from './runEngineMessages.ts';
 
-/** Executes run items under an audit log entry. */
+/** Executes a run item, and records its start and result in the audit log. */
 
 export interface AuditedItemOptions extends Pick<RunControl, 'withStoreRetry' | 'save'> {
   readonly journal: AuditJournal;

@@ -4,7 +4,7 @@ import type { SentCall } from './findTask.ts';
 import type { TaskResult } from './followTask.ts';
 import type { TaskQuery } from './listTasks.ts';
 
-/** The interfaces between the task runner and the changes that it sends and verifies. */
+/** Defines `TaskJob`, the interface through which the task runner sends a change and verifies its result. */
 
 /** The state of a call after it was sent. */
 export type Dispatch =

@@ -5,7 +5,7 @@ export const taskRunnerMessages = defineMessages('taskRunner', {
   aggregatorStopped: 'the aggregator stopped before it received the response',
   noTaskId: 'Proxmox returned no task ID',
   taskUnreachable: 'the task status could not be read ({error})',
-  workerDied: 'the worker process of the task exited unexpectedly',
+  workerDied: 'the task worker process exited unexpectedly',
   withUncertainty: '{reason}, and {uncertainty}',
   noTaskYet: '{reason}, and Proxmox has not started a task yet',
   tasksUnreadable: '{reason}, and the task list cannot be read ({error})',

@@ -27,7 +27,7 @@ export const checkMessages = defineMessages('cliCheck', {
     "Proxmox returned the credential's privileges in an unexpected format. Check the address.",
   privilegeOn: '{privilege} on {path}',
   cannotRead:
-    'Proxmox hides data from this credential because it lacks {privileges}. Grant the PVEAuditor role on / to the token and to its user.',
+    'Some data is not visible because the credential lacks {privileges}. Grant the PVEAuditor role on / to the token and to its user.',
   cannotOperate:
     'Writes are enabled, but some operations will fail because the credential lacks {privileges}. Grant the privileges that you need.',
   readPrivileges: 'The credential has full read access. Some operations would also require {privileges}.',
@@ -42,8 +42,8 @@ export const checkMessages = defineMessages('cliCheck', {
   storeOlder:
     'The store at {location} is from an older version. It will be upgraded when the aggregator next starts, so run the backup command first.',
   storeUnusable: "Cannot use the store ({reason}). Check the free disk space and this user's permissions.",
-  noKey: 'No API key exists, so every request will be rejected. Run "keys bootstrap".',
-  noChannel: 'No channel is configured, so alarms are only shown in the editor. Add notifications.channels.',
+  noKey: 'No API keys have been created, so all requests will be rejected. Run "keys bootstrap".',
+  noChannel: 'No notification channels are configured, so alarms are only shown in the editor. Add notifications.channels.',
   channels: '{count} {count:channel is|channels are} configured. Run "test-notification" to test delivery.',
   netboxConnected: 'Connected to NetBox {version}.',
   netboxFailed: 'Cannot use NetBox ({reason}). Check its URL and token.',

@@ -5,6 +5,8 @@ import { cliMessages } from '../cliMessages.ts';
 import { collect, createCommand, helpSection, parseOptions, UsageError } from '../commandLine.ts';
 import { initMessages } from './initMessages.ts';
 
+/** Parses the arguments of the `init` command. */
+
 /** The options of `aggregator init`. Secrets are never options, because other users can see a process's arguments. */
 export interface InitOptions {
   readonly config?: string;

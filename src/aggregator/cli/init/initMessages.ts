@@ -47,19 +47,19 @@ export const initMessages = defineMessages('cliInit', {
   exists:
     '{file} already exists, so nothing was changed. Edit the existing configuration, or choose another path with --config or --store.',
   canceled: 'Setup was canceled. No files were created.',
-  notTrusted: 'The certificate was not accepted, so the token was not sent and no file was created.',
+  notTrusted: 'The certificate was not accepted, so the token was not sent and no files were created.',
   fingerprintRequired:
     'The certificate of {url} is not trusted. Its fingerprint is {fingerprint}. Compare it with the one under System > Certificates in Proxmox, and then pass it as --fingerprint, or use --ca-file.',
   otherCluster:
     '{url} belongs to a different cluster than the first --url. Set up one cluster first, then add the others to the configuration file.',
   urlRequired: '--url is required when not running interactively.',
   tokenRequired: 'A Proxmox API token is required. Set {variable}, or use --token-file.',
-  channelRequired: '{variable} is set, so specify the channel type with --channel.',
-  channelUrlRequired: '--channel requires the channel URL in {variable}.',
+  channelRequired: '--channel is required when {variable} is set.',
+  channelUrlRequired: '--channel requires {variable} to be set to the channel URL.',
   mailboxesRequired: '--channel email requires --mail-from and --mail-to.',
   conflictingTrustOptions: '--fingerprint cannot be combined with --ca-file.',
   storeNotFile: '--store must be the path of a SQLite file. For PostgreSQL, omit it and set {variable}.',
-  invalidName: '--name must have at most 63 letters, digits, dots, hyphens and underscores.',
+  invalidName: '--name must be at most 63 characters long and contain only letters, digits, dots, hyphens and underscores.',
   invalidFingerprint: '--fingerprint must be a SHA-256 fingerprint (32 hexadecimal pairs).',
   invalidUrl: 'The address must be a host name or a URL such as https://pve1.example.net:8006.',
   invalidToken: 'The token must have the format user@realm!tokenid=secret.',

@@ -38,9 +38,9 @@ export const rollingCliMessages = defineMessages('cliRolling', {
   invalidVmids: '--allow-shutdown must be a list of VMIDs, such as 101,102.',
   consentRequired:
     'The run must shut down {count} {count:guest|guests}. To allow this, add --allow-shutdown {vmids}.',
-  yesRequired: 'Cannot prompt for confirmation without a terminal, so nothing was started. Use --yes.',
+  yesRequired: 'Cannot prompt for confirmation without a terminal. Use --yes to start the rolling update.',
   confirmPrompt: 'Type {cluster} to start:',
-  confirmationMismatch: 'Nothing was started because the name did not match.',
+  confirmationMismatch: 'The cluster name did not match. The rolling update was not started.',
   noRunOnCluster: 'No rolling update was found for {cluster}.',
   notSupported:
     '{server} does not support rolling updates. Check the address, and make sure that the aggregator is up to date and has a store.',
@@ -61,7 +61,7 @@ export const rollingCliMessages = defineMessages('cliRolling', {
   step: '{node}: {step}: {state}',
   guestState: '{guest}: {state}',
   runOnNode: 'Run this command as root on {node}:',
-  thenConfirm: 'After it has finished, run:',
+  thenConfirm: 'When the command has finished, run:',
   toSkip: 'To skip this step, run:',
   toResume: 'To continue, run:',
   reconnecting: '{reason} Retrying.',

@@ -3,7 +3,7 @@ import { defineMessages } from '../../../base/messageCatalog.ts';
 /** Rejections, warnings and results for the changes that the NetBox plugin sends. */
 export const branchChangeMessages = defineMessages('branchChange', {
   clusterUnknown:
-    '{vm} is not in a NetBox cluster that belongs to a Proxmox endpoint. Assign it to such a cluster, or run Full Update to link the cluster.',
+    '{vm} is not in a NetBox cluster that is linked to a Proxmox endpoint. Assign it to a linked cluster, or run Full Update to link the cluster.',
   clusterConflict:
     'The NetBox cluster and the sync state of {vm} refer to different Proxmox clusters. Correct its cluster in NetBox and run Full Update. A branch cannot move a guest between clusters.',
   endpointUnavailable:
@@ -24,16 +24,16 @@ export const branchChangeMessages = defineMessages('branchChange', {
   noClusterMatches: 'No registered cluster matches VMID {vmid}.',
   multipleClustersMatch: 'VMID {vmid} could be in any of these clusters: {clusters}.',
   nameMismatch: 'Guest {vmid} in {cluster} is named {actualName}, not {expectedName}.',
-  guestNotInCluster: '{cluster} has no guest {vmid}. Run Full Update in NetBox, then try again.',
+  guestNotInCluster: 'Guest {vmid} was not found in {cluster}. Run Full Update in NetBox, then try again.',
   guestNotInNetBox:
     'NetBox has no virtual machine for guest {vmid} in {cluster}. Run Full Update in NetBox, then try again.',
   vmidNotRecorded:
     'NetBox has no VMID for {vm}. If the guest exists, run Full Update. If its creation failed, delete the virtual machine and add it again in a new branch.',
   vmidConflict: 'NetBox has more than one VMID for {vm}. Run Full Update, then try again.',
   uuidChanged:
-    'Guest {vmid} ({name}) in {cluster} has a different UUID than NetBox recorded for {vm}. Run Full Update, then try again.',
+    'The UUID of guest {vmid} ({name}) in {cluster} does not match the one recorded in NetBox for {vm}. Run Full Update, then try again.',
   nameChanged:
-    'Guest {vmid} ({name}) in {cluster} has a different name than NetBox recorded for {vm}. Run Full Update, then try again.',
+    'The name of guest {vmid} ({name}) in {cluster} does not match the one recorded in NetBox for {vm}. Run Full Update, then try again.',
   guestUnreadable:
     'Guest {vmid} in {cluster} cannot be read: {reason}. Try again when its node is reachable.',
   multipleVmsMatch:
@@ -41,24 +41,24 @@ export const branchChangeMessages = defineMessages('branchChange', {
   noCluster: 'no cluster',
   dataUnreadable:
     'The data for this change cannot be read from NetBox or Proxmox: {reason}. Nothing was changed.',
-  nodeRequired: '{vm} needs a node. Set the target node in its Proxmox VM intent.',
-  cloneDiskNames: 'Give the disks of {vm} the same names as in its template, for example scsi0.',
+  nodeRequired: 'No node is specified for {vm}. Set the target node in its Proxmox VM intent.',
+  cloneDiskNames: 'The disk names of {vm} must match those in its template, such as scsi0.',
   diskNotFound:
     'Disk "{disk}" of {vm} does not match a disk in Proxmox. Rename it to match its name in Proxmox, such as {example}.',
   noFreeVmid: "No free VMID was found in {cluster}. Enter one in the VM's sync state.",
 
-  disksNotCompared: '{cause} Its virtual disks were not compared.',
+  disksNotCompared: '{cause} The virtual disks were not compared.',
   cloneInterfaces:
     'A clone keeps the network interfaces of its template. The VLANs, bridges and MAC addresses in NetBox are not applied.',
   noInterfaces: 'The guest will have no network interfaces because none are defined in NetBox.',
-  rootDiskOnly: 'Only the root disk of a container is created because NetBox does not store mount paths.',
+  rootDiskOnly: 'Only the container root disk will be created, because NetBox does not store mount paths.',
   noDisks: 'The guest will have no disks because none are defined in NetBox.',
   renameDisks:
-    'Proxmox uses disk names such as scsi0. Rename {disks} in NetBox so that the sync can match by name.',
-  disksNotDeleted: 'Disks that are deleted in the branch are not deleted in Proxmox.',
-  interfacesNotApplied: 'Changes to network interfaces are not applied.',
-  statusNotApplied: 'The guest is not started or stopped to match its status in NetBox.',
-  notMigrated: 'The guest is not migrated.',
+    'Proxmox uses disk names such as scsi0. Rename {disks} in NetBox so that the sync can match each disk by name.',
+  disksNotDeleted: 'Disks deleted in the branch will not be deleted in Proxmox.',
+  interfacesNotApplied: 'Changes to network interfaces will not be applied.',
+  statusNotApplied: 'The guest will not be started or stopped to match its status in NetBox.',
+  notMigrated: 'The guest will not be migrated.',
 
   guestInCluster: '{guest} in {cluster}',
   alreadyDeleted: '{guest} was not found in Proxmox, so no deletion will be requested.',

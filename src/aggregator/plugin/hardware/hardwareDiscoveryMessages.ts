@@ -3,7 +3,7 @@ import { defineMessages } from '../../../base/messageCatalog.ts';
 /** Warnings of hardware discovery. Those in lower case are the reason in `failed` or `sshFailed`. */
 export const hardwareDiscoveryMessages = defineMessages('hardwareDiscovery', {
   skipped: 'Hardware discovery skipped {nodes}. Each node needs a device and an SSH credential in NetBox.',
-  failed: 'Hardware discovery on {node}: {reason}.',
+  failed: 'Hardware discovery failed on {node}: {reason}.',
   serialPreserved:
     'Hardware discovery on {node} found the serial number {discovered} but kept {current}. Clear the value in NetBox to use the discovered one.',
   macPreserved:

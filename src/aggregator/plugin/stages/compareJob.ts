@@ -10,6 +10,8 @@ import { StagedPlan } from './stagedPlan.ts';
 import type { JobScope, StageRequest } from './stageRequest.ts';
 import { stageOf } from './stageScope.ts';
 
+/** Compares Proxmox with NetBox for all clusters and stages of the NetBox plugin's sync job. */
+
 /** The differences between Proxmox and NetBox for all clusters and stages of a plugin job. */
 export interface JobComparisonResult {
   /** Excludes clusters that could not be read, or whose endpoint is not visible in NetBox. */

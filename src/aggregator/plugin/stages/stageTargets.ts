@@ -11,7 +11,7 @@ import { syncStageMessages } from './syncStageMessages.ts';
 /**
  * Returns the clusters that a plugin request selects, each with its NetBox settings.
  *
- * @throws ReplyError if there are none, or NetBox is not netboxIdsByCluster
+ * @throws ReplyError if there are none, or NetBox is not registered
  */
 export async function stageTargets(
   plugin: Plugin,

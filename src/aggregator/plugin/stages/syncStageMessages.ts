@@ -28,6 +28,6 @@ export const syncStageMessages = defineMessages('syncStage', {
   orphansMarked:
     'These VMs no longer exist in Proxmox and were marked as decommissioning: {names}. You can delete them under Soft-deleted VMs.',
   oneEndpointRequired: 'Use proxmox_endpoint_ids to select exactly one registered endpoint.',
-  noEndpoint: 'None of these Proxmox endpoints is registered and enabled.',
+  noEndpoint: 'The selected Proxmox endpoints are disabled or not registered.',
   invalidIds: 'Expected a comma-separated list of IDs.',
 });

@@ -1,6 +1,6 @@
 import type { Kysely } from 'kysely';
 
-/** What another process needs to continue a run, the result of a drain, and which step is migrating a guest. */
+/** Adds columns for resuming runs and for drain results, and a table that locks each guest during its migration. */
 export async function runContinuation({ schema }: Kysely<unknown>): Promise<void> {
   const columns = [
     ['key_id', 'text'],

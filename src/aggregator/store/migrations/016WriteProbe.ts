@@ -1,6 +1,6 @@
 import type { Kysely } from 'kysely';
 
-/** A single row that the health check overwrites. */
+/** Creates the single-row table that the health check overwrites to test that the database is writable. */
 export async function writeProbeTable({ schema }: Kysely<unknown>): Promise<void> {
   await schema
     .createTable('write_probe')

@@ -1,7 +1,7 @@
 import { type Kysely, sql } from 'kysely';
 import type { Dialect } from '../../database/dialect.ts';
 
-/** The occurrences of alarms, and the state that the rules of each cluster need after a restart. */
+/** Creates the tables for the alarm history and for the saved state of the alarm rules. */
 export async function alarmTables({ schema }: Kysely<unknown>, dialect: Dialect): Promise<void> {
   await schema
     .createTable('alarm_occurrences')

@@ -1,6 +1,6 @@
 import type { Kysely } from 'kysely';
 
-/** The lease, the open incidents and the outbox of each notification channel. */
+/** Creates the tables for the lease, open incidents and outbox of each notification channel. */
 export async function notificationTables({ schema }: Kysely<unknown>): Promise<void> {
   await schema
     .createTable('notification_channels')

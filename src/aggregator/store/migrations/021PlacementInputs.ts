@@ -1,6 +1,6 @@
 import type { Kysely } from 'kysely';
 
-/** The last known requirements of HA guests and capabilities of nodes. */
+/** Creates the table that caches HA guest requirements and node capabilities across restarts. */
 export async function placementInputTable({ schema }: Kysely<unknown>): Promise<void> {
   await schema
     .createTable('placement_inputs')

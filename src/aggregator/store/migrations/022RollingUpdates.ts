@@ -1,6 +1,6 @@
 import { type Kysely, sql } from 'kysely';
 
-/** The rolling updates. */
+/** Creates the table of rolling updates. */
 export async function rollingUpdateTable({ schema }: Kysely<unknown>): Promise<void> {
   await schema
     .createTable('rolling_updates')

@@ -1,6 +1,6 @@
 import type { Kysely } from 'kysely';
 
-/** The nodes that ran an old kernel while a newer one was installed. */
+/** Creates the table that records nodes running an outdated kernel, which is used to detect pinned kernels. */
 export async function kernelObservationTable({ schema }: Kysely<unknown>): Promise<void> {
   await schema
     .createTable('kernel_observations')

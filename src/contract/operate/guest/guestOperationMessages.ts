@@ -7,10 +7,10 @@ export const guestOperationMessages = defineMessages('guestOperation', {
   resumeProgress: 'Resuming',
   resumed: 'Resumed.',
   shutdownProgress: 'Shutting down',
-  shutdownWarning: 'Its services will be unavailable until it is started again.',
+  shutdownWarning: "The guest's services will be unavailable until it is started again.",
   shutDown: 'Shut down.',
   rebootProgress: 'Rebooting',
-  rebootWarning: 'Its services will be unavailable during the reboot.',
+  rebootWarning: "The guest's services will be unavailable during the reboot.",
   rebooted: 'Rebooted.',
   stopProgress: 'Stopping',
   stopWarning: 'The guest will be powered off immediately. Data not yet written to disk will be lost.',
@@ -53,22 +53,22 @@ export const guestOperationMessages = defineMessages('guestOperation', {
   revertProgress: 'Reverting pending changes of',
   revertSettingsOption:
     'Pending changes to discard. A running guest is not affected. For a stopped VM, Proxmox applies the other pending changes immediately.',
-  invalidSettingName: 'Enter a guest setting, such as memory.',
-  revertOneAtATime: 'Pending changes can be reverted for only one guest at a time.',
+  invalidSettingName: 'Enter the name of a guest setting, such as memory.',
+  revertOneAtATime: 'You can revert pending changes for only one guest at a time.',
   reverted: 'Reverted the pending changes to {settings}.',
   nothingPending: 'There are no pending changes to {settings}.',
 
   backupProgress: 'Backing up',
   backupStorageOption: 'Target storage for the backup.',
   backupModeOption:
-    'Backup mode for a running guest. With the default, `snapshot`, the guest keeps running, but a container on a storage without snapshot support is suspended briefly.',
+    'Backup mode for a running guest. In `snapshot` mode (the default), the guest keeps running. A container is suspended briefly if its storage does not support snapshots.',
   backupProtectedOption:
     "Protects the backup from pruning. A protected backup does not count toward the storage's backup limit.",
   backedUp: 'Backed up to {storage}.',
 
   cloneProgress: 'Cloning',
   cloneNameOption:
-    'Name of the new guest. The clone gets the next free VMID, a copy of the disks, and the same settings, including static IP addresses and start at boot.',
+    'Name of the new guest. The clone gets the next free VMID, a copy of the disks, and the same settings, including static IP addresses and the "Start at boot" option.',
   cloneLinkedOption: 'Shares the disks of a template instead of copying them.',
   invalidCloneName: 'Enter a valid DNS name with only letters, digits, dots and hyphens.',
   cloneOneAtATime: 'Only one guest can be cloned at a time because each clone needs its own name.',
@@ -78,9 +78,9 @@ export const guestOperationMessages = defineMessages('guestOperation', {
   diskOption: 'Disk to move.',
   diskStorageOption: 'Target storage.',
   keepOriginalOption:
-    'Keeps the source as an unused disk of the guest. By default, the source is deleted once the copy is complete.',
-  invalidDiskName: 'Enter a disk of the guest, such as scsi0.',
-  moveDiskOneAtATime: 'Disks can be moved for only one guest at a time.',
+    'Keeps the source disk as an unused disk. By default, it is deleted once the copy is complete.',
+  invalidDiskName: "Enter the name of one of the guest's disks, such as scsi0.",
+  moveDiskOneAtATime: 'You can move disks for only one guest at a time.',
   diskMoved: 'Disk {disk} moved to {storage}.',
   diskAlreadyOnStorage: 'Disk {disk} is already on {storage}.',
 });

@@ -9,6 +9,8 @@ import type { Services } from '../../services.ts';
 import { UserFacingError } from '../commandRegistry.ts';
 import type { Note } from './promptForNote.ts';
 
+/** Request helpers for the commands that acknowledge and silence alarms. */
+
 /**
  * Sends a request to the server of a cluster.
  *

@@ -6,7 +6,7 @@ export const approvalCommandMessages = defineMessages('approvalCommand', {
   rollbackUnsupported: '{name} does not support rollbacks. Update the aggregator or roll back in Proxmox.',
   snapshotsNotReported: 'The snapshots of {guest} could not be read. Try again.',
   noSnapshots: '{guest} has no snapshots to roll back to.',
-  selectSnapshot: 'Select the snapshot to roll {guest} back to',
+  selectSnapshot: 'Select a snapshot of {guest} to roll back to',
   rollbackTitle: 'Request Rollback of {guest} to {snapshot}',
   rollbackReasonPrompt:
     'Enter a reason for the approver and the audit journal. Nothing changes until the request is approved.',
@@ -24,10 +24,10 @@ export const approvalCommandMessages = defineMessages('approvalCommand', {
   permissionUnknown: 'The aggregator did not report whether you have permission.',
   approveOneAtATime: 'Requests must be approved one at a time. Select a single request.',
   executeOneAtATime: 'Requests must be executed one at a time. Select a single request.',
-  targetUnknown: 'Nothing was sent because the aggregator did not report which guest the request is for.',
+  targetUnknown: 'No action was taken because the aggregator did not report which guest this request applies to.',
 
   notExecuted:
-    'The request for {guest} was not executed. {reason} It remains approved, and you can execute it again.',
+    'The request for {guest} was not executed. {reason} The request is still approved, so you can try again.',
   resultUnknown:
-    'The result for {guest} is unknown because its connection was disabled. Enable the connection and check the request.',
+    'The result for {guest} is unknown because the connection was disabled. Enable the connection and check the request.',
 });

@@ -7,7 +7,7 @@ export const demoCommandMessages = defineMessages('demoCommand', {
   unexpectedResponse: 'The simulator sent an unexpected response.',
   rejected: 'The simulator rejected the request: {reason}',
   rejectedWithStatus: 'The simulator rejected the request with HTTP status {status}.',
-  stillListed: 'The simulated clusters are still listed next to your own and are labeled "demo".',
+  stillListed: 'The simulated clusters, labeled "demo", are still listed alongside your own clusters.',
   removeQuestion: 'Remove the demo?',
   removeDetail:
     'All simulated clusters and your changes to them will be discarded. Your own clusters are not affected.',
@@ -27,9 +27,9 @@ export const demoCommandMessages = defineMessages('demoCommand', {
   restoreQuorum: 'Restore Quorum',
   restoreQuorumDetail: 'Reconnects all nodes.',
   connectQdevice: 'Connect a Quorum Device',
-  connectQdeviceDetail: 'The votes of the quorum device count toward quorum.',
+  connectQdeviceDetail: "The quorum device's votes count toward quorum.",
   disconnectQdevice: 'Disconnect the Quorum Device',
-  disconnectQdeviceDetail: 'The votes of the quorum device are expected but missing.',
+  disconnectQdeviceDetail: "The cluster loses the quorum device's votes.",
   disarmFreeze: 'Disarm HA (Freeze Resources)',
   disarmFreezeDetail:
     'Turns off fencing and recovery. Resources keep their current state. Requires Proxmox VE 9.2 or later.',
@@ -41,13 +41,13 @@ export const demoCommandMessages = defineMessages('demoCommand', {
 
   disconnectNetwork: 'Disconnect the Network',
   disconnectNetworkDetail:
-    'The node loses quorum. If it runs HA guests, its watchdog resets it after a minute.',
+    'The node loses quorum. If it is running HA guests, the watchdog resets the node after a minute.',
   reconnectNetwork: 'Reconnect the Network',
   reconnectNetworkDetail: 'The node rejoins the cluster.',
   enterMaintenance: 'Enter Maintenance',
-  enterMaintenanceDetail: 'HA migrates its guests to other nodes where possible.',
+  enterMaintenanceDetail: "HA migrates the node's guests to other nodes where possible.",
   leaveMaintenance: 'Leave Maintenance',
-  leaveMaintenanceDetail: 'HA migrates its guests back to this node.',
+  leaveMaintenanceDetail: 'HA migrates the guests back to this node.',
   reboot: 'Reboot',
   rebootDetail: 'The HA services stop first, and HA resources are frozen during the reboot.',
   addLoad: 'Add CPU Load',
@@ -59,12 +59,12 @@ export const demoCommandMessages = defineMessages('demoCommand', {
   selectScenario: 'Select a scenario to run on a simulated cluster',
   noClusterToFail: 'No simulated cluster has HA resources to fail over. Remove the demo and start it again.',
   scenarioRunning:
-    'A simulated failure is already in progress. Wait until it ends, or cancel it in its notification.',
+    'A simulated failure is already in progress. Wait for it to finish, or cancel it from the progress notification.',
   scenarioProgress: 'Scenario on {cluster}',
 
   identitiesUnavailable: 'You can switch identities only in the demo. Start the demo first.',
   identityTitle: 'Switch Identity',
   selectIdentity: 'Select a user for {name}',
   identityDetail: 'Can plan, apply, request deletions and review requests from other users.',
-  identitySwitched: 'You are now {actor} on {name}.',
+  identitySwitched: 'You are now acting as {actor} on {name}.',
 });

@@ -11,7 +11,7 @@ import { extensionMessages } from '../../extensionMessages.ts';
 import { watchWithProgress } from '../../intent/watchWithProgress.ts';
 import { type Draft, withDrafts } from './draft.ts';
 
-/** Applies the plans of a guided edit, one per cluster, and reports the result. */
+/** Applies the plans of a command that creates or edits guests, one per cluster, and reports the result. */
 
 /** A draft with the plan that the user confirms. */
 export interface PlannedDraft extends ReviewedPlan {

@@ -9,7 +9,7 @@ import type { IntentDocument } from '../../intent/intentDocument.ts';
 import type { IntentWorkbench } from '../../intent/intentWorkbench.ts';
 import { unusedUri } from '../intent/newDocument.ts';
 
-/** The changes of a guided flow for one cluster: an intent document that has a plan page, but no file. */
+/** An in-memory intent document that a command such as Edit Tags builds for one cluster. It has a plan page. */
 export class Draft {
   readonly workbench: IntentWorkbench;
   readonly document: IntentDocument;

@@ -16,7 +16,7 @@ import { applyConfirmedPlan, showRunResult } from '../intent/applyPlan.ts';
 import { applyToClusters, type PlannedDraft } from './applyToClusters.ts';
 import { type Draft, withDrafts } from './draft.ts';
 
-/** The last step of every guided flow: one dialog that shows the plan and applies it. */
+/** Shows the plan of a command that creates or edits guests in a confirmation dialog, and then applies it. */
 
 export interface ReviewOptions {
   /** What the user asked for, one line each. */

@@ -2,7 +2,7 @@ import { GuestExport } from '../../../ui/guestTable/guestExport.ts';
 import { guestTableMessages } from '../../../ui/guestTable/guestTableMessages.ts';
 import { saveExport } from '../saveExport.ts';
 
-/** Saves the rows of the guest table that invoked the command. */
+/** Exports the rows of the guest table to a file. */
 export async function exportGuests(argument: unknown): Promise<void> {
   if (!(argument instanceof GuestExport)) return;
   await saveExport({

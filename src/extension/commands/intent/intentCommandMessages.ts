@@ -3,9 +3,9 @@ import { defineMessages } from '../../../base/messageCatalog.ts';
 /** Texts of the commands and CodeLenses for intent documents, runs, write access and approval rules. */
 export const intentCommandMessages = defineMessages('intentCommand', {
   selectDocumentToPlan: 'Select a document to plan',
-  selectDocumentToShow: 'Select the document whose plan you want to view',
-  selectDocumentToApply: 'Select the document whose plan you want to apply',
-  selectDocumentToCancel: 'Select the document whose remaining steps you want to cancel',
+  selectDocumentToShow: 'Select a document to view its plan',
+  selectDocumentToApply: 'Select a document to apply its plan',
+  selectDocumentToCancel: 'Select a document to cancel its run',
   selectClusterForDocument: 'Select the cluster for the new document',
   selectConnection:
     'This cluster is available through several connections. Select the one to use for the plan.',
@@ -22,7 +22,7 @@ export const intentCommandMessages = defineMessages('intentCommand', {
   notApplied: '{document} was not applied. {reason}',
   planReplaced:
     '{document} was not applied because a newer plan was created. Nothing was changed. Review the new plan, then apply it.',
-  nothingToCancel: '{document} has no run in progress.',
+  nothingToCancel: 'No run is in progress for {document}.',
   openRun: 'Open Run',
   copyReport: 'Copy Report',
   manageTrust: 'Manage Workspace Trust',
@@ -40,10 +40,10 @@ export const intentCommandMessages = defineMessages('intentCommand', {
   noRuns: 'The connected servers have no runs yet.',
   runConnectionDisabled: 'The connection for this run is disabled. Enable it first.',
   selectTask: 'Select a task to view its log',
-  noTasks: 'No run or approval request has started a Proxmox task yet.',
+  noTasks: 'No Proxmox tasks have been started by runs or approval requests yet.',
 
-  selectClusterToEnableWrites: 'Select the cluster to enable write access for',
-  selectClusterToDisableWrites: 'Select the cluster to disable write access for',
+  selectClusterToEnableWrites: 'Select a cluster to enable write access',
+  selectClusterToDisableWrites: 'Select a cluster to disable write access',
   writesEnabled:
     'Write access is now enabled for {cluster} on {name}. Deletions, rollbacks and overwrites still require approval by another user.',
   disableWritesQuestion: 'Disable write access for {name}?',

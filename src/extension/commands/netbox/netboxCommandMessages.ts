@@ -6,7 +6,7 @@ export const netboxCommandMessages = defineMessages('netboxCommand', {
   addressPrompt: 'Enter the URL that you use to open NetBox in a browser.',
   pinnedCertificate: 'Pinned certificate',
   pinnedDescription: 'Accept only the certificate pinned in your settings',
-  verifyDescription: 'The certificate must be trusted',
+  verifyDescription: 'Require a trusted certificate',
   skipVerificationDescription: 'An attacker could intercept the token',
   tokenPrompt: 'Enter a NetBox API token. It is kept in secret storage.',
   tokenRequired: 'Enter a token.',
@@ -14,7 +14,7 @@ export const netboxCommandMessages = defineMessages('netboxCommand', {
   connected:
     'NetBox is connected. The NetBox view shows the differences. Nothing is written until you update NetBox.',
   connectedWithoutNodes:
-    'NetBox is connected. This instance is used only for direct connections to Proxmox nodes. An aggregator server uses the NetBox instance in its own configuration.',
+    'NetBox is connected, but this instance is used only for direct connections to Proxmox nodes. Aggregators use their own NetBox configuration.',
   disconnectQuestion: 'Disconnect NetBox?',
   disconnectDetail: 'The address and token will be removed. The data in NetBox is not affected.',
   disconnectButton: 'Disconnect NetBox',
@@ -32,13 +32,13 @@ export const netboxCommandMessages = defineMessages('netboxCommand', {
   updateButton: 'Update NetBox',
 
   nothingToAdopt: '{host} has no objects to adopt.',
-  adoptOneQuestion: 'Is {object} in NetBox the same object as in Proxmox?',
-  adoptManyQuestion: 'Are these {count} objects in NetBox the same objects as in Proxmox?',
+  adoptOneQuestion: 'Does {object} in NetBox represent the same object in Proxmox?',
+  adoptManyQuestion: 'Do these {count} NetBox objects represent the same objects in Proxmox?',
   adoptDetail:
     'Existing descriptions, comments, disks, interfaces and addresses are preserved. The NetBox page lists every change.',
   adoptButton: 'Adopt {count:Object|Objects}',
 
-  nothingToCleanUp: '{host} has no virtual machines whose guests were deleted from Proxmox.',
+  nothingToCleanUp: 'Nothing to clean up. No virtual machines in {host} have been deleted from Proxmox.',
   markQuestion: 'Mark {count} {count:virtual machine|virtual machines} as decommissioning?',
   markDetail:
     'These guests no longer exist in Proxmox. Once they are marked, you can delete them from NetBox.',

@@ -2,7 +2,7 @@ import { defineMessages } from '../../../base/messageCatalog.ts';
 
 /** Prompts and errors of the commands that change HA resources, rules, groups and the arm state. */
 export const haCommandMessages = defineMessages('haCommand', {
-  noHaCluster: 'No cluster with HA is available yet.',
+  noHaCluster: 'No HA-enabled clusters are available yet.',
   disarmUnsupported: 'HA on {cluster} cannot be disarmed. Disarming requires pve-ha-manager 5.1.3 or later.',
   disarmTitle: 'Disarm HA on {cluster}',
   stackLabel: 'HA on {cluster}',
@@ -45,7 +45,7 @@ export const haCommandMessages = defineMessages('haCommand', {
   selectGuests: 'Select guests',
   selectNodes: 'Select nodes',
   selectGroupNodes: 'Select the nodes in the group',
-  selectGroupRestriction: 'Select where the guests in the group can run',
+  selectGroupRestriction: 'Select where guests in this group can run',
   selectProperty: 'Select what to change',
   editGuests: 'Guests…',
   editNodes: 'Nodes…',
@@ -57,7 +57,7 @@ export const haCommandMessages = defineMessages('haCommand', {
   disableFailback: 'Turn failback off',
   prioritiesTitle: 'Node Priorities',
   prioritiesPrompt:
-    'Add priorities such as {node}:2. HA prefers higher numbers. If you omit priorities, all nodes are treated equally.',
+    'Enter node priorities, such as {node}:2. HA prefers nodes with a higher priority. If you omit priorities, all nodes are treated equally.',
   resourceLocation: '{state} on {node}',
   resourceStateUnknown: 'Unknown state',
   tooFewResources: 'This cluster does not have enough HA resources for this rule. Add guests to HA first.',

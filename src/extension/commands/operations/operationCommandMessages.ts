@@ -15,7 +15,7 @@ export const operationCommandMessages = defineMessages('operationCommand', {
   notPossible: '{operation} is not possible. {reason}',
   notPossibleFor: '{operation} is not possible for {guest}. {reason}',
   choiceUnavailable: '{operation} was not started because {choice} {problem}.',
-  moreRejected: '{count} more {count:guest is|guests are} also not eligible.',
+  moreRejected: '{count} other {count:guest is|guests are} also ineligible.',
   rejectedByAggregator: 'The aggregator rejected the operation.',
   largeBatch: 'You have selected {count} guests in total.',
   guestsNotFound: 'These guests no longer exist. Refresh the view.',
@@ -53,11 +53,11 @@ export const operationCommandMessages = defineMessages('operationCommand', {
   nothingToReturn: 'No guests are waiting to return to {node}. Use Migrate to move other guests.',
   stillInMaintenance: '{node} is still in maintenance mode.',
   stillInMaintenanceDetail:
-    'Guests cannot be migrated to this node. End maintenance, then run Bring Guests Back again.',
+    'Guests cannot be migrated to this node. Take it out of maintenance mode, then run Bring Guests Back again.',
   returnTitle: 'Bring guests back to {node}',
   returnButton: 'Bring Back',
   chooseGuestsButton: 'Choose Guests…',
-  deselectGuests: 'Deselect the guests that you want to leave unchanged',
+  deselectGuests: 'Deselect any guests that you want to skip',
   returning: 'Bringing guests back to',
 
   unlockNodeUnknown: 'This guest cannot be unlocked from here because Proxmox did not report its node.',

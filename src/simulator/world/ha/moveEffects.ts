@@ -2,6 +2,8 @@ import { compileRules } from '../../../ha/rules/compileRules.ts';
 import type { ClusterStore } from '../model.ts';
 import { sectionOfRule } from './configSections.ts';
 
+/** Determines how resource affinity rules affect a requested HA migration in the simulator. */
+
 /** The effects of resource affinity rules on a requested move. */
 export interface MoveEffects {
   /** Resources on the target that must be kept apart from the moved one. They make the manager drop the request. */

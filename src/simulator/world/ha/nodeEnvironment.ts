@@ -306,7 +306,10 @@ export class NodeEnvironment implements HaEnvironment {
     return this.#readableStore.resources.has(sid) ? guestOfSid(this.#cluster, sid) : undefined;
   }
 
-  /** Fails for a locked guest, and waits for one that is busy. */
+  /**
+   * Starts a job. If the guest already has one, returns `true` without starting another. Otherwise returns `false` if
+   * the guest is missing or locked.
+   */
   #startJob(sid: string, action: (guest: NonNullable<ReturnType<typeof guestOfSid>>) => void): boolean {
     const guest = guestOfSid(this.#cluster, sid);
     if (guest === undefined) return false;

@@ -11,7 +11,7 @@ export const approvedActionMessages = defineMessages('approvedAction', {
   checkBeforeRetry:
     'Check the guest, its disks and its tasks on {node} in Proxmox before you create a new request.',
   responseLost: 'no response was received ({error})',
-  responseLostWithoutTask: 'No response was received ({error}), and Proxmox has no task for the request.',
+  responseLostWithoutTask: 'No response was received ({error}), and no matching task was found in Proxmox.',
   guestNoLongerExists: 'The guest no longer exists.',
   guestStillListed: 'The cluster still lists the guest.',
   vmidReused: 'VMID {vmid} now appears to belong to another guest.',
@@ -26,7 +26,7 @@ export const approvedActionMessages = defineMessages('approvedAction', {
     'Proxmox could not remove {disks}. See the task log, and remove the remaining disks on {node}.',
   deletedWithoutResponse: 'No response was received ({error}), but the guest no longer exists.',
   deletedWithError:
-    'The guest was deleted, but the task failed. Proxmox reported: {error}. See the task log for anything left behind.',
+    'The guest was deleted, but the task failed. Proxmox reported: {error}. Check the task log for leftover resources.',
   deletionIncomplete: 'The deletion is still running or stopped partway.',
   configRemains:
     'Proxmox reported: {error}. The disks of guest {vmid} were deleted, but its configuration remains on {node}. Remove the guest in Proxmox.',
@@ -38,7 +38,7 @@ export const approvedActionMessages = defineMessages('approvedAction', {
 
   snapshotMissing: 'Guest {vmid} in {cluster} has no snapshot {snapshot}. Choose another snapshot.',
   snapshotRecreated:
-    'Snapshot {snapshot} of guest {vmid} in {cluster} was recreated after the request. Reject this request and create a new one.',
+    'Snapshot {snapshot} of guest {vmid} in {cluster} was recreated after this request was submitted. Reject this request and create a new one.',
   snapshotIncomplete:
     'Snapshot {snapshot} of guest {vmid} in {cluster} is incomplete ({state}). Choose another snapshot.',
   snapshotNotLatest:

@@ -4,13 +4,13 @@ import { defineMessages } from '../../../../base/messageCatalog.ts';
 export const overwriteMessages = defineMessages('overwrite', {
   label: 'restore',
   notOverwritten: 'The guest was not overwritten.',
-  backupChanged: 'Backup {volume} has changed since the request. Reject this request and create a new one.',
+  backupChanged: 'Backup {volume} has changed since this request was submitted. Reject this request and create a new one.',
   haWouldStart: 'HA would start guest {vmid} during the restore. Set its HA state to stopped first.',
 
   unsavedVolumeDeleted: '{key} ({volume}) is not in the backup and will be deleted with all its data.',
   unsavedDiskDetached: '{key} ({volume}) is not in the backup. It will be kept as an unused disk.',
   diskReplaced: '{key} ({volume}) will be deleted and restored from the backup.',
-  diskReplacedElsewhere: '{key} ({volume}) will be deleted and restored to another storage, {storage}.',
+  diskReplacedElsewhere: '{key} ({volume}) will be deleted and restored to a different storage ({storage}).',
   snapshotsDeleted: '{count} {count:snapshot|snapshots} will be deleted: {names}.',
   staysStopped: 'The guest is stopped and will stay off.',
   mustBeStopped: 'The guest must be shut down before the request is executed. It will stay off afterward.',

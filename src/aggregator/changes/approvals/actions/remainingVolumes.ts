@@ -6,6 +6,8 @@ import { storageOf, volumesOf } from '../../guest/volumes.ts';
 import type { ClusterApi } from '../../intentCluster.ts';
 import type { LiveGuest } from '../guestSnapshot.ts';
 
+/** Checks which of a guest's disks still exist after a failed destroy task. */
+
 const contentRow = z.object({ volid: z.string().min(1) });
 
 /** The configured disks of a guest after a failed destroy, split by whether they still exist. */
