@@ -69,8 +69,8 @@ export class LineChart extends HTMLElement {
 
   #draw(recreate: boolean): void {
     if (this.#view === null) return;
-    const { timesS, series } = this.#view;
-    const data: uPlot.AlignedData = [[...timesS], ...series.map(({ values }) => [...values])];
+    const { timesSeconds, series } = this.#view;
+    const data: uPlot.AlignedData = [[...timesSeconds], ...series.map(({ values }) => [...values])];
     if (this.#plot !== null && !recreate) {
       this.#plot.setData(data);
       return;

@@ -64,7 +64,7 @@ function renderExpander(expander: ListRow['expander']): TemplateResult | typeof 
   if (expander === undefined) return nothing;
   const isExpanded = expander.details !== null;
   return html`<button type="button" class="expander codicon codicon-chevron-${isExpanded ? 'down' : 'right'}"
-    aria-expanded=${isExpanded} aria-label=${webviewMessages.detailsOf({ subject: expander.subject })}
+    aria-expanded=${isExpanded} aria-label=${webviewMessages.detailsLabel({ subject: expander.subject })}
     @click=${() => sendAction(expander.action)}></button>`;
 }
 

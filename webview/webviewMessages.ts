@@ -15,7 +15,7 @@ export const webviewMessages = defineMessages('webview', {
   hasCritical: 'Has a critical alarm',
   hasWarning: 'Has a warning',
   breadcrumb: 'Breadcrumb',
-  detailsOf: 'Details for {subject}',
+  detailsLabel: 'Details for {subject}',
   before: 'Before',
   after: 'After',
 

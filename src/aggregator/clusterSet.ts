@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import type { Clock } from '../base/clock.ts';
-import type { IntentCluster } from './changes/intentCluster.ts';
+import type { IntentCluster } from './changes/clusterAccess.ts';
 import type { PveClusterReader } from './collect/clusterReader.ts';
 import type { MutableFleetCollector } from './collect/fleetCollector.ts';
 import type { ResolvedCluster, ResolvedConfig } from './config.ts';
@@ -129,6 +129,6 @@ function toIntentCluster({ key, addresses, users, endpoints }: PveClusterReader)
     endpointIds: addresses.map(({ endpointId }) => endpointId),
     users,
     api: endpoints.changeClient,
-    destroyer: endpoints,
+    deleteClient: endpoints,
   };
 }

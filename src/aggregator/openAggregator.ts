@@ -8,7 +8,7 @@ import type { AlarmEngine } from './alarms/alarmEngine.ts';
 import { createMemoryAlarmStore } from './alarms/memoryAlarmStore.ts';
 import { startAlarmService } from './alarms/startAlarmService.ts';
 import { readClusterTime } from './changes/clusterTime.ts';
-import type { IntentCluster } from './changes/intentCluster.ts';
+import type { IntentCluster } from './changes/clusterAccess.ts';
 import { IntentService } from './changes/intentService.ts';
 import type { ReadIntentSettings } from './changes/intentSettings.ts';
 import { ClusterSet } from './clusterSet.ts';

@@ -339,7 +339,7 @@ export interface ChartBlock {
   /** Default: `percent`, on a scale from 0 to 100. */
   readonly unit?: 'percent' | 'bytesPerSecond';
   /** Epoch seconds. */
-  readonly timesS: readonly number[];
+  readonly timesSeconds: readonly number[];
   readonly series: readonly {
     readonly label: string;
     /** One value per time. `null` leaves a gap. */

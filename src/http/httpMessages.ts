@@ -22,7 +22,7 @@ export const httpMessages = defineMessages('http', {
   tlsUnsupported: 'the port does not support TLS',
   tlsTooOld: 'the server does not support TLS 1.2 or later',
   certificateUntrusted: 'the certificate is not trusted',
-  certificateUntrustedBecause: 'the certificate is not trusted ({reason})',
+  certificateUntrustedWithReason: 'the certificate is not trusted ({reason})',
   fingerprintMismatch: 'the certificate does not match the pinned fingerprint',
   unnamedCertificate: 'unnamed',
 

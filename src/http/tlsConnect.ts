@@ -210,7 +210,7 @@ function verifyAuthorized(socket: tls.TLSSocket): CertificateRejectedError | nul
   const text = reason instanceof Error ? reason.message : String(reason ?? 'not trusted');
   return new CertificateRejectedError(
     'untrusted',
-    httpMessages.certificateUntrustedBecause({ reason: text }),
+    httpMessages.certificateUntrustedWithReason({ reason: text }),
     presentedCertificate(socket),
   );
 }

@@ -121,7 +121,7 @@ export class AddressMatching {
     // NetBox's API does not reveal whether it enforces unique addresses, so the write is attempted once.
     return isOnSameOwner || (wasAttempted && !this.#matching.options.shouldAdopt(address.key, false))
       ? { state: 'skipped', reason }
-      : { state: 'missing', rejectionRemark: reason.text };
+      : { state: 'missing', rejectionNote: reason.text };
   }
 
   /** Whether an address is unassigned, or was assigned by the sync to an interface that no longer has it. */

@@ -86,7 +86,7 @@ export interface DesiredObject {
   /** The child kinds, such as disks, that Proxmox listed completely. Unlisted synced children are obsolete. */
   readonly completeKinds: readonly NetBoxKind[];
   /** Created only if another change refers to it. */
-  readonly isOnDemand: boolean;
+  readonly isCreatedOnDemand: boolean;
   /** Never created, because the configuration refers to it as an existing object. */
   readonly mustExist: boolean;
 }
@@ -130,7 +130,7 @@ export class DesiredObjects {
         identity: null,
         customFields: {},
         completeKinds: [],
-        isOnDemand: false,
+        isCreatedOnDemand: false,
         mustExist: false,
         ...object,
       });

@@ -47,7 +47,7 @@ export class GuestRecords {
       ? keys.slice(0, Math.max(0, keys.lastIndexOf('\n', maxKeysLength))).trim()
       : keys;
     this.#addRecord('cloudInit', '', {
-      isOnDemand: cloudInit === null,
+      isCreatedOnDemand: cloudInit === null,
       fields: {
         virtual_machine: authoritativeField(this.#vm),
         ciuser: overwritableField(shouldOverwrite, cloudInit?.user?.trim() ?? ''),
@@ -69,7 +69,7 @@ export class GuestRecords {
       const record = storages.get(storage ?? '') ?? null;
       this.#addRecord('diskState', key, {
         parent: disk.ref,
-        isOnDemand: record === null,
+        isCreatedOnDemand: record === null,
         fields: { virtual_disk: authoritativeField(disk), proxbox_storage: authoritativeField(record) },
       });
     }
@@ -84,7 +84,7 @@ export class GuestRecords {
       const isListed = this.#objects.has(ref);
       this.#addRecord('vmInterfaceState', name, {
         parent: nicRef.ref,
-        isOnDemand: bridge === null,
+        isCreatedOnDemand: bridge === null,
         fields: {
           vm_interface: authoritativeField(nicRef),
           proxbox_bridge: overwritableField(shouldOverwrite, isListed ? { ref } : null),
@@ -108,7 +108,7 @@ export class GuestRecords {
       if (linkedNic !== null) claimed.add(linkedNic.ref);
       const agentInterface = this.#addRecord('guestInterface', name, {
         parent: linkedNic?.ref ?? this.#vm.ref,
-        isOnDemand: nicRef === null && addresses.length === 0,
+        isCreatedOnDemand: nicRef === null && addresses.length === 0,
         fields: {
           virtual_machine: authoritativeField(this.#vm),
           name: onCreate(name.slice(0, 128).trim()),

@@ -46,7 +46,7 @@ export function matchRulesFor(kind: 'cluster' | 'device' | 'vm', sources: MatchS
         )
         .sort((a, b) => Number(fieldOf(a, 'cluster') === null) - Number(fieldOf(b, 'cluster') === null));
   };
-  const byName = { describe: netboxChangeMessages.originManualAs, find: findByName(true) };
+  const byName = { describe: netboxChangeMessages.originManualWithName, find: findByName(true) };
   const byShortName = { describe: netboxChangeMessages.originSameShortName, find: findByName(false) };
   if (kind === 'cluster')
     return [
@@ -57,7 +57,7 @@ export function matchRulesFor(kind: 'cluster' | 'device' | 'vm', sources: MatchS
       byName,
       byShortName,
       {
-        describe: netboxChangeMessages.originManualAs,
+        describe: netboxChangeMessages.originManualWithName,
         find: (cluster) =>
           matchIndex
             .findByName(kind, cluster.label)

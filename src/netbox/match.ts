@@ -16,7 +16,7 @@ export type Match =
   | {
       readonly state: 'missing';
       /** The remark to report instead of a failure if NetBox rejects the new object as a duplicate. */
-      readonly rejectionRemark?: string;
+      readonly rejectionNote?: string;
     }
   /** NetBox has a likely match. The object and its dependents are not written until a user decides. */
   | { readonly state: 'possibleMatch'; readonly object: ActualObject; readonly reason: string }
@@ -42,7 +42,7 @@ export function isWritable({ state }: Match): boolean {
 
 /** Whether an object will be created and NetBox is expected to accept it. */
 export function willBeCreated(match: Match): boolean {
-  return match.state === 'missing' && match.rejectionRemark === undefined;
+  return match.state === 'missing' && match.rejectionNote === undefined;
 }
 
 /**

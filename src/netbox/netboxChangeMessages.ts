@@ -17,7 +17,7 @@ export const netboxChangeMessages = defineMessages('netboxChange', {
   addressPreserved: 'has manually entered data and will be kept when its VM is deleted',
 
   originManual: 'entered manually',
-  originManualAs: 'entered manually as "{name}"',
+  originManualWithName: 'entered manually as "{name}"',
   originSameShortName: 'entered manually as "{name}", which differs only in the domain',
   originSameMembers: 'entered manually as "{name}", with the same nodes or guests',
   originSameIp: 'entered manually as "{name}", with the same IP address',

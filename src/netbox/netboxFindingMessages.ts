@@ -11,7 +11,7 @@ export const netboxFindingMessages = defineMessages('netboxFinding', {
     "The plugin's settings cannot be read, so its device name template and default roles were not applied. {reason}",
   siteUndecided:
     'The cluster was not created because its site depends on device matches that have not been confirmed. Confirm or reject all of the matches in a single sync.',
-  allOfKind: 'All {kind} objects',
+  allObjectsOfKind: 'All {kind} objects',
   kindSkipped: 'These objects were skipped. {reason}',
   nodeInterfacesUnreadable: "The node's interfaces could not be read: {reason}",
   guestConfigUnreadable: "The guest's disks and interfaces could not be read: {reason}",

@@ -237,7 +237,7 @@ export class ObjectDiff {
     const before = actual === null ? [] : (this.#matching.ownership(actual).attempted ?? []);
     const current = (identity?.hosts ?? []).filter((host) => {
       const match = this.#matching.get(`ipAddress:${host}@${key}`);
-      return match.state === 'missing' && match.rejectionRemark !== undefined;
+      return match.state === 'missing' && match.rejectionNote !== undefined;
     });
     return [...new Set([...before, ...current])].slice(-maxAttempts);
   }

@@ -35,7 +35,7 @@ export interface Change {
   readonly isSweep?: boolean;
   readonly fields: readonly FieldChange[];
   /** The remark to report instead of a failure if NetBox rejects the object as a duplicate. */
-  readonly rejectionRemark?: string;
+  readonly rejectionNote?: string;
   /** Keys of the changes that must succeed before this removal, which would otherwise lose data. */
   readonly prerequisiteKeys?: readonly string[];
 }

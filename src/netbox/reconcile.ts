@@ -63,7 +63,7 @@ class Reconciler {
       if ((kindDefinitions[kind] as KindDefinition).isOptional !== true)
         this.#problems.push({
           cluster: null,
-          label: netboxFindingMessages.allOfKind({ kind: kindDefinitions[kind].noun }),
+          label: netboxFindingMessages.allObjectsOfKind({ kind: kindDefinitions[kind].noun }),
           ...netboxFindingMessages.kindSkipped.message({ reason }),
         });
   }
@@ -86,7 +86,7 @@ class Reconciler {
     // Shared objects are created only if another change refers to them.
     const changes = withDependencies(
       this.#changes,
-      ({ action, key }) => action !== 'create' || this.#desired.get(key)?.isOnDemand !== true,
+      ({ action, key }) => action !== 'create' || this.#desired.get(key)?.isCreatedOnDemand !== true,
     );
     return {
       changes: [
@@ -125,7 +125,7 @@ class Reconciler {
     if (desired.kind === 'vlan' && match.state !== 'missing') return;
     if (match.state === 'found') this.#update(this.#resolveObject(desired, match.object), match, diff);
     else if (match.state === 'missing')
-      this.#create(this.#resolveObject(desired, null), match.rejectionRemark, diff);
+      this.#create(this.#resolveObject(desired, null), match.rejectionNote, diff);
     else if (match.state === 'blocked') this.#addProblem(desired, match.reason);
     else if (match.state === 'skipped')
       this.#remarks.push({ cluster: desired.cluster, label: desired.label, ...match.reason });
@@ -201,21 +201,21 @@ class Reconciler {
     this.#problems.push({ cluster: object.cluster, label: object.label, ...reason });
   }
 
-  #create(object: DesiredObject, rejectionRemark: string | undefined, diff: ObjectDiff): void {
+  #create(object: DesiredObject, rejectionNote: string | undefined, diff: ObjectDiff): void {
     const missingField = (kindDefinitions[object.kind] as KindDefinition).requiredFields?.find((field) => {
       const value = object.fields[field]?.value;
       return isRef(value) && !isWritable(this.#matching.get(value.ref));
     });
     if (missingField !== undefined)
       this.#addProblem(object, netboxFindingMessages.requiredFieldMissing.message({ field: missingField }));
-    else if (rejectionRemark === undefined)
+    else if (rejectionNote === undefined)
       this.#changes.push(
         this.#change(object, null, netboxChangeMessages.notInNetBox(), diff.forCreate(object)),
       );
     else
       this.#changes.push({
         ...this.#change(object, null, netboxChangeMessages.duplicateAddress(), diff.forCreate(object)),
-        rejectionRemark,
+        rejectionNote,
       });
   }
 

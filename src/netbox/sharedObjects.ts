@@ -68,13 +68,13 @@ export class SharedObjects {
     for (const key of discoveryTags) {
       const slug = key.slice('tag:'.length);
       const fields = { name: onCreate(slug), slug: onCreate(slug) };
-      objects.add({ kind: 'tag', key, label: slug, isOnDemand: true, fields });
+      objects.add({ kind: 'tag', key, label: slug, isCreatedOnDemand: true, fields });
     }
     objects.add({
       kind: 'tag',
       key: syncTag,
       label: 'Proxbox',
-      isOnDemand: true,
+      isCreatedOnDemand: true,
       fields: {
         name: onCreate('Proxbox'),
         slug: onCreate(syncTagSlug),
@@ -86,7 +86,7 @@ export class SharedObjects {
       kind: 'tag',
       key: orphanTag,
       label: orphanTagFields.name,
-      isOnDemand: true,
+      isCreatedOnDemand: true,
       fields: Object.fromEntries(
         Object.entries(orphanTagFields).map(([field, value]) => [field, onCreate(value)]),
       ),
@@ -127,7 +127,7 @@ export class SharedObjects {
       kind: 'tag',
       key: tagKey(name),
       label: name,
-      isOnDemand: true,
+      isCreatedOnDemand: true,
       fields: {
         name: onCreate(name.slice(0, 100)),
         slug: onCreate(slugOf(name)),
@@ -147,7 +147,7 @@ export class SharedObjects {
       kind: 'deviceType',
       key: 'deviceType:proxmox-generic-device',
       label: 'Proxmox Generic Device',
-      isOnDemand: true,
+      isCreatedOnDemand: true,
       tags: [syncTag],
       tagUpdatePolicy: 'once',
       fields: {
@@ -204,7 +204,7 @@ export class SharedObjects {
       kind: 'site',
       key: `site:${slug}`,
       label: slug,
-      isOnDemand: true,
+      isCreatedOnDemand: true,
       mustExist: true,
       fields: { slug: onCreate(slug) },
     });
@@ -220,7 +220,7 @@ export class SharedObjects {
       kind,
       key: `${kind}:${slug}`,
       label: name,
-      isOnDemand: true,
+      isCreatedOnDemand: true,
       tags: [syncTag],
       tagUpdatePolicy: 'once',
       fields: {
@@ -236,7 +236,7 @@ export class SharedObjects {
       kind: 'customField',
       key: `customField:${name}`,
       label: name,
-      isOnDemand: true,
+      isCreatedOnDemand: true,
       fields: { name: onCreate(name), ...fields },
     });
   }

@@ -25,7 +25,7 @@ export function addVlan(
     cluster: scope.key,
     parent: scope.ref.ref,
     label: `VLAN ${vid}`,
-    isOnDemand: true,
+    isCreatedOnDemand: true,
     tags: [syncTag],
     tagUpdatePolicy: 'once',
     fields: {

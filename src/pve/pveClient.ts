@@ -68,13 +68,13 @@ export interface PveWriter extends PveReader {
 export const sendDestroy: unique symbol = Symbol('sendDestroy');
 
 /** Sends DELETE requests, which can destroy guests. Only the modules that are allowed to send them may use it. */
-export interface PveDestroyer {
+export interface PveDeleteClient {
   /** Returns the `data` of a DELETE. See {@link PveWriter.write}. */
   [sendDestroy](path: string): Promise<unknown>;
 }
 
 /** All operations on one Proxmox endpoint. */
-export interface PveEndpoint extends PveWriter, PveDestroyer, PveConsoles {}
+export interface PveEndpoint extends PveWriter, PveDeleteClient, PveConsoles {}
 
 const apiBase = '/api2/json';
 

@@ -284,7 +284,7 @@ describe('the extension in a workbench', function () {
     assert.match(
       (await strip('1062 backup-proxy:')) ?? '',
       stateChange(
-        recordedStateMessages.downWithNode({ node: 'px-01' }),
+        recordedStateMessages.downNodeOffline({ node: 'px-01' }),
         recordedStateMessages.onNode({ state: guestStateMessages.running(), node: 'px-' }),
       ),
     );

@@ -170,7 +170,7 @@ describe('everyday jobs, started from a row of the tree', function () {
     await workbench.screenshot('operate-migrate');
     steps += 1;
     await workbench.page.keyboard.press('Enter');
-    await answer(messagePattern(haImpactMessages.restartsOne), operationLabels.migrate.title);
+    await answer(messagePattern(haImpactMessages.restartSingle), operationLabels.migrate.title);
     await expectNotification(
       inOrder(`${netbox}: `, messagePattern(guestOperationMessages.migrated, { target: /pve\d/ })),
     );

@@ -179,7 +179,7 @@ describe('consoles of guests and nodes', () => {
         { vmid: machine, display: 'terminal' },
         409,
         'no_serial_port',
-        messagePattern(consoleProxyMessages.noSerialPortButScreen),
+        messagePattern(consoleProxyMessages.noSerialPortUseGraphicalConsole),
       ],
       [
         { node: 'pve9' },

@@ -233,7 +233,7 @@ describe('restoring backups', () => {
         );
         const losses = new Map(await lossesOf(id));
         const format =
-          type === 'qemu' ? overwriteMessages.unsavedDiskDetached : overwriteMessages.unsavedVolumeDeleted;
+          type === 'qemu' ? overwriteMessages.excludedDiskDetached : overwriteMessages.excludedVolumeDeleted;
         assert.equal(losses.get(key), format({ key, volume }));
         assert.equal(
           losses.get('snapshots'),

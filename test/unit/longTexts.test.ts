@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { changeServiceMessages } from '../../src/aggregator/changes/changeServiceMessages.ts';
-import type { ClusterApi } from '../../src/aggregator/changes/intentCluster.ts';
+import type { ClusterApi } from '../../src/aggregator/changes/clusterAccess.ts';
 import { formatProxmoxError } from '../../src/aggregator/changes/operations/proxmoxErrorText.ts';
 import { linkedClones } from '../../src/aggregator/changes/probe/linkedClones.ts';
 import { followTask } from '../../src/aggregator/changes/tasks/followTask.ts';

@@ -145,7 +145,7 @@ describe('guests that the API token cannot see', () => {
     );
     const expected = `${treeMessages.guests()} | ${treeMessages.othersNotReported()}`;
     assert.ok(guestCategoryRow(rows).startsWith(expected), rows.join('\n'));
-    assert.ok(rows.some((row) => row.includes(dataGapMessages.partPartlyHidden(guestAccess))));
+    assert.ok(rows.some((row) => row.includes(dataGapMessages.partialAccess(guestAccess))));
   });
 
   it('are not suspected when the token has full access and the cluster has no guests', async () => {

@@ -11,7 +11,7 @@ const wave = Array.from({ length: 60 }, (_, n) => (n === 30 ? null : 0.5 + Math.
 const chart = (unit: NonNullable<ChartBlock['unit']>, scale: number): ChartBlock => ({
   kind: 'chart',
   unit,
-  timesS: wave.map((_, n) => 1_700_000_000 + n * 60),
+  timesSeconds: wave.map((_, n) => 1_700_000_000 + n * 60),
   series: [{ label: 'In', values: wave.map((value) => value && value * scale) }],
 });
 const row = (id: string, isExpanded: boolean): ListRow => ({

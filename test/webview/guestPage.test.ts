@@ -27,7 +27,7 @@ describe('guest page in a browser', () => {
   it('draws four charts, and lists their gaps as missing data', async () => {
     await show('summary');
     assert.equal(await shown.page.locator('#load canvas').count(), 4);
-    await shown.page.getByText(messages.showAsTable()).click();
+    await shown.page.getByText(messages.chartData()).click();
     assert.match(await text('#loadTable table'), messagePattern(messages.noData));
   });
 

@@ -161,7 +161,7 @@ describe('timeline page in a browser', () => {
   it('lists the newest events first, and gives each strip an accessible label', async () => {
     await post();
     assert.deepEqual(await changes(), [
-      `${onNode(haResourceStateMessages.started(), 'pve3')} → ${haResourceStateMessages.migratingFrom({ node: 'pve3' })}`,
+      `${onNode(haResourceStateMessages.started(), 'pve3')} → ${haResourceStateMessages.migratingFromNode({ node: 'pve3' })}`,
       recordedStateMessages.connected(),
       recordedStateMessages.noResponse(),
       timelinePageMessages.guestsRecovered({

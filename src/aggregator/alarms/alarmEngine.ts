@@ -16,8 +16,8 @@ import type { MutableFleetCollector } from '../collect/fleetCollector.ts';
 import type { AlarmFeed, AlarmReference, AlarmUpdates } from './alarmFeed.ts';
 import { ClusterAlarmState } from './clusterAlarmState.ts';
 import { CollectorSource, ownConnectionId } from './collectorSource.ts';
-import { notReadAlarm, pendingPart } from './notReadAlarm.ts';
-import { OwnAlarmState } from './ownAlarmState.ts';
+import { dataPendingAlarm, pendingPart } from './dataPendingAlarm.ts';
+import { ServerAlarmState } from './serverAlarmState.ts';
 import { PollingSession } from './pollingSession.ts';
 
 /** Evaluates the alarm rules over the polled clusters, and serves the current alarms. */
@@ -59,7 +59,7 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
   readonly #clusters = new Map<string, ClusterAlarmState>();
   /** Caches the fleet ID of each cluster by key, because every evaluation needs all of them. */
   readonly #clusterIds = new Map<string, string>();
-  readonly #ownAlarms = new OwnAlarmState();
+  readonly #ownAlarms = new ServerAlarmState();
   #storedStarts: ReadonlyMap<string, number> = new Map();
   #sortedAlarms: readonly FleetAlarm[] | null = null;
   /** `null` while the collector is idle. */
@@ -192,10 +192,10 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
     await this.ensureCurrent(clusterKey);
     const sinceMs = this.#session?.startedMs ?? this.#options.clock.now();
     const notReadAlarms = this.#entries().flatMap((entry) => {
-      if (this.#isAwaitingFirstPoll(entry)) return notReadAlarm(entry.record, 'cluster', sinceMs);
+      if (this.#isAwaitingFirstPoll(entry)) return dataPendingAlarm(entry.record, 'cluster', sinceMs);
       const nodes = [...this.model.index(entry.id).ids.node].flatMap((id) => this.model.node(id) ?? []);
       const part = pendingPart(entry.record, nodes, this.#session?.isStarting === true);
-      return part === null ? [] : notReadAlarm(entry.record, part, sinceMs);
+      return part === null ? [] : dataPendingAlarm(entry.record, part, sinceMs);
     });
     const alarms =
       notReadAlarms.length === 0 ? this.all() : sortBySeverity([...this.all(), ...notReadAlarms]);

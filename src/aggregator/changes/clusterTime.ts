@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { HttpFailure } from '../../http/httpFailure.ts';
 import { pveNodeRow } from '../../pve/clusterResources.ts';
 import { parsePveRows } from '../../pve/values.ts';
-import type { ClusterApi } from './intentCluster.ts';
+import type { ClusterApi } from './clusterAccess.ts';
 
 /** Reads the clocks of Proxmox nodes. */
 

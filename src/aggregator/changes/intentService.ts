@@ -14,7 +14,7 @@ import { ChangeRejectedError } from './changeRejectedError.ts';
 import { changeServiceMessages } from './changeServiceMessages.ts';
 import { CleanupScheduler } from './cleanupScheduler.ts';
 import type { ActorLookup, IntentActor, PermissionCheck } from './intentActor.ts';
-import type { IntentCluster } from './intentCluster.ts';
+import type { IntentCluster } from './clusterAccess.ts';
 import type { ReadIntentSettings } from './intentSettings.ts';
 import type { ConflictBlocker } from './operations/checkStep.ts';
 import { OperateService } from './operations/operateService.ts';

@@ -1,6 +1,6 @@
 import { ChangeRejectedError } from './changeRejectedError.ts';
 import { changeServiceMessages } from './changeServiceMessages.ts';
-import type { IntentCluster } from './intentCluster.ts';
+import type { IntentCluster } from './clusterAccess.ts';
 
 /** Determines from the write access settings whether a cluster may be changed. */
 

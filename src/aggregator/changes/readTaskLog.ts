@@ -8,7 +8,7 @@ import { pveTaskLogLine, pveTaskStatus } from '../../pve/tasks.ts';
 import { parsePveRows } from '../../pve/values.ts';
 import { ChangeRejectedError } from './changeRejectedError.ts';
 import { changeServiceMessages } from './changeServiceMessages.ts';
-import type { IntentCluster } from './intentCluster.ts';
+import type { IntentCluster } from './clusterAccess.ts';
 import { clusterProbeMessages } from './probe/clusterProbeMessages.ts';
 import { taskPath } from './tasks/upid.ts';
 

@@ -53,7 +53,7 @@ const maxAttemptsPerList = 4;
 const taskListTimeoutMs = 500;
 
 /** The owner of the records that the rounds feed. */
-export interface RoundsOwner {
+export interface ClusterRoundsDelegate {
   records(): FleetRecords;
   /** Reads the metadata that is due, and resolves when the privileges are known. */
   readMetadata(): Promise<void>;
@@ -74,7 +74,7 @@ export class ClusterRounds {
   readonly shutdowns = new ShutdownDetector();
   readonly #reader: PveClusterReader;
   readonly #clock: Clock;
-  readonly #owner: RoundsOwner;
+  readonly #owner: ClusterRoundsDelegate;
   readonly #loadBalancer: LoadBalancerDetector;
   readonly #partitions: PartitionFilter;
   readonly #clockJumps: ClockJumpDetector;
@@ -89,7 +89,7 @@ export class ClusterRounds {
   /** The endpoint that reported the version. */
   #versionSource: string | null = null;
 
-  constructor(reader: PveClusterReader, clock: Clock, intervalMs: () => number, host: RoundsOwner) {
+  constructor(reader: PveClusterReader, clock: Clock, intervalMs: () => number, host: ClusterRoundsDelegate) {
     this.#reader = reader;
     this.#clock = clock;
     this.#owner = host;
@@ -247,7 +247,7 @@ export class ClusterRounds {
       if (timing.inFlightMs === null || timing.inFlightMs <= limitMs) continue;
       const error = fleetError(
         'timeout',
-        collectMessages.listOverdue({ seconds: Math.round(limitMs / 1000) }),
+        collectMessages.listTimedOut({ seconds: Math.round(limitMs / 1000) }),
       );
       this.#parts = applyRound(this.#parts, { [name]: { state: 'failed', error } }, this.#clock.now());
     }

@@ -10,7 +10,7 @@ export const collectMessages = defineMessages('collect', {
   unexpectedFormat: 'the response has an unexpected format',
   noNodeOnline: 'no node is online',
   nodeFailed: '{node}: {reason}',
-  listOverdue: 'no response for more than {seconds}s',
+  listTimedOut: 'no response for more than {seconds}s',
   addressTimedOut: 'this address is not responding, but the cluster is reachable at another address',
   nodeOffline: '{node} is offline or unreachable.',
   nodeNotResponding: '{node} is not responding: {reason}',

@@ -6,7 +6,7 @@ import type { ClusterEndpoint, QuorumView } from '../../contract/model/cluster.t
 import { HttpFailure } from '../../http/httpFailure.ts';
 import type { PveList } from '../../pve/clusterLists.ts';
 import {
-  type PveDestroyer,
+  type PveDeleteClient,
   type PveEndpoint,
   type PveParams,
   type ResponseScanner,
@@ -54,7 +54,7 @@ const failoverFactor = 4;
  * Sends requests to the preferred address of a cluster. When it fails, another address takes over and stays
  * preferred. A node without quorum is also replaced by one with quorum.
  */
-export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
+export class EndpointSet implements Disposable, PveDeleteClient, PveConsoles {
   /** The requests that were sent with {@link getWithoutFailover}. */
   readonly backgroundReads = new ActivityCounter();
   readonly #addresses: readonly [Address, ...Address[]];

@@ -17,13 +17,13 @@ export const consoleProxyMessages = defineMessages('consoleProxy', {
   noScreen:
     '{guest} has no graphical console because its display is set to {display}. Open its terminal, or change the display and restart the VM.',
   noSerialPort: '{guest} has no serial port for a terminal. Add one (serial0: socket) and restart the VM.',
-  noSerialPortButScreen:
+  noSerialPortUseGraphicalConsole:
     '{guest} has no serial port for a terminal. Add one (serial0: socket) and restart the VM, or open its graphical console.',
   clusterUnreachable:
     'Could not open the console because {cluster} is unreachable ({reason}). Try again later.',
   clusterRemoved: '{cluster} was removed from this aggregator.',
-  tooManyForKey: 'Your API key has reached the limit of {count} open consoles. Close one first.',
-  tooManyInTotal: 'The aggregator has reached the limit of {count} open consoles. Close one first.',
+  keyLimitReached: 'Your API key has reached the limit of {count} open consoles. Close one first.',
+  globalLimitReached: 'The aggregator has reached the limit of {count} open consoles. Close one first.',
 
   proxmoxFailed: '{cluster}: Proxmox could not open the console of {target} on {node} ({reason}).',
   nodeShellVersion:

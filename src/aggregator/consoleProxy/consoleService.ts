@@ -12,7 +12,7 @@ import type { PveConsole, PveConsoles } from '../../pve/pveConsole.ts';
 import type { AuditJournal } from '../audit/auditJournal.ts';
 import { ChangeRejectedError } from '../changes/changeRejectedError.ts';
 import type { IntentActor } from '../changes/intentActor.ts';
-import type { IntentCluster } from '../changes/intentCluster.ts';
+import type { IntentCluster } from '../changes/clusterAccess.ts';
 import type { IntentService } from '../changes/intentService.ts';
 import { requireWrites, writeBlocker } from '../changes/intentSettings.ts';
 import { consoleProxyMessages } from './consoleProxyMessages.ts';
@@ -185,8 +185,8 @@ export class ConsoleService {
       503,
       'too_many_consoles',
       ownCount < maxConsolesPerKey
-        ? consoleProxyMessages.tooManyInTotal({ count: this.#sessions.size })
-        : consoleProxyMessages.tooManyForKey({ count: ownCount }),
+        ? consoleProxyMessages.globalLimitReached({ count: this.#sessions.size })
+        : consoleProxyMessages.keyLimitReached({ count: ownCount }),
     );
   }
 

@@ -5,7 +5,7 @@ import { type PveGuestRow, pveNodeRow } from '../../pve/clusterResources.ts';
 import type { ConsoleOptions } from '../../pve/pveConsole.ts';
 import { parsePveRows } from '../../pve/values.ts';
 import { ChangeRejectedError } from '../changes/changeRejectedError.ts';
-import { guestPath, type IntentCluster } from '../changes/intentCluster.ts';
+import { guestPath, type IntentCluster } from '../changes/clusterAccess.ts';
 import { findGuest, readGuestStatus } from '../changes/probe/guestState.ts';
 import { consoleProxyMessages } from './consoleProxyMessages.ts';
 
@@ -157,7 +157,7 @@ async function chooseDisplay(
     throw new ChangeRejectedError(
       409,
       'no_serial_port',
-      (hasScreen ? consoleProxyMessages.noSerialPortButScreen : consoleProxyMessages.noSerialPort)({
+      (hasScreen ? consoleProxyMessages.noSerialPortUseGraphicalConsole : consoleProxyMessages.noSerialPort)({
         guest: label,
       }),
     );

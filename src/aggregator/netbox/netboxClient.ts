@@ -243,7 +243,7 @@ function idOf(row: unknown): number | null {
 function redirectText(location: string | undefined): string {
   if (location === undefined) return netboxSyncMessages.redirected();
   const [target = ''] = location.split('?', 1);
-  return netboxSyncMessages.redirectedTo({ target: plainText(redactText(target), 120) });
+  return netboxSyncMessages.redirectedWithTarget({ target: plainText(redactText(target), 120) });
 }
 
 function titleSuffix(title: string | null): string {

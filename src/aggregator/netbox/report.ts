@@ -72,7 +72,7 @@ export function toReport({ comparison, outcome, url, ...run }: RunResult): NetBo
     remarks: [
       ...plan.remarks.map(({ label, text }) => `${label}: ${text}`),
       ...(outcome?.rejectedDuplicates ?? []).map(
-        ({ label, rejectionRemark }) => `${label}: ${rejectionRemark}`,
+        ({ label, rejectionNote }) => `${label}: ${rejectionNote}`,
       ),
     ],
   };

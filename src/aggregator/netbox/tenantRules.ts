@@ -122,7 +122,7 @@ async function findCustomerGroup(
       kind: 'tenantGroup',
       key: `tenantGroup:${slug}`,
       label: name,
-      isOnDemand: true,
+      isCreatedOnDemand: true,
       fields: { name: onCreate(name), slug: onCreate(slug) },
     })
   );
@@ -135,7 +135,7 @@ function addTenant(slug: string, group: number | Ref, desired: DesiredObjects): 
     kind: 'tenant',
     key: `tenant:${slug}`,
     label: name,
-    isOnDemand: true,
+    isCreatedOnDemand: true,
     fields: { name: onCreate(name), slug: onCreate(slug), group: onCreate(group) },
   });
 }

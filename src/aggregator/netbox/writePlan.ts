@@ -33,7 +33,7 @@ export interface FailedChange extends WriteFailure {
 export interface WriteOutcome {
   readonly written: readonly Change[];
   readonly failed: readonly FailedChange[];
-  /** Expected rejections of duplicates. See {@link Change.rejectionRemark}. */
+  /** Expected rejections of duplicates. See {@link Change.rejectionNote}. */
   readonly rejectedDuplicates?: readonly Change[];
   /** NetBox IDs by key, including those of the created objects. */
   readonly ids: ReadonlyMap<string, number>;
@@ -91,7 +91,7 @@ class PlanWriter {
       const matching = changesOfKind(kind);
       const created = matching.filter(({ action }) => action === 'create');
       await this.#write(
-        created.filter(({ rejectionRemark }) => rejectionRemark === undefined).map(immediatePart),
+        created.filter(({ rejectionNote }) => rejectionNote === undefined).map(immediatePart),
       );
       await this.#write(
         matching
@@ -101,7 +101,7 @@ class PlanWriter {
       );
       // Possible duplicates go last, so that NetBox rejects the duplicate and not the change to the original.
       await this.#write(
-        created.filter(({ rejectionRemark }) => rejectionRemark !== undefined).map(immediatePart),
+        created.filter(({ rejectionNote }) => rejectionNote !== undefined).map(immediatePart),
       );
       this.#reportProgress();
     });
@@ -145,7 +145,7 @@ class PlanWriter {
         this.#ids.set(part.change.key, response);
         this.#done.add(part.change);
       } else if (
-        part.change.rejectionRemark !== undefined &&
+        part.change.rejectionNote !== undefined &&
         response?.message.startsWith('address: ') === true
       )
         this.#rejectedDuplicates.add(part.change);

@@ -5,7 +5,7 @@ import type { FleetAlarm } from '../../contract/model/fleetAlarm.ts';
 import type { ChannelLedger } from './channelLedger.ts';
 import { isFlappingWarning } from './flaps.ts';
 import { type Incident, type IncidentEvent, incidentKey } from './incident.ts';
-import { hasSettled, worsensWithGuests } from './notificationRules.ts';
+import { hasSettled, escalatesOnNewGuests } from './notificationRules.ts';
 import { isGuestStillDown, isOutage, isPartOfOutage, Outages } from './outages.ts';
 import type { ChannelFilter } from './resolveNotifications.ts';
 
@@ -130,7 +130,7 @@ export class IncidentTracker {
     const meetsMinSeverity = isAtLeast(alarm.severity, minSeverity);
     if (incident === undefined) return meetsMinSeverity ? 'started' : null;
     const { severity, vmids } = incident.baseline;
-    const tracksGuests = worsensWithGuests(alarm);
+    const tracksGuests = escalatesOnNewGuests(alarm);
     const known = new Set(tracksGuests ? vmids : []);
     const hasNewGuests = tracksGuests && alarm.guests.some(({ vmid }) => !known.has(vmid));
     if (meetsMinSeverity && (!isAtLeast(severity, alarm.severity) || hasNewGuests)) return 'worsened';
@@ -200,6 +200,6 @@ function precludesAllClear(alarm: FleetAlarm): boolean {
 function baselineOf(alarm: FleetAlarm): Incident['baseline'] {
   return {
     severity: alarm.severity,
-    vmids: worsensWithGuests(alarm) ? alarm.guests.map(({ vmid }) => vmid) : [],
+    vmids: escalatesOnNewGuests(alarm) ? alarm.guests.map(({ vmid }) => vmid) : [],
   };
 }

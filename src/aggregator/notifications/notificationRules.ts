@@ -26,7 +26,7 @@ export function hasSettled(kind: string, observedMs: number, ageMs: number): boo
 }
 
 /** Whether an additional guest counts as a new failure, rather than as one more guest that the same failure affects. */
-export function worsensWithGuests({ kind }: FleetAlarm): boolean {
+export function escalatesOnNewGuests({ kind }: FleetAlarm): boolean {
   if (kind === 'backupFailed' || kind === 'replicationFailed') return true;
   return isAlarmKind(kind) && alarmKind(kind).scope === 'guests';
 }

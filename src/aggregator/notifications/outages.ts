@@ -149,7 +149,7 @@ export class Outages {
   revealsCrash(alarm: FleetAlarm): boolean {
     return (
       alarm.kind === 'guestsStarting' &&
-      this.#outagesOf(alarm).some((outage) => outage.isFlap && isAboutNode(alarm, outage.alarm))
+      this.#outagesOf(alarm).some((outage) => outage.isFlap && concernsNode(alarm, outage.alarm))
     );
   }
 
@@ -172,7 +172,7 @@ export class Outages {
       if (alarm.kind === 'splitView') return outage.kind !== 'plannedOutage';
       if (alarm.kind === 'quorumLost' || alarm.kind === 'unreachable')
         return clusterOutageKinds.has(outage.kind);
-      if (isPartOfOutage(alarm)) return isAboutNode(alarm, outage);
+      if (isPartOfOutage(alarm)) return concernsNode(alarm, outage);
       return hasGuestsDown(alarm) && alarm.guests.some(({ vmid }) => includesGuest(outage, vmid));
     });
   }
@@ -198,7 +198,7 @@ function isConsequence(alarm: FleetAlarm, outage: Outage, firstSeenMs: number, n
   }
   const isTransient = transientEffectKinds.has(alarm.kind);
   if (!isTransient && !nodeKinds.has(alarm.kind) && !sideEffectKinds.has(alarm.kind)) return false;
-  if (isAboutNode(alarm, cause)) return true;
+  if (concernsNode(alarm, cause)) return true;
   if (nodeKinds.has(alarm.kind) && nodeOutageKinds.has(cause.kind) && alarm.id.includes(' node:'))
     return false;
   if ((isTransient || alarm.severity === 'critical') && !isFailingOver) return false;
@@ -232,7 +232,7 @@ function isSameOutage(
 }
 
 /** Whether an alarm is about the node of an outage, or about a storage on it. Ids look like `kind node:prod/pve1`. */
-function isAboutNode({ id }: FleetAlarm, outage: FleetAlarm): boolean {
+function concernsNode({ id }: FleetAlarm, outage: FleetAlarm): boolean {
   return nodeOutageKinds.has(outage.kind) && id.split(' ')[1]?.split('/')[1] === outage.subject;
 }
 

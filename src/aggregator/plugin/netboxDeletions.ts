@@ -5,7 +5,7 @@ import { isTrustedNetBox } from '../changes/approvals/keyTrust.ts';
 import { requireTarget } from '../changes/approvals/requestGuards.ts';
 import { ChangeRejectedError } from '../changes/changeRejectedError.ts';
 import type { IntentActor } from '../changes/intentActor.ts';
-import type { IntentCluster } from '../changes/intentCluster.ts';
+import type { IntentCluster } from '../changes/clusterAccess.ts';
 import type { IntentService } from '../changes/intentService.ts';
 import { pluginBackendMessages } from './pluginBackendMessages.ts';
 

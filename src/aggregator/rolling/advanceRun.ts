@@ -9,7 +9,7 @@ import type { RunContext, Step, StepContext, StepResult } from './stepContext.ts
 import { clearNoout, setNoout } from './steps/flagSteps.ts';
 import { check, drain, returnGuests, stopGuests } from './steps/guestSteps.ts';
 import { enterMaintenance, leaveMaintenance, reboot, recover, update } from './steps/nodeSteps.ts';
-import { concern } from './waitReason.ts';
+import { pauseIfPersistent } from './waitReason.ts';
 
 /** Evaluates the current step of a rolling update, and applies its result to the state. */
 
@@ -75,9 +75,9 @@ async function evaluate(context: StepContext): Promise<StepResult> {
     return await steps[step.kind](context);
   } catch (error) {
     if (error instanceof HttpFailure)
-      return concern(gateMessages.clusterUnreadable.message({ error: redactText(error.message) }));
+      return pauseIfPersistent(gateMessages.clusterUnreadable.message({ error: redactText(error.message) }));
     if (error instanceof ChangeRejectedError)
-      return concern(rollingMessages.operationFailed.message({ subject: node.name, error: error.detail }));
+      return pauseIfPersistent(rollingMessages.operationFailed.message({ subject: node.name, error: error.detail }));
     throw error;
   }
 }

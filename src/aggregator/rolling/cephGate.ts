@@ -9,7 +9,7 @@ import { CephRequests } from '../collect/ceph/cephRequests.ts';
 import type { CephResult } from '../model/cephRecord.ts';
 import type { RollingCluster } from './liveState.ts';
 import { gateMessages as messages } from './rollingMessages.ts';
-import { concern, type WaitReason, waitFor } from './waitReason.ts';
+import { pauseIfPersistent, type WaitReason, waitFor } from './waitReason.ts';
 
 /** Decides whether Ceph has recovered and can tolerate a node outage, based on its individual health checks. */
 
@@ -61,11 +61,11 @@ export function cephHealthWaitReasons(
   result: CephResult<PveCephStatus>,
   accepted: readonly string[],
 ): WaitReason[] {
-  if (!('value' in result)) return [concern(messages.cephUnknown.message({ error: result.error }))];
+  if (!('value' in result)) return [pauseIfPersistent(messages.cephUnknown.message({ error: result.error }))];
   const { checks, pgs, monitors, quorumNames } = result.value;
-  if (pgs === null) return [concern(messages.cephUnknown.message({ error: cephMessages.noManager() }))];
+  if (pgs === null) return [pauseIfPersistent(messages.cephUnknown.message({ error: cephMessages.noManager() }))];
   if (monitors === null || quorumNames === null)
-    return [concern(messages.cephUnknown.message({ error: cephMessages.monitorsMissing() }))];
+    return [pauseIfPersistent(messages.cephUnknown.message({ error: cephMessages.monitorsMissing() }))];
   const count = pgs.reduce((sum, row) => sum + (isClean(row.state) ? 0 : row.count), 0);
   const paramsOf = ({ message }: PveCephCheck) => ({ check: message });
   const recoveryMessages = [
@@ -79,13 +79,13 @@ export function cephHealthWaitReasons(
   return [
     ...checks
       .filter(({ severity, isMuted }) => severity === 'error' && !isMuted)
-      .map((check) => concern(messages.cephError.message(paramsOf(check)))),
+      .map((check) => pauseIfPersistent(messages.cephError.message(paramsOf(check)))),
     ...checks
       .flatMap(({ flags }) => flags.filter((flag) => harmfulFlags.test(flag)))
-      .map((flag) => concern(messages.cephFlagSet.message({ flag }))),
+      .map((flag) => pauseIfPersistent(messages.cephFlagSet.message({ flag }))),
     ...warnings
       .filter(({ key }) => !accepted.includes(key))
-      .map(({ key, check }) => concern(messages.cephWarning.message({ check }), key)),
+      .map(({ key, check }) => pauseIfPersistent(messages.cephWarning.message({ check }), key)),
     ...recoveryMessages.map(waitFor),
   ];
 }
@@ -119,7 +119,7 @@ export function cephOutageWaitReason(
   offNodes: readonly string[],
 ): WaitReason | null {
   const unknown = (error: string): WaitReason => ({
-    ...concern(messages.cephUnknown.message({ error })),
+    ...pauseIfPersistent(messages.cephUnknown.message({ error })),
     isUnknown: true,
   });
   if (ceph === null) return unknown(cephMessages.notLoaded());
@@ -142,9 +142,9 @@ export function cephOutageWaitReason(
   );
   if (io === 'continues') return null;
   const params = { node, reason: why ?? '' };
-  if (io === 'unknown') return { ...concern(cephMessages.effectUnknown.message(params)), isUnknown: true };
+  if (io === 'unknown') return { ...pauseIfPersistent(cephMessages.effectUnknown.message(params)), isUnknown: true };
   // Wait if Ceph is still recovering. A problem with its layout will not resolve by itself, so it is a concern.
-  return (io === 'unsafe' && blockChance === undefined ? waitFor : concern)(
+  return (io === 'unsafe' && blockChance === undefined ? waitFor : pauseIfPersistent)(
     cephMessages.waitForCeph.message(params),
   );
 }

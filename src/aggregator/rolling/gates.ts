@@ -10,7 +10,7 @@ import {
 } from './liveState.ts';
 import { gateMessages as messages } from './rollingMessages.ts';
 import type { NodeState, RollingPlan } from './rollingState.ts';
-import { concern, type WaitReason, waitFor } from './waitReason.ts';
+import { pauseIfPersistent, type WaitReason, waitFor } from './waitReason.ts';
 
 /** The conditions that must hold before a rolling update disrupts anything. */
 
@@ -63,8 +63,8 @@ export function quorumWaitReason(
   { votes, neededVotes: needed }: { readonly votes: number | null; readonly neededVotes: number | null },
   node: string,
 ): WaitReason | null {
-  if (votes === null || needed === null) return concern(messages.votesUnknown.message({ node }));
-  return votes >= needed ? null : concern(messages.quorumWouldBeLost.message({ node, votes, needed }));
+  if (votes === null || needed === null) return pauseIfPersistent(messages.votesUnknown.message({ node }));
+  return votes >= needed ? null : pauseIfPersistent(messages.quorumWouldBeLost.message({ node, votes, needed }));
 }
 
 /** Returns the work on a node that a reboot would interrupt, or `null`. Rejects with `HttpFailure`. */
@@ -102,13 +102,13 @@ export function hasCriticalOrUnknownHealth(
 
 function memberWaitReasons({ cluster, live, plan, node: current }: GateInput): WaitReason[] {
   const { quorate, nodes } = live.facts;
-  if (quorate === null) return [concern(messages.quorumUnknown.message())];
-  if (!quorate) return [concern(messages.noQuorum.message())];
+  if (quorate === null) return [pauseIfPersistent(messages.quorumUnknown.message())];
+  if (!quorate) return [pauseIfPersistent(messages.noQuorum.message())];
   const nodesShuttingDown =
     cluster.records()?.nodes.filter(({ shutdownSinceMs }) => shutdownSinceMs !== null) ?? [];
   return nodes.flatMap(({ name: node, online }) => {
     if (plan.offNodes.includes(node) && online === false) return [];
-    if (online === null) return concern(messages.nodeStateUnknown.message({ node }));
+    if (online === null) return pauseIfPersistent(messages.nodeStateUnknown.message({ node }));
     if (!online) return waitFor(messages.nodeOffline.message({ node }));
     if (node !== current.name && nodesShuttingDown.some(({ name }) => name === node))
       return waitFor(messages.nodeShuttingDown.message({ node }));
@@ -124,7 +124,7 @@ function haWaitReasons({ live: { haRows, facts } }: GateInput): WaitReason[] {
   // Without resources, the daemons may be idle or report an old status.
   if (services.length === 0) return [];
   if (haRows.some((row) => row['armed-state']?.startsWith('disarm')))
-    return [concern(messages.haDisarmed.message())];
+    return [pauseIfPersistent(messages.haDisarmed.message())];
   const master = masterState(parseHaStatusText(haRows.find(({ type }) => type === 'master')?.status ?? ''));
   const lrms = facts.nodes.flatMap(({ name: node, online }) => {
     const status = haRows.find((row) => row.type === 'lrm' && row.node === node)?.status ?? '';
@@ -145,7 +145,7 @@ function haWaitReasons({ live: { haRows, facts } }: GateInput): WaitReason[] {
 }
 
 function alarmWaitReasons(alarms: readonly FleetAlarm[], { plan, node }: GateInput): WaitReason[] {
-  if (alarms.some(({ kind }) => kind === 'notRead')) return [concern(messages.alarmsUnknown.message())];
+  if (alarms.some(({ kind }) => kind === 'notRead')) return [pauseIfPersistent(messages.alarmsUnknown.message())];
   const isStoppedByRun = (vmid: number): boolean =>
     node.guests.some(
       (guest) => guest.vmid === vmid && guest.action === 'shutdown' && guest.state !== 'pending',
@@ -153,5 +153,5 @@ function alarmWaitReasons(alarms: readonly FleetAlarm[], { plan, node }: GateInp
   return criticalAlarms(alarms)
     .filter(({ key }) => !plan.accepted.includes(key))
     .filter(({ kind, guests }) => kind !== 'guestOff' || !guests.every(({ vmid }) => isStoppedByRun(vmid)))
-    .map(({ key, subject, summary }) => concern(messages.newAlarm.message({ subject, summary }), key));
+    .map(({ key, subject, summary }) => pauseIfPersistent(messages.newAlarm.message({ subject, summary }), key));
 }

@@ -10,7 +10,7 @@ import { lrmState, type PveHaStatusRow, parseHaStatusText, pveHaStatusRow } from
 import { pveNodeStatus } from '../../pve/nodeDetail.ts';
 import { pveTaskRow } from '../../pve/tasks.ts';
 import { parsePveRows } from '../../pve/values.ts';
-import type { ClusterApi, IntentCluster } from '../changes/intentCluster.ts';
+import type { ClusterApi, IntentCluster } from '../changes/clusterAccess.ts';
 import { readRemainingGuests } from '../changes/operations/remainingGuests.ts';
 import type { ClusterFacts } from '../changes/probe/clusterFacts.ts';
 import { ClusterProbe } from '../changes/probe/clusterProbe.ts';

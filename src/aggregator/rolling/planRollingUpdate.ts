@@ -101,7 +101,7 @@ export async function planRollingUpdate(
     if (outage !== null) blockers.push(outage.message);
     for (const guest of guests.undetermined)
       blockers.push(
-        messages.guestUndetermined.message({ ...guestParams(guest), node: name, reason: guest.reason ?? '' }),
+        messages.guestTargetUnknown.message({ ...guestParams(guest), node: name, reason: guest.reason ?? '' }),
       );
     if (updates !== null) warnings.push(...updateWarnings(updates, mode));
     accepted.push(...state.guests.filter(({ downtime }) => downtime === 'restart').map(restartKey));

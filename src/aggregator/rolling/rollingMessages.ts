@@ -42,7 +42,7 @@ export const previewMessages = defineMessages('rollingPreview', {
   alreadyActive:
     'A rolling update of {cluster}, started by {actor}, is already in progress. Wait for it to finish, or cancel it.',
   nodeRepeated: '{node} is listed more than once. List each node once.',
-  guestUndetermined: 'Cannot determine a target node for {guest} on {node}. {reason}',
+  guestTargetUnknown: 'Cannot determine a target node for {guest} on {node}. {reason}',
   forRollingUpdate: 'a rolling update',
 
   existingAlarm: 'This critical alarm for {subject} is already active and will not pause the run: {summary}',

@@ -18,6 +18,6 @@ export function waitFor(message: Message): WaitReason {
   return { kind: 'wait', message };
 }
 
-export function concern(message: Message, ...accepts: readonly string[]): WaitReason {
+export function pauseIfPersistent(message: Message, ...accepts: readonly string[]): WaitReason {
   return { kind: 'concern', message, accepts };
 }

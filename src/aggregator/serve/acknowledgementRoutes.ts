@@ -95,7 +95,7 @@ type AcknowledgedScope = Pick<SharedAcknowledgement, 'severity' | 'guests'>;
 function ownAlarmScopeOf({ alarms }: SuppressionRoutesOptions, id: string): AcknowledgedScope {
   const alarm = alarms.all().find((candidate) => candidate.id === id && candidate.cluster === null);
   if (alarm === undefined)
-    throw ReplyError.rejection(404, 'unknown_alarm', silenceMessages.unknownOwnAlarm());
+    throw ReplyError.rejection(404, 'unknown_alarm', silenceMessages.unknownInternalAlarm());
   return { severity: alarm.severity, guests: alarm.guests.map(({ vmid }) => vmid) };
 }
 

@@ -19,15 +19,15 @@ export const apiErrorMessages = defineMessages('apiError', {
 
   unknownCluster: 'No cluster with this name is configured',
   unknownClusterInSettings: 'Unknown cluster {cluster}. Configured clusters: {clusters}',
-  clusterNotRead: 'This cluster has not been polled yet',
+  clusterNotPolled: 'This cluster has not been polled yet',
   tryAgainShortly: 'Try again in a moment.',
   clustersUnreachable: 'No valid response from {clusters}',
   noResponseYet: 'no response after {milliseconds}ms',
   malformedEntries: 'the response has {count} malformed {count:entry|entries}',
   rowsWithoutId: 'the response has rows without a valid {field} field',
   noClusterStatus: 'this server does not report the cluster status',
-  nodeNotListed: 'Node {node} was not found in {cluster}.',
-  nodeNotListedHint: 'GET /fleet lists the nodes of every cluster that has been polled.',
+  nodeNotFound: 'Node {node} was not found in {cluster}.',
+  nodeNotFoundHint: 'GET /fleet lists the nodes of every cluster that has been polled.',
   storageNotFound: 'Storage {storage} was not found in {cluster}',
   storageNotFoundOnNode: 'Storage {storage} was not found on node {node} in {cluster}',
   storageNotFoundHint:
@@ -40,13 +40,13 @@ export const apiErrorMessages = defineMessages('apiError', {
   tooManyRunStreamsHint: 'Close a stream, or poll the run instead.',
   tooManyAcknowledgements:
     'The alarm was not acknowledged because {cluster} has reached the limit of {alarms} acknowledged alarms or {guests} affected guests. Acknowledgments are removed when their alarm ends, or after 30 days.',
-  consoleUnknown:
+  consoleNotFound:
     'No console session was found for your API key. It may have expired or already been used. Open a new console.',
   websocketRequired: 'This path requires a WebSocket connection.',
 
-  runUnknown: 'Run {run} was not found.',
+  runNotFound: 'Run {run} was not found.',
   wrongGuestType: 'Guest {vmid} in {cluster} is not of type {type}. No changes were made.',
-  migrationUnknown: 'No recent migration with task ID {upid} was found on this aggregator.',
+  migrationNotFound: 'No recent migration with task ID {upid} was found on this aggregator.',
   dispatchTimedOut: 'Proxmox has not responded yet. Check run {run} for the result.',
   operationFailed: 'The operation was not performed.',
 
@@ -55,7 +55,7 @@ export const apiErrorMessages = defineMessages('apiError', {
   netboxBusy: 'A NetBox update is already running. Wait for it to finish.',
   netboxSourceHint:
     'This aggregator reads endpoints from its configuration, not from NetBox. Omit source or use source=database.',
-  netboxSource: 'source=netbox is not supported',
+  netboxSourceUnsupported: 'source=netbox is not supported',
   unknownSource: 'Unknown source',
   unknownSourceHint: 'source must be database or netbox.',
   tooManyIds: '{parameter} accepts at most {max} IDs.',

@@ -8,7 +8,7 @@ import {
 import { type GuestOperation, guestOperations } from '../../contract/operate/guest/guestOperations.ts';
 import { ChangeRejectedError } from '../changes/changeRejectedError.ts';
 import type { IntentActor } from '../changes/intentActor.ts';
-import { guestPath, type IntentCluster } from '../changes/intentCluster.ts';
+import { guestPath, type IntentCluster } from '../changes/clusterAccess.ts';
 import type { IntentService } from '../changes/intentService.ts';
 import { readGuestSubject } from '../changes/operations/guestSubject.ts';
 import { requireRunPermissions } from '../changes/runPermissions.ts';
@@ -146,7 +146,7 @@ function registerRoutesFor(
     const page = await runs.list({ limit: 200, clusters: identityOf(request).clusters });
     const found = page.runs.find(({ items }) => items.some((item) => item.upid === upid));
     if (found !== undefined) return found;
-    throw new ChangeRejectedError(404, 'task_unknown', apiErrorMessages.migrationUnknown({ upid }));
+    throw new ChangeRejectedError(404, 'task_unknown', apiErrorMessages.migrationNotFound({ upid }));
   };
 
   registrar.route(

@@ -25,7 +25,7 @@ export function registerConsoleRoutes(
 
   registrar.route(consoleRoutes.console, ({ params }, request, reply) => {
     if (!consoles.isJoinableBy(params.console_id, identityOf(request).id))
-      throw ReplyError.rejection(404, 'console_unknown', apiErrorMessages.consoleUnknown());
+      throw ReplyError.rejection(404, 'console_unknown', apiErrorMessages.consoleNotFound());
     const isOpened = sockets.accept(request.raw, (socket) => consoles.join(params.console_id, socket));
     if (!isOpened)
       throw ReplyError.detail(426, apiErrorMessages.websocketRequired(), {

@@ -90,8 +90,8 @@ export function registerDetailRoutes(registrar: RouteRegistrar, options: DetailR
     if (node === undefined)
       throw ReplyError.application(
         404,
-        apiErrorMessages.nodeNotListed(params),
-        apiErrorMessages.nodeNotListedHint(),
+        apiErrorMessages.nodeNotFound(params),
+        apiErrorMessages.nodeNotFoundHint(),
       );
     const { parts = 'status,load', timeframe = 'hour', lines = 500 } = query;
     return readNodeDetail(client, node, { parts: parts.split(','), timeframe, lines }, clock);

@@ -46,7 +46,7 @@ export function registerFleetRoutes(registrar: RouteRegistrar, options: FleetRou
     if (snapshot === null)
       throw ReplyError.application(
         503,
-        apiErrorMessages.clusterNotRead(),
+        apiErrorMessages.clusterNotPolled(),
         apiErrorMessages.tryAgainShortly(),
       );
     return snapshot;

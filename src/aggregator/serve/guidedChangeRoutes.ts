@@ -6,7 +6,7 @@ import { changeServiceMessages } from '../changes/changeServiceMessages.ts';
 import { listCreationSources } from '../changes/guided/creationSources.ts';
 import { readGuestSettings } from '../changes/guided/readGuestSettings.ts';
 import { suggestPlacement } from '../changes/guided/suggestPlacement.ts';
-import type { ClusterApi } from '../changes/intentCluster.ts';
+import type { ClusterApi } from '../changes/clusterAccess.ts';
 import type { IntentService } from '../changes/intentService.ts';
 import { ClusterProbe } from '../changes/probe/clusterProbe.ts';
 import { identityOf } from './identityRoutes.ts';

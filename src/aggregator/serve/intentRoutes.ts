@@ -15,7 +15,7 @@ import type { ClusterSnapshot } from '../../ha/prediction/clusterSnapshot.ts';
 import { toWireApprovalRequest } from '../changes/approvals/approvalRequestView.ts';
 import { ChangeRejectedError } from '../changes/changeRejectedError.ts';
 import type { IntentActor } from '../changes/intentActor.ts';
-import type { IntentCluster } from '../changes/intentCluster.ts';
+import type { IntentCluster } from '../changes/clusterAccess.ts';
 import type { IntentService } from '../changes/intentService.ts';
 import { normalizeNetBoxDiff } from '../changes/normalizeNetBoxDiff.ts';
 import { defaultConcurrency } from '../changes/operations/concurrency.ts';
@@ -220,7 +220,7 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
   const findRun = async (uuid: string, request: FastifyRequest) => {
     const found = await intent.store.runs.find(uuid);
     if (found === null || !canAccessCluster(identityOf(request), found.run.cluster))
-      throw new ChangeRejectedError(404, 'run_unknown', apiErrorMessages.runUnknown({ run: uuid }));
+      throw new ChangeRejectedError(404, 'run_unknown', apiErrorMessages.runNotFound({ run: uuid }));
     return found;
   };
 

@@ -9,7 +9,7 @@ import type { ClusterList, ClusterReader } from '../collector.ts';
 import { isPluginKey } from '../identity/apiKeys.ts';
 import { requireNamedClusters } from './access/clusterScope.ts';
 import { type ClusterResponse, failureOf, queryClusters } from './queryClusters.ts';
-import { JsonError, readJson } from './readJson.ts';
+import { JsonError, parseUntrustedJson } from './parseUntrustedJson.ts';
 import { ReplyError } from './replyError.ts';
 import { keepLastValues, knownKeysOf, readInput } from './requestInput.ts';
 import { selectReaders } from './selectors.ts';
@@ -197,7 +197,7 @@ function readBody(schema: z.ZodType | undefined, request: FastifyRequest): unkno
   try {
     value =
       Buffer.isBuffer(bytes) && bytes.length > 0
-        ? readJson(bytes.toString('utf8'), sizeLimitsOf(schema))
+        ? parseUntrustedJson(bytes.toString('utf8'), sizeLimitsOf(schema))
         : undefined;
   } catch (error) {
     if (!(error instanceof JsonError)) throw error;

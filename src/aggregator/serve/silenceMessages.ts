@@ -4,7 +4,7 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 export const silenceMessages = defineMessages('silenceApi', {
   unknownAlarm:
     'The alarm was not acknowledged because {cluster} has no alarm with this ID. It may have ended. Use an ID from GET /fleet/alarms.',
-  unknownOwnAlarm:
+  unknownInternalAlarm:
     'The alarm was not acknowledged because the aggregator has no internal alarm with this ID. It may have ended. For a cluster alarm, use /fleet/clusters/CLUSTER/acknowledgements.',
   expiryNotInFuture:
     'expiresAtMs must be in the future. Send a Unix timestamp in milliseconds, or omit the field.',

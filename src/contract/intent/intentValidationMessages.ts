@@ -20,7 +20,7 @@ export const intentValidationMessages = defineMessages('intentValidation', {
   invalidUpid: 'must be a Proxmox task ID (UPID)',
   invalidKeyId: 'must be a valid key ID',
   invalidActor: 'must contain only ASCII letters, digits, spaces and the characters . - _ @ +',
-  invalidActorEnds: 'must start and end with a letter or digit',
+  invalidActorStartOrEnd: 'must start and end with a letter or digit',
   duplicatePermission: 'must not list a permission twice',
   viewPermissionMissing:
     'This key lacks the `view` permission, which all other permissions require. Create a new key that includes `view`.',

@@ -49,7 +49,7 @@ export const actorSchema = z
   .min(1)
   .max(80)
   .regex(/^[A-Za-z0-9 ._@+-]*$/, { error: intentValidationMessages.invalidActor(), abort: true })
-  .regex(/^[A-Za-z0-9]([A-Za-z0-9 ._@+-]*[A-Za-z0-9])?$/, intentValidationMessages.invalidActorEnds());
+  .regex(/^[A-Za-z0-9]([A-Za-z0-9 ._@+-]*[A-Za-z0-9])?$/, intentValidationMessages.invalidActorStartOrEnd());
 
 /** A non-empty list of permissions without duplicates. */
 export const permissionListSchema = z

@@ -79,5 +79,5 @@ const shortLine = /^[^\p{Cc}\p{Cf}\p{Zl}\p{Zp}]{1,100}$/u;
 /** Returns a validation message for a text option, or `null` when the text is valid. */
 export function validateText({ validate }: TextValidation, text: string): string | null {
   if (validate !== undefined) return validate(text);
-  return shortLine.test(text) ? null : optionValidationMessages.notShortLine();
+  return shortLine.test(text) ? null : optionValidationMessages.invalidSingleLineText();
 }

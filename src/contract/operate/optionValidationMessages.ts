@@ -2,7 +2,7 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 
 /** Validation errors for the options of an operation. */
 export const optionValidationMessages = defineMessages('optionValidation', {
-  notShortLine: 'Enter a single line of 1 to 100 printable characters.',
+  invalidSingleLineText: 'Enter a single line of 1 to 100 printable characters.',
   duplicateNode: 'must not list a node twice',
   duplicateResource: 'must not list a resource twice',
   invalidResourceId: 'must be an HA resource ID such as vm:101',

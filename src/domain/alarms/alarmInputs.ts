@@ -228,8 +228,8 @@ export function hasRuleInputs(
   if ((readAtMs ?? 0) < sinceMs) return false;
   if (coversOfflineNodes !== true && source.isOffline(clusterId, nodeOf(source, recordId))) return false;
   if (recordId !== null && !isReported(context, recordId)) return false;
-  const isAboutGuests = isAlarmKind(kind) && alarmKind(kind).scope === 'guests';
-  if (isAboutGuests && !vmids.every((vmid) => isGuestReported(context, vmid))) return false;
+  const concernsGuests = isAlarmKind(kind) && alarmKind(kind).scope === 'guests';
+  if (concernsGuests && !vmids.every((vmid) => isGuestReported(context, vmid))) return false;
   return isKnown?.(context, recordId, topic) ?? true;
 }
 

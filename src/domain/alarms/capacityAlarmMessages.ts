@@ -5,7 +5,7 @@ export const capacityAlarmMessages = defineMessages('capacityAlarm', {
   storage: 'Storage {storage}',
   storageFull: '{percent} full',
   storageUnavailable: 'unavailable',
-  storageUnavailableOn: 'unavailable on {nodes}',
+  storageUnavailableOnNodes: 'unavailable on {nodes}',
   backupsAtRisk: 'backups at risk',
   newDisksAtRisk: 'new disks may not fit',
   writesAtRisk: 'writes at risk',

@@ -19,8 +19,8 @@ import { replicationAlarms } from './replicationAlarms.ts';
 import { returnedNodeAlarms } from './returnedNodeAlarms.ts';
 import { riskAlarms } from './riskAlarms.ts';
 import { rollingUpdateAlarms } from './rollingUpdateAlarms.ts';
-import { stackAlarms, unhealthyNodeAlarms } from './stackAlarms.ts';
-import { backupAlarms, certificateAlarms } from './upkeepAlarms.ts';
+import { stackAlarms, unhealthyNodeAlarms } from './haStackAlarms.ts';
+import { backupAlarms, certificateAlarms } from './backupAndCertificateAlarms.ts';
 
 /** Runs all alarm rules for one cluster. */
 

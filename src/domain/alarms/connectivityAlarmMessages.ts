@@ -6,7 +6,7 @@ export const connectivityAlarmMessages = defineMessages('connectivityAlarm', {
   allAddressesFail: 'All {count} addresses are unreachable, so the status of the guests is unknown.',
   noData: 'No data',
   noDataExplanation: 'No new data is being received.',
-  dataFrom: 'The data shown is from {time}.',
+  dataTimestamp: 'The data shown is from {time}.',
   quorumUnknown: 'Quorum unknown',
   guestsUnknown: 'status of {count} {count:guest|guests} unknown',
   lastSeenQuorate: 'last seen quorate',

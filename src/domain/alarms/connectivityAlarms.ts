@@ -53,7 +53,7 @@ function unreachableAlarm(input: AlarmContext, error: FleetError | null, isServe
   const { entry, context, nowMs } = input;
   const { readAtMs, freshness } = context;
   const { record, connection } = entry;
-  const dataAgeNote = readAtMs === null ? '' : messages.dataFrom({ time: formatTime(readAtMs) });
+  const dataAgeNote = readAtMs === null ? '' : messages.dataTimestamp({ time: formatTime(readAtMs) });
   const common = guestsWithUnknownStatus(input);
   if (error === null)
     return clusterAlarm(entry, {

@@ -15,7 +15,7 @@ export const guestAlarmMessages = defineMessages('guestAlarm', {
   ioError: 'paused by a storage error',
   ioErrorCause: 'A disk returned an I/O error.',
   ioErrorStorages: "The {count:guest's|guests'} disks are on {storages}.",
-  ioErrorOutlook: 'The {count:guest|guests} will stay paused until resumed. HA will not intervene.',
+  ioErrorConsequence: 'The {count:guest|guests} will stay paused until resumed. HA will not intervene.',
   internalError: 'paused by an internal error',
   paused: 'paused',
 });

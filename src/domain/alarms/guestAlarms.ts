@@ -219,7 +219,7 @@ function storageErrorText(input: AlarmContext, affected: readonly AffectedGuest[
   return [
     messages.ioErrorCause(),
     ...(storages === null ? [] : [messages.ioErrorStorages({ count, storages })]),
-    messages.ioErrorOutlook({ count }),
+    messages.ioErrorConsequence({ count }),
   ].join(' ');
 }
 

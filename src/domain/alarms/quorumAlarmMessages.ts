@@ -21,8 +21,8 @@ export const quorumAlarmMessages = defineMessages('quorumAlarm', {
   watchdogReset:
     'After about 60s, the watchdog will reset {nodes}, stopping {count} {count:guest|guests}.',
   watchdogOverdue: 'The watchdog has probably reset {nodes} by now.',
-  booted: '{nodes} restarted and still {count:has|have} no quorum.',
-  bootedGuests: '{count} {count:guest is|guests are} down because {nodes} restarted.',
+  restartedWithoutQuorum: '{nodes} restarted and still {count:has|have} no quorum.',
+  guestsDownAfterRestart: '{count} {count:guest is|guests are} down because {nodes} restarted.',
   certificateRejected:
     '{nodes} could not be queried because of a certificate error and may still have quorum.',
   certificateRejectedNextStep:

@@ -241,8 +241,8 @@ function describeSelfFencing(input: AlarmContext, nodes: readonly string[]): str
   const sentences = [
     booted.length > 0 &&
       (down.length === 0
-        ? messages.booted({ nodes: nodesText(booted), count: booted.length })
-        : messages.bootedGuests({ nodes: nodesText(booted), count: down.length })),
+        ? messages.restartedWithoutQuorum({ nodes: nodesText(booted), count: booted.length })
+        : messages.guestsDownAfterRestart({ nodes: nodesText(booted), count: down.length })),
     overdue.length > 0 && messages.watchdogOverdue({ nodes: nodesText(overdue) }),
     count > 0 && messages.watchdogReset({ nodes: nodesText(pending), count }),
   ].filter((sentence) => sentence !== false);

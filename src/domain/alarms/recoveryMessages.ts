@@ -11,7 +11,7 @@ export const recoveryMessages = defineMessages('recovery', {
   willRestartAt: 'At about {time}, HA will restart {count} {count:guest|guests} ({names}).',
   restartOverdue:
     'HA was expected to restart {count} {count:guest|guests} ({names}) at {time} but has not done so yet.',
-  storageMayPrevent: 'A problem with storage {storages} may prevent recovery.',
+  storageMayBlockRecovery: 'A problem with storage {storages} may prevent recovery.',
   notRecoverable: '{name} will not be recovered. {reason}',
   uncertain: '{name} might not be recovered. {reason}',
   waiting: 'Recovery of {name} is blocked. {reason}',

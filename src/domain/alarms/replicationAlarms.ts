@@ -66,7 +66,7 @@ export function replicationAlarms(input: AlarmContext): Alarm[] {
     ...alarmsByTarget(input, jobsWithProblem('unknown'), (jobs) => ({
       kind: 'replicationUnknown',
       risk: describeRisk(input, jobs),
-      condition: messages.replicationUnknown,
+      condition: messages.replicationNotScheduled,
       cause: messages.noNextSync(),
       nextStep: messages.noNextSyncNextStep(),
     })),

@@ -64,9 +64,9 @@ function subjectTarget(source: ConnectedRecords, { recordId }: Alarm): Target {
 /** Returns the guests that an alarm is about. Silencing a guest must not hide the failure of its node or storage. */
 function guestTargets(source: ConnectedRecords, { kind, recordId, guests }: Alarm): Target[] {
   const { scope, notification } = alarmKind(kind);
-  const isAboutGuests =
+  const concernsGuests =
     scope === 'guests' || notification?.kind === 'backup' || /^(guest|ha):/.test(recordId);
-  if (!isAboutGuests) return [];
+  if (!concernsGuests) return [];
   return guests.map(({ id }) => {
     const guest = source.guest(id);
     return { node: guest?.node ?? null, vmid: guest?.vmid ?? null, storage: null };

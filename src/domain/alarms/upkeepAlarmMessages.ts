@@ -16,7 +16,7 @@ export const upkeepAlarmMessages = defineMessages('upkeepAlarm', {
   unlistedGuest: 'The guest was not found in the cluster.',
   guestsPossiblyNotBackedUp: '{count} {count:guest|guests} might not have been backed up.',
   guestsNotBackedUp: '{count} {count:guest was|guests were} not backed up.',
-  guestsNotBackedUpTo: '{count} {count:guest was|guests were} not backed up to {storage}.',
+  guestsNotBackedUpToStorage: '{count} {count:guest was|guests were} not backed up to {storage}.',
   backupNextStep: 'Check the task log, then run the backup again.',
 
   replication: 'Replication to {node}',
@@ -34,7 +34,7 @@ export const upkeepAlarmMessages = defineMessages('upkeepAlarm', {
     'A replication job has been running since {time} and is blocking the other jobs on its node.',
   replicationStalledNextStep:
     'Check the job log, the connection between the nodes, and "zpool status" on both nodes.',
-  replicationUnknown: 'has no sync scheduled',
+  replicationNotScheduled: 'has no sync scheduled',
   noNextSync:
     "Proxmox has not scheduled another sync. The job's schedule either could not be parsed or has no future runs.",
   noNextSyncNextStep: 'Check the schedule in Proxmox (Datacenter > Replication).',

@@ -13,7 +13,7 @@ export function clusterDisplayName(model: FleetModel, entry: ClusterEntry): stri
   const name = nameText(entry.record.name);
   const qualifiers = [
     ...connectionQualifier(model, entry),
-    ...(isDemoAmongReal(model, entry) ? [labelMessages.demoCluster()] : []),
+    ...(isDemoWithRealClusters(model, entry) ? [labelMessages.demoCluster()] : []),
   ];
   return qualifiers.length === 0 ? name : `${name} (${qualifiers.join(', ')})`;
 }
@@ -56,7 +56,7 @@ function connectionQualifier(model: FleetModel, entry: ClusterEntry): string[] {
     : [connection];
 }
 
-function isDemoAmongReal(model: FleetModel, { connection }: ClusterEntry): boolean {
+function isDemoWithRealClusters(model: FleetModel, { connection }: ClusterEntry): boolean {
   return connection.kind === 'demo' && model.connections.some(({ kind }) => kind !== 'demo');
 }
 

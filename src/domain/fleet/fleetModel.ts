@@ -33,7 +33,7 @@ const tickMs = 5_000;
 const offsetToleranceMs = 1_000;
 
 /** With more clusters, their alarms are evaluated over several turns of the event loop before views are notified. */
-const maxClustersAtOnce = 20;
+const maxClustersPerBatch = 20;
 const alarmTimeSliceMs = 25;
 
 /** The records of all connections with their health, alarms and background results. Every view reads from this model. */
@@ -186,7 +186,7 @@ export class FleetModel extends EvaluatedRecords implements Disposable {
     const ids = this.clusterIds();
     const endMs = this.clock.monotonicMs() + alarmTimeSliceMs;
     return (
-      ids.length <= maxClustersAtOnce ||
+      ids.length <= maxClustersPerBatch ||
       ids.every((id) => {
         this.alarms.forCluster(id);
         return this.clock.monotonicMs() < endMs;

@@ -186,7 +186,7 @@ function storageCategory(isFull: boolean, { tone, code }: StateView): string | n
   if (!isProblemTone(tone)) return null;
   if (isFull) return rollUpMessages.full();
   const isUnavailable =
-    code === storageStateMessages.unavailable.code || code === storageStateMessages.unavailableOn.code;
+    code === storageStateMessages.unavailable.code || code === storageStateMessages.unavailableOnNodes.code;
   return isUnavailable ? rollUpMessages.unavailable() : rollUpMessages.unhealthy();
 }
 

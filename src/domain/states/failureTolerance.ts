@@ -4,7 +4,7 @@ import type { ResourceOutcome, WhatIf } from '../../contract/model/whatIf.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { expectedBlocks, reasonsFor } from '../../ha/ceph/ioVerdict.ts';
 import type { ClusterSnapshot } from '../../ha/prediction/clusterSnapshot.ts';
-import { isShortOfMemory } from '../../ha/prediction/memoryShortage.ts';
+import { hasMemoryShortage } from '../../ha/prediction/memoryShortage.ts';
 import { failureToleranceMessages as messages } from './failureToleranceMessages.ts';
 import { stateMessages } from './stateMessages.ts';
 import { notReportedState, stateView } from './states.ts';
@@ -148,7 +148,7 @@ export function evaluateFailureTolerance(
     return unknownTolerance(messages.unknownExplanation({ reason: plainText(reason, 300) }));
   }
   const lowMemory = predictions.flatMap(({ lost, targets }) =>
-    targets.filter(isShortOfMemory).map(({ node }) => ({ failedNode: plainText(lost[0] ?? '', 40), node })),
+    targets.filter(hasMemoryShortage).map(({ node }) => ({ failedNode: plainText(lost[0] ?? '', 40), node })),
   );
   if (lowMemory.length > 0) return lowMemoryState(lowMemory);
   if (predictions.every((prediction) => prediction.isExact))

@@ -76,7 +76,7 @@ export function freshnessState(cluster: Cluster, connection: ConnectionStatus, n
   if (rejection !== null) return failureState(rejection, null, nowMs);
   const readAtMs = lastReadMs(cluster, connection);
   const age = dataAge(cluster, connection, nowMs);
-  if (readAtMs === null) return neverReadState(cluster, state);
+  if (readAtMs === null) return neverLoadedState(cluster, state);
   if (age === 'stale') {
     if (state.kind === 'waiting' || state.kind === 'halted') {
       return stateView(
@@ -125,7 +125,7 @@ const liveState: StateView = {
   timedLabel: timedText((age) => freshnessStateMessages.liveWithAge({ age })),
 };
 
-function neverReadState(cluster: Cluster, state: ConnectionState): StateView {
+function neverLoadedState(cluster: Cluster, state: ConnectionState): StateView {
   if (cluster.freshness.error !== null || cluster.freshness.consecutiveFailures > 0) {
     return stateView(
       freshnessStateMessages.noResponseYet,

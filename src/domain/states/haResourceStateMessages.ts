@@ -22,7 +22,7 @@ export const haResourceStateMessages = defineMessages('haResourceState', {
   stoppingExplanation: 'The guest is shutting down as requested.',
   stopped: 'Stopped',
   stoppedExplanation: 'The guest is stopped as requested. HA will still relocate it if its node fails.',
-  stoppedWithNode: 'Stopped by node shutdown',
+  stoppedByNodeShutdown: 'Stopped by node shutdown',
   stoppedWithNodeFreezeExplanation:
     'HA stopped the guest because its node is rebooting or shutting down. The guest will stay down until the node is back.',
   stoppedWithNodeFailoverExplanation:
@@ -32,10 +32,10 @@ export const haResourceStateMessages = defineMessages('haResourceState', {
   ignored: 'Ignored by HA',
   ignoredExplanation: 'The resource is configured, but HA will not manage or recover it.',
   migrating: 'Migrating',
-  migratingFrom: 'Migrating from {node}',
+  migratingFromNode: 'Migrating from {node}',
   migratingExplanation: 'The guest is being migrated while it is running.',
   relocating: 'Relocating',
-  relocatingFrom: 'Relocating from {node}',
+  relocatingFromNode: 'Relocating from {node}',
   relocatingExplanation:
     'The guest is being stopped, moved and restarted. It will be briefly unavailable.',
   awaitingFencing: 'Waiting for fencing',

@@ -133,7 +133,7 @@ export function shouldBeRunning(resource: HaResource): boolean {
 
 function stoppedWithNodeState(mode: ShutdownMode): StateView {
   return stateView(
-    haResourceStateMessages.stoppedWithNode,
+    haResourceStateMessages.stoppedByNodeShutdown,
     'warn',
     'vm-outline',
     mode === 'freeze'
@@ -238,14 +238,14 @@ function stateForName(stateName: string, context: StateNameContext): StateView {
       return stateView(messages.ignored, 'off', 'eye-closed', messages.ignoredExplanation());
     case 'migrate':
       return stateView(
-        node === null ? messages.migrating : messages.migratingFrom.message({ node }),
+        node === null ? messages.migrating : messages.migratingFromNode.message({ node }),
         'busy',
         'arrow-swap',
         messages.migratingExplanation(),
       );
     case 'relocate':
       return stateView(
-        node === null ? messages.relocating : messages.relocatingFrom.message({ node }),
+        node === null ? messages.relocating : messages.relocatingFromNode.message({ node }),
         'busy',
         'arrow-circle-right',
         messages.relocatingExplanation(),

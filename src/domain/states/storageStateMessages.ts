@@ -25,7 +25,7 @@ export const storageStateMessages = defineMessages('storageState', {
     'When a thin pool runs out of metadata space, it rejects writes even if it has free data space, and it can become corrupted.',
   metadataFullNextStep: 'Extend the metadata with "lvextend --poolmetadatasize" on the node.',
   unavailable: 'Unavailable',
-  unavailableOn: 'Unavailable on {nodes}',
+  unavailableOnNodes: 'Unavailable on {nodes}',
   unavailableExplanation:
     'The node cannot reach this storage. Guests with disks on it may freeze, and backups to it will fail.',
   unavailableBackupsExplanation:

@@ -97,7 +97,7 @@ function unavailableState(
   return stateView(
     // The label of a local storage already includes its node.
     storage.node === null
-      ? messages.unavailableOn.message({ nodes: listNodes(nodes) })
+      ? messages.unavailableOnNodes.message({ nodes: listNodes(nodes) })
       : messages.unavailable,
     'warn',
     'debug-disconnect',

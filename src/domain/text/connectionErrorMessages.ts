@@ -9,7 +9,7 @@ export const connectionErrorMessages = defineMessages('connectionError', {
   nothingSent: 'No request was sent.',
   keyNotSent: 'The key was not sent.',
   noDataLoaded: 'No data was loaded.',
-  showingDataFrom: 'Showing data from {time}.',
+  showingStaleData: 'Showing data from {time}.',
 
   timeout: '{server} did not respond in time.',
   timeoutNextStep: 'Check that the server is running and reachable from this machine.',

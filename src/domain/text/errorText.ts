@@ -355,7 +355,7 @@ function portName({ endpoint }: FleetError): string {
 }
 
 function describeLastData({ dataLoadedAtMs }: ErrorContext): string | null {
-  return dataLoadedAtMs == null ? null : messages.showingDataFrom({ time: formatTime(dataLoadedAtMs) });
+  return dataLoadedAtMs == null ? null : messages.showingStaleData({ time: formatTime(dataLoadedAtMs) });
 }
 
 function describeDataAge({ dataLoadedAtMs, nowMs }: ErrorContext): string[] {

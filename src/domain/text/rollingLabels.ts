@@ -91,9 +91,9 @@ export function plannedStepText({ kind, is_manual: isManual }: PlannedStep): str
 export function guestActionText({ action, target }: PlannedGuest): string {
   if (action === 'shutdown') return messages.shutsDown();
   if (action === 'ha')
-    return target === null ? messages.movedByHa() : messages.movedByHaTo({ target: nameText(target) });
+    return target === null ? messages.movedByHa() : messages.movedByHaToTarget({ target: nameText(target) });
   return action === 'migrate' && target !== null
-    ? messages.migratesTo({ target: nameText(target) })
+    ? messages.migratesToTarget({ target: nameText(target) })
     : messages.unknown();
 }
 

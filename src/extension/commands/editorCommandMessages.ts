@@ -2,12 +2,12 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 
 /** Prompts and results of the general commands: views, rows, predictions, exports and the audit journal. */
 export const editorCommandMessages = defineMessages('editorCommand', {
-  selectObjectForProxmox: 'Select a guest or node to open in Proxmox',
+  selectObjectToOpen: 'Select a guest or node to open in Proxmox',
   selectClusterToSummarize: 'Select a cluster to copy its summary',
   searchPlaceholder:
     'Search by ID, name, IP address, node or tag. Filters: state:error cluster:lab node:pve2 is:ha is:problem is:down (! negates)',
   notInNetBox: 'This object is not in NetBox yet. Review the differences, then update NetBox.',
-  simulatedHasNoProxmox: 'This cluster is simulated and has no Proxmox web interface.',
+  noWebUiForSimulatedCluster: 'This cluster is simulated and has no Proxmox web interface.',
   proxmoxAddressUnknown:
     'Cannot open Proxmox because the aggregator does not report the addresses of its nodes.',
   refreshFailed: '{name} could not be refreshed. {reason} {nextStep}',

@@ -115,7 +115,7 @@ async function runConnectionAction(
       const answer = await showModal(
         endpoint === undefined
           ? tlsPromptMessages.disableVerifyQuestion({ name: setting.name })
-          : tlsPromptMessages.disableVerifyAtQuestion({ name: setting.name, endpoint }),
+          : tlsPromptMessages.disableVerifyEndpointQuestion({ name: setting.name, endpoint }),
         tlsPromptMessages.unverifiedWarning(),
         disableButton,
       );

@@ -25,7 +25,7 @@ export const tlsPromptMessages = defineMessages('tlsPrompt', {
   connectUnverifiedButton: 'Connect Without Verification',
   connectUnverifiedQuestion: 'Connect without verifying the certificate?',
   disableVerifyQuestion: 'Connect to {name} without verifying its certificate?',
-  disableVerifyAtQuestion: 'Connect to {name} at {endpoint} without verifying its certificate?',
+  disableVerifyEndpointQuestion: 'Connect to {name} at {endpoint} without verifying its certificate?',
   unverifiedWarning: 'An attacker could intercept the key. The connection will be marked as not verified.',
   disableVerifyButton: 'Turn Off SSL Verification',
   ambiguousNode: 'Cannot determine which node of {name} is affected. Edit the connection instead.',
@@ -59,7 +59,7 @@ export const tlsPromptMessages = defineMessages('tlsPrompt', {
   fingerprintMatches: '{fingerprint} (matches the fingerprint reported by the cluster)',
 
   trustCertificateQuestion: 'Trust this certificate for {name}?',
-  trustCertificateAtQuestion: 'Trust this certificate for {name} at {endpoint}?',
+  trustEndpointCertificateQuestion: 'Trust this certificate for {name} at {endpoint}?',
   trustCertificateAdvice:
     'Before you trust the certificate, compare its fingerprint with the one shown on the server. If the fingerprint has changed but the certificate was not renewed, the connection may be under attack.',
   trustCertificateButton: 'Trust This Certificate',

@@ -16,7 +16,7 @@ export async function confirmCertificate(
   return confirm(
     endpoint === null
       ? tlsPromptMessages.trustCertificateQuestion({ name: plainText(serverName, 60) })
-      : tlsPromptMessages.trustCertificateAtQuestion({
+      : tlsPromptMessages.trustEndpointCertificateQuestion({
           name: plainText(serverName, 60),
           endpoint: plainText(endpoint, 100),
         }),

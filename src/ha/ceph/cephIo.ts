@@ -12,7 +12,7 @@ import {
   worstVerdict,
 } from './ioVerdict.ts';
 import { countPgs } from './pgStates.ts';
-import { concernsPool, type HostLossPredicate, PoolIo } from './poolIo.ts';
+import { appliesToPool, type HostLossPredicate, PoolIo } from './poolIo.ts';
 
 /** Predicts whether I/O on Ceph storages continues when nodes fail. */
 
@@ -181,7 +181,7 @@ export class CephIo {
     return (this.#ceph.status?.checks ?? []).some(
       (check) =>
         filesystemDownChecks.has(check.code) &&
-        (pools?.some((name) => concernsPool(check, { name })) ?? true),
+        (pools?.some((name) => appliesToPool(check, { name })) ?? true),
     );
   }
 

@@ -45,7 +45,7 @@ export const cephMessages = defineMessages('haCeph', {
   crushMissing: 'The CRUSH map has not been loaded.',
   ruleNotSupported: 'The CRUSH rule "{rule}" of Ceph pool {pool} could not be interpreted.',
   hostsUnknown: 'Cannot determine which nodes some Ceph daemons are running on.',
-  stretched: 'Ceph is in stretch mode and may lower the min_size of pool {pool} automatically.',
+  stretchMode: 'Ceph is in stretch mode and may lower the min_size of pool {pool} automatically.',
   requestFailed: 'The request failed: {error}',
 
   waitForCeph: 'Ceph cannot tolerate losing {node}. {reason}',

@@ -1,6 +1,6 @@
 import type { Ceph, CephCheck, CephOsdGroup, CephPool, CephStatus } from '../../contract/model/ceph.ts';
 import { sanitizeName } from '../checks/formatNames.ts';
-import { chanceOfTooFewCopies } from './blockChance.ts';
+import { probabilityOfTooFewCopies } from './blockProbability.ts';
 import { cephMessages } from './cephMessages.ts';
 import {
   blockingVerdict,
@@ -45,7 +45,7 @@ export class PoolIo {
     const name = sanitizeName(pool.name);
     if (flags.some((flag) => flag.startsWith('pause'))) return blockingVerdict(cephMessages.paused());
     const full = this.#check('POOL_FULL') ?? this.#check('OSD_FULL');
-    if (full !== undefined && concernsPool(full, pool))
+    if (full !== undefined && appliesToPool(full, pool))
       return blockingVerdict(cephMessages.poolFull({ pool: name }));
     const pgs = this.#pgs;
     if (pgs !== null && this.#hasInactivePgs(pool, pgs.inactive))
@@ -102,14 +102,14 @@ export class PoolIo {
       );
     const chanceOfTooFew = (copies: number): number => {
       const [now = 0, after = 1] = [noHostLost, isLost].map((lost) =>
-        chanceOfTooFewCopies(rule, copies, minSize, this.#tallies(lost)),
+        probabilityOfTooFewCopies(rule, copies, minSize, this.#tallies(lost)),
       );
       // A group that already had too few copies would be inactive, which the current verdict covers.
       return now < 1 ? Math.max(0, (after - now) / (1 - now)) : 1;
     };
     if (left >= minSize)
       return left === minSize ? this.#withoutSpareCopy(pool, () => chanceOfTooFew(size - 1)) : ioContinues;
-    if (this.#status.isStretchMode && left > 0) return unknownVerdict(cephMessages.stretched({ pool: name }));
+    if (this.#status.isStretchMode && left > 0) return unknownVerdict(cephMessages.stretchMode({ pool: name }));
     return verdictForChance(chanceOfTooFew(size), formatTooFew({ pool: name, left, size, needed: minSize }));
   }
 
@@ -122,7 +122,7 @@ export class PoolIo {
     const pgs = this.#pgs;
     if (pgs === null || pgs.degraded === 0) return ioContinues;
     const check = this.#check('PG_DEGRADED');
-    if (check !== undefined && check.listedPgs >= pgs.degraded && !concernsPool(check, pool))
+    if (check !== undefined && check.listedPgs >= pgs.degraded && !appliesToPool(check, pool))
       return ioContinues;
     // Copies on OSDs that are down have been counted already.
     const expectedDegraded = this.#pgsOfPools((candidate, copies) => copies < (candidate.size ?? 0));
@@ -147,7 +147,7 @@ export class PoolIo {
     if (inactive === 0) return false;
     const check = this.#check('PG_AVAILABILITY');
     if (check?.pools.includes(pool.name) === true) return true;
-    if (check !== undefined && check.listedPgs >= inactive) return concernsPool(check, pool);
+    if (check !== undefined && check.listedPgs >= inactive) return appliesToPool(check, pool);
     const isBelowMinSize = (candidate: CephPool, copies: number): boolean =>
       copies < (candidate.minSize ?? 0);
     const copies = this.#currentCopies.get(pool) ?? null;
@@ -189,6 +189,6 @@ function chanceOfLostCopy(size: number, osds: readonly CephOsdGroup[], isLost: H
 }
 
 /** Returns whether a check concerns a pool. A check that names no pool concerns all of them. */
-export function concernsPool({ pools }: CephCheck, { name }: Pick<CephPool, 'name'>): boolean {
+export function appliesToPool({ pools }: CephCheck, { name }: Pick<CephPool, 'name'>): boolean {
   return pools.length === 0 || pools.includes(name);
 }

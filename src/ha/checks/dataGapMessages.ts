@@ -19,7 +19,7 @@ export const dataGapMessages = defineMessages('dataGap', {
   tasksPart: "other users' tasks",
   unknownPart: 'other data',
   partHidden: 'The API token cannot read {part} (requires {privilege} on {path}).',
-  partPartlyHidden: 'The API token has only partial access to {part} (requires {privilege} on {path}).',
+  partialAccess: 'The API token has only partial access to {part} (requires {privilege} on {path}).',
   objectHidden: 'The API token has only partial access to {part} (no {privilege} on {path}).',
   failbackMissing: 'The failback setting of {count} HA {count:resource|resources} was not reported.',
   statusSection: 'The node list',

@@ -18,7 +18,7 @@ const partLabels: Readonly<Record<MissingPrivilege['part'], () => string>> = {
  * Returns whether the privilege is missing on a single object, such as `/vms/105`, where a role overrides the
  * inherited one.
  */
-export function isOnObject({ path }: MissingPrivilege): boolean {
+export function isObjectLevelPrivilege({ path }: MissingPrivilege): boolean {
   return /^\/[^/]+\/./.test(path);
 }
 
@@ -26,8 +26,8 @@ export function isOnObject({ path }: MissingPrivilege): boolean {
 export function describeMissingPrivilege(missing: MissingPrivilege): string {
   const { part, extent, privilege, path } = missing;
   const params = { part: partLabels[part](), privilege, path };
-  if (isOnObject(missing)) return dataGapMessages.objectHidden(params);
-  return extent === 'all' ? dataGapMessages.partHidden(params) : dataGapMessages.partPartlyHidden(params);
+  if (isObjectLevelPrivilege(missing)) return dataGapMessages.objectHidden(params);
+  return extent === 'all' ? dataGapMessages.partHidden(params) : dataGapMessages.partialAccess(params);
 }
 
 /** Returns the missing privilege that hides a part of the cluster, or `null` if none is known to be missing. */

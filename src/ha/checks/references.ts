@@ -8,7 +8,7 @@ import { formatNames, sanitizeName } from './formatNames.ts';
 /** Finds HA rules, groups and resources that refer to nodes, guests or groups that do not exist. */
 
 /** Finds rules and groups that list nodes that are not in the cluster. */
-export function unknownNodes({ rules, groups, nodes }: ClusterSnapshot): Finding[] {
+export function findUnknownNodes({ rules, groups, nodes }: ClusterSnapshot): Finding[] {
   const members = new Set(nodes.map(({ name }) => name));
   const missing = (referenced: HaRule['nodes']): string[] => [
     ...new Set(referenced.map(({ name }) => name).filter((name) => !members.has(name))),
@@ -119,7 +119,7 @@ export function findUnknownGuests({ rules, resources, guests }: ClusterSnapshot)
 }
 
 /** Finds resources whose group does not exist. */
-export function unknownGroups({ resources, groups, cluster }: ClusterSnapshot): Finding[] {
+export function findUnknownGroups({ resources, groups, cluster }: ClusterSnapshot): Finding[] {
   if (cluster.sections.haGroups.state !== 'read') return [];
   const knownGroups = new Set(groups.map(({ name }) => name));
   return resources.flatMap(({ sid, group, configured }): Finding[] =>

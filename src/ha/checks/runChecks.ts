@@ -7,7 +7,7 @@ import type { CheckResult, Finding, FindingSeverity, FindingsInput } from './fin
 import { infeasibleRules } from './infeasibleRules.ts';
 import { explainHiddenData } from './missingPrivileges.ts';
 import { explainMissingSection, notCheckedFinding, staleReasonMessages } from './notChecked.ts';
-import { findUnknownGuests, unknownGroups, unknownNodes } from './references.ts';
+import { findUnknownGuests, findUnknownGroups, findUnknownNodes } from './references.ts';
 import { classifyResources } from './resourceActivity.ts';
 import { analyzeRules } from './ruleAnalysis.ts';
 import { findSingleNodeRestrictions, outsideStrictNodes } from './strictNodes.ts';
@@ -78,14 +78,14 @@ function checkGroups(input: FindingsInput): CheckGroup[] {
     },
     {
       requiredSections: ['status', 'haRules', 'haGroups'],
-      find: () => toCheckResult(unknownNodes(snapshot)),
+      find: () => toCheckResult(findUnknownNodes(snapshot)),
     },
     {
       requiredSections: ['resources', 'haResources', 'haStatus', 'haRules'],
       requiredVisibleData: ['guests'],
       find: () => toCheckResult(findUnknownGuests(snapshot)),
     },
-    { requiredSections: ['haResources', 'haGroups'], find: () => toCheckResult(unknownGroups(snapshot)) },
+    { requiredSections: ['haResources', 'haGroups'], find: () => toCheckResult(findUnknownGroups(snapshot)) },
     { requiredSections: ['status'], find: () => checkTwoVotes(snapshot) },
     {
       requiredSections: ['resources', 'haResources', 'haStatus'],

@@ -48,7 +48,7 @@ function checkCpuType(type: string, { mode, source, target }: PlacementQuery): P
   if (!hostTypes.has(type))
     return from.vendor === to.vendor
       ? []
-      : [finding('unknown', 'cpu', messages.cpuTypeOfOtherVendor(vendors))];
+      : [finding('unknown', 'cpu', messages.cpuTypeVendorMismatch(vendors))];
   if (from.vendor !== to.vendor) return [finding('warning', 'cpu', messages.otherCpuVendor(vendors))];
   const missingOnTarget = missingFeatures(to, from.features?.split(' ') ?? []);
   return missingOnTarget.length === 0

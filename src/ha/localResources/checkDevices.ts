@@ -28,7 +28,7 @@ export function checkDevices(query: PlacementQuery): PlacementFinding[] {
     );
   if (mode === 'migrate')
     for (const key of unmigratableKeys)
-      findings.push(finding('blocker', 'device', messages.settingBlocksLive({ key })));
+      findings.push(finding('blocker', 'device', messages.settingBlocksLiveMigration({ key })));
   return findings;
 }
 
@@ -55,7 +55,7 @@ function checkMapped(key: string, mapping: string, query: PlacementQuery): Place
     const isLiveMigratable =
       key.startsWith('hostpci') && nodes.map(entryOf).find((entry) => entry !== undefined)?.isLiveMigratable;
     if (isLiveMigratable === false)
-      findings.push(finding('blocker', 'device', messages.mappingBlocksLive(params)));
+      findings.push(finding('blocker', 'device', messages.mappingBlocksLiveMigration(params)));
   }
   if (entryOf(target) !== undefined) return findings;
   return target.mappings != null && isVisible(query, (node) => entryOf(node) !== undefined)

@@ -23,7 +23,7 @@ export function checkReplicas(query: PlacementQuery): PlacementFinding[] {
   const text =
     lossMs === null
       ? messages.startsFromReplica({ storages })
-      : messages.startsFromReplicaOfAge({ storages, age: formatDuration(Math.max(60_000, lossMs)) });
+      : messages.startsFromReplicaWithAge({ storages, age: formatDuration(Math.max(60_000, lossMs)) });
   return [finding('note', 'replica', text)];
 }
 

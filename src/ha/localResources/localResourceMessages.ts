@@ -32,7 +32,7 @@ export const localResourceMessages = defineMessages('haLocalResource', {
     'A disk on {storage} is excluded from replication (replicate=0) and exists only on {node}.',
   replicaIncomplete: 'Its disk on {storage} has never been fully replicated to {node}.',
   startsFromReplica: 'It will start from the last replica on {storages}, and newer data will be lost.',
-  startsFromReplicaOfAge:
+  startsFromReplicaWithAge:
     'It will start from the last replica on {storages}, and data written in the last {age} will be lost.',
 
   storageTypeMissing: 'The type of storage {storage} was not reported, so its disks might not be migratable.',
@@ -54,11 +54,11 @@ export const localResourceMessages = defineMessages('haLocalResource', {
   deviceMayBeAbsent: 'The device passed through as {device} might not exist on {node}.',
   passthroughBlocksMigration:
     'It uses the host device {device}, which prevents migration. Remove the device first.',
-  settingBlocksLive: 'Its {key} setting prevents live migration.',
+  settingBlocksLiveMigration: 'Its {key} setting prevents live migration.',
   mappingAbsent: 'Resource mapping {mapping} (used by {device}) has no device on {node}.',
   mappingMayBeAbsent:
     'Cannot determine whether resource mapping {mapping} (used by {device}) has a device on {node}. The token may lack Mapping.Audit on the mapping.',
-  mappingBlocksLive:
+  mappingBlocksLiveMigration:
     'It cannot be live-migrated because it uses a mapped device ({device}, mapping {mapping}). Shut down the guest first.',
 
   bridgeAbsent: 'It uses bridge {bridge}, which does not exist on {node}.',
@@ -72,7 +72,7 @@ export const localResourceMessages = defineMessages('haLocalResource', {
   cpuCountMissing: 'The number of CPUs on {node} was not reported.',
   cpuMissing: "Cannot determine whether {node} supports the guest's CPU type ({type}).",
   cpuLacksFeatures: 'Its CPU type ({type}) requires {features}, which the CPU in {node} does not support.',
-  cpuTypeOfOtherVendor:
+  cpuTypeVendorMismatch:
     'It currently runs on an {source} CPU, and its CPU type ({type}) might not be supported by the {target} CPU in {node}.',
   otherCpuVendor:
     'Live migration to {node} may crash the guest because it uses CPU type {type} and the CPU vendor would change from {source} to {target}.',

@@ -5,7 +5,7 @@ import type { DrainMigrations } from './drainMigrations.ts';
 import { failoverStepMessages } from './failoverStepMessages.ts';
 import { sidOf } from './guestIds.ts';
 import { isMigrating } from './maintenanceState.ts';
-import { isShortOfMemory } from './memoryShortage.ts';
+import { hasMemoryShortage } from './memoryShortage.ts';
 import { readinessMessages } from './readinessMessages.ts';
 import { powerOffConcerns } from './storageOutage.ts';
 import { lowMemoryWarning } from './targetLoads.ts';
@@ -76,7 +76,7 @@ export function evaluateReadiness(
   for (const guest of guests)
     if (guest.node === node && guest.lock !== null && toMove.has(sidOf(guest)))
       warnings.push(readinessMessages.guestLocked({ sid: sidOf(guest), lock: guest.lock }));
-  for (const target of targets) if (isShortOfMemory(target)) warnings.push(lowMemoryWarning(target.node));
+  for (const target of targets) if (hasMemoryShortage(target)) warnings.push(lowMemoryWarning(target.node));
   if (quorum.holds === true && quorum.marginAfter === 0)
     warnings.push(readinessMessages.noSpareVotes({ node }));
   if (cluster.master.node === node && cluster.master.state === 'active')

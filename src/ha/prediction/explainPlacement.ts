@@ -194,7 +194,7 @@ function movementOf(facts: PlacementFacts): Movement {
       outlook: [
         nodes === null
           ? explanationMessages.movesSoon({ node: target })
-          : explanationMessages.movesSoonToOneOf({ nodes }),
+          : explanationMessages.movesSoonToCandidate({ nodes }),
         ...(isPossible === null ? [explanationMessages.moveMayFail({ reason: moveReason })] : []),
       ],
     };

@@ -51,7 +51,7 @@ export const explanationMessages = defineMessages('haExplanation', {
   quorumUnknownOutlook: "The quorum state is unknown, so HA's next action cannot be predicted.",
   disarmedOutlook: 'HA is disarmed and will not move resources until it is armed again.',
   movesSoon: 'HA will move it to {node} in about 10s.',
-  movesSoonToOneOf: 'HA will move it to one of {nodes} in about 10s.',
+  movesSoonToCandidate: 'HA will move it to one of {nodes} in about 10s.',
   moveMayFail: 'The migration may fail. {reason}',
   movesAfterMaintenance: 'It will move to {node} when that node leaves maintenance.',
   movesWhenOnline: 'It will move to {node} when that node is back online.',

@@ -6,7 +6,7 @@ export const storageOutageMessages = defineMessages('storageOutage', {
   storageUncertain: 'Cannot determine whether storage {storage} will accept I/O. {reason}',
   guestsFreeze: '{count} running {count:guest|guests} will freeze: {guests}.',
   guestsProbablyFreeze: '{count} running {count:guest|guests} will probably freeze: {guests}.',
-  guestsMayFreeze:
+  guestFreezeUnknown:
     'Cannot determine whether {count} running {count:guest|guests} will freeze, because {count:its configuration has|their configurations have} not been loaded.',
   hasErrors: 'Ceph is reporting errors. Fix them before you stop the Ceph daemons on {node}.',
 });

@@ -5,7 +5,7 @@ import { usedMemoryBytes } from '../../contract/model/nodeMemory.ts';
 import type { ResourceOutcome, TargetNode } from '../../contract/model/whatIf.ts';
 import { expectedMemoryBytes } from '../localResources/expectedMemory.ts';
 import { failoverStepMessages } from './failoverStepMessages.ts';
-import { isShortOfMemory } from './memoryShortage.ts';
+import { hasMemoryShortage } from './memoryShortage.ts';
 
 /** Predicts the load of the remaining nodes after resources have moved. */
 
@@ -61,7 +61,7 @@ export function predictTargetLoads(
         cpuAfter: finiteOrNull((cpuRatio ?? Number.NaN) + added.cores / (maxCpu ?? Number.NaN)),
       };
       // A known memory shortage is still reported, because additional guests can only make it worse.
-      return hasUnknownTargets && !isShortOfMemory(target)
+      return hasUnknownTargets && !hasMemoryShortage(target)
         ? { ...target, arriving: null, afterBytes: null, cpuAfter: null }
         : target;
     });

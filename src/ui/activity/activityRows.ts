@@ -12,7 +12,7 @@ import { itemLabel, operationName, runTitle } from '../changes/operationText.ts'
 import { runState } from '../changes/runStates.ts';
 import { taskOfRequest, taskOfRun } from '../changes/taskLogText.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { stateFact } from '../tree/briefTexts.ts';
+import { stateFact } from '../tree/shortLabels.ts';
 import { fittedTexts, joinFacts } from '../tree/rowDescription.ts';
 import { activityMessages } from './activityMessages.ts';
 import { journalActionLabel, journalState, taskOfEntry } from './journalStates.ts';

@@ -7,7 +7,7 @@ import type { ListRow } from '../changes/listRow.ts';
 import { runPageKey } from '../rolling/rollingPageKey.ts';
 import { currentStepText, rollingUpdateState } from '../rolling/rollingStates.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { stateFact } from '../tree/briefTexts.ts';
+import { stateFact } from '../tree/shortLabels.ts';
 import { fittedTexts, joinFacts } from '../tree/rowDescription.ts';
 import { activityMessages } from './activityMessages.ts';
 

@@ -40,7 +40,7 @@ export const approvalViewMessages = defineMessages('approvalView', {
   review: 'Review',
   quotedReason: 'Reason: "{reason}".',
   needsYourApproval: 'The request needs your approval.',
-  othersNeedYourApproval: 'This request and {count} {count:other|others} need your approval.',
+  multipleNeedYourApproval: 'This request and {count} {count:other|others} need your approval.',
   yourRequestExpired:
     'Your request {id} for {guest} expired because it was not approved or executed in time.',
   yourRequestApproved: '{user} approved your request {id} for {guest}.',

@@ -50,7 +50,7 @@ export function requestedByText(
   const user = actorName(requester);
   return createdAtSeconds === null
     ? requestPageMessages.requestedBy({ user })
-    : requestPageMessages.requestedByAgo({ user, age: formatAge(serverNowMs - createdAtSeconds * 1000) });
+    : requestPageMessages.requestedByWithAge({ user, age: formatAge(serverNowMs - createdAtSeconds * 1000) });
 }
 
 /**

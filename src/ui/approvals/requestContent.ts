@@ -157,7 +157,7 @@ function lossTitle({ state, outcome }: ApprovalRequest): string {
   if (state === 'succeeded' || outcome === 'partly_done') return requestPageMessages.lostTitle();
   return state === 'failed'
     ? requestPageMessages.possiblyLostTitle()
-    : requestPageMessages.wouldBeLostTitle();
+    : requestPageMessages.dataToDeleteTitle();
 }
 
 /** Returns the line with the requester, the reason and a countdown to the expiration. */

@@ -88,6 +88,6 @@ function pastConsequenceText(consequence: HaConsequence): string {
   if (subject === 'unknown' || effect === 'unknown') return haConsequenceText(consequence);
   const item = requestPageMessages[`${subject}Item`]({ id: plainText(consequence.id, 60) });
   return effect === 'removed'
-    ? requestPageMessages.removalOf({ item })
-    : requestPageMessages.changeTo({ item });
+    ? requestPageMessages.itemRemoval({ item })
+    : requestPageMessages.itemChange({ item });
 }

@@ -77,7 +77,7 @@ export class RequestNotifier {
         (previousState === 'pending' || previousState === 'approved') &&
         previousState !== request.state &&
         (request.state === 'approved' || request.state === 'rejected') &&
-        deciderOf(request) !== me.actor
+        reviewerOf(request) !== me.actor
       );
     });
     return [
@@ -98,7 +98,7 @@ function requestedText(request: ApprovalRequest, otherCount: number): string {
       : [approvalViewMessages.quotedReason({ reason: plainText(request.reason, 120) })]),
     otherCount === 0
       ? approvalViewMessages.needsYourApproval()
-      : approvalViewMessages.othersNeedYourApproval({ count: otherCount }),
+      : approvalViewMessages.multipleNeedYourApproval({ count: otherCount }),
   ].join(' ');
 }
 
@@ -110,12 +110,12 @@ function decidedText(request: ApprovalRequest): string {
     return `${approvalViewMessages.yourRequestApproved({ ...subject, user: actorName(request.authorizer) })} ${actionMessagesOf(request).pendingExecution()}`;
   return approvalViewMessages.yourRequestRejected({
     ...subject,
-    user: actorName(deciderOf(request)),
+    user: actorName(reviewerOf(request)),
     reason: plainText(request.reject_reason ?? requestStateMessages.noReason(), 120),
   });
 }
 
 /** Returns the user who made the latest decision. For a rejection, only the history records that user. */
-function deciderOf({ history, state, authorizer }: ApprovalRequest): string | null {
+function reviewerOf({ history, state, authorizer }: ApprovalRequest): string | null {
   return history.findLast(({ to_state }) => to_state === state)?.actor ?? authorizer;
 }

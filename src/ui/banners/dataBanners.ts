@@ -8,7 +8,7 @@ import { banner, connectionButton, refreshButton } from '../../domain/alarms/ban
 import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
 import { explainFleetError } from '../../domain/text/errorText.ts';
 import { nameText } from '../../domain/text/labels.ts';
-import { describeMissingPrivilege, isOnObject } from '../../ha/checks/missingPrivileges.ts';
+import { describeMissingPrivilege, isObjectLevelPrivilege } from '../../ha/checks/missingPrivileges.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { bannerMessages } from './bannerMessages.ts';
 
@@ -168,7 +168,7 @@ export function missingPrivilegeBanners(entry: ClusterEntry): Banner[] {
           otherPrivileges.length === 0
             ? bannerMessages.hiddenByPrivileges()
             : otherPrivileges.map(describeMissingPrivilege).join(' '),
-        nextStep: missing.some(isOnObject)
+        nextStep: missing.some(isObjectLevelPrivilege)
           ? bannerMessages.grantOnObject({ privileges })
           : bannerMessages.grantAuditor({ privileges }),
         buttons: [refreshButton],

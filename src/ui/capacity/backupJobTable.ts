@@ -6,7 +6,7 @@ import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { backupJobState } from '../../domain/states/backupStates.ts';
 import { nameText } from '../../domain/text/labels.ts';
-import { tableNotice } from '../pages/readNotice.ts';
+import { tableNotice } from '../pages/dataNotices.ts';
 import { countCell, healthCell } from '../table/tableCells.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { storageHealthMessages as messages } from './storageHealthMessages.ts';

@@ -18,7 +18,7 @@ export const capacityMessages = defineMessages('capacity', {
     'If {node} fails and the other nodes take over its load, {size} of memory will remain free.',
   failureNotTolerated: 'Failure not tolerated',
   failureNotToleratedExplanation: '{reason}. Memory is not the limiting factor: {size} would remain free.',
-  shortBy: '{size} short',
+  shortfall: '{size} short',
   shortageExplanation: 'If {node} fails, the other nodes will need {size} more memory to take over its load.',
   headroomStandalone: 'A standalone node has no other node to take over its load.',
   headroomStale: 'The headroom cannot be calculated because the data is out of date.',

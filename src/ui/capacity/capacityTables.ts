@@ -20,7 +20,7 @@ import {
   explainHiddenData,
   missingPrivilegeFor,
 } from '../../ha/checks/missingPrivileges.ts';
-import { tableNotice } from '../pages/readNotice.ts';
+import { tableNotice } from '../pages/dataNotices.ts';
 import { memoryTone } from '../pages/usageSpans.ts';
 import { clusterState } from '../quorum/clusterState.ts';
 import { healthCell, linkCell, ratioCell, unknownCell, withTone } from '../table/tableCells.ts';

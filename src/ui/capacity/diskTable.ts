@@ -37,7 +37,7 @@ export function diskTable(
         return node?.diskHealth == null ? [] : nodeRow(model, entry, id, node, node.diskHealth);
       }),
     ),
-    emptyText: messages.noNodes(),
+    emptyText: messages.noDisks(),
     notice: null,
     sortedBy: 'pools',
     groupings: [],

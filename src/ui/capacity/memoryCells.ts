@@ -46,7 +46,7 @@ export function headroomCell(model: FleetModel, { id, record }: ClusterEntry): C
   return headroom.bytes >= 0
     ? { text: params.size, hint: messages.headroomExplanation(params), sort: headroom.bytes }
     : {
-        text: messages.shortBy(params),
+        text: messages.shortfall(params),
         tone: 'warn',
         icon: 'warning',
         hint: messages.shortageExplanation(params),

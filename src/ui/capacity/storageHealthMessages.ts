@@ -19,7 +19,7 @@ export const storageHealthMessages = defineMessages('storageHealth', {
   zfsCache: 'ZFS cache',
   smart: 'SMART',
   ssdLife: 'SSD life left',
-  noNodes: 'No disks were reported.',
+  noDisks: 'No disks were reported.',
   pool: '{pool}: {health}',
   nodeOffline: 'The node is offline.',
   notLoaded: 'This data has not been loaded yet.',

@@ -265,7 +265,7 @@ function growthBlock(
       ? null
       : {
           kind: 'chart',
-          timesS: points.map(({ timeS }) => timeS),
+          timesSeconds: points.map(({ timeS }) => timeS),
           series: [{ label: capacityMessages.used(), values: percent }],
         },
   );

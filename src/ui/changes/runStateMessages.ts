@@ -38,7 +38,7 @@ export const runStateMessages = defineMessages('runState', {
   runPausedExplanation: 'No more steps will start until the run is resumed.',
   runWaiting: 'Waiting, {done} of {total} done',
   runRunning: 'Running, {done} of {total} done',
-  runRunningFor: 'Running for {age}, {done} of {total} done',
+  runRunningWithDuration: 'Running for {age}, {done} of {total} done',
   runRunningExplanation: 'The changes are being applied.',
   drainIncomplete: 'Drain incomplete',
   drainGuestsUnknown: 'The guests on {node} could not be listed at the end of the drain.',

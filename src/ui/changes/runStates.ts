@@ -230,7 +230,7 @@ function activeRunState(run: IntentRun, sinceMs: number | null): StateView {
       null,
       sinceMs,
     ),
-    timedLabel: timedText((age) => runStateMessages.runRunningFor({ age, ...progress })),
+    timedLabel: timedText((age) => runStateMessages.runRunningWithDuration({ age, ...progress })),
   };
 }
 

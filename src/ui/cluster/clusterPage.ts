@@ -7,7 +7,7 @@ import { BasePage } from '../pages/basePage.ts';
 import { tabInput, text } from '../pages/blocks.ts';
 import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
 import { backupsTab } from './backupsTab.ts';
-import { clusterHead, headCommands, missingClusterHead } from './clusterHead.ts';
+import { clusterHead, headCommands, missingClusterHead } from './clusterHeader.ts';
 import {
   type ClusterPageParams,
   type ClusterTab,

@@ -11,7 +11,7 @@ import { cephCards } from '../haStatus/cephCard.ts';
 import { haFieldMessages } from '../haStatus/haFieldMessages.ts';
 import { tabInput } from '../pages/blocks.ts';
 import { memoryTone, usageTone, usageWithBar } from '../pages/usageSpans.ts';
-import { minorityNodes } from '../quorum/minorityNodes.ts';
+import { countNodesWithoutQuorum } from '../quorum/nodesWithoutQuorum.ts';
 import { isBlockedWithoutQuorum } from '../text/cephStorageState.ts';
 import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
@@ -97,7 +97,7 @@ function nodesTile(model: FleetModel, { entry, context }: ClusterView): Tile {
   const total = ids.node.size;
   const isCurrent = context.staleReason === null && entry.record.sections.status.state === 'read';
   const tally =
-    minorityNodes(model, entry.id) ?? (isCurrent ? displayedTally(model, entry.id, 'node') : null);
+    countNodesWithoutQuorum(model, entry.id) ?? (isCurrent ? displayedTally(model, entry.id, 'node') : null);
   if (tally === null || total === 0) return { label, value: unknown, detail: listedCount(total) };
   const count = [...ids.node].filter((id) => model.node(id)?.online === true).length;
   const notableGroups = tally.categories

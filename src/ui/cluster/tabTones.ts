@@ -5,7 +5,7 @@ import { toneOfAlarm } from '../../domain/alarms/alarmProminence.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { isProblemTone } from '../../domain/states/states.ts';
 import { cephCards } from '../haStatus/cephCard.ts';
-import { minorityNodes } from '../quorum/minorityNodes.ts';
+import { countNodesWithoutQuorum } from '../quorum/nodesWithoutQuorum.ts';
 import { outagesWithoutQuorum } from '../text/quorumLoss.ts';
 import type { ClusterTab } from './clusterPageKey.ts';
 import type { ClusterView } from './clusterTabView.ts';
@@ -61,7 +61,7 @@ export function clusterTabTones(model: FleetModel, { entry }: ClusterView): Part
     if (alarmKind(alarm.kind).hasGuestsDown === true && alarm.guests.length > 0)
       mark('guests', toneOfAlarm(alarm));
   for (const { tone } of outagesWithoutQuorum(model, entry.id).values()) mark('guests', tone);
-  mark('nodes', minorityNodes(model, entry.id)?.worst ?? 'neutral');
+  mark('nodes', countNodesWithoutQuorum(model, entry.id)?.worst ?? 'neutral');
   return tones;
 }
 

@@ -50,7 +50,7 @@ export const creationMessages = defineMessages('creation', {
   inherited: '{value} (from the template)',
   sameAsTemplate: 'Same as the template',
   none: 'None',
-  isSet: 'Set',
+  valueSet: 'Set',
   dhcp: 'DHCP',
   addressWithGateway: '{address}, gateway {gateway}',
   fullClone: 'Full clone',

@@ -238,7 +238,7 @@ function loginSettings({ source, template, address, user, sshKey, password }: Ne
       : ip === undefined || gw === undefined
         ? ip
         : messages.addressWithGateway({ address: ip, gateway: gw });
-  const isSet = (secret: string | undefined) => (secret === undefined ? undefined : messages.isSet());
+  const isSet = (secret: string | undefined) => (secret === undefined ? undefined : messages.valueSet());
   return [
     optionalSetting(
       messages.address(),

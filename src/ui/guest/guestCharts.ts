@@ -49,8 +49,8 @@ export function chartTiles({ guest, load }: Pick<GuestPageModel, 'guest' | 'load
     const series = metrics.map((metric) => ({ label: metric.label, values: points.map(metric.read) }));
     const headline = { label, value: guest.isStopped ? messages.notRunning() : value };
     if (series.every(({ values }) => values.every((each) => each === null))) return headline;
-    const timesS = points.map(({ timeS }) => timeS);
-    return { ...headline, chart: { kind: 'chart', unit: unit ?? 'percent', timesS, series } };
+    const timesSeconds = points.map(({ timeS }) => timeS);
+    return { ...headline, chart: { kind: 'chart', unit: unit ?? 'percent', timesSeconds, series } };
   };
   const rates = (metrics: readonly Metric[]): string => {
     const [first, second] = metrics.map(({ read, format }) => {
@@ -91,7 +91,7 @@ export function loadTable(points: readonly LoadPoint[]): PageBlock {
   return {
     id: 'loadTable',
     kind: 'section',
-    title: messages.showAsTable(),
+    title: messages.chartData(),
     isCollapsed: true,
     blocks: [
       {

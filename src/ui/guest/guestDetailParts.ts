@@ -14,7 +14,7 @@ import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import { taskName, taskState } from '../changes/guestTasks.ts';
 import { oldSnapshotDays } from '../guestTable/guestRow.ts';
 import { tabInput } from '../pages/blocks.ts';
-import { requestErrorText } from '../pages/readNotice.ts';
+import { requestErrorText } from '../pages/dataNotices.ts';
 import { taskList, taskUserText } from '../tasks/taskList.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { withHealthyTone } from '../text/healthyState.ts';

@@ -10,7 +10,7 @@ import { notReportedState, stateView, withLabel } from '../../domain/states/stat
 import { explainFleetError, proxmoxErrorContext } from '../../domain/text/errorText.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { guestTaskMessages } from '../changes/guestTaskMessages.ts';
-import { requestErrorText } from '../pages/readNotice.ts';
+import { requestErrorText } from '../pages/dataNotices.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { backupJobFacts } from './backupJobFacts.ts';
 import type { GuestPageModel } from './guestModel.ts';
@@ -44,7 +44,7 @@ export function networkFacts({ facts: { value, error } }: FactsResult): Fact[] {
   const state = agent === null ? null : agentStates[agent];
   return [
     ...nics.map(({ name, mac, addresses }) => ({
-      label: guestPageMessages.addressesOf({ name: nameText(name) }),
+      label: guestPageMessages.interfaceAddresses({ name: nameText(name) }),
       value: addresses?.map((address) => plainText(address, 60)).join(', ') || guestPageMessages.noAddress(),
       ...(mac === null ? {} : { hint: guestPageMessages.macAddress({ mac: plainText(mac, 20) }) }),
     })),
@@ -220,7 +220,7 @@ function replicationFacts(
   return replications.map((job) => {
     const state = replicationState(job, formatAgo);
     return {
-      label: guestPageMessages.replicationTo({ target: nameText(job.target) }),
+      label: guestPageMessages.replicationWithTarget({ target: nameText(job.target) }),
       value: state.label,
       state,
     };

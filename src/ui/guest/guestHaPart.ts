@@ -59,7 +59,7 @@ export function guestHaPart(
   const isStale =
     context === undefined || context.staleReason !== null || staleRecordsOf('ha', context.cluster) !== 'none';
   if (resource !== null) {
-    const management = (isStale ? guestPageMessages.wasManagedBy : guestPageMessages.managedBy)({
+    const management = (isStale ? guestPageMessages.wasManagedOnCluster : guestPageMessages.managedOnCluster)({
       cluster: clusterName,
     });
     const outage =
@@ -90,7 +90,7 @@ export function guestHaPart(
     return withoutResource(
       'yes',
       joinSentences(
-        guestPageMessages.managedBy({ cluster: clusterName }),
+        guestPageMessages.managedOnCluster({ cluster: clusterName }),
         guestPageMessages.haStatusUnavailable(),
       ),
       [

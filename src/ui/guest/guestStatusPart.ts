@@ -113,5 +113,5 @@ function uptimeText(uptimeS: number | null, cachedAtMs: number | null): string |
   const uptime = formatAge(uptimeS * 1000);
   return cachedAtMs === null
     ? guestPageMessages.uptime({ uptime })
-    : guestPageMessages.uptimeAt({ uptime, time: formatTime(cachedAtMs) });
+    : guestPageMessages.lastKnownUptime({ uptime, time: formatTime(cachedAtMs) });
 }

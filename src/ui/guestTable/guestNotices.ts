@@ -44,7 +44,7 @@ function staleNotice(
   if (reason === 'noQuorum') return outageLegend(model, id) || messages.noQuorum();
   return reason === 'stale' && readAtMs !== null
     ? messages.stale({ age: formatAge(nowMs - model.toLocalTime(connection.id, readAtMs)) })
-    : messages.notCurrent();
+    : messages.outOfDate();
 }
 
 const legends = [

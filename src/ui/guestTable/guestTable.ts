@@ -134,7 +134,7 @@ export class GuestTable implements Disposable {
       ...(rows.selected.size > 0
         ? [{ link: messages.clearSelection(), action: input('selectAll', 'false') }]
         : []),
-      ...(rows.isOutdated ? [{ link: messages.updateOrder(), action: input('resort') }] : []),
+      ...(rows.isOutdated ? [{ link: messages.sortAgain(), action: input('resort') }] : []),
     ];
     return {
       kind: 'toolbar',

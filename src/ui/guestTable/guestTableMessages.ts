@@ -33,7 +33,7 @@ export const guestTableMessages = defineMessages('guestTable', {
     'Showing {shown} of {count} {count:guest|guests} and {templates} {templates:template|templates}',
   withSelection: '{guests}, {count} selected',
   clearSelection: 'Clear selection',
-  updateOrder: 'Sort again',
+  sortAgain: 'Sort again',
   more: 'More',
   partialOperation: '{operation} {count} of {total}',
   selectGuests: 'Select one or more guests first.',
@@ -53,7 +53,7 @@ export const guestTableMessages = defineMessages('guestTable', {
   clusterNotice: '{cluster}: {notice}',
   notLoaded: 'The guests have not been loaded.',
   stale: 'The data is {age} old.',
-  notCurrent: 'The data is out of date.',
+  outOfDate: 'The data is out of date.',
   noQuorum: 'The cluster has no quorum, so guest states may be out of date.',
   downLegend: 'Guests marked "Down" cannot start until quorum is restored.',
   downHereLegend:

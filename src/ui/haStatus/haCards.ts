@@ -13,7 +13,7 @@ import { stateMessages } from '../../domain/states/stateMessages.ts';
 import { notReportedState, stateView, withLabel } from '../../domain/states/states.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { netboxFacts } from '../netbox/netboxFacts.ts';
-import { minorityNodes } from '../quorum/minorityNodes.ts';
+import { countNodesWithoutQuorum } from '../quorum/nodesWithoutQuorum.ts';
 import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { displayedState, displayedTally } from '../text/displayedState.ts';
@@ -255,7 +255,7 @@ function outageText(model: FleetModel, clusterId: string): string | null {
 
 /** Formats the node count: "5 (1 offline)". Without quorum, it reflects what the connected node can reach. */
 export function nodesText(model: FleetModel, clusterId: string, context: ClusterContext): string {
-  const minority = minorityNodes(model, clusterId);
+  const minority = countNodesWithoutQuorum(model, clusterId);
   return minority === null
     ? tallyText(displayedTally(model, clusterId, 'node'), context)
     : tallyText(minority, { staleReason: null });

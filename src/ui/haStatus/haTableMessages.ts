@@ -15,13 +15,13 @@ export const haTableMessages = defineMessages('haTable', {
   nodeOffline: 'The node is offline.',
   nodeNotReported: 'The HA manager did not report a node for this resource.',
 
-  loadFailedOn: 'The data for this table could not be loaded from {cluster}.',
-  onlyDroppedRowsOn:
+  loadFailed: 'The data for this table could not be loaded from {cluster}.',
+  rowsDropped:
     '{count} {count:entry|entries} from {cluster} could not be parsed, so this table may be incomplete.',
   groupsMigrated: 'HA groups were migrated to rules on this cluster.',
   notSupported: '{table} are not supported by this server.',
-  noNodesOn: 'No nodes in {cluster}.',
-  noResourcesOn:
+  noNodes: 'No nodes in {cluster}.',
+  noResources:
     'No HA resources in {cluster}. If a node fails, its guests will not be restarted automatically.',
   noRules: 'No HA rules.',
   noGroups: 'No HA groups.',

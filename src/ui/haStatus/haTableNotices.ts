@@ -25,16 +25,16 @@ export function emptyTableText(table: HaRecordTableId, entry: ClusterEntry | und
   const cluster = nameText(entry.record.name);
   const { state } = sectionOf(entry.record, table);
   const count = droppedRows(entry.record, table);
-  if (state === 'failed') return haTableMessages.loadFailedOn({ cluster });
+  if (state === 'failed') return haTableMessages.loadFailed({ cluster });
   if (state === 'never' || state === 'unknown') return stateMessages.notLoadedExplanation();
-  if (count > 0) return haTableMessages.onlyDroppedRowsOn({ count, cluster });
+  if (count > 0) return haTableMessages.rowsDropped({ count, cluster });
   if (table === 'groups' && state === 'movedToRules') return haTableMessages.groupsMigrated();
   if (state === 'notOffered') return haTableMessages.notSupported({ table: tableTitles[table] });
   switch (table) {
     case 'nodes':
-      return haTableMessages.noNodesOn({ cluster });
+      return haTableMessages.noNodes({ cluster });
     case 'resources':
-      return haTableMessages.noResourcesOn({ cluster });
+      return haTableMessages.noResources({ cluster });
     case 'rules':
       return haTableMessages.noRules();
     case 'groups':

@@ -15,7 +15,7 @@ export function loadTiles({ model, entry, node, isLoadOutdated, partResult }: No
   const { data, errorText, readAtMs } = partResult('load');
   const points = (data ?? []).toSorted((a, b) => a.timeS - b.timeS);
   const offsetS = model.clockOffsetMs(entry.connection.id) / 1000;
-  const timesS = points.map(({ timeS }) => timeS + offsetS);
+  const timesSeconds = points.map(({ timeS }) => timeS + offsetS);
   const chart = (
     unit: NonNullable<ChartBlock['unit']>,
     ...series: [string, Values][]
@@ -26,7 +26,7 @@ export function loadTiles({ model, entry, node, isLoadOutdated, partResult }: No
           chart: {
             kind: 'chart',
             unit,
-            timesS,
+            timesSeconds,
             series: series.map(([label, values]) => ({ label, values })),
           },
         };

@@ -6,7 +6,7 @@ import { type StateView, toneRank } from '../../contract/stateView.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { lastKnownState } from '../../domain/states/states.ts';
 import { text } from '../pages/blocks.ts';
-import { staleDataText, warningNotice } from '../pages/readNotice.ts';
+import { staleDataText, warningNotice } from '../pages/dataNotices.ts';
 import { usageBar, usageTone } from '../pages/usageSpans.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { nodePageMessages as messages } from './nodePageMessages.ts';

@@ -14,7 +14,7 @@ import { nameText } from '../../domain/text/labels.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
 import { storageHealthMessages } from '../capacity/storageHealthMessages.ts';
 import { linkTo, problemRowTone, section } from '../pages/blocks.ts';
-import { warningNotice } from '../pages/readNotice.ts';
+import { warningNotice } from '../pages/dataNotices.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { displayedState } from '../text/displayedState.ts';
 import {
@@ -183,7 +183,7 @@ const usageCodes: ReadonlySet<string> = new Set([
   stateMessages.notReported.code,
   storageStateMessages.full.code,
   storageStateMessages.unavailable.code,
-  storageStateMessages.unavailableOn.code,
+  storageStateMessages.unavailableOnNodes.code,
 ]);
 
 function withProblem({ model }: NodeContext, id: string, usage: Line): Line {

@@ -8,11 +8,11 @@ import { nameText } from '../../domain/text/labels.ts';
 import { reasonsFor } from '../../ha/ceph/ioVerdict.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
 import { failingOutcomes } from '../../ha/prediction/failingOutcomes.ts';
-import { isShortOfMemory } from '../../ha/prediction/memoryShortage.ts';
+import { hasMemoryShortage } from '../../ha/prediction/memoryShortage.ts';
 import { lowMemoryWarning } from '../../ha/prediction/targetLoads.ts';
 import { changeLabel } from '../changes/planText.ts';
 import { linkTo, section, text } from '../pages/blocks.ts';
-import { warningNotice } from '../pages/readNotice.ts';
+import { warningNotice } from '../pages/dataNotices.ts';
 import { nodeListParams } from '../prediction/offlineNodeNotes.ts';
 import { predictionPageMessages } from '../prediction/predictionPageMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
@@ -37,7 +37,7 @@ export function failureSection(context: NodeContext, prediction: WhatIf | null):
   if (prediction === null || isOutdated) return section('failure', title, mutedText(messages.unavailable()));
   const warnings = [
     ...reasonsFor(prediction.ceph, 'blocks', 'unsafe').map((reason) => plainText(reason)),
-    ...prediction.targets.filter(isShortOfMemory).map((target) => lowMemoryWarning(nameText(target.node))),
+    ...prediction.targets.filter(hasMemoryShortage).map((target) => lowMemoryWarning(nameText(target.node))),
   ];
   const offline = nodeListParams(prediction.alreadyOffline);
   const [firstUnknown = null] = prediction.unknowns;
@@ -116,14 +116,14 @@ function targetsLine({ model, entry }: NodeContext, recovered: readonly Resource
     const guest = model.guest(id);
     return guest === undefined || to === null
       ? []
-      : [linkTo(id, messages.guestRestartedOn({ guest: changeLabel(guest), node: nameText(to) }))];
+      : [linkTo(id, messages.guestOnNode({ guest: changeLabel(guest), node: nameText(to) }))];
   });
   if (guestLinks.length === recovered.length && guestLinks.length <= maxNames) return withCommas(guestLinks);
   const targets = [...new Set(recovered.flatMap(({ to }) => to ?? []))].sort(compareNatural);
   return withCommas(
     targets.map((node) => {
       const count = recovered.filter(({ to }) => to === node).length;
-      return linkTo(model.nodeId(entry.id, node), messages.restartedOn({ count, node: nameText(node) }));
+      return linkTo(model.nodeId(entry.id, node), messages.guestCountOnNode({ count, node: nameText(node) }));
     }),
   );
 }

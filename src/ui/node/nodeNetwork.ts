@@ -4,7 +4,7 @@ import type { Block } from '../../contract/page.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { notReportedState, stateView } from '../../domain/states/states.ts';
 import { nameText } from '../../domain/text/labels.ts';
-import { warningNotice } from '../pages/readNotice.ts';
+import { warningNotice } from '../pages/dataNotices.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { listContent, mutedText, type NodeContext, stateLine } from './nodeContext.ts';
 import { nodeNetworkMessages as messages } from './nodeTabMessages.ts';

@@ -12,7 +12,7 @@ import { routes } from '../../contract/routes.ts';
 import { fleetConnectionOf } from '../fleetConnectionOf.ts';
 import type { PageServices } from '../pages/pageController.ts';
 import { PagePoller } from '../pages/pagePoller.ts';
-import { requestErrorText } from '../pages/readNotice.ts';
+import { requestErrorText } from '../pages/dataNotices.ts';
 import { nodePageMessages as messages } from './nodePageMessages.ts';
 import { type NodeTab, pollConfigByTab } from './nodeTabs.ts';
 

@@ -29,7 +29,7 @@ export function summaryBlocks(context: NodeContext, timeframe: LoadTimeframe, fa
     ...loadBlocks(context, timeframe),
     columns(
       'facts',
-      section('role', messages.role(), { kind: 'facts', facts: roleFacts(context) }),
+      section('role', messages.guestsAndHa(), { kind: 'facts', facts: roleFacts(context) }),
       failure,
       section('system', messages.system(), ...statusNotices, { kind: 'facts', facts: systemFacts(context) }),
       section('usage', messages.resources(), { kind: 'facts', facts: usageFacts(context) }),
@@ -48,7 +48,7 @@ export function offlineSummaryBlocks(context: NodeContext, timeframe: LoadTimefr
     ...loadBlocks(context, timeframe),
     columns(
       'facts',
-      section('role', messages.role(), { kind: 'facts', facts: roleFacts(context) }),
+      section('role', messages.guestsAndHa(), { kind: 'facts', facts: roleFacts(context) }),
       section('system', messages.system(), { kind: 'facts', facts: knownFacts }),
     ),
   ];
@@ -160,7 +160,7 @@ function guestsLine({ model, entry, node, isOutdated }: NodeContext): Line {
   const running = guests.filter(({ status }) => status === 'running').length;
   return [
     {
-      link: isCurrent ? messages.guestsRunning({ running, count }) : messages.guestsNotCurrent({ count }),
+      link: isCurrent ? messages.guestsRunning({ running, count }) : messages.guestsListed({ count }),
       action: { kind: 'input', name: tabInput, value: 'guests' },
     },
     ...outageCounts(outagesOnNode(model, entry.id, node.name)).flatMap(({ text, tone }) => [

@@ -31,7 +31,7 @@ export function versionBlocks(
   ): Tile => {
     const newerVersion = cluster === null ? null : newerVersionIn(cluster.status, component, version);
     const detail =
-      newerVersion === null ? {} : { detail: updateMessages.olderVersion({ version: newerVersion }) };
+      newerVersion === null ? {} : { detail: updateMessages.newestInCluster({ version: newerVersion }) };
     return { label, value: value(version), ...detail };
   };
   const stateTile = (label: string, state: StateView | undefined): Tile => ({

@@ -37,7 +37,7 @@ export function drainLines({ steps, stopped, warnings }: Omit<DrainPlan, 'node'>
       : [nodeImpactMessages.willShutDown({ count: shutDown.length }), ...withReasons(shutDown)]),
     ...(undecided.length === 0
       ? []
-      : [nodeImpactMessages.undecided({ count: undecided.length }), ...withReasons(undecided)]),
+      : [nodeImpactMessages.noSafeTarget({ count: undecided.length }), ...withReasons(undecided)]),
     ...(stopped === null || stopped === 0 ? [] : [nodeImpactMessages.stoppedRemain({ count: stopped })]),
   ];
 }

@@ -27,8 +27,8 @@ export function stateChangeDowntime(
   const running = guests.filter(({ status }) => status !== 'stopped').length;
   if (running === 0) return null;
   return guests.length === 1
-    ? haImpactMessages.shutsDownOne()
-    : haImpactMessages.shutsDownSome({ count: running });
+    ? haImpactMessages.shutdownSingle()
+    : haImpactMessages.shutdownMultiple({ count: running });
 }
 
 /**
@@ -44,8 +44,8 @@ export function migrationDowntime(
   );
   if (stopped.length === 0) return null;
   return guests.length === 1
-    ? haImpactMessages.restartsOne()
-    : haImpactMessages.restartsSome({ count: stopped.length });
+    ? haImpactMessages.restartSingle()
+    : haImpactMessages.restartMultiple({ count: stopped.length });
 }
 
 /** Describes how rules change when the given resources are removed from HA. */

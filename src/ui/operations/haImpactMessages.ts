@@ -6,12 +6,12 @@ export const haImpactMessages = defineMessages('haImpact', {
   stateStopped: 'Keep stopped, and relocate if the node fails',
   stateDisabled: 'Keep stopped, and do not relocate',
   stateIgnored: 'Bypass HA, and start or stop the guest directly',
-  shutsDownOne: 'HA will shut down the guest. Its services will be unavailable until it is started again.',
-  shutsDownSome:
+  shutdownSingle: 'HA will shut down the guest. Its services will be unavailable until it is started again.',
+  shutdownMultiple:
     'HA will shut down {count} of the guests. Their services will be unavailable until they are started again.',
-  restartsOne:
+  restartSingle:
     'The guest will be shut down, moved and restarted. Its services will be unavailable during the move.',
-  restartsSome:
+  restartMultiple:
     '{count} of the guests will be shut down, moved and restarted. Their services will be unavailable during the move.',
   ruleRemoved: 'Rule {rule} will be removed along with its last resource.',
   ruleIneffective:
@@ -61,15 +61,15 @@ export const haImpactMessages = defineMessages('haImpact', {
   taskFailedAt: 'Task {task} failed at {time}: {status}.',
   recoverySteps:
     'Fix the underlying problem first, or the error will recur. The {count:resource|resources} will be disabled to clear the error, then re-enabled.',
-  recoveryShutsDownOne: 'The guest is running and will be shut down during recovery.',
-  recoveryShutsDownSome:
+  recoveryShutdownSingle: 'The guest is running and will be shut down during recovery.',
+  recoveryShutdownMultiple:
     '{count} of the guests {count:is|are} running and will be shut down during recovery.',
 
   confirmQuestion: '{operation} {subject} on {cluster}?',
   typeClusterToContinue: '{cluster} is protected. Type {cluster} to continue.',
   containerRebootTimeout: 'If a container does not shut down within 60s, Proxmox will force it to stop.',
-  keepsOneStopped: 'HA will keep the guest stopped. Its requested state will change to "stopped".',
-  keepsSomeStopped:
+  keepStoppedSingle: 'HA will keep the guest stopped. Its requested state will change to "stopped".',
+  keepStoppedMultiple:
     'HA will keep {count} of the guests stopped. Their requested state will change to "stopped".',
   haShutdownTimeout: 'If a guest does not shut down within 3 minutes, HA will power it off.',
 });

@@ -11,7 +11,7 @@ export const nodeImpactMessages = defineMessages('nodeImpact', {
   movedByHa:
     'HA will migrate {count} {count:guest|guests} once the node is in maintenance mode. You can enable maintenance mode only from the Proxmox shell.',
   willShutDown: '{count} {count:guest|guests} cannot be migrated and will be shut down:',
-  undecided:
+  noSafeTarget:
     'No safe target node was found for {count} {count:guest|guests}. You can choose how to handle {count:it|them} in the next step:',
   stoppedRemain: '{count} stopped {count:guest|guests} will remain on the node.',
   noReason: 'No reason was reported.',
@@ -35,7 +35,7 @@ export const nodeImpactMessages = defineMessages('nodeImpact', {
   drainFirst: 'Drain the node first to keep its guests running.',
   unmanagedPoweredOff:
     '{count} {count:guest|guests} not managed by HA will be shut down. Any guest still running after {seconds}s (the default timeout) will be powered off.',
-  unknownStopped: '{count} {count:guest|guests} with unknown HA status will be stopped.',
+  unknownHaGuestsStopped: '{count} {count:guest|guests} with unknown HA status will be stopped.',
   haCannotRestart:
     '{count} HA {count:guest|guests} will be stopped, and HA cannot restart {count:it|them} on another node.',
   haWaitsForReboot:

@@ -50,7 +50,7 @@ export function nodeShutdownLines(
     ...(notManaged === 0
       ? []
       : [nodeImpactMessages.unmanagedPoweredOff({ count: notManaged, seconds: shutdownTimeoutS })]),
-    ...(unknown === 0 ? [] : [nodeImpactMessages.unknownStopped({ count: unknown })]),
+    ...(unknown === 0 ? [] : [nodeImpactMessages.unknownHaGuestsStopped({ count: unknown })]),
     ...(quorum === null ? [] : [quorum.text]),
     ...(ceph !== null && cephWarnings.length === 0 && model.staleReason(clusterId) === null
       ? [nodeImpactMessages.cephContinues()]

@@ -61,8 +61,8 @@ function impliedEffects(operation: GuestRowOperation, guests: readonly Guest[]):
   if (managed === 0) return [];
   return [
     guests.length === 1
-      ? haImpactMessages.keepsOneStopped()
-      : haImpactMessages.keepsSomeStopped({ count: managed }),
+      ? haImpactMessages.keepStoppedSingle()
+      : haImpactMessages.keepStoppedMultiple({ count: managed }),
     ...(operation === 'shutdown' ? [haImpactMessages.haShutdownTimeout()] : []),
   ];
 }

@@ -71,8 +71,8 @@ export function recoverLines(failed: readonly FailedResource[], offsetMs: number
       ? []
       : [
           isSingle
-            ? haImpactMessages.recoveryShutsDownOne()
-            : haImpactMessages.recoveryShutsDownSome({ count: running }),
+            ? haImpactMessages.recoveryShutdownSingle()
+            : haImpactMessages.recoveryShutdownMultiple({ count: running }),
         ]),
   ];
 }

@@ -5,7 +5,7 @@ export const overviewMessages = defineMessages('overview', {
   title: 'Overview',
   filter: 'Filter clusters',
   simulateFailure: 'Simulate Failure',
-  notCurrent: 'Stale data from {count} {count:cluster|clusters}',
+  staleClusters: 'Stale data from {count} {count:cluster|clusters}',
   criticalClusters: 'Critical:',
   moreClusters: 'and {count} more',
   sortBySeverity: 'Sort by Severity',

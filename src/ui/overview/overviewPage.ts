@@ -175,7 +175,7 @@ function headerState(rows: readonly ClusterRow[], notices: readonly Banner[]): S
     );
   if (oldest !== undefined) spans.push({ state: oldest.freshness });
   if (loaded.length > 0 && current.length < rows.length)
-    spans.push({ badge: messages.notCurrent({ count: rows.length - current.length }), tone: 'warn' });
+    spans.push({ badge: messages.staleClusters({ count: rows.length - current.length }), tone: 'warn' });
   if (warnings.length > 0) {
     const hint = warnings
       .slice(0, 10)

@@ -117,7 +117,7 @@ export const planPageMessages = defineMessages('planPage', {
 
   resultApplied: 'Applied {succeeded} of {total} {total:change|changes}.',
   resultNothingToDo: 'There was nothing to do.',
-  resultNoneAsPlanned: 'The {total:change|changes} could not be verified (0 of {total} confirmed).',
+  resultUnverified: 'The {total:change|changes} could not be verified (0 of {total} confirmed).',
   resultPartial: 'Applied only {succeeded} of {total} changes.',
   resultFailed: 'The run failed after applying {succeeded} of {total} {total:change|changes}.',
   itemResult: '{guest}: {state}.',

@@ -104,7 +104,7 @@ function overallResultText({ overall, results }: IntentRun): string {
       return planPageMessages.resultNothingToDo();
     case 'partial':
       return succeeded === 0
-        ? planPageMessages.resultNoneAsPlanned({ total })
+        ? planPageMessages.resultUnverified({ total })
         : planPageMessages.resultPartial({ succeeded, total });
     case 'failed':
       return planPageMessages.resultFailed({ succeeded, total });

@@ -46,9 +46,9 @@ function quorumCause(snapshot: ClusterSnapshot, votesAfter: number | null): Bloc
     return { reason: messages.noQuorum(), nextStep: messages.restoreQuorum() };
   const offline = nodeListParams(offlineNodeNames(snapshot));
   if (offline.count > 0)
-    return { reason: messages.offlineLosesQuorum(offline), nextStep: messages.bringBackOnline(offline) };
+    return { reason: messages.noQuorumNodesOffline(offline), nextStep: messages.bringBackOnline(offline) };
   return quorum.device.state === 'notConnected'
-    ? { reason: messages.deviceLosesQuorum(), nextStep: messages.reconnectDevice() }
+    ? { reason: messages.noQuorumDeviceDisconnected(), nextStep: messages.reconnectDevice() }
     : { reason: messages.tooFewVotes(), nextStep: voteAdvice(quorum, votesAfter) };
 }
 
@@ -72,7 +72,7 @@ function cephCause(snapshot: ClusterSnapshot, reason: string, isCertain: boolean
   );
   if (offline.count > 0)
     return {
-      reason: isCertain ? messages.offlineBlocksCeph(offline) : reason,
+      reason: isCertain ? messages.cephBlockedNodesOffline(offline) : reason,
       nextStep: messages.bringBackOnline(offline),
     };
   const repairStep = ceph === null ? null : degradedState(ceph, [])?.state.nextStep;

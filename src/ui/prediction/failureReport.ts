@@ -7,7 +7,7 @@ import { reasonsFor } from '../../ha/ceph/ioVerdict.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
 import type { ClusterSnapshot } from '../../ha/prediction/clusterSnapshot.ts';
 import { sidOf } from '../../ha/prediction/guestIds.ts';
-import { isShortOfMemory } from '../../ha/prediction/memoryShortage.ts';
+import { hasMemoryShortage } from '../../ha/prediction/memoryShortage.ts';
 import { lowMemoryWarning } from '../../ha/prediction/targetLoads.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { blockedCause } from './blockedCause.ts';
@@ -56,7 +56,7 @@ export function failureReport(
     reasons: [
       ...offlineNodeNotes(snapshot, failedNodes),
       ...reasonsFor(prediction.ceph, 'blocks', 'unsafe').map((reason) => plainText(reason, 300)),
-      ...prediction.targets.filter(isShortOfMemory).map(({ node }) => lowMemoryWarning(plainText(node, 60))),
+      ...prediction.targets.filter(hasMemoryShortage).map(({ node }) => lowMemoryWarning(plainText(node, 60))),
       ...(degradesCeph(snapshot, prediction.ceph, failedNodes)
         ? [predictionPageMessages.cephDegrades()]
         : []),

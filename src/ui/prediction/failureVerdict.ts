@@ -3,7 +3,7 @@ import type { WhatIf } from '../../contract/model/whatIf.ts';
 import type { Tone } from '../../contract/stateView.ts';
 import { expectedBlocks } from '../../ha/ceph/ioVerdict.ts';
 import { type FailingOutcome, failingOutcomes } from '../../ha/prediction/failingOutcomes.ts';
-import { isShortOfMemory } from '../../ha/prediction/memoryShortage.ts';
+import { hasMemoryShortage } from '../../ha/prediction/memoryShortage.ts';
 import type { BlockedCause } from './blockedCause.ts';
 import { nodeListParams } from './offlineNodeNotes.ts';
 import {
@@ -113,7 +113,7 @@ function worstConsequence(prediction: WhatIf, downCount: number, isComplete: boo
   if (losses.length > 0) return ['fail', losses.join(' ')];
   if (quorum.holds === null) return ['unknown', messages.quorumUnknown()];
   if (!isComplete || ceph?.io === 'unknown') return ['unknown', messages.outcomeUnknown()];
-  if (targets.some(isShortOfMemory) || (ceph !== null && ceph.io !== 'continues'))
+  if (targets.some(hasMemoryShortage) || (ceph !== null && ceph.io !== 'continues'))
     return ['warn', messages.toleratedWithWarnings()];
   if (!isExact) return ['unknown', messages.probablyTolerated()];
   const count = countOutcomes(resources, 'recovers');

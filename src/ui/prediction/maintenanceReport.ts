@@ -156,7 +156,7 @@ function maintenanceTiles(prediction: MaintenanceReadiness): PredictionReport['t
     ...(isComplete && totalOf(stuck) === 0
       ? []
       : [countTile(messages.stuckTile(), 'fail', stuck, isComplete)]),
-    countTile(messages.shutDownTile(), 'warn', [[remainingGuests.length, messages.guestsShutDown]]),
+    countTile(messages.needsDrainingTile(), 'warn', [[remainingGuests.length, messages.guestsToDrain]]),
     ...frozenTiles(prediction),
   ];
 }

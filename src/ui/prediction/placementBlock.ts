@@ -47,6 +47,6 @@ export function placementBlock(view: PlacementView): PageBlock {
             cells: [node, [{ state }], priority, resources, reason],
           })),
         }),
-    notes.length === 0 ? null : section('notes', placementViewMessages.unknowns(), lines(notes)),
+    notes.length === 0 ? null : section('notes', placementViewMessages.caveats(), lines(notes)),
   );
 }

@@ -5,7 +5,7 @@ import { intentionallyOffMarkOf } from '../../domain/model/intentionallyOff.ts';
 import { notReportedState, stateView } from '../../domain/states/states.ts';
 import type { ClusterSnapshot } from '../../ha/prediction/clusterSnapshot.ts';
 import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
-import { isShortOfMemory } from '../../ha/prediction/memoryShortage.ts';
+import { hasMemoryShortage } from '../../ha/prediction/memoryShortage.ts';
 import { lowMemoryWarning } from '../../ha/prediction/targetLoads.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { predictionPageMessages } from './predictionPageMessages.ts';
@@ -185,7 +185,7 @@ export function targetState(
       predictionPageMessages.nodeInMaintenanceExplanation(),
     );
   if (node?.online !== true) return notReportedState(predictionPageMessages.nodeStateNotReported());
-  return target !== undefined && isShortOfMemory(target)
+  return target !== undefined && hasMemoryShortage(target)
     ? stateView(
         predictionPageMessages.nodeLowMemory,
         'warn',

@@ -11,7 +11,7 @@ export const placementViewMessages = defineMessages('placementView', {
   eligibility: 'Eligibility',
   priority: 'Priority',
   haResources: 'HA resources',
-  unknowns: 'Caveats',
+  caveats: 'Caveats',
   groupName: 'Group {name}',
   ruleName: 'Rule {name}',
 

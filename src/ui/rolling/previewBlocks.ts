@@ -157,7 +157,7 @@ function nodeDetails(
     text([{ muted: steps.map(plannedStepText).join(' → ') }]),
     ...(guests.length === 0
       ? []
-      : [guestList(scope, messages.guestsOn({ node: nameText(node) }), guests, reasonColumn)]),
+      : [guestList(scope, messages.guestsOnNode({ node: nameText(node) }), guests, reasonColumn)]),
     ...(stopped === null || stopped === 0
       ? []
       : [text([{ muted: messages.stoppedGuests({ count: stopped }) }])]),

@@ -94,7 +94,7 @@ function manualStepSection(scope: ProgressScope, step: ManualStep): PageBlock {
   return {
     ...section(
       'manualStep',
-      messages.commandOn({ node: nameText(step.node) }),
+      messages.commandForNode({ node: nameText(step.node) }),
       text(messageText(step.instruction)),
       text([{ code: command }]),
       buttons(
@@ -201,7 +201,7 @@ function nodeDetails(
   return [
     {
       kind: 'list',
-      caption: messages.stepsOn({ node: nameText(node) }),
+      caption: messages.stepsOnNode({ node: nameText(node) }),
       columns: [
         { title: messages.step() },
         { title: commonMessages.state() },
@@ -219,6 +219,6 @@ function nodeDetails(
     },
     ...(guests.length === 0
       ? []
-      : [guestList(scope, messages.guestsOn({ node: nameText(node) }), guests, stateColumn)]),
+      : [guestList(scope, messages.guestsOnNode({ node: nameText(node) }), guests, stateColumn)]),
   ];
 }

@@ -14,7 +14,7 @@ import { BasePage } from '../pages/basePage.ts';
 import { pageButton, text } from '../pages/blocks.ts';
 import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
 import { PagePoller } from '../pages/pagePoller.ts';
-import { staleDataText, warningNotice } from '../pages/readNotice.ts';
+import { staleDataText, warningNotice } from '../pages/dataNotices.ts';
 import { progressBlocks } from './progressBlocks.ts';
 import { expandInput } from './rollingBlocks.ts';
 import { formatRollingError } from './rollingErrors.ts';

@@ -32,10 +32,10 @@ const progressStyles: Readonly<Record<RollingStep['state'], readonly [Tone, stri
 export function rollingUpdateState({ state, leftovers, warnings }: RollingUpdate): StateView {
   if (state === 'succeeded' && leftovers.length + warnings.length > 0)
     return stateView(
-      messages.completedWithNotes,
+      messages.completedWithWarnings,
       'warn',
       'warning',
-      messages.completedWithNotesExplanation(),
+      messages.completedWithWarningsExplanation(),
     );
   const [tone, icon, explanation] = runStyles[state];
   const hasLeftovers = state === 'cancelled' && leftovers.length > 0;

@@ -11,7 +11,7 @@ import { fleetConnectionOf } from '../fleetConnectionOf.ts';
 import { dropdown, text } from '../pages/blocks.ts';
 import type { PageServices } from '../pages/pageController.ts';
 import { PagePoller } from '../pages/pagePoller.ts';
-import { requestErrorText, staleDataText, warningNotice } from '../pages/readNotice.ts';
+import { requestErrorText, staleDataText, warningNotice } from '../pages/dataNotices.ts';
 import { taskList } from './taskList.ts';
 import { taskListMessages as messages } from './taskListMessages.ts';
 

@@ -11,7 +11,7 @@ import { nameText } from '../../domain/text/labels.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
 import { taskName, taskState } from '../changes/guestTasks.ts';
 import { changeLabel } from '../changes/planText.ts';
-import { tableNotice } from '../pages/readNotice.ts';
+import { tableNotice } from '../pages/dataNotices.ts';
 import { linkCell, stateCell } from '../table/tableCells.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { formatTimestamp } from '../timeline/timeText.ts';

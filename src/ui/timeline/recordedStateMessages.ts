@@ -6,9 +6,9 @@ export const recordedStateMessages = defineMessages('recordedState', {
   lrm: 'LRM: {state}',
   rule: 'Rule configuration',
   ruleExplanation: 'The configuration of the rule or group.',
-  downWithNode: 'Down ({node} offline)',
-  downWithUnknownNode: 'Down (node offline)',
-  downWithNodeExplanation:
+  downNodeOffline: 'Down ({node} offline)',
+  downUnknownNodeOffline: 'Down (node offline)',
+  downNodeOfflineExplanation:
     'The guest was running when its node went offline. It may have kept running if the node only lost its network connection.',
   removedFromHa: 'Removed from HA',
   removedFromHaExplanation: 'The HA resource was removed. The guest may still exist.',

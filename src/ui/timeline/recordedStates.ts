@@ -57,11 +57,11 @@ function withNode(state: StateView, node: string | null): StateView {
 function downWithNodeState(node: string | null): StateView {
   return stateView(
     node === null
-      ? recordedStateMessages.downWithUnknownNode
-      : recordedStateMessages.downWithNode.message({ node: plainText(node, 63) }),
+      ? recordedStateMessages.downUnknownNodeOffline
+      : recordedStateMessages.downNodeOffline.message({ node: plainText(node, 63) }),
     'fail',
     'debug-disconnect',
-    recordedStateMessages.downWithNodeExplanation(),
+    recordedStateMessages.downNodeOfflineExplanation(),
   );
 }
 

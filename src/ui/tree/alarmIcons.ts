@@ -6,7 +6,7 @@ import { staticHeadline } from '../../domain/alarms/alarmText.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { isProblemTone } from '../../domain/states/states.ts';
 import { accessibleText, badgeLetter, toneLabels } from '../text/rowFormatting.ts';
-import { briefAlarmTexts } from './briefTexts.ts';
+import { briefAlarmTexts } from './shortLabels.ts';
 import { pairedIds } from './guestPairs.ts';
 import { type DetailedFact, descriptionWidth, fitDescription } from './rowDescription.ts';
 import type { RenderedRow } from './treeRowParts.ts';
@@ -22,7 +22,7 @@ export function alarmOfRow(model: FleetModel, clusterId: string, rowId: string):
 }
 
 /** Returns an alarm as a fact of the row with this label. The alarm's subject is omitted if it repeats the label. */
-export function alarmFactInRow(alarm: Alarm, label: string): Required<Omit<DetailedFact, 'isOptional'>> {
+export function alarmRowFact(alarm: Alarm, label: string): Required<Omit<DetailedFact, 'isOptional'>> {
   const subject = alarm.subject === label ? null : alarm.subject;
   return {
     text: capitalize(staticHeadline({ ...alarm, subject, impact: null })),
@@ -42,9 +42,9 @@ export function withAlarmIcon(model: FleetModel, clusterId: string, rendered: Re
   if (alarm === undefined) return rendered;
   const tone = toneOfAlarm(alarm);
   if (toneRank[tone] <= toneRank[row.tone]) return rendered;
-  const fact = alarmFactInRow(alarm, row.label);
+  const fact = alarmRowFact(alarm, row.label);
   return {
-    isTimed: false,
+    isTimeDependent: false,
     row: {
       ...row,
       description: fitDescription([fact], descriptionWidth(row.id, row.label, true)),

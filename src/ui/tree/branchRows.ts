@@ -3,11 +3,11 @@ import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { Tally } from '../../domain/model/health.ts';
 import { missingPrivilegeFor } from '../../ha/checks/missingPrivileges.ts';
-import { minorityNodes } from '../quorum/minorityNodes.ts';
+import { countNodesWithoutQuorum } from '../quorum/nodesWithoutQuorum.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { displayedHealth, displayedTally } from '../text/displayedState.ts';
 import { rollUpIcon } from '../text/rowFormatting.ts';
-import { categoryFact } from './briefTexts.ts';
+import { categoryFact } from './shortLabels.ts';
 import { guestGroupIcons, guestGroupLabel } from './guestGrouping.ts';
 import { primaryRecord, rowOf } from './guestPairs.ts';
 import { categoryRow } from './placeholderAndCategoryRows.ts';
@@ -27,7 +27,7 @@ export function branchRow(
 ): TreeRow | undefined {
   const entry = model.clusterEntry(clusterId);
   if (entry === undefined) return undefined;
-  const minority = name === 'nodes' ? minorityNodes(model, clusterId) : null;
+  const minority = name === 'nodes' ? countNodesWithoutQuorum(model, clusterId) : null;
   const isStale = model.staleReason(clusterId) !== null && minority === null;
   const clusterName = clusterDisplayName(model, entry);
   const { kind } = categories[name];

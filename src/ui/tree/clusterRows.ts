@@ -19,7 +19,7 @@ import { clusterState } from '../quorum/clusterState.ts';
 import { acknowledgedCountText } from '../text/alarmStatus.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { accessibleText } from '../text/rowFormatting.ts';
-import { briefAlarmTexts, stateFact } from './briefTexts.ts';
+import { briefAlarmTexts, stateFact } from './shortLabels.ts';
 import { joinFacts, type RowFact } from './rowDescription.ts';
 import { treeMessages } from './treeMessages.ts';
 import type { TreeRow } from './treeRow.ts';
@@ -50,7 +50,7 @@ export function clusterRow(
   // Tokens and certificates of clusters behind an aggregator are configured on the server.
   const remedies = kind === 'aggregator' ? '' : remedyTags(clusterRejection(entry.record));
   return {
-    isTimed: true,
+    isTimeDependent: true,
     row: toRow({
       id: entry.id,
       label,
@@ -221,7 +221,7 @@ export function connectionRow(connection: ModelConnection, nowMs: number): Rende
   ].join('');
   const since = error?.sinceMs ?? null;
   return {
-    isTimed: true,
+    isTimeDependent: true,
     row: toRow({
       id: `connection:${connection.id}`,
       label: nameText(connection.name),

@@ -13,7 +13,7 @@ import type { ClusterOrder } from './clusterOrder.ts';
 import type { GuestGrouping } from './guestGrouping.ts';
 import { pairedIds } from './guestPairs.ts';
 import { type CategoryName, categoryNames } from './treeCategories.ts';
-import { treeBadge, treeDescription } from './treeHeadline.ts';
+import { treeBadge, treeDescription } from './treeHeader.ts';
 import { categoryId } from './treeIds.ts';
 import { TreeLists } from './treeLists.ts';
 import { TreeMatches } from './treeMatches.ts';
@@ -286,7 +286,7 @@ class ModelTree implements FleetTree {
 
   #cacheRow(id: string, rendered: RenderedRow): void {
     this.#rows.set(id, rendered.row);
-    if (rendered.isTimed) this.#timedRows.add(id);
+    if (rendered.isTimeDependent) this.#timedRows.add(id);
     else this.#timedRows.delete(id);
     const clusterId = id.startsWith('cluster:') ? id : this.#lists.clusterOfRow(id);
     if (clusterId === undefined) return;

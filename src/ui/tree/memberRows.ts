@@ -22,7 +22,7 @@ import { displayedState, isOnOfflineNode } from '../text/displayedState.ts';
 import { downGuestMessages } from '../text/downGuestMessages.ts';
 import { quorumLossMessages } from '../text/quorumLossMessages.ts';
 import { guestKindLabel } from '../text/rowFormatting.ts';
-import { stateFact } from './briefTexts.ts';
+import { stateFact } from './shortLabels.ts';
 import { additionalGuestState, guestInRow, primaryRecord } from './guestPairs.ts';
 import type { RowFact } from './rowDescription.ts';
 import { treeMessages } from './treeMessages.ts';
@@ -92,7 +92,7 @@ function outageFact(model: FleetModel, guestId: string, state: StateView): RowFa
 }
 
 /** Returns the parts that all rows have, for a row that shows the state of the given record. */
-export function memberBase(
+export function commonRowParts(
   model: FleetModel,
   rowId: string,
   recordId: string,
@@ -142,7 +142,7 @@ function resourceRow(
   const resource = model.resource(id);
   const state = displayedState(model, id);
   const primary = primaryRecord(model, id);
-  const base = memberBase(model, rowId, primary, location);
+  const base = commonRowParts(model, rowId, primary, location);
   if (resource === undefined || state === undefined || base === undefined) return undefined;
   const requested = requestedStateOf(resource);
   const differsFromRequest =
@@ -171,7 +171,7 @@ function resourceRow(
     : [ha];
   const stateFacts = primary === id ? [...haFacts, additionalFact] : [additionalFact, ...haFacts];
   return {
-    isTimed: state.sinceMs !== null,
+    isTimeDependent: state.sinceMs !== null,
     row: toRow({
       ...base.parts,
       ...(isRunning ? { icon: guestState.icon } : {}),
@@ -193,7 +193,7 @@ function resourceRow(
 
 function guestRow(model: FleetModel, id: string, location: MemberLocation): RenderedRow | undefined {
   const guest = model.guest(id);
-  const base = memberBase(model, id, id, location);
+  const base = commonRowParts(model, id, id, location);
   if (guest === undefined || base === undefined) return undefined;
   const { state } = base;
   const managed = guest.template || guest.haManaged === 'notManaged' ? null : haManagedState(guest).label;
@@ -201,7 +201,7 @@ function guestRow(model: FleetModel, id: string, location: MemberLocation): Rend
   const tag =
     guest.haManaged === 'managed' ? '+managed' : guest.haManaged === 'notManaged' ? '' : '+haUnknown';
   return {
-    isTimed: state.sinceMs !== null,
+    isTimeDependent: state.sinceMs !== null,
     row: toRow({
       ...base.parts,
       label: guestLabel(guest),
@@ -219,10 +219,10 @@ function guestRow(model: FleetModel, id: string, location: MemberLocation): Rend
 
 function storageRow(model: FleetModel, id: string, location: MemberLocation): RenderedRow | undefined {
   const storage = model.storage(id);
-  const base = memberBase(model, id, id, location);
+  const base = commonRowParts(model, id, id, location);
   if (storage === undefined || base === undefined) return undefined;
   return {
-    isTimed: false,
+    isTimeDependent: false,
     row: toRow({
       ...base.parts,
       label: storageLabel(storage),
@@ -244,11 +244,11 @@ function nodeCountText({ nodes }: { readonly nodes: readonly unknown[] }): strin
 
 function ruleRow(model: FleetModel, id: string, location: MemberLocation): RenderedRow | undefined {
   const rule = model.rule(id);
-  const base = memberBase(model, id, id, location);
+  const base = commonRowParts(model, id, id, location);
   if (rule === undefined || base === undefined) return undefined;
   const isNormal = base.state.tone === 'neutral' && base.state.icon === 'law';
   return {
-    isTimed: false,
+    isTimeDependent: false,
     row: toRow({
       ...base.parts,
       label: nameText(rule.name),
@@ -266,11 +266,11 @@ function ruleRow(model: FleetModel, id: string, location: MemberLocation): Rende
 
 function groupRow(model: FleetModel, id: string, location: MemberLocation): RenderedRow | undefined {
   const group = model.group(id);
-  const base = memberBase(model, id, id, location);
+  const base = commonRowParts(model, id, id, location);
   if (group === undefined || base === undefined) return undefined;
   const isNormal = base.state.tone === 'neutral' && base.state.icon === 'layers';
   return {
-    isTimed: false,
+    isTimeDependent: false,
     row: toRow({
       ...base.parts,
       label: nameText(group.name),

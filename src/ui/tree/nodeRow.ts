@@ -7,10 +7,10 @@ import { disabledTags } from '../operations/disabledOperations.ts';
 import { hiddenTreeTags } from '../operations/hiddenOperations.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { badgeLetter } from '../text/rowFormatting.ts';
-import { alarmFactInRow, alarmOfRow } from './alarmIcons.ts';
-import { categoryFact, stateFact } from './briefTexts.ts';
+import { alarmRowFact, alarmOfRow } from './alarmIcons.ts';
+import { categoryFact, stateFact } from './shortLabels.ts';
 import { countGuestProblems } from './guestProblems.ts';
-import { type MemberLocation, markTag, memberBase } from './memberRows.ts';
+import { type MemberLocation, markTag, commonRowParts } from './memberRows.ts';
 import { treeMessages } from './treeMessages.ts';
 import { type RenderedRow, toRow } from './treeRowParts.ts';
 
@@ -27,7 +27,7 @@ export function nodeRow(
   children: readonly string[],
 ): RenderedRow | undefined {
   const node = model.node(id);
-  const base = memberBase(model, id, id, location);
+  const base = commonRowParts(model, id, id, location);
   if (node === undefined || base === undefined) return undefined;
   const { state, entry } = base;
   const index = model.index(location.clusterId);
@@ -42,7 +42,7 @@ export function nodeRow(
   const name = nameText(node.name);
   const alarm = isStale || state.tone === baseTone ? undefined : alarmOfRow(model, location.clusterId, id);
   const nodeFact =
-    alarm?.tone === state.tone ? alarmFactInRow(alarm, name) : stateFact(state, nodeRowLabel(node, state));
+    alarm?.tone === state.tone ? alarmRowFact(alarm, name) : stateFact(state, nodeRowLabel(node, state));
   // The guests of a failed node have no problem of their own.
   const problems =
     isStale || isProblemTone(baseTone) ? null : countGuestProblems(model, location.clusterId, guests);
@@ -67,7 +67,7 @@ export function nodeRow(
   const guestTone = problems?.worst ?? 'neutral';
   const guestBadge = badgeLetter(guestTone, false);
   return {
-    isTimed: false,
+    isTimeDependent: false,
     row: { ...row, badgeLetter: guestTone === 'fail' ? guestBadge : (row.badgeLetter ?? guestBadge) },
   };
 }

@@ -33,7 +33,7 @@ export class TreeRenderer {
   /** Renders a row. Returns `undefined` if its object no longer exists. */
   render(id: string): RenderedRow | undefined {
     const nowMs = this.#clock.now();
-    if (id === noMatchId) return { row: noMatchRow, isTimed: false };
+    if (id === noMatchId) return { row: noMatchRow, isTimeDependent: false };
     if (id.startsWith('connection:')) {
       const connection = this.#model.connection(id.slice('connection:'.length));
       return connection === undefined ? undefined : connectionRow(connection, nowMs);
@@ -119,5 +119,5 @@ const noMatchRow = placeholderRow(noMatchId, {
 });
 
 function staticRow(row: TreeRow | undefined): RenderedRow | undefined {
-  return row === undefined ? undefined : { row, isTimed: false };
+  return row === undefined ? undefined : { row, isTimeDependent: false };
 }

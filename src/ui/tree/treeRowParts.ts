@@ -15,7 +15,7 @@ import type { RowTarget, TreeRow } from './treeRow.ts';
 /** A tree row, and whether its text changes as time passes. */
 export interface RenderedRow {
   readonly row: TreeRow;
-  readonly isTimed: boolean;
+  readonly isTimeDependent: boolean;
 }
 
 /** The parts from which a tree row is assembled. */

@@ -21,7 +21,7 @@ export const treeTooltipMessages = defineMessages('treeTooltip', {
 
   highAvailability: 'High availability',
   space: 'Space',
-  sharedBy: 'Yes ({nodes})',
+  sharedWithNodes: 'Yes ({nodes})',
   resources: 'Resources',
   invalidPriority: 'invalid',
   lock: 'Lock',

@@ -223,7 +223,7 @@ function memberLines(model: FleetModel, id: string, clusterId: string, nowMs: nu
       [
         treeMessages.shared(),
         storage.node === null
-          ? treeTooltipMessages.sharedBy({ nodes: storage.nodes.join(', ') })
+          ? treeTooltipMessages.sharedWithNodes({ nodes: storage.nodes.join(', ') })
           : commonMessages.no(),
       ],
     ];

@@ -6,7 +6,7 @@ export const updateMessages = defineMessages('updates', {
   proxmoxVersion: 'Proxmox VE',
   kernel: 'Kernel',
   reboot: 'Reboot',
-  refreshed: 'Package lists',
+  packageLists: 'Package lists',
   versions: 'Versions',
   clusters: 'Clusters',
   rollingUpdate: 'Rolling update',
@@ -59,9 +59,9 @@ export const updateMessages = defineMessages('updates', {
   rebootUnknownExplanation: 'The running kernel cannot be compared with the installed Proxmox kernels.',
 
   sameVersions: 'Same on all nodes',
-  mixedManager: 'Mixed Proxmox VE versions: {versions}',
+  mixedPveVersions: 'Mixed Proxmox VE versions: {versions}',
   mixedKernel: 'Mixed kernels: {versions}',
-  olderVersion: 'Newest in cluster: {version}',
+  newestInCluster: 'Newest in cluster: {version}',
   pendingUpdates: 'Pending updates',
   showUpdates: 'Show Updates',
 });

@@ -73,7 +73,7 @@ export function rebootState(node: NodeUpdates): StateView {
 export function differenceTexts({ differences }: ClusterUpdates): string[] {
   return differences.flatMap(({ component, versions }) => {
     if (component === 'unknown') return [];
-    const format = component === 'manager' ? messages.mixedManager : messages.mixedKernel;
+    const format = component === 'manager' ? messages.mixedPveVersions : messages.mixedKernel;
     return [format({ versions: formatNameList(versions.map(nameText), 4) })];
   });
 }

@@ -177,7 +177,7 @@ export function nodeTable(model: FleetModel, clusters: readonly ClusterView[]): 
       { id: 'kernel', title: messages.kernel(), priority: 2 },
       { id: 'updates', title: messages.title(), priority: 1 },
       { id: 'reboot', title: messages.reboot(), priority: 1 },
-      { id: 'refreshed', title: messages.refreshed(), priority: 3 },
+      { id: 'refreshed', title: messages.packageLists(), priority: 3 },
     ],
     rows: clusters.flatMap((cluster) => {
       const { result } = cluster;
@@ -204,7 +204,7 @@ function nodeRow(
     const text = version === null ? commonMessages.unknown() : nameText(version);
     return newerVersion === null
       ? { text }
-      : { text, icon: 'arrow-down', tone: 'warn', hint: messages.olderVersion({ version: newerVersion }) };
+      : { text, icon: 'arrow-down', tone: 'warn', hint: messages.newestInCluster({ version: newerVersion }) };
   };
   const offlineState = model.isOffline(entry.id, status.node) ? displayedState(model, id) : undefined;
   const cells = {

@@ -1,5 +1,5 @@
 import { AlarmEngine } from '../../../src/aggregator/alarms/alarmEngine.ts';
-import type { IntentCluster } from '../../../src/aggregator/changes/intentCluster.ts';
+import type { IntentCluster } from '../../../src/aggregator/changes/clusterAccess.ts';
 import { PveClusterReader } from '../../../src/aggregator/collect/clusterReader.ts';
 import { EndpointSet } from '../../../src/aggregator/collect/endpointSet.ts';
 import {
@@ -201,7 +201,7 @@ export class WatchedCluster {
       endpointIds: [1],
       users: [tokenId],
       api: endpoints.changeClient,
-      destroyer: endpoints,
+      deleteClient: endpoints,
     };
   }
 

@@ -55,7 +55,7 @@ describe('the problems of a configuration file', () => {
     ['true', 'yes', 'clusters[0].endpoints[0].verifyTls', configFileMessages.expectedBoolean()],
     ['lab', '2024', 'clusters[0].name', configFileMessages.unquotedText()],
     ['[view]', '{ view: 1 }', 'apiKeys[0].permissions', configFileMessages.expectedList()],
-    ['ops', 'ops.', 'apiKeys[0].actor', intentValidationMessages.invalidActorEnds()],
+    ['ops', 'ops.', 'apiKeys[0].actor', intentValidationMessages.invalidActorStartOrEnd()],
     ['ops', 'ops/1', 'apiKeys[0].actor', intentValidationMessages.invalidActor()],
   ] as const)
     it(`name the rule that ${to} breaks in ${path}`, () => {

@@ -685,7 +685,7 @@ describe('a guest that HA places where it cannot start', () => {
     assert.deepEqual([outcome?.fate, outcome?.to, outcome?.dataLossS], ['recovers', 'pve1', 3 * 3_600]);
     assert.equal(
       outcome?.why,
-      localResourceMessages.startsFromReplicaOfAge({ storages: 'local-lvm', age: '3h' }),
+      localResourceMessages.startsFromReplicaWithAge({ storages: 'local-lvm', age: '3h' }),
     );
   });
 

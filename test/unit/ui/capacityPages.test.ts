@@ -112,7 +112,7 @@ describe('the Capacity page', () => {
       }),
     );
     const { clusters, storages } = tables(page);
-    const hint = dataGapMessages.partPartlyHidden({
+    const hint = dataGapMessages.partialAccess({
       part: dataGapMessages.storagesPart(),
       privilege: 'Datastore.Audit',
       path: '/storage',

@@ -56,7 +56,7 @@ describe('N+1 headroom', () => {
     });
     for (const third of [buildOfflineNode('pve3', builtAtMs), inMaintenance]) {
       const cell = headroom(node('pve1', 40, 64), node('pve2', 40, 64), third);
-      assert.deepEqual([cell?.text, cell?.tone], [capacityMessages.shortBy({ size: '16 GiB' }), 'warn']);
+      assert.deepEqual([cell?.text, cell?.tone], [capacityMessages.shortfall({ size: '16 GiB' }), 'warn']);
     }
   });
 

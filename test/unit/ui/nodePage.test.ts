@@ -49,7 +49,7 @@ describe('the node page', () => {
     assert.equal(buttons.length + menus.length, 4);
     const tiles = blocks.flatMap((block) => (block.kind === 'tiles' ? block.tiles : []));
     assert.deepEqual(
-      tiles.map(({ chart }) => chart?.timesS.length),
+      tiles.map(({ chart }) => chart?.timesSeconds.length),
       [60, 60, 60],
     );
     await input('shell');
@@ -156,7 +156,7 @@ describe('the node page', () => {
     await input('tab', 'versions');
     assert.match(text(), messagePattern(updateMessages.available, { count: 1 }));
     assert.match(text(), messagePattern(updateMessages.rebootNeededExplanation, { newest: '6.17.13-4-pve' }));
-    assert.match(text(), messagePattern(updateMessages.olderVersion, { version: '9.1.5' }));
+    assert.match(text(), messagePattern(updateMessages.newestInCluster, { version: '9.1.5' }));
   });
 
   it('filters and copies the system log', async () => {

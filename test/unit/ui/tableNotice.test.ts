@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { tableNotice } from '../../../src/ui/pages/readNotice.ts';
+import { tableNotice } from '../../../src/ui/pages/dataNotices.ts';
 import { readNoticeMessages } from '../../../src/ui/pages/readNoticeMessages.ts';
 
 describe('the notice of a table', () => {

@@ -99,7 +99,7 @@ const armed = haStackStateMessages.armed();
 const quorumLabel = timelinePageMessages.quorum();
 const onNode = (state: string, node: string): string => recordedStateMessages.onNode({ state, node });
 const runningOn = (node: string): string => onNode(guestStateMessages.running(), node);
-const downWith = (node: string): string => recordedStateMessages.downWithNode({ node });
+const downWith = (node: string): string => recordedStateMessages.downNodeOffline({ node });
 const timestamp = /.*\d\d:\d\d:\d\d/;
 
 describe('a guest that was destroyed', () => {

@@ -54,7 +54,7 @@ describe('the Updates page', () => {
   it('counts updates, reboots and unchecked nodes, and names the mixed versions', async () => {
     const { content, text } = await showUpdatesPage();
     assert.equal(content().summary, messages.summary({ updates: 1, reboots: 1, unknown: 1 }));
-    assert.ok(text().includes(messages.mixedManager({ versions: '9.1.5, 9.1.4' })), text());
+    assert.ok(text().includes(messages.mixedPveVersions({ versions: '9.1.5, 9.1.4' })), text());
   });
 
   it('names the privilege that would make the updates of a node visible', async () => {

@@ -6,7 +6,7 @@ import type { ApprovalService } from '../approvals/approvalService.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { IntentActor } from '../intentActor.ts';
-import type { IntentCluster } from '../intentCluster.ts';
+import type { IntentCluster } from '../clusterAccess.ts';
 import type { ReadIntentSettings } from '../intentSettings.ts';
 import { fingerprintOf, makePlan, type PlannedChange } from '../plan/makePlan.ts';
 import { finishItem, runAudited } from '../runs/auditedItem.ts';

@@ -3,7 +3,7 @@ import { defineMessages } from '../../../base/messageCatalog.ts';
 /** Rejections of an apply request, and the results of its changes. */
 export const applyResultMessages = defineMessages('applyResult', {
   planUnknown: 'Plan {plan} for {cluster} was not found. Nothing was changed. Create a new plan.',
-  planOfOtherActor:
+  planOwnedByOtherActor:
     'Plan {plan} for {cluster} was created by {actor}. Nothing was changed. Create your own plan.',
   planExpired: 'Plan {plan} for {cluster} expired {seconds}s ago. Nothing was changed. Create a new plan.',
   planMismatch: 'Plan {plan} was created for different changes. Nothing was changed. Create a new plan.',
@@ -19,7 +19,7 @@ export const applyResultMessages = defineMessages('applyResult', {
   createdWithoutSettings: 'The guest was created, but its settings were not applied.',
   guestCreated: 'The guest was created.',
   creationFailed: 'Proxmox reported: {error}. No guest was created.',
-  vmidTakenByOther: 'Proxmox reported: {error}. VMID {vmid} belongs to another guest ({name}).',
+  vmidTakenByOtherGuest: 'Proxmox reported: {error}. VMID {vmid} belongs to another guest ({name}).',
   unnamed: 'unnamed',
   leftoverGuest:
     'Proxmox reported: {error}. Guest {vmid} now exists on {node}. It may be incomplete or belong to another user. Check the guest and its tasks before you try again.',

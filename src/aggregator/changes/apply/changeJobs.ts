@@ -4,7 +4,7 @@ import { type ChangeResult, changeResult } from '../changeResult.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import { desiredName } from '../guest/guestParams.ts';
 import { changedKeysOf, type PreparedCall } from '../guest/preparedChange.ts';
-import type { ClusterApi } from '../intentCluster.ts';
+import type { ClusterApi } from '../clusterAccess.ts';
 import { readGuestState } from '../probe/guestState.ts';
 import type { TaskJob } from '../tasks/taskJob.ts';
 import { applyResultMessages } from './applyResultMessages.ts';

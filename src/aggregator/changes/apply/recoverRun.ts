@@ -6,7 +6,7 @@ import type { IntentStore } from '../../store/intentStore.ts';
 import type { RunItemRecord, RunRecord } from '../../store/runRepository.ts';
 import type { ChangeResult } from '../changeResult.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
-import type { IntentCluster } from '../intentCluster.ts';
+import type { IntentCluster } from '../clusterAccess.ts';
 import { completionOf, finishItem } from '../runs/auditedItem.ts';
 import { queuedItem } from '../runs/queuedItem.ts';
 import type { RunEngine } from '../runs/runEngine.ts';

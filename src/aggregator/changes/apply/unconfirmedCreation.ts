@@ -3,7 +3,7 @@ import { HttpFailure } from '../../../http/httpFailure.ts';
 import { type ChangeResult, changeResult } from '../changeResult.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import { desiredName } from '../guest/guestParams.ts';
-import type { ClusterApi } from '../intentCluster.ts';
+import type { ClusterApi } from '../clusterAccess.ts';
 import { readGuestConfig } from '../probe/clusterProbe.ts';
 import { isVmidFree } from '../probe/vmidAvailability.ts';
 import { identifyCloneTask } from '../tasks/cloneTask.ts';
@@ -86,7 +86,7 @@ export async function failedCreationResult(
       return changeResult(
         'none',
         'error',
-        applyResultMessages.vmidTakenByOther({
+        applyResultMessages.vmidTakenByOtherGuest({
           error: reason,
           vmid,
           name: name ?? applyResultMessages.unnamed(),

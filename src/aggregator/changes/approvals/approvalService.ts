@@ -7,7 +7,7 @@ import type { ApprovalRequestRecord, ApprovalRequestStore } from '../../store/ap
 import { ChangeRejectedError } from '../changeRejectedError.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { IntentActor } from '../intentActor.ts';
-import type { IntentCluster } from '../intentCluster.ts';
+import type { IntentCluster } from '../clusterAccess.ts';
 import { type IntentSettings, type ReadIntentSettings, requireWrites } from '../intentSettings.ts';
 import type { ApprovalBlocker } from './actions/guardedAction.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
@@ -90,7 +90,7 @@ export class ApprovalService {
       );
     // Approving again has no effect.
     if (record.state === 'approved') return record;
-    await this.expiry.requireNotExpired(record, approvalRequestMessages.expiredUndecided({ id }));
+    await this.expiry.requireNotExpired(record, approvalRequestMessages.expiredBeforeApproval({ id }));
     const live = await this.guests.requireSameGuest(record, cluster);
     // An approval applies only to the guest as it was requested.
     const changed = this.guests.significantChanges(record, live);

@@ -1,7 +1,7 @@
 import type { LatestBackup, SideEffect } from '../../../contract/intent/approvalRequest.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { readBackupJobs, readBackups, readReplications } from '../../../pve/clusterRecords.ts';
-import type { ClusterApi } from '../intentCluster.ts';
+import type { ClusterApi } from '../clusterAccess.ts';
 import type { ClusterFacts } from '../probe/clusterFacts.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
 

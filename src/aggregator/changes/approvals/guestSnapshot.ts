@@ -3,7 +3,7 @@ import type { GuestSnapshot } from '../../../contract/intent/approvalRequest.ts'
 import type { HaConsequence } from '../../../contract/intent/plan.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { redactedConfig } from '../../../pve/guestDetail.ts';
-import type { ClusterApi } from '../intentCluster.ts';
+import type { ClusterApi } from '../clusterAccess.ts';
 import { haConsequencesOfDeletion, haMessageFields } from '../preflight/haConsequences.ts';
 import type { ClusterFacts } from '../probe/clusterFacts.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';

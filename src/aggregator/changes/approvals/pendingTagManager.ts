@@ -5,7 +5,7 @@ import { mayHaveTakenEffect } from '../../../pve/writeOutcome.ts';
 import type { AuditJournal, AuditResult } from '../../audit/auditJournal.ts';
 import type { ApprovalRequestRecord, ApprovalRequestStore } from '../../store/approvalRequestRepository.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
-import type { IntentCluster } from '../intentCluster.ts';
+import type { IntentCluster } from '../clusterAccess.ts';
 import { type ReadIntentSettings, requireWrites } from '../intentSettings.ts';
 import { actionOf } from './actions/guardedActions.ts';
 import { replacementReason } from './guestReplacement.ts';

@@ -10,7 +10,7 @@ import type {
 } from '../../store/approvalRequestRepository.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
 import type { IntentActor, PermissionCheck } from '../intentActor.ts';
-import type { IntentCluster } from '../intentCluster.ts';
+import type { IntentCluster } from '../clusterAccess.ts';
 import { type ReadIntentSettings, requireWrites } from '../intentSettings.ts';
 import type { Dispatch } from '../tasks/taskJob.ts';
 import type { TaskRunner } from '../tasks/taskRunner.ts';
@@ -107,7 +107,7 @@ export class RequestExecutor {
         check.message ?? approvalRequestMessages.notAllowed(),
       );
     }
-    await requests.expiry.requireNotExpired(record, approvalRequestMessages.expiredUnexecuted({ id }));
+    await requests.expiry.requireNotExpired(record, approvalRequestMessages.expiredBeforeExecution({ id }));
     await checkBeforeExecution(record, cluster, requests.guests);
 
     const requestedAtMs = clock.now();

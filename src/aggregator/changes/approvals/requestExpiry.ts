@@ -3,7 +3,7 @@ import type { AuditJournal } from '../../audit/auditJournal.ts';
 import type { ApprovalRequestRecord, ApprovalRequestStore } from '../../store/approvalRequestRepository.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
 import { readClusterTime } from '../clusterTime.ts';
-import type { IntentCluster } from '../intentCluster.ts';
+import type { IntentCluster } from '../clusterAccess.ts';
 import type { IntentSettings } from '../intentSettings.ts';
 import { actionOf } from './actions/guardedActions.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';

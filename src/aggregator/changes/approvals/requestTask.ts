@@ -9,7 +9,7 @@ import type {
   ApprovalRequestStore,
 } from '../../store/approvalRequestRepository.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
-import type { IntentCluster } from '../intentCluster.ts';
+import type { IntentCluster } from '../clusterAccess.ts';
 import { isVmidFree } from '../probe/vmidAvailability.ts';
 import { RunInterruptedError } from '../runErrors.ts';
 import {

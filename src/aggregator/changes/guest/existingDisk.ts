@@ -43,7 +43,7 @@ export function planDiskChange(disk: DesiredDevice, live: string): DiskChangePla
   if (format !== undefined && format !== currentFormat)
     return finding(
       'disk_format_fixed',
-      guestSettingMessages.formatFixed({ disk: disk.key, format: currentFormat }),
+      guestSettingMessages.formatNotChangeable({ disk: disk.key, format: currentFormat }),
     );
   const { source } = disk;
   if (source === null) return unchanged;
@@ -64,7 +64,7 @@ export function planDiskChange(disk: DesiredDevice, live: string): DiskChangePla
       if (size === null)
         return finding('disk_size_unknown', guestSettingMessages.sizeUnknown({ disk: disk.key }));
       if (hasFixedSize(disk.key, live))
-        return finding('disk_size_fixed', guestSettingMessages.sizeFixed({ disk: disk.key }));
+        return finding('disk_size_fixed', guestSettingMessages.sizeNotConfigurable({ disk: disk.key }));
       if (currentFormat === 'vmdk')
         return finding('disk_format_fixed', guestSettingMessages.vmdkNotResizable({ disk: disk.key }));
       return source.sizeGib > size

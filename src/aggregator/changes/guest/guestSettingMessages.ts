@@ -18,7 +18,7 @@ export const guestSettingMessages = defineMessages('guestSetting', {
   duplicateInterfaceName: '{key} and {other} are both named {name} in the container. Rename one of them.',
 
   sizeOptionNotAllowed: '{disk}: the option size={size} is not allowed. Use size_gib to resize a disk.',
-  formatFixed:
+  formatNotChangeable:
     '{disk} uses the {format} format, which can only be changed by moving the disk. Move it in Proxmox, or remove the format option.',
   moveUnsupported:
     '{disk} is on {storage}, and plans cannot move disks. Move it to {target} in Proxmox, then create a new plan.',
@@ -29,7 +29,7 @@ export const guestSettingMessages = defineMessages('guestSetting', {
   cloudInitDrive: 'a cloud-init drive',
   emptyDrive: 'an empty drive',
   sizeUnknown: 'Proxmox did not report the size of {disk}, so it cannot be compared with the requested size.',
-  sizeFixed: 'The size of {disk} is set by Proxmox. Do not specify a size.',
+  sizeNotConfigurable: 'The size of {disk} is set by Proxmox. Do not specify a size.',
   vmdkNotResizable:
     '{disk} uses the vmdk format, which Proxmox cannot resize. Convert it to another format in Proxmox first.',
   cannotShrink:

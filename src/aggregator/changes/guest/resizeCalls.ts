@@ -1,4 +1,4 @@
-import { guestPath } from '../intentCluster.ts';
+import { guestPath } from '../clusterAccess.ts';
 import type { PreparedCall } from './preparedChange.ts';
 
 /**

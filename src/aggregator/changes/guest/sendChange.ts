@@ -1,5 +1,5 @@
 import type { PveParams } from '../../../pve/pveClient.ts';
-import type { ClusterApi } from '../intentCluster.ts';
+import type { ClusterApi } from '../clusterAccess.ts';
 import { isDiskKey, isNicKey } from './deviceRules.ts';
 import { guestSettingMessages } from './guestSettingMessages.ts';
 import type { PreparedCall } from './preparedChange.ts';

@@ -11,7 +11,7 @@ import { finding } from '../../../ha/localResources/placementQuery.ts';
 import type { ClusterSnapshot } from '../../../ha/prediction/clusterSnapshot.ts';
 import { deviceFindings } from '../guest/deviceRules.ts';
 import { blockedChange, type GuestSize, type PreparedChange } from '../guest/preparedChange.ts';
-import type { ClusterApi } from '../intentCluster.ts';
+import type { ClusterApi } from '../clusterAccess.ts';
 import { storageChoices } from '../operations/storageChoices.ts';
 import { type CheckedTarget, isRiskOrUnknown, rankTargets } from '../operations/targetRanking.ts';
 import { createBudgets } from '../plan/budgets.ts';

@@ -1,4 +1,4 @@
-import type { ClusterApi } from '../intentCluster.ts';
+import type { ClusterApi } from '../clusterAccess.ts';
 import type { RestoreCall } from '../restore/restoreCall.ts';
 
 /**

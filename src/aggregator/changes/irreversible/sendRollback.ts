@@ -1,4 +1,4 @@
-import { type ClusterApi, guestPath } from '../intentCluster.ts';
+import { type ClusterApi, guestPath } from '../clusterAccess.ts';
 
 /**
  * Rolls a guest back to a snapshot, which discards all data written since. Returns the task's UPID. It is called only

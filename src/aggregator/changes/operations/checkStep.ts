@@ -8,7 +8,7 @@ import { HttpFailure } from '../../../http/httpFailure.ts';
 import type { GuardedStep } from '../approvals/snapshotGuard.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { IntentActor } from '../intentActor.ts';
-import type { ClusterApi, IntentCluster } from '../intentCluster.ts';
+import type { ClusterApi, IntentCluster } from '../clusterAccess.ts';
 import { type ReadIntentSettings, writeBlocker } from '../intentSettings.ts';
 import { preflightMessages } from '../preflight/preflightMessages.ts';
 import { missingPrivilegeFindings } from '../preflight/privilegeFindings.ts';

@@ -6,7 +6,7 @@ import { sidOf } from '../../../ha/prediction/guestIds.ts';
 import { powerOffWarnings } from '../../../ha/prediction/storageOutage.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
-import type { ClusterApi } from '../intentCluster.ts';
+import type { ClusterApi } from '../clusterAccess.ts';
 import { haSid } from '../preflight/haConsequences.ts';
 import type { GuestFacts } from '../probe/clusterFacts.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';

@@ -3,7 +3,7 @@ import type {
   GuestOperationDeclaration,
 } from '../../../contract/operate/guest/guestOperationDeclaration.ts';
 import type { OptionDeclarations, OptionsOf } from '../../../contract/operate/optionDeclarations.ts';
-import { guestPath } from '../intentCluster.ts';
+import { guestPath } from '../clusterAccess.ts';
 import { guestStepMessages } from './guestStepMessages.ts';
 import { type GuestSubject, guests } from './guestSubject.ts';
 import type { CallContext, Operation, StepBlocker } from './operation.ts';

@@ -1,6 +1,6 @@
 import { guestPermission } from '../../../contract/operate/guest/guestOperationDeclaration.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
-import type { ClusterApi } from '../intentCluster.ts';
+import type { ClusterApi } from '../clusterAccess.ts';
 import { haSid } from '../preflight/haConsequences.ts';
 import { locateGuest, readGuestStatus } from '../probe/guestState.ts';
 import { disarmStateOf, readHaStatusSnapshot } from './haStatusSnapshot.ts';

@@ -1,6 +1,6 @@
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import type { PveHaResource } from '../../../pve/haConfig.ts';
-import type { ClusterApi } from '../intentCluster.ts';
+import type { ClusterApi } from '../clusterAccess.ts';
 import { haSid } from '../preflight/haConsequences.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { clusterProbeMessages } from '../probe/clusterProbeMessages.ts';

@@ -2,7 +2,7 @@ import { HttpFailure } from '../../../http/httpFailure.ts';
 import { type PveHaGroup, type PveHaRule, pveHaGroup, pveHaRule } from '../../../pve/haConfig.ts';
 import { isMigratedToRules, isNotImplemented } from '../../../pve/pveClient.ts';
 import { parsePveRows } from '../../../pve/values.ts';
-import type { ClusterApi } from '../intentCluster.ts';
+import type { ClusterApi } from '../clusterAccess.ts';
 import type { ClusterFacts } from '../probe/clusterFacts.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { clusterProbeMessages } from '../probe/clusterProbeMessages.ts';

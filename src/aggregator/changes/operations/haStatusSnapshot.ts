@@ -2,7 +2,7 @@ import type { OperationConditions } from '../../../contract/operate/precondition
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { type PveHaStatusRow, pveHaStatusRow } from '../../../pve/haStatus.ts';
 import { parsePveRows } from '../../../pve/values.ts';
-import type { ClusterApi } from '../intentCluster.ts';
+import type { ClusterApi } from '../clusterAccess.ts';
 import { clusterProbeMessages } from '../probe/clusterProbeMessages.ts';
 
 /** The current status of the HA stack and its resources. */

@@ -54,6 +54,6 @@ export const haStepMessages = defineMessages('haStep', {
   groupHasMember: 'HA group {name} still contains {sid}. Remove it from the group first.',
   groupHasMembers:
     'HA group {name} still contains {sid} and {others} more. Remove them from the group first.',
-  ruleTypeFixed:
+  ruleTypeImmutable:
     'The type of HA rule {name} ({type}) cannot be changed. Delete the rule and create a new one.',
 });

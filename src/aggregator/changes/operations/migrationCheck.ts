@@ -8,7 +8,7 @@ import {
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { isNotImplemented } from '../../../pve/pveClient.ts';
 import { parsePveRows, pveFlag, pveText } from '../../../pve/values.ts';
-import { type ClusterApi, guestPath } from '../intentCluster.ts';
+import { type ClusterApi, guestPath } from '../clusterAccess.ts';
 import type { GuestSubject } from './guestSubject.ts';
 import { migrationCheckMessages } from './migrationCheckMessages.ts';
 

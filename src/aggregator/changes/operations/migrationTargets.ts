@@ -7,7 +7,7 @@ import {
   type PlacementTopic,
 } from '../../../ha/localResources/placementQuery.ts';
 import { isJsonObject, readText } from '../../../pve/values.ts';
-import type { ClusterApi } from '../intentCluster.ts';
+import type { ClusterApi } from '../clusterAccess.ts';
 import { haSid } from '../preflight/haConsequences.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { LiveHaRules } from './haConstraints.ts';

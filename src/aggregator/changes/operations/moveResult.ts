@@ -1,4 +1,4 @@
-import type { ClusterApi } from '../intentCluster.ts';
+import type { ClusterApi } from '../clusterAccess.ts';
 import type { OperationFailure } from '../tasks/haTasks.ts';
 import { findFailedHaTask, migrationTasks, startTasks } from '../tasks/haTasks.ts';
 import { findHaFailure, isHaInTransition } from './haProgress.ts';

@@ -1,5 +1,5 @@
 import type { OptionChoices } from '../../../contract/operate/optionChoices.ts';
-import type { ClusterApi } from '../intentCluster.ts';
+import type { ClusterApi } from '../clusterAccess.ts';
 import type { OperationFailure } from '../tasks/haTasks.ts';
 import type { OperationCall } from './sendOperationCall.ts';
 import type { Subject, SubjectKind } from './subject.ts';

@@ -18,7 +18,7 @@ export function successResult(message: string, call: CallResult, wasOverruled = 
     );
   if (call.state !== 'failed' && call.state !== 'abandoned') return changeResult('all', 'success', message);
   const text = wasOverruled
-    ? operationStepMessages.shutdownOverruled()
+    ? operationStepMessages.shutdownInterrupted()
     : [message, operationStepMessages.taskReportedError(), formatProxmoxError(call.message)].join(' ');
   return changeResult('all', 'error', text, 'task_failed');
 }

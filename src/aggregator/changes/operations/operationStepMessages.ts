@@ -25,7 +25,7 @@ export const operationStepMessages = defineMessages('operationStep', {
   subjectMissing: 'The {operation} operation requires a target (vmid, node or name). Nothing was changed.',
 
   alreadyInState: 'Already {state}.',
-  shutdownOverruled:
+  shutdownInterrupted:
     'The shutdown was interrupted by a Stop operation. The guest is stopped, but it did not shut down cleanly.',
   taskReportedError: 'However, the task failed.',
   failedPartway: 'The operation failed before it could finish: {error}.',

@@ -2,7 +2,7 @@ import * as z from 'zod';
 import type { RemainingGuests } from '../../../contract/intent/run.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { parsePveRows, pveNumber, pveText } from '../../../pve/values.ts';
-import type { ClusterApi } from '../intentCluster.ts';
+import type { ClusterApi } from '../clusterAccess.ts';
 
 const guestRow = z.object({ vmid: pveNumber.pipe(z.number()), name: pveText, status: pveText });
 

@@ -1,5 +1,5 @@
 import { sendDestroy } from '../../../pve/pveClient.ts';
-import type { IntentCluster } from '../intentCluster.ts';
+import type { IntentCluster } from '../clusterAccess.ts';
 
 /** Sends the DELETE requests of operations, restricted to an allowlist. */
 
@@ -12,8 +12,8 @@ const deletablePaths = [
 ];
 
 /** Sends an allowed DELETE request and returns Proxmox's response. Rejects with `HttpFailure`. */
-export function sendDelete({ destroyer }: IntentCluster, path: string): Promise<unknown> {
+export function sendDelete({ deleteClient }: IntentCluster, path: string): Promise<unknown> {
   if (!deletablePaths.some((pattern) => pattern.test(path)))
     throw new Error(`The call is not on the allowlist: DELETE ${path}`);
-  return destroyer[sendDestroy](path);
+  return deleteClient[sendDestroy](path);
 }

@@ -1,7 +1,7 @@
 import type { GuestOperationDeclaration } from '../../../contract/operate/guest/guestOperationDeclaration.ts';
 import { guestOperationNames, guestOperations } from '../../../contract/operate/guest/guestOperations.ts';
 import type { PveParams } from '../../../pve/pveClient.ts';
-import type { IntentCluster } from '../intentCluster.ts';
+import type { IntentCluster } from '../clusterAccess.ts';
 import { sendDelete } from './sendDelete.ts';
 
 /** Sends the calls of operations to Proxmox, restricted to an allowlist. */

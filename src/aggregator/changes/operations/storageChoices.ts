@@ -1,6 +1,6 @@
 import { formatBytes } from '../../../base/format.ts';
 import type { OptionChoice, OptionChoices } from '../../../contract/operate/optionChoices.ts';
-import type { ClusterApi } from '../intentCluster.ts';
+import type { ClusterApi } from '../clusterAccess.ts';
 import type { StorageFacts } from '../probe/clusterFacts.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { guestStepMessages } from './guestStepMessages.ts';

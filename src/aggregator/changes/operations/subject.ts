@@ -1,6 +1,6 @@
 import type { Permission } from '../../../contract/intent/permissions.ts';
 import type { OperationConditions } from '../../../contract/operate/preconditions.ts';
-import type { ClusterApi } from '../intentCluster.ts';
+import type { ClusterApi } from '../clusterAccess.ts';
 
 /** The interfaces for the guest, node or HA object that an operation acts on (its subject). */
 

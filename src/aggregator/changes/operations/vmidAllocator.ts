@@ -1,5 +1,5 @@
 import type { Disposable } from '../../../base/lifecycle.ts';
-import type { IntentCluster } from '../intentCluster.ts';
+import type { IntentCluster } from '../clusterAccess.ts';
 import { isVmidFree, readNextVmid } from '../probe/vmidAvailability.ts';
 
 /** Allocates VMIDs for clones. */

@@ -6,7 +6,7 @@ import type { TargetNode, WhatIf } from '../../../contract/model/whatIf.ts';
 import { nodesToSimulate } from '../../../domain/states/failureTolerance.ts';
 import type { ClusterSnapshot } from '../../../ha/prediction/clusterSnapshot.ts';
 import { sidOf } from '../../../ha/prediction/guestIds.ts';
-import { isShortOfMemory } from '../../../ha/prediction/memoryShortage.ts';
+import { hasMemoryShortage } from '../../../ha/prediction/memoryShortage.ts';
 import { createFailurePredictor } from '../../../ha/prediction/whatIf.ts';
 import type { GuestSize } from '../guest/preparedChange.ts';
 import { warning } from '../preflight/findings.ts';
@@ -71,7 +71,7 @@ export async function failoverCapacityFindings(
       const target = after.targets.find((candidate) => candidate.node === (outcome?.to ?? node));
       if (target === undefined || target.arriving === 0) continue;
       if (target.afterBytes === null || target.maxBytes === null) report(vmid, 0, unknownFinding);
-      else if (isShortOfMemory(target)) {
+      else if (hasMemoryShortage(target)) {
         const shortageBytes = target.afterBytes - target.maxBytes;
         const finding = shortageFinding(target, shortageBytes, before);
         if (finding !== null) report(vmid, shortageBytes, finding);
@@ -84,10 +84,10 @@ export async function failoverCapacityFindings(
 /** Describes a node that will lack memory after a failure; `null` if the plan does not make the shortage worse. */
 function shortageFinding(target: TargetNode, shortageBytes: number, before: WhatIf): PlanFinding | null {
   const targetBefore = before.targets.find(({ node }) => node === target.node);
-  const hadShortage = targetBefore !== undefined && isShortOfMemory(targetBefore);
+  const hadShortage = targetBefore !== undefined && hasMemoryShortage(targetBefore);
   if (hadShortage && (targetBefore.afterBytes ?? 0) >= (target.afterBytes ?? 0)) return null;
   const describe = hadShortage
-    ? planFindingMessages.failoverShortageGrows
+    ? planFindingMessages.failoverShortfallIncreased
     : planFindingMessages.usesFailoverCapacity;
   const message = describe({
     failedNode: before.lost.join(', '),

@@ -14,7 +14,7 @@ import { desiredName } from '../guest/guestParams.ts';
 import { networkFindings } from '../guest/networkValidation.ts';
 import { blockedChange, type PreparedChange } from '../guest/preparedChange.ts';
 import { type IntentActor, permissionFor } from '../intentActor.ts';
-import type { IntentCluster } from '../intentCluster.ts';
+import type { IntentCluster } from '../clusterAccess.ts';
 import { type IntentSettings, writeBlocker } from '../intentSettings.ts';
 import { blocked, mostSevere } from '../preflight/findings.ts';
 import { privilegeFindings } from '../preflight/privilegeFindings.ts';
@@ -290,7 +290,7 @@ function toVerdict(diff: ParsedDiff | InvalidDiff, prepared: PreparedChange): Pl
     reason: worst?.code ?? (prepared.isNoChange ? 'no_change' : 'default_permit'),
     message:
       worst?.message ??
-      (prepared.isNoChange ? planFindingMessages.noChange() : planFindingMessages.permitted()),
+      (prepared.isNoChange ? planFindingMessages.noChange() : planFindingMessages.readyToApply()),
     // Notes describe the result of a change, and a blocked change has none.
     findings: prepared.findings.filter(
       ({ verdict }) => verdict !== 'permitted' || worst?.verdict !== 'blocked',

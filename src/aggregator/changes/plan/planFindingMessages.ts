@@ -8,7 +8,7 @@ export const planFindingMessages = defineMessages('planFinding', {
   dependencyUnreadable:
     'Data required for this change could not be read: {error}. Try again when Proxmox is reachable.',
   noChange: 'The guest already has the desired configuration.',
-  permitted: 'Ready to apply.',
+  readyToApply: 'Ready to apply.',
   summary: '{create} to create, {update} to update, {remove} to delete after approval',
   summaryWithBlocked:
     '{create} to create, {update} to update, {remove} to delete after approval, {blocked} blocked',
@@ -42,7 +42,7 @@ export const planFindingMessages = defineMessages('planFinding', {
 
   usesFailoverCapacity:
     'This plan uses up the capacity needed to tolerate a node failure. If {failedNode} fails, {node} will need {size} more memory to run its own guests and those that HA moves to it.',
-  failoverShortageGrows:
+  failoverShortfallIncreased:
     'The cluster already lacks the capacity to tolerate a node failure, and this plan increases the shortfall. If {failedNode} fails, {node} will need {size} more memory than it has.',
   cannotFailOver: 'After this change, HA will not be able to restart the guest if {failed} fails. {reason}',
   failoverCapacityUnknown:

@@ -13,7 +13,7 @@ import { guestSize, parseMemoryMib } from '../guest/guestChanges.ts';
 import { cloneParams, desiredDisks, settingParams } from '../guest/guestParams.ts';
 import type { GuestSize, PreparedCall } from '../guest/preparedChange.ts';
 import { resizeCalls } from '../guest/resizeCalls.ts';
-import { guestPath } from '../intentCluster.ts';
+import { guestPath } from '../clusterAccess.ts';
 import { blocked } from '../preflight/findings.ts';
 import type { ClusterFacts } from '../probe/clusterFacts.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';

@@ -15,7 +15,7 @@ import { requiresStop } from '../guest/offlineKeys.ts';
 import { blockedChange, type PreparedChange } from '../guest/preparedChange.ts';
 import { resizeCalls } from '../guest/resizeCalls.ts';
 import { resolveTagEdits } from '../guest/tags.ts';
-import { guestPath } from '../intentCluster.ts';
+import { guestPath } from '../clusterAccess.ts';
 import { blocked, warning } from '../preflight/findings.ts';
 import { haConsequencesOfUpdate } from '../preflight/haConsequences.ts';
 import type { ClusterFacts, GuestFacts } from '../probe/clusterFacts.ts';

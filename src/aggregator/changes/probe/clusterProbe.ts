@@ -16,7 +16,7 @@ import {
   readReplicaStates,
   readStorageActive,
 } from '../../placement/nodeReads.ts';
-import { type ClusterApi, guestPath } from '../intentCluster.ts';
+import { type ClusterApi, guestPath } from '../clusterAccess.ts';
 import { bridgeMtu } from './bridgeMtu.ts';
 import { type ClusterFacts, isZfsStorage, toClusterFacts } from './clusterFacts.ts';
 import { clusterProbeMessages } from './clusterProbeMessages.ts';

@@ -1,6 +1,6 @@
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { type PveSnapshot, parseSnapshots } from '../../../pve/guestSnapshots.ts';
-import { type ClusterApi, guestPath } from '../intentCluster.ts';
+import { type ClusterApi, guestPath } from '../clusterAccess.ts';
 import { clusterProbeMessages } from './clusterProbeMessages.ts';
 
 interface GuestLocation {

@@ -4,7 +4,7 @@ import { type PveGuestRow, parseResources } from '../../../pve/clusterResources.
 import { type PveGuestStatus, pveGuestStatus } from '../../../pve/guestDetail.ts';
 import { type PendingConfig, parsePending } from '../../../pve/guestPending.ts';
 import { pveFlag } from '../../../pve/values.ts';
-import { type ClusterApi, guestPath } from '../intentCluster.ts';
+import { type ClusterApi, guestPath } from '../clusterAccess.ts';
 import { clusterProbeMessages } from './clusterProbeMessages.ts';
 import { isVmidFree } from './vmidAvailability.ts';
 

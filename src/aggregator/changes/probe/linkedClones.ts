@@ -3,7 +3,7 @@ import { HttpFailure } from '../../../http/httpFailure.ts';
 import { parsePveRows } from '../../../pve/values.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import { storageOf, volumesOf } from '../guest/volumes.ts';
-import type { ClusterApi } from '../intentCluster.ts';
+import type { ClusterApi } from '../clusterAccess.ts';
 
 /** Finds the linked clones that prevent the deletion of a template. */
 

@@ -1,6 +1,6 @@
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { isStandalone, parseClusterStatus } from '../../../pve/clusterStatus.ts';
-import type { ClusterApi } from '../intentCluster.ts';
+import type { ClusterApi } from '../clusterAccess.ts';
 
 /** Reads a cluster's quorum state and offline nodes. */
 

@@ -1,5 +1,5 @@
 import { HttpFailure } from '../../../http/httpFailure.ts';
-import type { ClusterApi } from '../intentCluster.ts';
+import type { ClusterApi } from '../clusterAccess.ts';
 import { clusterProbeMessages } from './clusterProbeMessages.ts';
 
 /** Checks whether a VMID is free, and finds the next free one. */

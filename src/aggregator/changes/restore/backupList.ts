@@ -5,7 +5,7 @@ import type { BackupList, BackupQuery, ListedBackup } from '../../../contract/op
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { readBackups } from '../../../pve/clusterRecords.ts';
 import { canSeeBackups } from '../../../pve/permissions.ts';
-import type { ClusterApi } from '../intentCluster.ts';
+import type { ClusterApi } from '../clusterAccess.ts';
 import type { ClusterFacts, StorageFacts } from '../probe/clusterFacts.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { restoreMessages } from './restoreMessages.ts';

@@ -3,7 +3,7 @@ import type { ListedBackup } from '../../../contract/operate/restore.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { pveTaskRow } from '../../../pve/tasks.ts';
 import { parsePveRows } from '../../../pve/values.ts';
-import type { ClusterApi } from '../intentCluster.ts';
+import type { ClusterApi } from '../clusterAccess.ts';
 import { warning } from '../preflight/findings.ts';
 import { readLogLines } from '../tasks/taskLog.ts';
 import { restoreMessages } from './restoreMessages.ts';

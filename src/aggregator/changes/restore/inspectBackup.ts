@@ -2,7 +2,7 @@ import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import type { ListedBackup } from '../../../contract/operate/restore.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { canSeeBackups } from '../../../pve/permissions.ts';
-import type { ClusterApi } from '../intentCluster.ts';
+import type { ClusterApi } from '../clusterAccess.ts';
 import { blocked } from '../preflight/findings.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { backupReadTimeoutMs, parseBackupName, readLocationBackups, usableLocations } from './backupList.ts';

@@ -36,7 +36,7 @@ export async function newGuestFindings(check: RestoreCheck, options: CopyOptions
 
   const keys = config.disks.flatMap(({ key, hasData }) => (hasData ? [] : [key])).join(', ');
   const formatUnsaved =
-    listEntry.kind === 'qemu' ? restoreMessages.disksNotSaved : restoreMessages.mountsNotSaved;
+    listEntry.kind === 'qemu' ? restoreMessages.disksNotInBackup : restoreMessages.mountsNotInBackup;
   if (keys !== '') findings.push(warning('disks_not_saved', formatUnsaved({ keys })));
   if (isPrivileged(backup)) findings.push(warning('privileged_container', restoreMessages.privileged()));
 

@@ -45,8 +45,8 @@ export const restoreMessages = defineMessages('restore', {
   haUnknown: 'The HA resources could not be read. If one exists for VMID {vmid}, HA may start the guest.',
   vmidHasBackups:
     'Storage {storage} has backups of an earlier guest with VMID {vmid}. They may be pruned when the new guest is backed up.',
-  disksNotSaved: 'The backup does not contain {keys}. The restored VM will not have that data.',
-  mountsNotSaved:
+  disksNotInBackup: 'The backup does not contain {keys}. The restored VM will not have that data.',
+  mountsNotInBackup:
     'The backup does not contain {keys}. These volumes will be empty in the restored container.',
   privileged: 'The container is privileged. Its root user is also root on the node.',
   duplicateAddress:
@@ -58,8 +58,8 @@ export const restoreMessages = defineMessages('restore', {
   onbootOff: 'Start at boot will be turned off.',
   restoredAsTemplate: 'This is a backup of a template, so it will be restored as a template.',
 
-  otherVmid: 'Backup {volume} does not belong to VMID {vmid}. Restore it to a new VMID instead.',
-  otherType:
+  vmidMismatch: 'Backup {volume} does not belong to VMID {vmid}. Restore it to a new VMID instead.',
+  guestTypeMismatch:
     'The backup and guest {vmid} are of different types. A VM cannot be overwritten with a container, or vice versa. Restore the backup to a new VMID instead.',
   guestProtected:
     'Guest {vmid} is protected and cannot be overwritten. Disable its protection in Proxmox first.',

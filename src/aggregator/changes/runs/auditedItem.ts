@@ -6,7 +6,7 @@ import type { RunItemRecord } from '../../store/runRepository.ts';
 import type { ChangeResult } from '../changeResult.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { IntentActor } from '../intentActor.ts';
-import type { IntentCluster } from '../intentCluster.ts';
+import type { IntentCluster } from '../clusterAccess.ts';
 import type { RunControl } from './runEngine.ts';
 import { runEngineMessages } from './runEngineMessages.ts';
 

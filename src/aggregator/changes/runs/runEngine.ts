@@ -7,7 +7,7 @@ import type { IntentStore } from '../../store/intentStore.ts';
 import type { RunItemRecord, RunRecord, RunWithItems } from '../../store/runRepository.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
 import type { IntentActor } from '../intentActor.ts';
-import type { IntentCluster } from '../intentCluster.ts';
+import type { IntentCluster } from '../clusterAccess.ts';
 import { RunInterruptedError, RunOwnershipLostError, RunStoreError } from '../runErrors.ts';
 import { runEngineMessages } from './runEngineMessages.ts';
 import { leaseMs, renewLease } from './runLease.ts';

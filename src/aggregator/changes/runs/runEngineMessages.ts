@@ -15,7 +15,7 @@ export const runEngineMessages = defineMessages('runEngine', {
   waiting: 'Waiting. {reason}',
   interruptedTooLong: 'The run was interrupted for more than {minutes} minutes.',
   waitedTooLong: 'The run waited for more than {minutes} minutes. {reason}',
-  takenOver: 'The run was recovered after an interruption.',
+  recovered: 'The run was recovered after an interruption.',
   internalError:
     'An internal error occurred in the aggregator. Check the guest and its tasks before you try again.',
   auditEntryIncomplete: 'The result could not be written to the audit journal.',

@@ -125,7 +125,7 @@ export class RunWorker {
     const itemsResult = overallResultOf(items);
     const overall = !isComplete && itemsResult === 'succeeded' ? 'partial' : itemsResult;
     const { audit_entry_id: entry } = run;
-    const note = this.#work.recoverItem === undefined ? {} : { message: runEngineMessages.takenOver() };
+    const note = this.#work.recoverItem === undefined ? {} : { message: runEngineMessages.recovered() };
     if (entry !== null)
       await this.#withStore(() => journal.complete(entry, { ...runCompletion(items, overall), ...note }));
     const result = { state: 'done', overall, remaining_json, ended_at_ms: clock.now() } as const;

@@ -1,5 +1,5 @@
 import { HttpFailure } from '../../../http/httpFailure.ts';
-import type { ClusterApi } from '../intentCluster.ts';
+import type { ClusterApi } from '../clusterAccess.ts';
 import { readGuestConfig } from '../probe/clusterProbe.ts';
 import { readLogLines } from './taskLog.ts';
 

@@ -1,7 +1,7 @@
 import { type Clock, delay } from '../../../base/clock.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { pveTaskStatus } from '../../../pve/tasks.ts';
-import type { ClusterApi } from '../intentCluster.ts';
+import type { ClusterApi } from '../clusterAccess.ts';
 import { taskProgress, withCause } from './taskLog.ts';
 import { taskRunnerMessages } from './taskRunnerMessages.ts';
 import { taskPath } from './upid.ts';

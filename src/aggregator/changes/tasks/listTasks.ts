@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { pveTaskRow } from '../../../pve/tasks.ts';
 import { parsePveRows, pveText } from '../../../pve/values.ts';
-import type { ClusterApi } from '../intentCluster.ts';
+import type { ClusterApi } from '../clusterAccess.ts';
 import { clusterProbeMessages } from '../probe/clusterProbeMessages.ts';
 import { parseUpid } from './upid.ts';
 

@@ -1,5 +1,5 @@
 import type { HttpFailure } from '../../../http/httpFailure.ts';
-import type { IntentCluster } from '../intentCluster.ts';
+import type { IntentCluster } from '../clusterAccess.ts';
 import type { SentCall } from './findTask.ts';
 import type { TaskResult } from './followTask.ts';
 import type { TaskQuery } from './listTasks.ts';

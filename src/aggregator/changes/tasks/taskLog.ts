@@ -2,7 +2,7 @@ import { plainText } from '../../../base/text.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { pveTaskLogLine } from '../../../pve/tasks.ts';
 import { parsePveRows } from '../../../pve/values.ts';
-import type { ClusterApi } from '../intentCluster.ts';
+import type { ClusterApi } from '../clusterAccess.ts';
 import { taskPath } from './upid.ts';
 
 /** Extracts progress and error causes from the log of a Proxmox task. */

@@ -153,7 +153,7 @@ export class TaskRunner {
           if (found.uncertainty !== null)
             return {
               state: 'unknown',
-              message: taskRunnerMessages.withUncertainty({ reason, uncertainty: found.uncertainty }),
+              message: taskRunnerMessages.reasonWithDetail({ reason, uncertainty: found.uncertainty }),
             };
           return isInterrupted || searchMs >= maxStartDelayMs
             ? { state: 'no_task', message: reason }

@@ -6,7 +6,7 @@ export const taskRunnerMessages = defineMessages('taskRunner', {
   noTaskId: 'Proxmox returned no task ID',
   taskUnreachable: 'the task status could not be read ({error})',
   workerDied: 'the task worker process exited unexpectedly',
-  withUncertainty: '{reason}, and {uncertainty}',
+  reasonWithDetail: '{reason}, and {uncertainty}',
   noTaskYet: '{reason}, and Proxmox has not started a task yet',
   tasksUnreadable: '{reason}, and the task list cannot be read ({error})',
   clocksNotComparable:

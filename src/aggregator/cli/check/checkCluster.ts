@@ -62,17 +62,17 @@ function checkConnection(endpoint: ResolvedEndpoint, probe: EndpointProbe): Verd
 export function checkPrivileges(permissions: PvePermissions, isWritable: boolean): Verdict {
   const missingReadAccess = new Set(
     missingReadPrivileges(permissions).map(({ privilege, path }) =>
-      checkMessages.privilegeOn({ privilege, path }),
+      checkMessages.privilegeOnPath({ privilege, path }),
     ),
   );
   if (missingReadAccess.size > 0)
     return {
       state: 'failed',
-      message: checkMessages.cannotRead({ privileges: [...missingReadAccess].join(', ') }),
+      message: checkMessages.readPrivilegesMissing({ privileges: [...missingReadAccess].join(', ') }),
     };
   const privileges = missingOperationPrivileges(permissions).join(', ');
   if (privileges === '') return { state: 'ok', message: checkMessages.allPrivileges() };
   return isWritable
-    ? { state: 'warning', message: checkMessages.cannotOperate({ privileges }) }
+    ? { state: 'warning', message: checkMessages.writePrivilegesMissing({ privileges }) }
     : { state: 'ok', message: checkMessages.readPrivileges({ privileges }) };
 }

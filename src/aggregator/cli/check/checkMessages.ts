@@ -25,10 +25,10 @@ export const checkMessages = defineMessages('cliCheck', {
     'The endpoints belong to different clusters: {clusters}. Configure each cluster under its own name.',
   privilegesUnknown:
     "Proxmox returned the credential's privileges in an unexpected format. Check the address.",
-  privilegeOn: '{privilege} on {path}',
-  cannotRead:
+  privilegeOnPath: '{privilege} on {path}',
+  readPrivilegesMissing:
     'Some data is not visible because the credential lacks {privileges}. Grant the PVEAuditor role on / to the token and to its user.',
-  cannotOperate:
+  writePrivilegesMissing:
     'Writes are enabled, but some operations will fail because the credential lacks {privileges}. Grant the privileges that you need.',
   readPrivileges: 'The credential has full read access. Some operations would also require {privileges}.',
   allPrivileges: 'The credential has all required privileges.',
@@ -39,7 +39,7 @@ export const checkMessages = defineMessages('cliCheck', {
   storeMissing: 'No store exists at {location} yet. It will be created when the aggregator first starts.',
   storeNotCreatable:
     'No store exists at {location}, and this user cannot create it. Check the path and its permissions.',
-  storeOlder:
+  storeOutdated:
     'The store at {location} is from an older version. It will be upgraded when the aggregator next starts, so run the backup command first.',
   storeUnusable: "Cannot use the store ({reason}). Check the free disk space and this user's permissions.",
   noKey: 'No API keys have been created, so all requests will be rejected. Run "keys bootstrap".',

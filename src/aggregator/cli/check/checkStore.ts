@@ -49,7 +49,7 @@ async function evaluateStore(store: ResolvedStore, inspectedStore: InspectedStor
     case 'newer':
       return toCheck('failed', storeMessages.newerVersion(), null);
     case 'older':
-      return toCheck('warning', checkMessages.storeOlder({ location }), null);
+      return toCheck('warning', checkMessages.storeOutdated({ location }), null);
     case 'current':
       return {
         ...toCheck('ok', checkMessages.storeWritable({ location }), null),

@@ -56,7 +56,7 @@ export const initMessages = defineMessages('cliInit', {
   tokenRequired: 'A Proxmox API token is required. Set {variable}, or use --token-file.',
   channelRequired: '--channel is required when {variable} is set.',
   channelUrlRequired: '--channel requires {variable} to be set to the channel URL.',
-  mailboxesRequired: '--channel email requires --mail-from and --mail-to.',
+  emailAddressesRequired: '--channel email requires --mail-from and --mail-to.',
   conflictingTrustOptions: '--fingerprint cannot be combined with --ca-file.',
   storeNotFile: '--store must be the path of a SQLite file. For PostgreSQL, omit it and set {variable}.',
   invalidName: '--name must be at most 63 characters long and contain only letters, digits, dots, hyphens and underscores.',
@@ -68,5 +68,5 @@ export const initMessages = defineMessages('cliInit', {
   topicMissing: 'The ntfy URL must end with the topic, as in https://ntfy.example.net/alarms.',
   invalidSmtpUrl:
     'The mail server must have the format smtp://host:port or smtp://user:password@host:port. Percent-encode special characters in the password.',
-  invalidMailbox: 'Enter an email address such as ops@example.net.',
+  invalidEmailAddress: 'Enter an email address such as ops@example.net.',
 });

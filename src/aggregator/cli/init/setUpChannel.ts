@@ -38,7 +38,7 @@ export async function setUpChannel(
   }
   const { smtp, secrets } = await readUrl(initMessages.askSmtpUrl(), toSmtp);
   const readMailbox = (question: string): Promise<string> => {
-    if (prompter === null) throw new UsageError(initMessages.mailboxesRequired());
+    if (prompter === null) throw new UsageError(initMessages.emailAddressesRequired());
     return askUntilValid(() => prompter.ask(question), toMailbox);
   };
   const from =
@@ -114,6 +114,6 @@ function decodeCredential(text = ''): string | undefined {
 function toMailbox(text: string): string {
   const channel = { name: 'email', type: 'email', smtp: { host: 'localhost' }, from: text, to: text };
   if (!notificationsConfigSchema.safeParse({ channels: [channel] }).success)
-    throw new CommandError(initMessages.invalidMailbox());
+    throw new CommandError(initMessages.invalidEmailAddress());
   return text;
 }

@@ -21,7 +21,7 @@ export async function withStoredMarks({
   const marks = await inspectStore(store, { clock: systemClock, logger: nullLogger }, async (found) =>
     found.schema === 'current' ? silenceRepository(found.db).listMarks() : null,
   ).catch((error: unknown) => {
-    warn(statusMessages.marksUnreadable({ reason: describeError(error).lines.join(' ') }));
+    warn(statusMessages.intentionallyOffListUnreadable({ reason: describeError(error).lines.join(' ') }));
     return null;
   });
   return clusters.map((cluster) => {

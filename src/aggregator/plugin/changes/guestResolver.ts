@@ -5,7 +5,7 @@ import type { IntentDiff } from '../../../contract/intent/diff.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { defaultGuestName, isNameOfGuest } from '../../../netbox/nameResolver.ts';
 import { ChangeRejectedError } from '../../changes/changeRejectedError.ts';
-import type { IntentCluster } from '../../changes/intentCluster.ts';
+import type { IntentCluster } from '../../changes/clusterAccess.ts';
 import type { ClusterFacts } from '../../changes/probe/clusterFacts.ts';
 import { ClusterProbe } from '../../changes/probe/clusterProbe.ts';
 import { isNetBoxFailure } from '../../netbox/listRows.ts';

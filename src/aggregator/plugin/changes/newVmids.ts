@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import type { GuestKind } from '../../../contract/intent/guestPayload.ts';
 import { ChangeRejectedError } from '../../changes/changeRejectedError.ts';
-import type { IntentCluster } from '../../changes/intentCluster.ts';
+import type { IntentCluster } from '../../changes/clusterAccess.ts';
 import { isVmidFree } from '../../changes/probe/vmidAvailability.ts';
 import { listRows, nullIfUnavailable, relationId } from '../../netbox/listRows.ts';
 import type { NetBoxClient } from '../../netbox/netboxClient.ts';

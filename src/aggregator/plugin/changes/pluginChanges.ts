@@ -8,7 +8,7 @@ import type { PlanReply, PlanVerdict } from '../../../contract/intent/plan.ts';
 import type { ApplyRequest, IntentRun, RunItem } from '../../../contract/intent/run.ts';
 import { ChangeRejectedError } from '../../changes/changeRejectedError.ts';
 import type { IntentActor } from '../../changes/intentActor.ts';
-import type { IntentCluster } from '../../changes/intentCluster.ts';
+import type { IntentCluster } from '../../changes/clusterAccess.ts';
 import type { IntentService } from '../../changes/intentService.ts';
 import { diffsHash } from '../../changes/plan/planHash.ts';
 import { blocked } from '../../changes/preflight/findings.ts';

@@ -24,7 +24,7 @@ import { ClusterUnavailableError, type JobScope, type StageRequest } from './sta
 import { mergeResults, missingReason, toStageResult, warningsOf } from './stageResult.ts';
 import { stageOf, stageOrder } from './stageScope.ts';
 import { syncStageMessages } from './syncStageMessages.ts';
-import { WrittenJob } from './writtenJob.ts';
+import { CompletedSyncJob } from './completedSyncJob.ts';
 
 /** Runs the stages of the NetBox plugin's sync jobs. */
 
@@ -56,7 +56,7 @@ interface Comparison {
 interface JobState {
   /** Unset until it is looked up, and `null` if the lookup fails. */
   scope?: JobScope | null;
-  writtenJob: WrittenJob | null;
+  writtenJob: CompletedSyncJob | null;
   /** Key of the job's first cluster, if the job covers all clusters and stages. */
   fullUpdateFirstCluster?: string;
   /** Comparisons for stage-by-stage writes, by cluster and options. */
@@ -222,7 +222,7 @@ export class StageRunner implements Disposable {
     if (job === null) return;
     for (const [cluster, orphans] of job.orphans) state.orphans.set(cluster, orphans);
     for (const [cluster, endpoint] of job.endpoints) state.endpoints.set(cluster, endpoint);
-    state.writtenJob = new WrittenJob(
+    state.writtenJob = new CompletedSyncJob(
       job.scope,
       job.plan,
       await this.#write(context, job.planToWrite, newRunId()),

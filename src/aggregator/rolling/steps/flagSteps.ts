@@ -9,7 +9,7 @@ import { readLiveState } from '../liveState.ts';
 import { gateMessages, rollingMessages as messages } from '../rollingMessages.ts';
 import { nooutCommand } from '../shellCommands.ts';
 import { authorize, type Step, type StepContext, type StepResult } from '../stepContext.ts';
-import { concern, type WaitReason } from '../waitReason.ts';
+import { pauseIfPersistent, type WaitReason } from '../waitReason.ts';
 
 /** The steps that set and clear Ceph's `noout` flag. The run clears the flag only if it found it unset. */
 
@@ -40,7 +40,7 @@ async function readFlag({ cluster }: StepContext): Promise<boolean | WaitReason>
   const status = await readCephStatus(cluster, (await readLiveState(cluster.api)).facts);
   return 'value' in status
     ? isNooutSet(status) === true
-    : concern(gateMessages.cephUnknown.message({ error: status.error }));
+    : pauseIfPersistent(gateMessages.cephUnknown.message({ error: status.error }));
 }
 
 /** Sends the call, or asks a user to change the flag. Returns `null` once Proxmox has confirmed the change. */

@@ -9,7 +9,7 @@ import { planGuests, restartKey } from '../planGuests.ts';
 import { rollingMessages as messages, previewMessages } from '../rollingMessages.ts';
 import { type GuestState, guestParams, type NodeState, scheduleSteps } from '../rollingState.ts';
 import { readGateInput, type Step, type StepContext, type StepResult } from '../stepContext.ts';
-import { concern, type WaitReason, waitFor } from '../waitReason.ts';
+import { pauseIfPersistent, type WaitReason, waitFor } from '../waitReason.ts';
 
 /** The steps that move, stop and bring back the guests of a node. They use each guest's current location. */
 
@@ -37,7 +37,7 @@ export const drain: Step = async (context) => {
     (guest) => guest.downtime === 'restart' && !state.accepted.includes(restartKey(guest)),
   );
   if (unaccepted !== undefined)
-    return concern(messages.restartNotPreviewed.message(guestParams(unaccepted)), restartKey(unaccepted));
+    return pauseIfPersistent(messages.restartNotPreviewed.message(guestParams(unaccepted)), restartKey(unaccepted));
   const guest = remainingGuests.find(({ action }) => action === 'migrate');
   if (guest?.target == null) return finishDrain(context, remainingGuests);
   const findings = await checkTarget(input, guest, node.name, guest.target);
@@ -46,7 +46,7 @@ export const drain: Step = async (context) => {
   const risks = findings.filter(isRisk);
   const riskKey = `risk ${guest.vmid} ${guest.target}`;
   if (risks.length > 0 && !state.acceptsRisks && !state.accepted.includes(riskKey))
-    return concern(
+    return pauseIfPersistent(
       messages.newRisk.message({ ...guestParams(guest), node: guest.target, reason: summarize(risks) }),
       riskKey,
     );
@@ -77,11 +77,11 @@ export const returnGuests: Step = async (context) => {
   if (waitReason !== undefined) return waitReason;
   const active = await readActiveVmids(cluster.api, node.name);
   const locationOf = ({ vmid }: GuestState): string | null => input.live.facts.guests.get(vmid)?.node ?? null;
-  const isAbsent = ({ state }: GuestState): boolean => state !== 'returned' && state !== 'not_returned';
-  for (const guest of node.guests.filter(isAbsent))
+  const isAwaitingReturn = ({ state }: GuestState): boolean => state !== 'returned' && state !== 'not_returned';
+  for (const guest of node.guests.filter(isAwaitingReturn))
     guest.state = stateOnReturn(guest, active.has(guest.vmid), locationOf(guest), node.name);
   const rank = ({ action }: GuestState): number => ['shutdown', 'migrate', 'ha'].indexOf(action);
-  const [guest] = node.guests.filter(isAbsent).sort((a, b) => rank(a) - rank(b));
+  const [guest] = node.guests.filter(isAwaitingReturn).sort((a, b) => rank(a) - rank(b));
   if (guest === undefined) return { kind: 'done' };
   const params = { ...guestParams(guest), node: node.name };
   const location = locationOf(guest) ?? node.name;
@@ -100,7 +100,7 @@ export const returnGuests: Step = async (context) => {
     (found) => found.level === 'blocker' || (isRisk(found) && found.topic === 'storageState'),
   );
   if (blockers.length > 0)
-    return concern(messages.cannotReturn.message({ ...params, reason: summarize(blockers) }));
+    return pauseIfPersistent(messages.cannotReturn.message({ ...params, reason: summarize(blockers) }));
   return migrate(context, guest, node.name, 'returning');
 };
 
@@ -143,8 +143,8 @@ async function replan({ cluster, state, node }: StepContext, vmids: readonly num
       // The cluster's resource list can be ten seconds behind the node.
       const guest = undetermined.find((other) => other.vmid === vmid) ?? previous;
       const params = guest === undefined ? { guest: String(vmid), vmid } : guestParams(guest);
-      return concern(
-        previewMessages.guestUndetermined.message({
+      return pauseIfPersistent(
+        previewMessages.guestTargetUnknown.message({
           ...params,
           node: node.name,
           reason: guest?.reason ?? '',
@@ -152,7 +152,7 @@ async function replan({ cluster, state, node }: StepContext, vmids: readonly num
       );
     }
     if (planned.action === 'shutdown' && !state.allowedShutdowns.includes(vmid))
-      return concern(
+      return pauseIfPersistent(
         messages.shutdownNotAllowed.message({
           ...guestParams(planned),
           node: node.name,

@@ -7,9 +7,9 @@ import { isIPv6 } from 'node:net';
  * @returns `10.0.0.1`, `2001:db8:0:7::/64`, or the input if it is not an IP address.
  */
 export function clientGroup(address: string): string {
-  const [bare = '', zone] = address.split('%');
-  if (!isIPv6(bare)) return address;
-  const groups = groupsOf(bare);
+  const [ipAddress = '', zone] = address.split('%');
+  if (!isIPv6(ipAddress)) return address;
+  const groups = groupsOf(ipAddress);
   const [last = 0, secondLast = 0] = [groups[7], groups[6]];
   const isMapped = groups.slice(0, 5).every((group) => group === 0) && groups[5] === 0xffff;
   if (isMapped) return [secondLast >> 8, secondLast & 0xff, last >> 8, last & 0xff].join('.');

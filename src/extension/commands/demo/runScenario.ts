@@ -55,7 +55,7 @@ export async function simulateFailure(services: Services): Promise<void> {
   const sizeOf = (key: string): number => nodes.filter((node) => node.cluster === key).length;
   const candidates = scenarios.find((scenario) => scenario.id === id)?.clusters ?? [];
   const [cluster] = candidates.toSorted((a, b) => sizeOf(b) - sizeOf(a));
-  if (cluster === undefined) throw new UserFacingError(demoCommandMessages.noClusterToFail());
+  if (cluster === undefined) throw new UserFacingError(demoCommandMessages.noClusterForScenario());
   await postToSimulator(services, connectionId, '/scenario', { id, cluster });
   const started = (await readStatus(services, connectionId)).playing;
   if (started === null) return;

@@ -25,7 +25,7 @@ interface Change {
 
 /** Changes a server-wide rule: self-approval, request expiration, or the warning about plaintext passwords. */
 export async function changeRules(views: ChangeViews): Promise<void> {
-  const server = await pickServer(views, intentCommandMessages.selectRulesServer());
+  const server = await pickServer(views, intentCommandMessages.selectServerForRules());
   if (server === undefined) return;
   const name = plainText(server.name, 60);
   const [me, settings] = await callServer(server, (intent) => Promise.all([intent.me(), intent.settings()]));

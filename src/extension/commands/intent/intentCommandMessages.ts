@@ -15,7 +15,7 @@ export const intentCommandMessages = defineMessages('intentCommand', {
   documentForCluster: '{file} for {cluster}',
 
   planning: 'Planning',
-  planningFor: 'Planning for {cluster}',
+  planningForCluster: 'Planning for {cluster}',
   applying: 'Applying changes to {cluster}',
   canceling: 'Canceling the remaining steps',
   progressUnavailable: 'Progress updates interrupted',
@@ -58,7 +58,7 @@ export const intentCommandMessages = defineMessages('intentCommand', {
   protectionGuarded: 'Review the consequences, then confirm.',
   protectionProtected: 'Type the cluster name to confirm.',
 
-  selectRulesServer: 'Select a server to change its approval rules',
+  selectServerForRules: 'Select a server to change its approval rules',
   rulesRequireAdmin:
     '{actor} cannot change the approval rules on {name}. This requires the "admin" permission.',
   rulesTitle: 'Approval Rules for {name}',

@@ -33,7 +33,7 @@ async function createPlanWithProgress({ session }: IntentDocument): Promise<void
   await withProgressNotification(
     cluster === null
       ? intentCommandMessages.planning()
-      : intentCommandMessages.planningFor({ cluster: plainText(cluster, 60) }),
+      : intentCommandMessages.planningForCluster({ cluster: plainText(cluster, 60) }),
     async (_report, token) => {
       const cancelled = new Promise<void>((resolve) => {
         token.onCancellationRequested(() => {

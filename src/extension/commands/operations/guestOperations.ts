@@ -59,7 +59,7 @@ export async function runGuestOperation(
     const rejection = inapplicableReason(operation, guest);
     if (rejection !== null)
       rejections.push(
-        operationCommandMessages.notPossibleFor({
+        operationCommandMessages.notPossibleForGuest({
           operation: operationLabels[operation].title,
           guest: changeLabel(guest),
           reason: rejection,

@@ -13,7 +13,7 @@ export const operationCommandMessages = defineMessages('operationCommand', {
   selectSingleGuest: 'Select one guest. {reason}',
   diskSize: '{size} disk',
   notPossible: '{operation} is not possible. {reason}',
-  notPossibleFor: '{operation} is not possible for {guest}. {reason}',
+  notPossibleForGuest: '{operation} is not possible for {guest}. {reason}',
   choiceUnavailable: '{operation} was not started because {choice} {problem}.',
   moreRejected: '{count} other {count:guest is|guests are} also ineligible.',
   rejectedByAggregator: 'The aggregator rejected the operation.',
@@ -49,7 +49,7 @@ export const operationCommandMessages = defineMessages('operationCommand', {
     'No terminal was opened because the cluster reported an invalid node name or guest ID (node "{node}"). Check the cluster in Proxmox.',
 
   returnOperation: 'Bring Guests Back',
-  selectNodeToReturnTo: 'Select the node to bring guests back to',
+  selectReturnNode: 'Select the node to bring guests back to',
   nothingToReturn: 'No guests are waiting to return to {node}. Use Migrate to move other guests.',
   stillInMaintenance: '{node} is still in maintenance mode.',
   stillInMaintenanceDetail:

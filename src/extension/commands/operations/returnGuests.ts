@@ -33,7 +33,7 @@ export async function returnGuests(views: ChangeViews, argument: unknown): Promi
   const chosen = await chooseNode(
     views,
     argument,
-    operationCommandMessages.selectNodeToReturnTo(),
+    operationCommandMessages.selectReturnNode(),
     operationCommandMessages.returnOperation(),
   );
   if (chosen === undefined) return;

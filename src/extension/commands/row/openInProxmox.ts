@@ -10,10 +10,10 @@ import { pickBySearch } from '../searchPick.ts';
 export async function openInProxmox(services: Services, argument: unknown): Promise<void> {
   const id =
     knownRecordId(services.model, argument) ??
-    (await pickBySearch(services.model, 'is:console', editorCommandMessages.selectObjectForProxmox()))?.id;
+    (await pickBySearch(services.model, 'is:console', editorCommandMessages.selectObjectToOpen()))?.id;
   if (id === undefined) return;
   if (!hasWebInterface(services.model, id))
-    throw new UserFacingError(editorCommandMessages.simulatedHasNoProxmox());
+    throw new UserFacingError(editorCommandMessages.noWebUiForSimulatedCluster());
   const url = proxmoxUrl(services.model, id);
   if (url === null) throw new UserFacingError(editorCommandMessages.proxmoxAddressUnknown());
   await vscode.env.openExternal(vscode.Uri.parse(url, true));

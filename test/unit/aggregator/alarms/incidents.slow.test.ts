@@ -72,7 +72,7 @@ describe('alarms in a simulated incident', () => {
     const count = cluster.guestsOn('sim-n01').filter(({ status }) => status !== 'running').length;
     const explanation = explanationOf('quorumLost');
     assert.doesNotMatch(explanation, prediction);
-    assert.ok(explanation.includes(quorumAlarmMessages.bootedGuests({ nodes: 'sim-n01', count })));
+    assert.ok(explanation.includes(quorumAlarmMessages.guestsDownAfterRestart({ nodes: 'sim-n01', count })));
   });
 
   for (const [nodes, lost, mayHaveQuorum] of [
@@ -96,7 +96,7 @@ describe('alarms in a simulated incident', () => {
     await cluster.run(5 * minute);
     assert.deepEqual(statuses(), new Set(['stopped']));
     assert.ok(
-      explanationOf('quorumLost').includes(quorumAlarmMessages.bootedGuests({ nodes: 'sim-n01', count: 3 })),
+      explanationOf('quorumLost').includes(quorumAlarmMessages.guestsDownAfterRestart({ nodes: 'sim-n01', count: 3 })),
     );
     assert.match(
       cluster.alarms('quorumLost')[0]?.summary ?? '',

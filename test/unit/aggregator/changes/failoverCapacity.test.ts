@@ -102,7 +102,7 @@ describe('the failover capacity of a plan', () => {
     const tight = snapshotWith({ usedBytes: 50 * gib });
     assert.match(
       await messageFor(tight, sized(140, 'pve2', 1)),
-      messagePattern(planFindingMessages.failoverShortageGrows),
+      messagePattern(planFindingMessages.failoverShortfallIncreased),
     );
     assert.equal(await messageFor(tight, sized(102, 'pve2', 4, 4)), '');
   });

@@ -1,5 +1,5 @@
 import type { IntentActor } from '../../../../src/aggregator/changes/intentActor.ts';
-import type { IntentCluster } from '../../../../src/aggregator/changes/intentCluster.ts';
+import type { IntentCluster } from '../../../../src/aggregator/changes/clusterAccess.ts';
 import type { IntentSettings } from '../../../../src/aggregator/changes/intentSettings.ts';
 import type { Clock } from '../../../../src/base/clock.ts';
 import { HttpFailure } from '../../../../src/http/httpFailure.ts';
@@ -191,7 +191,7 @@ export class FakeCluster implements IntentCluster {
     },
   };
 
-  readonly destroyer = {
+  readonly deleteClient = {
     [sendDestroy]: (path: string): Promise<unknown> => {
       this.destroys.push(path);
       this.tasksStartWithNextCall = false;

@@ -85,7 +85,7 @@ export function startProcess(
         endpointIds: world.cluster.endpointIds,
         users: world.cluster.users,
         api: wrap(world.cluster.api),
-        destroyer: wrap(world.cluster.destroyer),
+        deleteClient: wrap(world.cluster.deleteClient),
       },
     ],
     store,

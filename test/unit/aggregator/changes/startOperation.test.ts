@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { ClusterApi } from '../../../../src/aggregator/changes/intentCluster.ts';
+import type { ClusterApi } from '../../../../src/aggregator/changes/clusterAccess.ts';
 import { start } from '../../../../src/aggregator/changes/operations/definitions/power.ts';
 import { guestStepMessages } from '../../../../src/aggregator/changes/operations/guestStepMessages.ts';
 import type { GuestSubject } from '../../../../src/aggregator/changes/operations/guestSubject.ts';

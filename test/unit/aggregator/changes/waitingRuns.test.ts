@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { IntentActor } from '../../../../src/aggregator/changes/intentActor.ts';
-import { createOperationWork } from '../../../../src/aggregator/changes/operations/operateWork.ts';
+import { createOperationWork } from '../../../../src/aggregator/changes/operations/operationWork.ts';
 import { queuedItem } from '../../../../src/aggregator/changes/runs/queuedItem.ts';
 import { RunEngine } from '../../../../src/aggregator/changes/runs/runEngine.ts';
 import { nullLogger } from '../../../../src/base/logger.ts';

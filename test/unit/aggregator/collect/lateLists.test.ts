@@ -95,7 +95,7 @@ describe('a late list', () => {
     await clock.advance(14_000);
     const guests = cluster().sections.resources;
     assert.deepEqual([guests.state, guests.readAtMs], ['failed', guestsMs]);
-    assert.equal(guests.error?.message, collectMessages.listOverdue({ seconds: 15 }));
+    assert.equal(guests.error?.message, collectMessages.listTimedOut({ seconds: 15 }));
     fail(failure('httpError', 'out of memory', 500));
     await clock.advance(0);
     assert.equal(cluster().sections.resources.error?.httpStatus, 500);

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { EventEmitter } from 'node:events';
 import type { WebSocket } from 'ws';
 import { ChangeRejectedError } from '../../../../src/aggregator/changes/changeRejectedError.ts';
-import type { IntentCluster } from '../../../../src/aggregator/changes/intentCluster.ts';
+import type { IntentCluster } from '../../../../src/aggregator/changes/clusterAccess.ts';
 import { consoleProxyMessages } from '../../../../src/aggregator/consoleProxy/consoleProxyMessages.ts';
 import { type ConsoleActor, ConsoleService } from '../../../../src/aggregator/consoleProxy/consoleService.ts';
 import { nullLogger } from '../../../../src/base/logger.ts';

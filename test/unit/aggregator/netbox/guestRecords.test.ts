@@ -296,7 +296,7 @@ describe('a token that cannot view one kind of guest part record', () => {
           [plan.problems.map(({ label, text }) => `${label}: ${text}`), outcome?.failed],
           [
             [
-              `${netboxFindingMessages.allOfKind({ kind: noun })}: ${netboxFindingMessages.kindSkipped({ reason: netboxSyncMessages.listFailed({ reason: 'No permission.' }) })}`,
+              `${netboxFindingMessages.allObjectsOfKind({ kind: noun })}: ${netboxFindingMessages.kindSkipped({ reason: netboxSyncMessages.listFailed({ reason: 'No permission.' }) })}`,
             ],
             [],
           ],

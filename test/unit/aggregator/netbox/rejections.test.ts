@@ -66,7 +66,7 @@ describe('a sync with a NetBox that fails or rejects requests', () => {
     await assert.rejects(update(netbox, fleetOf()), (error: Error) => {
       assert.match(
         error.message,
-        messagePattern(netboxSyncMessages.redirectedTo, { target: `${elsewhere.url}/api/status/` }),
+        messagePattern(netboxSyncMessages.redirectedWithTarget, { target: `${elsewhere.url}/api/status/` }),
       );
       assert.doesNotMatch(error.message, /next=secret/);
       return true;
@@ -174,7 +174,7 @@ describe('a sync with a NetBox that fails or rejects requests', () => {
     assert.deepEqual(
       plan.problems.map(({ label, text }) => `${label} ${text}`),
       [
-        `${netboxFindingMessages.allOfKind({ kind: 'disk' })} ${netboxFindingMessages.kindSkipped({ reason: netboxSyncMessages.listFailed({ reason: 'You do not have permission to perform this action.' }) })}`,
+        `${netboxFindingMessages.allObjectsOfKind({ kind: 'disk' })} ${netboxFindingMessages.kindSkipped({ reason: netboxSyncMessages.listFailed({ reason: 'You do not have permission to perform this action.' }) })}`,
       ],
     );
     assert.deepEqual(await netbox.all(vms).then((rows) => rows.length), 4);

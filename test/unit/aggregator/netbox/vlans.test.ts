@@ -190,7 +190,7 @@ describe('an ambiguous or unavailable VLAN', () => {
   for (const [method, sentence] of [
     [
       'GET',
-      `${netboxFindingMessages.allOfKind({ kind: 'VLAN' })} ${netboxFindingMessages.kindSkipped({ reason: netboxSyncMessages.listFailed({ reason: rejected }) })}`,
+      `${netboxFindingMessages.allObjectsOfKind({ kind: 'VLAN' })} ${netboxFindingMessages.kindSkipped({ reason: netboxSyncMessages.listFailed({ reason: rejected }) })}`,
     ],
     ['POST', `VLAN 20: ${rejected}`],
   ])

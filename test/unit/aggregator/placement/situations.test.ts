@@ -61,7 +61,7 @@ describe('the placement check on a cluster', () => {
   it('states how much data a recovery from a replica loses', async () => {
     const { recovery } = await outcomesOf({ config: onTank, replicas: { n2: 2 * 86_400, n3: 60 } });
     assert.equal(recovery?.dataLossS, 2 * 86_400);
-    assert.equal(recovery.why, messages.startsFromReplicaOfAge({ storages: 'tank', age: '2d' }));
+    assert.equal(recovery.why, messages.startsFromReplicaWithAge({ storages: 'tank', age: '2d' }));
   });
 
   it('drains to the node with a completed replica, even if another has more memory', async () => {

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { apiErrorMessages } from '../../../../src/aggregator/serve/apiErrorMessages.ts';
-import { JsonError, readJson } from '../../../../src/aggregator/serve/readJson.ts';
+import { JsonError, parseUntrustedJson } from '../../../../src/aggregator/serve/parseUntrustedJson.ts';
 import { assertLinearTime } from '../../../support/linearTime.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 import { startTestServer } from './harness.ts';
 
 function faultOf(text: string): JsonError {
   try {
-    readJson(text);
+    parseUntrustedJson(text);
   } catch (error) {
     assert.ok(error instanceof JsonError, String(error));
     return error;
@@ -24,7 +24,7 @@ describe('untrusted JSON', () => {
       ' {"a" : "\\\\"} ',
       '[[1],[1]]',
     ])
-      assert.deepEqual(readJson(text), JSON.parse(text));
+      assert.deepEqual(parseUntrustedJson(text), JSON.parse(text));
   });
 
   it('is rejected with the name and position of a duplicate key', () => {
@@ -36,7 +36,7 @@ describe('untrusted JSON', () => {
   it('is rejected if it is nested too deeply, even when unterminated', () => {
     for (const text of ['['.repeat(1_900_000) + ']'.repeat(1_900_000), '{"a":'.repeat(10_000)])
       assert.equal(faultOf(text).code, 'json_too_deep');
-    assert.doesNotThrow(() => readJson('['.repeat(100) + ']'.repeat(100)));
+    assert.doesNotThrow(() => parseUntrustedJson('['.repeat(100) + ']'.repeat(100)));
   });
 
   it('is checked in linear time, even when invalid', () => {
@@ -49,7 +49,7 @@ describe('untrusted JSON', () => {
     for (const [what, make] of Object.entries(texts))
       assertLinearTime(what, (size) => {
         try {
-          readJson(make(size));
+          parseUntrustedJson(make(size));
         } catch {
           // Most of these inputs are invalid JSON.
         }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import * as z from 'zod';
-import { JsonError, readJson } from '../../../../src/aggregator/serve/readJson.ts';
+import { JsonError, parseUntrustedJson } from '../../../../src/aggregator/serve/parseUntrustedJson.ts';
 import { ReplyError } from '../../../../src/aggregator/serve/replyError.ts';
 import { maxDiffs, parseDiff } from '../../../../src/contract/intent/diff.ts';
 import { planRequestSchema } from '../../../../src/contract/intent/plan.ts';
@@ -14,7 +14,7 @@ const record = (length: number) => Object.fromEntries(Array.from({ length }, (_,
 /** Returns the path at which a body is rejected for its size, or `null` if it is accepted. */
 function rejectedAt(schema: z.ZodType, body: unknown): readonly (string | number)[] | null {
   try {
-    readJson(JSON.stringify(body), sizeLimitsOf(schema));
+    parseUntrustedJson(JSON.stringify(body), sizeLimitsOf(schema));
     return null;
   } catch (error) {
     assert.ok(error instanceof JsonError && error.code === 'too_big', String(error));
@@ -37,7 +37,7 @@ describe('size limits of a request', () => {
 
   it('apply before the body is parsed', () => {
     const unfinished = `{"diffs":[${'{},'.repeat(maxDiffs)}`;
-    assert.throws(() => readJson(unfinished, sizeLimitsOf(planRequestSchema)), { code: 'too_big' });
+    assert.throws(() => parseUntrustedJson(unfinished, sizeLimitsOf(planRequestSchema)), { code: 'too_big' });
   });
 
   it('cover lists and objects that the schema leaves open', () => {
@@ -62,7 +62,7 @@ describe('size limits of a request', () => {
 
   it('stop at a flood of unknown fields, but only where the schema is strict', () => {
     const read = (diff: object) =>
-      readJson(JSON.stringify({ diffs: list(100, diff) }), sizeLimitsOf(planRequestSchema));
+      parseUntrustedJson(JSON.stringify({ diffs: list(100, diff) }), sizeLimitsOf(planRequestSchema));
     assert.throws(() => read(record(11)), { code: 'unrecognized_keys', path: ['diffs', 90, 'k10'] });
     assert.doesNotThrow(() => read({ payload: record(11) }));
   });

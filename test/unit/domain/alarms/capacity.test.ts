@@ -127,7 +127,7 @@ describe('capacity alarms', () => {
       [alarm?.kind, alarm?.code, alarm?.params, alarm?.impactMessage?.code],
       [
         'storageAway',
-        capacityAlarmMessages.storageUnavailableOn.code,
+        capacityAlarmMessages.storageUnavailableOnNodes.code,
         { nodes: 'pve2' },
         capacityAlarmMessages.writesAtRisk.code,
       ],

@@ -59,7 +59,7 @@ describe('a clean node shutdown', () => {
     assert.deepEqual(fixture.shown(), warning);
     assert.equal(
       fixture.model.state('ha:c0.prod/vm:102')?.code,
-      haResourceStateMessages.stoppedWithNode.code,
+      haResourceStateMessages.stoppedByNodeShutdown.code,
     );
     await fixture.goOffline('silent');
     assert.deepEqual(fixture.shown(), warning);

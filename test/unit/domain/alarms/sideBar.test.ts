@@ -76,7 +76,7 @@ describe('alarms in the side bar', () => {
     );
     assert.match(
       explanation(),
-      inOrder(restarts(1), recoveryMessages.storageMayPrevent({ storages: 'ceph' })),
+      inOrder(restarts(1), recoveryMessages.storageMayBlockRecovery({ storages: 'ceph' })),
     );
   });
 
@@ -162,7 +162,7 @@ describe('alarms in the side bar', () => {
     await fixture.clock.advance(120_000);
     const noData = [
       connectivityAlarmMessages.noDataExplanation(),
-      messagePattern(connectivityAlarmMessages.dataFrom, { time: /[\d:]+/ }),
+      messagePattern(connectivityAlarmMessages.dataTimestamp, { time: /[\d:]+/ }),
     ];
     assert.match(
       explanation(),

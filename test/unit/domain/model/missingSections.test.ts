@@ -110,7 +110,7 @@ describe('a list in which no row could be parsed', () => {
   const empty = { resources: [], rules: [], guests: [] };
   const dropped = { droppedRows: 3 };
   const droppedNote = messagePattern(treeMessages.categoryDroppedRows, { count: 3 });
-  const droppedNotice = haTableMessages.onlyDroppedRowsOn({ count: 3, cluster: 'prod' });
+  const droppedNotice = haTableMessages.rowsDropped({ count: 3, cluster: 'prod' });
 
   it('is not described as empty', () => {
     const reported = show({ haResources: dropped, haRules: dropped, resources: dropped }, empty);
@@ -139,7 +139,7 @@ describe('a list in which no row could be parsed', () => {
     const reported = show({}, empty);
     assert.equal(
       reported.page.tables.resources.emptyText,
-      haTableMessages.noResourcesOn({ cluster: 'prod' }),
+      haTableMessages.noResources({ cluster: 'prod' }),
     );
     assert.equal(reported.notes('guests'), treeMessages.noGuests());
   });

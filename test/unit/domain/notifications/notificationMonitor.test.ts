@@ -152,7 +152,7 @@ describe('quorum notifications', () => {
           connectivityAlarmMessages.unreachable(),
           connectivityAlarmMessages.guestsUnknown({ count: 11 }),
         ),
-        inOrder('', messagePattern(connectivityAlarmMessages.dataFrom, { time: /\d\d:\d\d/ }), ''),
+        inOrder('', messagePattern(connectivityAlarmMessages.dataTimestamp, { time: /\d\d:\d\d/ }), ''),
       ),
     );
     assert.deepEqual(

@@ -268,7 +268,7 @@ describe('Ceph in predictions', () => {
         [verdict.tone, verdict.details[0], verdict.nextStep],
         [
           'fail',
-          blockedCauseMessages.offlineBlocksCeph(offline),
+          blockedCauseMessages.cephBlockedNodesOffline(offline),
           blockedCauseMessages.bringBackOnline(offline),
         ],
       );

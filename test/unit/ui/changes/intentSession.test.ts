@@ -374,7 +374,7 @@ describe('IntentSession', () => {
         buildRun(['failed', 'outcome_unknown', 'cancelled'], { state: 'done', overall: 'partial' }),
       ),
       [
-        planPageMessages.resultNoneAsPlanned({ total: 3 }),
+        planPageMessages.resultUnverified({ total: 3 }),
         failed(vmLabel(140, 'web-4')),
         planPageMessages.moreOutcomesUnknown({ count: 1 }),
         runStateMessages.stepsCanceled({ count: 1 }),

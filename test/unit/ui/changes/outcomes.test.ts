@@ -60,7 +60,7 @@ describe('the outcome of a change', () => {
     const state = runState({ ...run('done'), state: 'running' });
     assert.equal(
       stateText({ ...state, sinceMs: 0 }, 30_000),
-      runStateMessages.runRunningFor({ age: '30s', done: 1, total: 1 }),
+      runStateMessages.runRunningWithDuration({ age: '30s', done: 1, total: 1 }),
     );
   });
 

@@ -63,7 +63,7 @@ describe('notifications for approval requests', () => {
     assert.equal(notifications.length, 1);
     assert.match(
       notifications[0]?.text ?? '',
-      messagePattern(approvalViewMessages.othersNeedYourApproval, { count: 2 }),
+      messagePattern(approvalViewMessages.multipleNeedYourApproval, { count: 2 }),
     );
   });
 

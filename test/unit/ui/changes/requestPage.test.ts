@@ -98,7 +98,7 @@ describe('the page of an approval request', () => {
     const content = page({ request: requestWith({ state: 'succeeded' }) });
     assert.equal(
       firstLineOf(content, requestPageMessages.haTitleAtRequest()),
-      `- ${requestPageMessages.removalOf({ item: requestPageMessages.ruleItem({ id: 'keep-db' }) })}`,
+      `- ${requestPageMessages.itemRemoval({ item: requestPageMessages.ruleItem({ id: 'keep-db' }) })}`,
     );
   });
 
@@ -107,13 +107,13 @@ describe('the page of an approval request', () => {
     assert.equal(content.subtitle, `${guest}/pve2`);
     const text = pageText(content);
     const summary = [
-      requestPageMessages.requestedByAgo({ user: 'mira', age: '2h' }),
+      requestPageMessages.requestedByWithAge({ user: 'mira', age: '2h' }),
       approvalViewMessages.quotedReason({ reason: 'decommissioned' }),
       requestPageMessages.approvalDeadline(),
       '2026-01-16T13:00:00.000Z',
     ];
     assertLines(text, summary.join(' '));
-    assertLines(text, `${requestPageMessages.wouldBeLostTitle()}:`, `- ${disks}`);
+    assertLines(text, `${requestPageMessages.dataToDeleteTitle()}:`, `- ${disks}`);
     assertLines(text, `- ${requestPageMessages.statusAtRequest({ status: 'running' })}`);
     assertLines(text, `${requestPageMessages.haTitle()}:`, '- Rule keep-db goes with it.');
     assert.deepEqual(decisions(content), {
@@ -142,7 +142,7 @@ describe('the page of an approval request', () => {
       ['succeeded', 'done', requestPageMessages.lostTitle()],
       ['failed', 'partly_done', requestPageMessages.lostTitle()],
       ['failed', 'unknown', requestPageMessages.possiblyLostTitle()],
-      ['approved', null, requestPageMessages.wouldBeLostTitle()],
+      ['approved', null, requestPageMessages.dataToDeleteTitle()],
     ] as const)
       assertLines(pageText(page({ request: requestWith({ state, outcome }) })), `${title}:`);
   });

@@ -328,7 +328,7 @@ describe('the HA tab', () => {
     const empty = (overrides: ClusterOverrides) =>
       page({ clusters: [buildCluster('prod', overrides)] }).tables;
     const tables = empty({});
-    assert.equal(tables.resources.emptyText, haTableMessages.noResourcesOn({ cluster: 'prod' }));
+    assert.equal(tables.resources.emptyText, haTableMessages.noResources({ cluster: 'prod' }));
     assert.equal(tables.rules.emptyText, haTableMessages.noRules());
     assert.equal(tables.groups.emptyText, haTableMessages.groupsMigrated());
     assert.equal(
@@ -341,7 +341,7 @@ describe('the HA tab', () => {
     );
     assert.equal(
       empty({ sections: { haResources: { state: 'failed' } } }).resources.emptyText,
-      haTableMessages.loadFailedOn({ cluster: 'prod' }),
+      haTableMessages.loadFailed({ cluster: 'prod' }),
     );
     assert.equal(
       empty({ sections: { haResources: { state: 'never' } } }).resources.emptyText,

@@ -32,7 +32,7 @@ describe('draining a node', () => {
       nodeImpactMessages.movedByHa({ count: 1 }),
       nodeImpactMessages.willShutDown({ count: 1 }),
       `    ${containerLabel(201, 'dongle')}: Guest 201 uses usb0 of its node.`,
-      nodeImpactMessages.undecided({ count: 1 }),
+      nodeImpactMessages.noSafeTarget({ count: 1 }),
       `    ${containerLabel(202, 'silent')}: pve1:8006: no answer`,
       nodeImpactMessages.stoppedRemain({ count: 2 }),
     ]);

@@ -82,7 +82,7 @@ describe('the impact of an HA operation', () => {
     const question = confirm('disabled', 'running');
     assert.match(
       question?.kind === 'modal' ? question.detail : '',
-      messagePattern(haImpactMessages.shutsDownOne),
+      messagePattern(haImpactMessages.shutdownSingle),
     );
     assert.equal(confirm('disabled', 'stopped'), null);
     assert.equal(confirm('ignored', 'running'), null);
@@ -94,8 +94,8 @@ describe('the impact of an HA operation', () => {
       return haImpact(modelWith(), clusterId, request, builtAtMs).downtime;
     };
     assert.equal(downtimeOf('migrate_with_ha', {}), null);
-    assert.equal(downtimeOf('migrate_with_ha', { kind: 'lxc' }), haImpactMessages.restartsOne());
-    assert.equal(downtimeOf('relocate_with_ha', {}), haImpactMessages.restartsOne());
+    assert.equal(downtimeOf('migrate_with_ha', { kind: 'lxc' }), haImpactMessages.restartSingle());
+    assert.equal(downtimeOf('relocate_with_ha', {}), haImpactMessages.restartSingle());
     assert.equal(downtimeOf('relocate_with_ha', { status: 'stopped' }), null);
   });
 
@@ -213,7 +213,7 @@ describe('recovery from the HA error state', () => {
     });
     assert.equal(lines[0], `${inError} ${cause}`);
     assert.equal(lines[1], '    looking');
-    assert.equal(lines.at(-1), haImpactMessages.recoveryShutsDownOne());
+    assert.equal(lines.at(-1), haImpactMessages.recoveryShutdownSingle());
     const several = recoverLines(
       [
         { ...failed, log: null },

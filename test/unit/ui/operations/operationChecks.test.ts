@@ -70,7 +70,7 @@ describe('the checks before an operation', () => {
     );
     assert.match(
       button?.kind === 'modal' ? button.detail : '',
-      messagePattern(haImpactMessages.keepsOneStopped),
+      messagePattern(haImpactMessages.keepStoppedSingle),
     );
     const typed = operationConfirmation('shutdown', [guest], 'lab', 'protected');
     assert.equal(typed?.kind === 'typed' ? typed.expected : null, 'lab');

@@ -8,7 +8,7 @@ import { statusBarMessages } from '../../../../src/ui/quorum/statusBarMessages.t
 import { parseStartTime } from '../../../../src/ui/silences/startTime.ts';
 import { suppressionRows } from '../../../../src/ui/silences/suppressionRows.ts';
 import { clusterRow } from '../../../../src/ui/tree/clusterRows.ts';
-import { treeBadge } from '../../../../src/ui/tree/treeHeadline.ts';
+import { treeBadge } from '../../../../src/ui/tree/treeHeader.ts';
 import { treeMessages } from '../../../../src/ui/tree/treeMessages.ts';
 import {
   buildCluster,

@@ -479,7 +479,7 @@ describe('a view', () => {
     'src/ui/guestTable/',
     'src/ui/haStatus/haTables.ts',
     'src/ui/overview/clusterStats.ts',
-    'src/ui/quorum/minorityNodes.ts',
+    'src/ui/quorum/nodesWithoutQuorum.ts',
     'src/ui/search/search.ts',
     'src/ui/text/quorumLoss.ts',
     'src/ui/text/displayedState.ts',

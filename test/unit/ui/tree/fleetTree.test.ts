@@ -160,7 +160,7 @@ describe('clusters tree', () => {
     assert.deepEqual(rows(), [
       `${localOn('pve1')} | ${storageStateMessages.full({ percent: '93%' })}`,
       `${localOn('pve3')} | ${storageStateMessages.unavailable()}`,
-      `nas | ${facts(storageStateMessages.unavailableOn({ nodes: 'pve2, pve3' }), treeMessages.shared())}`,
+      `nas | ${facts(storageStateMessages.unavailableOnNodes({ nodes: 'pve2, pve3' }), treeMessages.shared())}`,
     ]);
     const local = fixture.tree.row('storage:demo.prod/local-lvm@pve1');
     assert.equal(local?.tone, 'warn');
@@ -170,7 +170,7 @@ describe('clusters tree', () => {
     );
     onlyConnection(fixture).change({ nodes: [buildOfflineNode('pve3', builtAtMs)] });
     await fixture.clock.advance(300);
-    assertStartsWith(rows()[2], `nas | ${storageStateMessages.unavailableOn({ nodes: 'pve2' })} ·`);
+    assertStartsWith(rows()[2], `nas | ${storageStateMessages.unavailableOnNodes({ nodes: 'pve2' })} ·`);
     assertIncludes(
       (await fixture.tree.tooltip('storage:demo.prod/local-lvm@pve3')).markdown,
       escapeMarkdown(storageStateMessages.nodesOffline({ count: 1 })),

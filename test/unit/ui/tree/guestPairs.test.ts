@@ -127,7 +127,7 @@ describe('a guest with HA in the tree', () => {
     );
     assert.equal(
       reads({ lock: 'migrate' }, { state: 'migrate' }),
-      `busy: ${haResourceStateMessages.migratingFrom({ node: 'pve1' })}`,
+      `busy: ${haResourceStateMessages.migratingFromNode({ node: 'pve1' })}`,
     );
   });
 

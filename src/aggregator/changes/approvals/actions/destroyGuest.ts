@@ -9,7 +9,7 @@ import { replacementReason } from '../guestReplacement.ts';
 import { approvedActionMessages } from './approvedActionMessages.ts';
 import { type ActionResult, type GuardedAction, unknownResult } from './guardedAction.ts';
 import { checkRemainingVolumes } from './remainingVolumes.ts';
-import { readUnremovedDisks } from './unremovedDisks.ts';
+import { readRemainingDisks } from './unremovedDisks.ts';
 
 /** The guarded action that deletes a guest. */
 
@@ -58,11 +58,11 @@ export const destroyGuest: GuardedAction = {
 
   sideEffects: ({ vmid }, _live, { api }) => readDeletionSideEffects(api, vmid),
 
-  send: ({ kind, node, vmid }, _live, { destroyer }) =>
-    (kind === 'lxc' ? destroyLxc : destroyQemu)(destroyer, node, vmid),
+  send: ({ kind, node, vmid }, _live, { deleteClient }) =>
+    (kind === 'lxc' ? destroyLxc : destroyQemu)(deleteClient, node, vmid),
 
   async successResult({ upid, node }, { warnings }, { api }) {
-    const remaining = upid === null ? [] : await readUnremovedDisks(api, upid);
+    const remaining = upid === null ? [] : await readRemainingDisks(api, upid);
     if (warnings === 0 && remaining?.length === 0)
       return { outcome: deriveOutcome('all', 'success'), message: null };
     const summary =

@@ -6,7 +6,7 @@ import type {
 import type { Outcome } from '../../../../contract/intent/outcome.ts';
 import type { ApprovalRequestRecord } from '../../../store/approvalRequestRepository.ts';
 import { deriveOutcome } from '../../changeResult.ts';
-import type { IntentCluster } from '../../intentCluster.ts';
+import type { IntentCluster } from '../../clusterAccess.ts';
 import type { LiveGuest } from '../guestSnapshot.ts';
 import { approvedActionMessages } from './approvedActionMessages.ts';
 

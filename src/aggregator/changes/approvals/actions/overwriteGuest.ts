@@ -7,7 +7,7 @@ import { ChangeRejectedError } from '../../changeRejectedError.ts';
 import { deriveOutcome } from '../../changeResult.ts';
 import { changeServiceMessages } from '../../changeServiceMessages.ts';
 import { permissionFor } from '../../intentActor.ts';
-import type { IntentCluster } from '../../intentCluster.ts';
+import type { IntentCluster } from '../../clusterAccess.ts';
 import { sendOverwrite } from '../../irreversible/sendOverwrite.ts';
 import { blocked } from '../../preflight/findings.ts';
 import { ClusterProbe } from '../../probe/clusterProbe.ts';

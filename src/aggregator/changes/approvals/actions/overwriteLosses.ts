@@ -53,7 +53,7 @@ export function overwriteLosses(
   const unsaved = volumes.flatMap(({ key, volid }) => {
     if (savedKeys.has(key) || (kind === 'qemu' && key.startsWith('unused'))) return [];
     const format =
-      kind === 'lxc' ? overwriteMessages.unsavedVolumeDeleted : overwriteMessages.unsavedDiskDetached;
+      kind === 'lxc' ? overwriteMessages.excludedVolumeDeleted : overwriteMessages.excludedDiskDetached;
     return [dataLoss(key, format({ key, volume: volid }))];
   });
   const replaced = volumes.flatMap((volume) => {
@@ -62,7 +62,7 @@ export function overwriteLosses(
     if (!savedKeys.has(key) || storage === undefined) return [];
     return storage === storageOf(volume)
       ? [dataLoss(key, overwriteMessages.diskReplaced({ key, volume: volid }))]
-      : [dataLoss(key, overwriteMessages.diskReplacedElsewhere({ key, volume: volid, storage }))];
+      : [dataLoss(key, overwriteMessages.diskRestoredToOtherStorage({ key, volume: volid, storage }))];
   });
   const names = snapshots.map(({ name }) => name).join(', ');
   const { tags = '', ...saved } = redactedConfig(backup.config.values) ?? {};

@@ -3,7 +3,7 @@ import { HttpFailure } from '../../../../http/httpFailure.ts';
 import { parsePermissions } from '../../../../pve/permissions.ts';
 import { parsePveRows } from '../../../../pve/values.ts';
 import { storageOf, volumesOf } from '../../guest/volumes.ts';
-import type { ClusterApi } from '../../intentCluster.ts';
+import type { ClusterApi } from '../../clusterAccess.ts';
 import type { LiveGuest } from '../guestSnapshot.ts';
 
 /** Checks which of a guest's disks still exist after a failed destroy task. */

@@ -4,7 +4,7 @@ import { deriveOutcome } from '../../changeResult.ts';
 import { changeServiceMessages } from '../../changeServiceMessages.ts';
 import { storageOf } from '../../guest/volumes.ts';
 import { permissionFor } from '../../intentActor.ts';
-import { guestPath } from '../../intentCluster.ts';
+import { guestPath } from '../../clusterAccess.ts';
 import { sendRollback } from '../../irreversible/sendRollback.ts';
 import { readSnapshots } from '../../probe/guestSnapshots.ts';
 import { hasGenerationId, replacementReason } from '../guestReplacement.ts';

@@ -1,7 +1,7 @@
 import { HttpFailure } from '../../../../http/httpFailure.ts';
 import type { ApprovalRequestRecord } from '../../../store/approvalRequestRepository.ts';
 import { changeServiceMessages } from '../../changeServiceMessages.ts';
-import type { ClusterApi } from '../../intentCluster.ts';
+import type { ClusterApi } from '../../clusterAccess.ts';
 import { locateGuest, readGuestStatus } from '../../probe/guestState.ts';
 import { findFailedHaTask } from '../../tasks/haTasks.ts';
 import { listRunningTasks } from '../../tasks/listTasks.ts';

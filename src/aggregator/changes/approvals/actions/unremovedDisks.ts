@@ -1,7 +1,7 @@
 import { HttpFailure } from '../../../../http/httpFailure.ts';
 import { pveTaskLogLine } from '../../../../pve/tasks.ts';
 import { parsePveRows } from '../../../../pve/values.ts';
-import type { ClusterApi } from '../../intentCluster.ts';
+import type { ClusterApi } from '../../clusterAccess.ts';
 import { taskPath } from '../../tasks/upid.ts';
 
 /** Finds the disks that a destroy task could not remove. */
@@ -13,7 +13,7 @@ const maxLogLines = 1_000;
  * Returns the disks that a destroy task could not remove, according to its log; `null` when the log cannot be read.
  * Some Proxmox versions do not count this as a warning and end the task with `OK`.
  */
-export async function readUnremovedDisks(api: ClusterApi, upid: string): Promise<readonly string[] | null> {
+export async function readRemainingDisks(api: ClusterApi, upid: string): Promise<readonly string[] | null> {
   try {
     const data = await api.get(`${taskPath(upid)}/log?start=0&limit=${maxLogLines}`);
     if (!Array.isArray(data)) return null;

@@ -1,6 +1,6 @@
 import { clone as declaration } from '../../../../contract/operate/guest/clone.ts';
 import { HttpFailure } from '../../../../http/httpFailure.ts';
-import { guestPath } from '../../intentCluster.ts';
+import { guestPath } from '../../clusterAccess.ts';
 import { privilegeFindings } from '../../preflight/privilegeFindings.ts';
 import { ClusterProbe, readGuestConfig } from '../../probe/clusterProbe.ts';
 import { isVmidFree } from '../../probe/vmidAvailability.ts';

@@ -2,7 +2,7 @@ import { guestOperationMessages } from '../../../../contract/operate/guest/guest
 import type { HaResourceOperationOptions } from '../../../../contract/operate/haOperations.ts';
 import { blockerMessage } from '../../../../contract/operate/preconditions.ts';
 import type { PveParams } from '../../../../pve/pveClient.ts';
-import type { ClusterApi } from '../../intentCluster.ts';
+import type { ClusterApi } from '../../clusterAccess.ts';
 import { readGuestSubject } from '../guestSubject.ts';
 import { findHaFailure, haProgress, isHaInTransition } from '../haProgress.ts';
 import { type HaResourceSubject, haResources, requestedStateOf } from '../haResourceSubject.ts';

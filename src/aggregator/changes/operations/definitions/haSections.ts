@@ -131,7 +131,7 @@ const rules: SectionOperations<PveHaRule, HaRuleOptions> = sectionOperations({
         )
       : {
           code: 'other_type',
-          message: haStepMessages.ruleTypeFixed({ name: rule.name, type: String(rule.entry.type) }),
+          message: haStepMessages.ruleTypeImmutable({ name: rule.name, type: String(rule.entry.type) }),
         },
   deletionBlocker: () => null,
 });

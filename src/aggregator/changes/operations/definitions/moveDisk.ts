@@ -5,7 +5,7 @@ import { moveDisk as declaration } from '../../../../contract/operate/guest/move
 import type { OptionChoices } from '../../../../contract/operate/optionChoices.ts';
 import { parseGuestHardware } from '../../../../pve/guestHardware.ts';
 import { changeServiceMessages } from '../../changeServiceMessages.ts';
-import { type ClusterApi, guestPath } from '../../intentCluster.ts';
+import { type ClusterApi, guestPath } from '../../clusterAccess.ts';
 import { ClusterProbe } from '../../probe/clusterProbe.ts';
 import { readSnapshots } from '../../probe/guestSnapshots.ts';
 import { applicabilityBlocker, guestOperation } from '../guestOperation.ts';

@@ -3,7 +3,7 @@ import * as declarations from '../../../../contract/operate/guest/power.ts';
 import { pveHaResource } from '../../../../pve/haConfig.ts';
 import { parsePveRows } from '../../../../pve/values.ts';
 import { readPastNodeTime } from '../../clusterTime.ts';
-import type { ClusterApi } from '../../intentCluster.ts';
+import type { ClusterApi } from '../../clusterAccess.ts';
 import { haSid } from '../../preflight/haConsequences.ts';
 import { readGuestConfig } from '../../probe/clusterProbe.ts';
 import { findFailedHaTask, startTasks } from '../../tasks/haTasks.ts';

@@ -9,7 +9,7 @@ import { rollUpMessages } from '../../domain/states/rollUpMessages.ts';
  * Counts the nodes of a cluster without quorum as the connected node sees them. Unlike the cluster's other data, this
  * is current. Returns `null` for any other cluster.
  */
-export function minorityNodes(model: FleetModel, clusterId: string): Tally | null {
+export function countNodesWithoutQuorum(model: FleetModel, clusterId: string): Tally | null {
   if (model.staleReason(clusterId) !== 'noQuorum') return null;
   if (model.cluster(clusterId)?.sections.status.state !== 'read') return null;
   const tally = new Tally();

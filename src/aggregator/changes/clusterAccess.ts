@@ -1,4 +1,4 @@
-import type { PveDestroyer, PveParams } from '../../pve/pveClient.ts';
+import type { PveDeleteClient, PveParams } from '../../pve/pveClient.ts';
 
 /** Interfaces for reading and changing a cluster. Used by plans, operations and approval requests. */
 
@@ -19,7 +19,7 @@ export interface IntentCluster {
   readonly users: readonly string[];
   readonly api: ClusterApi;
   /** Sends DELETE requests. Only `irreversible/` and `operations/sendDelete.ts` may use it. */
-  readonly destroyer: PveDestroyer;
+  readonly deleteClient: PveDeleteClient;
 }
 
 /** Returns the API path of a guest. */

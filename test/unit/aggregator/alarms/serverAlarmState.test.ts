@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { OwnAlarmState } from '../../../../src/aggregator/alarms/ownAlarmState.ts';
+import { ServerAlarmState } from '../../../../src/aggregator/alarms/serverAlarmState.ts';
 import { channelAlarm } from '../../../../src/aggregator/notifications/deliveryAlarms.ts';
 
 describe('an alarm about the aggregator', () => {
   it('is acknowledged until the acknowledgment expires', () => {
-    const state = new OwnAlarmState();
+    const state = new ServerAlarmState();
     const alarm = channelAlarm('chat', { sinceMs: 1, reason: 'down' });
     const note = { by: 'vera', atMs: 2, comment: null, expiresAtMs: 1_000 };
     state.alarmsByComponent.set('notifications', [alarm]);

@@ -99,7 +99,7 @@ function describeMissingBackups(
   if (mayBeFewer) return messages.guestsPossiblyNotBackedUp({ count });
   return storage == null
     ? messages.guestsNotBackedUp({ count })
-    : messages.guestsNotBackedUpTo({ count, storage: nameText(storage) });
+    : messages.guestsNotBackedUpToStorage({ count, storage: nameText(storage) });
 }
 
 /** Returns the guest of a job, or all guests on its node if the job covers several. */

@@ -40,10 +40,10 @@ const briefStates: ReadonlyMap<unknown, () => string> = new Map<unknown, () => s
   [guestStateMessages.locked.code, treeMessages.locked],
   [haResourceStateMessages.notStartedByHa.code, treeMessages.notRunning],
   [haResourceStateMessages.rebalancing.code, haResourceStateMessages.starting],
-  [haResourceStateMessages.stoppedWithNode.code, haResourceStateMessages.stopped],
+  [haResourceStateMessages.stoppedByNodeShutdown.code, haResourceStateMessages.stopped],
   [haResourceStateMessages.ignored.code, treeMessages.ignored],
-  [haResourceStateMessages.migratingFrom.code, haResourceStateMessages.migrating],
-  [haResourceStateMessages.relocatingFrom.code, haResourceStateMessages.relocating],
+  [haResourceStateMessages.migratingFromNode.code, haResourceStateMessages.migrating],
+  [haResourceStateMessages.relocatingFromNode.code, haResourceStateMessages.relocating],
   [haResourceStateMessages.awaitingFencing.code, treeMessages.fencing],
   [haResourceStateMessages.noEligibleNode.code, treeMessages.noTarget],
   [haResourceStateMessages.removing.code, treeMessages.leavingHa],
@@ -52,7 +52,7 @@ const briefStates: ReadonlyMap<unknown, () => string> = new Map<unknown, () => s
   [nodeStateMessages.noLrmStatus.code, treeMessages.noLrmStatus],
   [nodeStateMessages.inMinority.code, briefAlarmMessages.quorumLost],
   [stateMessages.notReported.code, commonMessages.unknown],
-  [storageStateMessages.unavailableOn.code, storageStateMessages.unavailable],
+  [storageStateMessages.unavailableOnNodes.code, storageStateMessages.unavailable],
 ]);
 
 const briefLastKnownStates: ReadonlyMap<unknown, () => string> = new Map<unknown, () => string>([

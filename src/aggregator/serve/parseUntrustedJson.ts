@@ -51,7 +51,7 @@ interface Level {
  *
  * @throws JsonError
  */
-export function readJson(text: string, limits: SizeLimits = defaultLimits): unknown {
+export function parseUntrustedJson(text: string, limits: SizeLimits = defaultLimits): unknown {
   check(text, limits);
   try {
     return JSON.parse(text);
@@ -145,9 +145,9 @@ function check(text: string, limits: SizeLimits): void {
 /** Returns the index of the quote that closes the string at `from`, or the input length if it is unterminated. */
 function endOfString(text: string, from: number): number {
   for (let end = text.indexOf('"', from + 1); end !== -1; end = text.indexOf('"', end + 1)) {
-    let slashes = 0;
-    while (text[end - 1 - slashes] === '\\') slashes += 1;
-    if (slashes % 2 === 0) return end;
+    let backslashes = 0;
+    while (text[end - 1 - backslashes] === '\\') backslashes += 1;
+    if (backslashes % 2 === 0) return end;
   }
   return text.length;
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { CrushSelection } from '../../../../src/contract/model/ceph.ts';
-import { chanceOfTooFewCopies } from '../../../../src/ha/ceph/blockChance.ts';
+import { probabilityOfTooFewCopies } from '../../../../src/ha/ceph/blockProbability.ts';
 import type { OsdTally } from '../../../../src/ha/ceph/survivingCopies.ts';
 
 /** Builds the OSDs of hosts from `rack alive dead class`. */
@@ -44,6 +44,6 @@ describe('the chance that a placement group keeps too few copies', () => {
   ];
   for (const [title, rule, size, needed, osds, chance] of cases)
     it(`follows from counting the placements: ${title}`, () => {
-      assert.equal(chanceOfTooFewCopies(rule, size, needed, osds).toFixed(9), chance.toFixed(9));
+      assert.equal(probabilityOfTooFewCopies(rule, size, needed, osds).toFixed(9), chance.toFixed(9));
     });
 });

@@ -11,7 +11,7 @@ import { stageOf } from './stageScope.ts';
 /**
  * A job that was written in one pass. Each stage that the plugin requests afterward gets its part of the result, once.
  */
-export class WrittenJob {
+export class CompletedSyncJob {
   readonly #plan: NetBoxPlan;
   readonly #outcome: WriteOutcome;
   /** The stages that have not been requested yet, by cluster. */

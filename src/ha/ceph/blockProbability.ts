@@ -11,7 +11,7 @@ import { groupByBucket, type OsdTally, selectedOsds } from './survivingCopies.ts
 type Distribution = readonly number[];
 
 /** Returns the chance that one placement group keeps fewer than `needed` of its `size` copies. */
-export function chanceOfTooFewCopies(
+export function probabilityOfTooFewCopies(
   rule: readonly CrushSelection[],
   size: number,
   needed: number,

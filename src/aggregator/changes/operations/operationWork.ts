@@ -3,7 +3,7 @@ import { guestOperationMessages } from '../../../contract/operate/guest/guestOpe
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import type { RunItemRecord, RunStore } from '../../store/runRepository.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
-import type { IntentCluster } from '../intentCluster.ts';
+import type { IntentCluster } from '../clusterAccess.ts';
 import { findGuest } from '../probe/guestState.ts';
 import { finishItem } from '../runs/auditedItem.ts';
 import { migrationTargetOf } from '../runs/runView.ts';

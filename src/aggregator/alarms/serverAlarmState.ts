@@ -8,7 +8,7 @@ import { isCoveredByAcknowledgement } from '../../domain/alarms/acknowledgement.
 import { actorName } from '../../domain/text/actorName.ts';
 
 /** Holds the alarms about the aggregator itself, and applies their acknowledgements. */
-export class OwnAlarmState {
+export class ServerAlarmState {
   /** The alarms that each component has raised. */
   readonly alarmsByComponent = new Map<string, readonly FleetAlarm[]>();
   acknowledgements: readonly SharedAcknowledgement[] = [];

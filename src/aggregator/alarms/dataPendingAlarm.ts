@@ -44,7 +44,7 @@ function areDisksPending({ online, diskHealth }: ClusterNode): boolean {
 }
 
 /** Returns the alarm that marks a reply as incomplete, because a cluster or a part of it has not been read yet. */
-export function notReadAlarm(cluster: Cluster, part: Part, sinceMs: number): FleetAlarm {
+export function dataPendingAlarm(cluster: Cluster, part: Part, sinceMs: number): FleetAlarm {
   const [summary, explanation] = texts[part];
   return {
     id: `notRead ${cluster.id}`,
