@@ -20,7 +20,8 @@ export const clientMessages = defineMessages('client', {
   invalidHaSummary: 'the HA summary has an unexpected format',
   invalidClusterStatus: 'the cluster status has an unexpected format',
   invalidClusterResources: 'the cluster resource list has an unexpected format',
-  ambiguousCluster: 'the cluster name {name} is ambiguous because the server has more than one cluster with that name',
+  ambiguousCluster:
+    'the cluster name {name} is ambiguous because the server has more than one cluster with that name',
   statusMissing: 'the server returned no status for this cluster',
   statusForbidden: 'access to the cluster status was denied',
   guestsMissing: 'the server returned no guest list for this cluster',

@@ -20,8 +20,7 @@ export const netboxFindingMessages = defineMessages('netboxFinding', {
   invalidHostName: 'The host name "{hostName}" is not a valid DNS name.',
   nameTaken: 'The object is named "{name}" in NetBox because "{takenName}" is already in use.',
   nameTruncated: 'The name was shortened to "{name}" because NetBox allows at most {limit} characters.',
-  configuredObjectMissing:
-    'The configured {kind} (slug {slug}) does not exist in NetBox.',
+  configuredObjectMissing: 'The configured {kind} (slug {slug}) does not exist in NetBox.',
   requiredFieldMissing: 'The object cannot be created because its {field} does not exist.',
   customFieldWrongType: 'NetBox already has a custom field {name} of type {type}. Rename that field.',
   customFieldNotAssigned:

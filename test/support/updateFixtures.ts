@@ -73,7 +73,7 @@ export function buildPreview(fields: Record<string, unknown> = {}): RollingPrevi
         steps,
         guests,
         stopped_guests: 1,
-        ceph: 'holds',
+        ceph: 'available',
         pending_updates: 6,
         needs_reboot: node === 'pve3',
       },

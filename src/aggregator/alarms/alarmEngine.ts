@@ -17,8 +17,8 @@ import type { AlarmFeed, AlarmReference, AlarmUpdates } from './alarmFeed.ts';
 import { ClusterAlarmState } from './clusterAlarmState.ts';
 import { CollectorSource, ownConnectionId } from './collectorSource.ts';
 import { dataPendingAlarm, pendingPart } from './dataPendingAlarm.ts';
-import { ServerAlarmState } from './serverAlarmState.ts';
 import { PollingSession } from './pollingSession.ts';
+import { ServerAlarmState } from './serverAlarmState.ts';
 
 /** Evaluates the alarm rules over the polled clusters, and serves the current alarms. */
 

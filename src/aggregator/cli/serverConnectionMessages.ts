@@ -8,7 +8,8 @@ export const serverConnectionMessages = defineMessages('cliServer', {
   invalidUrl: '--url must be a URL such as http://127.0.0.1:8800.',
   keyRequired:
     '--url requires an API key. Set {variable}, or use --key-file with a file that contains only the key.',
-  unreachable: 'Cannot connect to {server} ({reason}). Check the address and make sure the aggregator is running.',
+  unreachable:
+    'Cannot connect to {server} ({reason}). Check the address and make sure the aggregator is running.',
   rejected: "{server} responded with HTTP {status} ({reason}). Check the API key and the aggregator's log.",
   noReason: 'no reason given',
   invalidReply:

@@ -17,7 +17,7 @@ import { defaultCrushRules, type PveCrushRules } from '../../pve/ceph/crushRules
 
 /** Why a request returned no data. `absent`: Ceph is not set up. `connection`: Proxmox itself was unreachable. */
 export interface CephFailure {
-  readonly kind: 'absent' | 'forbidden' | 'notOffered' | 'timeout' | 'connection' | 'error';
+  readonly kind: 'notInstalled' | 'forbidden' | 'notOffered' | 'timeout' | 'connection' | 'error';
   readonly error: string;
 }
 
@@ -126,7 +126,7 @@ function stateOf({
   if (failure === undefined) return isStatusOutdated ? 'pending' : 'read';
   if (failure.kind === 'forbidden') return 'forbidden';
   // If Ceph was read before, `absent` means that the nodes that run it are offline, which counts as a failure.
-  return failure.kind === 'absent' && values.status === undefined ? 'absent' : 'failed';
+  return failure.kind === 'notInstalled' && values.status === undefined ? 'notInstalled' : 'failed';
 }
 
 function buildStorage(storage: CephInput['storages'][number], input: CephInput): CephStorage {

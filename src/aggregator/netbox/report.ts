@@ -71,9 +71,7 @@ export function toReport({ comparison, outcome, url, ...run }: RunResult): NetBo
     unreadClusters: unavailableClusters.map(({ cluster, reason }) => ({ cluster, why: reason })),
     remarks: [
       ...plan.remarks.map(({ label, text }) => `${label}: ${text}`),
-      ...(outcome?.rejectedDuplicates ?? []).map(
-        ({ label, rejectionNote }) => `${label}: ${rejectionNote}`,
-      ),
+      ...(outcome?.rejectedDuplicates ?? []).map(({ label, rejectionNote }) => `${label}: ${rejectionNote}`),
     ],
   };
 }

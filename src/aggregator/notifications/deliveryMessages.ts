@@ -9,7 +9,8 @@ export const deliveryMessages = defineMessages('delivery', {
   heartbeatFailingNextStep: 'Check the monitoring service and notifications.heartbeat in the configuration.',
 
   timedOut: 'The receiver did not respond in time.',
-  connectionRefused: 'The receiver refused the connection. Check the port and make sure the receiver is running.',
+  connectionRefused:
+    'The receiver refused the connection. Check the port and make sure the receiver is running.',
   hostNotFound: "The receiver's host name could not be resolved.",
   connectionFailed: 'The connection to the receiver failed ({code}).',
   certificateUntrusted: "The receiver's certificate is not trusted. Set caFile to the CA that issued it.",

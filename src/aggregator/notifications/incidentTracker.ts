@@ -5,7 +5,7 @@ import type { FleetAlarm } from '../../contract/model/fleetAlarm.ts';
 import type { ChannelLedger } from './channelLedger.ts';
 import { isFlappingWarning } from './flaps.ts';
 import { type Incident, type IncidentEvent, incidentKey } from './incident.ts';
-import { hasSettled, escalatesOnNewGuests } from './notificationRules.ts';
+import { escalatesOnNewGuests, hasSettled } from './notificationRules.ts';
 import { isGuestStillDown, isOutage, isPartOfOutage, Outages } from './outages.ts';
 import type { ChannelFilter } from './resolveNotifications.ts';
 

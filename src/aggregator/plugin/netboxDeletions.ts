@@ -4,8 +4,8 @@ import { decidePermission } from '../changes/approvals/approvalRules.ts';
 import { isTrustedNetBox } from '../changes/approvals/keyTrust.ts';
 import { requireTarget } from '../changes/approvals/requestGuards.ts';
 import { ChangeRejectedError } from '../changes/changeRejectedError.ts';
-import type { IntentActor } from '../changes/intentActor.ts';
 import type { IntentCluster } from '../changes/clusterAccess.ts';
+import type { IntentActor } from '../changes/intentActor.ts';
 import type { IntentService } from '../changes/intentService.ts';
 import { pluginBackendMessages } from './pluginBackendMessages.ts';
 

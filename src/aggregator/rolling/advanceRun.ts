@@ -77,7 +77,9 @@ async function evaluate(context: StepContext): Promise<StepResult> {
     if (error instanceof HttpFailure)
       return pauseIfPersistent(gateMessages.clusterUnreadable.message({ error: redactText(error.message) }));
     if (error instanceof ChangeRejectedError)
-      return pauseIfPersistent(rollingMessages.operationFailed.message({ subject: node.name, error: error.detail }));
+      return pauseIfPersistent(
+        rollingMessages.operationFailed.message({ subject: node.name, error: error.detail }),
+      );
     throw error;
   }
 }

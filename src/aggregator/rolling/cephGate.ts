@@ -63,7 +63,8 @@ export function cephHealthWaitReasons(
 ): WaitReason[] {
   if (!('value' in result)) return [pauseIfPersistent(messages.cephUnknown.message({ error: result.error }))];
   const { checks, pgs, monitors, quorumNames } = result.value;
-  if (pgs === null) return [pauseIfPersistent(messages.cephUnknown.message({ error: cephMessages.noManager() }))];
+  if (pgs === null)
+    return [pauseIfPersistent(messages.cephUnknown.message({ error: cephMessages.noManager() }))];
   if (monitors === null || quorumNames === null)
     return [pauseIfPersistent(messages.cephUnknown.message({ error: cephMessages.monitorsMissing() }))];
   const count = pgs.reduce((sum, row) => sum + (isClean(row.state) ? 0 : row.count), 0);
@@ -142,7 +143,8 @@ export function cephOutageWaitReason(
   );
   if (io === 'continues') return null;
   const params = { node, reason: why ?? '' };
-  if (io === 'unknown') return { ...pauseIfPersistent(cephMessages.effectUnknown.message(params)), isUnknown: true };
+  if (io === 'unknown')
+    return { ...pauseIfPersistent(cephMessages.effectUnknown.message(params)), isUnknown: true };
   // Wait if Ceph is still recovering. A problem with its layout will not resolve by itself, so it is a concern.
   return (io === 'unsafe' && blockChance === undefined ? waitFor : pauseIfPersistent)(
     cephMessages.waitForCeph.message(params),

@@ -64,7 +64,9 @@ export function quorumWaitReason(
   node: string,
 ): WaitReason | null {
   if (votes === null || needed === null) return pauseIfPersistent(messages.votesUnknown.message({ node }));
-  return votes >= needed ? null : pauseIfPersistent(messages.quorumWouldBeLost.message({ node, votes, needed }));
+  return votes >= needed
+    ? null
+    : pauseIfPersistent(messages.quorumWouldBeLost.message({ node, votes, needed }));
 }
 
 /** Returns the work on a node that a reboot would interrupt, or `null`. Rejects with `HttpFailure`. */
@@ -145,7 +147,8 @@ function haWaitReasons({ live: { haRows, facts } }: GateInput): WaitReason[] {
 }
 
 function alarmWaitReasons(alarms: readonly FleetAlarm[], { plan, node }: GateInput): WaitReason[] {
-  if (alarms.some(({ kind }) => kind === 'notRead')) return [pauseIfPersistent(messages.alarmsUnknown.message())];
+  if (alarms.some(({ kind }) => kind === 'notRead'))
+    return [pauseIfPersistent(messages.alarmsUnknown.message())];
   const isStoppedByRun = (vmid: number): boolean =>
     node.guests.some(
       (guest) => guest.vmid === vmid && guest.action === 'shutdown' && guest.state !== 'pending',
@@ -153,5 +156,7 @@ function alarmWaitReasons(alarms: readonly FleetAlarm[], { plan, node }: GateInp
   return criticalAlarms(alarms)
     .filter(({ key }) => !plan.accepted.includes(key))
     .filter(({ kind, guests }) => kind !== 'guestOff' || !guests.every(({ vmid }) => isStoppedByRun(vmid)))
-    .map(({ key, subject, summary }) => pauseIfPersistent(messages.newAlarm.message({ subject, summary }), key));
+    .map(({ key, subject, summary }) =>
+      pauseIfPersistent(messages.newAlarm.message({ subject, summary }), key),
+    );
 }

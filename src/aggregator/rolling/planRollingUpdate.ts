@@ -54,7 +54,7 @@ export async function planRollingUpdate(
   const offNodes = findIntentionallyOffNodes(cluster, live);
   const names = orderNodes(cluster.key, live, request.nodes, offNodes);
   const status = await readCephStatus(cluster, live.facts);
-  const usesCeph = 'value' in status || (status.kind !== 'absent' && status.kind !== 'notOffered');
+  const usesCeph = 'value' in status || (status.kind !== 'notInstalled' && status.kind !== 'notOffered');
   const knownChecks = 'value' in status ? cephWarnings(status.value) : [];
   const accepted = [...alarms, ...knownChecks].map(({ key }) => key);
   const states: NodeState[] = [];
@@ -101,7 +101,11 @@ export async function planRollingUpdate(
     if (outage !== null) blockers.push(outage.message);
     for (const guest of guests.undetermined)
       blockers.push(
-        messages.guestTargetUnknown.message({ ...guestParams(guest), node: name, reason: guest.reason ?? '' }),
+        messages.guestTargetUnknown.message({
+          ...guestParams(guest),
+          node: name,
+          reason: guest.reason ?? '',
+        }),
       );
     if (updates !== null) warnings.push(...updateWarnings(updates, mode));
     accepted.push(...state.guests.filter(({ downtime }) => downtime === 'restart').map(restartKey));
@@ -115,7 +119,7 @@ export async function planRollingUpdate(
       ceph: !usesCeph
         ? 'not_used'
         : outage === null
-          ? 'holds'
+          ? 'available'
           : outage.isUnknown === true
             ? 'unknown'
             : 'blocked',

@@ -7,8 +7,8 @@ import {
 } from '../../contract/operate/compatOperationRoutes.ts';
 import { type GuestOperation, guestOperations } from '../../contract/operate/guest/guestOperations.ts';
 import { ChangeRejectedError } from '../changes/changeRejectedError.ts';
-import type { IntentActor } from '../changes/intentActor.ts';
 import { guestPath, type IntentCluster } from '../changes/clusterAccess.ts';
+import type { IntentActor } from '../changes/intentActor.ts';
 import type { IntentService } from '../changes/intentService.ts';
 import { readGuestSubject } from '../changes/operations/guestSubject.ts';
 import { requireRunPermissions } from '../changes/runPermissions.ts';

@@ -22,7 +22,11 @@ export function selectReaders(
 ): readonly ClusterReader[] {
   const source = query.source ?? 'database';
   if (source === 'netbox') {
-    throw ReplyError.application(400, apiErrorMessages.netboxSourceUnsupported(), apiErrorMessages.netboxSourceHint());
+    throw ReplyError.application(
+      400,
+      apiErrorMessages.netboxSourceUnsupported(),
+      apiErrorMessages.netboxSourceHint(),
+    );
   }
   if (source !== 'database') {
     throw ReplyError.application(400, apiErrorMessages.unknownSource(), apiErrorMessages.unknownSourceHint());

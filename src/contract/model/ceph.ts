@@ -123,7 +123,7 @@ export const cephSchema = z.object({
    * - `forbidden`: the credential lacks the privilege
    * - `failed`: it timed out or failed, and `status` is the last known one
    */
-  state: openEnum(['read', 'never', 'pending', 'absent', 'forbidden', 'failed']),
+  state: openEnum(['read', 'never', 'pending', 'notInstalled', 'forbidden', 'failed']),
   /** Proxmox's message for a failed request. */
   error: lenientText,
   storages: z.array(cephStorageSchema),

@@ -69,7 +69,7 @@ export const plannedNodeSchema = z.object({
   /** The votes while the node is down. `holds` is whether the cluster keeps quorum, or `null` if unknown. */
   quorum: z.object({ holds: lenientFlag, votes_after: lenientNumber, needed_votes: lenientNumber }),
   /** Whether Ceph serves I/O while the node is down. */
-  ceph: openEnum(['not_used', 'holds', 'blocked']),
+  ceph: openEnum(['not_used', 'available', 'blocked']),
   /** `null` if unknown, and in the mode `reboot`. */
   pending_updates: lenientNumber,
   /** Whether the node needs a reboot even before the update; `null` if unknown. */

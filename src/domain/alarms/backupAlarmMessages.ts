@@ -29,5 +29,6 @@ export const backupAlarmMessages = defineMessages('backupAlarm', {
   uncovered: '{count} {count:guest is|guests are} not in a backup job',
   uncoveredExplanation:
     'No enabled backup job includes {count:this guest|these guests}. This may be intentional.',
-  uncoveredNextStep: 'If these guests need backups, add them to a backup job in Proxmox (Datacenter > Backup).',
+  uncoveredNextStep:
+    'If these guests need backups, add them to a backup job in Proxmox (Datacenter > Backup).',
 });

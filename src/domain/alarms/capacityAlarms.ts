@@ -68,7 +68,9 @@ function idsOf(guests: readonly AlarmGuest[]): string[] {
 
 function storageCondition({ params: { percent, nodes } }: StateView): StateLabel {
   if (percent !== undefined) return messages.storageFull.message({ percent });
-  return nodes === undefined ? messages.storageUnavailable : messages.storageUnavailableOnNodes.message({ nodes });
+  return nodes === undefined
+    ? messages.storageUnavailable
+    : messages.storageUnavailableOnNodes.message({ nodes });
 }
 
 /** @param unknownCount the number of running guests whose disk locations are not known yet. */

@@ -206,7 +206,7 @@ function unknownAlarms(input: AlarmContext, ceph: Ceph): Alarm[] {
   // Ceph raises a check of its own if placement groups stay in transition.
   const isTransient =
     ceph.state === 'read' && ceph.status !== null && Boolean(countPgs(ceph.status)?.inTransition);
-  if (isTransient || ceph.state === 'forbidden' || ceph.state === 'absent' || ceph.state === 'pending')
+  if (isTransient || ceph.state === 'forbidden' || ceph.state === 'notInstalled' || ceph.state === 'pending')
     return [cephAlarm(input, 'cephNotice', state, 'unknown')];
   const { guests } = guestsOn(input, storages);
   return [cephAlarm(input, 'cephUnknown', state, null, { guests })];

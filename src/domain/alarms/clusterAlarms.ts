@@ -4,6 +4,7 @@ import { type Alarm, clusterAlarm } from './alarm.ts';
 import type { AlarmContext } from './alarmContext.ts';
 import { alarmMessages } from './alarmMessages.ts';
 import type { AlarmSource } from './alarmSource.ts';
+import { backupAlarms, certificateAlarms } from './backupAndCertificateAlarms.ts';
 import { backupJobAlarms } from './backupJobAlarms.ts';
 import { loadAlarms, storageAlarms } from './capacityAlarms.ts';
 import { cephAlarms } from './cephAlarms.ts';
@@ -11,6 +12,7 @@ import { connectivityAlarms } from './connectivityAlarms.ts';
 import { diskAlarms } from './diskAlarms.ts';
 import { failedNodes } from './failedNodes.ts';
 import { guestAlarms } from './guestAlarms.ts';
+import { stackAlarms, unhealthyNodeAlarms } from './haStackAlarms.ts';
 import { missingDataAlarms } from './missingDataAlarms.ts';
 import { flappingAlarms, nodeAlarms } from './nodeAlarms.ts';
 import { plannedOutageAlarms } from './plannedOutageAlarms.ts';
@@ -19,8 +21,6 @@ import { replicationAlarms } from './replicationAlarms.ts';
 import { returnedNodeAlarms } from './returnedNodeAlarms.ts';
 import { riskAlarms } from './riskAlarms.ts';
 import { rollingUpdateAlarms } from './rollingUpdateAlarms.ts';
-import { stackAlarms, unhealthyNodeAlarms } from './haStackAlarms.ts';
-import { backupAlarms, certificateAlarms } from './backupAndCertificateAlarms.ts';
 
 /** Runs all alarm rules for one cluster. */
 

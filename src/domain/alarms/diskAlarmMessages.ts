@@ -16,7 +16,6 @@ export const diskAlarmMessages = defineMessages('diskAlarm', {
   smartFailedExplanation: 'The disk reports "{result}" and is likely to fail soon.',
   smartFailedNextStep: 'Check that its data is redundant or backed up, and replace the disk.',
   wornOut: 'worn out ({percent} life left)',
-  wornOutExplanation:
-    'The SSD is at or near its rated write endurance and may fail or become read-only.',
+  wornOutExplanation: 'The SSD is at or near its rated write endurance and may fail or become read-only.',
   wornOutNextStep: 'Plan to replace the SSD.',
 });

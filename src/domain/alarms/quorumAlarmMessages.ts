@@ -18,8 +18,7 @@ export const quorumAlarmMessages = defineMessages('quorumAlarm', {
   checkOthersFirst:
     'Check power and network connectivity on {nodes}. Do not force quorum or move guests unless {count:that node is|those nodes are} powered off.',
   selfFencing: 'Nodes with HA guests self-fence after about 60s without quorum.',
-  watchdogReset:
-    'After about 60s, the watchdog will reset {nodes}, stopping {count} {count:guest|guests}.',
+  watchdogReset: 'After about 60s, the watchdog will reset {nodes}, stopping {count} {count:guest|guests}.',
   watchdogOverdue: 'The watchdog has probably reset {nodes} by now.',
   restartedWithoutQuorum: '{nodes} restarted and still {count:has|have} no quorum.',
   guestsDownAfterRestart: '{count} {count:guest is|guests are} down because {nodes} restarted.',

@@ -86,7 +86,8 @@ function describeRestarts(
 ): string[] {
   if (names.length === 0) return [];
   const guests = { count: names.length, names: formatNameList(names, maxNames) };
-  const caveat = failingStorages === null ? [] : [messages.storageMayBlockRecovery({ storages: failingStorages })];
+  const caveat =
+    failingStorages === null ? [] : [messages.storageMayBlockRecovery({ storages: failingStorages })];
   if (recoveryAtMs === null) return [messages.willRestart(guests), ...caveat];
   const format = recoveryAtMs > nowMs ? messages.willRestartAt : messages.restartOverdue;
   return [format({ ...guests, time: formatTime(recoveryAtMs) }), ...caveat];

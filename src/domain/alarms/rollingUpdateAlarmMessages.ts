@@ -7,5 +7,6 @@ export const rollingUpdateAlarmMessages = defineMessages('rollingUpdateAlarm', {
   open: 'Show Rolling Update',
   pausedNextStep:
     'Open the rolling update, review the changes that are still in effect, then resume or cancel it.',
-  waitingNextStep: 'Open the rolling update for details. It will continue automatically once the issue is resolved.',
+  waitingNextStep:
+    'Open the rolling update for details. It will continue automatically once the issue is resolved.',
 });

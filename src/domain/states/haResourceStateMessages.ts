@@ -36,8 +36,7 @@ export const haResourceStateMessages = defineMessages('haResourceState', {
   migratingExplanation: 'The guest is being migrated while it is running.',
   relocating: 'Relocating',
   relocatingFromNode: 'Relocating from {node}',
-  relocatingExplanation:
-    'The guest is being stopped, moved and restarted. It will be briefly unavailable.',
+  relocatingExplanation: 'The guest is being stopped, moved and restarted. It will be briefly unavailable.',
   awaitingFencing: 'Waiting for fencing',
   awaitingFencingExplanation:
     'The node is offline. Once it has been fenced, HA will restart the guest on another node.',

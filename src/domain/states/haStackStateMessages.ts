@@ -92,5 +92,6 @@ export const haStackStateMessages = defineMessages('haStackState', {
   watchdogStandby: 'Not armed',
   watchdogStandbyExplanation: 'The node will not self-fence if it loses quorum.',
   watchdogReleasedExplanation: "The node's watchdog has been released because HA is disarmed.",
-  watchdogNotReported: 'The watchdog status was not reported. This feature requires pve-ha-manager 5.1.3 or later.',
+  watchdogNotReported:
+    'The watchdog status was not reported. This feature requires pve-ha-manager 5.1.3 or later.',
 });

@@ -13,8 +13,7 @@ export const placementStateMessages = defineMessages('placementState', {
   ignoredNextStep: 'Change or remove the rule.',
   statusUnknown: 'Status unknown',
   disabledUnknownExplanation: 'The server did not report whether this rule is disabled.',
-  conflictsUnknownExplanation:
-    'This server does not report rule conflicts. HA ignores conflicting rules.',
+  conflictsUnknownExplanation: 'This server does not report rule conflicts. HA ignores conflicting rules.',
   conflictsUnknownNextStep: 'Check the rule in the Proxmox web interface, or update the server.',
   violated: 'Violated',
   violatedExplanation: 'The current placement violates this rule: {violations}.',

@@ -14,7 +14,8 @@ export const quorumStateMessages = defineMessages('quorumState', {
   voteCountOfExpected: '{votes} of {expected}',
   voteCountWithRequired: '{votes}, {needed} required',
   quorateExplanation: 'The cluster has quorum and can lose {count} more {count:vote|votes}.',
-  marginUnknownExplanation: 'The cluster has quorum, but the server did not report the number of spare votes.',
+  marginUnknownExplanation:
+    'The cluster has quorum, but the server did not report the number of spare votes.',
   tooFewVotesExplanation:
     'Proxmox reports quorum with fewer votes than required. The expected votes may have been lowered manually.',
   tooFewVotesNextStep: 'Run "pvecm status" on a node to verify.',

@@ -29,7 +29,8 @@ export const connectionErrorMessages = defineMessages('connectionError', {
     'Verify the fingerprint on the server and trust the certificate, or turn off "Verify SSL" on a trusted network.',
   certificateChanged: 'The certificate does not match the pinned fingerprint.',
   pinnedFingerprint: 'The pinned fingerprint is {fingerprint}.',
-  presentedFingerprint: 'The server presented a certificate with fingerprint {fingerprint}, valid from {validFrom}.',
+  presentedFingerprint:
+    'The server presented a certificate with fingerprint {fingerprint}, valid from {validFrom}.',
   certificateChangedNextStep:
     'If the certificate was renewed, review the new one. Otherwise, treat this as an attack.',
   nodePortNotHttps: '{port} does not support HTTPS, so it is not a Proxmox API port.',
@@ -42,7 +43,8 @@ export const connectionErrorMessages = defineMessages('connectionError', {
   tlsTooOld: 'The server supports only outdated TLS versions.',
   tlsTooOldNextStep: 'Update the server or its reverse proxy to support TLS 1.2 or later.',
   tlsHandshake: 'The TLS handshake failed.',
-  tlsHandshakeNextStep: 'Check that the address is correct and whether the server requires a client certificate.',
+  tlsHandshakeNextStep:
+    'Check that the address is correct and whether the server requires a client certificate.',
 
   tokenRejected: 'Proxmox rejected the API token. It may have expired.',
   tokenRejectedNextStep: 'Enter a valid token.',
@@ -60,7 +62,8 @@ export const connectionErrorMessages = defineMessages('connectionError', {
   pollingResumes: 'Polling will resume in {duration}.',
   dataAge: 'The data is {age} old.',
   rateLimitedNextStep: 'Increase the polling interval in the settings.',
-  lockedOut: 'This IP address is locked out after too many failed authentication attempts. Even valid keys are rejected.',
+  lockedOut:
+    'This IP address is locked out after too many failed authentication attempts. Even valid keys are rejected.',
   lockoutEnds: 'The lockout will end in {duration}.',
   lockedOutNextStep:
     'No requests will be sent during the lockout. Make sure that you have a valid key before it ends.',

@@ -8,7 +8,8 @@ export const rollingLabelMessages = defineMessages('rollingLabel', {
   readyWithDowntime: 'Ready to start. Downtime is expected for {count} {count:guest|guests}.',
   cannotStart: 'The run cannot start.',
   changesNotReverted: 'Changes not reverted',
-  allChangesReverted: 'All flags have been cleared, and all guests that were moved or stopped are back to their original state.',
+  allChangesReverted:
+    'All flags have been cleared, and all guests that were moved or stopped are back to their original state.',
 
   check: 'Check cluster health',
   drain: 'Migrate guests',

@@ -67,7 +67,7 @@ export const downtimeLabels = {
 
 export const cephLabels = {
   not_used: messages.notUsed,
-  holds: messages.maintained,
+  available: messages.maintained,
   blocked: messages.blocked,
   unknown: messages.unknown,
 } satisfies Record<PlannedNode['ceph'], unknown>;

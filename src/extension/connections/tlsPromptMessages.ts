@@ -36,7 +36,8 @@ export const tlsPromptMessages = defineMessages('tlsPrompt', {
   reviewTitle: 'Review Certificate',
   selectToReview: 'Select a connection to review its certificate',
   readingCertificates: 'Reading the certificates of {name}…',
-  certificatesUnreachable: 'Could not retrieve certificates because {name} is unreachable. Test the connection.',
+  certificatesUnreachable:
+    'Could not retrieve certificates because {name} is unreachable. Test the connection.',
   nothingToReview: 'All certificates for {name} are already trusted.',
 
   nodeTrustQuestion: '{cluster} has {count} {count:node|nodes}. Select how to verify {count:it|them}.',

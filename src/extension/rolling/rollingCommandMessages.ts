@@ -14,8 +14,7 @@ export const rollingCommandMessages = defineMessages('rollingCommand', {
     '{count:This guest|These guests} will be shut down until {count:its|their} node is back: {guests}.',
   restarts: '{count:This container|These containers} will restart twice: {guests}.',
   noDowntime: 'No guest downtime is expected.',
-  keepEditorOpen:
-    'Keep this editor open during the run. If you close it, you can resume the run later.',
+  keepEditorOpen: 'Keep this editor open during the run. If you close it, you can resume the run later.',
   startButton: 'Start',
   startWithShutdownButton: 'Start and Allow Shutdowns',
   cancelQuestion: 'Cancel the run on {cluster}?',

@@ -21,7 +21,8 @@ export const cephMessages = defineMessages('haCeph', {
     '{count} Ceph placement {count:group is|groups are} inactive, which blocks I/O on pool {pool}.',
   poolFull: 'Ceph pool {pool} is full, which blocks all writes.',
   paused: 'The Ceph flag "pause" is set, which blocks all I/O.',
-  noDownFlag: 'The Ceph flag "nodown" is set, so I/O on pool {pool} will block until the stopped OSDs are back up.',
+  noDownFlag:
+    'The Ceph flag "nodown" is set, so I/O on pool {pool} will block until the stopped OSDs are back up.',
   filesystemDown: 'CephFS has no active metadata server.',
   noStandbyMetadataServer: 'CephFS will have no standby metadata server to take over.',
 
@@ -30,7 +31,7 @@ export const cephMessages = defineMessages('haCeph', {
   unexplainedHealth: 'Ceph is not reporting HEALTH_OK, and the reason is unknown.',
   external: 'Storage {storage} is on an external Ceph cluster, so its health status is not available.',
   notLoaded: 'The Ceph status has not been loaded yet.',
-  absent: 'Ceph is not set up on any online node, so its health is unknown. Proxmox reported: {error}',
+  notInstalled: 'Ceph is not set up on any online node, so its health is unknown. Proxmox reported: {error}',
   forbidden: 'The Ceph status is not visible because the credential lacks Sys.Audit on /.',
   failed: 'The Ceph status could not be loaded: {error}',
   noManager: 'Placement group states are not up to date because Ceph needs an active manager to report them.',

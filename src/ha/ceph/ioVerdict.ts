@@ -88,5 +88,5 @@ export function explainMissingStatus({ state, error, status }: Ceph): string | n
   if (state === 'read' && status !== null) return null;
   if (state === 'forbidden') return cephMessages.forbidden();
   if (error === null) return cephMessages.notLoaded();
-  return state === 'absent' ? cephMessages.absent({ error }) : cephMessages.failed({ error });
+  return state === 'notInstalled' ? cephMessages.notInstalled({ error }) : cephMessages.failed({ error });
 }

@@ -109,7 +109,8 @@ export class PoolIo {
     };
     if (left >= minSize)
       return left === minSize ? this.#withoutSpareCopy(pool, () => chanceOfTooFew(size - 1)) : ioContinues;
-    if (this.#status.isStretchMode && left > 0) return unknownVerdict(cephMessages.stretchMode({ pool: name }));
+    if (this.#status.isStretchMode && left > 0)
+      return unknownVerdict(cephMessages.stretchMode({ pool: name }));
     return verdictForChance(chanceOfTooFew(size), formatTooFew({ pool: name, left, size, needed: minSize }));
   }
 

@@ -67,8 +67,7 @@ export const checkMessages = defineMessages('haCheck', {
   ruleRejectedStep: 'Review the conflict that Proxmox reports and change one of the rules involved.',
 
   unknownNodeTitle: '{rule} lists {count:an unknown node|unknown nodes}: {nodes}',
-  unknownNode:
-    'HA can use only nodes that are in the cluster, so fewer nodes are available than are listed.',
+  unknownNode: 'HA can use only nodes that are in the cluster, so fewer nodes are available than are listed.',
   unknownNodeStep: 'Correct the name, or remove the node from the list.',
   resourceWithoutGuestTitle: 'The guest for HA resource {sid} does not exist',
   resourceWithoutGuest: 'HA is configured to manage a guest that does not exist.',

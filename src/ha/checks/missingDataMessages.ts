@@ -16,7 +16,8 @@ export const missingDataMessages = defineMessages('haMissingData', {
   armStateMissingForRecovery:
     'The cluster did not report whether HA is armed. If it is disarmed, guests will not be recovered.',
   disarmTimeMissing: 'HA is disarmed, but the cluster did not report when it was disarmed.',
-  disarmedBeforeMonitoring: 'Cannot determine how long HA has been disarmed because it was disarmed before monitoring started.',
+  disarmedBeforeMonitoring:
+    'Cannot determine how long HA has been disarmed because it was disarmed before monitoring started.',
   resourcesIgnoredWhileDisarmed:
     'HA is disarmed and ignores its resources, so their placement was not checked.',
   masterMissing:

@@ -7,7 +7,7 @@ import type { CheckResult, Finding, FindingSeverity, FindingsInput } from './fin
 import { infeasibleRules } from './infeasibleRules.ts';
 import { explainHiddenData } from './missingPrivileges.ts';
 import { explainMissingSection, notCheckedFinding, staleReasonMessages } from './notChecked.ts';
-import { findUnknownGuests, findUnknownGroups, findUnknownNodes } from './references.ts';
+import { findUnknownGroups, findUnknownGuests, findUnknownNodes } from './references.ts';
 import { classifyResources } from './resourceActivity.ts';
 import { analyzeRules } from './ruleAnalysis.ts';
 import { findSingleNodeRestrictions, outsideStrictNodes } from './strictNodes.ts';

@@ -41,7 +41,8 @@ export const localResourceMessages = defineMessages('haLocalResource', {
   templateMayHaveClones: 'The template cannot be migrated if linked clones use its disks on {storages}.',
   snapshotNotReplicated: 'It has a snapshot, and its disks on {storages} are not replicated to {node}.',
   snapshotCannotMigrate: 'It has a snapshot, and snapshots on storage {storage} ({type}) cannot be migrated.',
-  copiesChanges: 'Changes made to its disks on {storages} since the last replication will be copied to {node}.',
+  copiesChanges:
+    'Changes made to its disks on {storages} since the last replication will be copied to {node}.',
   copiesWhileStopped:
     'Its disks on {storages} will be copied to {node} while the guest is stopped. This can take a long time.',
   copiesDisks: 'Its disks on {storages} will be copied to {node}, which can take a long time.',

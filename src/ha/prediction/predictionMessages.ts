@@ -34,7 +34,8 @@ export const predictionMessages = defineMessages('haPrediction', {
   ruleAllowsOnly: 'Rule {rule} allows only {nodes}.',
   groupAllowsOnly: 'Group {group} allows only {nodes}.',
   noEligibleNode: 'No node satisfies its rules.',
-  separatedOnAllNodes: 'Rule {rule} keeps it apart from other resources, and every eligible node already hosts one of them.',
+  separatedOnAllNodes:
+    'Rule {rule} keeps it apart from other resources, and every eligible node already hosts one of them.',
   togetherRuleViolated: 'Rule {rule} will be violated: {sids} will not be on the same node.',
   apartRuleViolated: 'Rule {rule} will be violated: {sids} will not all be on separate nodes.',
   strictRuleViolated: 'Rule {rule} will be violated: a resource will be on a node that is not allowed.',

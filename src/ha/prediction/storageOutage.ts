@@ -72,7 +72,9 @@ export function createOutagePredictor({
       unknowns: [
         ...new Set(verdicts.flatMap(({ io, why }) => (io === 'blocks' ? [] : (why ?? [])))),
         ...describeFrozen(guestsFrozenBy(likelyBlockedStorages), storageOutageMessages.guestsProbablyFreeze),
-        ...(uncertainCount === 0 ? [] : [storageOutageMessages.guestFreezeUnknown({ count: uncertainCount })]),
+        ...(uncertainCount === 0
+          ? []
+          : [storageOutageMessages.guestFreezeUnknown({ count: uncertainCount })]),
       ],
     };
   };

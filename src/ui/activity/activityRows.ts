@@ -12,8 +12,8 @@ import { itemLabel, operationName, runTitle } from '../changes/operationText.ts'
 import { runState } from '../changes/runStates.ts';
 import { taskOfRequest, taskOfRun } from '../changes/taskLogText.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { stateFact } from '../tree/shortLabels.ts';
 import { fittedTexts, joinFacts } from '../tree/rowDescription.ts';
+import { stateFact } from '../tree/shortLabels.ts';
 import { activityMessages } from './activityMessages.ts';
 import { journalActionLabel, journalState, taskOfEntry } from './journalStates.ts';
 import { rollingUpdateRow } from './rollingUpdateRows.ts';

@@ -7,8 +7,8 @@ import type { ListRow } from '../changes/listRow.ts';
 import { runPageKey } from '../rolling/rollingPageKey.ts';
 import { currentStepText, rollingUpdateState } from '../rolling/rollingStates.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { stateFact } from '../tree/shortLabels.ts';
 import { fittedTexts, joinFacts } from '../tree/rowDescription.ts';
+import { stateFact } from '../tree/shortLabels.ts';
 import { activityMessages } from './activityMessages.ts';
 
 /** Returns the row of a rolling update in the Activity view, which opens its progress page. */

@@ -10,8 +10,8 @@ import { type ListRow, messageRow } from '../changes/listRow.ts';
 import { changeLabel } from '../changes/planText.ts';
 import { actionMessagesOf, withSnapshot } from '../changes/requestActions.ts';
 import { taskOfRequest } from '../changes/taskLogText.ts';
-import { stateFact } from '../tree/shortLabels.ts';
 import { fittedTexts } from '../tree/rowDescription.ts';
+import { stateFact } from '../tree/shortLabels.ts';
 import { approvalViewMessages } from './approvalViewMessages.ts';
 
 /** Builds the rows and the badge of the Approvals view. */

@@ -28,6 +28,7 @@ export const storageHealthMessages = defineMessages('storageHealth', {
   smartPassed: '{count} passed',
   smartFailed: '{disks} failed',
   smartPartial: '{passed} passed, {unknown} unknown',
-  smartPartialExplanation: 'SMART status is not available for disks that are behind a RAID controller or have SMART disabled.',
+  smartPartialExplanation:
+    'SMART status is not available for disks that are behind a RAID controller or have SMART disabled.',
   lifeNotReported: 'None of the disks reports a wear level.',
 });

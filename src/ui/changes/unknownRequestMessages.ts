@@ -18,7 +18,8 @@ export const unknownRequestMessages = defineMessages('unknownRequest', {
   succeeded: 'Executed',
   succeededExplanation: 'This version of Proxbox does not recognize the requested action.',
   succeededWithWarnings: 'Executed with warnings',
-  warningsExplanation: 'The action completed with warnings. This version of Proxbox does not recognize the action.',
+  warningsExplanation:
+    'The action completed with warnings. This version of Proxbox does not recognize the action.',
   partial: 'Partially executed',
   partialExplanation:
     'The action was only partially completed. This version of Proxbox does not recognize the action.',

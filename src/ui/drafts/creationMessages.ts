@@ -66,6 +66,5 @@ export const creationMessages = defineMessages('creation', {
   addressPrompt: 'Enter "dhcp", or an address and a gateway, such as 10.0.0.5/24 10.0.0.1.',
   userPrompt: 'Enter the name of the user that cloud-init will create.',
   sshKeyPrompt: 'Paste an SSH public key (optional).',
-  passwordPrompt:
-    'Enter a root password (optional). The password is never saved to an intent document.',
+  passwordPrompt: 'Enter a root password (optional). The password is never saved to an intent document.',
 });

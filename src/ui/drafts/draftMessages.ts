@@ -15,7 +15,8 @@ export const draftMessages = defineMessages('draft', {
   skipped: '{subject}: {reason}',
   notPossible: '"{title}" cannot be completed. {reason}',
   nothingToChange: 'Nothing was changed because the settings already have these values.',
-  serverTooOld: 'This command requires a newer version of the aggregator. Update the aggregator, or use an intent document.',
+  serverTooOld:
+    'This command requires a newer version of the aggregator. Update the aggregator, or use an intent document.',
   savedComment: 'Select Plan above to check this document against the cluster.',
   passwordOmitted: 'The root password was left out because documents must not contain passwords.',
   secretInNotes:

@@ -42,7 +42,9 @@ function jobFact(job: GuestBackupJob, formatAgo: (seconds: number) => string, ha
       : messages.backupJobResult({ state: state.label, age: formatAgo(job.lastSuccessMs / 1000) });
   return {
     label:
-      job.storage === null ? messages.backupJob() : messages.backupJobWithStorage({ storage: nameText(job.storage) }),
+      job.storage === null
+        ? messages.backupJob()
+        : messages.backupJobWithStorage({ storage: nameText(job.storage) }),
     value,
     state: withLabel(state, value),
     hint: messages.backupJobSchedule({ job: nameText(job.id), schedule: plainText(job.schedule ?? '', 60) }),

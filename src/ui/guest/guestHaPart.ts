@@ -59,9 +59,11 @@ export function guestHaPart(
   const isStale =
     context === undefined || context.staleReason !== null || staleRecordsOf('ha', context.cluster) !== 'none';
   if (resource !== null) {
-    const management = (isStale ? guestPageMessages.wasManagedOnCluster : guestPageMessages.managedOnCluster)({
-      cluster: clusterName,
-    });
+    const management = (isStale ? guestPageMessages.wasManagedOnCluster : guestPageMessages.managedOnCluster)(
+      {
+        cluster: clusterName,
+      },
+    );
     const outage =
       clusterId === null || resource.vmid === null
         ? undefined

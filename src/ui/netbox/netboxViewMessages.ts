@@ -55,7 +55,8 @@ export const netboxViewMessages = defineMessages('netboxView', {
   matchesCaption: 'NetBox objects that may belong to {cluster}',
   existingObjectColumn: 'Existing NetBox object',
   possibleMatchColumn: 'Possible match',
-  matchExplanation: 'This object ({origin}) may correspond to {name}. It will not be updated until you adopt it.',
+  matchExplanation:
+    'This object ({origin}) may correspond to {name}. It will not be updated until you adopt it.',
   dependentObjects: 'Confirm this match to sync {count} related {count:object|objects}.',
   adopt: 'Adopt…',
   orphansCaption: 'Guests deleted from {cluster}',

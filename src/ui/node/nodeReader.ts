@@ -10,9 +10,9 @@ import {
 } from '../../contract/model/nodeDetail.ts';
 import { routes } from '../../contract/routes.ts';
 import { fleetConnectionOf } from '../fleetConnectionOf.ts';
+import { requestErrorText } from '../pages/dataNotices.ts';
 import type { PageServices } from '../pages/pageController.ts';
 import { PagePoller } from '../pages/pagePoller.ts';
-import { requestErrorText } from '../pages/dataNotices.ts';
 import { nodePageMessages as messages } from './nodePageMessages.ts';
 import { type NodeTab, pollConfigByTab } from './nodeTabs.ts';
 

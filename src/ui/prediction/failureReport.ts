@@ -56,7 +56,9 @@ export function failureReport(
     reasons: [
       ...offlineNodeNotes(snapshot, failedNodes),
       ...reasonsFor(prediction.ceph, 'blocks', 'unsafe').map((reason) => plainText(reason, 300)),
-      ...prediction.targets.filter(hasMemoryShortage).map(({ node }) => lowMemoryWarning(plainText(node, 60))),
+      ...prediction.targets
+        .filter(hasMemoryShortage)
+        .map(({ node }) => lowMemoryWarning(plainText(node, 60))),
       ...(degradesCeph(snapshot, prediction.ceph, failedNodes)
         ? [predictionPageMessages.cephDegrades()]
         : []),

@@ -172,5 +172,6 @@ export const blockedCauseMessages = defineMessages('blockedCause', {
   disarmed: 'HA is disarmed, so it will not move or restart guests.',
   guest: '{guest}: {reason}',
   moreGuests: '{count} more affected {count:guest is|guests are} listed below.',
-  fixGuests: 'Resolve the {count:problem|problems}, or schedule downtime for {count:this guest|these guests}.',
+  fixGuests:
+    'Resolve the {count:problem|problems}, or schedule downtime for {count:this guest|these guests}.',
 });

@@ -81,7 +81,7 @@ function verdict(preview: RollingPreview): Banner {
   const steps = [...new Set(manualSteps.map(({ kind }) => stepLabels[kind]()))].join(', ');
   const isClear =
     warnings.length + guestsWithDowntime(preview).length === 0 &&
-    nodes.every(({ quorum, ceph }) => quorum.holds === true && (ceph === 'holds' || ceph === 'not_used'));
+    nodes.every(({ quorum, ceph }) => quorum.holds === true && (ceph === 'available' || ceph === 'not_used'));
   const reason = joinSentences(
     messages.scope({ count: nodes.length }),
     manualSteps.length === 0 ? null : messages.manualSteps({ count: manualSteps.length, steps }),

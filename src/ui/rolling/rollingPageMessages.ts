@@ -80,7 +80,8 @@ export const rollingPageMessages = defineMessages('rollingPage', {
   completedWithWarnings: 'Completed with warnings',
   completedWithWarningsExplanation: 'All nodes are done, but there are warnings to review.',
   canceledExplanation: 'The run was canceled and will make no further changes.',
-  unknownExplanation: 'This version of the extension does not recognize the status of this run. Update the extension.',
+  unknownExplanation:
+    'This version of the extension does not recognize the status of this run. Update the extension.',
   leftoverCount: '{count} {count:change has|changes have} not been reverted.',
   commandForNode: 'Command for {node}',
   openTerminal: 'Open SSH Terminal',

@@ -9,9 +9,9 @@ import { nameText } from '../../domain/text/labels.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
 import { fleetConnectionOf } from '../fleetConnectionOf.ts';
 import { dropdown, text } from '../pages/blocks.ts';
+import { requestErrorText, staleDataText, warningNotice } from '../pages/dataNotices.ts';
 import type { PageServices } from '../pages/pageController.ts';
 import { PagePoller } from '../pages/pagePoller.ts';
-import { requestErrorText, staleDataText, warningNotice } from '../pages/dataNotices.ts';
 import { taskList } from './taskList.ts';
 import { taskListMessages as messages } from './taskListMessages.ts';
 

@@ -6,9 +6,9 @@ import { staticHeadline } from '../../domain/alarms/alarmText.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { isProblemTone } from '../../domain/states/states.ts';
 import { accessibleText, badgeLetter, toneLabels } from '../text/rowFormatting.ts';
-import { briefAlarmTexts } from './shortLabels.ts';
 import { pairedIds } from './guestPairs.ts';
 import { type DetailedFact, descriptionWidth, fitDescription } from './rowDescription.ts';
+import { briefAlarmTexts } from './shortLabels.ts';
 import type { RenderedRow } from './treeRowParts.ts';
 
 /** Shows the most severe alarm of a record on its row in the Clusters tree. */

@@ -38,7 +38,7 @@ export const briefAlarmMessages = defineMessages('briefAlarm', {
   backupMissed: 'Backup missed',
   backupMissing: 'Backup missing',
   backupTooOld: 'Backup too old',
-  replicationStalled: 'Replication stalled',
+  replicationStalled: 'Replication stuck',
   replicationStale: 'Replication stale',
   replicationUnknown: 'No next sync',
   replicationDisabled: 'Replication off',

@@ -22,9 +22,9 @@ import { displayedState, isOnOfflineNode } from '../text/displayedState.ts';
 import { downGuestMessages } from '../text/downGuestMessages.ts';
 import { quorumLossMessages } from '../text/quorumLossMessages.ts';
 import { guestKindLabel } from '../text/rowFormatting.ts';
-import { stateFact } from './shortLabels.ts';
 import { additionalGuestState, guestInRow, primaryRecord } from './guestPairs.ts';
 import type { RowFact } from './rowDescription.ts';
+import { stateFact } from './shortLabels.ts';
 import { treeMessages } from './treeMessages.ts';
 import { type RenderedRow, toRow } from './treeRowParts.ts';
 

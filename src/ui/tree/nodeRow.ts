@@ -7,10 +7,10 @@ import { disabledTags } from '../operations/disabledOperations.ts';
 import { hiddenTreeTags } from '../operations/hiddenOperations.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { badgeLetter } from '../text/rowFormatting.ts';
-import { alarmRowFact, alarmOfRow } from './alarmIcons.ts';
-import { categoryFact, stateFact } from './shortLabels.ts';
+import { alarmOfRow, alarmRowFact } from './alarmIcons.ts';
 import { countGuestProblems } from './guestProblems.ts';
-import { type MemberLocation, markTag, commonRowParts } from './memberRows.ts';
+import { commonRowParts, type MemberLocation, markTag } from './memberRows.ts';
+import { categoryFact, stateFact } from './shortLabels.ts';
 import { treeMessages } from './treeMessages.ts';
 import { type RenderedRow, toRow } from './treeRowParts.ts';
 

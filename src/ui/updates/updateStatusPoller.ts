@@ -5,9 +5,9 @@ import type { TextBlock } from '../../contract/page.ts';
 import { routes } from '../../contract/routes.ts';
 import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
 import { fleetConnectionOf } from '../fleetConnectionOf.ts';
+import { requestErrorText, warningNotice } from '../pages/dataNotices.ts';
 import type { PageServices } from '../pages/pageController.ts';
 import { PagePoller } from '../pages/pagePoller.ts';
-import { requestErrorText, warningNotice } from '../pages/dataNotices.ts';
 import { updateMessages as messages } from './updateMessages.ts';
 
 /** Polls the update status of clusters while a page shows it. */

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { AuditJournal } from '../../../src/aggregator/audit/auditJournal.ts';
-import type { IntentActor } from '../../../src/aggregator/changes/intentActor.ts';
 import type { ClusterApi } from '../../../src/aggregator/changes/clusterAccess.ts';
+import type { IntentActor } from '../../../src/aggregator/changes/intentActor.ts';
 import { IntentService } from '../../../src/aggregator/changes/intentService.ts';
 import { otherNodeBlocker } from '../../../src/aggregator/rolling/otherNodeBlocker.ts';
 import { createClusterLookup } from '../../../src/aggregator/rolling/rollingClusters.ts';

@@ -397,7 +397,12 @@ describe('the placement explanation', () => {
     for (const [name, fields, sid] of cases) {
       const reported = explain(fields, sid);
       assert.equal(reported.movement, 'unknown', name);
-      const { movesSoon, movesSoonToCandidate: movesSoonToOneOf, movesWhenOnline, movesAfterMaintenance } = explanationMessages;
+      const {
+        movesSoon,
+        movesSoonToCandidate: movesSoonToOneOf,
+        movesWhenOnline,
+        movesAfterMaintenance,
+      } = explanationMessages;
       for (const { source } of [
         messagePattern(movesSoon),
         messagePattern(movesSoonToOneOf),

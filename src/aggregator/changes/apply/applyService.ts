@@ -10,9 +10,9 @@ import type { ApprovalService } from '../approvals/approvalService.ts';
 import { requireOneOf } from '../approvals/requestGuards.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
+import type { IntentCluster } from '../clusterAccess.ts';
 import { readClusterTime } from '../clusterTime.ts';
 import { type IntentActor, permissionFor } from '../intentActor.ts';
-import type { IntentCluster } from '../clusterAccess.ts';
 import { type ReadIntentSettings, requireWrites } from '../intentSettings.ts';
 import { fingerprintOf, makePlan, type Plan } from '../plan/makePlan.ts';
 import { diffsHash } from '../plan/planHash.ts';
@@ -135,7 +135,11 @@ export class ApplyService {
       throw new ChangeRejectedError(
         409,
         'plan_mismatch',
-        applyResultMessages.planOwnedByOtherActor({ plan: shortHash, cluster: cluster.key, actor: plan.actor }),
+        applyResultMessages.planOwnedByOtherActor({
+          plan: shortHash,
+          cluster: cluster.key,
+          actor: plan.actor,
+        }),
       );
     const overdueMs = this.#options.clock.now() - plan.expires_at_ms;
     if (overdueMs >= 0 && !(await isValidByClusterClock(cluster, plan)))

@@ -4,8 +4,8 @@ import { pick, seconds } from '../../database/rowMapping.ts';
 import type { RequestHistoryRow } from '../../database/schema.ts';
 import type { ApprovalRequestRecord } from '../../store/approvalRequestRepository.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
-import type { IntentActor } from '../intentActor.ts';
 import type { IntentCluster } from '../clusterAccess.ts';
+import type { IntentActor } from '../intentActor.ts';
 import { type IntentSettings, writeBlocker } from '../intentSettings.ts';
 import { canApprove, canExecute, canReject } from './approvalRules.ts';
 

@@ -1,7 +1,7 @@
-import { sendChange } from '../guest/sendChange.ts';
-import { parseTags, pendingTag } from '../guest/tags.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
 import { guestPath } from '../clusterAccess.ts';
+import { sendChange } from '../guest/sendChange.ts';
+import { parseTags, pendingTag } from '../guest/tags.ts';
 import { readGuestConfig } from '../probe/clusterProbe.ts';
 
 /** Writes the pending-deletion tag to a guest's configuration. */

@@ -9,8 +9,8 @@ import type {
   RequestHistoryEntry,
 } from '../../store/approvalRequestRepository.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
-import type { IntentActor, PermissionCheck } from '../intentActor.ts';
 import type { IntentCluster } from '../clusterAccess.ts';
+import type { IntentActor, PermissionCheck } from '../intentActor.ts';
 import { type ReadIntentSettings, requireWrites } from '../intentSettings.ts';
 import type { Dispatch } from '../tasks/taskJob.ts';
 import type { TaskRunner } from '../tasks/taskRunner.ts';

@@ -1,7 +1,7 @@
 import type { GuestSettings } from '../../../contract/intent/guidedChanges.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
-import { editableSettings } from '../guest/editableSettings.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
+import { editableSettings } from '../guest/editableSettings.ts';
 import { planFindingMessages } from '../plan/planFindingMessages.ts';
 import { findGuest, readGuestState, readGuestStatus } from '../probe/guestState.ts';
 

@@ -9,7 +9,8 @@ export const migrationCheckMessages = defineMessages('migrationCheck', {
   targetBlocked: 'Guest {vmid} cannot be migrated to {node}. {reason}',
   canceled: 'A partial copy of the local disks may remain on the target node. Check its storage.',
   startFailedOnTarget: 'HA could not start the guest on {node}.',
-  leftStopped: 'The guest was running before the migration but is now stopped. Fix the problem, then start the guest.',
+  leftStopped:
+    'The guest was running before the migration but is now stopped. Fix the problem, then start the guest.',
 
   partnerBlocked: 'HA would also migrate guest {vmid}, which cannot be moved to that node. {reason}',
   partnerAtRisk: 'HA would also migrate guest {vmid}. {reason}',
@@ -30,7 +31,8 @@ export const migrationCheckMessages = defineMessages('migrationCheck', {
   drainNodeOffline: 'Node {node} is offline, so its guests cannot be migrated. Check its power and network.',
   targetsNotReported: 'Proxmox did not report which nodes the guest can migrate to.',
   noOtherNode: 'No other nodes are available.',
-  relocateOrShutDown: 'Shut down the guest, or use HA to relocate it. Relocating restarts the guest on another node.',
+  relocateOrShutDown:
+    'Shut down the guest, or use HA to relocate it. Relocating restarts the guest on another node.',
   haTargetUnknown: 'Cannot determine whether HA will move the guest when the node enters maintenance mode.',
   haTargetUnsafe: 'HA will select {node} as the target when maintenance mode is enabled. {reason}',
 });

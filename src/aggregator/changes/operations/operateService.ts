@@ -24,8 +24,8 @@ import { withApprovalBlockers } from '../approvals/snapshotGuard.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
 import type { ChangeResult } from '../changeResult.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
-import type { ActorLookup, IntentActor } from '../intentActor.ts';
 import type { IntentCluster } from '../clusterAccess.ts';
+import type { ActorLookup, IntentActor } from '../intentActor.ts';
 import { type ReadIntentSettings, requireWrites } from '../intentSettings.ts';
 import { listBackups } from '../restore/backupList.ts';
 import { previewRestore } from '../restore/previewRestore.ts';
@@ -38,10 +38,10 @@ import type { TaskRunner } from '../tasks/taskRunner.ts';
 import { type ConflictBlocker, checkSteps, type ParsedStep } from './checkStep.ts';
 import { planDrain } from './drainPlan.ts';
 import { readGuestSubject } from './guestSubject.ts';
-import { executeOperationStep, recoverStep } from './operationStep.ts';
-import { createOperationWork, type OperationWorkOptions } from './operationWork.ts';
 import { operationByName } from './operationRegistry.ts';
+import { executeOperationStep, recoverStep } from './operationStep.ts';
 import { operationStepMessages } from './operationStepMessages.ts';
+import { createOperationWork, type OperationWorkOptions } from './operationWork.ts';
 import { VmidAllocator } from './vmidAllocator.ts';
 
 /** Implements the `/operate` routes, which check and start operations on guests, nodes and HA. */

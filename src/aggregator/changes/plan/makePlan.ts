@@ -9,12 +9,12 @@ import type { ClusterSnapshot } from '../../../ha/prediction/clusterSnapshot.ts'
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import type { ApprovalRequestRecord } from '../../store/approvalRequestRepository.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
+import type { IntentCluster } from '../clusterAccess.ts';
 import { deviceFindings } from '../guest/deviceRules.ts';
 import { desiredName } from '../guest/guestParams.ts';
 import { networkFindings } from '../guest/networkValidation.ts';
 import { blockedChange, type PreparedChange } from '../guest/preparedChange.ts';
 import { type IntentActor, permissionFor } from '../intentActor.ts';
-import type { IntentCluster } from '../clusterAccess.ts';
 import { type IntentSettings, writeBlocker } from '../intentSettings.ts';
 import { blocked, mostSevere } from '../preflight/findings.ts';
 import { privilegeFindings } from '../preflight/privilegeFindings.ts';

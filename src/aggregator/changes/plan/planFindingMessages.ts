@@ -34,8 +34,7 @@ export const planFindingMessages = defineMessages('planFinding', {
   nodeInMaintenance: 'Node {node} is in maintenance mode.',
   targetInMaintenance: 'Node {node} is in maintenance mode. Disable maintenance mode or choose another node.',
   maintenanceUnknown: 'Proxmox did not report whether {node} is in maintenance mode.',
-  tooManyCpus:
-    'The guest has {vcpus} vCPUs and will not start on {node}, which has only {cpus} CPUs.',
+  tooManyCpus: 'The guest has {vcpus} vCPUs and will not start on {node}, which has only {cpus} CPUs.',
   memoryUnknown: 'Proxmox did not report the free memory of {node}.',
   memoryInsufficient: '{node} needs {gib} GiB more memory to run this guest.',
   lowMemory: '{node} will have only {gib} GiB of free memory while this guest is running.',
@@ -138,8 +137,7 @@ export const planFindingMessages = defineMessages('planFinding', {
   updatesTemplate: 'Guest {vmid} is a template. Future clones will inherit the change.',
   templateDiskNotResizable:
     'The disks of a template cannot be resized. Resize the disks of its clones instead.',
-  requiresStop:
-    'Cannot change {keys} while the guest is {status}. Shut it down, then create a new plan.',
+  requiresStop: 'Cannot change {keys} while the guest is {status}. Shut it down, then create a new plan.',
   savedAsPending:
     'The VM is running, so {key} will be saved as a pending change. It will take effect when the VM is stopped and started, or rebooted through Proxmox.',
   memoryHotplugged: 'The VM has memory hotplug enabled, so Proxmox will change its memory immediately.',

@@ -2,8 +2,8 @@ import * as z from 'zod';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { parsePveRows } from '../../../pve/values.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
-import { storageOf, volumesOf } from '../guest/volumes.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
+import { storageOf, volumesOf } from '../guest/volumes.ts';
 
 /** Finds the linked clones that prevent the deletion of a template. */
 

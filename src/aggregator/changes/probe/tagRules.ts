@@ -1,8 +1,8 @@
 import { parsePropertyString } from '../../../base/propertyString.ts';
 import { parsePermissions } from '../../../pve/permissions.ts';
 import { isJsonObject, type RawRow } from '../../../pve/values.ts';
-import { parseTags } from '../guest/tags.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
+import { parseTags } from '../guest/tags.ts';
 
 /** Reads the tag restrictions from the datacenter options. */
 

@@ -34,7 +34,10 @@ export async function overwriteFindings(
   const { kind, config } = guest;
   if (backup.listEntry.vmid !== vmid)
     return [
-      blocked('backup_of_other_vmid', restoreMessages.vmidMismatch({ volume: backup.listEntry.volume, vmid })),
+      blocked(
+        'backup_of_other_vmid',
+        restoreMessages.vmidMismatch({ volume: backup.listEntry.volume, vmid }),
+      ),
     ];
   if (backup.listEntry.kind !== kind)
     return [blocked('backup_of_other_type', restoreMessages.guestTypeMismatch({ vmid }))];

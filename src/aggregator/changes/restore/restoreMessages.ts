@@ -26,7 +26,8 @@ export const restoreMessages = defineMessages('restore', {
   previousRestoreFailed:
     'The last restore of this backup on {node} failed, so the backup may be corrupt. Check that task before you overwrite the guest.',
 
-  storageUnusable: 'The disks cannot be restored to storage {storage} on {node}. Choose another storage or node.',
+  storageUnusable:
+    'The disks cannot be restored to storage {storage} on {node}. Choose another storage or node.',
   spaceUnknown:
     'The free space of {storage} is unknown. The restore will fail if the storage runs out of space.',
   storageFull:

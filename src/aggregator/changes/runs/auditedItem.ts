@@ -5,8 +5,8 @@ import type { AuditCompletion, AuditJournal } from '../../audit/auditJournal.ts'
 import type { RunItemRecord } from '../../store/runRepository.ts';
 import type { ChangeResult } from '../changeResult.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
-import type { IntentActor } from '../intentActor.ts';
 import type { IntentCluster } from '../clusterAccess.ts';
+import type { IntentActor } from '../intentActor.ts';
 import type { RunControl } from './runEngine.ts';
 import { runEngineMessages } from './runEngineMessages.ts';
 

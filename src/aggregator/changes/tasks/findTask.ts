@@ -1,6 +1,6 @@
 import type { Clock } from '../../../base/clock.ts';
-import { readPastNodeTime } from '../clusterTime.ts';
 import type { IntentCluster } from '../clusterAccess.ts';
+import { readPastNodeTime } from '../clusterTime.ts';
 import { type ListedTask, listLoggedTasks, listRecentTasks, type TaskQuery } from './listTasks.ts';
 import { taskRunnerMessages } from './taskRunnerMessages.ts';
 import { parseUpid } from './upid.ts';

@@ -1,6 +1,6 @@
 import { changeServiceMessages } from '../changeServiceMessages.ts';
-import { readPastNodeTime } from '../clusterTime.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
+import { readPastNodeTime } from '../clusterTime.ts';
 import { readTaskResult } from './followTask.ts';
 import { listRecentTasks } from './listTasks.ts';
 

@@ -43,7 +43,8 @@ export const checkMessages = defineMessages('cliCheck', {
     'The store at {location} is from an older version. It will be upgraded when the aggregator next starts, so run the backup command first.',
   storeUnusable: "Cannot use the store ({reason}). Check the free disk space and this user's permissions.",
   noKey: 'No API keys have been created, so all requests will be rejected. Run "keys bootstrap".',
-  noChannel: 'No notification channels are configured, so alarms are only shown in the editor. Add notifications.channels.',
+  noChannel:
+    'No notification channels are configured, so alarms are only shown in the editor. Add notifications.channels.',
   channels: '{count} {count:channel is|channels are} configured. Run "test-notification" to test delivery.',
   netboxConnected: 'Connected to NetBox {version}.',
   netboxFailed: 'Cannot use NetBox ({reason}). Check its URL and token.',

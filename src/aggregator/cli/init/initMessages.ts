@@ -59,7 +59,8 @@ export const initMessages = defineMessages('cliInit', {
   emailAddressesRequired: '--channel email requires --mail-from and --mail-to.',
   conflictingTrustOptions: '--fingerprint cannot be combined with --ca-file.',
   storeNotFile: '--store must be the path of a SQLite file. For PostgreSQL, omit it and set {variable}.',
-  invalidName: '--name must be at most 63 characters long and contain only letters, digits, dots, hyphens and underscores.',
+  invalidName:
+    '--name must be at most 63 characters long and contain only letters, digits, dots, hyphens and underscores.',
   invalidFingerprint: '--fingerprint must be a SHA-256 fingerprint (32 hexadecimal pairs).',
   invalidUrl: 'The address must be a host name or a URL such as https://pve1.example.net:8006.',
   invalidToken: 'The token must have the format user@realm!tokenid=secret.',

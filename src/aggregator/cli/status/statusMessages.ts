@@ -16,7 +16,8 @@ export const statusMessages = defineMessages('cliStatus', {
   timedOut:
     'Timed out after {seconds}s while getting the status. Check the connections, or increase --timeout.',
   notSupported: '{server} does not report alarms. Check the address, or upgrade the aggregator.',
-  unknownCluster: 'Cluster {cluster} was not found. Check the name and make sure the API key has access to the cluster.',
+  unknownCluster:
+    'Cluster {cluster} was not found. Check the name and make sure the API key has access to the cluster.',
   intentionallyOffListUnreadable:
     'Could not load the list of nodes and storages that are marked as intentionally off. {reason}',
   noClusters: 'No clusters were found. Check the configuration and the cluster access of the API key.',

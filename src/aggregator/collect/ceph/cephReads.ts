@@ -42,7 +42,7 @@ const retryMs: Readonly<Record<CephFailure['kind'], number>> = {
   error: 30_000,
   forbidden: 3 * minuteMs,
   notOffered: 5 * minuteMs,
-  absent: 10 * minuteMs,
+  notInstalled: 10 * minuteMs,
 };
 
 /** The parts that are read again as soon as the status changes. */

@@ -87,7 +87,7 @@ export class CephRequests {
       const result = isAbsent ? cachedFailure.failure : await this.read(`${prefix}/${name}`, parse);
       this.#failing.delete(`${prefix}/${name}`);
       if ('value' in result || result.kind === 'forbidden') return result;
-      if (result.kind === 'absent') {
+      if (result.kind === 'notInstalled') {
         if (!isAbsent) this.#notInstalled.set(prefix, { atMs: this.#clock.monotonicMs(), failure: result });
         absent = result;
         continue;
@@ -116,7 +116,7 @@ function classify(thrown: unknown): CephFailure {
   const error = plainText(thrown.message, 300);
   if (code === 'forbidden' || code === 'timeout') return { kind: code, error };
   if (httpStatus === 501) return { kind: 'notOffered', error };
-  if (isCephNotInstalled(error)) return { kind: 'absent', error };
+  if (isCephNotInstalled(error)) return { kind: 'notInstalled', error };
   if (connectionCodes.has(code)) return { kind: 'connection', error };
   return { kind: timeoutPattern.test(error) ? 'timeout' : 'error', error };
 }

@@ -16,6 +16,7 @@ import { type WriteOutcome, writePlan } from '../../netbox/writePlan.ts';
 import type { StageResult } from '../../serve/stream/stageStream.ts';
 import { discoverHardware } from '../hardware/discoverHardware.ts';
 import { compareJob, type JobComparisonResult } from './compareJob.ts';
+import { CompletedSyncJob } from './completedSyncJob.ts';
 import { JobLock, type JobSession } from './jobLock.ts';
 import { type ClusterOrphans, markedOrphansText, OrphanTracker, unmarkedOrphans } from './orphanTracker.ts';
 import { fullUpdateScope, readRunningJob } from './runningJob.ts';
@@ -24,7 +25,6 @@ import { ClusterUnavailableError, type JobScope, type StageRequest } from './sta
 import { mergeResults, missingReason, toStageResult, warningsOf } from './stageResult.ts';
 import { stageOf, stageOrder } from './stageScope.ts';
 import { syncStageMessages } from './syncStageMessages.ts';
-import { CompletedSyncJob } from './completedSyncJob.ts';
 
 /** Runs the stages of the NetBox plugin's sync jobs. */
 

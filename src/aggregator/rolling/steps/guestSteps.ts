@@ -37,7 +37,10 @@ export const drain: Step = async (context) => {
     (guest) => guest.downtime === 'restart' && !state.accepted.includes(restartKey(guest)),
   );
   if (unaccepted !== undefined)
-    return pauseIfPersistent(messages.restartNotPreviewed.message(guestParams(unaccepted)), restartKey(unaccepted));
+    return pauseIfPersistent(
+      messages.restartNotPreviewed.message(guestParams(unaccepted)),
+      restartKey(unaccepted),
+    );
   const guest = remainingGuests.find(({ action }) => action === 'migrate');
   if (guest?.target == null) return finishDrain(context, remainingGuests);
   const findings = await checkTarget(input, guest, node.name, guest.target);
@@ -77,7 +80,8 @@ export const returnGuests: Step = async (context) => {
   if (waitReason !== undefined) return waitReason;
   const active = await readActiveVmids(cluster.api, node.name);
   const locationOf = ({ vmid }: GuestState): string | null => input.live.facts.guests.get(vmid)?.node ?? null;
-  const isAwaitingReturn = ({ state }: GuestState): boolean => state !== 'returned' && state !== 'not_returned';
+  const isAwaitingReturn = ({ state }: GuestState): boolean =>
+    state !== 'returned' && state !== 'not_returned';
   for (const guest of node.guests.filter(isAwaitingReturn))
     guest.state = stateOnReturn(guest, active.has(guest.vmid), locationOf(guest), node.name);
   const rank = ({ action }: GuestState): number => ['shutdown', 'migrate', 'ha'].indexOf(action);

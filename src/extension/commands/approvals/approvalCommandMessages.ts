@@ -24,7 +24,8 @@ export const approvalCommandMessages = defineMessages('approvalCommand', {
   permissionUnknown: 'The aggregator did not report whether you have permission.',
   approveOneAtATime: 'Requests must be approved one at a time. Select a single request.',
   executeOneAtATime: 'Requests must be executed one at a time. Select a single request.',
-  targetUnknown: 'No action was taken because the aggregator did not report which guest this request applies to.',
+  targetUnknown:
+    'No action was taken because the aggregator did not report which guest this request applies to.',
 
   notExecuted:
     'The request for {guest} was not executed. {reason} The request is still approved, so you can try again.',

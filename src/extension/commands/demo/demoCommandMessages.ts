@@ -57,7 +57,8 @@ export const demoCommandMessages = defineMessages('demoCommand', {
 
   scenarioTitle: 'Run Scenario',
   selectScenario: 'Select a scenario to run on a simulated cluster',
-  noClusterForScenario: 'No simulated cluster has HA resources to fail over. Remove the demo and start it again.',
+  noClusterForScenario:
+    'No simulated cluster has HA resources to fail over. Remove the demo and start it again.',
   scenarioRunning:
     'A simulated failure is already in progress. Wait for it to finish, or cancel it from the progress notification.',
   scenarioProgress: 'Scenario on {cluster}',

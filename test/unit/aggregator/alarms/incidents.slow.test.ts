@@ -96,7 +96,9 @@ describe('alarms in a simulated incident', () => {
     await cluster.run(5 * minute);
     assert.deepEqual(statuses(), new Set(['stopped']));
     assert.ok(
-      explanationOf('quorumLost').includes(quorumAlarmMessages.guestsDownAfterRestart({ nodes: 'sim-n01', count: 3 })),
+      explanationOf('quorumLost').includes(
+        quorumAlarmMessages.guestsDownAfterRestart({ nodes: 'sim-n01', count: 3 }),
+      ),
     );
     assert.match(
       cluster.alarms('quorumLost')[0]?.summary ?? '',

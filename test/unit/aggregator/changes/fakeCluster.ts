@@ -1,5 +1,5 @@
-import type { IntentActor } from '../../../../src/aggregator/changes/intentActor.ts';
 import type { IntentCluster } from '../../../../src/aggregator/changes/clusterAccess.ts';
+import type { IntentActor } from '../../../../src/aggregator/changes/intentActor.ts';
 import type { IntentSettings } from '../../../../src/aggregator/changes/intentSettings.ts';
 import type { Clock } from '../../../../src/base/clock.ts';
 import { HttpFailure } from '../../../../src/http/httpFailure.ts';

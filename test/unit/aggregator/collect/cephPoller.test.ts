@@ -46,7 +46,7 @@ describe('the Ceph poller', () => {
       await ceph.round();
       states.push(ceph.record.state);
     }
-    assert.deepEqual(states, ['absent', 'forbidden', 'failed']);
+    assert.deepEqual(states, ['notInstalled', 'forbidden', 'failed']);
   });
 
   it('reports a missing privilege while the cluster status is forbidden', async () => {

@@ -52,7 +52,10 @@ describe("the cache of a guest's details", () => {
     assert.deepEqual(failing.counts, [true, 1, 2]);
     for (const notice of failing.notices)
       assert.match(notice ?? '', messagePattern(guestPageMessages.cachedAt, { time }));
-    assert.match(failing.uptime ?? '', messagePattern(guestPageMessages.lastKnownUptime, { uptime: '1h', time }));
+    assert.match(
+      failing.uptime ?? '',
+      messagePattern(guestPageMessages.lastKnownUptime, { uptime: '1h', time }),
+    );
   });
 
   it('keeps all parts and their load times when the request fails', () => {

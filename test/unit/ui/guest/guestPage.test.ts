@@ -310,7 +310,10 @@ describe('guest page', () => {
   it('shows the last known HA state when the data is stale', () => {
     const model = page(101, buildFleet('prod', { quorum: { state: 'notQuorate', margin: -1 } }));
     assert.equal(model.ha.managed, 'yes');
-    assert.match(model.ha.summary, messagePattern(guestPageMessages.wasManagedOnCluster, { cluster: 'prod' }));
+    assert.match(
+      model.ha.summary,
+      messagePattern(guestPageMessages.wasManagedOnCluster, { cluster: 'prod' }),
+    );
     assert.equal(
       fact(model, commonMessages.state()),
       stateMessages.lastKnown({ state: haResourceStateMessages.started() }),

@@ -2,8 +2,8 @@ import * as z from 'zod';
 import { HttpFailure } from '../../../../http/httpFailure.ts';
 import { redactedConfig } from '../../../../pve/guestDetail.ts';
 import { parsePveRows, pveFlag, pveText } from '../../../../pve/values.ts';
-import { type GuestVolume, storageOf, volumesOf } from '../../guest/volumes.ts';
 import { type ClusterApi, guestPath } from '../../clusterAccess.ts';
+import { type GuestVolume, storageOf, volumesOf } from '../../guest/volumes.ts';
 import type { ActionSubject } from './guardedAction.ts';
 
 /** Detects disks that can only be rolled back to their latest snapshot. */

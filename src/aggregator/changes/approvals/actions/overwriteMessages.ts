@@ -4,13 +4,15 @@ import { defineMessages } from '../../../../base/messageCatalog.ts';
 export const overwriteMessages = defineMessages('overwrite', {
   label: 'restore',
   notOverwritten: 'The guest was not overwritten.',
-  backupChanged: 'Backup {volume} has changed since this request was submitted. Reject this request and create a new one.',
+  backupChanged:
+    'Backup {volume} has changed since this request was submitted. Reject this request and create a new one.',
   haWouldStart: 'HA would start guest {vmid} during the restore. Set its HA state to stopped first.',
 
   excludedVolumeDeleted: '{key} ({volume}) is not in the backup and will be deleted with all its data.',
   excludedDiskDetached: '{key} ({volume}) is not in the backup. It will be kept as an unused disk.',
   diskReplaced: '{key} ({volume}) will be deleted and restored from the backup.',
-  diskRestoredToOtherStorage: '{key} ({volume}) will be deleted and restored to a different storage ({storage}).',
+  diskRestoredToOtherStorage:
+    '{key} ({volume}) will be deleted and restored to a different storage ({storage}).',
   snapshotsDeleted: '{count} {count:snapshot|snapshots} will be deleted: {names}.',
   staysStopped: 'The guest is stopped and will stay off.',
   mustBeStopped: 'The guest must be shut down before the request is executed. It will stay off afterward.',

@@ -2,8 +2,8 @@ import * as z from 'zod';
 import { HttpFailure } from '../../../../http/httpFailure.ts';
 import { parsePermissions } from '../../../../pve/permissions.ts';
 import { parsePveRows } from '../../../../pve/values.ts';
-import { storageOf, volumesOf } from '../../guest/volumes.ts';
 import type { ClusterApi } from '../../clusterAccess.ts';
+import { storageOf, volumesOf } from '../../guest/volumes.ts';
 import type { LiveGuest } from '../guestSnapshot.ts';
 
 /** Checks which of a guest's disks still exist after a failed destroy task. */
