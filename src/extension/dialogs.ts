@@ -105,6 +105,11 @@ export function showNotificationUntil(
   });
 }
 
+/** Hides all notification toasts. Their notifications remain in the notification center. */
+export async function hideToasts(): Promise<void> {
+  await vscode.commands.executeCommand('notifications.hideToasts');
+}
+
 /** Prompts for one line of text, and stays open when it loses focus. Resolves to `undefined` if the user cancels. */
 export function promptForText(options: vscode.InputBoxOptions): Thenable<string | undefined> {
   const { title, prompt, validateInput } = options;

@@ -87,10 +87,13 @@ describe('incidents in a 1024x768 window while another connection is failing', f
   };
 
   // This test must run first, because a recently reported alarm triggers no second notification.
-  it('keeps a notification while its alarm is on screen, and closes it when the alarm ends', async () => {
+  it('keeps a notification in the notification center until its alarm ends', async () => {
     const paused = withSubject('db-01', guestAlarmMessages.ioError());
     const isReported = async (): Promise<boolean> =>
       (await workbench.notifications()).some((text) => paused.test(text));
+    const inCenter = workbench.page.locator('.notifications-center .notification-list-item-message', {
+      hasText: paused,
+    });
     setDatabaseStatus('io-error')(simulator, workbench);
     try {
       await waitUntil('the notification', isReported, waitMs);
@@ -102,11 +105,14 @@ describe('incidents in a 1024x768 window while another connection is failing', f
         .locator('.notifications-toasts a', { hasText: notificationMessages.showAlarms() })
         .click();
       await (await workbench.webviewFrame(alarmViewMessages.title())).locator('.row-details').waitFor();
-      assert.ok(await isReported());
+      await waitUntil('the toast to be hidden', async () => !(await isReported()), waitMs);
+      await workbench.runCommand('Notifications: Show Notifications');
+      await inCenter.waitFor();
     } finally {
       setDatabaseStatus('running')(simulator, workbench);
     }
-    await waitUntil('the notification to close', async () => !(await isReported()), waitMs);
+    await inCenter.waitFor({ state: 'hidden' });
+    await workbench.page.keyboard.press('Escape');
   });
 
   it('shows an ignored HA rule on the HA tab, and predicts that a pinned guest will stay down', async () => {

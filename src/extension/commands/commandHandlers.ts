@@ -4,6 +4,7 @@ import { operationLabels } from '../../domain/text/operationLabels.ts';
 import { type GuestGrouping, parseGuestGrouping } from '../../ui/tree/guestGrouping.ts';
 import { emptyFilter } from '../../ui/tree/treeFilter.ts';
 import type { ChangesFeature } from '../changes/changesFeature.ts';
+import { hideToasts } from '../dialogs.ts';
 import type { IntentFeature } from '../intent/intentFeature.ts';
 import type { NetBoxFeature } from '../netbox/netboxFeature.ts';
 import type { Services } from '../services.ts';
@@ -41,6 +42,8 @@ export function commandHandlers(
   register('proxbox.showOverview', async () => void (await pages.open('proxbox.overview', '')));
   register('proxbox.showAlarms', async (argument) => {
     await pages.open('proxbox.alarms', knownRecordId(model, argument) ?? allClusters);
+    // The toasts would cover the table that lists the same alarms.
+    await hideToasts();
   });
   register('proxbox.connection.add', async () =>
     (await import('./connection/addConnection.ts')).addConnection(services),
