@@ -37,7 +37,7 @@ const paths: Readonly<Record<PveListName, string>> = {
   tasks: '/cluster/tasks',
 };
 
-/** The minimum time that a queued request waits for the previous one. */
+/** How long a running request can delay the next one. The queue allows longer for lists that are typically slow. */
 const queueWaitMs = 200;
 
 export interface PveClusterReaderOptions {
@@ -152,7 +152,7 @@ export class PveClusterReader implements ClusterReader {
 
   /** Returns `null` if the response is not a list. */
   async #request<List extends PveListName>(list: List): Promise<PveList<List> | null> {
-    // `ClusterAddress` also inspects the status, so it is parsed there.
+    // `EndpointSet.getStatus` returns the status already parsed, because it also uses it to check each address.
     if (list === 'status') return this.#requestStatus() as Promise<PveList<List>>;
     const data = await this.endpoints.get(paths[list], this.#timings.timeoutMs(list), (chunks) =>
       scanPveList(list, chunks, this.#lastParsed[list]),

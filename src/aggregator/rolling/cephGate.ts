@@ -137,7 +137,7 @@ export function cephOutageWaitReason(
       .map(({ name }) => name),
   };
   const lost = new Set([node, ...offNodes]);
-  // The health gate asks the user about unknown checks, and an accepted one must not stop the run here.
+  // Ignore unrecognized health checks. `cephHealthWaitReasons` reports them, and the user may have accepted them.
   const { io, why, blockChance } = worstVerdict(
     [allPools, ...ceph.storages].map((storage) => cephIoOf(ceph).redundancyAfterFailure(storage, lost)),
   );
@@ -145,7 +145,7 @@ export function cephOutageWaitReason(
   const params = { node, reason: why ?? '' };
   if (io === 'unknown')
     return { ...pauseIfPersistent(cephMessages.effectUnknown.message(params)), isUnknown: true };
-  // Wait if Ceph is still recovering. A problem with its layout will not resolve by itself, so it is a concern.
+  // Wait while Ceph is recovering. Too little redundancy will not resolve by itself, so pause the run if it persists.
   return (io === 'unsafe' && blockChance === undefined ? waitFor : pauseIfPersistent)(
     cephMessages.waitForCeph.message(params),
   );

@@ -89,7 +89,7 @@ export async function probeConnection(
             addresses: null,
           })),
         };
-        // Quorum is reported as soon as one address responds, so wait for the others.
+        // A cluster is loaded once one address responds. Wait for the others, so that the result covers all of them.
         const hasPendingEndpoints = clusters.some(
           ({ freshness, endpoints }) =>
             freshness.error === null && endpoints.some(({ state: reported }) => reported === 'never'),

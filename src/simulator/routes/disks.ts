@@ -73,7 +73,7 @@ export const diskRoutes: readonly Route[] = [
   }),
 ];
 
-/** Returns a storage of each ZFS pool of a node, by the name of the pool. */
+/** Maps the name of each ZFS pool on a node to one of the storages that use it. */
 function zfsPoolsOf(cluster: SimCluster, node: string): Map<string | undefined, SimStorage> {
   return new Map(
     storagesOf(cluster, node, 'zfspool').map((storage) => [

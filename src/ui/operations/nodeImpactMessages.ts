@@ -39,9 +39,9 @@ export const nodeImpactMessages = defineMessages('nodeImpact', {
   haCannotRestart:
     '{count} HA {count:guest|guests} will be stopped, and HA cannot restart {count:it|them} on another node.',
   haWaitsForReboot:
-    'By default, {count} HA {count:guest|guests} will be stopped and will stay down until the node is back.',
+    'With the default HA shutdown policy, {count} HA {count:guest|guests} will be stopped and will stay down until the node is back.',
   haRestartsElsewhere:
-    'By default, {count} HA {count:guest|guests} will be stopped. HA will restart {count:it on another node|them on other nodes} a minute or two later, if the HA rules allow.',
+    'With the default HA shutdown policy, {count} HA {count:guest|guests} will be stopped. HA will restart {count:it on another node|them on other nodes} a minute or two later, if the HA rules allow.',
   shutdownPolicy: "The datacenter's HA shutdown policy can override this behavior.",
   noQuorumNow: 'The cluster currently has no quorum.',
   quorumUnknown: 'Could not determine whether the cluster will keep quorum without this node.',

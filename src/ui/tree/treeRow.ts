@@ -61,12 +61,15 @@ export interface FleetTree extends Disposable {
   children(id: string | null): readonly string[];
   /** Returns `undefined` if the row no longer exists. */
   row(id: string): TreeRow | undefined;
-  /** Returns the id of the row that shows a record. In an explicit grouping, a guest with HA shares the row of its resource. */
+  /**
+   * Returns the id of the row that shows a record. Unless the grouping is `automatic`, an HA guest and its HA resource
+   * share one row, which has the id of the resource.
+   */
   rowOf(recordId: string): string;
   parent(id: string): string | null;
-  /** Includes a row in its truncated branch so that it can be revealed. Replaces the previously included row. */
+  /** Shows a row that is beyond its parent's row limit, so that it can be revealed. Only one such row is shown. */
   include(id: string): void;
-  /** Loads its code on first use, because activation does not need it. */
+  /** Returns a row's tooltip. The tooltip module is imported lazily to keep activation fast. */
   tooltip(id: string): Promise<RowTooltip>;
   /** Fires once per batch of changes, with only the rows whose content or children differ. */
   readonly onDidChange: Event<TreeChange>;

@@ -47,7 +47,7 @@ export const operationStepMessages = defineMessages('operationStep', {
   hintWakeOnLan: "Set the MAC address in the node's options in Proxmox, or power the node on manually.",
 
   nodeNotOnline: 'Node {node} is not online and cannot receive commands.',
-  nodeRebooted: 'Rebooted.',
-  nodeShutDown: 'Shut down.',
-  nodePoweredOn: 'Powered on.',
+  nodeRebooted: 'The node was rebooted.',
+  nodeShutDown: 'The node was shut down.',
+  nodePoweredOn: 'The node was powered on.',
 });
