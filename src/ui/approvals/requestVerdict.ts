@@ -81,7 +81,7 @@ function excludedDisksBanner(keys: readonly string[]): Banner {
 
 function haCommentBanner(comment: string): Banner {
   const summary = messages.haComment({ comment: plainText(comment, 255) });
-  return verdictBanner('haComment', { tone: 'off', icon: 'comment' }, summary, messages.haCommentNextStep());
+  return verdictBanner('haComment', { tone: 'warn', icon: 'comment' }, summary, messages.haCommentNextStep());
 }
 
 function backupBanner(result: ComparisonResult, serverNowMs: number, areAllDisksIncluded: boolean): Banner {

@@ -4,11 +4,11 @@ import { changeTextMessages } from './changeTextMessages.ts';
 
 /** Summarizes the number and total size of a guest's disks. */
 
-/** Returns the disks and mount points of a guest. CD-ROM drives are excluded, because they hold no guest data. */
+/** Returns the disks, mount points and unused disks of a guest. CD-ROM drives hold no guest data and are excluded. */
 export function disksOf({ config }: GuestSnapshot): [key: string, value: string][] {
   return Object.entries(config).filter(
     ([key, value]) =>
-      /^(scsi|sata|ide|virtio|mp)\d+$|^rootfs$/.test(key) && !/media=cdrom|^none\b/.test(value),
+      /^(scsi|sata|ide|virtio|mp|unused)\d+$|^rootfs$/.test(key) && !/media=cdrom|^none\b/.test(value),
   );
 }
 

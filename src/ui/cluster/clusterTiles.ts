@@ -140,7 +140,10 @@ function toleranceTile(model: FleetModel, { entry, context }: ClusterView): Tile
       ...(context.staleReason === null ? { detail: clusterLabelMessages.calculating() } : {}),
     };
   const { tone, badge, explanation } = tolerance;
-  if (tone === 'ok') return { label, value: commonMessages.yes(), detail: toleranceScope(model, entry.id) };
+  if (tone === 'ok') {
+    const value = countUnprotected(model, entry.id) === 0 ? commonMessages.yes() : messages.haGuestsOnly();
+    return { label, value, detail: toleranceScope(model, entry.id) };
+  }
   const action = { kind: 'input', name: tabInput, value: 'ha' } as const;
   const detail = [{ link: messages.showReason(), action }];
   if (isToleranceUncertain(model, entry.id))

@@ -116,10 +116,15 @@ export function guestHaPart(
   if (isUnmanaged && !isOutdated(context) && incompleteReason(context) === null) {
     const node = guest.node === null ? guestPageMessages.unnamedNode() : nameText(guest.node);
     const isGuestNodeOffline = entry !== undefined && model.isOffline(entry.id, guest.node);
+    // Without quorum, an offline node may only be unreachable, and a restore could duplicate a running guest.
+    const describeOutage =
+      context?.staleReason === null
+        ? guestPageMessages.unmanagedNodeOffline
+        : guestPageMessages.unmanagedNodeUnreachable;
     return withoutResource(
       'no',
       isGuestNodeOffline
-        ? guestPageMessages.unmanagedNodeOffline({ node })
+        ? describeOutage({ node })
         : guest.status === 'stopped'
           ? guestPageMessages.unmanagedStopped()
           : guestPageMessages.unmanaged({ node }),

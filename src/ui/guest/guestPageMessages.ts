@@ -27,7 +27,7 @@ export const guestPageMessages = defineMessages('guestPage', {
   unavailable: 'Unavailable: {reason}',
   notSupportedByServer: 'Not supported by this server',
   sectionUnavailable: 'This section could not be loaded: {reason}',
-  nodeOffline: 'This data cannot be loaded while {node} is offline.',
+  nodeOffline: 'This data cannot be loaded while {node} is offline or unreachable.',
   clusterStale: 'This data cannot be loaded while the cluster is unreachable.',
   cachedAt: 'Showing data from {time}.',
   notListed: 'This VMID is not in the last known guest list.',
@@ -48,6 +48,8 @@ export const guestPageMessages = defineMessages('guestPage', {
   requestedIgnored: 'Its requested state is "ignored", so HA will not monitor or recover it.',
   requestedDisabled: 'Its requested state is "disabled", so it will not be moved if {node} fails.',
   requestedStopped: 'Its requested state is "stopped", so it will be moved but not started if {node} fails.',
+  unmanagedNodeUnreachable:
+    'HA will not restart this guest. It may still be running on {node}, so restore quorum before you consider restoring a backup.',
   unmanagedNodeOffline: 'HA will not restart this guest. Bring {node} back online, or restore a backup.',
   unmanaged: 'If {node} fails, this guest will stay down because HA does not manage it.',
   unmanagedStopped: 'HA does not manage this guest and will not start or move it.',

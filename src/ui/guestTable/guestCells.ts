@@ -12,7 +12,6 @@ import { linkTo } from '../pages/blocks.ts';
 import { listText } from '../table/tableCells.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { withHealthyTone } from '../text/healthyState.ts';
-import { quorumLossMessages } from '../text/quorumLossMessages.ts';
 import { toneIcons } from '../text/rowFormatting.ts';
 import type { BackupSummary } from './backupSummary.ts';
 import { type GuestRow, hasOldSnapshot } from './guestRow.ts';
@@ -34,7 +33,7 @@ const unknownCell = (reason: string | null): GridCell => mutedCell(commonMessage
 function missingCell(response: unknown): GridCell {
   return response === undefined
     ? mutedCell(messages.pending(), null)
-    : unknownCell(messages.detailsNotLoaded());
+    : mutedCell(messages.notLoadedCell(), messages.detailsNotLoaded());
 }
 
 function warning(text: string): Span[] {
@@ -51,7 +50,6 @@ const shortLabels = new Map([
   [stateMessages.lastSeen.code, commonMessages.unknown()],
   [guestStateMessages.unknown.code, commonMessages.unknown()],
   [guestStateMessages.haUnknown.code, commonMessages.unknown()],
-  [quorumLossMessages.downOnNode.code, messages.downHereState()],
   [guestStateMessages.locked.code, messages.lockedState()],
   [haResourceStateMessages.awaitingFencing.code, messages.fencingState()],
   [haResourceStateMessages.noEligibleNode.code, messages.noNodeState()],

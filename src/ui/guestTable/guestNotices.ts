@@ -49,7 +49,7 @@ function staleNotice(
 
 const legends = [
   [downGuestMessages.down.code, messages.downLegend()],
-  [quorumLossMessages.downOnNode.code, messages.downHereLegend()],
+  [quorumLossMessages.downOnNode.code, messages.downOnNodeLegend()],
   [quorumLossMessages.mayBeDown.code, messages.mayBeDownLegend()],
 ] as const;
 

@@ -208,6 +208,7 @@ describe('the page of an approval request', () => {
       unused0: 'a:2',
     });
     assert.ok(vm.includes(requestPageMessages.disksExcluded({ disks: 'scsi1, unused0', count: 2 })));
+    assert.match(vm, /^- unused0: a:2$/m);
     const container = textFor('lxc', { rootfs: 'a:0', mp0: 'a:1,mp=/a', mp1: 'a:2,mp=/b,backup=1' });
     assert.ok(container.includes(requestPageMessages.disksExcluded({ disks: 'mp0', count: 1 })));
     assert.deepEqual(

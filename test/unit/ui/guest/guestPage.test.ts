@@ -81,6 +81,17 @@ describe('guest page', () => {
     assert.match(lost.guest.memory, messagePattern(guestPageMessages.lastKnownUsage));
   });
 
+  it('does not recommend a restore while the cluster has no quorum', () => {
+    const quorum = { state: 'notQuorate', votes: 1, expectedVotes: 3 } as const;
+    const lost = page(103, {
+      ...buildFleet(),
+      clusters: [buildCluster('prod', { quorum })],
+      nodes: [buildOfflineNode('pve1', builtAtMs), buildNode('pve2'), buildOfflineNode('pve3', builtAtMs)],
+      guests: [buildGuest(103, { haManaged: 'notManaged' })],
+    });
+    assert.equal(lost.ha.summary, guestPageMessages.unmanagedNodeUnreachable({ node: 'pve1' }));
+  });
+
   it('describes an unmanaged guest on an offline node, without inventing its usage', () => {
     const unread = { cpuRatio: null, maxCpu: null, memoryBytes: null, maxMemoryBytes: 4 * 1024 ** 3 };
     const lost = page(103, {

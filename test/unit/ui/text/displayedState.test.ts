@@ -378,8 +378,8 @@ describe('every view of a guest in a cluster without quorum', () => {
     const { table } = await loseQuorum();
     const notices = JSON.stringify(table.grid.notices);
     const isExplained = (legend: string) => notices.includes(JSON.stringify(legend).slice(1, -1));
-    const { downLegend, downHereLegend, mayBeDownLegend } = guestTableMessages;
-    assert.deepEqual([downLegend(), downHereLegend(), mayBeDownLegend()].map(isExplained), [
+    const { downLegend, downOnNodeLegend, mayBeDownLegend } = guestTableMessages;
+    assert.deepEqual([downLegend(), downOnNodeLegend(), mayBeDownLegend()].map(isExplained), [
       false,
       true,
       true,
