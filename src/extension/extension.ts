@@ -57,7 +57,7 @@ export function activate(context: vscode.ExtensionContext): TestAccess | undefin
       poller: async () => (await changes.load()).poller,
       netbox: async () => (await netbox.load()).poller,
       rolling: async () =>
-        (await import('./rolling/rollingActions.ts')).createRollingPort(await changes.load()),
+        (await import('./rolling/rollingActions.ts')).createRollingUpdateHost(await changes.load()),
       plans: async (pageKey) => (await intent.load()).documents.planSources(pageKey),
     }),
   );

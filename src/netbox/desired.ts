@@ -92,7 +92,7 @@ export interface DesiredObject {
 }
 
 /** A finding about an object, which is reported whether or not the object is written. */
-export interface Remark extends Message {
+export interface SyncFinding extends Message {
   readonly cluster: string | null;
   readonly label: string;
 }
@@ -101,9 +101,9 @@ export interface Remark extends Message {
 export class DesiredObjects {
   readonly #objects = new Map<string, DesiredObject>();
   readonly #keysByKind = new MultiMap<NetBoxKind, string>();
-  readonly remarks: Remark[] = [];
+  readonly remarks: SyncFinding[] = [];
   /** Objects that could not be compared, and therefore must not be reported as up to date. */
-  readonly problems: Remark[] = [];
+  readonly problems: SyncFinding[] = [];
   /** Keys of the guests that exist in Proxmox but are excluded by the configuration. */
   readonly excluded = new Set<string>();
   readonly #excludedNetworks: readonly (IpNetwork | null)[];

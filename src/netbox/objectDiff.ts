@@ -13,7 +13,7 @@ import {
   type DesiredObject,
   type DesiredObjects,
   isRef,
-  type Remark,
+  type SyncFinding,
   type SourceInfo,
 } from './desired.ts';
 import { hasOwnershipRecord, objectTypes, writeRankOf } from './kinds.ts';
@@ -33,7 +33,7 @@ type Values = Readonly<Record<string, unknown>>;
 
 /** Computes the field changes that an object's ownership allows, together with its new ownership record. */
 export class ObjectDiff {
-  readonly remarks: Remark[] = [];
+  readonly remarks: SyncFinding[] = [];
   readonly #desired: DesiredObjects;
   readonly #actual: ActualObjects;
   readonly #matching: Matching;

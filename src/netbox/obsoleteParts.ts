@@ -1,5 +1,5 @@
 import { type ActualObject, type ActualObjects, fieldOf, macsOf, textOf } from './actual.ts';
-import type { DesiredObject, DesiredObjects, Remark } from './desired.ts';
+import type { DesiredObject, DesiredObjects, SyncFinding } from './desired.ts';
 import type { MatchResults } from './matchResults.ts';
 import { MultiMap } from './multiMap.ts';
 import { netboxChangeMessages } from './netboxChangeMessages.ts';
@@ -19,7 +19,7 @@ type PartKind = keyof typeof partDefinitions;
 export interface ObsoleteParts {
   readonly removals: readonly Change[];
   /** Remarks about parts that are kept although Proxmox does not have them. */
-  readonly remarks: readonly Remark[];
+  readonly remarks: readonly SyncFinding[];
 }
 
 /**
@@ -32,7 +32,7 @@ export function findObsoleteParts(
   matching: MatchResults,
 ): ObsoleteParts {
   const removals: Change[] = [];
-  const remarks: Remark[] = [];
+  const remarks: SyncFinding[] = [];
   const addresses = addressesByInterface(actual);
   for (const kind of ['ipAddress', 'disk', 'vmInterface'] as const)
     for (const object of actual.all(kind)) {

@@ -1,6 +1,6 @@
 import { type ActualObjects, fieldOf, tagsOf, textOf } from './actual.ts';
 import { DeletionPreviews } from './deletionPreview.ts';
-import type { Remark } from './desired.ts';
+import type { SyncFinding } from './desired.ts';
 import type { Matching } from './matching.ts';
 import { netboxChangeMessages } from './netboxChangeMessages.ts';
 import { netboxFindingMessages } from './netboxFindingMessages.ts';
@@ -53,8 +53,8 @@ export function findOrphanedVms(actual: ActualObjects, matching: Matching): Orph
  * Reports the devices of nodes that have left their cluster. The hardware may still exist, so a sweep never changes
  * them.
  */
-export function reportOrphanedDevices(actual: ActualObjects, matching: Matching): Remark[] {
-  return actual.all('device').flatMap((device): Remark[] => {
+export function reportOrphanedDevices(actual: ActualObjects, matching: Matching): SyncFinding[] {
+  return actual.all('device').flatMap((device): SyncFinding[] => {
     const orphanInfo = matching.subjects.orphanInfo(device);
     if (orphanInfo === null || fieldOf(device, 'cluster') === null) return [];
     const message = orphanInfo.isReplaced

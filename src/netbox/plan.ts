@@ -1,5 +1,5 @@
 import type { Message } from '../base/messageCatalog.ts';
-import type { FieldValue, Ref, Remark } from './desired.ts';
+import type { FieldValue, Ref, SyncFinding } from './desired.ts';
 import type { NetBoxKind } from './kinds.ts';
 
 /** Types of a NetBox plan: the changes that make NetBox match Proxmox. */
@@ -104,9 +104,9 @@ export interface NetBoxPlan {
   readonly possibleMatches: readonly PossibleMatch[];
   readonly orphans: readonly OrphanedVm[];
   /** Objects that cannot be compared or written, and why. */
-  readonly problems: readonly Remark[];
+  readonly problems: readonly SyncFinding[];
   /** Informational findings that need no action. */
-  readonly remarks: readonly Remark[];
+  readonly remarks: readonly SyncFinding[];
   /** NetBox IDs of the existing objects by key, for resolving references. */
   readonly ids: ReadonlyMap<string, number>;
   /** The number of objects that are up to date. */

@@ -2,7 +2,7 @@ import type { Message } from '../base/messageCatalog.ts';
 import { type ActualObject, type ActualObjects, fieldOf, sourceInfoOf } from './actual.ts';
 import { withAdoptionPreview } from './adoptionPreview.ts';
 import { withPlacement } from './clusterSite.ts';
-import { type DesiredObject, type DesiredObjects, isRef, type Remark } from './desired.ts';
+import { type DesiredObject, type DesiredObjects, isRef, type SyncFinding } from './desired.ts';
 import { desiredVlan, vidOf, withoutVlan, withVlan, withVlanCleared } from './interfaceVlans.ts';
 import { type KindDefinition, kindDefinitions, netBoxKinds } from './kinds.ts';
 import { isWritable, type Match, type MatchOptions } from './match.ts';
@@ -47,8 +47,8 @@ class Reconciler {
   readonly #vlans: VlanMatching;
   readonly #changes: Change[] = [];
   readonly #possibleMatches = new Map<string, PossibleMatch>();
-  readonly #problems: Remark[];
-  readonly #remarks: Remark[];
+  readonly #problems: SyncFinding[];
+  readonly #remarks: SyncFinding[];
   #unchanged = 0;
 
   constructor(desired: DesiredObjects, actual: ActualObjects, options: MatchOptions) {

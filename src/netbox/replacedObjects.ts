@@ -1,5 +1,5 @@
 import { type ActualObjects, customValuesOf, fieldOf, isRecord, textOf } from './actual.ts';
-import type { Remark } from './desired.ts';
+import type { SyncFinding } from './desired.ts';
 import { replacedSuffix } from './identities.ts';
 import { kindDefinitions } from './kinds.ts';
 import { isWritable, nameOfKey } from './match.ts';
@@ -62,7 +62,7 @@ function clearingChange(field: string, after: ValueToWrite): FieldChange {
 }
 
 /** Reports duplicate records of a cluster, node or guest. Only a user can decide which to keep. */
-export function duplicateProblems(matching: Matching): Remark[] {
+export function duplicateProblems(matching: Matching): SyncFinding[] {
   return matching.subjects.displaced().flatMap(({ object, desired, isReplaced }) => {
     const synced = matching.objectOf(desired.key);
     if (isReplaced || synced === null) return [];

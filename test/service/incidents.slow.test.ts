@@ -9,7 +9,7 @@ import { haAlarmMessages } from '../../src/domain/alarms/haAlarmMessages.ts';
 import { nodeAlarmMessages } from '../../src/domain/alarms/nodeAlarmMessages.ts';
 import { quorumAlarmMessages } from '../../src/domain/alarms/quorumAlarmMessages.ts';
 import { recoveryMessages } from '../../src/domain/alarms/recoveryMessages.ts';
-import { upkeepAlarmMessages } from '../../src/domain/alarms/upkeepAlarmMessages.ts';
+import { dataProtectionAlarmMessages } from '../../src/domain/alarms/dataProtectionAlarmMessages.ts';
 import { FleetModel } from '../../src/domain/fleet/fleetModel.ts';
 import { PredictionMonitor } from '../../src/domain/prediction/predictionMonitor.ts';
 import { failureStateMessages } from '../../src/domain/states/failureStateMessages.ts';
@@ -177,9 +177,9 @@ const incidents: readonly Incident[] = [
       world.tasks.finish(task, simulator.world.nowMs + 1_000, 'job errors');
     },
     bar: inOrder(
-      messagePattern(upkeepAlarmMessages.backupOnNode, { node: 'px-02' }),
-      messagePattern(upkeepAlarmMessages.failed),
-      messagePattern(upkeepAlarmMessages.maxNotBackedUp, { count }),
+      messagePattern(dataProtectionAlarmMessages.backupOnNode, { node: 'px-02' }),
+      messagePattern(dataProtectionAlarmMessages.failed),
+      messagePattern(dataProtectionAlarmMessages.maxNotBackedUp, { count }),
     ),
   },
   {
@@ -214,9 +214,9 @@ const incidents: readonly Incident[] = [
         node.certificate = (await createNodeCertificate(authority, node.name, [], -0.5)).cert;
     },
     bar: inOrder(
-      messagePattern(upkeepAlarmMessages.certificate, { node: /pve\d/ }),
-      messagePattern(upkeepAlarmMessages.certificateExpired, { age: '12h' }),
-      messagePattern(upkeepAlarmMessages.certificateRejected),
+      messagePattern(dataProtectionAlarmMessages.certificate, { node: /pve\d/ }),
+      messagePattern(dataProtectionAlarmMessages.certificateExpired, { age: '12h' }),
+      messagePattern(dataProtectionAlarmMessages.certificateRejected),
     ),
   },
 ];

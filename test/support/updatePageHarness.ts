@@ -5,7 +5,7 @@ import { fleetError } from '../../src/contract/model/createFleetError.ts';
 import type { PageController } from '../../src/ui/pages/pageController.ts';
 import { pageText } from '../../src/ui/pages/pageText.ts';
 import type { PreviewAddress, RunAddress } from '../../src/ui/rolling/rollingPageKey.ts';
-import type { RollingPort } from '../../src/ui/rolling/rollingPort.ts';
+import type { RollingUpdateHost } from '../../src/ui/rolling/rollingUpdateHost.ts';
 import { openRollingUpdatePage } from '../../src/ui/rolling/rollingUpdatePage.ts';
 import { openUpdatesPage } from '../../src/ui/updates/updatesPage.ts';
 import { snapshotWith } from '../unit/ui/changes/approvalRequestSupport.ts';
@@ -99,7 +99,7 @@ export async function showRollingPage(
     clusterNameOf: String,
     intent: { rolling } as IntentClient,
   };
-  const port: RollingPort = {
+  const port: RollingUpdateHost = {
     poller: { snapshot: () => undefined, connection: () => connection, refresh: async () => undefined },
     start: async (_clusterId, { preview_id: id }) =>
       server.isConfirmed ? reply(server.run, 'start', id) : null,

@@ -26,10 +26,10 @@ const harmfulFlags = /^(?:noup|nodown|pause\w*|norecover|nobackfill)$/;
 
 /** Reads the Ceph status from any online node. Never rejects. */
 export function readCephStatus(
-  { getSlow, clock }: RollingCluster,
+  { getWithLongTimeout, clock }: RollingCluster,
   { nodes }: ClusterFacts,
 ): Promise<CephResult<PveCephStatus>> {
-  const requests = new CephRequests(getSlow, clock);
+  const requests = new CephRequests(getWithLongTimeout, clock);
   requests.setNodes(nodes.flatMap(({ name, online }) => (online === true ? name : [])));
   return requests.readFromAnyNode('status', parseCephStatus, true);
 }
@@ -96,7 +96,7 @@ export async function readCephLayout(cluster: RollingCluster): Promise<Ceph | nu
   const snapshot = cluster.records();
   if (snapshot === null) return null;
   const poller = new CephPoller({
-    get: cluster.getSlow,
+    get: cluster.getWithLongTimeout,
     clock: cluster.clock,
     changed: () => undefined,
     shouldPollWithoutStorage: true,

@@ -27,7 +27,7 @@ import type { NodeState } from './rollingState.ts';
 export interface RollingCluster extends IntentCluster {
   readonly clock: Clock;
   /** Sends a slow request, whose failure must not cause an endpoint failover. */
-  readonly getSlow: ClusterApiClient['get'];
+  readonly getWithLongTimeout: ClusterApiClient['get'];
   /** Returns the collector's records, without reading anything. */
   records(): ClusterSnapshot | null;
   /** Returns current records that include the requirements of the guests on a node. */

@@ -28,7 +28,7 @@ export function createClusterLookup(sources: RollingClusterSources): (key: strin
     return {
       ...cluster,
       clock,
-      getSlow: client.get,
+      getWithLongTimeout: client.get,
       records: () => toClusterSnapshot(collector.records(key)),
       readSnapshot: (node) => sources.readSnapshot(key, node),
       readAlarms: () => alarms.read(key),

@@ -9,7 +9,7 @@ import type { AlarmContext } from './alarmContext.ts';
 import { alarmMessages } from './alarmMessages.ts';
 import { backupButton } from './backupJobAlarms.ts';
 import { namesOf } from './guestNames.ts';
-import { upkeepAlarmMessages as messages } from './upkeepAlarmMessages.ts';
+import { dataProtectionAlarmMessages as messages } from './dataProtectionAlarmMessages.ts';
 
 /** The alarm rules for failed backups and expiring certificates. */
 

@@ -9,7 +9,7 @@ import type { AlarmContext } from './alarmContext.ts';
 import { alarmMessages } from './alarmMessages.ts';
 import { backupAlarmMessages as messages } from './backupAlarmMessages.ts';
 import { guestsWithVmids } from './guestNames.ts';
-import { upkeepAlarmMessages } from './upkeepAlarmMessages.ts';
+import { dataProtectionAlarmMessages } from './dataProtectionAlarmMessages.ts';
 
 /** Returns alarms for backups that hang, miss their schedule, are missing or are too old, and lists the guests in no job. */
 export function backupJobAlarms(input: AlarmContext): Alarm[] {
@@ -31,9 +31,9 @@ function stalledAlarm(input: AlarmContext, { upid, node, startMs, vmids }: Stall
     tone: 'warn',
     icon: 'archive',
     recordId: source.nodeId(entry.id, node),
-    subject: upkeepAlarmMessages.backupOnNode({ node: nameText(node) }),
+    subject: dataProtectionAlarmMessages.backupOnNode({ node: nameText(node) }),
     condition: messages.stalled,
-    impact: guests.length === 0 ? null : upkeepAlarmMessages.maxNotBackedUp.message({ count: guests.length }),
+    impact: guests.length === 0 ? null : dataProtectionAlarmMessages.maxNotBackedUp.message({ count: guests.length }),
     explanation: messages.stalledExplanation({ time: timeText(input, startMs) }),
     nextStep: messages.stalledNextStep(),
     guests,
@@ -56,7 +56,7 @@ function missedAlarms(
       icon: 'archive',
       subject: messages.job({ job: nameText(id) }),
       condition: messages.missed,
-      impact: upkeepAlarmMessages.notBackedUp.message({ count: guests.length }),
+      impact: dataProtectionAlarmMessages.notBackedUp.message({ count: guests.length }),
       explanation: [
         messages.missedRun({ schedule: plainText(schedule ?? '', 60), time: timeText(input, missedAtMs) }),
         lastRunMs === null ? messages.noRun() : messages.lastRun({ time: timeText(input, lastRunMs) }),

@@ -96,7 +96,7 @@ function degradedAlarms(input: AlarmContext, ceph: Ceph): Alarm[] {
   const { state, hosts } = degraded;
   const nodes = [...source.index(entry.id).ids.node].flatMap((id) => source.node(id) ?? []);
   const isPlanned = (id: string): boolean => {
-    const returned = source.returnOf(id);
+    const returned = source.recentRejoin(id);
     return source.nodeShutdown(id) !== undefined || (returned !== undefined && isStarting(returned, nowMs));
   };
   const planned = nodes
@@ -109,7 +109,7 @@ function degradedAlarms(input: AlarmContext, ceph: Ceph): Alarm[] {
   const isExpected =
     hosts.length === 0
       ? offline.length === 0 &&
-        nodes.some(({ name }) => source.returnOf(source.nodeId(entry.id, name)) !== undefined)
+        nodes.some(({ name }) => source.recentRejoin(source.nodeId(entry.id, name)) !== undefined)
       : hosts.every((host) => planned.includes(host ?? ''));
   const isExplained =
     hosts.length > 0 && hosts.every((host) => [...offline, ...planned].includes(host ?? ''));

@@ -97,7 +97,7 @@ function createStoppedByNodeTest(
   if (source.nodeShutdown(nodeId) !== undefined) return () => true;
   // While the guest list cannot be read, the guests of a node that has returned are not known to have started.
   const { readAtMs } = entry.record.sections.resources;
-  const returned = source.returnOf(nodeId, source.toLocalTime(entry.connection.id, readAtMs ?? 0));
+  const returned = source.recentRejoin(nodeId, source.toLocalTime(entry.connection.id, readAtMs ?? 0));
   const affected = source.outageOf(nodeId)?.runningGuests ?? returned?.affectedGuests;
   return (id) => affected?.has(id) === true;
 }

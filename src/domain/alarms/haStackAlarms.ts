@@ -54,7 +54,7 @@ export function stackAlarms({ source, entry, context, nowMs }: AlarmContext): Al
     );
   // The lock of a master that failed must expire before another one can take over, even if its node is back.
   const isTakeoverPending =
-    master.tone === 'fail' && isStarting(source.returnOf(source.nodeId(entry.id, node ?? '')), nowMs);
+    master.tone === 'fail' && isStarting(source.recentRejoin(source.nodeId(entry.id, node ?? '')), nowMs);
   if (isProblemTone(master.tone) && !isMasterOffline && !isTakeoverPending)
     alarms.push(
       clusterAlarm(entry, {

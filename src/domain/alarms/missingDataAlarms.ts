@@ -116,7 +116,7 @@ function guestsWithoutStatus(input: AlarmContext): AlarmGuest[] {
     // A guest that is being created, cloned or restored has a lock and no status yet.
     if (guest === undefined || guest.lock !== null) return false;
     const nodeId = source.nodeId(entry.id, guest.node ?? '');
-    if (source.outageOf(nodeId) !== undefined || isStarting(source.returnOf(nodeId), nowMs)) return false;
+    if (source.outageOf(nodeId) !== undefined || isStarting(source.recentRejoin(nodeId), nowMs)) return false;
     return source.node(nodeId)?.status !== 'unknown';
   });
   const ids = new Set(uncovered);

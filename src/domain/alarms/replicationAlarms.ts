@@ -7,7 +7,7 @@ import { type Alarm, clusterAlarm } from './alarm.ts';
 import type { AlarmContext } from './alarmContext.ts';
 import type { AlarmKind } from './alarmKinds.ts';
 import { guestsWithVmids } from './guestNames.ts';
-import { upkeepAlarmMessages as messages } from './upkeepAlarmMessages.ts';
+import { dataProtectionAlarmMessages as messages } from './dataProtectionAlarmMessages.ts';
 
 /** The alarm rules for storage replication jobs. */
 
@@ -127,7 +127,7 @@ function alarmsByTarget<T extends Job>(
  */
 function isRecovering({ source, entry }: AlarmContext, target: string): boolean {
   const nodeId = source.nodeId(entry.id, target);
-  return source.nodeShutdown(nodeId) !== undefined || source.returnOf(nodeId) !== undefined;
+  return source.nodeShutdown(nodeId) !== undefined || source.recentRejoin(nodeId) !== undefined;
 }
 
 function describeRisk({ source, entry, nowMs }: AlarmContext, jobs: readonly SyncedJob[]): string[] {

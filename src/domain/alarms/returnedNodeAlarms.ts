@@ -22,7 +22,7 @@ const staleStatusMs = 60_000;
 export function returnedNodeAlarms(input: AlarmContext): Alarm[] {
   const { source, entry } = input;
   return [...source.index(entry.id).ids.node].flatMap((id) => {
-    const [node, returned] = [source.node(id), source.returnOf(id)];
+    const [node, returned] = [source.node(id), source.recentRejoin(id)];
     if (node === undefined || returned === undefined || source.nodeShutdown(id) !== undefined) return [];
     const guests = toAlarmGuests(source, guestsAwaitingStart(input, id));
     const count = guests.length;
@@ -53,7 +53,7 @@ export function returnedNodeAlarms(input: AlarmContext): Alarm[] {
  * no alarm of their own yet.
  */
 export function guestsAwaitingStart({ source, entry, nowMs }: AlarmContext, nodeId: string): string[] {
-  const returned = source.returnOf(nodeId);
+  const returned = source.recentRejoin(nodeId);
   if (returned === undefined) return [];
   return [...returned.affectedGuests].filter((id) => {
     const guest = source.guest(id);

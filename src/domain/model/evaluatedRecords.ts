@@ -209,8 +209,8 @@ export class EvaluatedRecords extends ConnectedRecords implements JoinedRecords 
   }
 
   /** Returns a node's recent return from a reboot or an outage. */
-  returnOf(nodeId: string, asOfMs = this.clock.now()): NodeReturn | undefined {
-    return this.indexer.outages.returnOf(nodeId, asOfMs);
+  recentRejoin(nodeId: string, asOfMs = this.clock.now()): NodeReturn | undefined {
+    return this.indexer.outages.recentRejoin(nodeId, asOfMs);
   }
 
   /** Returns a node's recent unplanned departures from its cluster. */

@@ -15,7 +15,7 @@ export interface JoinedRecords extends ConnectedRecords {
   drain(nodeId: string): DrainProgress | undefined;
   isOffline(clusterId: string, node: string | null): boolean;
   shutdownOf(clusterId: string, node: string | null): ShutdownMode | null;
-  returnOf(nodeId: string, asOfMs?: number): NodeReturn | undefined;
+  recentRejoin(nodeId: string, asOfMs?: number): NodeReturn | undefined;
   transitionOf(guestId: string): GuestTransition | undefined;
   guestOf(resourceId: string): Guest | undefined;
   resourceIdOf(guestId: string): string | undefined;

@@ -102,7 +102,7 @@ export class NodeOutageTracker {
   }
 
   /** Returns the node's return, unless it was more than ten minutes before `nowMs`. */
-  returnOf(id: string, nowMs: number): NodeReturn | undefined {
+  recentRejoin(id: string, nowMs: number): NodeReturn | undefined {
     const known = this.#returns.get(id);
     return known !== undefined && nowMs - known.atMs < returnRetentionMs ? known : undefined;
   }
@@ -134,7 +134,7 @@ export class NodeOutageTracker {
   /** Returns the state of a node for saving. */
   save(id: string, nowMs: number): SavedOutageState {
     const outage = this.#outages.get(id);
-    const returned = this.returnOf(id, nowMs) && this.#returns.get(id);
+    const returned = this.recentRejoin(id, nowMs) && this.#returns.get(id);
     return {
       outage:
         outage === undefined
@@ -172,7 +172,7 @@ export class NodeOutageTracker {
       uptimeS !== null && uptimeS < Math.min(before?.uptimeS ?? 0, returnRetentionMs / 1000);
     if (uptimeS !== null)
       this.#lastSeen.set(id, { uptimeS, shutdownStartMs: this.#shutdownStartMs(id, observation) });
-    if (outage === undefined && (!hasRebooted || isStarting(this.returnOf(id, nowMs), nowMs))) return;
+    if (outage === undefined && (!hasRebooted || isStarting(this.recentRejoin(id, nowMs), nowMs))) return;
     const { runningGuests } = outage ?? capture(before?.shutdownStartMs ?? nowMs - roundToleranceMs);
     this.#returns.set(id, {
       atMs: nowMs,
@@ -191,7 +191,7 @@ export class NodeOutageTracker {
     // Guests that an earlier reboot stopped and that were about to start are down too.
     const runningGuests = new Set([
       ...captured.runningGuests,
-      ...[...(this.returnOf(id, nowMs)?.affectedGuests ?? [])].filter((guest) =>
+      ...[...(this.recentRejoin(id, nowMs)?.affectedGuests ?? [])].filter((guest) =>
         captured.stoppedGuests.has(guest),
       ),
     ]);

@@ -45,7 +45,7 @@ export function nodeHealth(
     isIntentionallyOff: isNodeIntentionallyOff(model, clusterId, node.name, outage),
     drain: model.drain(id) ?? null,
     shutdown: model.shutdownOf(clusterId, node.name),
-    isStarting: isStarting(model.returnOf(id), nowMs),
+    isStarting: isStarting(model.recentRejoin(id), nowMs),
     unmanaged:
       outage === undefined
         ? 0

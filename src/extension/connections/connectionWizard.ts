@@ -83,7 +83,7 @@ export async function runConnectionWizard(
       step(current.draft, position);
   const probe: WizardStep<WizardState> = (current, position) => probeStep(current, position, options);
   const nodes: WizardStep<WizardState> = async (current, position) => {
-    const cluster = current.probe?.state === 'reached' ? current.probe.clusters[0] : undefined;
+    const cluster = current.probe?.state === 'connected' ? current.probe.clusters[0] : undefined;
     if (!position.isGoingBack)
       current.beforeDiscovery =
         cluster === undefined ? null : { cluster, nodes: current.draft.nodes, ca: current.draft.ca };
@@ -191,7 +191,7 @@ async function promptAfterFailure(
 }
 
 function isSuccessful(probe: ProbeResult | null): boolean {
-  return probe?.state === 'reached' && probe.clusters.every((cluster) => cluster.error === null);
+  return probe?.state === 'connected' && probe.clusters.every((cluster) => cluster.error === null);
 }
 
 /** Applies the user's choice after a failed test. Returns `null` to test again. */
@@ -293,15 +293,15 @@ interface Failure {
 function failureOf(draft: ConnectionDraft, probe: ProbeResult): Failure {
   const connectionName =
     draft.name || draft.host || draft.nodes[0]?.host || connectionSetupMessages.unnamedServer();
-  const failed = probe.state === 'reached' ? probe.clusters.find(({ error }) => error !== null) : undefined;
+  const failed = probe.state === 'connected' ? probe.clusters.find(({ error }) => error !== null) : undefined;
   const error = probe.state === 'failed' ? probe.error : (failed?.error ?? null);
   if (error === null) {
-    const isStopped = probe.state === 'stopped';
+    const isCanceled = probe.state === 'canceled';
     return {
-      summary: (isStopped ? connectionSetupMessages.testCanceled : connectionSetupMessages.testTimedOut)({
+      summary: (isCanceled ? connectionSetupMessages.testCanceled : connectionSetupMessages.testTimedOut)({
         name: plainText(connectionName, 60),
       }),
-      details: isStopped
+      details: isCanceled
         ? connectionSetupMessages.testCanceledNextStep()
         : connectionSetupMessages.testTimedOutNextStep(),
       error,
@@ -354,7 +354,7 @@ function certificateText(certificate: Certificate): string {
 }
 
 function suggestNames(draft: ConnectionDraft, probe: ProbeResult): void {
-  if (probe.state !== 'reached') return;
+  if (probe.state !== 'connected') return;
   const reportedName = probe.clusters[0]?.name;
   if (
     draft.kind === 'proxmox' &&
@@ -389,7 +389,7 @@ function nameStep(state: WizardState): WizardStep<ConnectionDraft> {
 }
 
 function describeProbe(probe: ProbeResult | null): string[] {
-  if (probe?.state !== 'reached' || probe.clusters.length === 0) return [];
+  if (probe?.state !== 'connected' || probe.clusters.length === 0) return [];
   const clusters = probe.clusters.map((cluster) =>
     connectionSetupMessages.clusterWithNodes({ name: plainText(cluster.name, 40), count: cluster.nodeCount }),
   );

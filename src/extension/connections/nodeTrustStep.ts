@@ -49,7 +49,7 @@ export async function nodeTrustStep(
       trustEachNode(draft, nodes);
     }
     const outcome = await probe();
-    const probed = outcome.state === 'reached' ? outcome.clusters[0] : undefined;
+    const probed = outcome.state === 'connected' ? outcome.clusters[0] : undefined;
     if (probed !== undefined) {
       await promptForRejectedCertificates(draft, probed, nodes);
       removeUnreachable(draft, probed, nodes);

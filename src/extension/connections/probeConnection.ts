@@ -31,14 +31,14 @@ export interface ProbedEndpoint {
 /** The result of a connection test. */
 export type ProbeResult =
   | {
-      readonly state: 'reached';
+      readonly state: 'connected';
       readonly version: string | null;
       readonly clusters: readonly ProbedCluster[];
     }
   | { readonly state: 'failed'; readonly error: FleetError }
   | { readonly state: 'timedOut' }
   /** Canceled by the user. */
-  | { readonly state: 'stopped' };
+  | { readonly state: 'canceled' };
 
 /** Default timeout for the whole test. */
 const probeTimeoutMs = 20_000;
@@ -74,7 +74,7 @@ export async function probeConnection(
         if (clusters.some((cluster) => cluster.freshness.lastAttemptMs === null)) return;
         if (connection.store.position === null) return;
         partialResult = {
-          state: 'reached',
+          state: 'connected',
           version: connection.capabilities?.version ?? null,
           clusters: clusters.map((cluster) => ({
             key: cluster.key,
@@ -104,11 +104,11 @@ export async function probeConnection(
           probeTimeoutFor(setting),
         ),
       );
-      signal.addEventListener('abort', () => resolve({ state: 'stopped' }), { once: true });
+      signal.addEventListener('abort', () => resolve({ state: 'canceled' }), { once: true });
       disposables.add(connection.watch());
       check();
     });
-    if (!withAddresses || result.state !== 'reached') return result;
+    if (!withAddresses || result.state !== 'connected') return result;
     const clusters = result.clusters.map(async (cluster) => ({
       ...cluster,
       addresses: cluster.error === null ? await connection.addresses(cluster.key).catch(() => null) : null,

@@ -1,6 +1,6 @@
 import { nameText } from '../../domain/text/labels.ts';
 import { interactiveSshCommand, isPlainCommand } from '../../ui/operations/sshCommand.ts';
-import type { ShellRequest } from '../../ui/rolling/rollingPort.ts';
+import type { ShellRequest } from '../../ui/rolling/rollingUpdateHost.ts';
 import type { ChangeContext } from '../changes/changeContext.ts';
 import { UserFacingError } from '../commands/commandRegistry.ts';
 import { typeInTerminal } from '../commands/operations/sshTerminal.ts';

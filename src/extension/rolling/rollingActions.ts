@@ -6,7 +6,7 @@ import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import { guestLabel, nameText } from '../../domain/text/labels.ts';
 import { guestsWithDowntime, messageText, stepLabels } from '../../domain/text/rollingLabels.ts';
 import { formatRollingError } from '../../ui/rolling/rollingErrors.ts';
-import type { RollingPort } from '../../ui/rolling/rollingPort.ts';
+import type { RollingUpdateHost } from '../../ui/rolling/rollingUpdateHost.ts';
 import type { ChangeViews } from '../changes/changeViews.ts';
 import { UserFacingError } from '../commands/commandRegistry.ts';
 import { checkClusterAccess, confirmOnCluster } from '../commands/operations/clusterAccess.ts';
@@ -19,7 +19,7 @@ import { rollingCommandMessages as messages } from './rollingCommandMessages.ts'
 const maxListedNames = 20;
 
 /** Creates the dialogs and terminals behind the pages of a rolling update. */
-export function createRollingPort(views: ChangeViews): RollingPort {
+export function createRollingUpdateHost(views: ChangeViews): RollingUpdateHost {
   return {
     poller: views.poller,
     start: (clusterId, preview) => start(views, clusterId, preview),

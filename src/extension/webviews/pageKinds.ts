@@ -2,7 +2,7 @@ import type { ChangesPoller } from '../../ui/changes/changesPoller.ts';
 import type { NetBoxPoller } from '../../ui/netbox/netboxPoller.ts';
 import type { OpenPage } from '../../ui/pages/pageController.ts';
 import type { PlanSources } from '../../ui/plans/planPage.ts';
-import type { RollingPort } from '../../ui/rolling/rollingPort.ts';
+import type { RollingUpdateHost } from '../../ui/rolling/rollingUpdateHost.ts';
 
 /** The table of page types and the code that loads each of them. */
 
@@ -15,7 +15,7 @@ export interface PageSources {
   /** Intent documents and runs. The page's own document is loaded first, if it can be read. */
   plans(pageKey: string): Promise<PlanSources>;
   /** The dialogs and terminals of rolling updates. */
-  rolling(): Promise<RollingPort>;
+  rolling(): Promise<RollingUpdateHost>;
 }
 
 /**

@@ -4,7 +4,7 @@ import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { GuestBackups, GuestFacts, GuestReplication } from '../../contract/model/guestFacts.ts';
 import type { Fact } from '../../contract/panels.ts';
 import type { StateView } from '../../contract/stateView.ts';
-import { upkeepAlarmMessages } from '../../domain/alarms/upkeepAlarmMessages.ts';
+import { dataProtectionAlarmMessages } from '../../domain/alarms/dataProtectionAlarmMessages.ts';
 import { stateMessages } from '../../domain/states/stateMessages.ts';
 import { notReportedState, stateView, withLabel } from '../../domain/states/states.ts';
 import { explainFleetError, proxmoxErrorContext } from '../../domain/text/errorText.ts';
@@ -256,13 +256,13 @@ function replicationState(job: GuestReplication, formatAgo: (seconds: number) =>
       guestPageMessages.replicationStalledExplanation(),
     );
   if (lastSyncS === null)
-    return stateView(guestPageMessages.neverSynced, 'warn', 'warning', upkeepAlarmMessages.noReplicaRisk());
+    return stateView(guestPageMessages.neverSynced, 'warn', 'warning', dataProtectionAlarmMessages.noReplicaRisk());
   if (problem === 'stale')
     return stateView(
       guestPageMessages.replicationStale.message({ lastSync }),
       'warn',
       'warning',
-      upkeepAlarmMessages.syncOverdue(),
+      dataProtectionAlarmMessages.syncOverdue(),
     );
   return stateView(
     guestPageMessages.lastSync.message({ age: lastSync }),

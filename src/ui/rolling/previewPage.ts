@@ -24,12 +24,12 @@ import {
   rollingChoices,
 } from './rollingPageKey.ts';
 import { rollingPageMessages as messages } from './rollingPageMessages.ts';
-import type { RollingPort } from './rollingPort.ts';
+import type { RollingUpdateHost } from './rollingUpdateHost.ts';
 
 /** The preview of a rolling update. It is computed when the page opens and when the user changes or refreshes it. */
 export class PreviewPage extends BasePage implements PageController {
   readonly #services: PageServices;
-  readonly #port: RollingPort;
+  readonly #port: RollingUpdateHost;
   readonly #clusterId: string;
   readonly #onRun: (address: RunAddress) => void;
   readonly #expanded = new Map<string, boolean>();
@@ -46,7 +46,7 @@ export class PreviewPage extends BasePage implements PageController {
   constructor(
     address: PreviewAddress,
     services: PageServices,
-    port: RollingPort,
+    port: RollingUpdateHost,
     onRun: (address: RunAddress) => void,
   ) {
     super();

@@ -20,7 +20,7 @@ import { expandInput } from './rollingBlocks.ts';
 import { formatRollingError } from './rollingErrors.ts';
 import { type RunAddress, runPageKey } from './rollingPageKey.ts';
 import { rollingPageMessages as messages } from './rollingPageMessages.ts';
-import type { RollingPort } from './rollingPort.ts';
+import type { RollingUpdateHost } from './rollingUpdateHost.ts';
 import { currentStepText, progressText, rollingUpdateState, stepKey } from './rollingStates.ts';
 
 const activeIntervalMs = 2_000;
@@ -33,13 +33,13 @@ export class ProgressPage extends BasePage implements PageController {
   readonly pageKey: string;
   readonly #address: RunAddress;
   readonly #services: PageServices;
-  readonly #port: RollingPort;
+  readonly #port: RollingUpdateHost;
   readonly #poller: PagePoller<PolledRun>;
   readonly #expanded = new Map<string, boolean>();
   /** Why the last read failed. */
   #failure: string | null = null;
 
-  constructor(address: RunAddress, services: PageServices, port: RollingPort) {
+  constructor(address: RunAddress, services: PageServices, port: RollingUpdateHost) {
     super();
     this.pageKey = runPageKey(address);
     this.#address = address;

@@ -4,13 +4,13 @@ import type { PageContent, PageController, PageServices } from '../pages/pageCon
 import { PreviewPage } from './previewPage.ts';
 import { ProgressPage } from './progressPage.ts';
 import { type PreviewAddress, parseRollingPageKey } from './rollingPageKey.ts';
-import type { RollingPort } from './rollingPort.ts';
+import type { RollingUpdateHost } from './rollingUpdateHost.ts';
 
 /** Opens the preview of a rolling update, or the progress of a run. Returns `null` if the key is invalid. */
 export function openRollingUpdatePage(
   pageKey: string,
   services: PageServices,
-  port: RollingPort,
+  port: RollingUpdateHost,
 ): PageController | null {
   const address = parseRollingPageKey(pageKey);
   if (address === null) return null;
@@ -24,7 +24,7 @@ class StartPage extends BasePage implements PageController {
   #page: PageController;
   #isVisible = false;
 
-  constructor(address: PreviewAddress, services: PageServices, port: RollingPort) {
+  constructor(address: PreviewAddress, services: PageServices, port: RollingUpdateHost) {
     super();
     this.#page = this.#attach(
       new PreviewPage(address, services, port, (run) => {

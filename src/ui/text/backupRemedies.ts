@@ -1,5 +1,5 @@
 import { backupAlarmMessages } from '../../domain/alarms/backupAlarmMessages.ts';
-import { upkeepAlarmMessages } from '../../domain/alarms/upkeepAlarmMessages.ts';
+import { dataProtectionAlarmMessages } from '../../domain/alarms/dataProtectionAlarmMessages.ts';
 import { backupStepMessages as messages } from './backupStepMessages.ts';
 
 /** The recommended fix for a backup problem. */
@@ -12,8 +12,8 @@ export interface BackupRemedy {
 /** The remedy for each backup problem. */
 export const backupRemedies = {
   stalled: { nextStep: backupAlarmMessages.stalledNextStep(), needsBackup: false },
-  failed: { nextStep: upkeepAlarmMessages.backupNextStep(), needsBackup: true },
-  warnings: { nextStep: upkeepAlarmMessages.backupWarningNextStep(), needsBackup: false },
+  failed: { nextStep: dataProtectionAlarmMessages.backupNextStep(), needsBackup: true },
+  warnings: { nextStep: dataProtectionAlarmMessages.backupWarningNextStep(), needsBackup: false },
   missed: { nextStep: messages.missed(), needsBackup: true },
   missing: { nextStep: messages.missing(), needsBackup: true },
   tooOld: { nextStep: messages.tooOld(), needsBackup: true },

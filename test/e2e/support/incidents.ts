@@ -6,7 +6,7 @@ import { guestAlarmMessages } from '../../../src/domain/alarms/guestAlarmMessage
 import { haAlarmMessages } from '../../../src/domain/alarms/haAlarmMessages.ts';
 import { quorumAlarmMessages } from '../../../src/domain/alarms/quorumAlarmMessages.ts';
 import { recoveryMessages } from '../../../src/domain/alarms/recoveryMessages.ts';
-import { upkeepAlarmMessages } from '../../../src/domain/alarms/upkeepAlarmMessages.ts';
+import { dataProtectionAlarmMessages } from '../../../src/domain/alarms/dataProtectionAlarmMessages.ts';
 import { freshnessStateMessages } from '../../../src/domain/states/freshnessStateMessages.ts';
 import { nodeStateMessages } from '../../../src/domain/states/nodeStateMessages.ts';
 import { quorumStateMessages } from '../../../src/domain/states/quorumStateMessages.ts';
@@ -148,7 +148,7 @@ function reportedAsOffline(node: string): Pick<Incident, 'headline' | 'facts'> {
   };
 }
 
-const certificate = upkeepAlarmMessages.certificate({ node: 'px-02' });
+const certificate = dataProtectionAlarmMessages.certificate({ node: 'px-02' });
 const cephStorage = capacityAlarmMessages.storage({ storage: 'ceph-vm' });
 const storageFull = withSubject(cephStorage, capacityAlarmMessages.storageFull({ percent: '100%' }));
 /** HA continues while the test opens the pages, so a recovery may be in any of its phases. */
@@ -168,10 +168,10 @@ export const incidents: readonly Incident[] = [
     begin: replaceCertificate(-0.5),
     brief: messagePattern(briefAlarmMessages.certificateEnds),
     ...reportedAs(
-      withSubject(certificate, upkeepAlarmMessages.certificateExpired({ age: '12h' })),
-      messagePattern(upkeepAlarmMessages.certificateRejected),
+      withSubject(certificate, dataProtectionAlarmMessages.certificateExpired({ age: '12h' })),
+      messagePattern(dataProtectionAlarmMessages.certificateRejected),
     ),
-    explanation: messagePattern(upkeepAlarmMessages.certificateExpiredExplanation),
+    explanation: messagePattern(dataProtectionAlarmMessages.certificateExpiredExplanation),
     end: replaceCertificate(700),
   },
   {
@@ -204,8 +204,8 @@ export const incidents: readonly Incident[] = [
     begin: backUp('job errors', (vmid) => `ERROR: Backup of VM ${vmid} failed - VM is locked (snapshot)`),
     brief: messagePattern(briefAlarmMessages.backupFailed),
     ...reportedAs(
-      withSubject(upkeepAlarmMessages.backupOnNode({ node: 'px-02' }), upkeepAlarmMessages.failed()),
-      messagePattern(upkeepAlarmMessages.notBackedUp, { count: 2 }),
+      withSubject(dataProtectionAlarmMessages.backupOnNode({ node: 'px-02' }), dataProtectionAlarmMessages.failed()),
+      messagePattern(dataProtectionAlarmMessages.notBackedUp, { count: 2 }),
     ),
     explanation: inSequence(/VM is locked/, /\d+ \S+, \d+ \S+/),
     end: backUp('OK', (vmid) => `INFO: Finished Backup of VM ${vmid} (00:00:09)`),

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { alarmMessages } from '../../../../src/domain/alarms/alarmMessages.ts';
 import { capacityAlarmMessages } from '../../../../src/domain/alarms/capacityAlarmMessages.ts';
-import { upkeepAlarmMessages } from '../../../../src/domain/alarms/upkeepAlarmMessages.ts';
+import { dataProtectionAlarmMessages } from '../../../../src/domain/alarms/dataProtectionAlarmMessages.ts';
 import { notificationMessages } from '../../../../src/domain/notifications/notificationMessages.ts';
 import { labelMessages } from '../../../../src/domain/text/labelMessages.ts';
 import { inOrder } from '../../../support/expectedTexts.ts';
@@ -86,11 +86,11 @@ describe('backup, replication and storage notifications', () => {
       notificationPattern(
         'prod',
         headline(
-          upkeepAlarmMessages.replication({ node: 'pve2' }),
-          upkeepAlarmMessages.failed(),
-          upkeepAlarmMessages.notReplicated({ count: 1 }),
+          dataProtectionAlarmMessages.replication({ node: 'pve2' }),
+          dataProtectionAlarmMessages.failed(),
+          dataProtectionAlarmMessages.notReplicated({ count: 1 }),
         ),
-        inOrder(upkeepAlarmMessages.neverReplicated(), ''),
+        inOrder(dataProtectionAlarmMessages.neverReplicated(), ''),
       ),
     );
     fixture.close();

@@ -7,7 +7,7 @@ import { connectivityAlarmMessages } from '../../../../src/domain/alarms/connect
 import { guestAlarmMessages } from '../../../../src/domain/alarms/guestAlarmMessages.ts';
 import { haAlarmMessages } from '../../../../src/domain/alarms/haAlarmMessages.ts';
 import { quorumAlarmMessages } from '../../../../src/domain/alarms/quorumAlarmMessages.ts';
-import { upkeepAlarmMessages } from '../../../../src/domain/alarms/upkeepAlarmMessages.ts';
+import { dataProtectionAlarmMessages } from '../../../../src/domain/alarms/dataProtectionAlarmMessages.ts';
 import { failureStateMessages } from '../../../../src/domain/states/failureStateMessages.ts';
 import { quorumStateMessages } from '../../../../src/domain/states/quorumStateMessages.ts';
 import { marginText } from '../../../../src/domain/states/quorumStates.ts';
@@ -219,7 +219,7 @@ describe('quorum in the status bar', () => {
     [
       'an expired certificate',
       () => summarize(fleets(['prod', { certificateEndMs: builtAtMs - 3_600_000 }])),
-      `$(shield) ${headline(upkeepAlarmMessages.certificateExpired({ age: '1h' }), { subject: upkeepAlarmMessages.certificate({ node: 'pve1' }), impact: upkeepAlarmMessages.certificateRejected() })}`,
+      `$(shield) ${headline(dataProtectionAlarmMessages.certificateExpired({ age: '1h' }), { subject: dataProtectionAlarmMessages.certificate({ node: 'pve1' }), impact: dataProtectionAlarmMessages.certificateRejected() })}`,
       'error',
     ],
     [

@@ -8,7 +8,7 @@ import { connectivityAlarmMessages } from '../../../../src/domain/alarms/connect
 import { nodeAlarmMessages } from '../../../../src/domain/alarms/nodeAlarmMessages.ts';
 import { quorumAlarmMessages } from '../../../../src/domain/alarms/quorumAlarmMessages.ts';
 import { recoveryMessages } from '../../../../src/domain/alarms/recoveryMessages.ts';
-import { upkeepAlarmMessages } from '../../../../src/domain/alarms/upkeepAlarmMessages.ts';
+import { dataProtectionAlarmMessages } from '../../../../src/domain/alarms/dataProtectionAlarmMessages.ts';
 import type { ModelConnection } from '../../../../src/domain/fleet/fleetModel.ts';
 import { failureStateMessages } from '../../../../src/domain/states/failureStateMessages.ts';
 import { failureToleranceMessages } from '../../../../src/domain/states/failureToleranceMessages.ts';
@@ -127,8 +127,8 @@ describe('clusters tree', () => {
     const cluster = { certificateEndMs: builtAtMs - 43_200_000, certificateNode: 'pve2' };
     const fixture = await openTree({ demo: buildFleet('prod', cluster) });
     const row = () => fixture.tree.row('node:demo.prod/pve2') ?? assert.fail();
-    const condition = upkeepAlarmMessages.certificateExpired({ age: '12h' });
-    const subject = upkeepAlarmMessages.certificate({ node: 'pve2' });
+    const condition = dataProtectionAlarmMessages.certificateExpired({ age: '12h' });
+    const subject = dataProtectionAlarmMessages.certificate({ node: 'pve2' });
     assert.deepEqual(
       [row().tone, row().badgeLetter, row().description],
       ['fail', 'E', briefAlarmMessages.certificateEnds()],
@@ -137,7 +137,7 @@ describe('clusters tree', () => {
       (await fixture.tree.tooltip(row().id)).markdown,
       escapeMarkdown(headline(condition, { subject })),
     );
-    const impact = upkeepAlarmMessages.certificateRejected();
+    const impact = dataProtectionAlarmMessages.certificateRejected();
     assertStartsWith(
       row().accessibleLabel,
       `pve2, ${commonMessages.node()}, ${headline(condition, { subject, impact })}`,

@@ -1,7 +1,7 @@
 import { defineMessages } from '../../base/messageCatalog.ts';
 
 /** Alarms about backups, replication and certificates. A condition in lowercase follows its subject. */
-export const upkeepAlarmMessages = defineMessages('upkeepAlarm', {
+export const dataProtectionAlarmMessages = defineMessages('dataProtectionAlarm', {
   backupOnNode: 'Backup on {node}',
   backupOfGuest: 'Backup of {guest}',
   failed: 'failed',

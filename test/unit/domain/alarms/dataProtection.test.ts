@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import type { FailedBackup } from '../../../../src/contract/model/failedBackup.ts';
 import { alarmMessages } from '../../../../src/domain/alarms/alarmMessages.ts';
 import { guestAlarmMessages } from '../../../../src/domain/alarms/guestAlarmMessages.ts';
-import { upkeepAlarmMessages } from '../../../../src/domain/alarms/upkeepAlarmMessages.ts';
+import { dataProtectionAlarmMessages } from '../../../../src/domain/alarms/dataProtectionAlarmMessages.ts';
 import { inOrder } from '../../../support/expectedTexts.ts';
 import { buildGuest, buildOfflineNode } from '../../../support/fleetBuilders.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
@@ -10,14 +10,14 @@ import { headline } from '../expectedText.ts';
 import { openAlarmFixture } from './support.ts';
 
 const day = 86_400_000;
-const messages = upkeepAlarmMessages;
+const messages = dataProtectionAlarmMessages;
 const failedOnPve3 = (impact: string) =>
   headline(messages.backupOnNode({ node: 'pve3' }), messages.failed(), impact);
 const oneGuestDown = alarmMessages.guestsDown({ count: 1 });
 const stoppedUnexpectedly = (name: string) =>
   headline(name, guestAlarmMessages.stoppedUnexpectedlyWithAge({ age: '1s' }), oneGuestDown);
 
-describe('upkeep alarms', () => {
+describe('data protection alarms', () => {
   it('report a failed backup with the guests that it missed', async () => {
     const fixture = await openAlarmFixture();
     const failed: FailedBackup = {

@@ -14,7 +14,7 @@ export interface ShellRequest {
 }
 
 /** What the pages of a rolling update need from the editor. Promises reject with errors that can be shown to the user. */
-export interface RollingPort {
+export interface RollingUpdateHost {
   readonly poller: Pick<ChangesPoller, 'snapshot' | 'connection' | 'refresh'>;
   /** Asks for confirmation and starts the run. Resolves to `null` if the user declines. */
   start(clusterId: string, preview: RollingPreview): Promise<RollingUpdate | null>;
