@@ -24,7 +24,7 @@ export function renderChoices({ name, legend, control, options }: ChoicesBlock):
   )}</fieldset>`;
 }
 
-/** The limit of an input's value in the message to the extension. */
+/** The maximum length of an input value that the extension accepts. */
 const maxFilterLength = 400;
 
 /** Renders a filter field. While it has the focus, updates do not change its text, because they lag behind the typing. */

@@ -60,7 +60,7 @@ function show(message: HostToPageMessage): void {
       (block) => html`<div class="block" id=${block.id}>${renderBlock(block)}</div>`,
     )}`,
   );
-  // With `:has()` on an ancestor of the blocks, the browser would restyle all cells and links after each update.
+  // Toggle a class, because a `:has()` selector would make the browser restyle all cells and links on each update.
   document
     .getElementById('head')
     ?.classList.toggle('has-changes', document.querySelector('.changes') !== null);

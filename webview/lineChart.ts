@@ -147,7 +147,9 @@ export class LineChart extends HTMLElement {
   }
 }
 
-/** Returns the points between two gaps. They have no line, so they are drawn as dots. */
+/**
+ * Returns the indexes of the points that have a gap on both sides. No line connects them, so they are drawn as dots.
+ */
 function isolatedPoints(plot: uPlot, series: number): number[] {
   const values = plot.data[series] ?? [];
   return [...values.keys()].filter(

@@ -9,8 +9,8 @@ export function actionLink(content: unknown, onClick: () => void, isTabStop = tr
 }
 
 /**
- * Renders a link that lets keyboard users skip the page header. It moves the focus itself, because VS Code only
- * scrolls.
+ * Renders a link that lets keyboard users skip the page header. It sets the focus explicitly, because VS Code scrolls
+ * to an anchor without focusing it.
  */
 export function skipLink(targetId: string, text: string): TemplateResult {
   const skip = (): void => {

@@ -11,7 +11,7 @@ import { webviewMessages } from './webviewMessages.ts';
 /** With this many columns, a table hides its usage bars and reduces its padding sooner as the page narrows. */
 const denseColumnCount = 10;
 
-/** Renders a short table. The extension sorts and expands its rows. */
+/** Renders a short table. Sorting and expanding rows are handled by the extension host. */
 export function renderList(list: ListBlock, renderBlock: (block: Block) => TemplateResult): TemplateResult {
   const { caption, columns, rows, isDense } = list;
   const previews = list.hasPreviews === true ? ' previews' : '';

@@ -28,7 +28,9 @@ export function sparkline(values: readonly (number | null)[]): TemplateResult {
   </svg>`;
 }
 
-/** Renders one square per object. Shape and fill repeat the tone, so that color is not needed to read them. */
+/**
+ * Renders one square per object. Each tone has its own shape and fill, so that they can be told apart without color.
+ */
 export function statusMarkers(list: readonly StatusMarker[], label: string): TemplateResult {
   return html`<span class="squares" role="img" aria-label=${label}>${list.map(
     ({ tone, hint, action }) =>

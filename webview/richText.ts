@@ -13,7 +13,7 @@ type RenderedSpan = TemplateResult | string;
 /** Renders a line of rich text: plain strings, emphasis, states, timers and links. */
 export function renderLine(line: Line): RenderedSpan | RenderedSpan[] {
   if (typeof line === 'string') return line;
-  // Most cells have one span, and a list would add four marker nodes to each.
+  // Most cells have one span. Rendering it as an array would make Lit add four comment nodes to each cell.
   const [first] = line;
   return first !== undefined && line.length === 1 ? renderSpan(first) : line.map(renderSpan);
 }

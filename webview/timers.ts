@@ -19,7 +19,7 @@ function hostNow(): number {
 /** The `<ticking-text>` element, a text that depends on the time. Screen readers do not announce each update. */
 class TickingText extends HTMLElement {
   #read = (): string => '';
-  /** The texts to announce when they are reached, and the subject to announce before them. */
+  /** Screen readers announce the text, prefixed with `subject`, when it changes to one of `texts`. */
   announcement: { readonly subject: string; readonly texts: readonly string[] } | null = null;
 
   set read(read: () => string) {

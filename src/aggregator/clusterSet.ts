@@ -67,8 +67,8 @@ export class ClusterSet {
    * Applies the clusters of a reloaded configuration, and returns whether any have changed. Unchanged clusters are not
    * interrupted. A changed cluster is opened again and keeps its position and endpoint IDs.
    *
-   * @param waitForWork resolves when no change is in progress. Until then, changes keep their old connections, because
-   * the new addresses could lead to a different cluster.
+   * @param waitForWork resolves when no change is in progress. Until then, running changes keep using the old
+   * connections, because the new addresses could lead to a different cluster.
    */
   reconfigure(clusters: readonly ResolvedCluster[], waitForWork: () => Promise<unknown>): boolean {
     const retire = (key: string): void => {

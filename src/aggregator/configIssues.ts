@@ -1,7 +1,9 @@
 import type { core } from 'zod';
 import { configFileMessages as messages } from './configFileMessages.ts';
 
-/** Explains a violation of the configuration schema, where the schema has no text of its own. Never quotes a value. */
+/**
+ * Explains a violation of the configuration schema, for rules that have no custom error message. Never quotes a value.
+ */
 export function explainConfigIssue(issue: core.$ZodRawIssue): string {
   switch (issue.code) {
     case 'invalid_type':

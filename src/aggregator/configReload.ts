@@ -34,14 +34,17 @@ export interface ConfigReloadOptions {
   readonly secrets: string[];
   /**
    * One function per setting, called in this order on every reload. It must not throw, and must be harmless if nothing
-   * changed. It returns `true` if it found a change that is not in the configuration itself.
+   * changed. It returns `true` to report a change that comparing the two configurations would not show.
    */
   readonly apply: Readonly<Record<ReloadableSetting, (config: ResolvedConfig) => unknown>>;
   readonly journal: Pick<AuditJournal, 'event'> | null;
   readonly logger: Logger;
 }
 
-/** The actor of a reload in the journal. Actors of keys cannot contain parentheses. */
+/**
+ * The actor of a reload in the journal. It cannot collide with the actor of an API key, which must not contain
+ * parentheses.
+ */
 const reloadActor = '(configuration file)';
 
 /** Creates the function that applies a valid configuration. Calls must not overlap. */

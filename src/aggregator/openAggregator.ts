@@ -151,7 +151,7 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
     clock,
     logger,
   });
-  // No alarm may be evaluated before its silences are known.
+  // Load the silences before any alarm is evaluated.
   await suppressions.reload();
   const alarmService = await startAlarmService({
     collector,
@@ -326,7 +326,8 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
       runSubscription?.dispose();
       configuredSync?.dispose();
       registeredSync?.dispose();
-      // Closing the channels clears their alarms, which must not end the acknowledgements.
+      // Stop the cleaner first. Closing the channels clears their alarms, and it would then delete their
+      // acknowledgements.
       cleaner?.dispose();
       await Promise.all([notifications.dispose(), aggregator.dispose()]);
       await rolling?.dispose();

@@ -39,7 +39,7 @@ const secretPatterns: readonly (readonly [RegExp, string])[] = [
 const notRedacted = String.raw`(?!["']?\[redacted)`;
 const valueAfterEqualsPattern = new RegExp(`${notRedacted}(?:${quotedValue}|[^\\s&"',;]+)`, 'y');
 const quotedValuePattern = new RegExp(`${notRedacted}(?:${quotedValue})`, 'y');
-/** A public key is prefixed with its type. */
+/** The value after `name:`. For an SSH key, it also matches the key type that precedes the key. */
 const valueAfterColonPattern = new RegExp(
   `${notRedacted}(?:${quotedValue}|(?:(?:ssh|ecdsa|sk)-[\\w@.-]+\\s+)?[^\\s"',;]+)`,
   'y',

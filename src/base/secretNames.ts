@@ -40,10 +40,7 @@ export function isSecretSetting(name: string): boolean {
   return secretSettingPattern.test(name);
 }
 
-/**
- * Classifies the `name` of a `name: value` pair in a sentence: a definite secret name, a word that may be one, or
- * neither.
- */
+/** Returns how likely a name is to denote a secret, judging by its suffix, or `null` if it does not. */
 export function classifySecretSuffix(name: string): 'definite' | 'possible' | null {
   if (definiteSecretSuffix.test(name)) return 'definite';
   return possibleSecretSuffix.test(name) ? 'possible' : null;

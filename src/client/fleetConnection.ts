@@ -299,7 +299,7 @@ class StreamedConnection implements FleetConnection {
           unreadableIds(data, 'upserted', parsed.data.upserted),
         );
       if (!isInSequence) this.#resync();
-      // The last cluster that the snapshot was waiting for has been removed.
+      // A delta can complete the snapshot by removing the last cluster that was still pending.
       else if (this.#needsSnapshot && this.store.isComplete) this.#completeSnapshot();
     } else if (event.event === 'alarms') {
       this.#receiveAlarms(data);
@@ -442,7 +442,7 @@ class StreamedConnection implements FleetConnection {
   }
 }
 
-/** A 404 for a route that worked before does not mean that the server is too old. */
+/** Converts "unsupported route" to an ordinary HTTP error, for a route that has worked before. */
 function asTransient(error: FleetError): FleetError {
   return error.code === 'notOffered'
     ? { ...error, code: 'httpError', httpStatus: error.httpStatus ?? 404 }

@@ -100,7 +100,7 @@ export function toCluster(
   };
 }
 
-/** One unexpected response does not turn a known cluster into a standalone node. */
+/** Returns the cluster mode. A known cluster that suddenly looks standalone is reported as `undefined` instead. */
 function modeOf({ status }: ProxboxApiSections, previous: Cluster | undefined): Cluster['mode'] {
   if (status.state !== 'read') return previous?.mode ?? 'undefined';
   const { mode, node_list } = status.value;
@@ -110,8 +110,8 @@ function modeOf({ status }: ProxboxApiSections, previous: Cluster | undefined): 
 }
 
 /**
- * Freshness follows the HA status, or the cluster status on servers without HA routes, because health cannot be
- * evaluated without it.
+ * Derives freshness from the section that health depends on: the HA status, or the cluster status on servers without HA
+ * routes.
  */
 function freshnessOf(section: Section, previous: Cluster | undefined, nowMs: number): Cluster['freshness'] {
   const before = previous?.freshness;

@@ -116,7 +116,7 @@ export class ProxboxApiEndpoints {
       this.recordClusters(parseJson(reply));
     } catch (error) {
       const failure = toFleetError(error);
-      // An error without an HTTP status is not the endpoint's, unless the server timed out waiting for it.
+      // Blame the endpoint only for HTTP errors and timeouts. Other errors mean that the server itself is unreachable.
       const isEndpointError = failure.httpStatus !== null || failure.code === 'timeout';
       if (!isEndpointError || rejectionCodes.has(failure.code)) throw error;
       this.#failing.set(id, toClusterError(failure));
@@ -131,7 +131,10 @@ export const rejectionCodes: ReadonlySet<FleetErrorCode> = new Set([
   'rateLimited',
 ]);
 
-/** The server forwards Proxmox's status, and uses gateway statuses for an endpoint that does not respond. */
+/**
+ * Maps an HTTP status to an error code. proxbox-api forwards 401 and 403 from Proxmox, and returns 502 to 504 if an
+ * endpoint does not respond.
+ */
 function toClusterError(error: FleetError): FleetError {
   const codes: Readonly<Record<number, FleetErrorCode>> = {
     401: 'unauthorized',

@@ -18,7 +18,7 @@ export interface RollingClient {
   list(query: { readonly active?: 'true'; readonly limit: number }): Promise<RollingUpdate[]>;
   get(runUuid: string): Promise<RollingUpdate>;
   control(runUuid: string, action: 'pause' | 'resume' | 'cancel'): Promise<RollingUpdate>;
-  /** Confirms or skips the step that the user saw. */
+  /** Confirms or skips a step. Rejects if `step` is no longer the current one. */
   endStep(runUuid: string, action: 'confirm' | 'skip', step: RollingStepRequest): Promise<RollingUpdate>;
 }
 

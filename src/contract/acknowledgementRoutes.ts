@@ -10,8 +10,9 @@ import {
 import { noParams, noQuery, route, segment, vmid } from './routes.ts';
 
 /**
- * Routes for acknowledgments, silences and "intentionally off" marks. They change nothing in Proxmox. An
- * acknowledgment covers one known alarm, so `view` is enough. The others also cover future failures.
+ * Routes for acknowledgments, silences and "intentionally off" marks. They change nothing in Proxmox. An acknowledgment
+ * suppresses one existing alarm, so it requires only `view`. Silences and marks also suppress future alarms, so they
+ * require one of {@link silencePermissions}.
  */
 
 /** The maximum length of a comment. */

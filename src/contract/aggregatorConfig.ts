@@ -165,8 +165,8 @@ export const approvalsConfigSchema = z.strictObject({
    */
   strict: z.boolean().default(false),
   /**
-   * Actors of the plugin keys whose deletions are already approved in NetBox. Default: those with `netbox` in their
-   * name.
+   * The actor names of the plugin keys for which an approval in NetBox is sufficient for a deletion. Default: all names
+   * that contain `netbox`.
    */
   trustedNetBoxActors: z.array(actorSchema).optional(),
 });

@@ -18,7 +18,7 @@ export interface CountdownMilestone {
   readonly dueText: string;
 }
 
-/** Formats the time left, such as "Fencing in 18s", or returns the mark's `dueText` once the time has passed. */
+/** Formats the time left, such as "Fencing in 18s", or returns the milestone's `dueText` once the time has passed. */
 export function countdownText(milestone: CountdownMilestone, nowMs: number): string {
   const remainingMs = milestone.atMs - nowMs;
   if (remainingMs <= 0) return milestone.dueText;
@@ -27,7 +27,7 @@ export function countdownText(milestone: CountdownMilestone, nowMs: number): str
   return countdownMessages[milestone.certainty]({ event: milestone.event, duration });
 }
 
-/** Returns the next mark that is not due yet, or the last one if all are due. */
+/** Returns the next milestone that is not due yet, or the last one if all are due. */
 export function nextMilestone(
   milestones: readonly CountdownMilestone[],
   nowMs: number,

@@ -10,7 +10,7 @@
  */
 export type GridInput = 'scroll' | 'sort' | 'toggle' | 'selectRange' | 'selectAll' | 'hold';
 
-/** The number of rows that a grid has until the page requests others, and the most that it can request. */
+/** The number of rows that are sent initially, and the maximum that the webview can request. */
 export const gridRowLimits = { initial: 32, max: 200 } as const;
 
 export interface GridColumn {

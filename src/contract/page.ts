@@ -132,7 +132,7 @@ export interface ListBlock {
   readonly rows: readonly ListRow[];
   /** Keeps every row on one line. */
   readonly isDense?: boolean;
-  /** In a dense list, the wide column has a headline, and a `note` and an `aside` on lines of their own. */
+  /** In a dense list, shows the wide column on several lines: a headline, then its `note` and `aside` spans. */
   readonly hasPreviews?: boolean;
   /** Limits the `aside` of a preview to one line. */
   readonly isPreviewClamped?: boolean;

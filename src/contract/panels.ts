@@ -79,7 +79,10 @@ export interface ActionButton {
   readonly action: PageAction;
   /** If set, the button is disabled for this reason. */
   readonly disabledReason?: string | null;
-  /** Whether the page shows the reason elsewhere, so that the button exposes it only on hover and to screen readers. */
+  /**
+   * Whether the page shows `disabledReason` elsewhere. If so, the button uses it only as its tooltip and for screen
+   * readers.
+   */
   readonly isReasonShown?: boolean;
   /** Whether this is the primary action. */
   readonly isPrimary?: boolean;
@@ -216,7 +219,7 @@ export interface Card {
 export interface TablePatch {
   readonly upserted: readonly TableRow[];
   readonly removed: readonly string[];
-  /** The removed rows still exist but are no longer requested. They are removed once the user leaves the table. */
+  /** Keeps the removed rows until the user leaves the table, instead of marking them as deleted. */
   readonly deferRemoval?: boolean;
   readonly emptyText: string;
   readonly notice: string | null;

@@ -1,6 +1,6 @@
 import { pastedTextMessages as messages } from './pastedTextMessages.ts';
 
-/** Finds the characters that copying from formatted text leaves in YAML or JSON. */
+/** Detects stray characters, such as curly quotes, in YAML or JSON that was pasted from formatted text. */
 
 /** An invisible or lookalike character, or a code fence, that was probably pasted by accident. */
 export interface PasteArtifact {

@@ -17,7 +17,7 @@ export function timedText(format: (age: string) => string): TimedText {
   return { before: text.slice(0, index), after: text.slice(index + agePlaceholder.length) };
 }
 
-/** Returns the form for a label without a template of its own: "Stale (2m)". */
+/** Returns the default timed text, which appends the elapsed time in parentheses: "Stale (2m)". */
 export function defaultTimedText(label: string): TimedText {
   return timedText((age) => labelWithAge({ label, age }));
 }

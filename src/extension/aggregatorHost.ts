@@ -42,7 +42,7 @@ export interface AggregatorHostOptions {
 /** Maximum startup time of a child process. */
 export const readyTimeoutMs = 20_000;
 
-/** The aggregator finishes its runs after the window closes. This is slightly longer than its own shutdown limit. */
+/** How long the aggregator may take to finish its runs before it is killed. Slightly longer than its own limit. */
 const shutdownTimeoutMs = 31 * 60_000;
 
 const aggregatorReadySchema = z.object({ ready: z.literal(true), url: z.url() });

@@ -2,7 +2,7 @@
 
 /** Both sides of a planned change. */
 export const planScheme = 'proxbox-plan';
-/** The changes of a guided flow. They have a plan page, but no editor. */
+/** Changes that a command such as Edit Tags builds in memory. They have a plan page, but no editor. */
 export const draftScheme = 'proxbox-draft';
 /** The notes of a guest while they are edited. */
 export const notesScheme = 'proxbox-notes';

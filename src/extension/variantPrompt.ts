@@ -11,7 +11,10 @@ export interface VariantPrompt {
   readonly validate: (text: string) => string | null;
 }
 
-/** Prompts for a trimmed text, and reports whether the button accepted it. Resolves to `undefined` on cancel. */
+/**
+ * Prompts for text. Resolves to the trimmed text and whether it was submitted with the button rather than Enter, or to
+ * `undefined` if the user cancels.
+ */
 export function promptForTextWithVariant(
   options: VariantPrompt,
 ): Promise<{ readonly text: string; readonly isVariant: boolean } | undefined> {

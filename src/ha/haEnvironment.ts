@@ -98,8 +98,8 @@ export interface HaEnvironment extends LoadMetrics {
   closeWatchdog(id: number): void;
 
   /**
-   * Controls the simulated services of this node. These methods return no result, so the caller checks the state
-   * afterward.
+   * Starts a simulated service on this node. Like `stopService`, it returns no result, so the caller must check the
+   * state afterward.
    */
   startService(sid: string): void;
   stopService(sid: string): void;

@@ -47,7 +47,7 @@ export interface HttpFailureDetails {
   readonly cause?: unknown;
 }
 
-/** A request that returned no usable data. The message never contains a credential or the endpoint's name. */
+/** A request that returned no usable data. The message never contains a credential. */
 export class HttpFailure extends Error {
   readonly code: HttpFailureCode;
   /** The `host:port` of the request. */

@@ -1,6 +1,6 @@
 import type { buildConnector } from 'undici';
 
-/** Tracks when sockets were opened, to find out whether a failed request used a reused connection. */
+/** Tracks when sockets were opened, to find out whether a failed request was sent on a reused connection. */
 export class SocketAges {
   /** For each socket error, when the socket was opened (`performance.now()`). */
   readonly #openedMs = new WeakMap<Error, number>();

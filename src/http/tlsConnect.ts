@@ -64,7 +64,10 @@ export function createConnector(
   const verifiers = verifiersOf(trust);
   /** The verifier that last succeeded is tried first. */
   let preferredIndex = 0;
-  /** A certificate that all verifiers rejected. For one minute, only the first verifier is tried on it. */
+  /**
+   * The last certificate that all verifiers rejected. If the server presents it again within a minute, the connection
+   * fails after one handshake instead of trying every verifier.
+   */
   let lastRejected: { readonly fingerprint: string; readonly expiresAtMs: number } | null = null;
   return (options, callback) => {
     const { hostname, protocol } = options;

@@ -107,7 +107,7 @@ function fieldsForMovedVm(
 ): Record<string, DesiredField> {
   if (actualObject === null) return {};
   const ref = vm.fields.device?.value;
-  // Only description metadata gives a VM a site.
+  // A desired VM has a site only if the `netbox-metadata` block in its notes sets one.
   if (vm.fields.site !== undefined) {
     const cluster = vm.fields.cluster?.value;
     const clusterId = isRef(cluster) ? matching.idOf(cluster.ref) : cluster;

@@ -35,7 +35,8 @@ export function compareGuest(guest: DesiredObject, vm: ActualObject, macs: reado
 export function verdictForSameVmid({ uuid, mac, name }: Similarity): Verdict {
   if (uuid === null) return mac === false && !name ? 'different' : 'same';
   if (uuid) return 'same';
-  // A restore with unique IDs changes the UUID too, and so does rebuilding a guest under its old name.
+  // A different UUID does not rule out a match. It also changes when a guest is restored with the `unique` option or is
+  // rebuilt under its old name.
   return mac === true || name ? 'likely' : 'different';
 }
 

@@ -46,7 +46,10 @@ export function matchedIds(kind: TrackedKind, desired: DesiredObjects, subjects:
   });
 }
 
-/** Returns the desired objects without a tracked match so far. Users may have entered them anywhere, under any name. */
+/**
+ * Returns the desired objects that are not yet matched to a previously synced NetBox object. Users may have entered
+ * them anywhere, under any name.
+ */
 export function findUnidentified(
   kind: TrackedKind,
   desired: DesiredObjects,

@@ -15,14 +15,14 @@ export type Match =
     }
   | {
       readonly state: 'missing';
-      /** The remark to report instead of a failure if NetBox rejects the new object as a duplicate. */
+      /** The note to report instead of a failure if NetBox rejects the new object as a duplicate. */
       readonly rejectionNote?: string;
     }
   /** NetBox has a likely match. The object and its dependents are not written until a user decides. */
   | { readonly state: 'possibleMatch'; readonly object: ActualObject; readonly reason: string }
   /** The object cannot be written until a user resolves the problem. */
   | { readonly state: 'blocked'; readonly reason: Message }
-  /** The object is intentionally not written, and is reported in a remark. */
+  /** The object is intentionally not written, and is reported in a note. */
   | { readonly state: 'skipped'; readonly reason: Message }
   /** The object depends on another one that is not written in this run. */
   | { readonly state: 'deferred' };

@@ -82,8 +82,8 @@ function hasUserDefinedFields(actual: ActualObjects): boolean {
 }
 
 /**
- * Whether the tag list must be read. Nested tags do not show whether a tag that no VM has is allowed on VMs, or
- * whether a tag with the default color was created by the sync.
+ * Whether the tag list must be read. Nested tags lack two fields: the allowed object types, which matter for a tag that
+ * no VM has yet, and the description, which shows whether the sync created a tag that has the default color.
  */
 function needsTagDetails(desired: DesiredObjects, actual: ActualObjects): boolean {
   const colors = new Map(

@@ -18,7 +18,7 @@ type PartKind = keyof typeof partDefinitions;
 
 export interface ObsoleteParts {
   readonly removals: readonly Change[];
-  /** Remarks about parts that are kept although Proxmox does not have them. */
+  /** Notes about parts that are kept although Proxmox does not have them. */
   readonly remarks: readonly SyncFinding[];
 }
 

@@ -34,7 +34,7 @@ export interface Change {
   /** True if the change marks or deletes an orphaned VM. */
   readonly isSweep?: boolean;
   readonly fields: readonly FieldChange[];
-  /** The remark to report instead of a failure if NetBox rejects the object as a duplicate. */
+  /** The note to report instead of a failure if NetBox rejects the object as a duplicate. */
   readonly rejectionNote?: string;
   /** Keys of the changes that must succeed before this removal, which would otherwise lose data. */
   readonly prerequisiteKeys?: readonly string[];

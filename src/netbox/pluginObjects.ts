@@ -242,7 +242,7 @@ export class PluginRecords {
         node: this.#nodes.get(node ?? '') ?? null,
         // The storage cannot be resolved if the storage list was not read.
         storage: this.#storages.get(storage ?? '') ?? (storages === null ? undefined : null),
-        // The plugin rejects an empty selection.
+        // This list is never empty, because the plugin would reject that.
         selection,
         comment: comment ?? '',
         status: 'active',

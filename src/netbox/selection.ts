@@ -28,8 +28,8 @@ export function withDependencies(
   isSelected: (change: Change) => boolean,
 ): Change[] {
   const needed = new Set<string>();
-  // Tag updates go with the cluster, which records the tag colors. Otherwise an old color would later look like a
-  // user's choice.
+  // A cluster change records the new tag colors, so the tag updates must be included with it. Otherwise the next sync
+  // would mistake a tag's old color for one that a user chose.
   let hasCluster = false;
   const included = [...changes].reverse().filter((change) => {
     const isNeeded =

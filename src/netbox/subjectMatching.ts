@@ -36,11 +36,11 @@ import { recordedOwnership } from './ownership.ts';
 
 /** Matches Proxmox clusters, nodes and guests with their NetBox objects. */
 
-/** A NetBox object whose source info refers to a desired object that another NetBox object matches. */
+/** A NetBox object that is linked to a cluster, node or guest, but is no longer its match. */
 export interface DisplacedObject {
   readonly object: ActualObject;
   readonly desired: DesiredObject;
-  /** True if it represents something else, false if it is a duplicate. */
+  /** True if it represents an earlier object with the same name or VMID, false if it is a duplicate of the match. */
   readonly isReplaced: boolean;
 }
 
@@ -165,7 +165,8 @@ export class SubjectMatching {
       .all(kind)
       .filter((object) => object.id === target || isSameName(textOf(object, 'name'), String(target)));
     const [object, other] = candidates.length > 1 ? narrowTo(candidates, tracked) : candidates;
-    // A mapping by name still holds after the object was renamed.
+    // If the mapped object was adopted and then renamed, its old name is not an error. It is matched by its source info
+    // in the next step.
     if (
       object === undefined &&
       typeof target === 'string' &&

@@ -124,7 +124,10 @@ export class VlanMatching {
     }
   }
 
-  /** A site's row contains its direct region or site group, but only the number of further ancestors. */
+  /**
+   * Compares a scope with a site's region or site group. NetBox returns only the direct parent and its depth, so the
+   * result is `unknown` if the scope could be a higher ancestor.
+   */
   #parentScopeMatch(siteId: number | null, field: 'region' | 'group', scope: unknown): ScopeMatch | null {
     if (siteId === null) return null;
     const site = this.#actual.get('site', siteId);

@@ -171,11 +171,11 @@ class ScannedList<Name extends PveListName> implements PveList<Name> {
 }
 
 /**
- * Parses a long list with the row scanner, which is faster than `JSON.parse`. Returns `null` for other lists and for
- * a response that the scanner cannot handle.
+ * Parses a long list with the row scanner, which is faster than `JSON.parse`. Returns `null` for other lists and for a
+ * response that the scanner cannot handle.
  *
  * @param chunks the raw response.
- * @param previous see {@link readPveList}, which also accepts the result.
+ * @param previous the previous result for this list. Unchanged rows keep their object identity.
  */
 export function scanPveList<Name extends PveListName>(
   name: Name,

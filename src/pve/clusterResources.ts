@@ -83,7 +83,7 @@ export function reuseGuestRow(row: PveGuestRow, previous: PveGuestRow | undefine
     previous.maxmem === row.maxmem &&
     previous.maxdisk === row.maxdisk;
   if (isSame) return previous;
-  // A spread would create a larger object.
+  // The fields are listed explicitly, because an object that is created with a spread uses more memory.
   const { type, vmid, node, name, status, hastate, template, lock, tags, pool, maxcpu, maxmem, maxdisk } =
     row;
   return {
@@ -149,7 +149,10 @@ export interface PveStorageRow {
   readonly shared: boolean | null;
   /** Usage from 0 to 1, rounded to whole percent so that the row rarely changes. `null` if not reported. */
   readonly usedRatio: number | null;
-  /** Rounded to three digits, because for some storage types it changes with other data on the same disks. */
+  /**
+   * The capacity, rounded to three significant digits so that the row rarely changes. For some storage types, it varies
+   * with the amount of other data on the same disks.
+   */
   readonly maxBytes: number | null;
   /** `dir`, `lvmthin`, … */
   readonly type: string | null;

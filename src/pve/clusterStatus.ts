@@ -47,7 +47,7 @@ function pveClusterStatusRow(row: RawRow): PveClusterStatusRow | null {
   };
 }
 
-/** Parses `/cluster/status`. A response that is not a list yields no rows, which never happens for a real cluster. */
+/** Parses `/cluster/status`. Returns no rows if the response is not a list. A valid response has at least one row. */
 export function parseClusterStatus(data: unknown): PveRows<PveClusterStatusRow> {
   return parsePveRows(pveClusterStatusRow, Array.isArray(data) ? data : []);
 }

@@ -52,7 +52,10 @@ const deviceKeys = {
   lxc: /^dev\d+$/,
 } as const;
 
-/** `local-lvm:base-900-disk-0/vm-105-disk-0`, in files `local:900/base-900-disk-0.qcow2/105/vm-105-disk-0.qcow2`. */
+/**
+ * Matches the volume of a linked clone, such as `local-lvm:base-900-disk-0/vm-105-disk-0` or, on a file-based storage,
+ * `local:900/base-900-disk-0.qcow2/105/vm-105-disk-0.qcow2`.
+ */
 const linkedCloneVolume = /[:/]base(?:vol)?-\d+-[^:/]+\//;
 
 /** Devices that every node has. */

@@ -68,8 +68,8 @@ export function parseConsoleTicket(data: unknown, endpoint: string): ConsoleTick
 }
 
 /**
- * Connects to a console through the host that created it, because it exists only there. That host has just responded,
- * so a failure here is attributed to the target node.
+ * Opens a console's WebSocket. It must use the API host that issued the ticket, because the console process listens
+ * only there. That host has just responded, so a failure is attributed to the target node.
  */
 export async function connectToConsole(
   { path, proxy }: ConsoleOptions,

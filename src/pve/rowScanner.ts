@@ -35,7 +35,7 @@ const powers = Array.from({ length: 23 }, (_, zeros) => 10 ** zeros);
 
 /**
  * Recurring strings, such as names and states, are interned up to this length and count. That is enough for a hundred
- * large clusters, and the records hold most of these strings anyway.
+ * large clusters. It costs little memory, because the parsed rows retain most of these strings anyway.
  */
 const maxInternedLength = 40;
 const internTableSize = 65_536;

@@ -187,7 +187,6 @@ function state({ world, clusters }: AdminServices): unknown {
       })),
       ha: [...cluster.store.resources.values()].map((resource) => ({
         sid: resource.sid,
-        // The requested state of the resource.
         requestedState: resource.state ?? null,
         crmState: cluster.store.managerStatus?.service_status[resource.sid]?.state ?? null,
         node: cluster.store.managerStatus?.service_status[resource.sid]?.node ?? null,

@@ -28,20 +28,34 @@ const pveproxyUnauthorizedDelayMs = 3000;
 
 /** Options for the simulator. All have defaults. */
 export interface SimulatorOptions {
-  /** Port of the first cluster's first listener; the others follow, the admin listener after them. 0: free ports. */
+  /**
+   * The port of the first cluster's first listener. The other listeners use the following ports. With 0, all listeners
+   * use free ports.
+   */
   readonly port?: number;
-  /** Port of the admin listener; after the clusters, or a free one, when absent. */
+  /**
+   * The port of the admin listener. Defaults to the next port after those of the clusters, or a free one if `port` is
+   * 0.
+   */
   readonly adminPort?: number;
-  /** Name or address to listen on and to be certified for, instead of 127.0.0.1. The admin listener stays on loopback. */
+  /**
+   * The host name or address to listen on, instead of 127.0.0.1. It is added to the node certificates. The admin
+   * listener stays on loopback.
+   */
   readonly host?: string;
   /**
    * Gives every node its own loopback address, which it reports and listens on, so that all nodes of a cluster use
    * the same port. Requires Linux and overrides `host`.
    */
   readonly ownAddresses?: boolean;
-  /** The number of clusters, or their names. With the default clusters, selects among them. */
+  /**
+   * The number of clusters, or their names. Default clusters are used if there are enough of them or the names match,
+   * and no size is set. Otherwise the clusters are generated.
+   */
   readonly clusters?: number | readonly string[];
-  /** Nodes per generated cluster. Setting any of the three sizes replaces the default clusters with generated ones. */
+  /**
+   * Nodes per generated cluster. Setting `nodes`, `guests` or `ha` replaces the default clusters with generated ones.
+   */
   readonly nodes?: number;
   /** Guests per generated cluster. */
   readonly guests?: number;

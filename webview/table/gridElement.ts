@@ -93,7 +93,7 @@ export class GridElement extends HTMLElement {
     this.#showTooltip(this.#hoveredCell);
   }
 
-  /** Only the cell under the pointer has a title, because changing one restyles its cell. */
+  /** Sets `title` only on the hovered cell, because updating it on every cell would trigger a restyle of each. */
   #showTooltip(target: EventTarget | null): void {
     this.#hoveredCell?.removeAttribute('title');
     this.#hoveredCell = target instanceof Element ? target.closest('tbody [aria-description]') : null;

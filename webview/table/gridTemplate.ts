@@ -58,7 +58,9 @@ function headerCell(column: GridColumn, index: number, send: GridState['send']):
     }</button></th>`;
 }
 
-/** Keeps the previous rows while nothing matches, as happens during typing, because creating rows is slow. */
+/**
+ * Renders the rows. If a filter matches nothing, the previous row elements are kept, because recreating them is slow.
+ */
 function gridRows(grid: GridBlock, active: number): unknown {
   const { rows, firstRow, rowCount } = grid;
   if (rowCount === 0) return noChange;

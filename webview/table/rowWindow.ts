@@ -40,7 +40,7 @@ export class RowWindow {
 
   setCount(count: number): void {
     this.#count = count;
-    // The browser corrects the scroll position of a shortened table only later.
+    // Clamp the index now, because the browser corrects the scroll position of a shortened table asynchronously.
     this.#first = this.isVirtualized ? Math.min(this.#first, count - maxVisibleRows) : 0;
   }
 

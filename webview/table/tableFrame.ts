@@ -36,7 +36,7 @@ export function tableFrame(model: TableModel, frameState: FrameState, actions: F
   const total = ordered.rows.length + pendingRows;
   const visibleCount = items.filter((item) => item.kind === 'row' && item.depth === 0).length;
   const canExpand = items.some((item) => item.kind === 'group' || item.isExpanded !== null);
-  // Short tables need no controls, except to undo a choice that was made while the table was longer.
+  // A short table shows a control only if it is still active from when the table was longer.
   const isLong = rowCount + pendingRows > shortTableRows;
   return html`<div class="table-head">
       <h2 id=${`${model.id}-title`}>${model.title} ${total === 0 ? nothing : html`<span class="count">${visibleCount === total ? total : webviewMessages.rowCount({ shown: visibleCount, total })}</span>`}</h2>

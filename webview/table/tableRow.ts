@@ -34,7 +34,7 @@ export interface RowActions {
   readonly toggle: (id: string) => void;
 }
 
-/** The longest name of a row that stays on one line in a wide table. */
+/** Row names up to this length do not wrap in a wide table. */
 const maxOneLineNameLength = 28;
 
 /** Renders a group header, which expands and collapses the group. */
@@ -145,7 +145,9 @@ function hasContent(cell: Cell | undefined): boolean {
   return cell !== undefined && (cell.sinceMs !== undefined || (cell.text !== '' && cell.text !== '–'));
 }
 
-/** @param rowLabel the row's name, for announcing a deadline to screen readers. Empty for a repeated cell. */
+/**
+ * @param rowLabel the row's name, which screen readers announce with a deadline. Empty to suppress the announcement.
+ */
 function renderCellContent(cell: Cell | undefined, rowLabel = ''): TemplateResult {
   return html`${cell === undefined ? nothing : renderCellText(cell)}${
     cell?.milestones === undefined ? nothing : html` · ${deadlineTimer(cell.milestones, rowLabel)}`

@@ -38,7 +38,9 @@ const batchMs = { min: 20, perCluster: 2, max: 250 };
 const pollAfterRequestMs = 60_000;
 /** How long a request waits for predictions and configuration checks. */
 const predictionTimeoutMs = 1_000;
-/** Limits the time spent on predictions. In a large fleet some are always outdated, and they must not delay polling. */
+/**
+ * Limits the time spent on predictions. A large fleet always has some to recompute, and that must not delay polling.
+ */
 const backgroundBudget = { timeFraction: 0.02, burstMs: 2_000 };
 /** How long HA may stay disarmed before a finding is reported. That finding does not raise an alarm. */
 const disarmedLimitMs = 30 * 60_000;
@@ -138,7 +140,10 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
     this.#evaluateOwn();
   }
 
-  /** Sets the start times of the alarms that are open in the store, by alarm id. An alarm never starts later than these. */
+  /**
+   * Sets the start times of the alarms that are open in the store, by alarm id. They cap the start times that the
+   * engine reports.
+   */
   setStoredStarts(starts: ReadonlyMap<string, number>): void {
     this.#storedStarts = starts;
     this.#scheduleEvaluation();

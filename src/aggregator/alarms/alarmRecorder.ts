@@ -47,7 +47,7 @@ export class AlarmRecorder {
   readonly #createdMs: number;
   /** The open occurrences as of the last load, by alarm id. */
   #openOccurrences = new Map<string, AlarmOccurrence>();
-  /** The rows whose alarms this aggregator has raised. */
+  /** The row numbers of the open occurrences whose alarms this aggregator has raised itself. */
   readonly #raisedRows = new Set<number>();
   /** When this aggregator first saw each open row's alarm as inactive. */
   readonly #absentSince = new Map<number, number>();

@@ -14,7 +14,7 @@ import { ownStorages } from '../../domain/states/cephStates.ts';
 
 export interface ClusterEvaluation {
   readonly entry: ClusterEntry;
-  /** The result of the rules. It keeps its identity until the cluster changes. */
+  /** The alarms that the rules raised. The same array instance is passed until the cluster changes. */
   readonly ruleAlarms: readonly Alarm[];
   /** The start times in the store, by alarm id. The map is replaced when one of them changes. */
   readonly storedStarts: ReadonlyMap<string, number>;
@@ -55,7 +55,7 @@ export class ClusterAlarmState {
     return this.#update;
   }
 
-  /** Whether the alarms reflect this result of the rules. */
+  /** Whether `ruleAlarms` is the array that was last passed to {@link apply}. */
   isBasedOn(ruleAlarms: readonly Alarm[] | undefined): boolean {
     return ruleAlarms !== undefined && ruleAlarms === this.#inputs?.ruleAlarms;
   }

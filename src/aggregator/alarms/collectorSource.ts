@@ -62,8 +62,8 @@ export class CollectorSource implements FleetSource, Disposable {
   }
 
   /**
-   * Leaves out the guests whose load alone has changed, which are most of a delta. They are applied together every few
-   * minutes, and before the recovery of an offline node is predicted.
+   * Omits guest updates that only change CPU or memory usage, which make up most of a delta. They are applied together
+   * every few minutes, and before the recovery of an offline node is predicted.
    */
   #withDeferredLoad(delta: FleetDelta): FleetDelta {
     const { clusters, nodes, guests } = delta.upserted;

@@ -88,7 +88,7 @@ export class RuleStates implements Disposable {
   readonly #options: RuleStatesOptions;
   /** The states of clusters that have not been added to the collector yet, by key. */
   readonly #statesToRestore = new Map<string, RuleState>();
-  /** The last saved state of each cluster, without its time. */
+  /** The last saved state of each cluster. `json` omits `savedAtMs`, so that it can be compared. */
   readonly #saved = new Map<string, { readonly json: string; readonly atMs: number }>();
   readonly #subscription: Disposable;
 

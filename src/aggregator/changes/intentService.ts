@@ -32,7 +32,7 @@ export interface IntentServiceOptions {
   readonly settings: ReadIntentSettings;
   /** Checks an actor's current permissions, for executions that outlive a process. */
   readonly hasAnyPermission: PermissionCheck;
-  /** Finds the key under which an interrupted run continues. Default: no key is valid. */
+  /** Looks up the API key that started an interrupted run, so that it can be resumed. Default: finds no key. */
   readonly findActorByKey?: ActorLookup;
   /** Blocks operations that conflict with work outside this service. */
   readonly conflictBlocker?: ConflictBlocker;
@@ -67,7 +67,7 @@ export class IntentService {
   readonly cleanup: CleanupScheduler;
   readonly store: IntentStore;
   readonly settings: ReadIntentSettings;
-  /** The source of predictions for plans. The server sets it, because it owns the collector. */
+  /** Reads the cluster snapshot that a plan's predictions use. The server sets it, because it owns the collector. */
   readSnapshot: ReadSnapshot | undefined;
   readonly #options: IntentServiceOptions;
   readonly #runChanged = new Emitter<string>();
@@ -162,7 +162,7 @@ export class IntentService {
   /**
    * Selects a cluster by key or by endpoint ID. An unknown cluster is a 403 rather than a 404, as in proxbox-api.
    *
-   * @param limit clusters outside this limit are unknown.
+   * @param limit the clusters that the caller may access. All others are reported as unknown.
    */
   resolveCluster(
     selector: {

@@ -36,8 +36,9 @@ const unknownResult: EntryResult = {
 
 /**
  * Derives the result of an orphaned entry from the store. Returns `null` while the action is in progress, because its
- * owner will complete the entry. For actions that change only the store, the store is conclusive. Apart from guest
- * tags, nothing is sent to Proxmox until its record references the entry.
+ * owner will complete the entry. For actions that change only the store, the store is conclusive. Apart from tag
+ * changes, no call is sent to Proxmox until its run item or request references the entry, so an unreferenced entry
+ * means that nothing was sent.
  */
 export async function orphanedEntryResult(entry: AuditRow, store: IntentStore): Promise<EntryResult | null> {
   const { entry_id: id, action, details_json: details } = entry;
@@ -54,7 +55,7 @@ export async function orphanedEntryResult(entry: AuditRow, store: IntentStore): 
   if (step === undefined) return notPerformedResult;
   if (step.to_state !== 'executing') return succeededResult;
   const request = await store.approvalRequests.find(step.request_id);
-  // An execution that did not reach Proxmox is reset together with its entry ID.
+  // When an execution does not reach Proxmox, the request is reset and its entry ID is cleared.
   if (request !== null && request.audit_entry_id !== id) return notPerformedResult;
   const state = request?.state;
   return state === 'executing' ? null : state === 'succeeded' ? succeededResult : unknownResult;

@@ -12,7 +12,10 @@ import { CommandError, codeOf, createCommand, parseOptions, print, UsageError, w
 import { loadStoreConfig } from './configFile.ts';
 import { createCliLogger } from './withStore.ts';
 
-/** Runs `aggregator backup …`, and prints the path of the backup. A file with that path is always complete. */
+/**
+ * Runs `aggregator backup …`, and prints the path of the backup. The file appears under that path only once it is
+ * complete.
+ */
 export async function runBackupCommand(args: readonly string[]): Promise<number> {
   const command = createCommand('proxbox-aggregator backup', backupMessages.description())
     .usage('--config FILE --output PATH')

@@ -5,8 +5,8 @@ import { configFileMessages } from '../configFileMessages.ts';
 import type { ReceiverTls } from '../notifications/resolveNotifications.ts';
 
 /**
- * Verifies the CA files that the clusters, channels and heartbeat use. Startup does not require them, because an
- * aggregator that runs can report the failing connections as alarms.
+ * Verifies the CA files that the clusters, channels and heartbeat use. Startup does not require them, because a running
+ * aggregator can report the failing connections as alarms.
  *
  * @throws ConfigError that lists every file that cannot be read or contains no certificate.
  */

@@ -15,13 +15,13 @@ export interface AdaptivePollIntervalOptions {
 const maxPollingShare = 0.6;
 
 /**
- * Proxmox updates the status of guests and HA resources only every ten seconds. A large fleet that needs more than this
- * share is therefore polled at up to twice the configured interval, until it reaches that period.
+ * The share of time above which a large fleet is polled less often. The interval grows to at most twice the configured
+ * one, and not beyond the 10s at which Proxmox updates the status of guests and HA resources.
  */
 const largeFleetShare = 0.2;
 const proxmoxUpdateMs = 10_000;
 
-/** The longest period over which the load is measured, so that a long interval ends soon after an overload. */
+/** The longest period over which the load is measured, so that the interval shrinks again soon after an overload. */
 const maxSampleMs = 15_000;
 
 /** Each cluster is polled at least this often, regardless of load. */
@@ -54,7 +54,7 @@ export class AdaptivePollInterval {
     return this.#load;
   }
 
-  /** Call this regularly. It samples the load once per interval, in which every cluster was polled. */
+  /** Call this regularly. It samples the load once per poll interval, so that a sample covers every cluster. */
   update(): void {
     const { clock, intervalMs, cpuTimeMs, isLargeFleet } = this.#options;
     if (cpuTimeMs === null) return;

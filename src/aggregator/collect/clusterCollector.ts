@@ -75,7 +75,7 @@ export class ClusterCollector {
   #areBackgroundReadsEnabled = false;
   /** The pending rebuild after background reads. */
   #rebuildTimer: Disposable | null = null;
-  /** While a user waits for a prediction, its inputs are read concurrently. */
+  /** The number of predictions in progress. While there are any, background reads bypass the queue. */
   #waitingPredictions = 0;
   #isDisposed = false;
   #duplicateOf: string | null = null;
@@ -177,7 +177,7 @@ export class ClusterCollector {
     this.#updateCluster({ duplicateOf: key });
   }
 
-  /** Sets the acknowledgements, silences and marks. They persist across rounds. */
+  /** Sets the acknowledgements, the silences, and the nodes that are intentionally off. They persist across rounds. */
   setSuppressions(suppressions: Suppressions): void {
     const { acknowledgements, silences, intentionallyOff } = this.#records.clusters[0] ?? {};
     if (!deepEqual({ acknowledgements, silences, intentionallyOff }, suppressions))
@@ -214,7 +214,10 @@ export class ClusterCollector {
     }
   }
 
-  /** See {@link ClusterRounds.hasStatusChanged}. Never rejects: after a bug, the next round reports it. */
+  /**
+   * See {@link ClusterRounds.hasStatusChanged}. Resolves to `true` on an internal error, so that a round runs and
+   * reports it.
+   */
   hasStatusChanged(): Promise<boolean> {
     return this.#rounds.hasStatusChanged().catch(() => true);
   }
@@ -399,7 +402,7 @@ export class ClusterCollector {
 
   #applyLists(): void {
     this.#records = this.#build();
-    // Otherwise all guests would be published twice.
+    // Restore the stored values before publishing. Otherwise, all guests would be published twice.
     if (this.localResources.hasValuesToRestore && this.#records.resources.length > 0) {
       this.localResources.update(this.#records);
       this.#records = this.#build();

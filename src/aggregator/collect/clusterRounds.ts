@@ -29,7 +29,10 @@ import { ShutdownDetector } from './shutdownDetector.ts';
 /** Lists that rarely change are read once in this many rounds. */
 const fullRoundInterval = 6;
 
-/** How long quorum data waits for the other lists, so that a fast cluster publishes one update per round. */
+/**
+ * How long to wait for the other lists before publishing the quorum data, so that a fast cluster publishes one update
+ * per round.
+ */
 const publishDelayMs = 250;
 
 /** How much longer the round waits for the other lists before it ends without them. */

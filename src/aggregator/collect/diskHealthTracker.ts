@@ -143,7 +143,7 @@ export class DiskHealthTracker {
     return this.#zfsCache.readDue(this.#setNodes(records));
   }
 
-  /** Makes one node's data due, or that of all nodes. */
+  /** Marks one node's data for reloading, or that of all nodes if `node` is omitted. */
   invalidate(node?: string): void {
     for (const poller of [this.#zfsPools, this.#zfsCache, this.#thinPools, this.#disks])
       poller.invalidate(node);

@@ -37,11 +37,11 @@ export function dueSections(context: RoundContext): SectionName[] {
     (!isStandalone && (isFullRound || mayHaveChanged || sections[name].state === 'never'));
   const votesChanged = configVersion(parts.status) !== parts.configNodesVersion;
   if (isDue('configNodes', votesChanged)) due.push('configNodes');
-  // An existing quorum device is read every round, because its connection affects the margin. Adding or removing a device changes
-  // the same configuration as the node votes.
+  // An existing quorum device is read every round, because its connection affects the quorum margin. Adding or removing
+  // a device changes the same configuration as the node votes.
   if (isDue('qdevice', votesChanged || parts.qdevice?.present === true)) due.push('qdevice');
   if (needsManagerStatus(context)) due.push('managerStatus');
-  // The first guest list takes long to process, and the short lists would have to wait for that.
+  // Request the first guest list last, because processing it is slow and would delay the short lists.
   return sections.resources.state === 'never'
     ? [...due.filter((name) => name !== 'resources'), 'resources']
     : due;

@@ -77,8 +77,8 @@ export class EndpointSet implements Disposable, PveDeleteClient, PveConsoles {
   readonly onDidWrite = this.#writeEvents.event;
   /**
    * The client for code that changes the cluster. That code polls until its change completes, so each read
-   * invalidates cached responses. Only these responses keep secrets in notes and comments, because a change must
-   * compare and preserve the original.
+   * invalidates cached responses. Unlike other responses, these are not redacted, because a change must compare and
+   * preserve the original notes and comments.
    */
   readonly changeClient: Pick<PveEndpoint, 'get' | 'write'> = {
     get: (path, timeoutMs) => this.#getUnredacted(path, timeoutMs).finally(() => this.#recordWrite()),

@@ -54,8 +54,8 @@ const initialBatchSize = 8;
 const staggerMs = 50;
 
 /**
- * How much longer to wait for the other clusters once one was read. Clusters that were never read get the longer
- * time.
+ * How long to wait for the remaining clusters once one has been read. `firstGraceMs` applies if any of them has never
+ * been read.
  */
 const firstGraceMs = 1_000;
 const graceMs = 400;
@@ -84,7 +84,7 @@ interface Member {
   readonly lastRound: { durationMs: number };
   readonly configChanges: ConfigChangeDetector;
   readonly apiClient: ClusterApiClient;
-  /** Changes when the cluster must be checked for duplicates again. */
+  /** The last result of `duplicateCheckKey`. When it changes, the clusters are checked for duplicates again. */
   duplicateKey: string;
 }
 

@@ -53,7 +53,7 @@ export class KeyedPoller<T> {
     return this.#results.get(key)?.value ?? null;
   }
 
-  /** Makes one key due, or all of them. */
+  /** Marks one key for reloading, or all keys if `key` is omitted. */
   invalidate(key?: string): void {
     if (key === undefined) this.#schedules.clear();
     else this.#schedules.delete(key);

@@ -24,7 +24,7 @@ const refreshAfterMs = 30 * 60_000;
 
 /** How often values are stored while reading continues. Each write visits all guests and waits for the disk. */
 const saveIntervalMs = 60_000;
-/** How long the results of nodes are collected before they are stored together. */
+/** How long to batch node capability results before storing them. */
 const saveDelayMs = 1_000;
 
 /**

@@ -8,7 +8,10 @@ import { reportedQuorum } from './reportedQuorum.ts';
 /** The minimum lifetime of a node's report. Behind a load balancer, each node responds within a few rounds. */
 const minViewTtlMs = 30_000;
 const viewTtlRounds = 6;
-/** A small minority responds rarely. Its report lasts this many times longer while the majority reports it as offline. */
+/**
+ * The load balancer rarely picks a node in a small partition, so that node's report is kept this many times longer
+ * while the majority lists it as offline.
+ */
 const offlineTtlFactor = 4;
 /**
  * The minimum time to wait for a response with quorum after the first one without. If none arrives, the whole cluster
@@ -111,7 +114,10 @@ export class PartitionFilter {
     }
   }
 
-  /** Discards the views with quorum if all of them predate its loss, because the whole cluster has lost it then. */
+  /**
+   * Discards the quorate views if no node has reported quorum since the first report of its loss. In that case, the
+   * whole cluster has lost quorum.
+   */
   #discardUnconfirmedQuorum(): void {
     const allViews = [...this.#views];
     const inquorateViews = allViews.filter(([, { view }]) => view.quorate === false);

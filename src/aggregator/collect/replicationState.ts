@@ -32,9 +32,9 @@ export function isFailing({ fail_count, disable }: ReplicationState): boolean {
 }
 
 /**
- * Returns why a job does not keep its copy current, or `null` if it does, is disabled, or is reported as failing.
- * Proxmox computes `next_sync` from the job's schedule and last attempt, so it stays in the past once the scheduler
- * has stopped.
+ * Returns why a job's replica is out of date, or `null` if the job is on time, is disabled, or is reported as failing.
+ * Proxmox computes `next_sync` from the job's schedule and last attempt, so it stays in the past once the scheduler has
+ * stopped.
  *
  * @param nowMs when the state was read.
  */
@@ -68,8 +68,8 @@ function isScheduledAfter(schedule: string | null, afterMs: number): boolean {
 }
 
 /**
- * Returns whether a sync was due since the last one, whatever the node's time zone. `next_sync` misses this if the
- * attempts since were killed, because they count neither as syncs nor as failures.
+ * Returns whether a sync was due since the last one, whatever the node's time zone. `next_sync` does not show this if
+ * the later attempts were killed, because Proxmox counts those neither as syncs nor as failures.
  */
 function hasSkippedSync(schedule: string | null, lastSyncMs: number, nowMs: number): boolean {
   const event = nowMs - lastSyncMs > graceMs ? parseCalendarEvent(schedule ?? defaultSchedule) : null;
@@ -80,7 +80,7 @@ function hasSkippedSync(schedule: string | null, lastSyncMs: number, nowMs: numb
   });
 }
 
-/** Returns the oldest sync of the enabled jobs to each node. */
+/** Returns, for each target node, the oldest last-sync time among its enabled jobs. */
 export function summarizeTargets(replicas: readonly Replica[]): ReplicationTarget[] {
   const oldest = new Map<string, number | null>();
   for (const { target, isReported, lastSyncMs } of replicas.filter(({ isEnabled }) => isEnabled)) {

@@ -21,7 +21,7 @@ export function reportedQuorum({ haStatus, status }: RoundResults): QuorumReport
   };
 }
 
-/** Returns a text that changes with the quorum and the members in a cluster status, whichever node has responded. */
+/** Returns a signature of the quorum state and the members. It does not depend on which node responded. */
 export function membershipOf(rows: readonly PveClusterStatusRow[]): string {
   return rows
     .map(({ type, name, online, quorate, version }) => JSON.stringify([type, name, online, quorate, version]))

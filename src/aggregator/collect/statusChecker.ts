@@ -14,7 +14,10 @@ export interface StatusCheckerOptions {
   readonly startRound: () => void;
 }
 
-/** The longest pause between checks. It keeps the connection open, which costs less than opening a new one. */
+/**
+ * The longest pause between checks. It is short enough to keep the connection alive, which is cheaper than
+ * reconnecting.
+ */
 const maxPauseMs = 3_500;
 
 /**

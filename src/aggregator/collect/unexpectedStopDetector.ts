@@ -58,7 +58,7 @@ export class UnexpectedStopDetector {
       .map(({ vmid, sinceMs }) => ({ vmid, sinceMs }));
   }
 
-  /** The VMIDs of the guests that have stopped, for which it is not known yet whether a task requested that. */
+  /** The VMIDs of stopped guests whose stop has not yet been classified as requested or unexpected. */
   get pending(): readonly number[] {
     return [...this.#stops.values()].filter(({ isConfirmed }) => !isConfirmed).map(({ vmid }) => vmid);
   }

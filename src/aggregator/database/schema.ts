@@ -132,7 +132,7 @@ export interface IntentRunsTable extends LeaseColumns {
   version: Generated<number>;
   /** The run's entry in the audit journal. */
   audit_entry_id: string | null;
-  /** The key under which the run continues after an interruption. `null` if it does not continue. */
+  /** The API key that authorizes resuming the run after an interruption. `null` if the run is not resumable. */
   key_id: string | null;
   /** How many items run concurrently. */
   at_once: number | null;
@@ -146,7 +146,7 @@ export interface IntentRunsTable extends LeaseColumns {
   remaining_json: string | null;
 }
 
-/** The step that is migrating a guest. A claim is void once that step has ended. */
+/** Records which run item is migrating each guest. A claim no longer applies once that item has ended. */
 export interface MigrationClaimsTable {
   cluster: string;
   vmid: number;
@@ -219,7 +219,7 @@ export interface ApprovalRequestsTable extends LeaseColumns {
   executor_run_uuid: string | null;
   /** Written before the request is sent to Proxmox. From then on, the guest may have been destroyed. */
   destroy_sent_at_ms: number | null;
-  /** Whether the guest was running just before that. `null` until then. */
+  /** Whether the guest was running just before the destroy request was sent. `null` until then. */
   was_running: Flag | null;
   upid: string | null;
   error: string | null;

@@ -161,7 +161,7 @@ export class FleetBackupReader implements Disposable {
   }
 }
 
-/** Returns the storages that a job or task wrote a guest to, and those that have or may have a backup of it. */
+/** Returns the storages that a guest's backup jobs and tasks use, and any others that may hold a backup of it. */
 function storagesOf(
   vmid: number,
   jobs: readonly GuestJobState[],
@@ -189,7 +189,7 @@ function clusterProblem({ clusters: [cluster] }: FleetRecords): string | null {
   return cluster?.sections.resources.readAtMs == null ? backupMessages.jobsNotLoaded() : null;
 }
 
-/** Keeps a known problem, but reports a good state as unknown while the data is not current. */
+/** Reports a healthy state as unknown while the data is stale. Other states are left unchanged. */
 function downgradeHealthyState<T extends { state: string; reason: string | null }>(
   item: T,
   problem: string | null,

@@ -109,7 +109,7 @@ export class GuestConfigView<T> implements Disposable {
     return this.#queue.urgentCount;
   }
 
-  /** Sets values from before a restart. They are used until their guests, which stay due, have been read. */
+  /** Restores values saved before a restart. They are served until their guests have been read again. */
   restore(values: ReadonlyMap<number, CachedGuestValue<T>>): void {
     for (const [vmid, value] of values) if (!this.#entries.has(vmid)) this.#entries.set(vmid, value);
   }
@@ -137,8 +137,8 @@ export class GuestConfigView<T> implements Disposable {
   }
 
   /**
-   * Reads those of the guests that are missing or stale. Resolves when all were attempted or the timeout expires.
-   * Responses that arrive later are still cached.
+   * Reads the given guests if their values are missing or stale. Resolves when all were attempted or the timeout
+   * expires. Responses that arrive later are still cached.
    */
   async ensure(vmids: Iterable<number>, timeoutMs: number): Promise<void> {
     for (const vmid of vmids) this.#queue.request(vmid);

@@ -45,7 +45,7 @@ export class GuestQueue {
   readonly #entries = new Map<number, Entry>();
   /** Entries that are due, oldest first. */
   readonly #due = new Set<Entry>();
-  /** No other entry is due before this time, so scanning can be skipped. */
+  /** No entry outside `#due` becomes due before this time, so scanning can be skipped. */
   #nextScanMs = Number.POSITIVE_INFINITY;
   /** Entries that requests are waiting for, in request order. */
   readonly #requested = new Set<Entry>();

@@ -20,8 +20,8 @@ import {
 /** Derives timeline changes by comparing a cluster's records with the last known states. */
 
 /**
- * When each currently unreported subject or list was last reported. It is kept between comparisons, so that a change
- * that is seen later is not dated as recent.
+ * When Proxmox last reported each subject or list whose state is currently unavailable. If the state turns out to have
+ * changed in the meantime, this time becomes the event's `afterMs`.
  */
 export type LastReported = Map<string, number | null>;
 
@@ -95,7 +95,8 @@ export function compareCluster(known: KnownStates, comparison: ComparisonInput):
   for (const node of comparison.records.nodes) record(observeLrm(node, completeness), true, afterMs);
   for (const resource of comparison.records.resources) {
     const observed = observeRequestedState(resource, completeness);
-    // The requested states usually arrive after the resources. Storing them as unreported would cost an update each.
+    // The requested states usually arrive after the resources. Skip the empty placeholder, which would cost an extra
+    // write per resource.
     if (observed.state !== '' || known.has(observed.subject)) record(observed, true, afterMs);
   }
   for (const { list, observations } of observeLists(known, comparison, completeness)) {

@@ -87,7 +87,7 @@ export interface HistoryStore {
   saveTasks(cluster: string, tasks: readonly ClusterTask[]): Promise<void>;
   /** Returns events newest first. Events with the same time are in reverse insertion order. */
   page(filter: HistoryFilter, before: HistoryPosition | null, limit: number): Promise<HistoryPage>;
-  /** Returns since when each cluster's events are complete, apart from the gaps that `reading` events mark. */
+  /** Returns the start of each cluster's recorded history. `reading` events mark any later gaps. */
   listRecordedSince(): Promise<{ readonly cluster: string; readonly sinceMs: number }[]>;
   /** Deletes events before a time, and the oldest events beyond a row limit. */
   prune(beforeMs: number, maxRows: number): Promise<void>;

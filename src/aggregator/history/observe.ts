@@ -85,7 +85,7 @@ function nodeState(node: ClusterNode, completeness: Completeness): string {
   return node.online ? 'online' : 'offline';
 }
 
-/** Observes the state of a node's LRM. It counts only if a quorate node reports it. */
+/** Observes the state of a node's LRM. The state is ignored unless a quorate node reports it. */
 export function observeLrm({ name, lrm }: ClusterNode, completeness: Completeness): Observation {
   const isReported = completeness.services !== 'none' && lrm !== null && lrm.state !== 'unknown';
   return {

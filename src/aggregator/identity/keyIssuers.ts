@@ -27,7 +27,7 @@ export function issuersOf(key: StoredKey, all: Iterable<StoredKey>): string[] {
     const { name, untilMs } = next;
     const person = normalizeActorName(name);
     if (!issuers.has(person)) issuers.set(person, name);
-    // The time is part of the key, because a person's keys can have other issuers at other times.
+    // Visit each person once per timestamp, because the issuers of their keys can change over time.
     if (seen.has(`${untilMs} ${person}`)) continue;
     seen.add(`${untilMs} ${person}`);
     for (const adminKey of adminKeys.get(person) ?? [])
@@ -37,8 +37,8 @@ export function issuersOf(key: StoredKey, all: Iterable<StoredKey>): string[] {
 }
 
 /**
- * Returns who had seen a key's secret at a given time. At the time of a rotation both count, because the key may have
- * rotated itself.
+ * Returns who had seen the secret that was valid at a given time. At the instant of a rotation, both the old and the
+ * new holder count, because the old secret may have authorized the rotation.
  */
 function findKeyHolders(key: StoredKey, timeMs: number): KeyDisclosure[] {
   const disclosures = [{ to: key.createdBy, atMs: key.createdAtMs }, ...rotationsOf(key)];

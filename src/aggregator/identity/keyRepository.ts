@@ -307,7 +307,10 @@ function auditDetailsOf(spec: NewKey): Readonly<Record<string, unknown>> {
   };
 }
 
-/** Permissions that this version does not know are ignored. An unreadable cluster limit allows no cluster. */
+/**
+ * Permissions that this version does not know are ignored. If the cluster list is malformed, the key has access to no
+ * cluster.
+ */
 function toStoredKey(row: KeyRow): StoredKey {
   return {
     id: row.id,

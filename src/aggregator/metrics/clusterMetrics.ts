@@ -44,7 +44,7 @@ const perNode = (value: (node: FleetRecords['nodes'][number]) => Sample[1]): Sam
 
 const haStates = ['started', 'stopped', 'disabled', 'ignored', 'migrate', 'fence', 'recovery', 'error'];
 
-/** Counts the guests that an outage alarm names and that are not running on an online node. */
+/** Counts the guests listed in outage alarms that are not running or whose node is offline. */
 function countGuestsDown({ id, model, list }: ScrapedCluster): number {
   const affectedVmids = new Set(
     model.alarms

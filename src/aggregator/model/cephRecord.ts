@@ -15,7 +15,7 @@ import { defaultCrushRules, type PveCrushRules } from '../../pve/ceph/crushRules
 
 /** Builds a cluster's Ceph record from Proxmox's responses. */
 
-/** Why a request returned no data. `absent`: Ceph is not set up. `connection`: Proxmox itself was unreachable. */
+/** Why a request returned no data. `notInstalled`: Ceph is not set up. `connection`: Proxmox itself was unreachable. */
 export interface CephFailure {
   readonly kind: 'notInstalled' | 'forbidden' | 'notOffered' | 'timeout' | 'connection' | 'error';
   readonly error: string;
@@ -125,7 +125,7 @@ function stateOf({
   if (failure === undefined && values.status === undefined) return isOverdue ? 'pending' : 'never';
   if (failure === undefined) return isStatusOutdated ? 'pending' : 'read';
   if (failure.kind === 'forbidden') return 'forbidden';
-  // If Ceph was read before, `absent` means that the nodes that run it are offline, which counts as a failure.
+  // If Ceph was read before, `notInstalled` means that the nodes that run it are offline, which counts as a failure.
   return failure.kind === 'notInstalled' && values.status === undefined ? 'notInstalled' : 'failed';
 }
 

@@ -31,7 +31,7 @@ function diffList<List extends FleetListName>(
   const current: readonly FleetRecords[List][number][] = after[name];
   if (old === current) return;
   const target: FleetRecords[List][number][] = upserted[name];
-  // Records rarely change their position, so only those after the first one that did are looked up.
+  // Records rarely move, so compare by position first. Look up by ID only after the first mismatch.
   let index = 0;
   for (; index < current.length; index += 1) {
     const record = current[index];

@@ -27,7 +27,7 @@ export function inferMissingPrivileges(current: FleetRecords, previous: FleetRec
   const withoutMetrics = online.filter(
     ({ maxCpu, maxMemoryBytes }) => maxCpu === null && maxMemoryBytes === null,
   );
-  // If no node has metrics, another cause is more likely.
+  // If no node has metrics, the cause is probably not a missing privilege.
   const node = withoutMetrics.length < online.length ? withoutMetrics[0] : undefined;
   const partial = { extent: 'some' } as const;
   return [

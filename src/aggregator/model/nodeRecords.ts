@@ -73,8 +73,8 @@ export function buildNodes(
 }
 
 /**
- * Returns a node's storages with their availability. The daemon that reports node metrics also checks storages. While
- * it is not reporting, a hanging storage may be the cause, so their availability is unknown.
+ * Returns a node's storages with their availability. `pvestatd` reports both node metrics and storage status. If it has
+ * stopped reporting, it may be stuck on a storage, so the availability of all storages is unknown.
  */
 function withKnownAvailability(
   storages: NodeStorage[],

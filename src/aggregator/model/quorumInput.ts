@@ -11,7 +11,7 @@ export function quorumMode(parts: ClusterParts): QuorumInput['mode'] {
   return isStandalone(parts.status, parts.sections.status.droppedRows) ? 'standalone' : 'cluster';
 }
 
-/** Whether one status list has failed while the other is current. */
+/** Whether `part` has failed to load while `other` is current. */
 function isStale(parts: ClusterParts, part: 'status' | 'haStatus', other: 'status' | 'haStatus'): boolean {
   return parts.sections[part].state === 'failed' && parts.sections[other].state === 'read';
 }
@@ -50,8 +50,8 @@ export function quorumMembers(parts: ClusterParts): QuorumInput['members'] {
 }
 
 /**
- * Returns the last reported quorum device, or `null` if only its list is failing, because its vote may have been
- * lost.
+ * Returns the last reported quorum device. Returns `null` if the device request fails while the cluster status is
+ * readable, because the device may have lost its vote since.
  */
 export function quorumDevice(parts: ClusterParts): QuorumInput['device'] {
   const { qdevice, status } = parts.sections;

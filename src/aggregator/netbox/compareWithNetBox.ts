@@ -37,7 +37,7 @@ export interface SyncProgress {
   readonly total: number | null;
 }
 
-/** A comparison's access to the Proxmox clusters. */
+/** The interface through which a comparison reads the Proxmox clusters. */
 export interface FleetAccess {
   /** Polls the clusters, nodes and guests again. */
   refresh(): Promise<FleetRecords>;
@@ -62,7 +62,7 @@ export interface ComparisonOptions {
    */
   readonly changed: ReadonlySet<string> | null;
   readonly shouldAdopt: AdoptionPredicate;
-  /** Whether to preview the deletion of all orphaned VMs completely, rather than only the marked ones. */
+  /** Whether to read the full deletion cascade for every orphaned VM, rather than only for the marked ones. */
   readonly shouldPreviewAllOrphans?: boolean;
   readonly onProgress: (progress: SyncProgress) => void;
 }

@@ -12,7 +12,7 @@ interface OnDemandReader {
   readonly endpoints: { getWithoutFailover(path: string): Promise<unknown> };
 }
 
-/** Returns cluster access that polls for each run. It polls a second time if a guest list missed the first poll. */
+/** Creates a `SyncFleetAccess` whose `refresh` polls all clusters, and polls again if a guest list has not arrived. */
 export function createFleetAccess(
   collector: Pick<FleetCollector, 'refresh' | 'snapshot'>,
   readers: readonly OnDemandReader[],

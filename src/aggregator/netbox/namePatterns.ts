@@ -56,7 +56,8 @@ export async function testNames(pattern: RegExp, names: readonly string[]): Prom
       script.runInContext(context, { timeout: timeoutMs });
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') throw error;
-      // The timeout is wall time. A name counts as slow by the CPU time that it alone used, so a busy machine changes no result.
+      // The timeout is wall time. Judge a name by the CPU time spent on it alone, so that system load cannot change the
+      // result.
       spentMs = results.length === before ? spentMs + process.cpuUsage(started).user / 1000 : 0;
       if (spentMs >= timeoutMs / 2) {
         results.push(null);

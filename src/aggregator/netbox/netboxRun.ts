@@ -40,7 +40,7 @@ export interface RunRequest {
   readonly startedBy: string;
 }
 
-/** A run's access to the Proxmox clusters. */
+/** The interface through which a sync run reads the Proxmox clusters. */
 export interface SyncFleetAccess extends FleetAccess {
   readonly apiClients: readonly ClusterApiClient[];
 }

@@ -26,7 +26,7 @@ import { tryAcquireSyncLock } from './syncLock.ts';
 export interface NetBoxSyncServiceOptions {
   readonly config: ResolvedNetBox;
   readonly collector: FleetCollector;
-  /** Creates the cluster access for one run. */
+  /** Creates the interface through which one run reads the Proxmox clusters. */
   readonly openFleet: (onProgress: (progress: SyncProgress) => void) => SyncFleetAccess;
   /** Creates the client for one run. */
   readonly openClient: () => NetBoxClient;

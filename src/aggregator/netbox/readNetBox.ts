@@ -77,7 +77,7 @@ class ObjectReader {
     this.#actual.recordRequested(kind, missingIds);
   }
 
-  /** Reads the disks and interfaces of these owners that the lists by tag and cluster did not contain. */
+  /** Reads any disks and interfaces of these VMs and devices that the earlier queries by tag and cluster missed. */
   async readParts(owners: Parameters<typeof ownersOfUnloadedParts>[1]): Promise<void> {
     await Promise.all(
       (['disk', 'vmInterface', 'deviceInterface'] as const).map((kind) =>
@@ -104,7 +104,7 @@ class ObjectReader {
     else await Promise.all(hosts.map((host) => this.readAll('prefix', [['contains', host]])));
   }
 
-  /** Reads the plugin's records that can exist, given the objects read so far. */
+  /** Reads the plugin's records, skipping kinds that cannot exist given the objects read so far. */
   async readPluginRecords(desired: DesiredObjects): Promise<void> {
     await Promise.all(
       recordKindsToQuery(desired, this.#actual).map((kind) =>
@@ -128,8 +128,9 @@ class ObjectReader {
   }
 
   /**
-   * Reads only the desired tasks, because the history is long. They are queried by start time, which needs half the
-   * space in a URL. The rest are queried by UPID, because another backend may have stored a different time.
+   * Reads only the desired tasks, because the history is long. They are queried by start time first, which is half as
+   * long as a UPID in the URL. Any that were not found are then queried by UPID, because another backend may have
+   * stored a different time.
    */
   async #readTasks(tasks: readonly DesiredObject[]): Promise<void> {
     for (const field of ['start_time', 'upid']) {
@@ -187,7 +188,7 @@ function isSyncTagKnown(actual: ActualObjects): boolean {
  * Reads the objects of the synced clusters. NetBox ignores unknown filters and returns the whole list, so each row is
  * evaluated by its own fields.
  *
- * @param desired the desired objects that follow from the fleet's records alone
+ * @param desired the desired objects, built from the fleet records without guest details
  */
 export async function readClusterMembers(
   client: NetBoxClient,
@@ -195,7 +196,7 @@ export async function readClusterMembers(
   actual: ActualObjects,
 ): Promise<void> {
   const reader = new ObjectReader(client, actual);
-  // The plugin may have linked a cluster of any name.
+  // The plugin's records may link a Proxmox cluster to a NetBox cluster with a different name.
   if (desired.listByKind('pluginCluster').length > 0 && findUntracked('cluster', desired, actual).length > 0)
     await readRecords(client, actual, 'pluginCluster');
   const clusters = clusterIds(desired, actual);

@@ -5,7 +5,10 @@ import type { NetBoxConfig } from '../../contract/netboxConfig.ts';
 /** The NetBox configuration with its token resolved. */
 export interface ResolvedNetBox extends Omit<NetBoxConfig, 'token' | 'tokenEnv'> {
   readonly token: string;
-  /** True for a NetBox that only the plugin registered. The plugin's overwrite flags and sync modes then apply. */
+  /**
+   * True if this NetBox was registered by the plugin and is not in the configuration. The plugin's overwrite flags and
+   * sync modes then apply.
+   */
   readonly readsSyncOptions?: boolean;
   /** True when a request of the plugin turns on `netbox-metadata` blocks in guests' notes. */
   readonly parsesMetadata?: boolean;

@@ -5,11 +5,11 @@ import type { Clock } from '../../base/clock.ts';
 /** How long changes are collected before a sync starts. */
 const debounceMs = 500;
 
-/** Seconds of idle time that NetBox gets for each second of comparison. */
+/** How many seconds to leave NetBox idle for each second that a comparison takes. */
 const idleFactor = 3;
 
 /**
- * How much idle time can be owed to NetBox before syncs are delayed. Occasional changes are therefore synced
+ * How much idle time can accumulate as a backlog before syncs are delayed. Occasional changes are therefore synced
  * immediately, and only a steady stream is throttled.
  */
 const burstAllowanceMs = 120_000;

@@ -40,8 +40,8 @@ const tenantSchema = z.object({ id: z.number(), slug: z.string() });
 
 /**
  * Fills in the empty tenants of one cluster's VMs in the plugin's order: the first matching name pattern, then the
- * tags, then the cluster's tenant. If a rule fails for a VM, later rules are not tried, because a tenant is never
- * corrected afterward.
+ * tags, then the cluster's tenant. If a rule fails for a VM, later rules are not tried, because the sync never
+ * overwrites a tenant once it is set.
  */
 export async function assignTenants(
   guests: readonly DesiredGuest[],

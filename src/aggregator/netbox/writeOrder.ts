@@ -6,8 +6,8 @@ import { allSettledOrThrow } from './allSettledOrThrow.ts';
 /** Defines the order in which the kinds of NetBox objects are written. */
 
 /**
- * Groups of kinds that are written in sequence, because NetBox validates each against the earlier ones even without a
- * reference. All other kinds follow the last group.
+ * Groups of kinds that are written in sequence, because NetBox validates objects against those of earlier groups, even
+ * where the plan has no reference between them. All other kinds follow the last group.
  */
 const steps: readonly (readonly NetBoxKind[])[] = [
   ['tag', 'customField'],
@@ -28,8 +28,8 @@ const steps: readonly (readonly NetBoxKind[])[] = [
 ];
 
 /**
- * Plugin records that do not depend on guests, with the kind that each waits for. They are written while NetBox is
- * partly idle.
+ * Maps each kind of plugin record that does not depend on guests to its only prerequisite. These kinds are written
+ * early, while NetBox has spare capacity.
  */
 const earlyRecords: Partial<Record<NetBoxKind, NetBoxKind>> = {
   pluginCluster: 'cluster',

@@ -46,7 +46,10 @@ interface ObservedOutage {
   readonly readAtMs: number;
 }
 
-/** How long a new sender waits for current data about an outage. The limit also covers a clock that is wrong. */
+/**
+ * How long a new sender waits for fresh data before it reports an outage anyway. This also limits the delay that a
+ * wrong clock can cause.
+ */
 const maxOutdatedWaitMs = 60_000;
 
 /** Runs one channel: it turns alarms into events and sends them, for as long as this process holds the lease. */

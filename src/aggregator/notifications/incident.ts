@@ -21,7 +21,7 @@ export type Incident = z.infer<typeof incidentSchema>;
 
 /** A change of an incident that must be sent. */
 export const incidentEventSchema = z.object({
-  /** `reminder`: the acknowledgement has ended, but the alarm has not. */
+  /** `reminder`: the acknowledgement has expired or was removed, and the alarm is still active. */
   change: z.enum(['started', 'worsened', 'reminder', 'resolved']),
   atMs: z.number(),
   incident: incidentSchema,

@@ -31,11 +31,17 @@ export interface AlarmView {
 const maxResolveDelayMs = 6_000;
 /** How long an alarm must have improved before a relapse is sent as a worsened alarm. */
 const improvementSettleMs = 5 * 60_000;
-/** How long an acknowledgement must be gone before a reminder is sent. Replacing one briefly removes it. */
+/**
+ * How long an alarm must be unacknowledged before a reminder is sent. This covers the brief gap while an
+ * acknowledgement is being replaced.
+ */
 const reminderSettleMs = 2_000;
-/** How long an unconfirmed partition waits, in addition to two polls. By then, the collector has recognized a loss of quorum. */
+/**
+ * How long to delay the message about an unconfirmed partition, in addition to two poll intervals. This gives the
+ * collector time to detect whether quorum was lost instead.
+ */
 const partitionSettleMs = 6_000;
-/** How long a message waits for the first load of its cluster. A message cannot be corrected once it is sent. */
+/** How long to delay a message until its cluster has fully loaded, because a sent message cannot be corrected. */
 const maxLoadWaitMs = 10_000;
 
 /** Returns how long an alarm must be absent before it is resolved, which covers two polls. */
@@ -156,7 +162,8 @@ export class IncidentTracker {
   }
 
   /**
-   * Whether an alarm has been absent for two polls. The previous sender's data may also have been a poll ahead of ours.
+   * Whether an alarm has been absent for two polls. After a takeover, this also waits for one poll, because the
+   * previous sender may have had newer data.
    */
   #hasEnded(absentSinceMs: number, nowMs: number): boolean {
     const pollMs = this.#view.pollIntervalMs() + 1_000;

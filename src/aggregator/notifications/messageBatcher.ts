@@ -8,7 +8,10 @@ import { isPartOfOutage } from './outages.ts';
 /** This many messages with one status are sent without delay within {@link windowMs}. */
 const burstSize = 3;
 const windowMs = 10_000;
-/** The pause after each additional single message. It is short enough for an outage to be reported within a second. */
+/**
+ * The pause between individual messages once the burst is used up. It is short enough for an outage to be reported
+ * within a second.
+ */
 const pauseMs = 700;
 const maxEventsPerMessage = 200;
 
@@ -86,7 +89,7 @@ function rankOf(kind: string): number {
   return index === -1 ? alarmKinds.length : index;
 }
 
-/** Returns the message that has already been formed from an outbox, with its entries, or `null` if there is none. */
+/** Returns the message whose outbox entries already have a message ID, or `null` if there is none. */
 export function assignedMessage(
   outbox: readonly OutboxEntry[],
 ): { readonly notification: Notification; readonly entries: readonly OutboxEntry[] } | null {

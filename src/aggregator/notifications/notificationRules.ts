@@ -25,7 +25,7 @@ export function hasSettled(kind: string, observedMs: number, ageMs: number): boo
   return observedMs >= settleMs || (observedMs >= minObservedMs && ageMs >= settleMs);
 }
 
-/** Whether an additional guest counts as a new failure, rather than as one more guest that the same failure affects. */
+/** Whether to notify again when the alarm gains a guest. True for kinds in which each guest is a separate failure. */
 export function escalatesOnNewGuests({ kind }: FleetAlarm): boolean {
   if (kind === 'backupFailed' || kind === 'replicationFailed') return true;
   return isAlarmKind(kind) && alarmKind(kind).scope === 'guests';

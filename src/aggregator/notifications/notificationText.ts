@@ -7,7 +7,7 @@ import { isDigest } from './messageBatcher.ts';
 import { approvalKind } from './notificationRules.ts';
 import { notificationTextMessages as messages } from './notificationTextMessages.ts';
 
-/** Formats notifications as plain text. Names cannot add lines, because every line is sanitized. */
+/** Formats notifications as plain text. Every line is sanitized, so names cannot inject line breaks. */
 
 const maxGuestNames = 20;
 const maxDigestLines = 30;
@@ -49,7 +49,7 @@ export function guestList({ guests }: FleetAlarm, maxNames = maxGuestNames): str
 }
 
 /**
- * Formats a time in the server's time zone, which the times in explanations also use: "2026-03-01 04:57:10 UTC+01:00".
+ * Formats a time in the server's time zone, like the times in alarm explanations: "2026-03-01 04:57:10 UTC+01:00".
  */
 export function formatTimestamp(epochMs: number): string {
   const offsetMinutes = -new Date(epochMs).getTimezoneOffset();

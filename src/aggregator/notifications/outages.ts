@@ -11,7 +11,10 @@ const recoveryMs = 60_000;
 const attributionWindowMs = 15 * 60_000;
 /** How long HA may take to restart guests or to elect a master. A critical alarm that lasts longer is sent. */
 const failoverMs = 180_000;
-/** How long an expected outage explains other alarms. A node that is intentionally off may never return. */
+/**
+ * How long a planned outage suppresses related alarms. It is limited because a node that is intentionally off may never
+ * return.
+ */
 const maxPlannedOutageMs = 30 * 60_000;
 
 /** The maximum delay between detecting a partition and detecting that the isolated nodes are offline. */
@@ -60,7 +63,7 @@ export function isPartOfOutage(alarm: FleetAlarm): boolean {
   return isOutage(alarm) || nodeKinds.has(alarm.kind) || alarm.kind === 'unreachable';
 }
 
-/** Whether a guest of an alarm that has disappeared is still down according to another alarm. */
+/** Whether an active alarm still reports one of the guests of this cleared alarm as down. */
 export function isGuestStillDown(alarm: FleetAlarm, activeAlarms: readonly FleetAlarm[]): boolean {
   if (isOutage(alarm) || !hasGuestsDown(alarm)) return false;
   const vmids = new Set(alarm.guests.map(({ vmid }) => vmid));
@@ -74,7 +77,7 @@ export function isGuestStillDown(alarm: FleetAlarm, activeAlarms: readonly Fleet
 
 interface Outage {
   readonly alarm: FleetAlarm;
-  /** All guests that the alarm has named. It stops naming those that HA has recovered. */
+  /** All guests that the alarm has ever listed. The alarm itself drops guests once HA has recovered them. */
   readonly vmids: ReadonlySet<number>;
   readonly firstSeenMs: number;
   /** Whether an earlier evaluation has sent a message about it. */
@@ -95,7 +98,7 @@ export class Outages {
   /**
    * @param activeAlarms the current alarms.
    * @param announcedAlarms the alarms of the open incidents, which may not be raised while a cluster is unreachable.
-   * @param epochMs the current time on the clock of the alarms' start times.
+   * @param epochMs the current wall-clock time, for comparison with the alarms' start times.
    */
   update(
     activeAlarms: readonly FleetAlarm[],
@@ -145,7 +148,7 @@ export class Outages {
     return this.#byKey.get(incidentKey(alarm))?.isFlap === true;
   }
 
-  /** Whether an alarm shows that a flap, for which no message was sent, has stopped the node's guests. */
+  /** Whether an alarm shows that an outage that was suppressed as a flap actually took the node's guests down. */
   revealsCrash(alarm: FleetAlarm): boolean {
     return (
       alarm.kind === 'guestsStarting' &&
@@ -191,7 +194,7 @@ function isConsequence(alarm: FleetAlarm, outage: Outage, firstSeenMs: number, n
   if (outage.isFlap && (hasGuestsDown(alarm) || !isFailingOver)) return false;
   if (isOutage(alarm)) return isSameOutage(alarm, outage, firstSeenMs, isFailingOver);
   if (hasGuestsDown(alarm)) {
-    // A resource in the error state contradicts the announced recovery.
+    // Always report a resource in the error state, because HA will not recover it.
     if (alarm.kind === 'resourceError' || alarm.guests.length === 0) return false;
     if (absentSinceMs === null && alarm.guests.every(({ vmid }) => includesGuest(cause, vmid))) return true;
     return isFailingOver && alarm.guests.every(({ vmid }) => outage.vmids.has(vmid));
@@ -214,7 +217,7 @@ function isSameOutage(
   isFailingOver: boolean,
 ): boolean {
   const cause = outage.alarm.kind;
-  // The nodes that are still missing become visible when quorum returns.
+  // When quorum returns, nodes that are still offline raise their own alarms. These belong to the same outage.
   if (cause === 'quorumLost')
     return alarm.kind !== cause && outage.wasAnnounced && firstSeenMs <= outage.lastOpenMs;
   const hasSameGuests = alarm.guests.every(({ vmid }) => outage.vmids.has(vmid));

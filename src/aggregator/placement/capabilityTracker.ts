@@ -65,7 +65,7 @@ export class CapabilityTracker {
     return { byNode: this.#byNode, inactiveStorages: this.#inactiveStorages };
   }
 
-  /** Includes a kind of mapping in later reads, because a guest uses it. */
+  /** Starts polling the device mappings of this kind. Called when a guest uses one. */
   requireMappings(kind: MappingKind): void {
     this.#mappingKinds.add(kind);
   }
@@ -87,7 +87,7 @@ export class CapabilityTracker {
   }
 
   /**
-   * Reads what is due, or older than `maxAgeMs`, and waits for reads in progress. Never rejects.
+   * Refreshes the values that are due or older than `maxAgeMs`, and waits for requests in progress. Never rejects.
    *
    * @param maxAgeMs set only if a user is waiting.
    */

@@ -88,7 +88,7 @@ export async function readReplicaStates(
   return byVmid;
 }
 
-/** Reads the resource mappings of one kind, by the nodes on which they have a device. */
+/** Reads the resource mappings of one kind, grouped by node. */
 export async function readMappings(
   get: GetRequest,
   kind: MappingKind,

@@ -57,7 +57,7 @@ export interface PlacementArchiveOptions {
  */
 export class PlacementArchive {
   readonly #options: PlacementArchiveOptions;
-  /** The rows that have been loaded but not yet taken, by subject. */
+  /** The rows that have been loaded but not yet restored, by subject. */
   #loadedRows = new Map<string, PlacementRow>();
   /** The values that are currently stored, by subject. */
   readonly #savedValues = new Map<string, { readonly value: unknown; readonly atMs: number }>();
@@ -161,7 +161,7 @@ function nodeSubject(node: string): string {
   return `node/${node}`;
 }
 
-/** Returns the fields of the resource list that reveal a replaced or resized guest without reading its configuration. */
+/** Returns the resource list fields that are compared to detect that a guest was replaced or resized. */
 function identityOf({ kind, name, maxCpu, maxMemoryBytes }: Guest): unknown[] {
   return [kind, name, maxCpu, maxMemoryBytes];
 }

@@ -11,7 +11,7 @@ export interface PlacementRow {
 
 /** Stores the inputs of the placement check, so that predictions are available right after a restart. */
 export interface PlacementRepository {
-  /** Deletes the rows of all clusters that were read before a time, and returns the remaining rows of one. */
+  /** Deletes all rows older than `sinceMs`, in every cluster, and returns this cluster's remaining rows. */
   load(cluster: string, sinceMs: number): Promise<PlacementRow[]>;
   save(cluster: string, rows: readonly PlacementRow[], removedSubjects: readonly string[]): Promise<void>;
 }

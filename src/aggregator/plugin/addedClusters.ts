@@ -16,8 +16,8 @@ export interface AddedClustersOptions {
 }
 
 /**
- * The clusters that are polled only because the plugin registered them. They follow the store, which another process
- * may change.
+ * The clusters that are polled only because the plugin registered them. The set is reconciled with the store, which
+ * another process may change.
  */
 export class AddedClusters {
   readonly #options: AddedClustersOptions;

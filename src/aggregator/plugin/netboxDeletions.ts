@@ -18,9 +18,9 @@ export interface NetBoxDeletionsOptions {
 }
 
 /**
- * Handles deletions that were approved in NetBox. All NetBox users share the plugin's key and cannot be identified,
- * so each deletion becomes an ordinary approval request. A key that {@link isTrustedNetBox} accepts and that may
- * approve requests does so on behalf of the second person in NetBox.
+ * Handles deletions that were approved in NetBox. All NetBox users share the plugin's key and cannot be identified, so
+ * each deletion becomes an ordinary approval request. If the key passes {@link isTrustedNetBox} and has permission to
+ * approve, the request is approved automatically on behalf of NetBox's approver.
  */
 export class NetBoxDeletions {
   readonly #options: NetBoxDeletionsOptions;
@@ -39,8 +39,9 @@ export class NetBoxDeletions {
   async execute(netboxId: number, target: ConfirmedTarget, actor: IntentActor): Promise<RequestExecution> {
     const { approvals, executor, settings } = this.#options.intent;
     const isTrusted = isTrustedNetBox(actor, await settings());
-    // NetBox requests only deletions. A user whose key also has the plugin's permission is referring to the
-    // aggregator's own request.
+    // The caller may be a user whose key also has the plugin's permission. If the action is not a deletion, which
+    // NetBox never sends, or the key is not trusted and the ID matches an approved request, treat the ID as that of an
+    // approval request.
     if (
       (target.action ?? 'destroy') !== 'destroy' ||
       (!isTrusted && (await this.#isApproved(netboxId, target)))

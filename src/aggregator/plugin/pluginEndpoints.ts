@@ -32,8 +32,8 @@ const maxAgeMs = 60_000;
 const waitMs = 2_000;
 
 /**
- * Clusters are identified by their certificates, which are requested once the nodes are known and take effect one
- * poll later.
+ * The number of polls needed to detect a duplicate cluster: one to list its nodes, one to request their certificates,
+ * and one to compare them.
  */
 const identificationPolls = 3;
 

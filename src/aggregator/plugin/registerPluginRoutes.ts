@@ -67,7 +67,8 @@ export function registerPluginRoutes(
     const record = await netbox.find();
     return record === null ? [] : [toNetBoxRow(record)];
   });
-  // Every job starts with this request, and the plugin writes its own records before the first stage.
+  // Every sync job starts with this request. Discard cached NetBox data, because the plugin writes its own records
+  // before the first stage.
   const saveNetBox = ({ body }: { readonly body: Partial<PluginNetBox> }, request: FastifyRequest) => {
     plugin.stages.startNewJob();
     return mapRegistrationErrors(async () => toNetBoxRow(await netbox.save(body, auditActorOf(request))));

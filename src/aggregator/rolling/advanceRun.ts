@@ -27,7 +27,7 @@ const steps: Readonly<Record<RollingStepKind, Step>> = {
   return_guests: returnGuests,
 };
 
-/** How long a concern may last before it pauses the run. No step starts meanwhile. */
+/** How long a problem reported with `pauseIfPersistent` may last before it pauses the run. No step starts meanwhile. */
 const concernGraceMs = 20_000;
 /**
  * The longer grace period that applies while a node is updated and after it has booted, because its daemons restart.

@@ -17,7 +17,7 @@ import { pauseIfPersistent, type WaitReason, waitFor } from './waitReason.ts';
 const ignoredChecks =
   /^(?:MON_CLOCK_SKEW|RECENT_CRASH|TELEMETRY_CHANGED|AUTH_INSECURE_\w+|BLUESTORE_(?:DISK_SIZE_MISMATCH|SLOW_OP_ALERT)|PG_NOT_(?:DEEP_)?SCRUBBED|LARGE_OMAP_OBJECTS|OSD(?:MAP)?_FLAGS|PG_DEGRADED|PG_AVAILABILITY)$/;
 
-/** The checks that a node raises until its daemons have started. Muting them does not open the gate. */
+/** The health checks that fail until a node's daemons have started. They block the run even if they are muted. */
 const daemonChecks =
   /^(?:MON_DOWN|OSD_(?:HOST_)?DOWN|FS_DEGRADED|FS_WITH_FAILED_MDS|MDS_INSUFFICIENT_STANDBY)$/;
 
@@ -39,7 +39,7 @@ export function isNooutSet(status: CephResult<PveCephStatus>): boolean | null {
   return 'value' in status ? status.value.flags.includes('noout') : null;
 }
 
-/** Returns the warnings that a user must review, with the keys under which they are accepted. */
+/** Returns the warnings that a user must review, each with the key that is stored when the user accepts it. */
 export function cephWarnings({ checks }: PveCephStatus): { readonly key: string; readonly check: string }[] {
   return checks
     .filter(({ code, severity, isMuted }) => severity !== 'error' && !isMuted && !ignoredChecks.test(code))

@@ -27,7 +27,7 @@ const settledHaStates: ReadonlySet<string> = new Set(['started', 'stopped', 'dis
 /** Tasks that only show a console. */
 const consoleTasks = /^(?:vnc|spice|term)(?:proxy|shell)$/;
 
-/** Returns all reasons why the cluster is not yet healthy and stable. Concerns come first. */
+/** Returns all reasons why the cluster is not yet healthy and stable. Those that can pause the run come first. */
 export async function healthWaitReasons(input: GateInput): Promise<WaitReason[]> {
   const { cluster, live, plan } = input;
   const [alarms, ceph] = await Promise.all([
@@ -69,7 +69,10 @@ export function quorumWaitReason(
     : pauseIfPersistent(messages.quorumWouldBeLost.message({ node, votes, needed }));
 }
 
-/** Returns the work on a node that a reboot would interrupt, or `null`. Rejects with `HttpFailure`. */
+/**
+ * Returns a reason to wait if a reboot would interrupt a task or a package installation, or else `null`. Rejects with
+ * `HttpFailure`.
+ */
 export async function busyNodeWaitReason(cluster: RollingCluster, node: string): Promise<WaitReason | null> {
   const type = (await readRunningTaskTypes(cluster.api, node)).find((task) => !consoleTasks.test(task));
   if (type !== undefined) return waitFor(messages.taskRunning.message({ node, type }));
@@ -81,7 +84,7 @@ export async function busyNodeWaitReason(cluster: RollingCluster, node: string):
       );
 }
 
-/** Returns the critical alarms with the keys under which they are accepted. */
+/** Returns the critical alarms, each with the key that is stored in `plan.accepted` when a user accepts it. */
 export function criticalAlarms(alarms: readonly FleetAlarm[]): (FleetAlarm & { readonly key: string })[] {
   return (
     alarms

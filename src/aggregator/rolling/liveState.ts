@@ -23,7 +23,7 @@ import type { NodeState } from './rollingState.ts';
 
 /** Uncached reads of a cluster, on which a rolling update bases each decision. */
 
-/** A cluster with everything that a rolling update reads about it. */
+/** The interface through which a rolling update reads a cluster. */
 export interface RollingCluster extends IntentCluster {
   readonly clock: Clock;
   /** Sends a slow request, whose failure must not cause an endpoint failover. */

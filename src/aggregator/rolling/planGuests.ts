@@ -17,8 +17,8 @@ export interface GuestPlan {
 }
 
 /**
- * Plans the running guests of a node. A guest whose migration would be risky is shut down instead, unless risks are
- * accepted. Rejects with `HttpFailure`, and with `ChangeRejectedError` if the node is offline.
+ * Decides how to evacuate each running guest from a node. A guest whose migration would be risky is shut down instead,
+ * unless risks are accepted. Rejects with `HttpFailure`, and with `ChangeRejectedError` if the node is offline.
  */
 export async function planGuests(
   cluster: RollingCluster,
@@ -34,7 +34,7 @@ export async function planGuests(
   return { guests, undetermined: all.filter(isUndetermined), stoppedCount: assessment?.plan.stopped ?? null };
 }
 
-/** Returns the key under which a user accepts that a container restarts when it migrates. */
+/** Returns the key in `plan.accepted` that records the user's consent to restart a container for its migration. */
 export function restartKey({ vmid }: GuestState): string {
   return `restart ${vmid}`;
 }

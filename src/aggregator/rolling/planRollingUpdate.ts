@@ -137,7 +137,7 @@ export async function planRollingUpdate(
   return { plan, nodes, shutdownPolicy, blockers: uniqueBlockers, warnings };
 }
 
-/** Returns the closed gates and missing privileges that prevent a plan from starting now. */
+/** Returns the failed health checks and missing privileges that prevent a plan from starting now. */
 export async function findStartBlockers(
   cluster: RollingCluster,
   live: LiveState,
@@ -163,7 +163,7 @@ export async function findStartBlockers(
     ({ path, privileges }) => granted !== null && !hasPrivilege(granted, path, privileges),
   );
   return [
-    // HA finishes with a resource within seconds, and the run waits for that.
+    // A busy HA resource does not block the start. It settles within seconds, and the run waits for it.
     ...waitReasons.map(({ message }) => message).filter(({ code }) => code !== gateMessages.haBusy.code),
     ...missing
       .filter((row) => row === missing.find(({ privileges }) => privileges === row.privileges))

@@ -17,7 +17,7 @@ export interface RollingSchedulerOptions extends Omit<RollingWorkerOptions, 'onD
   readonly owner: string;
 }
 
-/** The time between two rounds while a run exists, and while none does. */
+/** The polling intervals with and without an active run. */
 const activeIntervalMs = 5_000;
 const idleIntervalMs = 15_000;
 
@@ -56,7 +56,7 @@ export class RollingScheduler {
     return this.#round;
   }
 
-  /** Makes all workers of this process evaluate their runs now. */
+  /** Wakes this process's workers whose run matches `isAffected`. */
   wake(isAffected: (uuid: string) => boolean): void {
     for (const { worker } of this.#workers.values()) if (isAffected(worker.uuid)) worker.wake();
   }
@@ -102,7 +102,7 @@ export class RollingScheduler {
   #startWorker(uuid: string, owner: string): void {
     const { store, collector, clock, logger } = this.#options;
     const worker = new RollingWorker(uuid, owner, { ...this.#options, onDidSave: () => void this.refresh() });
-    // The alarms and the timeline must see the outages that the run causes.
+    // Keep polling during the run, so that alarms and the timeline record the outages that it causes.
     const polling = collector.watch({ guestConfigs: true });
     const done = worker
       .run()

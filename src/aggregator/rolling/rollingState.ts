@@ -39,7 +39,7 @@ export interface NodeState {
   reboot: {
     readonly requestedMs: number;
     readonly uptimeS: number;
-    /** `notSent`: Proxmox did not accept it. `overdue`: the run has paused for it once. */
+    /** `notSent`: Proxmox did not accept the request. `overdue`: the reboot timed out, which paused the run. */
     status: 'requested' | 'notSent' | 'overdue' | 'done';
   } | null;
 }
@@ -50,7 +50,7 @@ export interface ManualCommand {
   readonly instruction: Message;
 }
 
-/** What the user saw in the preview. */
+/** The plan that the user reviewed in the preview. */
 export interface RollingPlan {
   readonly mode: RollingMode;
   readonly alwaysReboot: boolean;
@@ -59,14 +59,14 @@ export interface RollingPlan {
   /** The nodes that are intentionally off. All others must be online. */
   readonly offNodes: readonly string[];
   readonly nodes: readonly NodeState[];
-  /** The keys of the concerns that a user has accepted, such as alarms. */
+  /** The keys of the problems, such as alarms, that a user has accepted. They no longer pause the run. */
   accepted: string[];
 }
 
 export interface RollingRunState extends RollingPlan {
   /** Who started the run. */
   readonly actor: string;
-  /** The key under which the run acts: that of the user who started or last resumed it. */
+  /** The API key that authorizes the run. It belongs to the user who started or last resumed it. */
   key: { readonly id: string; readonly actor: string };
   readonly allowedShutdowns: readonly number[];
   /** `requested`: the flag may have been set. `set`: the run has set it. `null`: the run must not clear it. */
@@ -82,10 +82,10 @@ export interface RollingRunState extends RollingPlan {
     readonly reason: Message | null;
     readonly manual: ManualCommand | null;
     readonly sinceMs: number;
-    /** Since when the reason has been a concern, which pauses the run if it lasts. */
+    /** When the grace period before a pause started, or `null` if the run may wait indefinitely. */
     readonly concernSinceMs: number | null;
   } | null;
-  /** Set while the run is paused. `accepts` lists the concerns that the user accepts by resuming. */
+  /** Set while the run is paused. Resuming adds the keys in `accepts` to `accepted`. */
   pause: { readonly reason: Message; readonly accepts: readonly string[]; readonly sinceMs: number } | null;
   /** A user's request for the current step that the worker has not processed yet. */
   request: { readonly action: 'confirm' | 'skip'; readonly actor: string } | null;

@@ -25,7 +25,7 @@ export interface RollingWorkerOptions {
   readonly clusterOf: (key: string) => RollingCluster | null;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** The time between two checks of a closed gate. */
+  /** The polling interval while a run is waiting. */
   readonly pollMs: number;
   /** Called after each change to a run. */
   readonly onDidSave: () => void;

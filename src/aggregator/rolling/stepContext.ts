@@ -14,7 +14,7 @@ import type { WaitReason } from './waitReason.ts';
 /** The permissions that a rolling update requires. */
 export const rollingPermissions = ['operate_nodes', 'operate_guests'] as const;
 
-/** One evaluation of a run. */
+/** The context for one evaluation of a run. */
 export interface RunContext {
   readonly uuid: string;
   /** A copy that the evaluation changes. It is stored afterward. */
@@ -53,7 +53,7 @@ export async function readGateInput({ cluster, state, node }: StepContext): Prom
   return { cluster, plan: state, node, live: await readLiveState(cluster.api) };
 }
 
-/** Returns the actor of the run, or the pause if its key or the write switches no longer allow changes. */
+/** Returns the run's actor, or a `pause` result if its key is no longer authorized or writes are disabled. */
 export async function authorize({
   state,
   cluster,

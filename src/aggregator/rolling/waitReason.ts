@@ -8,9 +8,9 @@ export interface WaitReason {
    */
   readonly kind: 'wait' | 'concern';
   readonly message: Message;
-  /** The keys under which a user can accept the concern by resuming the run. Unknown health has none. */
+  /** The keys that are added to `plan.accepted` if the user resumes the run. Unknown health cannot be accepted. */
   readonly accepts?: readonly string[];
-  /** Whether the answer is unknown, rather than negative. Only the prediction for Ceph sets it. */
+  /** Whether the check was inconclusive, as opposed to failed. Only the Ceph outage check sets it. */
   readonly isUnknown?: boolean;
 }
 

@@ -77,7 +77,7 @@ async function endAcknowledgement(
   cluster: string | null,
   body: { readonly alarm: string; readonly atMs?: number | undefined },
 ): Promise<{ ended: boolean }> {
-  // Every older client reports the end of an alarm, but only the first report is journaled.
+  // Older clients all send this request when an alarm ends. Only the first one is journaled.
   const found = (await readSuppressions(options, cluster)).acknowledgements.find(
     ({ alarm, atMs }) => baseAlarmId(alarm) === baseAlarmId(body.alarm) && atMs === (body.atMs ?? atMs),
   );
@@ -91,7 +91,10 @@ async function endAcknowledgement(
 
 type AcknowledgedScope = Pick<SharedAcknowledgement, 'severity' | 'guests'>;
 
-/** Returns what the acknowledgement of an alarm about the aggregator covers. No client evaluates such alarms. */
+/**
+ * Returns the severity and guests to acknowledge for an alarm about the aggregator itself. The alarm must be active,
+ * because clients never compute such alarms.
+ */
 function ownAlarmScopeOf({ alarms }: SuppressionRoutesOptions, id: string): AcknowledgedScope {
   const alarm = alarms.all().find((candidate) => candidate.id === id && candidate.cluster === null);
   if (alarm === undefined)

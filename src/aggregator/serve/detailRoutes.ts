@@ -67,7 +67,7 @@ export function registerDetailRoutes(registrar: RouteRegistrar, options: DetailR
       readGuestBackups(client, records, params.vmid, clock),
       backups.read([params.cluster], { vmid: params.vmid, includeContent: false }),
     ]);
-    // The storages of the coverage are omitted, because `backups` lists them for this guest.
+    // Leave `coverage.storages` empty, because `backups` already has that information.
     return { ...backupList, coverage: guests[0] === undefined ? null : { ...guests[0], storages: [] } };
   });
 

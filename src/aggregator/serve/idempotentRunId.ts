@@ -13,7 +13,8 @@ interface StoredRuns {
 /**
  * Returns the run ID for a request. Requests with the same key get the same ID for one minute.
  *
- * @param clock the clock that timestamps runs. A run more than a minute in the future predates a clock change.
+ * @param clock the clock that timestamps runs. A run dated more than a minute in the future counts as expired, because
+ * the clock must have been set back.
  * @param requestKey `null` always returns a new ID.
  */
 export async function idempotentRunId(

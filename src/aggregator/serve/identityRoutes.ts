@@ -106,7 +106,8 @@ function registerKeyRoutes(
       });
     // NetBox cannot send a separate secret, so the user enters the secret itself as the key.
     const isPlugin = body.bootstrap_secret === undefined;
-    // Any local program could call first. Only the administrator can read the file with the secret.
+    // Require the secret, which only the administrator can read. Otherwise any local program could register the first
+    // key.
     if (bootstrapSecret?.matches(body.bootstrap_secret ?? body.api_key) !== true)
       throw ReplyError.detail(403, apiKeyMessages.bootstrapSecretRequired());
     const label = body.label ?? null;

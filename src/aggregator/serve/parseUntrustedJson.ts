@@ -19,7 +19,7 @@ const maxEntries = 300_000;
 /** Validation reports each unknown field. With more than this many, the request is rejected early instead. */
 const maxUnknownFields = 1_000;
 
-/** Field names are quoted in error messages. */
+/** Limits the length of field names, because error messages include them. */
 const maxKeyLength = 255;
 
 /** A rejected JSON body. The message never quotes a value. */

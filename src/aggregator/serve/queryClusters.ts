@@ -35,10 +35,10 @@ const minGraceMs = 400;
 const graceFactor = 4;
 
 /**
- * Reads lists from several clusters and returns the responses in reader order. A failing cluster is retried, because
- * it may have recovered, but its last slow failure is reported unless it responds as fast as the others. A late
- * cluster is abandoned when its grace period after the latest successful response ends. That period grows with its
- * typical response time, so a slow link is not a failure. Missing lists are reported as failed, never as empty.
+ * Reads lists from several clusters and returns the responses in reader order. A cluster whose last request failed
+ * slowly is retried but not awaited: its previous error is returned unless it responds before the others finish. Each
+ * successful response restarts a grace period for the remaining clusters, after which they time out. The period grows
+ * with their typical response times, to allow for slow links. Missing lists are reported as failed, never as empty.
  */
 export async function queryClusters<List extends ClusterList>(
   readers: readonly ClusterReader[],

@@ -69,7 +69,7 @@ function toWire(settings: Settings, clusters: readonly ClusterRef[], limit: Clus
           updated_by: setting?.updated_by ?? null,
         };
       }),
-    // The latest change may have concerned any cluster.
+    // Hidden from cluster-limited keys, because the latest change may have been to another cluster.
     updated_at: updatedMs === null || limit.clusters !== null ? null : updatedMs / 1000,
     updated_by: limit.clusters === null ? updated_by : null,
   };

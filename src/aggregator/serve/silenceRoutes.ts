@@ -153,7 +153,9 @@ async function requireObject(
   throw ReplyError.rejection(422, `unknown_${type}`, message({ cluster, name }));
 }
 
-/** Returns the mark of an object, and rejects the request if the configuration file sets it. */
+/**
+ * Returns the intentionally-off mark of a node or storage. Throws a 409 if the mark comes from the configuration file.
+ */
 function findChangeableMark(
   marks: readonly IntentionallyOffMark[],
   { type, name }: Pick<IntentionallyOffMark, 'type' | 'name'>,

@@ -6,7 +6,7 @@ import type { TaskActorRepository } from '../store/taskActorRepository.ts';
 
 /** Annotates Proxmox tasks with the user who started them through an aggregator. */
 
-/** Adds to each task of a cluster the person who started it through an aggregator. Never rejects. */
+/** Sets `actor` on the tasks that a user started through an aggregator. Never rejects. */
 export type AddTaskActors = <Task extends GuestTask>(
   cluster: string,
   tasks: readonly Task[],

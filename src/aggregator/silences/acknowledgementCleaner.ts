@@ -26,8 +26,8 @@ export interface AcknowledgementCleanerOptions {
 type EndReason = 'alarm_ended' | 'alarm_worsened' | 'expired';
 
 /**
- * How long an alarm must be absent if its absence may be temporary: this process has not raised it yet, or it is a
- * risk, which disappears while it is recalculated.
+ * How long an alarm must be absent before its acknowledgment is deleted. It applies to alarms that this process has not
+ * raised yet, and to risk alarms, which disappear briefly while they are recalculated.
  */
 const absenceGraceMs = 30_000;
 /**
@@ -40,8 +40,8 @@ const retryDelayMs = 5_000;
 /** What this process has observed about an acknowledged alarm. */
 interface Observation {
   /**
-   * Whether this process has seen the alarm within the acknowledged severity and guests. Another aggregator may have
-   * had newer data before.
+   * Whether the acknowledgment has covered the alarm at any time in this process. Until then, an alarm that looks worse
+   * may only mean that our data is older than that of the aggregator that stored the acknowledgment.
    */
   wasCovered: boolean;
   absentSinceMs: number | null;

@@ -58,7 +58,7 @@ export class SuppressionPublisher implements Disposable {
   constructor(options: SuppressionPublisherOptions) {
     this.#options = options;
     this.#configured = options.clusters;
-    // Records change constantly while clusters are polled, so this reloads regularly then, and never while idle.
+    // Reload on record changes instead of on a timer, so that the store is read only while clusters are being polled.
     this.#subscription = options.collector.onDidChange(() => this.#reloadIfDue());
   }
 
@@ -151,7 +151,7 @@ export class SuppressionPublisher implements Disposable {
   }
 }
 
-/** Identifies an acknowledgement among those of all clusters and all times. */
+/** Returns a unique key for an acknowledgement, from its cluster, timestamp and alarm. */
 export function keyOf(cluster: string | null, { alarm, atMs }: SharedAcknowledgement): string {
   return `${cluster ?? ''} ${atMs} ${alarm}`;
 }

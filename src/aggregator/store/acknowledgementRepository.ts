@@ -10,7 +10,10 @@ export interface AcknowledgementRepository {
   save(cluster: string | null, acknowledgement: SharedAcknowledgement): Promise<void>;
   /** Deletes an acknowledgement unless the alarm was acknowledged again since. Returns whether it existed. */
   end(cluster: string | null, alarm: string, atMs: number): Promise<boolean>;
-  /** Deletes acknowledgements before a time, but keeps the newest 1,000 in case the clock is wrong. */
+  /**
+   * Deletes acknowledgements that expired before `ms`, or were made before it and have no expiry. Keeps the newest
+   * 1,000 in case the clock is wrong.
+   */
   deleteBefore(ms: number): Promise<void>;
 }
 

@@ -23,7 +23,7 @@ export function alarmRepository(db: Kysely<StoreSchema>): AlarmStore {
     const select = db.selectFrom('alarm_occurrences').select('id').orderBy('id', 'desc');
     return (await select.limit(1).offset(count).executeTakeFirst())?.id ?? 0;
   };
-  /** The open alarms of the last listing, by row. An alarm can name thousands of guests, so parsing it is expensive. */
+  /** Caches the parsed open alarms by row ID. An alarm can list thousands of guests, so parsing it is expensive. */
   let parsedAlarms = new Map<number, { readonly json: string; readonly alarm: FleetAlarm | undefined }>();
   return {
     backend: 'store',

@@ -29,7 +29,7 @@ const rowsPerDelete = 500;
 /** How often to retry when another aggregator changes a subject concurrently. */
 const maxAttempts = 10;
 
-/** The key of the row that records up to when events were pruned. */
+/** The primary key of the marker row that stores the cutoff time of the last pruning. */
 const prunedMarker = { cluster: '', lane: 'pruned' } as const;
 
 type NewEvent = Omit<TimelineEventsTable, 'id'>;
@@ -155,7 +155,7 @@ export function historyRepository(db: Kysely<StoreSchema>, clock: Pick<Clock, 'n
         .offset(maxRows)
         .limit(1)
         .executeTakeFirst();
-      // Events with the same timestamp are deleted together, so that the remainder is complete from a given time.
+      // Events with the same timestamp are deleted together, so that no event is missing after the cutoff.
       const untilMs = Math.max(beforeMs, (overflow?.at_ms ?? -1) + 1);
       await recordPruned(db, untilMs);
       for (;;) {
@@ -168,7 +168,7 @@ export function historyRepository(db: Kysely<StoreSchema>, clock: Pick<Clock, 'n
         if (removed.numDeletedRows === 0n) break;
         await yieldToEventLoop();
       }
-      // Subjects that were removed that long ago no longer need a last state.
+      // Also delete the last state of subjects that were removed before the cutoff.
       await db
         .deleteFrom('timeline_lanes')
         .where('state', '=', 'removed')

@@ -93,7 +93,7 @@ function withOutageTracking(pool: pg.Pool, outages: OutageLogger, clock: Clock):
 /** The error codes of a server that is stopping, starting or unreachable (PostgreSQL manual, appendix A). */
 const unreachableCodePattern = /^(08|57P0)/;
 
-/** An error that did not come from the server is a network error, unless it indicates a bug. */
+/** Whether an error is a connection failure. All client-side errors count, except `TypeError` and `RangeError`. */
 function isConnectionError(error: unknown): boolean {
   if (error instanceof pg.DatabaseError) return unreachableCodePattern.test(error.code ?? '');
   return error instanceof Error && !(error instanceof TypeError) && !(error instanceof RangeError);

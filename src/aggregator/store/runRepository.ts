@@ -184,7 +184,7 @@ export function runRepository(db: Kysely<StoreSchema>) {
       await db.updateTable('intent_runs').set(flags).where('run_uuid', '=', uuid).execute();
     },
 
-    /** Pauses a run that can be continued, unless a process has worked on it since the given time. */
+    /** Pauses a resumable run that has been inactive since `sinceMs`. */
     async pauseIfInactive(uuid: string, sinceMs: number, reason: string): Promise<void> {
       await db
         .updateTable('intent_runs')

@@ -134,7 +134,10 @@ async function write(
   }
 }
 
-/** Returns the cluster of a patch that changes nothing else, so that keys for that cluster see its journal entry. */
+/**
+ * Returns the cluster if a patch affects exactly one and has no global settings. The journal entry is then visible to
+ * API keys that are limited to that cluster.
+ */
 function onlyClusterOf({ endpoints = [], ...globalSettings }: IntentSettingsPatch): string | null {
   const [first, ...others] = endpoints;
   return others.length === 0 && Object.keys(globalSettings).length === 0 ? (first?.cluster ?? null) : null;

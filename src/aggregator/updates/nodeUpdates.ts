@@ -74,7 +74,7 @@ export async function readNodeUpdates(
   ]);
   const packages = mainPackages.data ?? [];
   const kernels = packages.flatMap(({ name }) => kernelOfPackage(name) ?? []).sort(compareNatural);
-  // Proxmox caches the complete list, and leaves out held packages, so the main packages are added to it.
+  // `/apt/update` is cached and omits held packages, so merge in the updates from `/apt/versions`.
   const pending = new Map(
     [...packages.filter(hasUpdate), ...(allUpdates.data ?? [])].map((row) => [row.name, toPending(row)]),
   );

@@ -30,9 +30,9 @@ export function createInMemoryKernelObservationStore(): KernelObservationStore {
 }
 
 /**
- * Records a node's status, and returns it with `reboot` set to `pinned` if that applies. A kernel counts as pinned
- * once its node has booted it although a newer one was installed, and until the node runs another kernel. Rejects if
- * the store fails.
+ * Records a node's status, and returns it with `reboot` set to `pinned` if that applies. A kernel is considered pinned
+ * if the node rebooted into it while a newer one was installed. That lasts until the node runs another kernel. Rejects
+ * if the store fails.
  */
 export async function withPinnedKernel(
   observations: KernelObservationStore,

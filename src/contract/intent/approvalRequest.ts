@@ -57,8 +57,8 @@ export const requestHistoryEntrySchema = z.object({
   at: lenientNumber,
   actor: lenientText,
   /**
-   * Not in proxbox-api: the actor who created the key of `actor` and could have used it; `null` when it was not created
-   * with another key.
+   * Not in proxbox-api: the user who issued the API key of `actor`, and therefore may know it. `null` if the key was
+   * not issued through the API.
    */
   key_made_by: lenientText,
   from_state: approvalRequestStateSchema.nullable().catch('unknown').default(null),
@@ -119,10 +119,7 @@ export const approvalRequestSchema = z.object({
   /** Seconds since the epoch, here and below. */
   created_at: lenientNumber,
   updated_at: lenientNumber,
-  /**
-   * When the request is rejected automatically unless it has been decided or, if approved, executed; `null` after
-   * that.
-   */
+  /** When a pending or approved request expires and is rejected automatically. `null` in all other states. */
   expires_at: lenientNumber,
   requested_by: lenientText,
   reason: lenientText,

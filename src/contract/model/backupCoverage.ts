@@ -48,7 +48,7 @@ export const guestCoverageSchema = z.object({
   lastSuccessMs: lenientNumber,
   /** The jobs that select the guest, including disabled ones. */
   jobs: lenientRows(guestBackupJobSchema),
-  /** The storages that a job writes the guest to, and those that have or may have a backup of it. */
+  /** The target storages of the guest's jobs, and any other storages that have or may have a backup of it. */
   storages: lenientRows(guestBackupStorageSchema),
   /** The disks and mount points that backups omit. `null` until the configuration has been read. */
   excludedDisks: z

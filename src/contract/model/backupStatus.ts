@@ -48,7 +48,7 @@ export const backupJobSchema = z.object({
   missedVmids: vmids,
   /** When the first of the missed runs was due. */
   missedAtMs: lenientNumber,
-  /** The guests that were backed up to the job's storage, which now lists no backup of them. */
+  /** The guests that this job has backed up, but whose backups are no longer on its storage. */
   missingVmids: vmids,
   /** Whether the storage's content has been listed, so that `missingVmids` is complete. */
   isStorageChecked: z.boolean().catch(false).default(false),
@@ -72,7 +72,7 @@ export const backupStatusSchema = z.object({
   stalled: lenientRows(stalledBackupSchema),
   /** The guests in an enabled job whose last backup is older than the `backupAgeHours` threshold. */
   tooOldVmids: vmids,
-  /** The oldest last successful backup of the guests that are in an enabled job and have one. */
+  /** The earliest of the last successful backup times, across all guests in an enabled job that have a backup. */
   oldestSuccessMs: lenientNumber,
   /** The number of guests in no enabled job, without templates. `null` if it is unknown. */
   uncoveredCount: lenientNumber,

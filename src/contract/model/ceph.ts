@@ -46,7 +46,7 @@ export const cephStatusSchema = z.object({
   checks: z.array(cephCheckSchema),
   /** Cluster-wide OSD flags that an operator has set, such as `noout`. */
   flags: z.array(z.string()).catch([]),
-  /** Placement groups by state, such as `active+clean`. `null` without a manager, because they are then outdated. */
+  /** Placement groups by state, such as `active+clean`. `null` if no Ceph manager is active to update the counts. */
   pgs: listOrNull(z.object({ state: z.string(), count: z.number() })),
   osdCount: lenientNumber,
   osdsUp: lenientNumber,
@@ -64,7 +64,7 @@ export const cephMonitorSchema = z.object({
 });
 export type CephMonitor = z.infer<typeof cephMonitorSchema>;
 
-/** The OSDs of one device class in one CRUSH bucket. They are counted, so that the record stays small. */
+/** The OSDs of one device class in one CRUSH bucket. Only counts are stored, to keep the record small. */
 export const cephOsdGroupSchema = z.object({
   /** Their host, which need not be a node of the cluster. `null` if unknown. */
   node: lenientText,

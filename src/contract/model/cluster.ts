@@ -201,7 +201,7 @@ export const clusterSchema = z.object({
   authority: lenientText,
   /** The read privileges that the credential lacks, and the data that each one hides. `null` if unknown. */
   missingRights: z.array(missingPrivilegeSchema).nullable().catch(null).default(null),
-  /** Privileges for operations that the credential has on no path. Empty if unknown. */
+  /** The privileges that operations need and that the credential lacks on every path. Empty if unknown. */
   missingPrivileges: z.array(z.string()).catch([]).default([]),
   /** Backups that failed or had warnings. `null` until the task list has been loaded. */
   failedBackups: z.array(failedBackupSchema).nullable().catch(null).default(null),
@@ -209,7 +209,7 @@ export const clusterSchema = z.object({
   backups: backupStatusSchema.nullable().catch(null).default(null),
   /** Unexpected stops: guests that stopped without a task that requested it. */
   unaskedStops: lenientRows(unexpectedStopSchema),
-  /** VMIDs of guests that have stopped, for which the task list has not yet shown whether that was requested. */
+  /** VMIDs of guests that have stopped, where the task list does not yet show whether the stop was requested. */
   unexplainedStops: z.array(z.number()).catch([]).default([]),
   /** Why the task list cannot be read; `null` if it can. */
   taskListError: nullableError,

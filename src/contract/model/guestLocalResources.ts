@@ -42,8 +42,9 @@ export const hostDeviceSchema = z.object({
 export type HostDevice = z.infer<typeof hostDeviceSchema>;
 
 /**
- * The local resources that bind a guest to a node, according to its configuration with pending changes applied. If
- * any part cannot be parsed, the whole is unknown, because an omitted resource would look like its absence.
+ * The local resources that bind a guest to a node, according to its configuration with pending changes applied. If any
+ * part cannot be parsed, the whole object is rejected, because a partial list would wrongly suggest that the guest can
+ * move.
  */
 export const guestLocalResourcesSchema = z.object({
   /** When the configuration was read, epoch milliseconds. */
@@ -70,7 +71,7 @@ export const guestLocalResourcesSchema = z.object({
   vcpus: z.number().optional().catch(undefined),
   /** The CPU type of a VM, such as `host`. */
   cpuType: z.string().optional().catch(undefined),
-  /** The storages that hold only unused volumes of the guest. A migration takes them along. */
+  /** The storages that hold only unused volumes of the guest. A migration also moves those volumes. */
   unusedStorages: optionalNames,
   /** Configuration keys that prevent a live migration but not a start elsewhere, such as `ivshmem`. */
   unmigratableKeys: optionalNames,

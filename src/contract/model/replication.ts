@@ -26,7 +26,10 @@ export type Replica = z.infer<typeof replicaSchema>;
 /** The enabled replication jobs to one node. */
 export const replicationTargetSchema = z.object({
   target: z.string(),
-  /** The oldest last sync in epoch milliseconds. Zero if a job has never completed, and `null` if a state is unknown. */
+  /**
+   * The earliest of the jobs' last sync times, in epoch milliseconds. Zero if a job has never completed, and `null` if
+   * the state of a job is unknown.
+   */
   oldestSyncMs: lenientNumber,
 });
 export type ReplicationTarget = z.infer<typeof replicationTargetSchema>;

@@ -20,7 +20,7 @@ export interface StoppingTask {
 
 /** The allowed gap between a task and the observed stop, in milliseconds. */
 const toleranceMs = 10 * 60_000;
-/** A task can take this long to appear in the task list after the change that it caused. Milliseconds. */
+/** The maximum delay between a guest's state change and its task appearing in the task list. */
 export const taskListDelayMs = 15_000;
 /** The Proxmox task types that can stop a guest, and those that can stop all guests of a node. */
 export const guestStopTaskPattern =

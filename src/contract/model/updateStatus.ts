@@ -18,7 +18,7 @@ const nodeUpdatesSchema = z.object({
   node: z.string(),
   /** `null` if the node has not been read yet. */
   readAtMs: lenientNumber,
-  /** The first request that failed, other than the one for all pending updates. */
+  /** The first error while reading the node. An error in listing all pending updates goes in `pendingError`. */
   error: optionalError,
   /** The version of the running pve-manager, such as `9.1.1`. */
   managerVersion: lenientText,

@@ -44,7 +44,7 @@ export const rollingStartRequestSchema = z.strictObject({
 });
 export type RollingStartRequest = z.infer<typeof rollingStartRequestSchema>;
 
-/** Names the step that the user saw, so that a late or repeated request cannot affect the next one. */
+/** Identifies the step to confirm or skip, so that a late or repeated request cannot affect the next step. */
 export const rollingStepRequestSchema = z.strictObject({ node: name, step: z.enum(rollingStepKinds) });
 export type RollingStepRequest = z.infer<typeof rollingStepRequestSchema>;
 

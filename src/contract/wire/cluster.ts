@@ -89,7 +89,7 @@ export const wireNodeSchema = z.object({
   maxmem: lenientNumber,
   mem: lenientNumber,
   ssl_fingerprint: lenientText,
-  /** Not in proxbox-api, like `disk` and `maxdisk`. */
+  /** `uptime`, `disk` and `maxdisk` are not in proxbox-api. */
   uptime: lenientNumber,
   disk: lenientNumber,
   maxdisk: lenientNumber,

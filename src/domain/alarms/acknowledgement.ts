@@ -23,7 +23,7 @@ interface AlarmSnapshot<Guest> {
   readonly guests: readonly Guest[];
 }
 
-/** Whether `current` is the acknowledged alarm, and is neither more severe nor affects other guests. */
+/** Whether `current` is the acknowledged alarm, and has not become more severe or spread to other guests. */
 export function isCoveredByAcknowledgement<Guest>(
   acknowledged: AlarmSnapshot<Guest>,
   current: AlarmSnapshot<Guest> & { readonly severity: AlarmSeverity },

@@ -107,8 +107,8 @@ export class Acknowledgements {
 function covers(acknowledgement: StoredAcknowledgement, alarm: Alarm): boolean {
   const { alarmId, severity, guests, atMs, isEndedByServer } = acknowledgement;
   if (baseAlarmId(alarmId) !== baseAlarmId(alarm.id)) return false;
-  // An alarm that started later is a new occurrence. Start times differ between servers and after a restart, so they
-  // are compared only if no server tracks the end of the alarm.
+  // An alarm that started after it was acknowledged is a new occurrence. Start times differ between servers and after a
+  // restart, so this check is skipped if the server removes ended acknowledgements itself.
   const isLater = alarm.sinceMs !== null && alarm.sinceMs > atMs && alarm.mayHaveStartedEarlier !== true;
   if (isLater && isEndedByServer !== true) return false;
   return isCoveredByAcknowledgement(

@@ -110,7 +110,7 @@ const inputsByKind: Partial<Record<AlarmKind, AlarmInputs>> = {
   plannedOutage: { sections: ['status', 'haStatus'], coversOfflineNodes: true },
   evaluationFailed: { sections: [] },
   rollingUpdatePaused: { sections: [], worksWithoutQuorum: true },
-  // Another aggregator may have counted departures that this one has missed.
+  // Another aggregator may have seen more disconnects than this one, so wait until the node is stable.
   nodeFlapping: {
     sections: ['status'],
     coversOfflineNodes: true,
@@ -152,7 +152,7 @@ const inputsByKind: Partial<Record<AlarmKind, AlarmInputs>> = {
     ...defaultInputs,
     isKnown: ({ source }, recordId) => source.storage(recordId ?? '')?.usedRatio !== null,
   },
-  // Another problem can hide that a node does not report the storage.
+  // While the storage has any problem and an online node does not report it, it may still be unavailable.
   storageAway: {
     ...defaultInputs,
     isKnown: ({ source, clusterId }, recordId) =>
@@ -208,7 +208,10 @@ export interface EarlierAlarm {
   readonly sinceMs: number;
 }
 
-/** Whether the rule of an earlier alarm has all the data that it needs, so that the alarm has ended unless it is raised. */
+/**
+ * Whether all input data is available for the rule that raised an earlier alarm. If it is, and the rule no longer
+ * raises the alarm, the alarm is resolved.
+ */
 export function hasRuleInputs(
   context: InputContext,
   { kind, recordId, topic, vmids, sinceMs }: EarlierAlarm,
@@ -249,7 +252,10 @@ function isGuestReported(context: InputContext, vmid: number): boolean {
   return isReported(context, id) && !source.isOffline(clusterId, nodeOf(source, id));
 }
 
-/** Whether a record has a known state or was really removed, as opposed to being hidden or unparsable. */
+/**
+ * Whether a record has a known state or was deleted. Returns `false` if it may be missing only because of a missing
+ * privilege or a parse error.
+ */
 function isReported({ source, cluster }: InputContext, id: string): boolean {
   const record = source.record(id);
   if (record !== undefined) {

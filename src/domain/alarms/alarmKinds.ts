@@ -40,8 +40,8 @@ export interface AlarmKindDefinition {
    */
   readonly isPersistent?: boolean;
   /**
-   * The alarm has the severity `info`, unless it escalates. It needs no action, and affects the color of its cluster
-   * only if it has guests down.
+   * The alarm has the severity `info`, unless it escalates. It needs no action, and changes its cluster's status color
+   * only if `hasGuestsDown` is set.
    */
   readonly isInformational?: boolean;
   /**
@@ -61,7 +61,7 @@ export interface AlarmKindDefinition {
   readonly scope?: 'cluster' | 'guests';
   /** Omitted if it causes no notification. */
   readonly notification?: NotificationRule;
-  /** How long the alarm must last before channels are notified. Default: as long as for a notification in the editor. */
+  /** How long the alarm must last before channels are notified. Defaults to `notification.settleMs`. */
   readonly channelSettleMs?: number;
 }
 
@@ -206,7 +206,7 @@ const definitions = {
   noBackupJob: { isRisk: true, isPersistent: true, isInformational: true },
   guestPaused: { isRisk: true, isPersistent: true, isInformational: true, scope: 'guests' },
   finding: { isRisk: true, isPersistent: true, isInformational: true },
-  // A harmless or expected condition of Ceph, or health that Proxmox does not show.
+  // A harmless or expected Ceph condition, or a Ceph cluster whose health Proxmox does not report.
   cephNotice: { isRisk: true, isPersistent: true, isInformational: true },
   // The cluster cannot tolerate a node failure.
   noSpare: { isRisk: true, isPersistent: true, isInformational: true },

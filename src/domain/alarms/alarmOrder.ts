@@ -16,7 +16,7 @@ function rankOf(alarm: Alarm): number {
 /** Caches the ids in each alarm's guest list, because every view sorts the alarms again after every change. */
 const guestIds = new WeakMap<Alarm['guests'], ReadonlySet<string>>();
 
-/** Counts the guests that are down in each cluster. A guest that several alarms name counts once. */
+/** Returns the ids of the guests that are down, by cluster id. */
 export function guestsDownByCluster(alarms: readonly Alarm[]): Map<string | null, ReadonlySet<string>> {
   const byCluster = new Map<string | null, ReadonlySet<string>>();
   for (const { kind, clusterId, guests } of alarms) {

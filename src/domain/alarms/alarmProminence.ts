@@ -5,8 +5,8 @@ import { alarmKind } from './alarmKinds.ts';
 /** Decides how prominently alarms are shown. Acknowledgements play no part in it. */
 
 /**
- * Whether an alarm colors its cluster. Informational alarms are only listed and counted, except for planned outages,
- * because a cluster must not be green while guests are down.
+ * Whether an alarm affects its cluster's status color. Informational alarms do so only if guests are down, as in a
+ * planned outage, because the cluster must not be green then.
  */
 export function needsAttention(alarm: Alarm): boolean {
   return severityOf(alarm) !== 'info' || alarmKind(alarm.kind).hasGuestsDown === true;

@@ -61,7 +61,7 @@ export class AlarmRegistry {
     return alarms;
   }
 
-  /** Sets the function that identifies alarms that were already raised before, and therefore need no delay. */
+  /** Sets the predicate for alarms that skip their delay, because they were raised elsewhere or before a restart. */
   setOngoing(isOngoing: (alarmId: string) => boolean): void {
     this.#delays.isOngoing = isOngoing;
   }
@@ -183,7 +183,7 @@ export class AlarmRegistry {
     const { record, connection } = entry;
     this.acknowledgements.endShared(
       record.acknowledgements
-        // A server that recorded the severity knows the alarm, and ends the acknowledgement itself.
+        // If the severity is set, the server tracks the alarm and removes the acknowledgement itself.
         .filter(
           ({ alarm, severity }) => severity === null && endedIds.includes(toFleetId(connection.id, alarm)),
         )

@@ -47,7 +47,10 @@ export function leadingAlarms(alarms: readonly Alarm[]): readonly Alarm[] {
   return alarms.filter(({ kind, clusterId }) => kind === first.kind && clusterId === first.clusterId);
 }
 
-/** Adds up the guests of several offline nodes; `null` if they have none. They are down unless all may still be running. */
+/**
+ * Returns the total impact of several offline nodes, or `null` if they have no guests. The guests are reported as
+ * "unreachable" if every alarm reports them that way, and otherwise as "down".
+ */
 export function combinedImpact(alarms: readonly Alarm[]): Alarm['impactMessage'] {
   const affected = alarms.filter(({ guests }) => guests.length > 0);
   if (affected.length === 0) return null;

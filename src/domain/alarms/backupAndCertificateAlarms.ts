@@ -17,8 +17,8 @@ import { dataProtectionAlarmMessages as messages } from './dataProtectionAlarmMe
 const expiryWarningMs = 14 * 24 * 3_600_000;
 
 /**
- * Returns alarms for backups that failed or completed with warnings. The latter are only listed, because data was
- * saved.
+ * Returns alarms for backups that failed or completed with warnings. Warnings are only informational, because the
+ * backup was still written.
  */
 export function backupAlarms(input: AlarmContext): Alarm[] {
   const { source, entry } = input;

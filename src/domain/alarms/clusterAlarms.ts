@@ -69,7 +69,7 @@ export function clusterAlarms(source: AlarmSource, clusterId: string, nowMs: num
   return [...withoutRepeatedRisk(source, clusterId, alarms), ...evaluationAlarms(source, entry)];
 }
 
-/** Drops the note that Ceph would block after a node failure if a warning about Ceph already says so. */
+/** Drops the `noSpare` alarm if Ceph is its cause and a Ceph alarm already reports the same risk. */
 function withoutRepeatedRisk(source: AlarmSource, clusterId: string, alarms: Alarm[]): Alarm[] {
   const isRepeated =
     alarms.some(({ kind }) => kind === 'cephNoRedundancy' || kind === 'cephDegraded') &&

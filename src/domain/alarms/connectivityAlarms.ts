@@ -96,7 +96,10 @@ function unreachableAlarm(input: AlarmContext, error: FleetError | null, isServe
   });
 }
 
-/** States that all addresses have failed. The error names only one, which would suggest the failure of a single node. */
+/**
+ * Returns a sentence saying that all endpoints are failing, or an empty string. The error alone names one endpoint,
+ * which would suggest that only one node is down.
+ */
 function describeFailingAddresses({ endpoints }: AlarmContext['entry']['record']): string {
   const areAllFailing = endpoints.length > 1 && endpoints.every(({ state }) => state === 'failing');
   return areAllFailing ? messages.allAddressesFail({ count: endpoints.length }) : '';
@@ -160,7 +163,7 @@ function plannedUnreachableAlarm(input: AlarmContext, error: FleetError | null):
   });
 }
 
-/** Returns when the lists that report quorum started to fail, on the local clock. */
+/** Returns when polling the cluster status or the HA status started to fail, on the local clock. */
 function failedSinceMs({ source, entry }: AlarmContext): number | null {
   const { freshness, sections } = entry.record;
   const errors = [freshness.error, sections.status.error, sections.haStatus.error];

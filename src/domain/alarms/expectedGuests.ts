@@ -12,8 +12,8 @@ import { toAlarmGuests } from './guestNames.ts';
 interface Selection {
   readonly guests: readonly AlarmGuest[];
   /**
-   * The ids of those that are stopped, by node. Only these need data beyond the index to decide whether they should be
-   * running.
+   * The ids of the stopped guests, by node. Whether they should be running depends on data outside the index, so it is
+   * rechecked on every call.
    */
   readonly stopped: ReadonlyMap<string, readonly string[]>;
   last: { readonly excluded: readonly string[]; readonly guests: readonly AlarmGuest[] } | null;
@@ -26,8 +26,8 @@ interface Selection {
 const selections = new RevisionCache<Selection>();
 
 /**
- * Returns the guests that are or should be running, sorted by VMID. These are all but the templates and the guests that
- * were stopped on purpose. The result keeps its identity while they are the same.
+ * Returns the guests that are or should be running, sorted by VMID. Templates and guests that were stopped on purpose
+ * are excluded. The same array instance is returned until its contents change.
  *
  * @param nodes the names of the nodes to consider. Default: all.
  */
@@ -95,7 +95,7 @@ function createStoppedByNodeTest(
 ): (id: string) => boolean {
   const nodeId = source.nodeId(entry.id, node);
   if (source.nodeShutdown(nodeId) !== undefined) return () => true;
-  // While the guest list cannot be read, the guests of a node that has returned are not known to have started.
+  // Use the time of the last guest list, so that the rejoin does not expire while the list cannot be read.
   const { readAtMs } = entry.record.sections.resources;
   const returned = source.recentRejoin(nodeId, source.toLocalTime(entry.connection.id, readAtMs ?? 0));
   const affected = source.outageOf(nodeId)?.runningGuests ?? returned?.affectedGuests;

@@ -10,8 +10,9 @@ export function failedNodes(source: AlarmSource, clusterId: string): string[] {
 }
 
 /**
- * Whether the next node failure deserves an alarm of its own. It does not during an incident, whose alarm comes first.
- * An empty node that was already off when monitoring started is not an incident, as long as quorum has a spare vote.
+ * Whether to warn that the cluster cannot tolerate another node failure. The warning is suppressed during an outage,
+ * which has its own alarm. An empty node that was already offline when monitoring started does not count as an outage,
+ * provided that the quorum has a spare vote.
  */
 export function isNextFailureRelevant(source: AlarmSource, clusterId: string): boolean {
   const index = source.index(clusterId);

@@ -31,8 +31,8 @@ export interface Failover {
 const maxOverdueMs = 60_000;
 
 /**
- * Seconds from a clean shutdown to the restart of the node's guests. The node has released its locks, so the manager only waits
- * until it has been offline for a minute. The new node then needs one round of its own.
+ * Seconds from a clean shutdown to the restart of the node's guests. The node has released its locks, so the HA manager
+ * waits only until it has been offline for a minute. The target node's LRM then takes one 10s cycle to start them.
  */
 const recoveryAfterShutdownS = fenceTimeSeconds + 10;
 

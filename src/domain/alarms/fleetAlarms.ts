@@ -35,7 +35,7 @@ export function toFleetAlarm(alarm: Alarm, { record }: ClusterEntry, firstSeenMs
   };
 }
 
-/** Long lists keep their identity while they are unchanged, so they are converted and compared only once. */
+/** Caches converted guest lists. An unchanged list is the same array instance, so it is converted only once. */
 const wireGuests = new WeakMap<Alarm['guests'], FleetAlarm['guests']>();
 
 function toWireGuests(guests: Alarm['guests']): FleetAlarm['guests'] {

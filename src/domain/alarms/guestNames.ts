@@ -15,7 +15,7 @@ export interface GuestNames {
   readonly name: string;
 }
 
-/** Returns the names of a guest. A weak cache with an entry per guest would lengthen garbage collection pauses. */
+/** Returns the names of a guest. They are not cached, because a large `WeakMap` slows down garbage collection. */
 export function namesOf(guest: Guest): GuestNames {
   return { label: guestLabel(guest), name: nameText(guest.name ?? String(guest.vmid)) };
 }

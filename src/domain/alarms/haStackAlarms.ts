@@ -20,7 +20,7 @@ import { nodeAlarmMessages } from './nodeAlarmMessages.ts';
 
 /** The alarm rules for the HA stack, the HA master and unhealthy online nodes. */
 
-/** How long HA may be on standby before a master takes over, as after it was armed or the master shut down. */
+/** The delay of the standby alarm. HA is briefly on standby after it is armed and after the master shuts down. */
 const takeoverGraceMs = 30_000;
 /**
  * The delay of the "rejoining" alarm. HA can report a failed node before the member list does, which briefly looks like

@@ -28,7 +28,7 @@ export function missingDataAlarms(input: AlarmContext): Alarm[] {
   );
 }
 
-/** Returns since when a list has been failing, on the local clock; `null` if it is not. */
+/** Returns when a section started failing to load, on the local clock; `null` if it is not failing. */
 function failingSinceMs({ source, entry }: AlarmContext, { state, error }: Section): number | null {
   const sinceMs = state === 'failed' ? (error?.sinceMs ?? null) : null;
   return sinceMs === null ? null : source.toLocalTime(entry.connection.id, sinceMs);
@@ -106,7 +106,7 @@ function guestStatusAlarm(input: AlarmContext): Alarm | null {
   return alarm([], { explanation: describeMissingSections(entry.record, ['resources']).join(' ') });
 }
 
-/** Returns the guests without a usable status that no alarm about their node covers. */
+/** Returns the guests whose status is unknown, except those already covered by an alarm for their node. */
 function guestsWithoutStatus(input: AlarmContext): AlarmGuest[] {
   const { source, entry, nowMs } = input;
   const index = source.index(entry.id);

@@ -115,7 +115,10 @@ function isLikelyLinkFailure({ source, entry }: AlarmContext, id: string, { name
   );
 }
 
-/** Whether a node is queried at its own address. From the other nodes, a broken Corosync link looks like a power failure. */
+/**
+ * Whether the node is a configured endpoint. If it is not, a broken Corosync link cannot be distinguished from a power
+ * failure.
+ */
 function hasEndpoint({ entry }: AlarmContext, { name }: ClusterNode): boolean {
   return entry.record.quorum.views.some(({ node }) => node === name);
 }

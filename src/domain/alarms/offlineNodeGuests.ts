@@ -86,7 +86,7 @@ export function offlineNodeGuests(
     unknownCount: unknown.length,
     frozen: resources.filter(isFrozen).map(({ name, sid }) => nameText(name ?? sid)),
     moved: { all: sum('all'), running: sum('running'), starting: starting.length },
-    // Use the latest recovery time, because it is the only one by which all nodes are recovered.
+    // Use the latest time, by which the guests of all nodes will have been recovered.
     recoveryAtMs: recoveries.length === 0 ? null : Math.max(...recoveries),
   };
 }
@@ -175,7 +175,7 @@ interface UnmovedGuest extends AlarmGuest {
 /** Caches the guests of each offline node, because the rules run at every tick during an outage. */
 const unmovedByNode = new RevisionCache<ReadonlyMap<string, UnmovedGuest>>();
 
-/** Returns the guests that are listed on a node by id, without templates and those that HA has moved. */
+/** Returns the guests on a node, keyed by id. Templates and guests that HA has already moved are excluded. */
 function unmovedGuests(
   source: AlarmSource,
   entry: ClusterEntry,
@@ -221,7 +221,7 @@ function guestsOn(
     if (isManaged || outage.runningGuests.has(id)) down.push({ id, label, name, isManaged });
     else if (status === 'unknown' && !outage.stoppedGuests.has(id)) unknown.push({ id, label, name });
   }
-  // The VMIDs that remain have no guest on this node.
+  // `managed` now holds only the VMIDs of HA resources whose guest is not listed on this node.
   for (const resource of resources.filter(({ vmid }) => managed.has(vmid))) {
     const id = resource.vmid === null ? resource.id : source.guestId(clusterId, resource.vmid);
     if (source.guest(id) !== undefined) continue;

@@ -16,8 +16,8 @@ import { namesOf } from './guestNames.ts';
 /** Converts the alarms that a server has evaluated, and decides whether they still apply. */
 
 /**
- * Returns a cluster's alarms as its server reported them, or `null` if the rules must be evaluated here: the server
- * reports no alarms, or its last report is as old as the cluster's stale data.
+ * Returns a cluster's alarms as its server reported them. Returns `null` if the client must evaluate the rules itself:
+ * the server does not report alarms, or the cluster's data is stale and no current alarm from the server explains why.
  */
 export function reportedClusterAlarms(
   source: AlarmSource,

@@ -31,7 +31,7 @@ function ruleAlarms({ source, entry }: AlarmContext): Alarm[] {
       clusterAlarm(entry, {
         ...fieldsFromState(state),
         kind: isRejected(rule) ? 'ruleIgnored' : 'ruleBroken',
-        // Both kinds share the id that acknowledgements have stored.
+        // Both kinds use the `ruleBroken` prefix, so that stored acknowledgements still match.
         id: `ruleBroken ${id}`,
         tone: 'warn',
         recordId: id,

@@ -25,7 +25,7 @@ export function findSilence(
   const serverNowMs = nowMs - toLocal(0);
   const active = record.silences.filter(
     (silence) =>
-      // A silence without a later start applies at once, even if the clocks differ slightly.
+      // A silence that was not scheduled for later applies immediately, even if the clocks differ slightly.
       (silence.startsAtMs <= silence.atMs || silence.startsAtMs <= serverNowMs) &&
       !hasExpired(silence, serverNowMs) &&
       (silence.kind === null || silence.kind === alarm.kind),

@@ -32,7 +32,7 @@ const tickMs = 5_000;
  */
 const offsetToleranceMs = 1_000;
 
-/** With more clusters, their alarms are evaluated over several turns of the event loop before views are notified. */
+/** Above this number of clusters, alarms are evaluated over several event loop turns before views are notified. */
 const maxClustersPerBatch = 20;
 const alarmTimeSliceMs = 25;
 

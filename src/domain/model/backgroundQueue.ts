@@ -27,7 +27,7 @@ export class BackgroundQueue implements Disposable {
   #due: Task[] = [];
   #yieldTimer: Disposable | null = null;
   #budgetTimer: Disposable | null = null;
-  /** When the time that tasks have used so far will have been replenished, on the monotonic clock. */
+  /** When the budget will be fully replenished, on the monotonic clock. */
   #budgetUsedUntilMs = Number.NEGATIVE_INFINITY;
 
   constructor(clock: Clock, budget: TimeBudget | null = null) {

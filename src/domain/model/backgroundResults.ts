@@ -39,8 +39,8 @@ export class BackgroundResults {
   }
 
   /**
-   * Discards a positive failure tolerance because a node has just gone offline. A negative one is kept until it is
-   * recomputed.
+   * Discards a "tolerated" result, which may no longer hold after a node has gone offline. Other results are kept until
+   * they are recomputed.
    */
   discardPositiveTolerance(clusterId: string): void {
     const state = this.#failureTolerance.get(clusterId);

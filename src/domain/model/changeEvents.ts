@@ -9,10 +9,10 @@ const batchMs = 250;
 
 /** A batch with this many records is emitted early, to limit the work that views must do at once. */
 const largeBatchSize = 1_000;
-/** The delay of such a batch. A timer that is already due would run in the same turn as the code that set it. */
+/** The delay before a large batch is emitted. It is not zero, so that other work can run first. */
 const largeBatchDelayMs = 3;
 
-/** How many turns of the event loop a batch waits at most for its preparation. */
+/** The maximum number of calls to `prepare` before a batch is emitted anyway. */
 const maxPreparationTurns = 20;
 
 /** Emits model changes both immediately and in batches. */

@@ -67,9 +67,9 @@ export class ClusterIndex {
   readonly #resourcesByNode = new Map<string, Set<string>>();
   /** The guests by group key. Each grouping is built when it is first needed. */
   readonly #guestGroups = new Map<GuestGroupKind, Map<string, Set<string>>>();
-  /** One health object for all records in the same unremarkable state, by its explanation. */
+  /** Interned health objects for records in a normal state, keyed by icon and explanation. */
   readonly #sharedHealth = new Map<string, Health>();
-  /** Recently used field objects by node, which records with equal fields share. */
+  /** Recently used `IndexedFields` objects by node, so that records with equal fields can share one. */
   readonly #recentFields = new Map<string | null, readonly IndexedFields[]>();
   readonly #rulesBySid = new Map<string, Set<string>>();
 

@@ -198,12 +198,12 @@ export class EvaluatedRecords extends ConnectedRecords implements JoinedRecords 
     return this.indexer.outages.has(id) || (members.size > 0 && !members.has(id));
   }
 
-  /** Returns the mode of a node's clean shutdown or reboot, from its start until its time limit; else `null`. */
+  /** Returns the mode of a node's clean shutdown or reboot; `null` if none is in progress or it has timed out. */
   shutdownOf(clusterId: string, node: string | null): ShutdownMode | null {
     return node === null ? null : (this.nodeShutdown(this.nodeId(clusterId, node))?.mode ?? null);
   }
 
-  /** Returns a node's clean shutdown or reboot, from its start until its time limit. */
+  /** Returns a node's clean shutdown or reboot; `undefined` if none is in progress or it has timed out. */
   nodeShutdown(nodeId: string): NodeShutdown | undefined {
     return this.indexer.outages.shutdownOf(nodeId);
   }
@@ -218,12 +218,12 @@ export class EvaluatedRecords extends ConnectedRecords implements JoinedRecords 
     return this.indexer.departures.get(nodeId, this.clock.now());
   }
 
-  /** Returns since when a guest is not running; `undefined` while it is. */
+  /** Returns the status of a guest that is not running and when it entered it; `undefined` if the guest is running. */
   transitionOf(guestId: string): GuestTransition | undefined {
     return this.indexer.transitions.get(guestId);
   }
 
-  /** Returns what has been observed about a cluster's nodes and cannot be read again, by node id. */
+  /** Returns the outage and flapping history of a cluster's nodes, by node id. Proxmox does not report this history. */
   saveNodeStates(clusterId: string): Record<string, SavedNodeState> {
     const nowMs = this.clock.now();
     const ids = [...this.index(clusterId).ids.node];

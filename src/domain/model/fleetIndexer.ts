@@ -185,7 +185,8 @@ export class FleetIndexer {
       clockOffsetMs: clockOffsetOf(model, id),
       capture: (stoppedSinceMs) => captureNodeState(model, clusterId, node.name, stoppedSinceMs),
     });
-    // Proxmox no longer reports the guests of a node that failed while the state was not being tracked.
+    // If the node failed after its state was saved, Proxmox reports its guests as unknown. Use the saved list of
+    // running guests instead.
     for (const vmid of restored?.outage === null && this.outages.has(id) ? restored.runningVmids : []) {
       const guest = model.guest(model.guestId(clusterId, vmid));
       if (guest?.node === node.name && guest.status === 'unknown')
@@ -210,7 +211,7 @@ export class FleetIndexer {
     this.departures.observe(id, isPlanned ? false : hasLeftCluster(node, cluster, members), nowMs);
   }
 
-  /** Classifies the guest list that the current update replaces. */
+  /** Returns `stale` if the previous guest list was read long before the current one, as after a gap in polling. */
   #guestListAge(clusterId: string): 'stale' | 'current' {
     const cluster = this.#model.cluster(clusterId);
     const readAtMs = cluster?.sections.resources.readAtMs ?? 0;
@@ -230,7 +231,8 @@ export class FleetIndexer {
     if (id.startsWith('cluster:')) {
       affected.clusters.add(id);
       for (const nodeId of this.index(id).ids.node) affected.nodes.add(nodeId);
-      // The record marks storages as intentionally off, which matters only for those that a node does not report.
+      // The cluster's "intentionally off" marks may have changed. They affect only storages that a node does not
+      // report, which are all in `timeDependent`.
       for (const timedId of this.index(id).timeDependent)
         if (timedId.startsWith('storage:')) affected.others.add(timedId);
       this.#updateStoppedGuests(id, affected);

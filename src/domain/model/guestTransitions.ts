@@ -10,7 +10,7 @@ export interface GuestTransition {
   readonly isLocked: boolean;
   /** When its lock was released while it had this status. */
   readonly unlockedMs: number | null;
-  /** Whether the status is known not to be transient, or may be older than `sinceMs`. */
+  /** Whether the grace period for transient states is skipped, because it has ended or the start time is unreliable. */
   readonly isPersistent: boolean;
 }
 

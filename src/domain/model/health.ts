@@ -83,7 +83,7 @@ export interface NodeHealthContext extends LrmContext {
 /** Evaluates the health of a node, including its LRM. */
 export function evaluateNode(node: ClusterNode, context: NodeHealthContext): Health {
   const baseState = nodeState(node, context);
-  // The LRM adds information only on a healthy member. On an offline node, it is unresponsive for the same reason.
+  // Consider the LRM only if the node is online and healthy. An offline node's LRM is always unresponsive.
   const reported =
     isNodeOffline(node) === false && baseState.tone === 'neutral'
       ? worstState(noStatisticsState(node) ?? baseState, worstWithLrm(node, baseState, context))

@@ -45,14 +45,14 @@ export function indexedFieldsOf(kind: MemberKind, record: FleetRecord): IndexedF
 }
 
 /**
- * Whether two versions of a record are a guest whose load alone has changed, as in most updates. Naming the fields is
- * many times faster than a generic comparison.
+ * Whether a record is a guest and only its load has changed, as in most updates. Comparing the fields explicitly is
+ * much faster than a deep comparison.
  */
 export function differsOnlyInLoad(before: FleetRecord | undefined, after: FleetRecord): boolean {
   return isSameForIndex(before, after) && deepEqual((before as Guest).ties, (after as Guest).ties);
 }
 
-/** Whether two versions of a record are a guest that differs at most in its load and local resources, which no index uses. */
+/** Whether a record is a guest and only its load or local resources have changed. No index uses those fields. */
 export function isSameForIndex(before: FleetRecord | undefined, after: FleetRecord): boolean {
   if (before === undefined || before === after || !('haManaged' in after)) return false;
   const earlier = before as Guest;

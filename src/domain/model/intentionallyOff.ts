@@ -17,7 +17,7 @@ export function intentionallyOffMarkOf(
   return cluster?.intentionallyOff.find((mark) => mark.type === type && mark.name === name);
 }
 
-/** Whether an offline node is marked, and no guest that should be running is left on it. */
+/** Whether an offline node is marked as intentionally off and has no guests that should be running. */
 export function isNodeIntentionallyOff(
   model: JoinedRecords,
   clusterId: string,
@@ -33,7 +33,10 @@ export function isNodeIntentionallyOff(
   );
 }
 
-/** Whether a storage is marked, and no running guest has a disk on it on a node that cannot reach it. */
+/**
+ * Whether a storage is marked as intentionally off. The mark is ignored if an online node cannot reach the storage and
+ * runs a guest with a disk on it.
+ */
 export function isStorageMarkedOff(
   model: JoinedRecords,
   clusterId: string,

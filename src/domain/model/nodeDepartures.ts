@@ -53,8 +53,8 @@ export class NodeDepartureTracker {
 }
 
 /**
- * Whether a node has left its cluster; `null` if unknown. An isolated node reports all others as offline, so in that
- * view it is the one that has left.
+ * Whether a node has left its cluster; `null` if unknown. An isolated node reports all others as offline. If the data
+ * shows only one node online and no quorum, that node is therefore the one that has left.
  */
 export function hasLeftCluster(
   node: ClusterNode,

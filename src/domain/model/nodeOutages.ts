@@ -68,11 +68,14 @@ export interface NodeObservation {
 export const plannedOutageMs = 5 * 60_000;
 /** How long a node in maintenance mode may stay offline if no guest is down. */
 export const maintenanceOutageMs = 15 * 60_000;
-/** How long a return is remembered, which is as long as a node may take to start its guests. */
+/** How long a rejoin is tracked. A node may take this long to start its guests. */
 const returnRetentionMs = 10 * 60_000;
 /** A node stops its non-HA guests before its LRM announces the shutdown, and waits this long for each by default. */
 const guestShutdownMs = 3 * 60_000;
-/** The time that a stop may precede the first sign of the shutdown, because they are read separately. */
+/**
+ * Guest and node states are polled separately, so a guest may be seen stopped this long before its node's shutdown is
+ * seen.
+ */
 export const readToleranceMs = 15_000;
 /** The records of one polling round arrive within this time. */
 const roundToleranceMs = 2_000;
@@ -186,7 +189,8 @@ export class NodeOutageTracker {
   #startOutage(id: string, observation: NodeObservation): void {
     const { node, nowMs, capture } = observation;
     const shutdownStartMs = this.#shutdownStartMs(id, observation);
-    // After a gap in polling, the node and its guests are seen down together, and the signs of a shutdown have expired.
+    // After a gap in polling, no shutdown start is known. Guests that were first seen stopped in this poll then count
+    // as running.
     const captured = capture(shutdownStartMs ?? nowMs - roundToleranceMs);
     // Guests that an earlier reboot stopped and that were about to start are down too.
     const runningGuests = new Set([
@@ -227,7 +231,8 @@ export class NodeOutageTracker {
     // After a fast reboot, Proxmox still shows the LRM's last report from before it.
     if (node.lrm?.timestampS != null && node.lrm.timestampS === this.#returns.get(id)?.lrmReportS)
       return null;
-    // A slow shutdown outlasts the LRM's report. Mode `restart` is also used for package updates, so it needs more proof.
+    // In a slow shutdown, the LRM's last report expires while the node is still online. The LRM also reports `restart`
+    // during package updates, so that mode is kept only if a shutdown task was seen.
     const isSlow = node.lrm?.state === 'silent' && (previous === 'failover' || node.shutdownSinceMs !== null);
     return announced ?? (isSlow ? previous : null);
   }

@@ -9,7 +9,7 @@ export interface SavedNodeState extends SavedOutageState {
   readonly departures: TrackedDepartures | null;
 }
 
-/** A saved state, and what else was known at that time. */
+/** A saved state, with the time at which it was saved and the guests that were running then. */
 export interface RestoredNodeState extends SavedNodeState {
   readonly savedAtMs: number;
   /** The VMIDs of the cluster's guests that were running. */

@@ -136,7 +136,7 @@ export class NotificationMonitor implements Disposable {
     const entry = model.clusterEntry(clusterId);
     const [split] = cluster.listUnreported('splitView');
     const offline = cluster.active('nodeLost');
-    // An alarm without an impact does not identify the partitions or the affected guests.
+    // `impact` is `null` if the partitions are unknown. That alarm cannot stand in for the node notifications.
     if (entry === undefined || split === undefined || split.alarm.impact === null || offline.length === 0)
       return;
     const unreported = cluster.listUnreported('nodeLost');
@@ -171,7 +171,7 @@ export class NotificationMonitor implements Disposable {
     )
       return false;
     if (!settings.isEnabled(transitionRule(due.transition).kind)) return false;
-    // Each connection reports its own loss of contact.
+    // `unreachable` is specific to one connection, so it is not deduplicated across connections.
     const before = due.transition === 'unreachable' ? undefined : this.#findReport(clusterId, due);
     if (before === undefined) this.#recordReport(clusterId, due, elapsedMs);
     else cluster.markReported(due.transition, before.atMs);

@@ -255,7 +255,7 @@ export class PredictionMonitor implements Disposable {
       }
       this.#enqueue(clusterId, 0, step, true);
     };
-    // The steps come before other clusters, so that only one cluster's simulation is in memory at a time.
+    // The steps are queued as urgent, ahead of other clusters, so that only one simulation is in memory at a time.
     this.#enqueue(clusterId, 0, step, true);
   }
 

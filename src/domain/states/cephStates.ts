@@ -170,7 +170,7 @@ export function checkState(check: CephCheck): StateView {
   );
 }
 
-/** Returns the state of a Ceph cluster whose health is not known, although it could be. */
+/** Returns the state of the cluster's own Ceph if its health cannot be determined. */
 export function unknownState(ceph: Ceph): StateView | null {
   const reason =
     explainMissingStatus(ceph) ?? (ceph.status === null ? null : explainUnknownHealth(ceph.status));

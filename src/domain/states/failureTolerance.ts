@@ -19,7 +19,7 @@ export function nodesToSimulate({ nodes }: ClusterSnapshot): string[] {
     .sort();
 }
 
-/** Whether a cluster tolerates the failure of any one node. The label answers that question: "Yes", "No (…)". */
+/** Whether a cluster tolerates the failure of any one node. The label is "Yes" or "No (…)", for example. */
 export interface FailureTolerance extends StateView {
   /** A summary for the cluster's row: "Tolerates one node failure", "2 guests down if pve3 fails". */
   readonly badge: string;

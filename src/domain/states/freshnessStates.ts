@@ -27,7 +27,7 @@ const liveLimitMs = 15_000;
 const delayedLimitMs = 60_000;
 
 /**
- * Classifies the age of a cluster's data. It is live for up to 15s or two polling intervals, and late for up to 60s
+ * Classifies the age of a cluster's data. It is live for up to 15s or two polling intervals, and delayed for up to 60s
  * or four intervals. It is stale after that, after two consecutive failures, or as soon as the cluster rejects a
  * request.
  */

@@ -143,8 +143,8 @@ function stoppedWithNodeState(mode: ShutdownMode): StateView {
 }
 
 /**
- * Returns the state of a started resource whose guest is stopped. At first this is attributed to a delay of the guest
- * list.
+ * Returns the state of a started resource whose guest is stopped. For the first 30s it is shown as just started,
+ * because the guest list may be lagging.
  */
 export function startedButStoppedState(sinceMs: number | null, nowMs: number): StateView {
   return sinceMs !== null && nowMs - sinceMs <= startGraceMs

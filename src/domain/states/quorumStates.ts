@@ -43,7 +43,7 @@ export function formatVoteCounts({ votes, expectedVotes, neededVotes }: Quorum):
 
 /**
  * Returns the quorum state of a cluster. Only the flag that Proxmox reports decides whether the cluster is quorate. The
- * calculated votes can lower the tone, but never raise it.
+ * calculated votes can add a warning to a quorate cluster, but never make a cluster count as quorate.
  */
 export function quorumState(quorum: Quorum, { freshness }: LoadHistory): StateView {
   switch (quorum.state) {

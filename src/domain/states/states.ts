@@ -32,7 +32,7 @@ export function stateView(
   return { code, params, label: text, shortLabel: text, tone, icon, explanation, nextStep, sinceMs };
 }
 
-/** Returns a state that displays another text and keeps its code. */
+/** Returns a copy of a state with a different label and no timed label. The code is unchanged. */
 export function withLabel({ timedLabel: _, ...state }: StateView, label: string): StateView {
   return { ...state, label };
 }

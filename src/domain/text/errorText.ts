@@ -27,11 +27,11 @@ export interface ErrorContext {
   readonly nowMs?: number | undefined;
   /** Whether the server is one of our aggregators rather than proxbox-api, if that is known. */
   readonly hasFleetApi?: boolean | undefined;
-  /** The route without which no cluster can be loaded. Set only if the whole connection or cluster failed. */
+  /** The route that is required to load any cluster. Set only if the whole connection or cluster failed. */
   readonly requiredRoute?: string | undefined;
 }
 
-/** The context of an error that Proxmox returned. A denied request concerns the cluster's token, not the API key. */
+/** The context for errors that Proxmox returned. It attributes a 401 or 403 to the cluster's token, not the API key. */
 export const proxmoxErrorContext: ErrorContext = { connectionName: '', clusterName: '' };
 
 /** The description of an error. Every part except `source` consists of whole sentences. */
@@ -374,7 +374,10 @@ function describeRetry(
   return retryAfterS === null ? null : format({ duration: formatDuration(retryAfterS * 1000) });
 }
 
-/** No version of proxbox-api has the aggregator's routes, so an update helps only with an aggregator. */
+/**
+ * Describes a route that the server lacks. Suggests an update only for an aggregator, because no version of proxbox-api
+ * has these routes.
+ */
 function describeMissingData(hasFleetApi: boolean | undefined): Pick<ErrorText, 'summary' | 'nextStep'> {
   if (hasFleetApi === undefined)
     return { summary: messages.dataNotProvided(), nextStep: messages.useCurrentAggregator() };

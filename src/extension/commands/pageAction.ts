@@ -49,7 +49,7 @@ export async function runPageAction(
   }
 }
 
-/** Commands that take the action's ID or no argument. */
+/** The command for each remaining kind of action. It receives the action's `id`, if there is one. */
 const commands = {
   reveal: 'proxbox.row.revealInTree',
   timeline: 'proxbox.cluster.timeline',

@@ -158,8 +158,8 @@ export const nodesStep: Step = async (draft, position) =>
   );
 
 /**
- * The limits match those of the setting. Proxmox takes 3 seconds to reject a token, so a shorter timeout would hide
- * that error.
+ * Prompts for the API timeout, with the same limits as the setting. The minimum is 4 seconds, because Proxmox takes 3
+ * seconds to reject a token, and a shorter timeout would hide that error.
  */
 export const timeoutStep: Step = async (draft, position) =>
   applyAnswer(

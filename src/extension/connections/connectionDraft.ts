@@ -14,7 +14,7 @@ export interface ConnectionDraft {
   host: string;
   port: number;
   useHttps: boolean;
-  /** Whether the address began with `http://` or `https://`, which answers the question about HTTPS. */
+  /** Whether the address began with `http://` or `https://`, in which case the HTTPS step is skipped. */
   hasExplicitScheme?: boolean;
   /** TLS settings for an aggregator connection. */
   verifySsl: boolean;

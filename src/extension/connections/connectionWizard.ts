@@ -252,8 +252,8 @@ function filterByFailingEndpoint(
 }
 
 async function probeDraft(draft: ConnectionDraft, options: WizardOptions): Promise<ProbeResult> {
-  // A new connection may point to different nodes than in the last test. An existing one keeps the name that its
-  // token is stored under.
+  // Regenerate the cluster key for a new connection, because its nodes may have changed since the last test. An edited
+  // connection has no secret in its draft, and keeps the key that its token is stored under.
   if (draft.kind === 'proxmox' && draft.secret !== '') draft.clusterName = clusterNameFrom(draft);
   const setting = draftToSetting({ ...draft, name: draft.name || 'test' }, 'test');
   const secret = draft.secret === '' ? null : draftToSecret(draft);

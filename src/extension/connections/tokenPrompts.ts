@@ -4,7 +4,7 @@ import { type StepAnswer, type StepPosition, showInputStep } from './wizardSteps
 
 /** Wizard prompts for the ID and secret of a Proxmox API token. */
 
-/** Secrets are UUIDs, so one that is being typed matches only when it is complete. */
+/** Matches a complete token secret (a UUID) at the end of the input. A partly typed one does not match. */
 const trailingSecretPattern = /(?:^["']?|=)[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}["']?$/i;
 
 /**

@@ -11,8 +11,8 @@ export interface StepPosition {
   /** The number of the prompt. There is no total, because the answers determine how many prompts follow. */
   readonly step: number;
   /**
-   * Whether the user came here with Back. A step with nothing to prompt for must then go back too, or Back could
-   * never pass it.
+   * Whether the user reached this step with the Back button. A step that skips its prompt must then return `back`, so
+   * that the user can get to the steps before it.
    */
   readonly isGoingBack: boolean;
 }
@@ -59,7 +59,7 @@ export interface InputStepOptions {
   readonly check: (value: string) => string | null;
   /** Returns whether to accept a value without waiting for Enter, so that a pasted secret does not stay visible. */
   readonly acceptsImmediately?: (value: string) => boolean;
-  /** Returns why an invalid value must not stay visible, in which case the box is cleared. Returns `null` otherwise. */
+  /** Returns a validation message if the box must be cleared at once, as for a pasted secret. Otherwise `null`. */
   readonly reasonToClear?: (value: string) => string | null;
 }
 

@@ -6,11 +6,11 @@ import type { PlanAction } from '../../ui/plans/planPage.ts';
 export interface IntentDocument {
   readonly uri: vscode.Uri;
   readonly session: IntentSession;
-  /** Set if a guided flow wrote the document, which then has no text in any editor. */
+  /** Set if a command such as Edit Tags built the document in memory, in which case it has no editor. */
   readonly draft?: DraftOptions;
 }
 
-/** Additional options of a document that a guided flow created. */
+/** Additional options of a document that a command built in memory. */
 export interface DraftOptions extends Required<Pick<IntentSessionOptions, 'addSecrets'>> {
   /** Additional buttons for the plan page. */
   readonly actions: readonly PlanAction[];

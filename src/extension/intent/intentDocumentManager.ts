@@ -92,7 +92,7 @@ export class IntentDocumentManager implements Disposable {
     if (connectionId !== undefined) this.sessionOf(document)?.session.chooseConnection(connectionId);
   }
 
-  /** Creates an empty document for a guided flow. The caller must {@link retain} it. */
+  /** Creates an empty in-memory document for a command such as Edit Tags. The caller must {@link retain} it. */
   openDraft(title: string, connectionId: string, draft: DraftOptions): IntentDocument {
     const uri = vscode.Uri.from({ scheme: draftScheme, path: `/${randomUUID()}/${title}` });
     const session = this.#createSession({
@@ -199,7 +199,7 @@ export class IntentDocumentManager implements Disposable {
     });
   }
 
-  /** Disposes a session that has no editor, no page, no command and no run in progress. */
+  /** Disposes a session unless an editor, a page, a command or a run in progress still uses it. */
   #release(documentKey: string): void {
     const intentDocument = this.#sessions.get(documentKey);
     if (

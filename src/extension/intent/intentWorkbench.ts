@@ -37,7 +37,7 @@ export class IntentWorkbench implements Disposable {
     this.#disposables.dispose();
   }
 
-  /** Plans the visible, ready documents of a connection again, after the aggregator's settings have changed. */
+  /** Recreates the ready plans of a connection whose pages are open. Call it when the aggregator's settings change. */
   async replanVisible(connectionId: string): Promise<void> {
     const readyDocuments = this.documents.sessions.filter(
       (intentDocument) =>

@@ -5,8 +5,8 @@ import type { Services } from '../services.ts';
 import { showNotification } from './showNotification.ts';
 
 /**
- * Shows notifications for new alarms. It does not request data itself: the status bar item keeps all clusters polled,
- * and without it only visible views and pages do.
+ * Shows notifications for new alarms. It does not start polling itself, so it receives data only while the status bar
+ * item is enabled or a view or page is visible.
  */
 export class NotificationFeature implements Disposable {
   readonly #services: Services;

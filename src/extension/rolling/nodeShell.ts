@@ -11,7 +11,8 @@ import { rollingCommandMessages as messages } from './rollingCommandMessages.ts'
  * Opens a terminal with a command for a node, typed but not run. The user logs in manually, so no credentials are
  * stored.
  *
- * @param preserveFocus keeps a terminal that the user did not ask for from receiving an Enter meant for something else.
+ * @param preserveFocus leaves the focus where it is. Set it if the terminal opens automatically, so that a stray Enter
+ * does not run the command.
  */
 export async function openNodeShell(
   context: ChangeContext,

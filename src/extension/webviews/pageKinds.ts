@@ -23,7 +23,7 @@ export interface PageSources {
  * `activationEvents`. Each page's code is loaded when it is first opened.
  */
 export const pageKinds = {
-  /** The cluster page. It has the view type of the HA status page, which it replaced. */
+  /** The cluster page. It keeps the view type of the former HA status page, so that saved tabs are restored. */
   'proxbox.haStatus': async (sources: PageSources): Promise<OpenPage> => {
     const { openClusterPage } = await import('../../ui/cluster/clusterPage.ts');
     return (pageKey, pageServices) => openClusterPage(pageKey, pageServices, sources.poller());

@@ -90,7 +90,10 @@ const problemCodes: ReadonlySet<string> = new Set([
 const problemPattern =
   /^(MDS_|DEVICE_HEALTH|MGR_MODULE_|MON_DISK_|OSD_SLOW_PING_TIME_)|_DEVICE_STALLED_READ_ALERT$/;
 
-/** `manager`: the states of the placement groups are outdated. `unknown`: this version does not know the code. */
+/**
+ * The effect of a health check. `manager` means that no Ceph manager is running, so placement group states are
+ * outdated. `unknown` means that the check's code is not recognized.
+ */
 export type CheckCategory = 'harmless' | 'redundancy' | 'blocking' | 'manager' | 'problem' | 'unknown';
 
 /** Returns what a check means for guests. An error is never harmless. */

@@ -52,8 +52,8 @@ export class CephIo {
   }
 
   /**
-   * Returns whether a storage serves I/O now. While Ceph does not respond, a storage that blocked is assumed to still
-   * block.
+   * Returns whether a storage serves I/O now. If Ceph is not responding, a storage that was blocked in the last status
+   * is assumed to be blocked still.
    */
   current(storage: CephStorage, offline: ReadonlySet<string>): IoVerdict {
     if (storage.isExternal === true) return unknownVerdict(externalCaveat(storage));
@@ -149,7 +149,7 @@ export class CephIo {
             : evaluatePool(pools, pool);
         }),
       );
-    // The storage uses some of these pools, so a verdict that all of them share is still certain.
+    // It is unknown which of these pools the storage uses, so the verdict is certain only if they all agree.
     const verdicts = ceph.pools
       .filter(({ applications }) => applications.length === 0 || applications.includes(storage.type))
       .map((pool) => evaluatePool(pools, pool));

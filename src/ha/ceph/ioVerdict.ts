@@ -19,7 +19,7 @@ export function blockingVerdict(reason: string): IoVerdict {
   return { io: 'blocks', why: reason };
 }
 
-/** A block counts as certain if the chance that no placement group is affected is below this. */
+/** I/O is treated as certain to block if the probability that no placement group is affected is below this. */
 const negligibleChance = 0.001;
 
 /**
@@ -65,7 +65,7 @@ export function unknownVerdict(reason: string): IoVerdict {
   return { io: 'unknown', why: reason };
 }
 
-/** Returns an unknown verdict for a missing part, with the error of its request if that has failed. */
+/** Returns an `unknown` verdict for Ceph data that is missing. Appends the error if its request failed. */
 export function missingDataVerdict(
   { readErrors }: Ceph,
   part: Ceph['readErrors'][number]['part'],

@@ -125,7 +125,7 @@ export class PoolIo {
     const check = this.#check('PG_DEGRADED');
     if (check !== undefined && check.listedPgs >= pgs.degraded && !appliesToPool(check, pool))
       return ioContinues;
-    // Copies on OSDs that are down have been counted already.
+    // Ignore degraded groups that are explained by down OSDs, because the count of surviving copies covers them.
     const expectedDegraded = this.#pgsOfPools((candidate, copies) => copies < (candidate.size ?? 0));
     if (pgs.recovering === 0 && expectedDegraded >= pgs.degraded) return ioContinues;
     const params = { pool: sanitizeName(pool.name) };

@@ -17,7 +17,10 @@ export function isUsedByRule(rule: readonly CrushSelection[], group: OsdTally['g
   return rule.some((selection) => isSelected(selection, group));
 }
 
-/** Returns whether some OSDs hold data of every pool, because any rule that spans several hosts must select them. */
+/**
+ * Returns whether `subset` has a running OSD for every combination of device class and CRUSH location above the host
+ * level. Any rule that spans several hosts can then place data on it, even if the rule is unknown.
+ */
 export function isUsedByAnyRule(subset: readonly CephOsdGroup[], all: readonly CephOsdGroup[]): boolean {
   const scopeOf = ({ buckets, deviceClass }: CephOsdGroup): string =>
     JSON.stringify([deviceClass, buckets.filter(({ type }) => type !== 'host')]);

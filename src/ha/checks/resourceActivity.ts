@@ -4,7 +4,7 @@ import { unknownNodeCaveats } from '../prediction/unknownNodeCaveats.ts';
 import type { CheckResult } from './finding.ts';
 import { missingDataMessages } from './missingDataMessages.ts';
 
-/** Determines which HA resources are running in place and which are being moved. */
+/** Determines which HA resources are running on a fixed node and which have a pending HA action. */
 
 /** A running HA resource that is not being moved. */
 export interface SettledResource {
@@ -12,7 +12,7 @@ export interface SettledResource {
   readonly node: string;
 }
 
-/** HA resources, split into those that are running in place and those that HA is working on. */
+/** HA resources, split into running ones with no pending action and those that HA is working on. */
 export interface ResourceActivity {
   readonly settled: readonly SettledResource[];
   readonly moving: ReadonlySet<string>;

@@ -40,7 +40,7 @@ function checkCpuType(type: string, { mode, source, target }: PlacementQuery): P
   const [from, to] = [source?.cpu ?? null, target.cpu ?? null];
   const required = cpuTypeFeatures.get(type);
   if (required !== undefined) return checkRequiredFeatures(required, from, to, params);
-  // A VM of a host type adapts to the CPU at each start, so only a live migration is at risk.
+  // With CPU type `host` or `max`, a VM adapts to the CPU at each start, so only live migration is at risk.
   if (hostTypes.has(type) ? mode !== 'migrate' : !vendorTypePattern.test(type)) return [];
   if (from?.vendor == null || to?.vendor == null)
     return [finding('unknown', 'cpu', messages.cpuMissing(params))];

@@ -48,7 +48,7 @@ export interface PlacementNode extends Partial<NodeCapabilities> {
   readonly freeMemoryBytes?: number | null;
 }
 
-/** The HA rules of a guest, for a target that the user chooses. HA's own choice already follows them. */
+/** The HA rules to check when the user chooses the target. A target that HA chooses already satisfies them. */
 export interface HaConstraints {
   /** The label of the group or rule that sets the priorities. */
   readonly label: string;
@@ -121,7 +121,8 @@ export function finding(
 
 /**
  * Returns whether the token can see an object, so that its absence from a node's list is conclusive. Proxmox filters
- * these lists by privileges that are the same on all nodes. A plan cannot use what the token cannot see.
+ * these lists by privileges that are the same on all nodes. Always `true` in `create` mode, where a hidden object is as
+ * unusable as a missing one.
  */
 export function isVisible(
   { mode, nodes }: PlacementQuery,

@@ -35,7 +35,7 @@ export class LoadBalancer {
         state === 'migrate' || state === 'relocate' || cmd?.[0] === 'migrate' || cmd?.[0] === 'relocate',
     );
     if (isMoving) return;
-    // The basic scheduler, used when metrics are missing, has no imbalance, so the count restarts.
+    // The basic scheduler, which is the fallback when metrics are missing, cannot measure imbalance.
     if (!(scheduler instanceof LoadScheduler)) {
       this.#imbalancedRounds = 0;
       return;
@@ -93,7 +93,7 @@ function leastImbalance(candidates: readonly Candidate[]): Candidate | null {
   );
 }
 
-/** The first of several equal ratings wins. */
+/** Returns the candidate with the highest TOPSIS rating. Ties go to the first. */
 function bestRated(candidates: readonly Candidate[]): Candidate | null {
   const ratings = rateByTopsis(candidates.map(({ criteria }) => criteria));
   return candidates[ratings.indexOf(Math.max(...ratings))] ?? null;

@@ -3,7 +3,7 @@ import type { Round } from './managerState.ts';
 
 /** Disarms the HA stack step by step, in the simulated HA manager. */
 
-/** The remaining work of a round while HA is disarmed. */
+/** What the manager does in the rest of a round while HA is disarmed or disarming. */
 export type DisarmStep =
   /** Only these services are processed, because they must settle first. */
   | { readonly kind: 'deferred'; readonly sids: readonly string[] }

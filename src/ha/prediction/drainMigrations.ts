@@ -49,7 +49,7 @@ export class DrainMigrations {
   }
 
   /**
-   * Adds the nodes to which the user can migrate a resource to its outcome.
+   * Appends a hint to the outcome that lists the other nodes to which the user can migrate the resource.
    *
    * @param selected the node that HA selects, if there is one.
    */
@@ -86,7 +86,10 @@ export class DrainMigrations {
     });
   }
 
-  /** Unlike HA's own choice, a requested target may have a lower priority, as long as HA leaves the resource there. */
+  /**
+   * Returns whether the HA rules allow a manual migration to a node. A node with a lower priority is allowed unless
+   * failback would move the resource back.
+   */
   #isAllowedByRules(sid: string, node: string, { rules, configs }: SimulatedRound): boolean {
     const apart = [...(rules.apart.get(sid) ?? [])].flatMap((other) => {
       const host = this.#runningOn(other);

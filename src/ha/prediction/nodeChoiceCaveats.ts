@@ -18,8 +18,8 @@ export function nodeChoiceCaveats(snapshot: ClusterSnapshot): string[] {
 }
 
 /**
- * Returns whether this is a negative node affinity rule (Proxmox VE 9.2). Its format is known, but not all of its
- * effects.
+ * Returns whether this is an enabled negative node affinity rule (Proxmox VE 9.2). Such rules are parsed, but their
+ * effect is not fully modeled.
  */
 export function avoidsNodes({ disabled, kind, affinity }: HaRule): boolean {
   return disabled !== true && kind === 'nodeAffinity' && affinity === 'negative';

@@ -11,7 +11,7 @@ export function quorumAfter(snapshot: ClusterSnapshot, offline: ReadonlySet<stri
   const { votes, neededVotes } = quorum;
   const unknown = { votesBefore: votes, votesAfter: null, neededVotes, holds: null };
   if ([...offline].some((name) => snapshot.nodes.every((node) => node.name !== name))) return unknown;
-  // A standalone node is its own majority.
+  // A standalone node counts as a cluster with one vote.
   if (mode === 'standalone') {
     const votesAfter = offline.size === 0 ? 1 : 0;
     return { votesBefore: 1, votesAfter, neededVotes: 1, holds: votesAfter === 1 };

@@ -21,9 +21,9 @@ export interface RecoveryPlacement {
 }
 
 /**
- * Simulates the HA manager after nodes fail. Until those nodes are fenced, the other resources follow their rules
- * without them. Then their resources are recovered, together with any that are still waiting on previously failed
- * nodes.
+ * Simulates the HA manager after nodes fail. Before those nodes are fenced, HA applies its rules to the other
+ * resources, using only the remaining nodes. It then recovers the resources of the failed nodes, together with any that
+ * are still waiting on previously failed nodes.
  *
  * @param services the reported services of the cluster.
  * @param failedNodes names of the nodes that fail.

@@ -34,8 +34,8 @@ export function simulateUntilStable(snapshot: ClusterSnapshot): SimulationResult
 
 /**
  * Runs simulated manager rounds until no service moves. Services are processed in ID order: they leave nodes in
- * maintenance, follow their rules, or are recovered. LRM work completes by the next round. A started service
- * remembers the maintenance node that it left. Services that need fencing first stay in place.
+ * maintenance, follow their rules, or are recovered. LRM work completes by the next round. A started service remembers
+ * the maintenance node that it left. Services on a failed node do not move until it is fenced.
  *
  * @returns whether the placement became stable.
  */

@@ -138,7 +138,9 @@ export interface PowerOffConcerns {
   readonly warnings: readonly string[];
 }
 
-/** Explains what powering off a node does to Ceph. Readiness, the drain plan and the reboot prompt all use it. */
+/**
+ * Explains what powering off a node does to Ceph. Shared by the readiness check, the drain plan and the reboot prompt.
+ */
 export function powerOffConcerns(
   { cluster }: Pick<Snapshot, 'cluster'>,
   name: string,

@@ -41,8 +41,8 @@ export function uninterpretableRules({
 }
 
 /**
- * Returns these resources and all that are connected to them through rules, because an ignored rule can invalidate
- * others.
+ * Returns these resources and every resource that is linked to them by a chain of rules. A conflict in one rule can
+ * make HA ignore the other rules of its resources.
  */
 export function connectedResources(
   sids: Iterable<string>,

@@ -14,7 +14,7 @@ export const ruleChecks = [
   'tooFewResources',
   /** More services must be kept apart than there are nodes. */
   'moreApartThanNodes',
-  /** A service in a resource affinity rule has nodes with different priorities. */
+  /** A service in a resource affinity rule is also in a node affinity rule that uses several priorities. */
   'prioritiesWithResourceRule',
   /** One rule keeps services together and another keeps them apart. */
   'togetherAndApart',
@@ -40,7 +40,7 @@ export function findInfeasibleRules(rules: readonly AffinityRule[], nodeCount: n
 /**
  * Runs the feasibility checks of Proxmox VE 9. Every check sees the full set of rules.
  *
- * @param nodeCount the number of nodes in the manager's record.
+ * @param nodeCount the number of nodes that the HA manager knows.
  */
 export function findConflicts(rules: readonly AffinityRule[], nodeCount: number): RuleConflict[] {
   const rulesByResource = byResource(rules.filter((rule) => rule.kind === 'node'));

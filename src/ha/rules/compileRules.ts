@@ -30,7 +30,7 @@ const unlistedPriority = -1;
  * Checks and compiles rules as Proxmox VE 9 does. All conflicting rules are dropped, and the rest go through {@link
  * compileFeasible}.
  *
- * @param nodes the nodes in the manager's record.
+ * @param nodes the nodes that the HA manager knows.
  */
 export function compileRules(
   sections: readonly Section[],
@@ -47,10 +47,10 @@ export function compileRules(
 }
 
 /**
- * Merges and compiles feasible rules. Positive rules that share a service are merged. A service that is kept apart
- * from one member of a merged group is kept apart from all, and the group inherits the node affinity of any member.
+ * Merges and compiles feasible rules. Positive rules that share a service are merged. A service that is kept apart from
+ * one member of a merged group is kept apart from all, and the group inherits the node affinity of any member.
  *
- * @param nodes the nodes in the manager's record.
+ * @param nodes the nodes that the HA manager knows.
  */
 export function compileFeasible(feasible: readonly AffinityRule[], nodes: readonly string[]): CompiledRules {
   const positives = mergePositives(feasible.filter(isPositive));

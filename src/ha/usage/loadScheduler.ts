@@ -207,7 +207,10 @@ export class LoadScheduler implements Scheduler {
   }
 }
 
-/** Returns the mean and peak CPU and memory load. This is a hot path: it runs for every node on every placement. */
+/**
+ * Returns the mean (root mean square) and peak CPU and memory load, each plus 1. This is a hot path: it runs for every
+ * node on every placement.
+ */
 function criteriaOf(utilizations: readonly Load[]): number[] {
   const squares = { cpu: 0, mem: 0 };
   const peak = { cpu: -Infinity, mem: -Infinity };

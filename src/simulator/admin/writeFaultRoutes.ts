@@ -89,7 +89,10 @@ export const writeFaultRoutes: readonly AdminRoute[] = [
     '/clusters/{name}/storages/{storage}/damage',
     z.strictObject({
       volid: z.string(),
-      /** Proxmox notices damaged `data` only during a restore. `verification` is damaged data that a verification has found. */
+      /**
+       * What to corrupt. `header` makes the saved configuration unreadable, and `data` is detected only during a
+       * restore. `verification` is like `data`, but also marks the backup as having failed verification.
+       */
       part: z.enum(['header', 'data', 'verification']),
     }),
     (services, segments, { volid, part }) => {

@@ -76,8 +76,8 @@ export class TaskFaults {
   }
 
   /**
-   * Returns and consumes the fault that applies to a task starting now, matched by its guests. `anyFailure` matches any
-   * fault that ends the task.
+   * Returns and consumes the newest fault that matches the type of a new task and one of its VMIDs. `anyFailure`
+   * matches any fault that ends the task.
    */
   take(
     kind: TaskFault['kind'] | 'anyFailure',

@@ -13,7 +13,10 @@ interface Entry {
 const months = 'Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec'.split(' ');
 const secondsPerHour = 3_600;
 
-/** `/nodes/{node}/journal`: the node's boot, tasks, hourly cron runs and lost peers, between two cursors. */
+/**
+ * `/nodes/{node}/journal`: entries for the node's boot, its tasks, hourly cron runs and Corosync link failures. The
+ * first and last lines are journal cursors.
+ */
 export const journalRoutes: readonly Route[] = [
   get('/nodes/{node}/journal', ['/nodes/{node}', 'Sys.Syslog'], (context) => {
     const { query, view } = context;

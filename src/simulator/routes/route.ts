@@ -21,7 +21,7 @@ export interface RouteContext {
   hasPrivilege(path: string, privilege: string): boolean;
 }
 
-/** The `data` of a response, with its sibling fields. */
+/** The JSON body of a successful response. */
 export interface RouteReply {
   readonly data: unknown;
   /** The number of rows before the limit is applied. */
@@ -51,7 +51,7 @@ export function reply(data: unknown): RouteReply {
   return { data };
 }
 
-/** Returns the node named in the path. The caller has checked that it exists. */
+/** Returns the node named in the path. Throws if it does not exist. */
 export function nodeFromPath({ view, parameters }: RouteContext): SimNode {
   const node = view.cluster.nodes.get(parameters.node ?? '');
   if (node === undefined) throw new PveError(500, `hostname lookup '${parameters.node}' failed\n`);

@@ -18,8 +18,8 @@ export function guestUptime(view: ClusterView, guest: SimGuest): number {
 }
 
 /**
- * Returns a node's statistics: all of them while it is online, only sizes for a few minutes after that, and then
- * none.
+ * Returns a node's statistics: all of them while it is online, only its capacity for a few minutes after it goes
+ * offline, and then none.
  */
 export function nodeStats(view: ClusterView, node: SimNode, canAudit: boolean): Row {
   const isOnline = view.isOnline(node);

@@ -19,7 +19,10 @@ export interface RunFaults {
   readonly warning?: string;
 }
 
-/** Creates a job that last ran at `lastRunMs`, to a backup server if there is one. `null` without a backup storage. */
+/**
+ * Creates a daily job that last ran at `lastRunMs`. It uses a backup server if there is one. Returns `null` if no
+ * storage accepts backups.
+ */
 export function createBackupJob(storages: SimCluster['storages'], lastRunMs: number): SimBackupJob | null {
   const candidates = storages.filter(({ content }) => content.split(',').includes('backup'));
   if (candidates.length === 0) return null;

@@ -46,7 +46,9 @@ export function storeBackup({ volumes }: SimCluster, backup: NewBackup): Volume 
   return volume;
 }
 
-/** Returns the disks whose data a backup contains. A container's mount points are included only on request. */
+/**
+ * Returns the disks whose data a backup contains. A container's mount points are included only if they have `backup=1`.
+ */
 export function backedUpDisks(type: GuestType, config: ReadonlyMap<string, string>): GuestDisk[] {
   return disksOf(type, config).filter(({ key, volid, options }) =>
     type === 'qemu'

@@ -26,7 +26,7 @@ export interface WorldBehavior {
   setQdevice(state: QdeviceState, nowMs: number): void;
   /** Moves a guest; HA-managed guests go through the HA stack as on a real cluster. */
   migrateGuest(vmid: number, target: string, nowMs: number): void;
-  /** Whether a guest has work in progress that no API call started. */
+  /** Whether HA or the simulation itself is starting, stopping or moving a guest. Tasks of API calls do not count. */
   isBusy(vmid: number): boolean;
   /** Cancels the guest job that runs as this task. Returns false if there is none. */
   cancelTask(upid: string, nowMs: number): boolean;

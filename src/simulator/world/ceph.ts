@@ -4,8 +4,8 @@ import { createRandom, hashText } from './random.ts';
 import type { SimStorage } from './storage.ts';
 
 /**
- * A hyper-converged Ceph cluster with one copy per host. It places every placement group on real OSDs and derives its
- * state from them, so it shares no logic with the product's predictions.
+ * A hyper-converged Ceph cluster with one copy per host. Each placement group is assigned to specific OSDs, which
+ * determine its state. This is deliberately independent of the product's prediction logic.
  */
 
 /** The layout of a cluster's Ceph. By default, it tolerates as many node failures as Corosync, up to two. */
@@ -18,7 +18,9 @@ export interface CephSpec {
 
 const osdsPerNode = 2;
 
-/** Builds the Ceph cluster behind the RBD storages that name no monitors. Returns `null` if there are none. */
+/**
+ * Builds the Ceph cluster for the RBD storages that are not external (no `monhost`). Returns `null` if there are none.
+ */
 export function buildCeph(
   spec: CephSpec,
   storages: readonly SimStorage[],

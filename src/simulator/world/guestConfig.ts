@@ -17,7 +17,7 @@ const numericKeys = {
 /**
  * Updates the fields that guest lists derive from the configuration.
  *
- * @param nodeCores the cores of a container without a limit; defaults to its previous value
+ * @param nodeCores the node's core count, which applies to a container without a `cores` limit
  */
 export function refreshDerivedFields(guest: SimGuest, nodeCores: number = guest.cores): void {
   const { config, type } = guest;

@@ -16,7 +16,7 @@ const diskKeys = {
   lxc: /^(?:rootfs|mp\d+)$/,
 } as const;
 
-/** The name of the unnamed first option of a disk. */
+/** The default key of a disk's property string, which applies to a value that is written without a key. */
 export const diskDefaultKey = { qemu: 'file', lxc: 'volume' } as const;
 
 export function isDiskKey(type: GuestType, key: string): boolean {

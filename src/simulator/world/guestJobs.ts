@@ -53,7 +53,7 @@ export class GuestJobs {
     this.#begin('stop', guest, null, nowMs, this.#cluster.timings.guestStopMs, onEnd);
   }
 
-  /** Moves a guest: running VMs live, everything else by stop and move. */
+  /** Moves a guest to another node. `migrate` is a live migration, and `relocate` stops the guest first. */
   move(
     kind: 'migrate' | 'relocate',
     guest: SimGuest,
@@ -159,7 +159,7 @@ export class GuestJobs {
     job.onEnd?.(true, nowMs);
   }
 
-  /** The task's error when the job starts the guest on a node that lacks one of its bridges. */
+  /** Returns the task's error if the node that must run the guest lacks one of its bridges, otherwise `null`. */
   #startFailure({ kind, guest, node, target, task }: GuestJob): string | null {
     const bridge =
       kind === 'start' || kind === 'migrate' ? missingBridge(this.#cluster, guest, target ?? node) : null;

@@ -72,10 +72,10 @@ export function setConfig(
   refreshDerivedFields(guest, cluster.nodes.get(node)?.cores ?? 1);
 }
 
-/** Configuration keys that are stored separately from the others. */
+/** Configuration keys that are stored as fields of `SimGuest` instead of in its `config`. */
 export const flagKeys: ReadonlySet<string> = new Set(['lock', 'template']);
 
-/** Sets one of {@link flagKeys}; false for any other key. */
+/** Sets one of {@link flagKeys}. Returns false for any other key. */
 export function setFlagKey(guest: SimGuest, key: string, value: string | null): boolean {
   if (key === 'lock') guest.lock = value;
   else if (key === 'template') guest.template = value === '1';

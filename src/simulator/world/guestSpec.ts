@@ -27,13 +27,13 @@ export interface GuestSpec {
   readonly tags?: readonly string[];
   readonly pool?: string;
   readonly template?: boolean;
-  /** Has a cloud-init drive and a user to log in as. */
+  /** The cloud-init user. Setting it also adds a cloud-init drive. */
   readonly cloudInitUser?: string;
-  /** Public keys of that user. */
+  /** The cloud-init user's public keys. */
   readonly sshKeys?: readonly string[];
   /** VLAN tag of its network card. */
   readonly vlan?: number;
-  /** Has a serial port, and with it a terminal. */
+  /** Whether the VM has a serial port, which a terminal console requires. */
   readonly serial?: boolean;
   /** An image in its CD drive, such as `local:iso/debian.iso`. */
   readonly iso?: string;

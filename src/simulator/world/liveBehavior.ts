@@ -33,7 +33,7 @@ export interface LiveBehaviorOptions {
   readonly faults: TaskFaults;
   /** Migrates a random guest every few minutes. */
   readonly spontaneousMoves: boolean;
-  /** Divides every delay. */
+  /** The speed factor, by which every delay is divided. */
   readonly speed: number;
   readonly nowMs: number;
 }
@@ -270,7 +270,7 @@ class LiveBehavior implements WorldBehavior {
   #finishBoot(node: SimNode, nowMs: number): void {
     if (node.power !== 'booting' || nowMs < node.readyAtMs) return;
     node.power = 'on';
-    // Other nodes have seen the previous boot time until now.
+    // Set only now, so that other nodes keep reporting the previous boot time while the node boots.
     node.bootedAtMs = node.readyAtMs - this.#cluster.timings.bootMs;
     node.nextStatsAtMs = nowMs;
     bootKernel(node.packages);

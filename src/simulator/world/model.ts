@@ -119,9 +119,9 @@ export interface SimNode {
   readonly packages: SimPackages;
   /** When the node refreshes its statistics next. */
   nextStatsAtMs: number;
-  /** Its certificate in PEM format; empty for a node without a listener. */
+  /** Its TLS certificate in PEM format; empty if the node does not serve HTTPS. */
   certificate: string;
-  /** SHA-256 of its certificate in colon form. */
+  /** The SHA-256 fingerprint of its certificate, as colon-separated hex. */
   fingerprint: string;
 }
 
@@ -274,9 +274,9 @@ export interface SimReplicationJob {
 /** A cluster's daily backup job, which includes all guests. */
 export interface SimBackupJob {
   readonly id: string;
-  /** The backup server. Without one, the job writes to a directory that is not a storage. */
+  /** The name of the target storage; `null` if the job writes to a plain directory. */
   readonly storage: string | null;
-  /** When it is due next, in epoch milliseconds. The time of day is its schedule. */
+  /** When it is due next, in epoch milliseconds. It repeats daily at the same time. */
   nextRunMs: number;
 }
 
@@ -331,7 +331,7 @@ export interface SimCluster {
   qdevice: QdeviceState;
   /** The main partition has quorum. */
   quorate: boolean;
-  /** Incremented in every step. Long responses are cached per revision. */
+  /** Incremented in every step. Large responses are cached per revision. */
   revision: number;
 }
 

@@ -2,7 +2,7 @@ import type { SimCluster } from './model.ts';
 
 /** Calculates the votes and quorum of a simulated cluster. */
 
-/** Votes of the quorum device: one for an even number of nodes, one less than the nodes for an odd number. */
+/** Returns the votes of the quorum device: 1 for an even number of nodes, and `nodeCount - 1` for an odd number. */
 export function qdeviceVotes(nodeCount: number): number {
   return nodeCount % 2 === 0 ? 1 : nodeCount - 1;
 }

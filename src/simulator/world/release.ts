@@ -12,15 +12,18 @@ export interface Release {
   readonly repoid: string;
   /** The API server puts `message` into error bodies since its version 5.2 (January 2025). */
   readonly messageInBody: boolean;
-  /** HA rules (9) instead of HA groups (8). */
+  /** Whether it has HA rules (Proxmox VE 9) instead of HA groups (Proxmox VE 8). */
   readonly haRules: boolean;
-  /** HA manager 5.1.3 and newer: fencing row, watchdog in LRM texts, disarm and arm. */
+  /** HA manager 5.1.3 and later report the fencing status and each LRM's watchdog, and can be disarmed. */
   readonly fencingRow: boolean;
-  /** Host memory of a guest and pressure values (9). */
+  /** Whether guests report their host memory usage and pressure stall values (Proxmox VE 9). */
   readonly memhost: boolean;
   /** Rows of type `network` in the cluster resources (9.1); older ones call them `sdn`. */
   readonly networkRows: boolean;
-  /** Terminals that accept an API token: node shells since pve-manager 9.0.13, those of guests since 8.4.19 and 9.1.9. */
+  /**
+   * The terminals that accept an API token: node shells since pve-manager 9.0.13, and guest consoles since 8.4.19 and
+   * 9.1.9.
+   */
   readonly tokenTerminals: readonly ('node' | 'guest')[];
   readonly kernel: string;
   readonly qemu: string;

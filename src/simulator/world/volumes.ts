@@ -14,7 +14,7 @@ export interface BackupMetadata {
   isProtected: boolean;
   /** The guest's configuration file at the time of the backup. */
   readonly config: string;
-  /** The unreadable part. Proxmox notices damaged `data` only during a restore. */
+  /** The part of the archive that is corrupt, if any. Proxmox notices damaged `data` only during a restore. */
   damage?: 'header' | 'data';
   /** The result of a backup server's last verification. */
   verification?: 'ok' | 'failed';
@@ -36,7 +36,7 @@ export interface Volume {
   /** Base volume of a linked clone. */
   readonly parent: string | null;
   sizeBytes: number;
-  /** The space that it occupies: less than its size for initial volumes, and its full size for later ones. */
+  /** The space that it occupies, which can be less than its size, as with thin provisioning. */
   allocatedBytes: number;
   readonly backup?: BackupMetadata;
 }
@@ -73,13 +73,13 @@ export class VolumeStore {
     return this.#storages.get(name);
   }
 
-  /** A volume as one node sees it. */
+  /** Finds a volume on a node's local storage or on a shared storage. */
   find(node: string, volid: string): Volume | undefined {
     const storage = this.#storages.get(storageOf(volid));
     return storage === undefined ? undefined : this.#byKey.get(keyOf(storage.shared ? '' : node, volid));
   }
 
-  /** Volumes of one storage as one node sees them. */
+  /** Lists the volumes on a storage. For a local storage, only those on the given node are included. */
   listByStorage(node: string, name: string): Volume[] {
     const storage = this.#storages.get(name);
     if (storage === undefined) return [];
@@ -95,7 +95,7 @@ export class VolumeStore {
     return [...this.#byKey.values()].filter((volume) => volume.vmid === vmid);
   }
 
-  /** Adds an initial volume, which the storage's usage already includes. */
+  /** Stores a volume without changing the storage's usage. */
   put(volume: Volume): void {
     this.#byKey.set(keyOf(volume.node, volume.volid), volume);
   }

@@ -74,14 +74,14 @@ export class Workers {
   }
 
   /**
-   * Starts a task. Its first steps run immediately, unless it has to wait for a guest's lock. Throws if the node
-   * cannot record the task, which then runs anyway.
+   * Starts a task. Its first steps run immediately, unless it has to wait for a guest's lock. With an injected
+   * `unlisted` fault, it throws although the task keeps running.
    */
   start(job: TaskSpec, nowMs: number): Task {
     const task = this.#cluster.tasks.start(job.node, job.type, job.id, nowMs, job.user);
     const isBusy = job.lockedVmids.some((lockedVmid) => this.isLocked(lockedVmid));
     if (isBusy) task.log.push('trying to acquire lock...');
-    // A clone task's ID is the template, while it locks the new guest.
+    // A fault can name either VMID of a clone task: the source (the task's ID) or the new guest (which is locked).
     const vmids = [...job.lockedVmids, Number(job.id)];
     const slowFault = this.faults.take('slow', job.type, ...vmids);
     const running: RunningTask = {
@@ -122,7 +122,7 @@ export class Workers {
       .map(({ task }) => task);
   }
 
-  /** Stops a task. Returns false if it is not running here. */
+  /** Stops a task. Returns false if it has ended or was not started by this class. */
   stop(upid: string, nowMs: number): boolean {
     const job = this.#running.get(upid);
     if (job === undefined) return false;

@@ -40,7 +40,7 @@ export interface WorldOptions {
   readonly specs: readonly ClusterSpec[];
   readonly clock: Clock;
   readonly seed: number;
-  /** Divides every simulated delay. */
+  /** The speed factor, by which every simulated delay is divided. */
   readonly speed: number;
   /** Disables spontaneous migrations. */
   readonly calm: boolean;
@@ -109,7 +109,7 @@ export class World implements Disposable {
     const { world } = this.cluster(name);
     const simNode = world.nodes.get(node);
     if (simNode === undefined) throw new Error(`There is no node '${node}' in ${name}.`);
-    // A request can be served before an overdue timer. It would then see the status of every daemon as outdated.
+    // If the step timer is overdue, run the step now. Otherwise every daemon would look stale to this request.
     if (this.#timer !== null && this.nowMs - this.#lastStepAtMs > this.#stepMs + maxStepDelayMs) this.#step();
     return new ClusterView(world, simNode, this.#clock.now());
   }

@@ -134,7 +134,7 @@ function selectedGuests({ view }: WriteContext, vmids: readonly string[], node: 
     .sort((a, b) => a.vmid - b.vmid);
 }
 
-/** Starts a guest's own task. Returns null if there is nothing to do, and logs that where Proxmox does. */
+/** Starts a guest's own task. Returns null if the guest is skipped, and logs the skip in the same cases as Proxmox. */
 function startGuestTask(
   context: WriteContext,
   guest: SimGuest,

@@ -143,7 +143,7 @@ function checkChange(context: WriteContext, guest: SimGuest): ConfigChange {
   return { settings, deletions, reverts };
 }
 
-/** Checks the lock and the digest. This runs at the call, and again in the task. */
+/** Checks the lock and the digest. This runs when the request arrives, and again in the task. */
 function checkLockAndDigest(context: WriteContext, guest: SimGuest): void {
   const { params } = context;
   const digestMatches = params.digest === undefined || params.digest === digestOfGuest(guest);

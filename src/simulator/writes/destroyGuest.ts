@@ -77,7 +77,7 @@ function requireSameGuest(context: WriteContext, guest: SimGuest, task: Task): v
   }
 }
 
-/** Runs Proxmox's checks before a deletion, which it makes at the call and again in the task. */
+/** Runs Proxmox's checks before a deletion, once when the request arrives and again in the task. */
 function checkRemovable(context: WriteContext, guest: SimGuest, isInTask: boolean): void {
   const { params, view } = context;
   const name = `${guestTypeLabel(guest.type)} ${guest.vmid}`;

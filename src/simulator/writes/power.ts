@@ -94,7 +94,10 @@ function requestHaAction(
   );
 }
 
-/** Returns the guest, or the ID of a failed task if it is missing and the action looks it up in its task. */
+/**
+ * Returns the guest. If it is missing, a start or a VM stop fails inside its task, as in Proxmox, and the ID of that
+ * task is returned. Other actions throw.
+ */
 function findGuest(context: WriteContext, action: Action): SimGuest | string {
   const { parameters, view, live, user } = context;
   const isVm = parameters.type === 'qemu';

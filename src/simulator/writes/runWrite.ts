@@ -16,7 +16,7 @@ export interface WriteCall {
   readonly view: ClusterView;
   readonly live: LiveCluster;
   readonly identity: Identity;
-  /** Form fields or query, unchecked. */
+  /** The form or query parameters, before validation. */
   readonly rawParams: Params;
 }
 

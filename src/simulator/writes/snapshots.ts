@@ -134,8 +134,8 @@ function deleteSnapshot(context: WriteContext): string {
 }
 
 /**
- * Powers the guest off and restores the snapshot's configuration. A failure leaves the guest locked. A separate task
- * starts it afterwards.
+ * Powers the guest off and restores the snapshot's configuration. A failure leaves the guest locked. After a successful
+ * rollback, `start` starts the guest in a separate task.
  */
 function rollBack(context: WriteContext): string {
   const { params, parameters, random, view } = context;

@@ -68,7 +68,7 @@ function pathVolumeId(context: WriteContext): string {
   return volume;
 }
 
-/** Callers who may modify the storage can change any volume. Others can change only backups that they may create. */
+/** Requires Datastore.Allocate, or else Datastore.AllocateSpace and, for a backup, VM.Backup on its guest. */
 function requireModifyPrivilege(context: WriteContext, volume: Volume | undefined): void {
   const path = `/storage/${context.parameters.storage}`;
   if (context.hasPrivilege(path, 'Datastore.Allocate')) return;

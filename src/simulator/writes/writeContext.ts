@@ -11,7 +11,7 @@ import type { LiveCluster } from '../world/world.ts';
 /** The context that a write handler receives. */
 export interface WriteContext extends RouteContext {
   readonly live: LiveCluster;
-  /** Form fields or query, checked against the route's rules. */
+  /** The form or query parameters, validated against the route's rules. */
   readonly params: Params;
 }
 

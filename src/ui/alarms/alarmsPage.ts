@@ -29,7 +29,10 @@ import { silenceBlocks } from './silenceBlocks.ts';
 
 const tabNames = ['active', 'history', 'silences'] as const;
 const rowsPerPage = 200;
-/** Longer tables show explanations only in expanded rows, so that an incident's alarms fit on one screen. */
+/**
+ * With more rows than this, explanations are shortened or hidden until a row is expanded, so that an incident's alarms
+ * fit on one screen.
+ */
 const maxRowsWithExplanations = 4;
 const historyIntervalMs = 15_000;
 const timeframeHours: Readonly<Record<LoadTimeframe, number>> = {

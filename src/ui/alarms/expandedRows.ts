@@ -26,7 +26,7 @@ export class ExpandedRows {
   }
 }
 
-/** Shortens an id to the length that the value of an input may have. */
+/** Truncates an ID to the maximum length of a page input's value. */
 function inputValueOf(id: string): string {
   return id.slice(-400);
 }

@@ -19,7 +19,7 @@ export interface ServerHistory {
 }
 
 export interface HistoryQuery extends Pick<AlarmFilter, 'scope' | 'severity'> {
-  /** On the local clock. */
+  /** The start of the time range, in local time. */
   readonly sinceMs: number;
   /** How many pages to load from each server. */
   readonly pageCount: number;

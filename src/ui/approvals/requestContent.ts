@@ -214,7 +214,7 @@ function decisionButtons(
       isReasonShown: isOpen(request),
     },
     isOpen(request)
-      ? // The verdict already says that a pending request is waiting for approval.
+      ? // A banner already says that a pending request is waiting for approval.
         { ...execute, isDanger: true, ...(isPending ? { isReasonShown: true } : {}) }
       : null,
   ];

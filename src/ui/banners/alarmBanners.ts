@@ -37,7 +37,7 @@ export function alarmBanners(
     return alarmLine(model, alarms, model.record(recordId) === undefined ? entry.id : recordId, tabKinds);
   }
   const alarms = alarmsInScope(model, scope);
-  // A cluster without spare votes has only an informational alarm, but its row is not green either.
+  // Having no spare quorum votes is only an informational alarm, but it still rules out the all-clear.
   const isAllClear = alarms.every((alarm) => !needsAttention(alarm) && alarm.kind !== 'marginGone');
   if (!isAllClear || !isFullyLoaded(model, scope)) return alarmLine(model, alarms, scope, tabKinds);
   const { tone, icon, label } = allClearState(model, scope, alarms);

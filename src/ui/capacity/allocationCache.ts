@@ -12,7 +12,7 @@ export class AllocationCache {
   }
 
   get(clusterId: string): Usage | null {
-    // The revision covers removed records, whose cluster is no longer known.
+    // `invalidate` cannot find the cluster of a removed record, so also compare the index revision.
     const { revision } = this.#model.index(clusterId);
     const cached = this.#byCluster.get(clusterId);
     if (cached?.revision === revision) return cached.value;

@@ -56,7 +56,7 @@ function nodeRow(
     : model.staleReason(entry.id) === null
       ? null
       : messages.outOfDate();
-  /** A problem stays visible when its part can no longer be read, but a good result does not. */
+  /** If the data is stale or failed to load, a healthy value becomes unknown, but a problem stays visible. */
   const cellOf = (part: Part, cell: Cell | null): Cell => {
     const reason = health.readErrors.find((failure) => failure.part === part)?.reason;
     const problem =

@@ -85,7 +85,7 @@ export function countChanges(counts: PlanCounts): number {
  * Formats all counts for the plan page: "2 to create, 1 to update, 1 unchanged". A plan is applied as a whole, so the
  * counts of a blocked plan avoid "to create": "Cannot be applied: 2 creations, 1 update (1 blocked)".
  *
- * @param isClusterDown whether the cluster accepts no changes, whatever their verdicts
+ * @param isClusterDown whether the cluster currently rejects all changes, even permitted ones
  */
 export function countsText(verdicts: readonly PlanVerdict[], isClusterDown: boolean): string {
   const counts = countVerdicts(verdicts);

@@ -24,7 +24,7 @@ import { guestLink } from './recordLinks.ts';
 /** The maximum number of guests without a backup job to list by name. A link leads to the rest. */
 const maxNamedGuests = 5;
 
-/** The inputs that open the Guests page, named after its presets. */
+/** Input names that open the Guests page with the preset of the same name. */
 const guestPresets = { noBackup: 'noBackup', noBackupJob: 'noBackupJob' };
 
 const unknown = withLabel(notReportedState(messages.backupProblemsUnknown()), commonMessages.unknown());

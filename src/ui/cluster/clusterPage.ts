@@ -38,8 +38,8 @@ const tabFactories: Readonly<Record<ClusterTab, CreateTab>> = {
 };
 
 /**
- * Opens the cluster page. Released versions also saved a page for all clusters, whose key names no cluster. The
- * Overview opens in its place.
+ * Opens the cluster page. If the key has no cluster ID, as for the all-clusters page that earlier releases saved, the
+ * Overview opens instead.
  */
 export function openClusterPage(
   pageKey: string,
@@ -55,7 +55,7 @@ export function openClusterPage(
 /** Only one instance is open at a time, and the user switches clusters within it. */
 class ClusterPage extends BasePage implements PageController {
   readonly #services: PageServices;
-  /** The tabs that have been shown for the current cluster. They are kept, so that their filters are too. */
+  /** The tabs that have been shown for the current cluster. They are cached to preserve their filters. */
   readonly #tabs = new Map<ClusterTab, ClusterTabView>();
   #params: ClusterPageParams;
   #isVisible = true;
@@ -142,7 +142,7 @@ class ClusterPage extends BasePage implements PageController {
     const { clusterId, tab } = this.#params;
     const existingTab = this.#tabs.get(tab);
     if (existingTab !== undefined) return existingTab;
-    // A tab that reports a change while it is being created must not rebuild the page within its own build.
+    // Ignore changes that a tab reports during its construction. They would re-enter `build`.
     let isReady = false;
     const view = tabFactories[tab](this.#services, clusterId, () => {
       if (isReady) this.changed.fire();

@@ -23,7 +23,7 @@ import { clusterPageMessages as messages } from './clusterPageMessages.ts';
 import type { ClusterView } from './clusterTabView.ts';
 import { countRunStates, countUnprotected } from './guestTotals.ts';
 
-/** Builds the summary strip of the cluster page. A figure that is not current is never shown as if it were. */
+/** Builds the summary strip of the cluster page. Stale values are dimmed or shown as unknown. */
 export function clusterTiles(model: FleetModel, view: ClusterView): Tile[] {
   const { id, record } = view.entry;
   const { cpu, memory, storage } = clusterCapacity(model, id);

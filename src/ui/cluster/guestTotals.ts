@@ -11,7 +11,10 @@ type RunState = 'running' | 'stopped' | 'paused' | 'unknown';
 interface NodeGuests extends Record<RunState, number> {
   /** Running guests without an HA resource. */
   unmanaged: number;
-  /** The HA resources of running guests that may be ignored. Their requested state is not indexed. */
+  /**
+   * The HA resources of running guests whose requested state could be `ignored`. The index does not store that state,
+   * so `countUnprotected` looks it up.
+   */
   readonly inactiveResources: string[];
 }
 

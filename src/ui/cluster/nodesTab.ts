@@ -98,7 +98,7 @@ function nodeTable(model: FleetModel, entry: ClusterEntry | undefined): TableMod
   };
 }
 
-/** Adds the node's other figures to its row of the HA tab, so that both tabs show the same state. */
+/** Extends the HA tab's row for a node with more columns. Reusing the row keeps the state consistent on both tabs. */
 function nodeRow(model: FleetModel, entry: ClusterEntry, id: string): TableRow[] {
   const node = model.node(id);
   const row = tableRow(model, 'nodes', id, entry);
@@ -115,7 +115,7 @@ function nodeRow(model: FleetModel, entry: ClusterEntry, id: string): TableRow[]
   return [{ ...row, cells, searchText, hasProblem: row.hasProblem || isProblemTone(row.tone) }];
 }
 
-/** Replaces the unknown number of guests of an offline node with the number that its alarm counts as down. */
+/** For an offline node, shows how many guests its alarms report as down instead of an unknown guest count. */
 function downCells(model: FleetModel, entry: ClusterEntry, nodeId: string): Record<string, Cell> {
   const alarms = model.alarms.forCluster(entry.id).filter(({ recordId }) => recordId === nodeId);
   const count = guestsDownByCluster(alarms).get(entry.id)?.size ?? 0;

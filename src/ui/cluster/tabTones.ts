@@ -12,7 +12,7 @@ import type { ClusterView } from './clusterTabView.ts';
 
 /** Determines the severity marker on each tab of the cluster page. */
 
-/** The alarms whose cause each tab shows. */
+/** The alarm kinds that belong to each tab. */
 const clusterTabKinds: Readonly<Record<ClusterTab, readonly AlarmKind[]>> = {
   nodes: ['nodeLost', 'nodeFailing', 'nodeFlapping', 'nodeExhausted', 'nodeSilent', 'plannedOutage'],
   guests: ['guestHalted', 'guestOff'],
@@ -49,7 +49,10 @@ const clusterTabKinds: Readonly<Record<ClusterTab, readonly AlarmKind[]>> = {
   tasks: [],
 };
 
-/** Returns the marks of a cluster's tabs. A node's alarm also covers its guests and its Ceph daemons, which other tabs show. */
+/**
+ * Returns the severity marker of each tab. A node outage raises a single alarm, so its effects on guests and Ceph are
+ * added to the Guests and Storage tabs here.
+ */
 export function clusterTabTones(model: FleetModel, { entry }: ClusterView): Partial<Record<string, Tone>> {
   const alarms = model.alarms.forCluster(entry.id);
   const tones = tabTones(alarms, clusterTabKinds);
@@ -83,7 +86,7 @@ export function tabTones(
   );
 }
 
-/** Returns the alarms that a tab's banner prefers. The outage of a node also concerns its guests and HA. */
+/** Returns the alarm kinds that take precedence in a tab's banner. The Guests and HA tabs include node alarms. */
 export function bannerKinds(tab: ClusterTab): readonly AlarmKind[] {
   return [...clusterTabKinds[tab], ...(tab === 'guests' || tab === 'ha' ? clusterTabKinds.nodes : [])];
 }

@@ -28,7 +28,7 @@ import {
 
 type Patch = Partial<NewGuest>;
 
-/** One answer of a prompt with a fixed list. */
+/** An option in a setting's pick list. */
 export interface SettingChoice {
   readonly label: string;
   readonly description?: string;
@@ -47,7 +47,7 @@ export type SettingPrompt =
 export interface CreationSetting {
   readonly label: string;
   readonly value: string;
-  /** Whether the summary omits it, because it is off or inherited. */
+  /** Whether the summary in the confirmation dialog omits it, for example because it is off or inherited. */
   readonly isOmittedFromSummary: boolean;
   readonly change: SettingPrompt;
 }

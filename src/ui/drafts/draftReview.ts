@@ -16,7 +16,7 @@ export interface ReviewedPlan {
 
 const maxListedLines = 8;
 
-/** Returns the changes of a plan that would do something. */
+/** Returns the changes of a plan that are neither blocked nor no-ops. */
 export function effectiveChanges({ verdicts }: PlanReply): PlanVerdict[] {
   return verdicts.filter(({ verdict, no_change }) => verdict !== 'blocked' && !no_change);
 }

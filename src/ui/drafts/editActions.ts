@@ -2,7 +2,7 @@ import type { Span } from '../../contract/page.ts';
 import type { ActionButton, PageAction } from '../../contract/panels.ts';
 import { editMessages as messages } from './editMessages.ts';
 
-/** The links and buttons with which pages start an edit. */
+/** Links and buttons for editing a guest's settings. */
 
 /** A setting that has an edit command. */
 export type EditedSetting = Extract<PageAction, { kind: 'editGuest' }>['setting'];
@@ -32,7 +32,7 @@ export function editButton(
   };
 }
 
-/** Returns the link that follows the tags of a guest. */
+/** Returns the edit link that is shown after a guest's tags. */
 export function tagsLink(id: string): Span {
   const { label, action } = editButton('tags', [id]);
   return { link: label, action };

@@ -17,7 +17,7 @@ export interface GuestActions {
   readonly ha: readonly ActionButton[];
 }
 
-/** Returns the buttons for these operations, in this order. They give their reasons only in tooltips. */
+/** Returns the buttons for these operations, in this order. A disabled button shows its reason only in its tooltip. */
 export function buttonsFor(
   actions: GuestActions | null,
   ...operationNames: readonly string[]
@@ -30,7 +30,7 @@ export function buttonsFor(
     .map((button) => ({ ...button, isReasonShown: true }));
 }
 
-/** Returns a button of the page that starts a change. It is disabled on a read-only server. */
+/** Returns a page button for an action that modifies the guest. It is disabled on a read-only server. */
 export function changeButton(actions: GuestActions | null, name: string, label: string): ActionButton {
   return { ...pageButton(name, label, actions?.readOnlyReason), isReasonShown: true };
 }
@@ -45,10 +45,10 @@ export const haOperationOrder = [
 ];
 
 /**
- * Returns the four actions of the header. The third is the power menu, or the one action that applies to a template or
- * a stopped guest.
+ * Returns the header's Console and Migrate buttons and its Power and More menus. For a template or a stopped guest, a
+ * single button (Clone, Recover or Start) replaces the Power menu.
  *
- * @param generalButtons the entries that end the More menu
+ * @param generalButtons the entries at the end of the More menu
  */
 export function headActions(
   actions: GuestActions,

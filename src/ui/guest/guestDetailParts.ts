@@ -120,7 +120,7 @@ export function guestTasksPart(input: GuestPageInput): GuestPageModel['tasks'] {
 
 const maxRecentTasks = 5;
 
-/** Console sessions are tasks too, but they do not change the guest. */
+/** Returns the latest tasks. Console sessions are omitted, because they do not change the guest. */
 function recentTasks(tasks: readonly GuestTask[], clusterId: string, serverNowMs: number): Fact[] {
   return tasks
     .filter(({ type }) => !/(proxy|shell)$/.test(type))

@@ -133,7 +133,9 @@ export function guestHaPart(
   return withoutResource('unknown', unknownSummary(input, isUnmanaged));
 }
 
-/** Stale data cannot rule out that the guest has been added to HA since. */
+/**
+ * Whether the cluster's data is stale or missing, in which case the guest may have been added to HA in the meantime.
+ */
 function isOutdated(context: ClusterContext | undefined): boolean {
   return context === undefined || context.staleReason === 'stale' || context.staleReason === 'neverLoaded';
 }

@@ -20,9 +20,9 @@ export interface HardwareRow {
   readonly value: string;
   /** The volume and the remaining options, as Proxmox writes them. */
   readonly details: string;
-  /** A fact that is easy to miss among the options. */
+  /** A warning badge, such as for a disk that is excluded from backups. */
   readonly warning?: string;
-  /** The edit that changes it, with the key of the disk to resize. */
+  /** The setting that the row's edit link opens. For a disk, `disk` is its configuration key. */
   readonly edit?: { readonly setting: EditedSetting; readonly disk?: string };
 }
 

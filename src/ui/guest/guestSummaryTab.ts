@@ -48,7 +48,10 @@ function backupBlocks({ backupAdvice: advice }: GuestPageModel, actions: GuestAc
   return [adviceBlock(advice), { id: 'backupActions', ...buttons(advice.taskLog, ...backupButtons) }];
 }
 
-/** Shows problems above the charts, so that they are visible without scrolling. Omits the state in the title. */
+/**
+ * Shows problems above the charts, so that they are visible without scrolling. Skips the state that the page title
+ * already shows.
+ */
 function riskBlocks(facts: readonly Fact[], titleStateCode: string): PageBlock[] {
   const risks = facts.flatMap(({ label, state }): Span[] => {
     if (state === undefined || !isProblemTone(state.tone) || state.code === titleStateCode) return [];

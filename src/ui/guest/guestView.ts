@@ -213,7 +213,7 @@ function asLastKnown(fact: Fact): Fact {
   return { ...fact, value: state.label, state };
 }
 
-/** During an outage the header gives the cause, so the facts repeat it only in their tooltips. */
+/** Replaces an error message with "Unknown" during an outage. The header and the tooltip still show the cause. */
 function withoutCause(fact: Fact): Fact {
   return fact.state?.code === guestPageMessages.unavailable.code
     ? { ...fact, value: commonMessages.unknown() }

@@ -71,7 +71,7 @@ function backupOf(
 ): Pick<BackupSummary, 'backup' | 'backupReason'> {
   const unlisted = storages.find(({ content, count }) => content !== 'listed' || count === null);
   const isEmpty = unlisted === undefined && storages.every(({ count }) => count === 0);
-  // The task history still has a backup that was deleted since.
+  // The task history can report a successful backup that has since been deleted.
   const wasDeleted =
     isEmpty &&
     hiddenStoragesReason === null &&

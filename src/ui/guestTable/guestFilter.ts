@@ -14,7 +14,7 @@ export class ClusterColumns {
   /** The search texts of all rows, and where each of them ends. */
   readonly #text: string;
   readonly #textEnds: Uint32Array;
-  /** The distinct facets, and the index of each row's. */
+  /** The distinct facet objects and, for each row, an index into them. */
   readonly #facets: readonly Facets[];
   readonly #facetIndexes: Uint32Array;
 
@@ -78,14 +78,14 @@ export class ClusterColumns {
 
 const maxRecentMatches = 16;
 
-/** Filters the rows of several clusters, as they were when their columns were built. */
+/** Filters the rows of several clusters. It does not reflect changes made after their columns were built. */
 export class GuestFilter {
   /** All rows, by cluster and VMID. */
   readonly rows: readonly GuestRow[];
   /** The number of rows that have each value of `is:`. */
   readonly flagCounts = new Map<string, number>();
   readonly #clusters: readonly ClusterColumns[];
-  /** By query, least recently used first. A keystroke usually changes only the last condition. */
+  /** An LRU cache of matches by query. A keystroke usually changes only the last term, so the rest can be reused. */
   readonly #recentMatches = new Map<string, Uint8Array>();
 
   constructor(clusters: readonly ClusterColumns[]) {

@@ -138,7 +138,7 @@ export class GuestList implements Disposable {
       this.#timer = null;
       step();
       if (this.#timer !== null) return;
-      // Otherwise the page would start the next update in this turn of the event loop.
+      // Schedule first. Without a timer, `onChange` would make `prepare` run the next update synchronously.
       if (this.#isOutdated) this.#scheduleUpdate();
       this.#onChange();
     }, delayMs);

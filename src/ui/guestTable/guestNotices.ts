@@ -84,7 +84,7 @@ export function detailNotices(details: GuestDetails, clusters: readonly ClusterE
   return [...new Set(notices)];
 }
 
-/** For each value of `is:` that depends on backups or snapshots, the value for guests whose data is unknown. */
+/** Maps each backup or snapshot filter, such as `is:no-backup`, to the flag of guests whose data is unknown. */
 const unknownBackupFlags = new Map([
   ['no-backup', { flag: 'backup-unknown', message: messages.backupsUnknown }],
   ['no-backup-job', { flag: 'backup-job-unknown', message: messages.jobsUnknown }],

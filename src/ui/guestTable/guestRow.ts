@@ -32,7 +32,10 @@ export interface RowCluster {
   addresses: ReadonlyMap<number, AddressList> | null | undefined;
 }
 
-/** A guest with everything that the table sorts and filters by. Rows are updated in place, so they can be selected. */
+/**
+ * A guest with everything that the table sorts and filters by. Rows are updated in place, so that the selection
+ * survives updates.
+ */
 export interface GuestRow {
   readonly id: string;
   readonly owner: RowCluster;
@@ -132,7 +135,7 @@ export function hasOldSnapshot({ oldestSnapshotMs }: BackupSummary, nowMs: numbe
   return oldestSnapshotMs !== null && nowMs - oldestSnapshotMs > oldSnapshotDays * 86_400_000;
 }
 
-/** Returns the values of `is:` that the search has for a guest, separated by spaces. */
+/** Returns the basic `is:` filter flags of a guest, separated by spaces. */
 function guestFlags({ kind, template, status, haManaged }: Guest): string {
   const type = kind === 'qemu' ? ' vm' : kind === 'lxc' ? ' ct' : '';
   const run = !template && (status === 'running' || status === 'stopped') ? ` ${status}` : '';

@@ -216,7 +216,7 @@ export class GuestTable implements Disposable {
     };
   }
 
-  /** An empty result is an all-clear only if no data is missing. */
+  /** Returns the text for an empty table. It says that no guest matches only if no data is missing. */
   #emptyText(hasMissingData: boolean): string {
     const { view, index, details, counts, isLoading } = this.#list;
     if (isLoading) return messages.loading();

@@ -11,7 +11,7 @@ export const guestPresetNames = ['all', 'down', 'topCpu', 'noBackup', 'noBackupJ
 
 const sortSchema = z.object({ column: z.string().max(40), isDescending: z.boolean() });
 
-/** A view as commands and saved pages specify it. Without `sort`, the preset determines the order. */
+/** The view state in command arguments and saved pages. Without `sort`, the preset determines the order. */
 export const guestViewSchema = z.object({
   preset: z.enum(guestPresetNames).default('all'),
   query: z.string().max(400).default(''),
@@ -26,7 +26,7 @@ interface GuestPreset {
   /** Applies in addition to the user's filter. */
   readonly query: string;
   readonly sort: GuestSort | null;
-  /** The values of `is:` that its label counts: the matching guests, and those for which that is unknown. */
+  /** The `is:` flags for the count in its label: one for matching guests, and one for guests with unknown data. */
   readonly countFlags?: readonly [matching: string, unknown: string];
   /** Shown if no guest matches and all data is known. */
   readonly emptyText: string;
@@ -81,7 +81,7 @@ export const guestPresets: Readonly<Record<GuestView['preset'], GuestPreset>> = 
   },
 };
 
-/** Returns a preset's label with the number of its guests, which is a minimum while some are unknown. */
+/** Returns a preset's label with its guest count. The count is a lower bound if some guests have unknown data. */
 export function presetLabel(preset: GuestView['preset'], byFlag: ReadonlyMap<string, number>): string {
   const { label, countFlags: [matching = '', unknown = ''] = [] } = guestPresets[preset];
   const count = byFlag.get(matching);

@@ -24,7 +24,10 @@ const menuOperations = [
   ['add_to_ha', 'set_ha_state', 'remove_from_ha'],
 ] as const;
 
-/** Checks the guest's state first. Otherwise, a read-only cluster would offer write access for inapplicable operations. */
+/**
+ * Creates the availability check for a guest. It tests the guest's state before write access, so that the user is not
+ * prompted to enable writes for an operation that does not apply.
+ */
 function createOperationCheck(
   model: FleetModel,
   id: string,

@@ -84,7 +84,7 @@ export function sectionsNotice(
           ? sectionStateView(section, '').explanation
           : explainFleetError(section.error, { connectionName: connection.name, clusterName: record.name })
               .summary;
-      // The first line already says which state the rows show.
+      // If the cluster is stale, the first line already says so, and only the error is added.
       lines.push(reason === null ? haTableMessages.sectionFailed({ cluster, error }) : error);
     }
     if (section.droppedRows > 0)

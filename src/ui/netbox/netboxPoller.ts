@@ -33,7 +33,7 @@ const busyIntervalMs = 1_000;
 const visibleIntervalMs = 10_000;
 const idleIntervalMs = 300_000;
 
-/** A comparison reads every guest, so a visible one is repeated only after this time. */
+/** A comparison reads every guest, so it is repeated only this often, even while a view shows it. */
 const comparisonTtlMs = 600_000;
 const comparisonRetryMs = 60_000;
 
@@ -49,7 +49,9 @@ interface RequestHistory {
   comparisonFailure: string | null;
 }
 
-/** Polls the NetBox state of every server that syncs one. It requests comparisons only while a view shows them. */
+/**
+ * Polls the NetBox state of every server that syncs to NetBox. It requests comparisons only while a view shows them.
+ */
 export class NetBoxPoller extends ServerPoller<NetBoxConnection, NetBoxSnapshot> {
   readonly #history = new Map<string, RequestHistory>();
 

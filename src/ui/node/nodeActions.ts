@@ -13,7 +13,7 @@ import { nodePageMessages as messages } from './nodePageMessages.ts';
 
 /** Builds the buttons in the header of the node page. */
 
-/** The commands behind the page's own buttons, by the name of the input. Each takes the node's ID. */
+/** Maps the input name of each header button to the command that it runs with the node's ID. */
 export const nodeCommands: ReadonlyMap<string, string> = new Map([
   ['overview', 'proxbox.showOverview'],
   ['shell', 'proxbox.row.openConsole'],
@@ -24,7 +24,7 @@ export const nodeCommands: ReadonlyMap<string, string> = new Map([
   ['silence', 'proxbox.alarm.silence'],
 ]);
 
-/** Returns the four actions of the header. A disabled action has its reason in its tooltip. */
+/** Returns the header's buttons and menus. The tooltip of a disabled action explains why it is disabled. */
 export function nodeActions(
   { model, entry, id, node, isOffline }: NodeContext,
   snapshot: ChangesSnapshot | undefined,

@@ -100,7 +100,7 @@ function coloredUsage(label: string, ratio: number, levels: UsageLevels): Line {
   return tone === null ? label : [{ coloredText: label, tone }];
 }
 
-/** The text alternative of a chart. The peak includes the current value, because the points are averages. */
+/** Summarizes a chart as its average and peak. The points are averages, so the current value can be the peak. */
 function historySummary(ratios: Values, current: number | null): Pick<Tile, 'detail'> {
   const presentValues = ratios.filter((ratio) => ratio !== null);
   if (presentValues.length === 0) return {};

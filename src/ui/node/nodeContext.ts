@@ -34,7 +34,7 @@ export function mutedText(sentence: string): TextBlock {
   return text([{ muted: sentence }]);
 }
 
-/** Returns why a result is missing, stale or incomplete. */
+/** Returns the notices that explain why a result is missing, stale or incomplete. */
 export function partNotices({ data, readAtMs, errorText, omittedRows }: PartResult<unknown>): Block[] {
   if (errorText !== null) return [warningNotice(errorText, staleDataText(readAtMs))];
   if (data === null) return [mutedText(messages.loading())];

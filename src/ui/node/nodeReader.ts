@@ -22,7 +22,7 @@ import { type NodeTab, pollConfigByTab } from './nodeTabs.ts';
 export interface PartResult<T> {
   readonly data: T | null;
   readonly readAtMs: number | null;
-  /** Why the last read failed, as sentences. With neither data nor a problem, the part is loading. */
+  /** The error of the last read. If both this and `data` are `null`, the part is still loading. */
   readonly errorText: string | null;
   readonly omittedRows: number;
 }
@@ -95,7 +95,7 @@ export class NodeReader implements Disposable {
     return this.#tab === null ? undefined : pollConfigByTab[this.#tab];
   }
 
-  /** Never rejects. A failed request becomes the problem of each requested part. */
+  /** Never rejects. If the request fails, the error is stored in `errorText` of each requested part. */
   async #read(): Promise<PartResults> {
     const { model, clock } = this.#services;
     const parts = this.#pollConfig?.parts ?? [];

@@ -11,7 +11,7 @@ import { nodeServiceMessages as messages } from './nodeTabMessages.ts';
 
 /** Builds the Services tab of the node page. */
 
-/** Services that every node needs. Others may be stopped on purpose, such as the unused one of two time services. */
+/** Services that every node needs. Others may be stopped on purpose, such as `systemd-timesyncd` if chrony is used. */
 const requiredServices = ['pve-cluster', 'pvedaemon', 'pveproxy', 'pvescheduler', 'pvestatd', 'qmeventd'];
 const haServices = ['pve-ha-crm', 'pve-ha-lrm'];
 

@@ -21,8 +21,8 @@ export const alarmKindsByTab: Readonly<Partial<Record<NodeTab, readonly AlarmKin
 };
 
 /**
- * The data that each tab polls while it is visible. Disks and packages are polled rarely because they are expensive for
- * the node, and the log so that it does not change while the user reads it.
+ * The data that each tab polls while it is visible. Disks and packages are polled rarely because listing them is
+ * expensive for the node. The log is polled rarely so that it does not change while the user reads it.
  */
 export const pollConfigByTab: Readonly<
   Partial<Record<NodeTab, { readonly parts: readonly NodePartName[]; readonly intervalMs: number }>>

@@ -38,7 +38,7 @@ export function versionBlocks(
     label,
     value: state === undefined ? notReported : stateLine(state, isOutdated),
   });
-  // A problem that prevents all reads is reported once, with the packages.
+  // If both reads failed, the cause is usually the same, so show the error only above the package list.
   const explanations =
     view === null || (nodeUpdates?.error != null && packages.errorText !== null)
       ? []

@@ -63,8 +63,8 @@ export function availabilityOf(model: FleetModel, id: string): AvailabilityCheck
 }
 
 /**
- * Returns why a picker cannot offer a record for a command. Unlike {@link availabilityOf}, it checks first whether the
- * command applies, so that a read-only cluster does not list guests that write access would not help.
+ * Returns why a picker cannot offer a record for a command. Unlike {@link availabilityOf}, it checks the guest's state
+ * before the permissions, so that a guest to which the command does not apply is not reported as read-only.
  */
 export function pickerRejection(
   model: FleetModel,

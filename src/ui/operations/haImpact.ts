@@ -66,7 +66,7 @@ export function rulesAfterRemoval(rules: readonly HaRule[], sids: readonly strin
   });
 }
 
-/** Returns the HA resource with a guest's VMID, even if the guest no longer exists. */
+/** Looks up a guest's HA resource by its service ID, which also works for a placeholder of a deleted guest. */
 export function resourceFor(model: FleetModel, clusterId: string, guest: Guest): HaResource | undefined {
   return model.resource(model.resourceId(clusterId, sidOf(guest)));
 }

@@ -22,8 +22,9 @@ interface MigratedGuest {
 }
 
 /**
- * Returns the steps that bring back every guest that left a node and has not returned: migrated guests move back, and guests that a
- * drain shut down are started. Single migrations from before the oldest such drain are taken as deliberate and are not undone.
+ * Returns the steps that undo the drains of a node: migrated guests move back, and guests that a drain shut down are
+ * started. Individual migrations that precede the oldest of these drains are assumed to be intentional and are not
+ * undone.
  *
  * @param runs newest first
  * @param guests used to leave out guests that have returned or were deleted outside of any run
@@ -61,7 +62,8 @@ function findUnreturnedGuests(runs: readonly IntentRun[]): MigratedGuest[] {
   for (const run of [...runs].reverse()) {
     const isDrain = run.drain_node != null;
     const isSingle = !isDrain && run.results.length === 1;
-    // Earlier versions did not mark their drains. A run of shutdowns alone is deliberate.
+    // Earlier versions did not set `drain_node`, so any run with a migration may be a drain. In other runs, shutdowns
+    // were intentional and are not undone.
     const isDrainLike = isDrain || run.results.some(({ op }) => op === 'migrate');
     for (const item of run.results) {
       const { vmid, op } = item;
@@ -84,7 +86,7 @@ function findUnreturnedGuests(runs: readonly IntentRun[]): MigratedGuest[] {
 
 function mayHaveHappened({ drain_node: drainedNode }: IntentRun, { op, status, outcome }: RunItem): boolean {
   if (status === 'succeeded') return op === 'migrate' || op === 'shutdown' || op === 'start';
-  // A drain skips a guest that HA has already moved along with its partner.
+  // A drain skips a guest that HA has already moved because of a positive affinity rule.
   return (
     op === 'migrate' &&
     (outcome === 'partly_done' || outcome === 'unknown' || (status === 'skipped' && drainedNode != null))

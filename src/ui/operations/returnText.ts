@@ -50,7 +50,7 @@ export function findColocatedGuests(
 ): Guest[] {
   const moved = new Set(steps.filter(({ verb }) => verb === 'migrate').map(({ vmid }) => vmid));
   const sids = new Set([...moved].flatMap((vmid) => [`vm:${vmid}`, `ct:${vmid}`]));
-  // Rules that share a guest form one group. The loop also visits the members that it adds.
+  // Affinity is transitive. The loop also visits the IDs that it adds to the set.
   for (const sid of sids)
     for (const rule of model.rulesReferencing(clusterId, sid)) {
       const isApplied = rule.disabled !== true && Object.keys(rule.errors).length === 0;

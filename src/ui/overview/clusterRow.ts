@@ -29,7 +29,7 @@ export interface ClusterRow extends ClusterStats, ClusterTableRow {
   readonly isFullyChecked: boolean;
 }
 
-/** The inputs that open the Guests page for a cluster. All but `all` are named after the preset that they select. */
+/** The input names of the links to the Guests page. Except for `all`, each is also the name of a filter preset. */
 export const guestInputs = {
   all: 'guests',
   down: 'down',

@@ -35,7 +35,7 @@ export interface ClusterStats {
   readonly downCount: number | null;
   /** The guests that should be running on the unreachable nodes of a cluster without quorum. */
   readonly mayBeDownCount: number;
-  /** The last known nodes and guests whose state is not current, and which the counts above omit. */
+  /** The number of nodes and guests that the counts above omit because their current state is unknown. */
   readonly uncounted: { readonly nodes: number; readonly guests: number };
   readonly cpu: Usage | null;
   readonly memory: Usage | null;

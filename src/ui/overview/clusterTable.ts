@@ -83,7 +83,7 @@ export function clusterTable(
       id: row.id,
       ...(isProblemTone(row.tone) ? { tone: row.tone } : {}),
       record: row.id,
-      // The first screen of a large fleet leaves out most rows, whose cells are not built until they are sent.
+      // Getters defer building the cells until the row is sent. The first paint of a large fleet omits most rows.
       get menuTags() {
         return row.menuTags;
       },

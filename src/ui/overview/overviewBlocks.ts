@@ -21,7 +21,7 @@ import { overviewMessages as messages } from './overviewMessages.ts';
 /** The maximum number of alarms listed, so that the clusters stay visible. */
 const maxAlarmRows = 5;
 
-/** Above this number of alarms plus clusters, an alarm's explanation is shown only when its row is expanded. */
+/** If the number of alarms and clusters together exceeds this limit, explanations are shown only in expanded rows. */
 const maxRowsWithExplanations = 10;
 
 /** The number of cluster rows that are visible without scrolling. */

@@ -26,9 +26,9 @@ export interface Verdict {
   readonly label: string | null;
   readonly tone: Tone;
   readonly hint: string;
-  /** Whether it is unknown because the cluster's data is not current. */
+  /** Whether the result is unknown because the cluster's data is stale. */
   readonly isStale?: boolean;
-  /** Whether it counts the guests that are in no backup job. */
+  /** Whether the label is the number of guests without a backup job. */
   readonly isUncoveredCount?: boolean;
 }
 
@@ -92,7 +92,7 @@ export function cephVerdict(model: FleetModel, { entry, context, storage }: Clus
   if (context.staleReason !== null && !(state && isBlockedWithoutQuorum(model, entry.id, state)))
     return stale;
   if (ceph === null || state === null) {
-    // Without the list of storages, the cluster may use Ceph too.
+    // If the storage list is unavailable, Ceph cannot be ruled out.
     return hasCephStorage(model, entry.id) || storage === null
       ? unknown(messages.valueUnknown())
       : notApplicable(messages.noCeph());

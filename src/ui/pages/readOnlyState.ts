@@ -10,8 +10,8 @@ import { commonMessages } from '../text/commonMessages.ts';
 const changePermissions = ['operate_guests', 'operate_nodes', 'manage_ha'] as const;
 
 /**
- * Returns the note for a page's header that the user cannot change a record's cluster, with a link that enables write
- * access if that would help. Returns nothing if the user can make changes, or if that is not known.
+ * Returns the Read-Only indicator for a page's header, with a link to enable write access if that would help. Empty if
+ * the user can make changes or the permissions are unknown.
  */
 export function readOnlyState(model: FleetModel, recordId: string): Span[] {
   const entry = model.entryOf(recordId);

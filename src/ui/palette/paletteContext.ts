@@ -19,7 +19,7 @@ const hasOfflineNode: ClusterTest = (model, entry) =>
 const isReadOnly: ClusterTest = (model, { connection, record }) =>
   checkWriteAccess(model.permissions(connection.id), record.key) !== null;
 
-/** Whether any guest passes a test that guests in an ordinary state never pass. */
+/** Whether any guest passes `test`. For speed, only the guests in `unusualGuests` are checked. */
 function hasUnusualGuest(model: FleetModel, clusterId: string, test: (guestId: string) => boolean): boolean {
   return [...model.index(clusterId).unusualGuests].some(test);
 }

@@ -49,7 +49,7 @@ function settingText(change: PlanChange): string {
   return (key === 'tags' && tagTexts(change).join(', ')) || changeText(withMemoryUnits(change));
 }
 
-/** Summarizes the settings that a change sets. Its diff has the parameters as Proxmox receives them. */
+/** Summarizes the settings that a planned change sets. The diff view shows the raw Proxmox parameters. */
 export function changesText({ op, changes }: Pick<PlanVerdict, 'op' | 'changes'>): string {
   const clone = op === 'create' ? cloneText(changes) : null;
   const omitted = op === 'create' ? [...labelKeys, ...(clone === null ? [] : cloneKeys)] : [];

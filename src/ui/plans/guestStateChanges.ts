@@ -38,8 +38,8 @@ export function captureGuestStates(
 }
 
 /**
- * Describes the first difference between two captures; `null` if there is none. The server runs stricter checks
- * before it applies a plan. This one only saves the user from confirming a plan that would be rejected.
+ * Describes the first difference between two sets of guest states; `null` if there is none. The server runs stricter
+ * checks before it applies a plan. This check only saves the user from confirming a plan that would be rejected.
  */
 export function describeStateChange(before: GuestStates, after: GuestStates): string | null {
   for (const [vmid, previous] of before) {

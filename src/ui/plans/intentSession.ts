@@ -30,7 +30,7 @@ export interface IntentSessionOptions extends IntentTargetOptions {
   readonly clock: Clock;
   readonly isTrusted: () => boolean;
   readonly newUuid: () => string;
-  /** `false` if the user cannot see the text, so that nothing refers to its lines. */
+  /** `false` if the document is not shown in an editor. The plan then omits line numbers. */
   readonly hasEditor?: boolean;
   /** Adds secrets, which a document must not contain, to a change before it is sent. */
   readonly addSecrets?: (diff: IntentDiff) => IntentDiff;

@@ -23,7 +23,7 @@ export function planVerdict({ plan, run, status, blockers }: PlanViewInput): Ban
   const counts = countVerdicts(plan.verdicts);
   const verdict = (tone: Tone, icon: string, summary: string, reason: string | null = null): Banner =>
     verdictBanner('plan/verdict', { tone, icon }, summary, reason);
-  // During an outage, blocked changes are usually a consequence, and its banner has the next step.
+  // Changes that are blocked during an outage are usually blocked by it, so show only the outage banner.
   if (counts.blocked > 0 && !blockers.some(isOutage))
     return verdict(
       'fail',

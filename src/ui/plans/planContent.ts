@@ -43,7 +43,7 @@ export function planContent(view: PlanView): PageContent {
 }
 
 function toButtons(name: string, button: PlanButton | null): ActionButton[] {
-  // The verdict, a banner or the state gives the reason.
+  // `isReasonShown` is set because the page already explains why the button is disabled.
   return button === null
     ? []
     : [{ ...pageButton(name, button.label, button.disabledReason), isReasonShown: true }];
@@ -91,7 +91,7 @@ function subjectOf({ label, node }: PlanRow): Line {
   return [{ strong: label }, ...(node === '' ? [] : [' ', { muted: planPageMessages.onNode({ node }) }])];
 }
 
-/** A warning or the reason for a block goes below the line, where it is never cut off. */
+/** Builds the line of a planned change. Warnings and errors go in the notes below it, which are never truncated. */
 function planLine(row: PlanRow): ChangeLine {
   const { sign, verdict, summary, changes, notes } = row;
   const isPermitted = verdict.code === planPageMessages.permitted.code;

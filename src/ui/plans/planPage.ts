@@ -21,7 +21,7 @@ import { toPlanView } from './toPlanView.ts';
 
 /** The page that shows the plan of an intent document, or a run. */
 
-/** An additional button of a plan that has not been applied. */
+/** An additional button that the page shows until the plan is applied. */
 export interface PlanAction {
   readonly name: string;
   readonly label: string;

@@ -69,7 +69,7 @@ export interface RunSection {
 
 export interface PlanView {
   readonly header: PageStatus;
-  /** Whether the plan can be applied; `null` if there is no plan, or if a header banner already gives the reason. */
+  /** The banner that says whether the plan can be applied; `null` if there is no plan or another banner explains it. */
   readonly verdict: Banner | null;
   /** For example, "shop.proxbox-intent.yaml → lab". */
   readonly subtitle: string;

@@ -11,7 +11,7 @@ import { blockedCauseMessages as messages } from './predictionPageMessages.ts';
 
 /** Finds the main reason why a failure or maintenance prediction reports a problem, and suggests a next step. */
 
-/** Why a prediction has a bad result, and what to do about it. */
+/** The cause of a predicted problem, and what to do about it. */
 export interface BlockedCause {
   readonly reason: string;
   readonly nextStep: string;

@@ -159,7 +159,10 @@ function subtitleText(failedNodes: readonly string[], cluster: string): string {
   return predictionPageMessages.failureSubtitle({ nodes, count: failedNodes.length, cluster });
 }
 
-/** Shows the `waits` outcome as down. It means that a resource keeps running only in a maintenance prediction. */
+/**
+ * Builds the row of a resource. After a node failure, `waits` means that the guest is down. During maintenance, it
+ * means that the guest keeps running.
+ */
 function failureOutcomeRow(predicted: ResourceOutcome): GuestOutcome {
   const row = outcomeRow(predicted);
   return predicted.fate === 'waits'

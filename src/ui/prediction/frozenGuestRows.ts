@@ -5,7 +5,7 @@ import { commonMessages } from '../text/commonMessages.ts';
 import { predictionPageMessages as messages } from './predictionPageMessages.ts';
 import type { GuestOutcome } from './predictionReport.ts';
 
-/** Adds prediction rows for guests that will hang on blocked storage. They replace a guest's row for a move. */
+/** Adds a row for each guest that will hang on blocked storage, replacing the guest's existing row if it has one. */
 export function withFrozenGuests(
   rows: readonly GuestOutcome[],
   frozen: readonly FrozenGuest[],

@@ -10,7 +10,7 @@ export function nodeListParams(names: readonly string[]): { nodes: string; count
   return { nodes: formatNameList(names.map(nameText), 3), count: names.length };
 }
 
-/** Names the offline nodes that were not selected, because the result would be inexplicable without them. */
+/** Returns a note that lists the unselected nodes that are already offline, because they also affect the result. */
 export function offlineNodeNotes(snapshot: ClusterSnapshot, selected: readonly string[]): string[] {
   const names = offlineNodeNames(snapshot).filter((name) => !selected.includes(name));
   return names.length === 0 ? [] : [messages.alreadyOffline(nodeListParams(names))];

@@ -56,7 +56,7 @@ export function countTile(
 
 type PredictedQuorum = Pick<WhatIf['quorum'], 'holds' | 'votesAfter' | 'neededVotes'>;
 
-/** Whether the cluster will keep quorum, but lose it with one more vote. */
+/** Whether the cluster will keep quorum, but would lose it if one more vote were lost. */
 export function hasNoSpareVote({ holds, votesAfter, neededVotes }: PredictedQuorum): boolean {
   return holds === true && votesAfter !== null && votesAfter === neededVotes;
 }
@@ -76,7 +76,7 @@ export function quorumTile(quorum: PredictedQuorum, detail: string): Tile {
   return { label: messages.quorumTile(), value, detail };
 }
 
-/** Returns the tile for guests that will hang because Ceph blocks, unless it is known that there are none. */
+/** Returns the tile for guests that will hang on blocked Ceph I/O. It is omitted if there are certainly none. */
 export function frozenTiles({ frozen, ceph }: Pick<WhatIf, 'frozen' | 'ceph'>): Tile[] {
   const isComplete = ceph === null || ceph.io === 'continues' || ceph.io === 'blocks';
   return isComplete && frozen.length === 0

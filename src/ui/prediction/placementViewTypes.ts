@@ -18,6 +18,6 @@ export interface PlacementView {
     readonly resources: string;
     readonly reason: string;
   }[];
-  /** Unknowns, one sentence each. */
+  /** Caveats about missing data, one sentence each. */
   readonly notes: readonly string[];
 }

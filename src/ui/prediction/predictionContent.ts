@@ -155,7 +155,9 @@ function nodeChoices(
   };
 }
 
-/** The usual label for current data would make a prediction look like an actual outage. */
+/**
+ * Returns the freshness for the header. Current data is relabeled, so that the page is not mistaken for live status.
+ */
 function dataState(context: PredictionContext): StateView {
   const { freshness } = context;
   return isCurrent(context)

@@ -57,6 +57,6 @@ export interface PredictionReport {
   readonly columns: readonly NodeColumn[];
   readonly outcomes: readonly GuestOutcome[];
   readonly timeline: readonly string[];
-  /** Unknowns and violated rules, one sentence each. */
+  /** Caveats about missing data and violated rules, one sentence each. */
   readonly notes: readonly string[];
 }

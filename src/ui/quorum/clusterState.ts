@@ -40,7 +40,10 @@ export function clusterState(model: FleetModel, context: ClusterContext, cluster
   };
 }
 
-/** A cluster whose Ceph health is unknown must not look healthy, although a missing privilege raises no warning. */
+/**
+ * Returns an unknown state if the cluster uses Ceph but its health is unknown, and otherwise `null`. A missing
+ * privilege raises no alarm, so the cluster would look healthy without this.
+ */
 function unknownCephState(
   model: FleetModel,
   { cluster: { ceph }, staleReason }: ClusterContext,

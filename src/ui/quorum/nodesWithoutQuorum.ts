@@ -6,8 +6,8 @@ import { rollUpMessages } from '../../domain/states/rollUpMessages.ts';
 /** Counts the nodes by state in a cluster that has lost quorum. */
 
 /**
- * Counts the nodes of a cluster without quorum as the connected node sees them. Unlike the cluster's other data, this
- * is current. Returns `null` for any other cluster.
+ * Counts the nodes of a cluster without quorum by the state that the responding node reports. These states stay current
+ * without quorum, unlike the cluster's other data. Returns `null` for any other cluster.
  */
 export function countNodesWithoutQuorum(model: FleetModel, clusterId: string): Tally | null {
   if (model.staleReason(clusterId) !== 'noQuorum') return null;

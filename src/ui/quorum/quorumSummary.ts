@@ -121,7 +121,7 @@ function alarmLabel(model: FleetModel, alarms: readonly Alarm[], nowMs: number):
 /** Lists the first affected guests, " (db-01, web-1, …)", unless the headline already names them. */
 function affectedGuestsSuffix({ tone, kind, impact, guests, headlineIncludesGuest }: Alarm): string {
   const names = guests.slice(0, 2).map(({ name }) => name);
-  // Naming two guests would mislead if the status of all is unknown.
+  // Omit the names if the guests' status is unknown, because they would appear to be the only ones affected.
   if (tone === 'unknown' || kind === 'unreachable' || kind === 'connection') return '';
   if (impact === null || names.length === 0 || headlineIncludesGuest === true) return '';
   return ` (${names.join(', ')}${guests.length > names.length ? ', …' : ''})`;
@@ -144,7 +144,7 @@ function backgroundOf(alarms: readonly Alarm[]): QuorumSummary['background'] {
   return alarms.some(({ kind }) => alarmKind(kind).isUrgentWarning === true) ? 'warning' : 'none';
 }
 
-/** Replaces the check mark and adds the alarm counts if the configuration of a cluster has risks. */
+/** Replaces the check mark with a warning icon and appends the alarm counts, if any alarm needs attention. */
 function withRisks(label: Label, alarms: readonly Alarm[]): Label {
   if (!alarms.some(needsAttention)) return label;
   const counts = severityCountsText(alarms);

@@ -15,7 +15,7 @@ export interface PickRow<Value> {
   readonly value: Value | null;
 }
 
-/** A backup, a problem to show in full, or the row that asks for the older backups of one guest. */
+/** The value of an item: a backup, an error message to display, or the Show Older Backups action. */
 export type BackupChoice = { readonly backup: ListedBackup } | { readonly problem: string } | 'older';
 
 /** Returns the guest that has a VMID now, if any. */
@@ -31,7 +31,7 @@ export function backupTime({ taken_at: takenAtS }: ListedBackup, nowMs: number):
   return year === new Date(nowMs).getFullYear() ? time : time.replace(/ (?=\S+$)/, ` ${year} `);
 }
 
-/** Returns the backups by VMID, the newest of each guest first, followed by the reasons why some may be missing. */
+/** Returns the backups sorted by VMID and then newest first, followed by warnings if the list is incomplete. */
 export function backupRows(list: BackupList, guestOf: GuestLookup, nowMs: number): PickRow<BackupChoice>[] {
   const rows = list.backups
     .toSorted((a, b) => (a.vmid ?? 0) - (b.vmid ?? 0))

@@ -36,7 +36,7 @@ export function isBlocking({ verdict }: PlanFinding): boolean {
 }
 
 /**
- * Returns the confirmation, the findings and the settings. A blocked restore has no confirmation.
+ * Returns the quick pick rows: the Restore action (omitted if the restore is blocked), the findings and the settings.
  *
  * @param existingGuest the label of the guest that the backup could overwrite
  */

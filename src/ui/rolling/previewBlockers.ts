@@ -19,7 +19,7 @@ const nextSteps: ReadonlyMap<string, () => string> = new Map([
   ['rollingGate.cephRecovering', messages.waitForCeph],
 ]);
 
-/** Returns the cause and the next step for the banner, and the blockers that the banner does not state. */
+/** Returns the banner's reason and next step, and the remaining blockers, which are listed below it. */
 export function summarizeBlockers(blockers: readonly RollingMessage[]): {
   readonly reason: string | null;
   readonly nextStep: string;

@@ -36,13 +36,13 @@ export class PreviewPage extends BasePage implements PageController {
   readonly #excluded = new Set<string>();
   #choice: RollingChoice;
   #result: { readonly preview: RollingPreview } | { readonly failure: string } | 'loading' | null = null;
-  /** The nodes of the last preview that included all of them, in the aggregator's order. */
+  /** The node order from the last preview that excluded no nodes. */
   #order: readonly string[] = [];
   #generation = 0;
   #acceptsRisks = false;
   #isStarting = false;
 
-  /** @param onRun called with the run that the page has started, or that the user wants to see instead. */
+  /** @param onRun called to show a run: the one that this page started, or the one that is already active. */
   constructor(
     address: PreviewAddress,
     services: PageServices,

@@ -172,7 +172,7 @@ export class ProgressPage extends BasePage implements PageController {
       this.#failure = error.message;
       throw error;
     });
-    // The Activity view and the prompts for manual steps use the slower poll of all runs.
+    // Refresh the shared poller too, because the Activity view and the manual step prompts depend on it.
     if (this.#poller.value?.run.state !== run.state) void this.#port.poller.refresh();
     return { run, atMs: this.#services.clock.now() };
   }

@@ -27,7 +27,7 @@ export function recordLink({ model, clusterId }: PageScope, record: string | num
   return model.record(id) === undefined ? label : linkTo(id, label);
 }
 
-/** Returns the expander of a node's row. The input's value is the node and the state to switch to. */
+/** Returns the expander of a node's row. Its input value is `+node` to expand the row, or `-node` to collapse it. */
 export function nodeExpander(
   scope: PageScope,
   node: string,
@@ -51,7 +51,7 @@ export function messageLines(kind: 'problem' | 'warning', list: readonly Rolling
   }));
 }
 
-/** Returns a table of guests with where they go, their downtime, and one more column unless it is empty. */
+/** Returns a table of guests with their action and downtime. `extraColumn` is omitted if all of its cells are empty. */
 export function guestList<Guest extends PlannedGuest>(
   scope: PageScope,
   caption: string,

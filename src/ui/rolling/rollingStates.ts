@@ -47,7 +47,7 @@ export function rollingUpdateState({ state, leftovers, warnings }: RollingUpdate
   );
 }
 
-/** Returns the state of a node or step. An active one shows why its run is not advancing. */
+/** Returns the state of a node or step. While the run is waiting or paused, the active one shows the run's state. */
 export function progressState(state: RollingStep['state'], run: RollingUpdate): StateView {
   if (state === 'active' && run.state !== 'running') return rollingUpdateState(run);
   const [tone, icon] = progressStyles[state];

@@ -274,8 +274,8 @@ const remedyRank = 5;
 const disabledRank = 10;
 
 /**
- * Returns the rank penalty for a rejection. One with a remedy has no penalty once the user has typed a name, so that
- * Enter does not select a similar name in another cluster.
+ * Returns the rank penalty for a rejection. A rejection with a remedy is not penalized once the user has typed a name.
+ * Otherwise, Enter could select a similarly named object in another cluster.
  */
 function rejectionRank(rejection: OperationRejection | null, words: readonly string[]): number {
   if (rejection === null) return 0;

@@ -27,7 +27,7 @@ export function parseQuery(query: string): readonly SearchTerm[] {
   return terms;
 }
 
-/** The properties that terms with a key test, in lowercase. */
+/** The lowercase properties that `key:value` terms are matched against. */
 export interface Facets {
   /** The displayed state and Proxmox's own state values. */
   readonly states: readonly string[];

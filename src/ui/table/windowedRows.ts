@@ -3,7 +3,7 @@ import { gridRowLimits } from '../../contract/grid.ts';
 /** Tracks the rows of a virtualized grid: their display order, the visible range and the selection. */
 export class WindowedRows<Row extends { readonly id: string }> {
   #rows: readonly Row[] = [];
-  /** The current order, if the displayed one differs from it. */
+  /** The up-to-date rows that will be shown when the order is unfrozen; `null` if they are already shown. */
   #pending: readonly Row[] | null = null;
   #isOrderFrozen = false;
   #first = 0;
@@ -32,7 +32,7 @@ export class WindowedRows<Row extends { readonly id: string }> {
     return { first, rows: this.#rows.slice(first, first + this.#count) };
   }
 
-  /** Shows other rows from the top, after the user has changed the filter or the order. */
+  /** Replaces the rows and scrolls to the top. Used when the filter or the sort order changes. */
   reset(rows: readonly Row[]): void {
     this.#first = 0;
     this.#show(rows);

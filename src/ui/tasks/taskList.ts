@@ -74,7 +74,7 @@ export function taskList(
   };
 }
 
-/** Returns who started a task: the person, if it was started through an aggregator, and the Proxmox user. */
+/** Returns the Proxmox user of a task, along with the aggregator user if the task was started through an aggregator. */
 export function taskUserText({ actor, user }: Pick<GuestTask, 'actor' | 'user'>): string {
   const account = user === null ? commonMessages.notReported() : nameText(user);
   return actor == null ? account : messages.actorVia({ actor: nameText(actor), user: account });

@@ -5,7 +5,7 @@ import { backupStepMessages as messages } from './backupStepMessages.ts';
 /** The recommended fix for a backup problem. */
 export interface BackupRemedy {
   readonly nextStep: string;
-  /** Whether a new backup of the guest solves the problem. A stalled task blocks all backups on its node. */
+  /** Whether running a new backup of the guest would solve the problem. */
   readonly needsBackup: boolean;
 }
 

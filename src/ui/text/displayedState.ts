@@ -16,8 +16,9 @@ import { quorumLossMessages } from './quorumLossMessages.ts';
 /** Combines a record's own state with the alarms that affect it into the state that views show. */
 
 /*
- * The model evaluates a record from its own data, and the alarms build on that. Views show more: a node's alarms, a
- * storage's Ceph, the outage of a guest's node, and a loss of quorum. They read states here, and not from the model.
+ * The model derives a record's state from that record alone, and alarms are computed from those states. The displayed
+ * state also reflects a node's alarms, a storage's Ceph health, an offline node and a loss of quorum. Views should get
+ * states from this module rather than from the model.
  */
 
 /** Adds the problems that a record's own state does not reflect. Returns `baseState` if there are none. */
@@ -45,7 +46,7 @@ export function isOnOfflineNode(model: FleetModel, id: string, { code }: StateVi
   );
 }
 
-/** Returns the state of a guest that is down, may be down or is idle in a cluster without quorum. */
+/** Returns the state of a guest in a cluster without quorum if it is down, may be down, or was stopped on purpose. */
 function stateWithoutQuorum(model: FleetModel, clusterId: string, id: string): StateView | undefined {
   if (!hasLostQuorum(model, clusterId)) return undefined;
   return outagesWithoutQuorum(model, clusterId).get(id) ?? idleStateWithoutQuorum(model, id);
@@ -67,7 +68,7 @@ export function displayedGuestState(
   );
 }
 
-/** Returns the state of an HA resource on a page. If its guest is down with its node, it says what HA will do. */
+/** Returns the state of an HA resource for a page. If the guest's node is offline, the state says what HA will do. */
 export function displayedResourceState(
   model: FleetModel,
   clusterId: string,
@@ -92,7 +93,7 @@ export function displayedState(model: FleetModel, id: string): StateView | undef
   );
 }
 
-/** Returns the health by which a record is counted, filtered and ranked. It ignores the age of the data. */
+/** Returns the health that is used to count, filter and rank a record. It ignores the age of the data. */
 export function displayedHealth(
   model: FleetModel,
   id: string,

@@ -81,8 +81,8 @@ function statesOnNode(model: FleetModel, clusterId: string, node: string) {
 }
 
 /**
- * Returns the state of a template, or of a guest that was stopped on purpose, in a cluster without quorum; `undefined`
- * for any other guest. It is the same on all nodes, although Proxmox reports no status for those that are unreachable.
+ * Returns the state of a template or an intentionally stopped guest in a cluster without quorum; `undefined` for any
+ * other guest. Proxmox reports no status for guests on unreachable nodes, so their last known status is used.
  */
 export function idleStateWithoutQuorum(model: FleetModel, id: string): StateView | undefined {
   const guest = model.guest(id);

@@ -2,8 +2,8 @@ import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { failureToleranceMessages } from '../../domain/states/failureToleranceMessages.ts';
 
 /**
- * Whether a cluster's failure tolerance is an estimate during an outage. The prediction's missing inputs are then
- * likely to matter, so the result is shown as a warning.
+ * Whether a cluster's failure tolerance is only an estimate while a node is offline or a critical alarm is active. The
+ * estimate is less reliable then, so it is shown as a warning.
  */
 export function isToleranceUncertain(model: FleetModel, clusterId: string): boolean {
   return (

@@ -4,7 +4,7 @@ import type { HaResource } from '../../contract/model/placement.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { RecordedState } from './recordedStates.ts';
 
-/** Returns the current state of a timeline subject in the vocabulary of recorded events; `null` if it is unknown. */
+/** Returns the current state of a timeline subject, in the format of recorded events; `null` if it is unknown. */
 export function currentState(model: FleetModel, entry: ClusterEntry, subject: string): RecordedState | null {
   const reason = model.staleReason(entry.id);
   const { quorum, master, fencing } = entry.record;

@@ -11,7 +11,9 @@ export interface EventGroup {
   readonly guests: readonly EventGroup[];
 }
 
-/** An event that follows within this time joins the group, because Proxmox's lists are polled at different times. */
+/**
+ * The maximum gap between two events of a group. Related changes are detected by separate polls, at different times.
+ */
 const maxGapMs = 90_000;
 
 const transitionalStates: ReadonlySet<string | null> = new Set([

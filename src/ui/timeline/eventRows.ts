@@ -116,7 +116,7 @@ export function changeText(event: FleetEvent): string {
 /** If an event may have occurred more than this long before it was detected, its row says so. */
 const maxTimeUncertaintyMs = 60_000;
 
-/** A lost connection is recorded with the code of its error. */
+/** Returns an event's detail text. For a lost connection, the recorded error code is converted to a message. */
 function recordedDetail({ kind, to, detail }: FleetEvent): string | null {
   if (kind === 'task' || detail === null || detail === 'began') return null;
   if (kind !== 'reading' || to !== 'lost') return detail;

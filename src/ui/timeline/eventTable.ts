@@ -53,7 +53,7 @@ function areAllKindsSelected({ kinds }: TimelineFilter): boolean {
   return kinds.length === fleetEventKinds.length;
 }
 
-/** Returns the number in the table's heading, in which related events count as one. */
+/** Returns the number of top-level rows. A group of related events counts as one. */
 export function eventRowCount(input: TimelineInput): number {
   return visibleGroups(input).length;
 }
@@ -65,7 +65,7 @@ export function eventTable(input: TimelineInput): TableModel {
   const isSingleCluster = filter.cluster !== allClusters;
   const byKey = new Map(entries.map((entry) => [clusterKeyOf(entry), entry]));
   const wasRequested = requestedStops(snapshot.events, nowMs);
-  /** If the token cannot see all tasks, a hidden task may have requested the stop. */
+  /** Whether a guest stopped without a task. False if the token cannot see all tasks, because one may be hidden. */
   const isUnexpected = (item: FeedEvent, entry: ClusterEntry | undefined): boolean =>
     item.event.kind === 'guest' &&
     item.event.to === 'stopped' &&

@@ -167,7 +167,7 @@ function clusterSubjects(
   return [...clusterWide, ...[...new Set([...nodes, ...subjectsWithEvents])].sort(compareNatural)];
 }
 
-/** Returns the guests that have events, and those whose node has been offline since before the time range. */
+/** Returns the VMIDs of the guests that have events or are currently down because their node is offline. */
 function guestsOf(model: FleetModel, entry: ClusterEntry, events: EventsBySubject): number[] {
   const vmidsWithEvents = [...events.keys()].flatMap((subject) => {
     const guestVmid = /^(?:vm|ct|guest):(\d+)$/.exec(subject)?.[1];

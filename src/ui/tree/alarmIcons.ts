@@ -21,7 +21,7 @@ export function alarmOfRow(model: FleetModel, clusterId: string, rowId: string):
     .find((alarm) => records.includes(alarm.recordId) && needsAttention(alarm));
 }
 
-/** Returns an alarm as a fact of the row with this label. The alarm's subject is omitted if it repeats the label. */
+/** Converts an alarm to a part of a row's description. The alarm's subject is omitted if it equals the row's label. */
 export function alarmRowFact(alarm: Alarm, label: string): Required<Omit<DetailedFact, 'isOptional'>> {
   const subject = alarm.subject === label ? null : alarm.subject;
   return {

@@ -83,7 +83,7 @@ function tallyOfRows(model: FleetModel, clusterId: string, rows: readonly Listed
   for (const row of rows) {
     const rowId = rowOf(model, row.rowId);
     const { guestId = rowId } = row;
-    // Fast path for long lists: most guests add nothing to the state of their HA resource.
+    // Fast path for long lists: a healthy guest never overrides the state of its HA resource.
     const isPlain = guestId === rowId || toneRank[index.health(guestId)?.state.tone ?? 'neutral'] === 0;
     const primaryId = isPlain ? rowId : primaryRecord(model, rowId);
     const health = displayedHealth(model, primaryId, index.health(primaryId));

@@ -28,9 +28,9 @@ import { type RenderedRow, toRow } from './treeRowParts.ts';
 /** Renders the cluster and connection rows of the Clusters tree. */
 
 /**
- * Renders a cluster with its alarms, or else its quorum. Elapsed times are in minutes, never seconds: while the
- * editor redraws a row it briefly drops all rows below it, and a context menu command clicked at that moment receives
- * no row.
+ * Renders a cluster with its alarms, or its quorum if it has none. Elapsed times are shown in minutes to keep redraws
+ * rare. While VS Code redraws a row, it briefly discards the descendants, and a context menu command invoked on one of
+ * them gets no argument.
  */
 export function clusterRow(
   model: FleetModel,
@@ -85,10 +85,10 @@ function screenReaderFact(text: string | null): RowFact {
 }
 
 /**
- * Returns an alarm's condition and the number of other alarms. If space allows, it includes the guests that are down
- * with a node, and the age of stale data.
+ * Returns an alarm's headline and the number of other alarms. If space allows, it includes the guests on an offline
+ * node, and the age of stale data.
  *
- * @param mergedCount the number of alarms that `alarm` covers, out of the cluster's `total`.
+ * @param mergedCount the number of alarms that were merged into `alarm`, out of the cluster's `total`.
  * @param nowMs the time for the alarm's age; `null` to omit the age.
  */
 function alarmFact(alarm: Alarm, mergedCount: number, total: number, nowMs: number | null): RowFact {

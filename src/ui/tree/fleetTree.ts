@@ -204,7 +204,7 @@ class ModelTree implements FleetTree {
       .filter((id) => model.record(id) !== undefined);
   }
 
-  /** Invalidates the rows that show an alarm or the Ceph health of a cluster, or that did so until now. */
+  /** Invalidates the rows that currently show, or previously showed, one of a cluster's alarms or its Ceph health. */
   #invalidateAlarmSubjects(clusterId: string, rows: Set<string>): void {
     const subjects = this.#model.alarms
       .forCluster(clusterId)

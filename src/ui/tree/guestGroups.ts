@@ -15,7 +15,7 @@ export interface GuestGroupsSource {
 }
 
 interface CachedGroup {
-  /** All guests of the group when its rows were listed. */
+  /** All guests of the group at the time of caching, including those that the filter hides. */
   readonly guestIds: ReadonlySet<string>;
   readonly rowIds: readonly string[];
 }
@@ -28,9 +28,9 @@ const noDisplayedStates: ReadonlyMap<string, string> = new Map();
  */
 export class GuestGroups {
   readonly #source: GuestGroupsSource;
-  /** The groups that were listed, by cluster id and row id. */
+  /** The cached groups, by cluster id and row id. */
   readonly #clusters = new Map<string, Map<string, CachedGroup>>();
-  /** The result of {@link displayedStateGroups} that the listed groups are based on, by cluster id. */
+  /** The result of {@link displayedStateGroups} that the cached groups are based on, by cluster id. */
   readonly #displayedStates = new Map<string, ReadonlyMap<string, string>>();
   #grouping: GuestGrouping = 'automatic';
 

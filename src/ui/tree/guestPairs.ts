@@ -5,7 +5,7 @@ import { guestStateMessages } from '../../domain/states/guestStateMessages.ts';
 
 /** Maps between a guest and its HA resource, which share one tree row. The row has the resource's ID. */
 
-/** Returns the id of a guest's HA resource, or else the id itself. */
+/** Returns the row id for a record: the id of the HA resource if the record is an HA guest, and otherwise `id`. */
 export function rowOf(model: FleetModel, id: string): string {
   return (id.startsWith('guest:') ? model.resourceIdOf(id) : undefined) ?? id;
 }

@@ -30,7 +30,7 @@ import { type RenderedRow, toRow } from './treeRowParts.ts';
 
 /** Renders the tree rows of HA resources, guests, storages, HA rules and HA groups. */
 
-/** Where and when a row is shown. */
+/** The context in which a row is rendered. */
 export interface MemberLocation {
   readonly clusterId: string;
   readonly nowMs: number;
@@ -66,7 +66,7 @@ const runningCodes: ReadonlySet<string> = new Set([
   nodeStateMessages.online.code,
 ]);
 
-/** The states that describe the guest, although its HA resource shows them too. */
+/** Outage states. They apply to the guest itself, so a row shows them without the "HA" prefix. */
 const outageCodes: ReadonlySet<string> = new Set([
   downGuestMessages.nodeOffline.code,
   downGuestMessages.down.code,

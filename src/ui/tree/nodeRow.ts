@@ -43,7 +43,7 @@ export function nodeRow(
   const alarm = isStale || state.tone === baseTone ? undefined : alarmOfRow(model, location.clusterId, id);
   const nodeFact =
     alarm?.tone === state.tone ? alarmRowFact(alarm, name) : stateFact(state, nodeRowLabel(node, state));
-  // The guests of a failed node have no problem of their own.
+  // Do not count guest problems on a failed node, because they follow from the node's failure.
   const problems =
     isStale || isProblemTone(baseTone) ? null : countGuestProblems(model, location.clusterId, guests);
   const [worst] = problems?.categories ?? [];

@@ -16,8 +16,8 @@ export interface DetailedFact {
 export type RowFact = string | null | DetailedFact;
 
 /**
- * The number of characters that the label and the description share beside a badge, by the prefix of the row's id.
- * Nested rows have less space. A description keeps `minimum` characters however long the label is.
+ * The available width in characters, by the prefix of the row id. `total` is for the label and the description of a row
+ * with a badge; nested rows have less. `minimum` is reserved for the description.
  */
 const widths: Readonly<Record<string, { readonly total: number; readonly minimum: number }>> = {
   cluster: { total: 32, minimum: 16 },

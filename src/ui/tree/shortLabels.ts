@@ -63,7 +63,7 @@ const briefLastKnownStates: ReadonlyMap<unknown, () => string> = new Map<unknown
   [nodeStateMessages.online.code, treeMessages.wasOnline],
 ]);
 
-/** Returns a state as a fact that shrinks to a word or two. */
+/** Converts a state to a part of a row's description, with shorter variants for narrow rows. */
 export function stateFact(state: StateView, text = state.label): DetailedFact {
   const { code, params, label, shortLabel } = state;
   const brief =
@@ -73,7 +73,7 @@ export function stateFact(state: StateView, text = state.label): DetailedFact {
   return { text, shorterTexts: [label, shortLabel, ...(brief === undefined ? [] : [brief()])] };
 }
 
-/** Returns the number of records in a problem category, such as "2 waiting for fencing", as a fact that can shrink. */
+/** Formats the count of a problem category, such as "2 waiting for fencing", with a shorter variant for narrow rows. */
 export function categoryFact({ category, count }: { category: string; count: number }): DetailedFact {
   return { text: `${count} ${category}`, shorterTexts: [treeMessages.affected({ count })] };
 }

@@ -120,7 +120,7 @@ export class TreeLists {
         if (name === 'storages' && index.ids.storage.size === 0 && missingPrivilegeIn(cluster, name) === null)
           return false;
         if ((name === 'groups' || name === 'rules') && !placement.includes(name)) return false;
-        // If nodes list their guests, this category only holds those without a listed node, and its placeholder.
+        // If guests are listed under their nodes, this category has only a placeholder and guests on unknown nodes.
         if (name === 'guests' && !this.#members.hasCombinedGuestList)
           return this.guestGroups(clusterId).length > 0 || this.#placeholderKind(clusterId, name) !== null;
         if (this.#members.members(clusterId, name).length > 0) return true;

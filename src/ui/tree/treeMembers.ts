@@ -99,7 +99,7 @@ export class TreeMembers {
     return getOrCompute(this.#rowCache, categoryId(clusterId, name), () => {
       const index = this.#model.index(clusterId);
       const knownIds = this.track(clusterId);
-      // A record that is missing now counts as new, even if it returns before its removal is reported.
+      // Forget records that no longer exist, so that one that is re-added before the removal event is treated as new.
       for (const id of knownIds) if (index.fields(id) === undefined) knownIds.delete(id);
       return sortMemberIds(index.ids[kind], kind)
         .map((id) => ({ rowId: this.rowOf(id), guestId: guestInRow(this.#model, id) }))
@@ -109,7 +109,7 @@ export class TreeMembers {
 
   /** Returns the ids of a category's rows that match the filter. */
   members(clusterId: string, name: CategoryName): readonly string[] {
-    // Alarms and Ceph make a node or storage a problem without changing its record.
+    // Alarms and Ceph health can change whether a node or storage matches, even if its record has not changed.
     if (this.#matches.filter.problemsOnly && (name === 'nodes' || name === 'storages')) {
       for (const { rowId } of this.allRows(clusterId, name)) this.#matches.update(rowId);
       this.#visibleCache.delete(categoryId(clusterId, name));

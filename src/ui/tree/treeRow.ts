@@ -55,7 +55,7 @@ export interface TreeFilter {
   readonly showTemplates: boolean;
 }
 
-/** The Clusters tree, independent of the editor API. All methods are synchronous. */
+/** The Clusters tree, independent of the editor API. All methods except `tooltip` are synchronous. */
 export interface FleetTree extends Disposable {
   /** Returns the ids of a row's children, or of the roots for `null`. */
   children(id: string | null): readonly string[];

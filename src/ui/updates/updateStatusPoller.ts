@@ -15,7 +15,7 @@ import { updateMessages as messages } from './updateMessages.ts';
 const intervalMs = 30_000;
 const loadingIntervalMs = 1_000;
 
-/** The accepted age of a node's status. Package lists are expensive for a node, and change about once a day. */
+/** The maximum age of a node's cached status. Listing packages is expensive, and they change about once a day. */
 const maxAgesS = { onRefresh: 0, onShow: 60, onPoll: 600 };
 
 /** The status of one cluster as a page shows it. */
@@ -96,7 +96,7 @@ export class UpdateStatusPoller implements Disposable {
     }
   }
 
-  /** Makes the servers read their nodes again. */
+  /** Polls immediately, bypassing the servers' caches. */
   refresh(): void {
     for (const server of this.#servers.values()) {
       server.maxAgeS = maxAgesS.onRefresh;

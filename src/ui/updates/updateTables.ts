@@ -90,7 +90,7 @@ export function updateTiles(clusters: readonly ClusterView[]): Tile[] {
   ];
 }
 
-/** Explains why the updates of some nodes are not fully known, with one line for each of the first reasons. */
+/** Explains why some nodes could not be fully checked, with one line per reason, up to `maxReasons`. */
 export function notCheckedReasons(clusters: readonly ClusterView[]): string[] {
   const nodesByReason = new Map<string, string[]>();
   for (const { name: cluster, result, nodes } of clusters) {

@@ -50,7 +50,7 @@ export async function interruptedChangeResult(
       unverifiedResult: () =>
         interruptedUnknownResult(applyResultMessages.guestUnreadable({ vmid: diff.payload.vmid })),
     };
-    // The settings may have been sent long after the step began, so the search starts now.
+    // The settings may have been sent long after the step began, so the search timeout is measured from now.
     const sent = { sentMs: Number.POSITIVE_INFINITY, earlierTasks: null };
     return taskRunner.finish(job, { ...interrupted, sent }, context);
   };

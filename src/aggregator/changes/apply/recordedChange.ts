@@ -13,7 +13,7 @@ const schema = z.object({
   payload: guestPayloadSchema,
   path: z.string().nullable(),
   keys: z.array(z.string()),
-  /** The unverifiable keys. Released versions stored them under this name. */
+  /** Holds `unverifiableKeys`. The field keeps this name for compatibility with stored runs. */
   hidden: z.array(z.string()),
 });
 

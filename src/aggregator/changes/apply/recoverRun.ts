@@ -34,7 +34,7 @@ export interface RecoverRunOptions {
     cluster: IntentCluster,
     context: Pick<TaskContext, 'isStopped' | 'onTask' | 'isCancelled'>,
   ) => Promise<ChangeResult | null>;
-  /** How the remaining steps of a run are executed; `null` for a run that cannot continue. */
+  /** Returns the executor for the remaining steps of a run, or `null` if the run cannot be resumed. */
   readonly continuationOf: (run: RunRecord, cluster: IntentCluster) => RunWork | null;
 }
 

@@ -41,7 +41,7 @@ export function toWireApprovalRequest(
     approved_at: seconds(record.approved_at_ms),
     executed_at: seconds(record.executed_at_ms),
     tagged: record.tagged === null ? null : record.tagged === 1,
-    // Earlier releases stored the description with its secrets.
+    // Earlier releases stored the snapshot's description unredacted.
     snapshot: backup === undefined ? redactResponse(record.target) : null,
     ...(backup === undefined ? {} : { backup }),
     metadata_snapshot: record.snapshot,

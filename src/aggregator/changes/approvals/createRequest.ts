@@ -154,7 +154,7 @@ export async function createRequest(
       { deletion_request_id: open?.id ?? null },
     );
   }
-  // The request exists, so an audit log entry that stays open must not fail the call.
+  // The request has been created, so the call must succeed even if the audit log entry cannot be completed.
   await journal
     .complete(entry, { result: 'succeeded', outcome: { deletion_request_id: created.id } })
     .catch((error: unknown) =>

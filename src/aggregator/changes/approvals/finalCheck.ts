@@ -10,7 +10,7 @@ import { guestUnreadable, type LiveGuests } from './liveGuests.ts';
 
 /** The final check of a guest before an approved request is sent to Proxmox. */
 
-/** Rejection reasons that resolve without any change to the guest. */
+/** Rejection reasons that are expected to clear by themselves. */
 const temporaryReasons: ReadonlySet<string> = new Set([
   'cluster_unreachable',
   'not_quorate',

@@ -4,7 +4,7 @@ import { mbToGib } from '../normalizeNetBoxDiff.ts';
 import { isDiskKey } from './deviceRules.ts';
 import { parseGib } from './devices.ts';
 
-/** Determines which disk a size without a disk name applies to. */
+/** Determines which disk to resize when a change gives a size but no disk name. */
 
 /**
  * Resolves `disk_gb` to a named disk: the first in the boot order, or the only one. Guessing `scsi0` would add an

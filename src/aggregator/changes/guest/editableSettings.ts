@@ -9,7 +9,7 @@ import { hasFixedSize } from './existingDisk.ts';
 import { defaultSettings, parseMemoryMib } from './guestChanges.ts';
 import { parseTags, pendingTag } from './tags.ts';
 
-/** Returns the settings of a configuration as a user sees them before an edit, with Proxmox's defaults. */
+/** Extracts the editable settings from a guest's configuration, and fills in Proxmox's defaults. */
 export function editableSettings(
   kind: GuestKind,
   configured: Readonly<Record<string, string>>,

@@ -59,7 +59,7 @@ export function resolveNetBoxFields(
       });
   }
   const notes = live.description ?? null;
-  // NetBox has the redacted title, or the original one if an earlier release wrote it.
+  // The title in NetBox is redacted, unless an earlier release synced it. Accept both forms as unchanged.
   const titles = [notes, redactFreeText(notes ?? '')].map((text) => notesOf(text).title);
   if (title !== undefined && !isPlaceholderDescription(title) && !titles.includes(title)) {
     const [, ...others] = (notes ?? '').trim().split('\n');

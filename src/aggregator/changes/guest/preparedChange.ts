@@ -41,7 +41,7 @@ export interface PreparedChange {
   readonly changes: readonly PlanChange[];
   readonly ha: readonly HaConsequence[];
   readonly calls: readonly PreparedCall[];
-  /** The diff with its disks resolved, if the original left them implicit. */
+  /** The diff with explicit disk keys, if the original gave a size without naming the disk. */
   readonly resolvedDiff?: ParsedDiff;
   /** The size of the guest after the change. Absent unless the change creates a guest, or sets its memory or cores. */
   readonly size?: GuestSize;

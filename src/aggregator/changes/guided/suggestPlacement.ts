@@ -128,8 +128,8 @@ async function checkNode(
 }
 
 /**
- * Returns the storages to try, best first. `undefined` keeps the storage of the template. Shared storage lets the guest
- * migrate and fail over, but one that also holds backups should not hold the guest if there is another.
+ * Returns the storages to try, best first. `undefined` keeps the storage of the template. Shared storages come first,
+ * because they let the guest migrate and fail over. Within each group, storages that also hold backups come last.
  */
 function storageCandidates(
   { storage, template_vmid: templateVmid, full_clone: isFull }: PlacementRequest,

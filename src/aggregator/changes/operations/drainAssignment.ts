@@ -50,7 +50,7 @@ export class DrainAssignment {
   readonly #nodeBySid = new Map<string, string>();
   #simulation: ReturnType<typeof simulateDrain> | undefined;
 
-  /** @param snapshot the cluster's records, for the node that HA would select. */
+  /** @param snapshot the cluster state, used to predict which target node HA would select. */
   constructor(rules: LiveHaRules, node: string, snapshot: ClusterSnapshot | null, guests: AssessedGuests) {
     this.#guests = guests;
     this.#rules = rules;
@@ -58,7 +58,7 @@ export class DrainAssignment {
     this.#snapshot = snapshot;
   }
 
-  /** Returns what happens to a guest, and reserves what it occupies on its target. */
+  /** Decides what to do with a guest, and reserves its resources on the target node. */
   decide(sid: string): DrainDecision {
     const partnerDecision = this.#partnerDecisions.get(sid);
     if (partnerDecision !== undefined) return partnerDecision;
@@ -184,7 +184,7 @@ function asPartnerFinding(vmid: number, found: PlacementFinding): PlacementFindi
     : [{ ...found, text: messages.partnerAtRisk({ vmid, reason }) }];
 }
 
-/** Returns whether a blocker depends on other guests or ends in maintenance mode, and so justifies no shutdown. */
+/** Whether a blocker depends on other guests or is lifted by maintenance mode, and so does not justify a shutdown. */
 function isAvoidable({ topic }: PlacementFinding): boolean {
   return topic === 'haPartner' || topic === 'storageSpace' || topic === 'haFailback';
 }

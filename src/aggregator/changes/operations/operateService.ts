@@ -131,7 +131,10 @@ export class OperateService {
     );
   }
 
-  /** Returns how an interrupted run continues, under the key that started it; `null` for a run that cannot continue. */
+  /**
+   * Returns the executor that resumes an interrupted run with the API key that started it, or `null` if the run cannot
+   * be resumed.
+   */
   continuationOf(
     { key_id: keyId, actor: name, drain_node: drainNode }: RunRecord,
     cluster: IntentCluster,

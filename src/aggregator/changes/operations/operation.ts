@@ -94,7 +94,9 @@ export interface Operation<Target extends Subject, Options> {
   isRecorded?(subject: Target, options: Options, sent: SentOperation): boolean | null;
   /** Whether HA, or another task, is still working toward the intended state; `null` if not. */
   progress?(subject: Target, api: ClusterApi): Progress | null | Promise<Progress | null>;
-  /** Whether another operation has interrupted its task and is about to reach the same state. */
+  /**
+   * Whether another operation has aborted this one's task and will reach the same state, as a stop does to a shutdown.
+   */
   isOverruled?(subject: Target, api: ClusterApi): Promise<boolean>;
   /** Whether the intended state is stable yet. `first` is the subject as it was when that state was first seen. */
   isSettled?(subject: Target, first: Target, options: Options): boolean;

@@ -31,7 +31,7 @@ export interface OperationJobOptions<Target extends Subject, Options> {
   readonly record: () => SentRecord;
   readonly clock: Clock;
   readonly context: TaskContext;
-  /** Whether the aggregator stopped around the time of the call. */
+  /** Whether the job verifies a call that was interrupted when the aggregator stopped. */
   readonly isRecovery: boolean;
 }
 
@@ -158,7 +158,7 @@ export class OperationJob<Target extends Subject, Options> implements TaskJob<Ch
     const { operation, isRecovery } = this.#options;
     if (operation.isVerifiedByTask === true) return false;
     if (call.state !== 'unknown') return call.state === 'ok';
-    // A recovery has already waited during its search.
+    // Recovery has already waited while it searched for the task.
     if (isRecovery && isRecorded === false) return false;
     // Without a task, wait only for idempotent operations. A new snapshot or clone could have been created by another
     // user.
@@ -208,7 +208,10 @@ export class OperationJob<Target extends Subject, Options> implements TaskJob<Ch
     return isInDesiredState ? noOpResult(operation, current, options) : null;
   }
 
-  /** Reports the progress of the task that does the work. Without such a task, the wait is bounded. */
+  /**
+   * Reports the progress of the task that does the work. Returns `false` once no such task has been seen for {@link
+   * maxQueuedMs}.
+   */
   async #isProgressing({ node, vmid }: Target, { taskTypes: types }: Progress): Promise<boolean> {
     const { clock, context } = this.#options;
     const { api } = context.cluster;

@@ -34,7 +34,7 @@ export function noOpResult<Target extends Subject, Options>(
   return { outcome: null, status: 'skipped', reason: 'already_so', message };
 }
 
-/** The result of an operation that failed for a known reason. Recovery advice means that it was partly done. */
+/** The result of an operation that failed for a known reason. With a `recoveryHint`, it counts as partly done. */
 export function failedResult(message: string, recoveryHint: string | null): ChangeResult {
   return recoveryHint === null
     ? rejectedResult(message)
@@ -46,7 +46,7 @@ export interface FailureDetails {
   readonly waitedMs: number;
   readonly isRecovery: boolean;
   readonly isRecorded: boolean | null;
-  /** Whether its effect would show in the subject. */
+  /** Whether success can be observed in the subject's state, rather than only in the task's result. */
   readonly hasVisibleEffect: boolean;
   readonly recoveryHint: string | null;
   readonly cancelHint: string | null;

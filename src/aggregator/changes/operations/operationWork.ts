@@ -37,12 +37,12 @@ const temporaryReasons = new Set([otherRunReason, 'journal_unavailable']);
  */
 const clusterWideReasons = new Set(['no_quorum', 'writes_disabled', 'endpoint_writes_disabled']);
 /**
- * Like the cluster-wide reasons, but possibly limited to one node. After a user resumes the paused run, they fail the
- * step instead.
+ * Failure reasons that may affect only one node. An interrupted run retries them too, until it times out and pauses.
+ * Once a user has resumed the run, they fail the step.
  */
 const perNodeReasons = new Set(['cluster_unreachable', 'node_offline']);
 
-/** Returns how the steps of a `POST /operate` run are executed. */
+/** Creates the step executor and the retry policy of a `POST /operate` run. */
 export function createOperationWork(options: OperationWorkOptions): RunWork {
   const { cluster, drainNode, canContinue, wasInterrupted } = options;
   return {
@@ -84,7 +84,7 @@ function withMigrationLock(
     const holder = await control.withStoreRetry(() => claims.claimMigration(cluster.key, vmid, item));
     if (holder !== null) {
       const { code, message } = alreadyMigratingBlocker(vmid);
-      // Waiting must not turn into a second migration that the user did not intend.
+      // Retry only for a drain or the same target. Otherwise, the guest would be migrated a second time.
       const hasSameTarget = drainNode !== null || migrationTargetOf(holder) === migrationTargetOf(item);
       return canContinue && hasSameTarget
         ? failItem(item, clock, otherRunReason, migrationCheckMessages.otherRunMigrating({ vmid }))

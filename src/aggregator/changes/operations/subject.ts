@@ -38,13 +38,15 @@ export interface SubjectKind<Target extends Subject> {
   label(name: SubjectRef): string | null;
   /**
    * Reads the subject; `null` when it does not exist. Rejects with `HttpFailure` when it cannot be read, and with
-   * `NodeOfflineError` when reading it would need a node that `isOffline`.
+   * `NodeOfflineError` when it is on a node that `isOffline` reports as offline.
    */
   read(
     api: ClusterApi,
     name: SubjectRef,
     isOffline?: (node: string) => Promise<boolean>,
   ): Promise<Target | null>;
-  /** Reads the subject's inputs to the shared preconditions. Rejects with `HttpFailure`. */
+  /**
+   * Reads the state that the preconditions of all operations check, such as a guest's lock. Rejects with `HttpFailure`.
+   */
   conditions?(subject: Target, api: ClusterApi): Promise<Omit<OperationConditions, 'isQuorate'>>;
 }

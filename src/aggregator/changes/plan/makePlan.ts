@@ -34,7 +34,10 @@ import { prepareUpdate } from './prepareUpdate.ts';
 
 export type OpenRequest = Pick<ApprovalRequestRecord, 'id' | 'action'>;
 
-/** Returns the inputs of predictions with the configurations of these guests, or `null` if the cluster has no records. */
+/**
+ * Returns a cluster snapshot for predictions that includes the configurations of these guests, or `null` if the cluster
+ * has not been loaded.
+ */
 export type ReadSnapshot = (cluster: string, vmids: ReadonlySet<number>) => Promise<ClusterSnapshot | null>;
 
 /** The inputs of a plan other than its changes. */
@@ -291,7 +294,7 @@ function toVerdict(diff: ParsedDiff | InvalidDiff, prepared: PreparedChange): Pl
     message:
       worst?.message ??
       (prepared.isNoChange ? planFindingMessages.noChange() : planFindingMessages.readyToApply()),
-    // Notes describe the result of a change, and a blocked change has none.
+    // Omit the notes of a blocked change, because they describe what applying it would do.
     findings: prepared.findings.filter(
       ({ verdict }) => verdict !== 'permitted' || worst?.verdict !== 'blocked',
     ),

@@ -133,7 +133,7 @@ function changesOf(params: PveParams): PlanChange[] {
   }));
 }
 
-/** The JSON keys are part of stored plan fingerprints and must not change. */
+/** Returns the fingerprint of a creation. The JSON keys are part of stored plan fingerprints and must not change. */
 function creationFingerprint(existingName: string | null, templateDigest: string): string {
   return JSON.stringify({ takenBy: existingName, templateDigest });
 }

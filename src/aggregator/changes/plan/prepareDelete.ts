@@ -95,7 +95,7 @@ export async function prepareDelete(
     findings.push(warning('guest_locked', planFindingMessages.lockedBeforeDeletion({ vmid, lock })));
   const ha = await haConsequencesOfDeletion({ kind: diff.kind, vmid, node }, facts.ha, probe);
   if (ha === null) findings.push(blocked('ha_unknown', planFindingMessages.haEffectUnknown()));
-  // The guest list has no name for a new guest, and the old one for a renamed guest, for up to 10s.
+  // Prefer the name in the configuration. The resource list lags by up to 10s after a creation or rename.
   const name = config.values.name ?? config.values.hostname ?? null;
   const displayName = name ?? guest.name;
   return {

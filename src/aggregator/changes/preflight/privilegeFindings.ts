@@ -210,7 +210,7 @@ function hasPrivilege(privilegesByPath: PvePermissions, path: string, privilege:
     const granted = privilegesByPath.get(parent);
     if (granted !== undefined) return granted.get(privilege) === true;
   }
-  // No listed path decides this, so leave the check to Proxmox.
+  // Neither the path nor any of its parents is listed, so leave the check to Proxmox.
   return true;
 }
 

@@ -40,7 +40,7 @@ export async function linkedClones(
       }
     } catch (error) {
       if (!(error instanceof HttpFailure)) throw error;
-      // Proxmox also checks this before it removes anything.
+      // Ignoring the error is safe, because Proxmox also checks for linked clones before it removes anything.
     }
   return [...found].sort((a, b) => a - b);
 }

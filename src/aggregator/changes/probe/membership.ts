@@ -16,7 +16,7 @@ export function toMembership(status: unknown): Membership {
   const { rows, dropped } = parseClusterStatus(status);
   const cluster = rows.find(({ type }) => type === 'cluster');
   return {
-    // A cluster whose own row is unreadable is not a standalone node.
+    // A missing cluster row may have been dropped as invalid, so it does not prove that the node is standalone.
     isQuorate: cluster === undefined ? (isStandalone(rows, dropped) ? true : null) : cluster.quorate,
     offlineNodes: new Set(
       rows.flatMap(({ type, name, online }) =>

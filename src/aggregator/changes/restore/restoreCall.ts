@@ -19,7 +19,7 @@ export interface RestoreCall {
   readonly params: Readonly<Record<string, string | number>>;
 }
 
-/** The choices that apply only to a new guest. */
+/** The options that apply only when a backup is restored as a new guest. */
 export type CopyOptions = Pick<RestoreOptions, 'keep_mac_addresses' | 'disconnect_network'>;
 
 /** Returns the `storage` parameter of a restore. It is always set for a container, which would default to `local`. */

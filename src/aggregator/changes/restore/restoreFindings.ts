@@ -132,9 +132,9 @@ export function isPrivileged({ listEntry, config }: InspectedBackup): boolean {
 const mappingTypes: Readonly<Record<string, string>> = { usb: 'usb', hostpci: 'pci', virtiofs: 'dir' };
 
 /**
- * Checks the token's privileges for a call, apart from the one that creates or overwrites the guest.
+ * Checks the token's privileges for a restore. The caller checks the privilege to create or overwrite the guest.
  *
- * @param isNewlyPrivileged whether the result is a privileged container where there was none
+ * @param isNewlyPrivileged whether the restore creates a privileged container or replaces an unprivileged one with it
  */
 export async function restorePrivilegeFindings(
   { backup, target, probe }: RestoreCheck,

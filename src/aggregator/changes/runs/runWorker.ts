@@ -13,7 +13,7 @@ import type { RetryOnStoreOutage } from './storeRetry.ts';
 
 /** Executes the items of a run. */
 
-/** The functions that a run provides to the work on its items. */
+/** The callbacks through which an item executor accesses its run. */
 export interface RunControl {
   /** Retries work until the store is available. */
   readonly withStoreRetry: RetryOnStoreOutage;
@@ -165,7 +165,7 @@ export class RunWorker {
     const { blocker, recoverItem } = this.#work;
     if (recoverItem === undefined) return item;
     const wait = this.#createWaiter(item);
-    // Looking up a step while its cluster is unreachable could only end as "unknown".
+    // Wait until the cluster is reachable. Recovering the step earlier would always give the outcome "unknown".
     while (item.audit_entry_id !== null && !(await this.#control.isCancelled())) {
       const reason = (await blocker?.()) ?? null;
       if (reason === null) break;
@@ -184,7 +184,8 @@ export class RunWorker {
       if (this.#options.isStopped() && !canContinue) return false;
       this.#throwIfStopped();
       const run = await this.#readRun();
-      // A run that another process ended may still be marked as paused; the next write reports it as lost.
+      // Check `done` too, because a run that another process ended may still be marked as paused. The next write then
+      // throws `RunOwnershipLostError`.
       if (run?.cancel_requested === 1 || run?.state === 'done') return false;
       if (run?.is_paused !== 1) return true;
       if (run.pause_reason !== null)

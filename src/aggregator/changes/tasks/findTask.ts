@@ -25,7 +25,7 @@ export interface TaskSearch {
 export interface TaskCandidates {
   /** Tasks that the call may have started, newest first. */
   readonly upids: readonly string[];
-  /** Why an empty list would not prove that the call started no task; `null` if it does. */
+  /** Why the search may have missed the task; `null` if an empty `upids` proves that the call started none. */
   readonly uncertainty: string | null;
 }
 

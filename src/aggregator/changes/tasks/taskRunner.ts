@@ -49,8 +49,9 @@ const slowPollFactor = 5;
 export class TaskRunner {
   readonly #options: TaskRunnerOptions;
   /**
-   * Sending and adopting are serialized per guest, so that no search sees a task whose own step has not recorded it yet. Calls
-   * without a task are serialized per cluster, because Proxmox takes one cluster-wide lock for HA's configuration.
+   * Calls and task searches are serialized per guest, so that a search cannot claim another step's task before that
+   * step has recorded it. Calls without a task are serialized per cluster, because Proxmox takes one cluster-wide lock
+   * for HA's configuration.
    */
   readonly #queue = new KeyedQueue();
 
@@ -76,7 +77,7 @@ export class TaskRunner {
     const lost: Dispatch = { state: 'lost', reason: failure.message, sent };
     if (mayHaveTakenEffect(failure)) return lost;
     if (task === null || !mayHaveStartedTask(failure)) return { state: 'refused', failure };
-    // Proxmox starts the worker before it records the task, so an error can come with a task that runs.
+    // Proxmox starts the worker before it records the task, so the call can fail although its task is running.
     let found = await this.#tryAdopt(job, task, sent, context);
     if (found?.upid == null) {
       await delay(this.#options.clock, this.#options.pollMs);
@@ -87,7 +88,10 @@ export class TaskRunner {
     return isUnconfirmed && isTaskNotRecorded(failure) ? lost : { state: 'refused', failure, isUnconfirmed };
   }
 
-  /** Continues after {@link dispatch}, or after a restart from what was recorded. Sends nothing but a request to stop the task. */
+  /**
+   * Follows a dispatched call and returns its verified result. After a restart, `dispatch` is rebuilt from the store.
+   * The only write that it may send is a request to stop the task.
+   */
   async finish<Result extends object>(
     job: TaskJob<Result>,
     dispatch: Dispatch,

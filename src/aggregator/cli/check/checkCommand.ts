@@ -16,7 +16,9 @@ import { checkMessages } from './checkMessages.ts';
 import type { CheckResult } from './checkResult.ts';
 import { checkStore } from './checkStore.ts';
 
-/** The `check` command, which validates a configuration and tests what it connects to. */
+/**
+ * The `check` command, which validates a configuration and tests its connections to the store, the clusters and NetBox.
+ */
 
 interface CheckOptions {
   readonly config?: string;

@@ -11,13 +11,13 @@ type ChannelType = (typeof channelTypes)[number];
 type ChannelInput = NonNullable<z.input<typeof notificationsConfigSchema>['channels']>[number];
 type SmtpInput = Extract<ChannelInput, { type: 'email' }>['smtp'];
 
-/** A channel's configuration, and the values of the variables that it names. */
+/** A channel's configuration, and its secrets by environment variable name. */
 export interface NewChannel {
   readonly config: ChannelInput;
   readonly secrets: Readonly<Record<string, string>>;
 }
 
-/** Sets up a channel from the options, and asks for what they lack. Returns `null` if the user wants none. */
+/** Sets up a channel from the options, and prompts for missing values. Returns `null` if the user wants none. */
 export async function setUpChannel(
   options: InitOptions,
   prompter: Prompter | null,
@@ -79,7 +79,7 @@ function toReceiverUrl(type: ChannelType, text: string): string {
   return text;
 }
 
-/** Parses `smtp://user:password@host:port`. `smtps://` encrypts from the start. */
+/** Parses `smtp://user:password@host:port`. `smtps://` selects implicit TLS. */
 function toSmtp(text: string): { readonly smtp: SmtpInput; readonly secrets: NewChannel['secrets'] } {
   const url = /^smtps?:\/\/[^/]+\/?$/i.test(text) && URL.canParse(text) ? new URL(text) : null;
   const [username, password] = [url?.username, url?.password].map(decodeCredential);

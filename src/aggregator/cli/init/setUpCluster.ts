@@ -41,7 +41,7 @@ interface Connection {
 
 const callDeadlineMs = 10_000;
 
-/** Sets up the cluster from the options, and asks for what they lack. @throws CommandError */
+/** Sets up the cluster from the options, and prompts for missing values. @throws CommandError */
 export async function setUpCluster(options: InitOptions, prompter: Prompter | null): Promise<NewCluster> {
   const [url = await askForUrl(prompter), ...otherUrls] = new Set(options.url?.map(toOrigin));
   const token = await readToken(options, prompter);

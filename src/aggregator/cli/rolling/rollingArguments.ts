@@ -14,7 +14,7 @@ import { rollingCliMessages as messages } from './rollingCliMessages.ts';
 
 const previewOptions = ['rebootOnly', 'alwaysReboot', 'acceptRisks', 'node'];
 
-/** Each action with the options that only some actions accept. */
+/** The help text and the action-specific options of each action. */
 const actions = {
   preview: { help: messages.previewAction, options: previewOptions },
   start: { help: messages.startAction, options: [...previewOptions, 'allowShutdown', 'yes', 'detach'] },

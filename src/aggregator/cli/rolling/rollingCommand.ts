@@ -48,7 +48,7 @@ async function runAction(api: RollingApi, options: RollingArguments): Promise<nu
   const route = rollingRoutes[action === 'show' || action === 'follow' ? 'get' : action];
   const run = await api(route, { runUuid: await findRun(api, options), body });
   if (action === 'follow') return exitCodeOf(await follow(api, options, run));
-  // The changes that were not reverted are known only once the operations in progress have finished.
+  // Follow a canceled run to its end. Only then is it known which changes were not reverted.
   if (action === 'cancel' && options.detach !== true) await follow(api, options, run);
   else output(options, run, [...(action === 'show' ? detailLines(run) : []), ...statusOf(options, run)]);
   return exitCodes.ok;

@@ -97,7 +97,7 @@ export function detailLines({ nodes }: RollingUpdate): string[] {
 }
 
 /**
- * Returns the state of a run, what the user has to do, and what is not back to normal.
+ * Returns the state of a run, any action that the user must take, and the changes that were not reverted.
  *
  * @param commandFor returns the command line for an action on this run.
  */

@@ -29,7 +29,7 @@ export interface ClusterStatus {
 /** The output of `status --json`. */
 export interface FleetStatus {
   readonly state: MonitoringState;
-  /** Why there is no status at all. */
+  /** Why the status could not be determined, or `null`. */
   readonly error: string | null;
   /** The number of alarms, including acknowledged ones. `null` if there is no status. */
   readonly counts: Readonly<Record<AlarmSeverity, number>> | null;

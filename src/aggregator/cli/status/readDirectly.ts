@@ -10,7 +10,7 @@ import { withStoredMarks } from './storedMarks.ts';
 
 /** The pause between rounds, in which backups, replication and Ceph are read in the background. */
 const pauseMs = 500;
-/** Reading ends after this many rounds in which no further alarm rule got its data. */
+/** Polling stops after this many rounds without an increase in the number of alarm rules that can be evaluated. */
 const stableRounds = 2;
 
 /**
@@ -45,7 +45,7 @@ async function readUntilStable({ collector, alarms }: OpenedAggregator, deadline
   let keys = collector.readers.map(({ key }) => key);
   for (let unchangedRounds = 0; ; ) {
     await alarms.ensureCurrent();
-    // A cluster that has failed is not waited for again.
+    // Drop the clusters whose refresh failed, so that later rounds do not wait for them.
     keys = (await Promise.all(keys.map((key) => collector.refresh(key)))).flat();
     await alarms.ensureCurrent();
     const ruleCount = keys.flatMap((cluster) =>

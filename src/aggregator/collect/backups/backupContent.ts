@@ -25,8 +25,8 @@ const backgroundIntervalsMs = { current: 30 * minuteMs, failed: 5 * minuteMs, ou
 const maxAgeMs = 60 * minuteMs;
 
 /**
- * Whether a storage has any backup of a guest that was backed up to it. `outdated`: its list has none, but is older than
- * the backup. `hidden`: the credential may not list the guest's backups.
+ * Whether a storage has any backup of a guest that was backed up to it. `outdated`: the cached list has none, but was
+ * read before the backup ended. `hidden`: the credential may not list the guest's backups.
  */
 export type BackupPresence = 'present' | 'missing' | 'outdated' | 'hidden' | 'unknown';
 
@@ -50,7 +50,7 @@ interface ContentList {
 export class BackupContent {
   /** Keyed by `node/storage`. */
   readonly #lists: KeyedPoller<ContentList>;
-  /** The keys of each storage. A key is `null` for a node that cannot list it. */
+  /** The `node/storage` keys to read, by storage name. `null` marks a location that no online node can list. */
   #keys: ReadonlyMap<string, readonly (string | null)[]> = new Map();
   /** When each key was last requested in the background, on the monotonic clock. */
   readonly #polledAtMs = new Map<string, number>();
@@ -74,7 +74,7 @@ export class BackupContent {
         const backups = readBackups(rows);
         if (backups === null) return null;
         const hasAllRows = Array.isArray(rows) && rows.length === backups.length;
-        // The cached privileges can be minutes old.
+        // Read the privileges again, because the cached ones can be minutes old.
         const permissions = await get('/access/permissions').then(parsePermissions, () => null);
         return {
           guests: toGuestContent(backups),
@@ -100,7 +100,7 @@ export class BackupContent {
   /**
    * Reads the lists that are due in the background. Never rejects.
    *
-   * @param storages whether the list of each storage is known to be outdated.
+   * @param storages maps each storage name to whether its cached list is known to be outdated.
    */
   poll(storages: ReadonlyMap<string, boolean>): Promise<void> {
     const nowMs = this.#clock.monotonicMs();
@@ -116,7 +116,7 @@ export class BackupContent {
     return this.#lists.readDue(due);
   }
 
-  /** Makes all lists due. */
+  /** Invalidates all cached lists, so that the next poll reads them again. */
   invalidate(): void {
     this.#polledAtMs.clear();
     this.#lists.invalidate();

@@ -13,7 +13,7 @@ import { backupMessages } from './backupMessages.ts';
 import { type GuestJobState, JobEvaluator, type JobStateInputs } from './guestJobState.ts';
 import { type BackupCandidate, type ScheduledJob, selectsGuest } from './scheduledJob.ts';
 
-/** Evaluates whether each guest is backed up as its jobs schedule it. */
+/** Evaluates whether each guest is being backed up on schedule. */
 
 const hourMs = 3_600_000;
 
@@ -94,7 +94,7 @@ export class BackupCoverage {
       : { ...commonFields, state: 'unknown', reason: jobsProblem };
   }
 
-  /** Returns the storages whose content decides whether a backup is missing, and whether their lists are outdated. */
+  /** Maps each storage that must be checked for missing backups to whether its cached content list is outdated. */
   storagesToList(): Map<string, boolean> {
     const storages = new Map<string, boolean>();
     for (const { coverage } of this.#allGuests())

@@ -20,8 +20,8 @@ export function problemRuns(runs: readonly BackupRun[]): BackupRun[] {
 }
 
 /**
- * Returns the backups that failed or had warnings and have not been repeated, oldest first. A guest's failure lasts
- * until it is backed up to the same storage, so a job that works does not hide one that fails.
+ * Returns the backups that failed or had warnings and have not been rerun, oldest first. A guest's failure lasts until
+ * it is backed up to the same storage, so a job that works does not hide one that fails.
  */
 export function unresolvedFailures(index: BackupIndex): FailedBackup[] {
   const { history } = index.sources;
@@ -98,7 +98,7 @@ function isResolved(index: BackupIndex, run: BackupRun, vmid: number): boolean {
   if ((index.lastBackupMs(vmid, isScheduled ? storage : null) ?? -1) >= run.startMs) return true;
   if (!isScheduled && isExpired(index, run)) return true;
   const isDeleted = index.sources.hasAllGuests && index.guest(vmid) === undefined;
-  // A job keeps failing while it names a deleted guest.
+  // A job keeps failing as long as its selection includes a deleted guest.
   if (isDeleted) return !isScheduled || laterRuns(index, run).some((later) => later.vmid === null);
   // The guest was removed from the job, and the job has worked since.
   return !isScheduled && laterRuns(index, run).some((later) => hasSucceeded(later) && isRerun(run, later));

@@ -65,7 +65,7 @@ export class BackupHistory {
     return sorted;
   }
 
-  /** Returns whether a VMID is known to belong to another guest than when a task started. */
+  /** Returns whether a guest with this VMID was created or destroyed after the task started. */
   isReplacedSince(vmid: number, { startMs }: BackupRun): boolean {
     return (this.#replacedAtMs.get(vmid) ?? 0) > startMs;
   }
@@ -86,7 +86,7 @@ export class BackupHistory {
     }
   }
 
-  /** Removes those of these running tasks that their node no longer lists. */
+  /** Removes the tasks in `running` that are missing from the node's task list. */
   removeUnlisted(running: readonly BackupRun[], listed: readonly ClusterTask[]): void {
     for (const run of running) if (!listed.some(({ upid }) => upid === run.upid)) this.#delete(run);
   }

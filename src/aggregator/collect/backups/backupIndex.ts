@@ -15,7 +15,7 @@ export interface BackupSources {
   /** `null` if the jobs have not been read. */
   readonly jobs: readonly ScheduledJob[] | null;
   readonly guests: readonly BackupCandidate[];
-  /** Whether a guest that is not listed has been deleted. */
+  /** Whether `guests` is complete, so that a missing guest can be treated as deleted. */
   readonly hasAllGuests: boolean;
   readonly timeZoneOf: (node: string) => string | null;
   readonly nowMs: number;
@@ -45,7 +45,7 @@ export class BackupIndex {
     };
     for (const { command, saved } of sources.history.series)
       for (const [vmid, run] of saved) add(vmid, { run, storage: command.storage });
-    // A task for a single guest names it even without its log.
+    // A single-guest task includes the VMID, so its log is not needed.
     for (const run of this.runs)
       if (run.vmid !== null && run.log === null && hasSucceeded(run)) add(run.vmid, { run, storage: null });
   }

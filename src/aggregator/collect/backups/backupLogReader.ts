@@ -9,7 +9,10 @@ import { maxSearchedRuns, possibleRuns, selectsGuest, startedOnSchedule } from '
 
 /** Reads the logs of the backup tasks that determine the state of a backup job. */
 
-/** The delays before a log is requested again. After the last one, it is retried hourly if it is a node's newest. */
+/**
+ * The delays before a log is requested again. After these retries, only the log of a node's newest task is retried,
+ * once an hour.
+ */
 const retryDelaysMs = [30_000, 120_000];
 const newestRetryMs = 3_600_000;
 

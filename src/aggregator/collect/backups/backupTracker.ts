@@ -29,7 +29,7 @@ const minuteMs = 60_000;
 /** The key of the job list, which is the same on every node. */
 const clusterKey = 'cluster';
 
-/** How often logs that could not be read are considered again. */
+/** How often to check whether a failed log request is due for a retry. */
 const logRetryCheckMs = 30_000;
 
 /** How long the first result waits for the content of the storages. A backup server can take minutes. */
@@ -61,7 +61,7 @@ export interface BackupSummary {
  * tasks per node, so the nodes' own histories are read as well. They also restore all results after a restart.
  */
 export class BackupTracker implements Disposable {
-  /** The backups on the storages. Those of the jobs are listed in the background. */
+  /** The backups on each storage. The storages that jobs write to are listed in the background. */
   readonly content: BackupContent;
   readonly #options: BackupTrackerOptions;
   readonly #history = new BackupHistory();
@@ -138,7 +138,7 @@ export class BackupTracker implements Disposable {
     return this.#options.permissions();
   }
 
-  /** What has been observed about the age of the jobs. `null` until they have been read. */
+  /** When each job's current settings were first seen. `null` until the jobs have been read. */
   get observations(): readonly JobObservation[] | null {
     return this.#observations;
   }
@@ -175,7 +175,7 @@ export class BackupTracker implements Disposable {
     return this.#update();
   }
 
-  /** Makes the jobs, the nodes' histories and the content of the storages due. */
+  /** Marks the jobs, the nodes' task histories and the storage content for reloading. */
   invalidate(): void {
     this.#jobs.invalidate();
     this.#taskLists.invalidate();

@@ -32,7 +32,7 @@ export interface JobStateInputs {
   readonly stalledNodes: ReadonlySet<string>;
   readonly observations: readonly JobObservation[];
   readonly nodeState: (node: string) => NodeTaskState;
-  /** Returns whether a storage has a backup of a guest that these tasks backed up. */
+  /** Returns whether the storage has a backup of the guest. `runs` are the tasks that should have created one. */
   readonly presenceOf: (storage: string, vmid: number, runs: readonly BackupRun[]) => BackupPresence;
 }
 

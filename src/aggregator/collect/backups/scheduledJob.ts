@@ -96,8 +96,8 @@ export function possibleRuns(
 }
 
 /**
- * Returns the jobs that a task is a run of, or none if its log has not been read. Proxmox omits the job's ID from the
- * log, so the storage and the selection identify it. The start time identifies a job that was edited since, and a
+ * Returns the jobs that may have started a task, or none if its log has not been read. Proxmox omits the job's ID from
+ * the log, so the storage and the selection identify it. The start time identifies a job that was edited since, and a
  * task that ended before it logged its command.
  */
 export function jobsOfRun(
@@ -137,8 +137,9 @@ function storageInError(status: string): string | null {
 }
 
 /**
- * Returns when the run after `lastMs` is due, and from when it counts as missed. A run that was started by a user
- * between two scheduled ones counts for a whole interval. Returns `null` if the schedule never triggers again.
+ * Returns when the run after `lastMs` is due, and from when it counts as missed. After a manual run between two
+ * scheduled ones, a full interval must pass before a run counts as missed. Returns `null` if the schedule never
+ * triggers again.
  */
 export function nextRun(
   event: CalendarEvent,

@@ -142,7 +142,7 @@ export class CephPoller implements Disposable {
     this.#publish();
   }
 
-  /** Like {@link poll}, but also renews a status that is too old to base a decision on. */
+  /** Like {@link poll}, but also reloads the status if it is too old for a prediction. */
   pollForPrediction(): Promise<void> {
     const nowMs = this.#clock.monotonicMs();
     const reads = this.#reads;

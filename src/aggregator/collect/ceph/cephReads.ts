@@ -77,7 +77,7 @@ export class CephReads {
     return this.#clock.monotonicMs() - this.#statusReadAtMs > statusMaxAgeMs;
   }
 
-  /** Makes parts due. Responses to earlier requests for them are discarded. */
+  /** Marks parts for reloading. Responses to earlier requests for them are discarded. */
   invalidate(...names: readonly CephPart[]): void {
     for (const name of names) {
       this.#dueAtMs.delete(name);

@@ -10,7 +10,7 @@ import type { HttpReceiver } from './httpReceiver.ts';
 /** The notification channel for Prometheus Alertmanager. */
 
 const alertsPath = '/api/v2/alerts';
-/** How long an alert lasts unless it is repeated. It is long, so that a restart of the aggregator resolves nothing. */
+/** How long an alert stays active unless it is resent. It is long enough that alerts survive an aggregator restart. */
 const alertLifetimeMs = 3_600_000;
 /** How long a resolved alert keeps being resent, and how long a test alert lasts. */
 const shortLifetimeMs = 300_000;

@@ -13,14 +13,14 @@ export interface Channel extends Disposable {
   send(notification: Notification): Promise<void>;
   /**
    * Returns a function that resends the open incidents, for receivers on which they would otherwise expire. It returns
-   * `null` if there is nothing to send, unless the channel is failing and needs a call to prove its recovery.
+   * `null` if there is nothing to send. A failing channel always sends a request, so that its recovery is detected.
    */
   prepareResend?(incidents: readonly Incident[], isFailing: boolean): (() => Promise<void>) | null;
 }
 
 /**
  * `temporary`: the receiver is down or busy. `rejected`: it accepts no messages with these settings. `invalid`: it
- * does not accept this message. `partial`: only some recipients got it, so a retry would be a repeat for them.
+ * does not accept this message. `partial`: only some recipients got it, so a retry would send them a duplicate.
  */
 export type DeliveryErrorKind = 'temporary' | 'rejected' | 'invalid' | 'partial';
 

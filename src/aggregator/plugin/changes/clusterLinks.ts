@@ -39,7 +39,7 @@ export class ClusterLinks {
     this.#links = links;
   }
 
-  /** @param client must not read a branch, so that a branch cannot enable writes for itself */
+  /** @param client must use NetBox's main schema, so that a branch cannot enable writes for itself */
   static async read(
     client: NetBoxClient,
     registrations: readonly EndpointRegistration[],
@@ -56,8 +56,8 @@ export class ClusterLinks {
   }
 
   /**
-   * Returns the keys of the clusters on which all of a VM's links agree: its NetBox cluster, its sync state and the sync's own
-   * record. `null` means that it has no link at all.
+   * Returns the keys of the clusters that a VM may belong to: the intersection of those indicated by its NetBox
+   * cluster, the plugin's sync state and the custom field that the sync writes. Returns `null` if none of these is set.
    *
    * @param isNew true for a VM without a guest, whose custom fields may have been copied from another VM
    */

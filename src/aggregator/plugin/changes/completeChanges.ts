@@ -70,7 +70,7 @@ async function complete(
   const baseDiff = { ...diff, kind, netbox_id: vm.id, name: null };
   if (diff.op === 'delete') return { diff: { ...baseDiff, payload: { vmid: vmidOf(vm) } }, warnings: [] };
   const parts = await partsOf(source);
-  // The plugin builds every update as if it were for a VM.
+  // The plugin builds every update payload in the QEMU format, even for a container.
   const provided = withoutUnset(
     diff.payload ?? payloadFor(vm, parts.intent, diff.op === 'create' ? kind : 'qemu'),
   );

@@ -24,7 +24,7 @@ export interface UpdateContext {
   readonly live: Readonly<Record<string, string>>;
 }
 
-/** Payload fields by the field of the NetBox VM that they come from. */
+/** Maps NetBox VM fields to payload fields. */
 const payloadFields = {
   name: 'name',
   vcpus: 'cores',
@@ -35,10 +35,10 @@ const payloadFields = {
 };
 
 /**
- * Limits an update to what the branch changed and adds the disks from NetBox. The plugin repeats every value, which would undo
- * whatever was changed in Proxmox since the last sync.
+ * Limits an update to what the branch changed and adds the disks from NetBox. The plugin repeats every value, which
+ * would undo whatever was changed in Proxmox since the last sync.
  *
- * @returns also the guest's complete new notes, when they contain a metadata block
+ * @returns the payload, the warnings and, if the guest's notes contain a metadata block, the complete new notes
  * @throws ChangeRejectedError when a changed disk cannot be matched
  */
 export function completeUpdate(

@@ -84,7 +84,7 @@ export class GuestResolver implements Disposable {
     return { client: await this.main(), links: await this.#links() };
   }
 
-  /** Returns this request's view of a live cluster. */
+  /** Returns the cluster's probe, which is cached for the duration of this request. */
   probe({ key, api }: IntentCluster): ClusterProbe {
     const probe = this.#probes.get(key) ?? new ClusterProbe(api);
     this.#probes.set(key, probe);
@@ -124,7 +124,8 @@ export class GuestResolver implements Disposable {
   }
 
   /**
-   * Returns the cluster of an operation button, which names an endpoint and a VMID. NetBox must have a VM for that guest there.
+   * Returns the target cluster of a request from one of the plugin's operation buttons, which sends only an endpoint ID
+   * and a VMID. NetBox must have a VM with that VMID in that cluster.
    *
    * @throws ChangeRejectedError
    */

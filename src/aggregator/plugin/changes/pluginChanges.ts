@@ -139,7 +139,7 @@ export class PluginChanges implements Disposable {
     });
   }
 
-  /** Returns the cluster of an operation button. @throws ChangeRejectedError */
+  /** Returns the target cluster of a request from one of the plugin's operation buttons. @throws ChangeRejectedError */
   clusterOfOperation(endpointId: number, vmid: number): Promise<IntentCluster> {
     return this.#withResolver((resolver) => resolver.clusterOfOperation(endpointId, vmid));
   }
@@ -195,7 +195,7 @@ export class PluginChanges implements Disposable {
     }
   }
 
-  /** Records a new guest in NetBox. Returns a sentence for the result when that fails. */
+  /** Links a newly created guest to its NetBox VM. Returns a warning if that fails. */
   async #link(item: RunItem, change: ResolvedChange | undefined, resolver: GuestResolver): Promise<string[]> {
     const { op, status, outcome, vmid, kind, node } = item;
     const exists = op === 'create' && (status === 'succeeded' || outcome === 'partly_done');
@@ -211,8 +211,8 @@ export class PluginChanges implements Disposable {
   }
 
   /**
-   * Applies a deletion, which files an approval request. The fixed run ID prevents two aggregators from filing it
-   * twice.
+   * Applies a deletion, which creates an approval request. The run ID is deterministic, so that two aggregators cannot
+   * both create it.
    */
   async #requestDeletion(
     cluster: IntentCluster,

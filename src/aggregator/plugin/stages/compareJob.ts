@@ -38,7 +38,8 @@ export async function compareJob(options: CompareJobOptions): Promise<JobCompari
   const { client, request, scope, fleet, onProgress } = options;
   const comparison = await compareWithNetBox({
     client,
-    // A request includes the overwrite flags and sync modes of only its own cluster.
+    // Read the sync options from NetBox, because the request has the overwrite flags and sync modes of only one
+    // cluster.
     config: { ...request.netbox, readsSyncOptions: true },
     fleet,
     changed: null,

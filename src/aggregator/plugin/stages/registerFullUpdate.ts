@@ -77,7 +77,7 @@ async function stageRequests(
   request: FastifyRequest,
 ): Promise<StageRequest[]> {
   const targets = await stageTargets(plugin, query);
-  // The scheduler sends no flags, and the plugin's settings apply then.
+  // Use the plugin's settings if the request has no flags, as is the case for the scheduler.
   const usesSettings = !Object.keys(query).some((name) => /^(overwrite|sync_mode)_/.test(name));
   const scope = usesSettings ? { clusters: targets.map(({ cluster }) => cluster), stages: stageOrder } : null;
   const common = { scope, selection: null, job: randomUUID(), startedBy: identityOf(request).actor };

@@ -72,7 +72,7 @@ async function refreshCluster(
     await collector.refresh(cluster);
     const record = collector.records(cluster)?.clusters[0];
     const { readAtMs, error } = record?.sections.resources ?? { readAtMs: null, error: null };
-    // The comparison reports why such a cluster cannot be used.
+    // Stop waiting if the cluster is missing or has an error. The comparison reports the reason.
     if (record === undefined || record.freshness.error !== null || error !== null) return true;
     if (readAtMs !== null && readAtMs >= startedMs) return true;
   } while (clock.now() - startedMs < listTimeoutMs);

@@ -76,10 +76,10 @@ interface StageContext extends JobSession<JobState> {
 }
 
 /**
- * Runs the stages of the plugin's sync jobs, which request one cluster and one stage at a time. If NetBox reveals the
- * job's scope, the whole job is written with its first stage, so that each kind of object needs one request for all
- * clusters. Otherwise, each cluster is compared once and written stage by stage. A retried stage compares its cluster
- * again.
+ * Runs the stages of the plugin's sync jobs, which request one cluster and one stage at a time. If the job's scope can
+ * be read from NetBox, the whole job is written with its first stage, so that each kind of object needs one request for
+ * all clusters. Otherwise, each cluster is compared once and written stage by stage. A retried stage compares its
+ * cluster again.
  */
 export class StageRunner implements Disposable {
   readonly #options: StageRunnerOptions;

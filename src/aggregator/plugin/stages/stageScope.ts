@@ -48,7 +48,7 @@ const recordStages: Partial<Record<NetBoxKind, StageName>> = {
 /** Returns the stage of a change, or `null` for a shared object that is written with the change that refers to it. */
 export function stageOf({ action, kind, subject }: Change): StageName | null {
   if (kind === 'tag' && action === 'update') return 'virtual-machines';
-  // The record would otherwise block the removal of the address and its interface.
+  // Remove this record early, or it would block the removal of the address and its interface.
   if (kind === 'guestAddress' && action === 'remove') return 'vm-interfaces';
   const stages = subject?.startsWith('vm:') === true ? guestStages : nodeStages;
   return recordStages[kind] ?? stages[kind] ?? null;

@@ -137,7 +137,7 @@ export function recordDepartures(node: NodeState, { facts }: LiveState, active: 
   });
 }
 
-/** Plans guests again, because they are new on the node or their target is no longer possible. */
+/** Replans the guests that are new on the node or whose migration target is no longer valid. */
 async function replan({ cluster, state, node }: StepContext, vmids: readonly number[]): Promise<StepResult> {
   const { guests, undetermined } = await planGuests(cluster, node.name, state.acceptsRisks);
   for (const vmid of vmids) {

@@ -74,7 +74,7 @@ export const update: Step = async (context) => {
     const needsCheck =
       !wasCommandShown || hasCriticalOrUnknownHealth(await cluster.readAlarms(), state.accepted);
     const waitReason = needsCheck ? await outageWaitReason(await readGateInput(context)) : null;
-    // An update restarts the daemons of HA and Ceph, which closes their gates briefly.
+    // An update restarts the daemons of HA and Ceph, so their health checks fail briefly. Ignore that.
     if (waitReason !== null && (waitReason.kind === 'concern' || !wasCommandShown)) return waitReason;
     return { kind: 'manual', manual, message: wasCommandShown ? (state.wait?.reason ?? null) : null };
   }

@@ -1,6 +1,6 @@
 import type { ServerResponse } from 'node:http';
 
-/** Tracks the unfinished responses of each key, so that no stream or export outlives its key. */
+/** Tracks unfinished responses by API key, so that streams and exports can be aborted when the key is revoked. */
 export class OpenResponses {
   readonly #keyIds = new Map<ServerResponse, string>();
 

@@ -23,7 +23,7 @@ const pollsPerHeartbeat = 10;
 export class RunEventStreams implements Disposable {
   readonly #options: RunEventStreamsOptions;
   readonly #openStreams = new Set<RunStream>();
-  /** The key of each open migration stream. */
+  /** The API key ID of each open migration stream. */
   readonly #migrations = new Map<ServerResponse, string>();
   readonly #subscription: Disposable;
 
@@ -40,7 +40,7 @@ export class RunEventStreams implements Disposable {
 
   /** Streams the events after `afterSeq`, and ends the response after the `done` event. */
   open(reply: ServerResponse, keyId: string, uuid: string, afterSeq: number): void {
-    // The response may have been closed while the run was looked up, and would never report that again.
+    // The client may have disconnected while the run was looked up, in which case `close` has already fired.
     if (reply.destroyed) return;
     const stream = new RunStream(reply, keyId, uuid, afterSeq, this.#options, () =>
       this.#openStreams.delete(stream),

@@ -47,7 +47,7 @@ export interface GuestOperationDeclaration<
 > {
   /** Title of the button, such as "Shut Down". */
   readonly title: string;
-  /** Title of the command, if `title` has no object: "Shut Down Guest". */
+  /** The Command Palette title, such as "Shut Down Guest". Needed if `title` is only a verb. */
   readonly commandTitle?: string;
   /** Start of the progress notification, which is followed by the guest, such as "Shutting down". */
   readonly progressTitle: string;

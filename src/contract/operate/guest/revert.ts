@@ -27,7 +27,7 @@ export const revert = declareGuestOperation({
   call: {
     method: 'PUT',
     path: '{guest}/config',
-    // Only plans may change other settings.
+    // This endpoint can change any setting, so allow only `revert`. Other changes must go through a plan.
     parameters: ['revert'],
     buildParams: ({ settings }) => ({ revert: settings.join(',') }),
     taskTypes: [],

@@ -8,7 +8,7 @@ import { showQuickPick } from '../../quickPick.ts';
 
 const hourMs = 3_600_000;
 
-/** The user's answers for an acknowledgment, a silence or a mark. */
+/** The duration and comment of an acknowledgment, a silence or an "intentionally off" mark. */
 export interface Note {
   /** `null` for no time limit. */
   readonly durationMs: number | null;

@@ -54,7 +54,7 @@ export async function reviewCertificate(services: Services, argument: unknown): 
     if (updatedSetting !== null) await services.registry.save(updatedSetting);
     return;
   }
-  if (result.state !== 'reached')
+  if (result.state !== 'connected')
     throw new UserFacingError(tlsPromptMessages.certificatesUnreachable({ name: setting.name }));
   if (isFullyVerified(setting)) {
     await showInfo(tlsPromptMessages.nothingToReview({ name: setting.name }));
@@ -82,7 +82,7 @@ function rejectedCertificates(result: ProbeResult): RejectedCertificate[] {
     const { certificate, endpoint } = result.error;
     return certificate === null ? [] : [{ certificate, endpoint, cluster: null }];
   }
-  if (result.state !== 'reached') return [];
+  if (result.state !== 'connected') return [];
   return result.clusters.flatMap((cluster) =>
     cluster.endpoints.flatMap(({ address, error }) =>
       error?.certificate ? [{ certificate: error.certificate, endpoint: address, cluster }] : [],

@@ -23,14 +23,14 @@ export async function testConnection(services: Services, argument: unknown): Pro
     },
     { cancellable: true },
   );
-  if (result.state !== 'stopped') await showResult(setting, result);
+  if (result.state !== 'canceled') await showResult(setting, result);
 }
 
-type Outcome = Exclude<ProbeResult, { readonly state: 'stopped' }>;
+type Outcome = Exclude<ProbeResult, { readonly state: 'canceled' }>;
 
 async function showResult(setting: ConnectionSetting, result: Outcome): Promise<void> {
   const lines = resultLines(setting, result);
-  const failed = result.state !== 'reached' || result.clusters.some((cluster) => cluster.error !== null);
+  const failed = result.state !== 'connected' || result.clusters.some((cluster) => cluster.error !== null);
   const edit = connectionSetupMessages.editButton();
   const choice = failed
     ? await showError(lines.join(' '), edit, extensionMessages.openLog())

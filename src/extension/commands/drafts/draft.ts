@@ -18,7 +18,7 @@ export class Draft {
   #password: string | undefined;
 
   /**
-   * @param title the name of the flow, such as "Edit Tags"
+   * @param title the command's title, such as "Edit Tags"
    * @param actions additional buttons for the plan page
    */
   constructor(

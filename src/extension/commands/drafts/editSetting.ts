@@ -56,7 +56,7 @@ function describe(label: string, before: string | null, after: string): string {
   return draftMessages.settingChange({ label, before: plainText(before ?? messages.notSet(), 100), after });
 }
 
-/** Returns the fields that allow a change to a running VM to be saved as pending. */
+/** Sets `allow_pending` unless the guest is a container or stopped, so that a change can wait for the next restart. */
 function pendingFields({ settings: { kind, status } }: EditedGuest): EditedFields {
   return kind === 'qemu' && status !== 'stopped' ? { allow_pending: true } : {};
 }

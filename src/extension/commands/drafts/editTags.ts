@@ -100,7 +100,7 @@ async function promptForTags(
   currentTags: readonly string[],
 ): Promise<TagEdit | null> {
   const value = currentTags.map((tag) => `${tag} `).join('');
-  // Without a selection, typing adds a tag instead of replacing all of them.
+  // Put the cursor at the end. By default the whole text is selected, and typing would replace all tags.
   const answer = await promptForValue(
     { title, prompt, value, valueSelection: [value.length, value.length] },
     tagEdit(currentTags),

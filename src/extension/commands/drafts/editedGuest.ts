@@ -37,7 +37,7 @@ export function updateEntry({ kind, vmid }: Guest, fields: EditedFields): Update
   return { op: 'update', kind: kind === 'lxc' ? 'lxc' : 'qemu', vmid, ...fields };
 }
 
-/** Checks that the user may edit a guest, and reads its settings. Resolves to `null` after showing why not. */
+/** Reads a guest's settings for editing. If the user may not edit it, shows the reason and resolves to `null`. */
 export async function beginEdit(
   views: ChangeViews,
   guestId: string,

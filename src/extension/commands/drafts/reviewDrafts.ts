@@ -25,7 +25,7 @@ export interface ReviewOptions {
   readonly skipped?: readonly string[];
   readonly question?: string;
   readonly applyButton?: string;
-  /** A button that returns to the flow. It is also offered if the plan is blocked. */
+  /** The label of a button that lets the user revise the input. It is also shown if the plan is blocked. */
   readonly reviseButton?: string;
   /** Replaces the notification of a successful run. */
   readonly reportSuccess?: () => Promise<void>;

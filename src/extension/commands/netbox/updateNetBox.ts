@@ -70,7 +70,7 @@ export async function adoptInNetBox(
   const selected = difference.questions.filter(
     ({ subject }) => subjects.length === 0 || subjects.includes(subject),
   );
-  // An object can only be adopted together with the ones that it depends on.
+  // Add the dependencies of the selected objects, transitively, because they must be adopted too.
   const needed = new Set<string | null | undefined>(selected.map(({ name }) => name));
   for (const name of needed)
     needed.add(difference.questions.find((possibleMatch) => possibleMatch.name === name)?.after);

@@ -207,7 +207,7 @@ async function promptToRetryDrain(
   }
 }
 
-/** Prompts for some of the undecided guests, if there are any. Returns `undefined` if the user cancels. */
+/** Prompts for a subset of the guests that the drain plan leaves to the user. Returns `undefined` on cancel. */
 async function pickGuests(
   node: string,
   undecided: readonly DrainStep[],

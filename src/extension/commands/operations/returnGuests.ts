@@ -21,7 +21,7 @@ import { startAndTrackRun } from './trackRun.ts';
 
 /** The Bring Guests Back command, which reverses a drain. */
 
-/** The latest 2,000 runs are searched for guests that left the node. */
+/** Page size and page limit for searching recent runs (2,000 in total) for guests that left the node. */
 const runsPerPage = 200;
 const maxPages = 10;
 

@@ -18,7 +18,7 @@ import { type RestoreScope, reviewRestore } from './reviewRestore.ts';
 
 /** The Restore Backup command. */
 
-/** A row of the guest page names its backup by storage and time. */
+/** The argument from a backup row of the guest page. `backup` has the form `<storage>/<taken_at>`. */
 const requestedBackupSchema = z.object({ backup: z.string().min(1) });
 
 /** Lets the user select a backup of a guest, on a storage or in a cluster, and restores it. */

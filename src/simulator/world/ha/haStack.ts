@@ -72,7 +72,7 @@ export class HaStack implements HaHost {
       const isMaster = managerStatus?.master_node === node.name;
       const offsetSeconds = node.nodeId % crmIntervalSeconds;
       this.#start(node, isMaster ? 0 : offsetSeconds, offsetSeconds);
-      // The stack has been running for a while, so its locks are held before the first round of their holders.
+      // The cluster starts as if HA were already running, so the master and the active LRMs hold their locks.
       if (isMaster) this.locks.acquire(managerLock, node.name, 0);
       if (lrmStatus.get(node.name)?.state === 'active')
         this.locks.acquire(agentLock(node.name), node.name, 0);

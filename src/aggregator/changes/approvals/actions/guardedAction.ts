@@ -18,7 +18,7 @@ export interface ApprovalBlocker {
   readonly message: string;
 }
 
-/** The evidence about an unsuccessful call, apart from the state of the guest. */
+/** What is known about a failed call before the guest is inspected. */
 export type FailureEvidence =
   /** The task failed. */
   | { readonly kind: 'task_failed'; readonly message: string }
@@ -106,7 +106,7 @@ export interface ActionRequest {
   readonly storage?: string;
 }
 
-/** The target of a request, which is also available before the request is stored. */
+/** The fields that identify the guest and target of a request. They are known before the request is stored. */
 export type ActionSubject = Pick<ApprovalRequestRecord, 'cluster' | 'vmid' | 'kind' | 'node' | 'target'>;
 
 /** Returns an unknown result whose message says where to check. `reason` is a clause, and `detail` a whole sentence. */

@@ -170,7 +170,8 @@ export const overwriteGuest: GuardedAction = {
       message,
     });
     if (live === null) return partialResult(overwriteMessages.guestRemoved({ error, vmid }));
-    // Proxmox empties the configuration of a VM before it deletes a disk, and that of a container right after.
+    // Proxmox empties the configuration of a VM before it deletes a disk, but empties a container's configuration only
+    // afterward.
     const isIntact = approvalFingerprint(live.snapshot) === record.approved_material;
     if (evidence.kind === 'no_task' && isIntact && live.lock === null)
       return {

@@ -52,7 +52,7 @@ async function isInRequestedState(resource: HaResourceSubject, api: ClusterApi):
   const requested = entry === null ? null : requestedStateOf(entry);
   if (requested === null || haState === null || satisfyingStates[requested]?.includes(haState) !== true)
     return false;
-  // The status shows `ignored` as soon as the configuration does.
+  // The status shows `ignored` as soon as it is configured, so wait until the manager has dropped the resource.
   if (requested === 'ignored') return !resource.isInManager || disarmStateOf(resource.ha) !== null;
   if (isNodeDown) return true;
   const guest = await readGuestSubject(api, vmid);
@@ -118,7 +118,7 @@ export const setHaState: Operation<HaResourceSubject, HaResourceOperationOptions
   noOpMessage: ({ state }) => haStepMessages.stateAlreadySet({ state }),
   isRecorded: ({ entry }, { state }) => entry !== null && requestedStateOf(entry) === state,
   findFailure: (resource, { state }, api, sent) =>
-    // The error state that disabling clears persists until the manager's next round.
+    // Disabling clears the error state only in the manager's next round, so `error` is not a failure here.
     state === 'disabled' ? null : findHaFailure(resource, resource.haState, api, sent),
   isSettled: (resource, first, { state }) => state !== 'ignored' || hasLrmReleased(resource, first),
   isInDesiredState: (resource, { state }, api) =>

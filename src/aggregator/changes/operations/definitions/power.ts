@@ -51,7 +51,7 @@ async function hasQueuedStop(guest: GuestSubject, api: ClusterApi): Promise<bool
   return request.startS >= ((await readPastNodeTime(api, guest.node, ageS)) ?? Number.POSITIVE_INFINITY);
 }
 
-/** For an HA guest, the call only queues a request. It is complete when HA has finished with it. */
+/** Shared hooks for power operations. For an HA guest, the call only queues a request, so they wait for HA. */
 const haAwareHooks = {
   isIdempotent: true,
   progress: async (guest, api) => haProgress(await readHaState(guest, api)),
@@ -141,7 +141,7 @@ export const reboot = guestOperation(declarations.reboot, {
   isInDesiredState: (guest, _options, _api, sent) =>
     sent !== null && isRunning(guest) && guest.uptimeS !== null && guest.uptimeS <= sent.elapsedS + 1,
   progress: haAwareHooks.progress,
-  // The reboot task of a VM ends when it is off. Another task starts it, and HA retries if that fails.
+  // A VM's reboot task ends once the VM is off. Another task starts the VM, and HA retries if that fails.
   async findFailure(guest, _options, api, sent) {
     const haState = await readHaState(guest, api);
     if (haState !== null) return findHaFailure(guest, haState, api, sent);

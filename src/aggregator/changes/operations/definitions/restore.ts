@@ -38,7 +38,10 @@ const newGuests: SubjectKind<NewGuestSubject> = {
   },
 };
 
-/** Only the task's result counts, because a failed restore leaves an unlocked VM that has no disks. */
+/**
+ * Restores a backup. Success is judged by the task alone, because a failed restore leaves an unlocked VM that has no
+ * disks.
+ */
 export const restore: Operation<NewGuestSubject, RestoreOptions> = {
   subjectKind: newGuests,
   newGuestKind: ({ backup }) => parseBackupName(backup)?.kind ?? null,

@@ -54,7 +54,7 @@ export function sectionOperations<Entry extends WithComment, Options extends Dig
           message: haStepMessages.sectionNameInvalid({ name, section: sectionType }),
         };
   };
-  // The user's preview was based on the whole file, so a change to any section counts.
+  // The user's preview was based on the whole file, so a change to any section makes it stale.
   const staleDigestBlocker = ({ digest }: Section, options: DigestOption): StepBlocker | null =>
     options.digest == null || options.digest === digest
       ? null

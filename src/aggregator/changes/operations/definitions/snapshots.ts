@@ -10,7 +10,7 @@ import { guestStepMessages } from '../guestStepMessages.ts';
 const reservedNames = { qemu: /^(?:current|pending)$/i, lxc: /^(?:current|vzdump)$/ } as const;
 
 export const snapshot = guestOperation(declarations.snapshot, {
-  // Before the call, a snapshot with this name is a conflict, not the result.
+  // A snapshot with this name that exists before the call is a name conflict, so the step must not be skipped.
   isInDesiredState: async (guest, { name }, api, sent) =>
     sent !== null &&
     (await readSnapshots(api, guest)).some(
