@@ -11,14 +11,14 @@ export function renderButtons(buttons: readonly ActionButton[]): TemplateResult[
   return buttons.map((button, index) =>
     renderButton(
       button,
-      button.isReasonShown === true || button.disabledReason === buttons[index + 1]?.disabledReason,
+      button.isReasonShownElsewhere === true || button.disabledReason === buttons[index + 1]?.disabledReason,
     ),
   );
 }
 
 /** Renders a button, followed by the reason if it is disabled. */
 function renderButton(
-  { label, disabledReason = null, isPrimary, isDanger, isExpanded, action }: ActionButton,
+  { label, disabledReason = null, isPrimary, isDestructive: isDanger, isExpanded, action }: ActionButton,
   isReasonShownElsewhere: boolean,
 ): TemplateResult {
   const isHighlighted = (isPrimary === true || isDanger === true) && disabledReason === null;

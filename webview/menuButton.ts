@@ -19,7 +19,7 @@ export function renderMenu({ label, isPrimary, groups }: ActionMenu): TemplateRe
 function renderEntry({
   label,
   disabledReason = null,
-  isDanger,
+  isDestructive: isDanger,
   isChecked,
   action,
 }: ActionButton): TemplateResult {
@@ -36,13 +36,13 @@ function renderEntry({
     }${label}</button>`;
 }
 
-function partsOf({ target }: Event): { button: HTMLElement; list: HTMLElement } | null {
+function findMenuElements({ target }: Event): { button: HTMLElement; list: HTMLElement } | null {
   const [button, list] = (target instanceof Element ? target.closest('.menu')?.children : undefined) ?? [];
   return button instanceof HTMLElement && list instanceof HTMLElement ? { button, list } : null;
 }
 
 function setOpen(event: Event, isOpen: boolean, shouldMoveFocus = true): void {
-  const parts = partsOf(event);
+  const parts = findMenuElements(event);
   if (parts === null) return;
   const { button, list } = parts;
   list.hidden = !isOpen;
@@ -53,7 +53,7 @@ function setOpen(event: Event, isOpen: boolean, shouldMoveFocus = true): void {
 }
 
 function toggle(event: Event): void {
-  setOpen(event, partsOf(event)?.list.hidden === true);
+  setOpen(event, findMenuElements(event)?.list.hidden === true);
 }
 
 function closeOnBlur(event: FocusEvent): void {
@@ -64,7 +64,7 @@ function closeOnBlur(event: FocusEvent): void {
 }
 
 function handleKey(event: KeyboardEvent): void {
-  const list = partsOf(event)?.list;
+  const list = findMenuElements(event)?.list;
   if (list === undefined) return;
   if (event.key === 'Escape') setOpen(event, false);
   else if (!list.hidden) moveFocus(event, list.querySelectorAll('button'), 'ArrowUp', 'ArrowDown');

@@ -42,13 +42,13 @@ export class StripChart extends HTMLElement {
     this.#draw(true);
   }
 
-  #draw(isNew = false): void {
+  #draw(hasNewData = false): void {
     const view = this.#view;
     if (view === null) return;
     // Labels are next to the bars, or above them on narrow pages.
     const isNarrow = this.clientWidth < 520;
     const width = Math.max(80, this.clientWidth - (isNarrow ? 0 : 180) - scrollbarPx);
-    if (!isNew && width === this.#width) return;
+    if (!hasNewData && width === this.#width) return;
     this.#width = width;
     const x = (atMs: number): number =>
       Math.round(((atMs - view.fromMs) / Math.max(1, view.toMs - view.fromMs)) * width * 10) / 10;

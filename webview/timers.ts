@@ -73,13 +73,13 @@ export function countdown(untilMs: number): TemplateResult {
  * Renders a countdown to the next deadline. If a subject is given, screen readers announce each deadline when it is
  * reached.
  */
-export function deadlineTimer(marks: readonly CountdownMilestone[], subject = ''): TemplateResult {
+export function deadlineTimer(milestones: readonly CountdownMilestone[], subject = ''): TemplateResult {
   const next = (): string => {
     const now = hostNow();
-    const mark = nextMilestone(marks, now);
-    return mark === undefined ? '' : countdownText(mark, now);
+    const milestone = nextMilestone(milestones, now);
+    return milestone === undefined ? '' : countdownText(milestone, now);
   };
   const announcement: TickingText['announcement'] =
-    subject === '' ? null : { subject, texts: marks.map((mark) => mark.dueText) };
-  return html`<ticking-text role="timer" aria-live="off" .due=${announcement} .read=${next}></ticking-text>`;
+    subject === '' ? null : { subject, texts: milestones.map((milestone) => milestone.dueText) };
+  return html`<ticking-text role="timer" aria-live="off" .announcement=${announcement} .read=${next}></ticking-text>`;
 }

@@ -3,7 +3,7 @@ import { canAccessCluster } from '../contract/clusterLimit.ts';
 import { isSameActor } from './actorNames.ts';
 import type { ActorLookup, PermissionCheck } from './changes/intentActor.ts';
 import type { ConfiguredKeys, KeyIdentity } from './identity/apiKeys.ts';
-import { issuerOf, issuersOf } from './identity/keyIssuers.ts';
+import { issuerOf, traceIssuers } from './identity/keyIssuers.ts';
 import { isUsable, type KeyRepository } from './identity/keyRepository.ts';
 
 /** Creates a lookup of actors by key ID, for runs that continue after the request that started them has ended. */
@@ -19,7 +19,7 @@ export function createActorLookup(
     const stored = all.find((key) => key.id === id && isUsable(key, clock.now()));
     return stored === undefined
       ? null
-      : { ...stored, issuedBy: issuerOf(stored), issuers: issuersOf(stored, all) };
+      : { ...stored, issuedBy: issuerOf(stored), issuers: traceIssuers(stored, all) };
   };
   const findActor: ActorLookup = async (keyId, actor, cluster) => {
     const key = await find(keyId);

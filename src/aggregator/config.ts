@@ -10,7 +10,7 @@ import {
   type IntentionallyOffConfig,
 } from '../contract/aggregatorConfig.ts';
 import { findPasteArtifacts } from '../contract/pastedText.ts';
-import { parsePveToken, pveTokenText } from '../contract/pveToken.ts';
+import { formatPveToken, parsePveToken } from '../contract/pveToken.ts';
 import { type FleetThresholds, resolveThresholds } from './collect/fleetThresholds.ts';
 import { configFileMessages } from './configFileMessages.ts';
 import { explainConfigIssue } from './configIssues.ts';
@@ -219,7 +219,7 @@ export function resolveConfig(
     const name = endpoint.tokenEnv ?? '';
     const text = readVariable(name, `${path}.tokenEnv`);
     const token = parsePveToken(text);
-    if (token !== null) return { kind: 'token', token: pveTokenText(token) };
+    if (token !== null) return { kind: 'token', token: formatPveToken(token) };
     if (text !== '') problems.push(configFileMessages.variableNotToken({ path: `${path}.tokenEnv`, name }));
     return { kind: 'missing' };
   };

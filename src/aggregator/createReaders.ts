@@ -33,7 +33,7 @@ export function createReaders(
       count += 1;
       const url = new URL(endpoint.url);
       const port = resolvePort(endpoint.url, url);
-      const { tls, trust } = trustOf(endpoint, url, `${url.hostname}:${port}`);
+      const { tls, trust } = resolveTlsTrust(endpoint, url, `${url.hostname}:${port}`);
       const origin = `${url.protocol}//${url.hostname}:${port}`;
       return {
         endpointId,
@@ -63,7 +63,7 @@ export function createReaders(
       users: cluster.endpoints.flatMap(userOf),
       endpoints: new EndpointSet(addressConfigs, clock),
       clock,
-      callDeadlineMs: config.callDeadlineMs,
+      requestTimeoutMs: config.callDeadlineMs,
     });
   });
 }
@@ -123,7 +123,7 @@ class LazyEndpoint implements PveEndpoint {
 }
 
 /** Returns the TLS trust mode of an endpoint. A pinned fingerprint takes precedence because it is the strictest. */
-function trustOf(
+function resolveTlsTrust(
   endpoint: ResolvedEndpoint,
   url: URL,
   /** `host:port`. */

@@ -37,15 +37,15 @@ import { NetBoxRunError } from './netbox/netboxRun.ts';
 import { NetBoxSyncService } from './netbox/netboxSyncService.ts';
 import { openNetBox } from './netbox/openNetBox.ts';
 import { syncAfterRuns } from './netbox/syncAfterRuns.ts';
-import { fleetPolling } from './notifications/fleetPolling.ts';
+import { createFleetPolling } from './notifications/fleetPolling.ts';
 import { NotificationService } from './notifications/notificationService.ts';
 import { transientOutboxStore } from './notifications/outboxStore.ts';
 import { Plugin } from './plugin/plugin.ts';
 import type { RegisteredNetBox } from './plugin/pluginNetBox.ts';
 import { RegisteredSyncService } from './plugin/registeredSyncService.ts';
-import { otherNodeBlocker } from './rolling/otherNodeBlocker.ts';
 import { createClusterLookup } from './rolling/rollingClusters.ts';
 import { RollingService } from './rolling/rollingService.ts';
+import { createRollingUpdateBlocker } from './rolling/rollingUpdateBlocker.ts';
 import type { HostPolicy } from './serve/access/sameSite.ts';
 import { readPredictionSnapshot } from './serve/readPredictionSnapshot.ts';
 import { warmUpPrediction } from './serve/warmUpPrediction.ts';
@@ -167,7 +167,9 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
   });
   const alarms = alarmService.engine;
   alarms.setOwnAcknowledgements(suppressions.forCluster(null).acknowledgements);
-  suppressions.onDidPublishOwn((acknowledgements) => alarms.setOwnAcknowledgements(acknowledgements));
+  suppressions.onDidPublishServerAcknowledgements((acknowledgements) =>
+    alarms.setOwnAcknowledgements(acknowledgements),
+  );
   const cleaner =
     store === null
       ? null
@@ -257,7 +259,7 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
   await rolling?.continueRuns();
   const notifications = new NotificationService({
     alarms,
-    polling: fleetPolling(collector, clock, () => config.pollIntervalMs),
+    polling: createFleetPolling(collector, clock, () => config.pollIntervalMs),
     store: store?.outbox ?? transientOutboxStore,
     listPendingRequests: async () =>
       store?.approvalRequests.list({ states: ['pending'], limit: 10_000 }) ?? [],
@@ -382,8 +384,8 @@ async function openWriteServices(
     hasAnyPermission: createPermissionCheck(configuredKeys, store.keys, clock),
     clock,
     findActorByKey: createActorLookup(configuredKeys, store.keys, clock),
-    conflictBlocker: otherNodeBlocker(store.rolling),
-    renewClock: () => clock.sync(),
+    conflictBlocker: createRollingUpdateBlocker(store.rolling),
+    syncClock: () => clock.sync(),
     logger,
     owner: store.processId,
     isStoreUnavailable: isStoreUnreachable,

@@ -7,20 +7,20 @@
 const nameTerms =
   'passw(?:or)?[dt]|passphrase|secret|api[-_]?key|private[-_]?key|ssh[-_]?(?:authorized[-_]?)?key';
 /** Terms that also occur in sentences: "invalid token: expired". */
-const sentenceTerms = 'token|credential';
+const ambiguousTerms = 'token|credential';
 /** Header and cookie names, which are even more common in sentences. */
 const headerTerms = 'authorization|cookie|ticket';
 /** Terms that count only as a whole name or as its last part: `db_pw`, but not `passthrough`. */
 const shortTerms = 'pw|pwd|pass|otp';
 
 const secretNamePattern = new RegExp(
-  `${nameTerms}|${sentenceTerms}|${headerTerms}|(?:^|[-_.])(?:${shortTerms})$`,
+  `${nameTerms}|${ambiguousTerms}|${headerTerms}|(?:^|[-_.])(?:${shortTerms})$`,
   'i',
 );
-const secretSettingPattern = new RegExp(`${nameTerms}|${sentenceTerms}|(?:^|[-_.])(?:${shortTerms})$`, 'i');
+const secretSettingPattern = new RegExp(`${nameTerms}|${ambiguousTerms}|(?:^|[-_.])(?:${shortTerms})$`, 'i');
 const definiteSecretSuffix = new RegExp(`(?:${nameTerms}|(?:^|[-_.])(?:pw|pwd))s?$`, 'i');
 const possibleSecretSuffix = new RegExp(
-  `(?:${sentenceTerms}|${headerTerms}|(?:^|[-_.])(?:pass|otp))s?$`,
+  `(?:${ambiguousTerms}|${headerTerms}|(?:^|[-_.])(?:pass|otp))s?$`,
   'i',
 );
 

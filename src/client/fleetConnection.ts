@@ -296,7 +296,7 @@ class StreamedConnection implements FleetConnection {
         this.store.applyDelta(
           parsed.data,
           this.#isReplaying ? null : nowMs,
-          unreadableIds(data, 'upserted', parsed.data.upserted),
+          findUnparsableIds(data, 'upserted', parsed.data.upserted),
         );
       if (!isInSequence) this.#resync();
       // A delta can complete the snapshot by removing the last cluster that was still pending.
@@ -320,7 +320,7 @@ class StreamedConnection implements FleetConnection {
     const parsed = fleetSnapshotSchema.safeParse(data);
     if (!this.#checkSnapshotVersion(parsed.data, generation)) return;
     this.#capabilities = { version: parsed.data.aggregatorVersion, fleet: true, ha: true };
-    this.store.applySnapshot(parsed.data, nowMs, unreadableIds(data, null, parsed.data));
+    this.store.applySnapshot(parsed.data, nowMs, findUnparsableIds(data, null, parsed.data));
     this.#completeSnapshot();
   }
 
@@ -331,7 +331,7 @@ class StreamedConnection implements FleetConnection {
     // The stream cannot be resumed from the middle of a snapshot.
     this.#needsSnapshot = true;
     const known = { ...emptyRecords(), clusters: parsed.data.clusters };
-    this.store.beginParts(parsed.data, nowMs, unreadableIds(data, null, known));
+    this.store.beginParts(parsed.data, nowMs, findUnparsableIds(data, null, known));
     if (this.store.isComplete) this.#completeSnapshot();
   }
 
@@ -342,7 +342,7 @@ class StreamedConnection implements FleetConnection {
       this.#resync();
       return;
     }
-    this.store.applyPart(parsed.data, unreadableIds(data, 'records', parsed.data.records));
+    this.store.applyPart(parsed.data, findUnparsableIds(data, 'records', parsed.data.records));
     if (this.store.isComplete) this.#completeSnapshot();
   }
 
@@ -457,7 +457,7 @@ function withStartTime(error: FleetError, previousState: ConnectionState, nowMs:
 }
 
 /** Returns the IDs of the records that were dropped because they could not be parsed. */
-function unreadableIds(
+function findUnparsableIds(
   data: unknown,
   field: 'upserted' | 'records' | null,
   parsedRecords: FleetRecords,

@@ -11,7 +11,7 @@ import { normalizeFingerprint, type TlsTrust } from '../http/tlsConnect.ts';
 import { ClientError, errorFromResponse, fleetError, toFleetError } from './clientError.ts';
 import { clientMessages } from './clientMessages.ts';
 import type { HttpClient, HttpReply, HttpRequest, StreamHandlers } from './httpClient.ts';
-import { withDate } from './retryAfter.ts';
+import { withDateHeader } from './retryAfter.ts';
 
 /** The network implementation of `HttpClient`. */
 
@@ -82,7 +82,7 @@ export function createHttpTransport(options: HttpTransportOptions): HttpClient {
           timeoutMs: request.timeoutMs,
         });
         log(`${status} ${body.length} B`);
-        return { status, headers: withDate(headers, options.clock.now()), contentType, body };
+        return { status, headers: withDateHeader(headers, options.clock.now()), contentType, body };
       } catch (error) {
         const diagnosed = await diagnose(error);
         log(diagnosed.fleetError.code);
@@ -131,7 +131,7 @@ function openStream(
       {
         onOpen(reply) {
           if (reply.status !== 200)
-            errorReply = { ...reply, headers: withDate(reply.headers, options.clock.now()) };
+            errorReply = { ...reply, headers: withDateHeader(reply.headers, options.clock.now()) };
           else if (!reply.contentType.startsWith('text/event-stream'))
             end(
               new ClientError(

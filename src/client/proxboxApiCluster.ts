@@ -35,7 +35,7 @@ export function toCluster(
   const sections = Object.fromEntries(
     sectionNames.map((section) => [section, sectionOf(section)]),
   ) as Cluster['sections'];
-  const mode = modeOf(parts, previous);
+  const mode = inferClusterMode(parts, previous);
   const ha = rowsOrEmpty(haStatus);
   const isHaComplete = haStatus.state === 'read' && haStatus.dropped === 0;
   const isHaFailed = haStatus.state === 'failed';
@@ -52,7 +52,7 @@ export function toCluster(
     pveVersion: null,
     pveMajor: null,
     configVersion: status.state === 'read' ? status.value.version : (previous?.configVersion ?? null),
-    freshness: freshnessOf(
+    freshness: computeFreshness(
       haStatus.state === 'notOffered' ? sections.status : sections.haStatus,
       previous,
       nowMs,
@@ -62,7 +62,7 @@ export function toCluster(
       ? unreportedQuorum
       : isHaFailed
         ? (previous?.quorum ?? unreportedQuorum)
-        : quorumOf(ha, mode),
+        : toQuorum(ha, mode),
     master: isHaFailed
       ? (previous?.master ?? unreportedMaster)
       : toMaster(
@@ -101,7 +101,7 @@ export function toCluster(
 }
 
 /** Returns the cluster mode. A known cluster that suddenly looks standalone is reported as `undefined` instead. */
-function modeOf({ status }: ProxboxApiSections, previous: Cluster | undefined): Cluster['mode'] {
+function inferClusterMode({ status }: ProxboxApiSections, previous: Cluster | undefined): Cluster['mode'] {
   if (status.state !== 'read') return previous?.mode ?? 'undefined';
   const { mode, node_list } = status.value;
   if (mode === 'cluster') return 'cluster';
@@ -113,7 +113,11 @@ function modeOf({ status }: ProxboxApiSections, previous: Cluster | undefined): 
  * Derives freshness from the section that health depends on: the HA status, or the cluster status on servers without HA
  * routes.
  */
-function freshnessOf(section: Section, previous: Cluster | undefined, nowMs: number): Cluster['freshness'] {
+function computeFreshness(
+  section: Section,
+  previous: Cluster | undefined,
+  nowMs: number,
+): Cluster['freshness'] {
   const before = previous?.freshness;
   return section.state === 'failed'
     ? {
@@ -151,7 +155,7 @@ const unreportedMaster: HaMaster = {
  * Reads quorum from the quorum row. A standalone node has no votes, but a reported loss of quorum takes precedence
  * even there.
  */
-function quorumOf(ha: readonly HaStatusItem[], mode: Cluster['mode']): Quorum {
+function toQuorum(ha: readonly HaStatusItem[], mode: Cluster['mode']): Quorum {
   const row = ha.find(({ type }) => type === 'quorum');
   const provenance = {
     ...unreportedQuorum.provenance,

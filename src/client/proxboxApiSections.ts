@@ -39,19 +39,19 @@ export function collectClusterNames({ summary, status, resources }: ProxboxApiRe
  * Extracts the rows of one cluster. proxbox-api identifies clusters only by name, so all sections fail if the name is
  * not unique.
  */
-export function sectionsOfCluster(name: string, responses: ProxboxApiResponses): ProxboxApiSections {
+export function extractClusterSections(name: string, responses: ProxboxApiResponses): ProxboxApiSections {
   if (isAmbiguous(name, responses)) {
     const message = clientMessages.ambiguousCluster({ name });
     return { ...failedSections(fleetError('unexpectedShape', message)), isAmbiguous: true };
   }
-  const haStatus = haStatusOf(name, responses.summary);
+  const haStatus = extractHaStatus(name, responses.summary);
   return {
-    status: statusOf(name, responses.status),
-    resources: resourcesOf(name, responses.resources),
+    status: extractStatus(name, responses.status),
+    resources: extractResources(name, responses.resources),
     haStatus,
-    haResources: haListOf('resources', name, responses.summary, haStatus),
-    haGroups: haListOf('groups', name, responses.summary, haStatus),
-    haRules: haListOf('rules', name, responses.summary, haStatus),
+    haResources: extractHaList('resources', name, responses.summary, haStatus),
+    haGroups: extractHaList('groups', name, responses.summary, haStatus),
+    haRules: extractHaList('rules', name, responses.summary, haStatus),
     isAmbiguous: false,
   };
 }
@@ -82,7 +82,7 @@ function isAmbiguous(name: string, { summary, status, resources }: ProxboxApiRes
   return counts.some((count) => count > 1);
 }
 
-function statusOf(name: string, status: ProxboxApiResponses['status']): RouteResult<ClusterStatus> {
+function extractStatus(name: string, status: ProxboxApiResponses['status']): RouteResult<ClusterStatus> {
   if (status.state !== 'read') return status;
   const row = status.value.find((candidate) => candidate.name === name);
   if (row === undefined) return failed('internal', clientMessages.statusMissing());
@@ -93,7 +93,7 @@ function statusOf(name: string, status: ProxboxApiResponses['status']): RouteRes
   return { state: 'read', value: row, dropped: status.dropped + unnamedCount };
 }
 
-function resourcesOf(
+function extractResources(
   name: string,
   resources: ProxboxApiResponses['resources'],
 ): RouteResult<readonly ClusterResource[]> {
@@ -117,7 +117,7 @@ function resourcesOf(
   };
 }
 
-function haStatusOf(
+function extractHaStatus(
   name: string,
   summary: ProxboxApiResponses['summary'],
 ): RouteResult<readonly HaStatusItem[]> {
@@ -140,7 +140,7 @@ type HaRow<List extends HaListName> = NonNullable<SummaryLists[List]>['rows'][nu
  * Extracts one HA list of a cluster. A server that does not report errors returns an empty list on failure, so an empty
  * list counts as failed if the HA status has failed too.
  */
-function haListOf<List extends HaListName>(
+function extractHaList<List extends HaListName>(
   list: List,
   name: string,
   summary: ProxboxApiResponses['summary'],

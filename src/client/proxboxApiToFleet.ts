@@ -10,7 +10,12 @@ import { toGuests, toResources } from './proxboxApiGuests.ts';
 import { lastKnownNodes, toNodes } from './proxboxApiNodes.ts';
 import { toGroups, toRules } from './proxboxApiPlacement.ts';
 import type { ProxboxApiResponses } from './proxboxApiResponses.ts';
-import { collectClusterNames, failedSections, rowsOrEmpty, sectionsOfCluster } from './proxboxApiSections.ts';
+import {
+  collectClusterNames,
+  extractClusterSections,
+  failedSections,
+  rowsOrEmpty,
+} from './proxboxApiSections.ts';
 
 /**
  * Converts proxbox-api responses to fleet records. Votes and the quorum device are `null`, because proxbox-api does
@@ -30,7 +35,7 @@ export function proxboxApiToFleet(
   const failing = failingClusters(failingEndpoints, names, store);
   for (const name of new Set([...names, ...failing.keys()])) {
     const error = failing.get(name);
-    const parts = error === undefined ? sectionsOfCluster(name, responses) : failedSections(error);
+    const parts = error === undefined ? extractClusterSections(name, responses) : failedSections(error);
     const previous = store.list('clusters').get(`cluster:${name}`);
     const resources =
       parts.haStatus.state === 'failed'
@@ -109,7 +114,7 @@ function failingClusters(
 }
 
 /** Returns whether the HA lists are complete, so that a guest missing from them is certainly unmanaged. */
-function isHaComplete({ haStatus, haResources }: ReturnType<typeof sectionsOfCluster>): boolean {
+function isHaComplete({ haStatus, haResources }: ReturnType<typeof extractClusterSections>): boolean {
   return [haStatus, haResources].every((part) => part.state === 'read' && part.dropped === 0);
 }
 

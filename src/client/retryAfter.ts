@@ -9,7 +9,7 @@ type Headers = Readonly<Record<string, string | undefined>>;
 
 /**
  * Parses the `Retry-After` header to seconds. A date is relative to the response's `Date` header (see {@link
- * withDate}). Returns `null` if the header is invalid. The result is capped at {@link maxRetryAfterS}, so that a
+ * withDateHeader}). Returns `null` if the header is invalid. The result is capped at {@link maxRetryAfterS}, so that a
  * bad value cannot stop polling.
  */
 export function retryAfterS(headers: Headers): number | null {
@@ -22,7 +22,7 @@ export function retryAfterS(headers: Headers): number | null {
 }
 
 /** Adds the time of receipt as the `Date` header if the server sent no valid one (RFC 9110, 6.6.1). */
-export function withDate(headers: Headers, receivedMs: number): Headers {
+export function withDateHeader(headers: Headers, receivedMs: number): Headers {
   return parseHttpDate(headers.date ?? '') === null
     ? { ...headers, date: new Date(receivedMs).toUTCString() }
     : headers;

@@ -6,7 +6,7 @@ import { actorSchema, permissionListSchema } from './intent/permissions.ts';
 import { objectNameSchema } from './model/acknowledgement.ts';
 import { netboxConfigSchema } from './netboxConfig.ts';
 import { notificationsConfigSchema } from './notificationConfig.ts';
-import { parsePveToken, pveTokenText } from './pveToken.ts';
+import { formatPveToken, parsePveToken } from './pveToken.ts';
 import { thresholdsConfigSchema } from './thresholdsConfig.ts';
 
 /** The schema of the aggregator's configuration file. */
@@ -14,7 +14,7 @@ import { thresholdsConfigSchema } from './thresholdsConfig.ts';
 /** A Proxmox API token: `user@realm!tokenid=secret`. */
 export const pveTokenSchema = z.string().transform((text, context) => {
   const token = parsePveToken(text);
-  if (token !== null) return pveTokenText(token);
+  if (token !== null) return formatPveToken(token);
   context.addIssue({ code: 'custom', message: configSchemaMessages.invalidToken() });
   return z.NEVER;
 });

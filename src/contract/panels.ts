@@ -83,11 +83,11 @@ export interface ActionButton {
    * Whether the page shows `disabledReason` elsewhere. If so, the button uses it only as its tooltip and for screen
    * readers.
    */
-  readonly isReasonShown?: boolean;
+  readonly isReasonShownElsewhere?: boolean;
   /** Whether this is the primary action. */
   readonly isPrimary?: boolean;
   /** Whether the action cannot be undone. */
-  readonly isDanger?: boolean;
+  readonly isDestructive?: boolean;
   /** Whether the content that it toggles is expanded. */
   readonly isExpanded?: boolean;
   /** Makes a menu entry a checkbox, which leaves the menu open. */

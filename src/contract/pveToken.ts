@@ -31,6 +31,6 @@ export function parsePveToken(text: string): PveToken | null {
 }
 
 /** Formats a token for Proxmox's Authorization header. */
-export function pveTokenText({ id, secret }: PveToken): string {
+export function formatPveToken({ id, secret }: PveToken): string {
   return `${id}=${secret}`;
 }

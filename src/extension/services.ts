@@ -10,7 +10,7 @@ import { ConnectionRegistry } from './connections/connectionRegistry.ts';
 import type { OpenConnectionOptions } from './connections/openConnection.ts';
 import { KnownSecrets } from './logging/knownSecrets.ts';
 import { createOutputLogger } from './logging/outputLogger.ts';
-import { netboxInputOf, onDidChangeNetBox } from './netbox/netboxConnection.ts';
+import { buildNetBoxConfig, onDidChangeNetBox } from './netbox/netboxConnection.ts';
 import { proxySetting } from './settings/proxySetting.ts';
 import { thresholdSettings } from './settings/thresholdSettings.ts';
 import { getUserSetting } from './settings/userSettings.ts';
@@ -57,7 +57,7 @@ export function createServices(context: vscode.ExtensionContext): Services {
     timelineDays,
     thresholds: () => thresholdSettings(getUserSetting),
     proxy: () => proxySetting((name) => vscode.workspace.getConfiguration('http').get(name), process.env),
-    netboxConfigFor: (setting) => netboxInputOf(setting, registry.settings, { secrets, logger }),
+    netboxConfigFor: (setting) => buildNetBoxConfig(setting, registry.settings, { secrets, logger }),
   };
   const registry: ConnectionRegistry = disposables.add(
     new ConnectionRegistry(secrets, async () => {

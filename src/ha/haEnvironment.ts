@@ -85,7 +85,7 @@ export interface HaEnvironment extends LoadMetrics {
   writeRules(rules: readonly Section[]): void;
   readGroups(): Section[];
   dropGroups(): void;
-  takeQueue(): string[];
+  takeQueuedCommands(): string[];
   hasQueuedCommands(): boolean;
   datacenter(): Datacenter;
   nodeVersion(node: string): string | null;

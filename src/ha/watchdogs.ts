@@ -32,7 +32,7 @@ export class Watchdogs {
   }
 
   /** Removes the watchdogs of a node that lost power. */
-  drop(node: string): void {
+  removeForNode(node: string): void {
     for (const [id, watchdog] of this.#watchdogs) if (watchdog.node === node) this.#watchdogs.delete(id);
   }
 

@@ -8,7 +8,7 @@ import { httpMessages } from './httpMessages.ts';
 import type { ProxyVariables } from './proxySettings.ts';
 import { bodyTooLargeFailure, decompress } from './responseBody.ts';
 import { type ReceivedReply, ResponseCollector } from './responseCollector.ts';
-import { SocketAges } from './socketAges.ts';
+import { SocketOpenTimes } from './socketOpenTimes.ts';
 import { createConnector, type TlsTrust } from './tlsConnect.ts';
 import { toHttpFailure } from './toHttpFailure.ts';
 
@@ -96,7 +96,7 @@ const deadlines = new CallDeadlines();
 export class HttpConnection implements Disposable {
   readonly #pool: Pool;
   readonly #options: HttpConnectionOptions;
-  readonly #sockets = new SocketAges();
+  readonly #sockets = new SocketOpenTimes();
   /** `host:port`. */
   readonly endpoint: string;
 

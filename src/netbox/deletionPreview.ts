@@ -48,7 +48,7 @@ export class DeletionPreviews {
         ...(records.length === 0 ? [] : [netboxChangeMessages.pluginRecords()]),
         ...[...this.#actual.unreadableDependents]
           .sort()
-          .map((noun) => netboxChangeMessages.unlistedDependents({ kind: noun })),
+          .map((kindName) => netboxChangeMessages.unlistedDependents({ kind: kindName })),
       ],
       keptAddresses: preserved.map((address) => ({ id: address.id, address: textOf(address, 'address') })),
       primaryIpsToClear: (['primary_ip4', 'primary_ip6'] as const).flatMap((field) =>
@@ -65,6 +65,6 @@ export class DeletionPreviews {
     const userData = isManual
       ? [netboxChangeMessages.originManual(), ...this.#actual.dependentsOf(part)]
       : this.#matching.userData(part);
-    return `${kindDefinitions[part.kind].noun} ${textOf(part, 'name')}${userData.length === 0 ? '' : ` (${userData.join(', ')})`}`;
+    return `${kindDefinitions[part.kind].displayName} ${textOf(part, 'name')}${userData.length === 0 ? '' : ` (${userData.join(', ')})`}`;
   }
 }

@@ -101,7 +101,7 @@ export interface SyncFinding extends Message {
 export class DesiredObjects {
   readonly #objects = new Map<string, DesiredObject>();
   readonly #keysByKind = new MultiMap<NetBoxKind, string>();
-  readonly remarks: SyncFinding[] = [];
+  readonly notes: SyncFinding[] = [];
   /** Objects that could not be compared, and therefore must not be reported as up to date. */
   readonly problems: SyncFinding[] = [];
   /** Keys of the guests that exist in Proxmox but are excluded by the configuration. */
@@ -180,7 +180,7 @@ export class DesiredObjects {
   }
 
   addFinding(cluster: string | null, label: string, message: Message): void {
-    this.remarks.push({ cluster, label, ...message });
+    this.notes.push({ cluster, label, ...message });
   }
 
   addProblem(cluster: string | null, label: string, message: Message): void {

@@ -3,7 +3,7 @@ import { addCluster } from './clusterObjects.ts';
 import { DesiredObjects } from './desired.ts';
 import { addGuest } from './guestObjects.ts';
 import { netboxFindingMessages } from './netboxFindingMessages.ts';
-import { PluginRecords } from './pluginObjects.ts';
+import { PluginRecords } from './pluginRecords.ts';
 import type { NetBoxSettings } from './settings.ts';
 import { SharedObjects } from './sharedObjects.ts';
 import type { FleetSource } from './source.ts';

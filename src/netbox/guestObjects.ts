@@ -15,7 +15,7 @@ import {
 } from './desired.ts';
 import { defaultGuestName } from './nameResolver.ts';
 import { netboxFindingMessages } from './netboxFindingMessages.ts';
-import { descriptionWithoutNotes, notesOf } from './notes.ts';
+import { notesOf, placeholderDescription } from './notes.ts';
 import { platformOf } from './platforms.ts';
 import type { NetBoxSettings } from './settings.ts';
 import { type SharedObjects, syncTag, vmidField } from './sharedObjects.ts';
@@ -139,7 +139,7 @@ function configFields(
     start_on_boot: authoritativeField(parts.startsOnBoot ? 'on' : 'off'),
     description: overwritableField(
       shouldOverwrite,
-      title === '' ? descriptionWithoutNotes(guest.node) : title,
+      title === '' ? placeholderDescription(guest.node) : title,
     ),
     comments:
       shouldOverwrite || fullText === null ? ownedUntilEditedField(fullText ?? '') : onCreate(fullText),

@@ -1,4 +1,4 @@
-import { haveSameGuests } from '../contract/model/clusterFingerprint.ts';
+import { mostGuestsMatch } from '../contract/model/clusterFingerprint.ts';
 import {
   type ActualObject,
   type ActualObjects,
@@ -105,7 +105,7 @@ export class Identities {
         vmid: Number(customFields[vmidField]),
         name: sourceInfo?.name ?? '',
       }));
-    return haveSameGuests(desiredGuests, actualGuests);
+    return mostGuestsMatch(desiredGuests, actualGuests);
   }
 }
 

@@ -5,7 +5,7 @@ export interface KindDefinition {
   /** Route below `/api`. */
   readonly path: string;
   /** Display name, such as `virtual machine`. */
-  readonly noun: string;
+  readonly displayName: string;
   /** The fields that are compared or used for matching. List requests ask only for these. */
   readonly readFields: readonly string[];
   /** The relations that NetBox requires for a new object. */
@@ -33,36 +33,44 @@ export const optionalGuestFields: readonly string[] = [
 export const kindDefinitions = {
   tag: {
     path: '/extras/tags/',
-    noun: 'tag',
+    displayName: 'tag',
     readFields: ['name', 'slug', 'color', 'description', 'object_types'],
   },
   customField: {
     path: '/extras/custom-fields/',
-    noun: 'custom field',
+    displayName: 'custom field',
     readFields: ['name', 'type', 'object_types', 'default'],
   },
-  tenantGroup: { path: '/tenancy/tenant-groups/', noun: 'tenant group', readFields: ['name', 'slug'] },
+  tenantGroup: { path: '/tenancy/tenant-groups/', displayName: 'tenant group', readFields: ['name', 'slug'] },
   tenant: {
     path: '/tenancy/tenants/',
-    noun: 'tenant',
+    displayName: 'tenant',
     readFields: ['name', 'slug'],
     requiredFields: ['group'],
   },
-  manufacturer: { path: '/dcim/manufacturers/', noun: 'manufacturer', readFields: ['name', 'slug'] },
+  manufacturer: { path: '/dcim/manufacturers/', displayName: 'manufacturer', readFields: ['name', 'slug'] },
   deviceType: {
     path: '/dcim/device-types/',
-    noun: 'device type',
+    displayName: 'device type',
     readFields: ['model', 'slug'],
     requiredFields: ['manufacturer'],
   },
-  role: { path: '/dcim/device-roles/', noun: 'role', readFields: ['name', 'slug'] },
-  site: { path: '/dcim/sites/', noun: 'site', readFields: ['name', 'slug', 'region', 'group'] },
-  platform: { path: '/dcim/platforms/', noun: 'platform', readFields: ['name', 'slug'] },
-  clusterType: { path: '/virtualization/cluster-types/', noun: 'cluster type', readFields: ['name', 'slug'] },
-  vmType: { path: '/virtualization/virtual-machine-types/', noun: 'VM type', readFields: ['name', 'slug'] },
+  role: { path: '/dcim/device-roles/', displayName: 'role', readFields: ['name', 'slug'] },
+  site: { path: '/dcim/sites/', displayName: 'site', readFields: ['name', 'slug', 'region', 'group'] },
+  platform: { path: '/dcim/platforms/', displayName: 'platform', readFields: ['name', 'slug'] },
+  clusterType: {
+    path: '/virtualization/cluster-types/',
+    displayName: 'cluster type',
+    readFields: ['name', 'slug'],
+  },
+  vmType: {
+    path: '/virtualization/virtual-machine-types/',
+    displayName: 'VM type',
+    readFields: ['name', 'slug'],
+  },
   cluster: {
     path: '/virtualization/clusters/',
-    noun: 'cluster',
+    displayName: 'cluster',
     readFields: [
       'name',
       'type',
@@ -79,7 +87,7 @@ export const kindDefinitions = {
   },
   device: {
     path: '/dcim/devices/',
-    noun: 'device',
+    displayName: 'device',
     readFields: [
       'name',
       'device_type',
@@ -100,18 +108,18 @@ export const kindDefinitions = {
   // Read only to determine the scope of its VLANs.
   vlanGroup: {
     path: '/ipam/vlan-groups/',
-    noun: 'VLAN group',
+    displayName: 'VLAN group',
     readFields: ['name', 'scope_type', 'scope_id'],
   },
   vlan: {
     path: '/ipam/vlans/',
-    noun: 'VLAN',
+    displayName: 'VLAN',
     readFields: ['vid', 'name', 'site', 'group', 'tenant'],
     requiredFields: ['site'],
   },
   deviceInterface: {
     path: '/dcim/interfaces/',
-    noun: 'interface',
+    displayName: 'interface',
     readFields: [
       'device',
       'name',
@@ -126,7 +134,7 @@ export const kindDefinitions = {
   },
   vm: {
     path: '/virtualization/virtual-machines/',
-    noun: 'virtual machine',
+    displayName: 'virtual machine',
     readFields: [
       'name',
       'status',
@@ -152,7 +160,7 @@ export const kindDefinitions = {
   },
   vmInterface: {
     path: '/virtualization/interfaces/',
-    noun: 'interface',
+    displayName: 'interface',
     readFields: [
       'virtual_machine',
       'name',
@@ -175,30 +183,30 @@ export const kindDefinitions = {
   },
   macAddress: {
     path: '/dcim/mac-addresses/',
-    noun: 'MAC address',
+    displayName: 'MAC address',
     readFields: ['mac_address', 'assigned_object_type', 'assigned_object_id', 'assigned_object'],
   },
   disk: {
     path: '/virtualization/virtual-disks/',
-    noun: 'disk',
+    displayName: 'disk',
     readFields: ['virtual_machine', 'name', 'size', 'description', 'owner', 'tags', 'custom_fields'],
   },
-  vrf: { path: '/ipam/vrfs/', noun: 'VRF', readFields: ['name', 'rd'], isOptional: true },
+  vrf: { path: '/ipam/vrfs/', displayName: 'VRF', readFields: ['name', 'rd'], isOptional: true },
   prefix: {
     path: '/ipam/prefixes/',
-    noun: 'prefix',
+    displayName: 'prefix',
     readFields: ['prefix', 'vrf', 'status'],
     isOptional: true,
   },
   ipRange: {
     path: '/ipam/ip-ranges/',
-    noun: 'IP range',
+    displayName: 'IP range',
     readFields: ['start_address', 'end_address', 'vrf', 'mark_populated'],
     isOptional: true,
   },
   ipAddress: {
     path: '/ipam/ip-addresses/',
-    noun: 'IP address',
+    displayName: 'IP address',
     readFields: [
       'address',
       'vrf',
@@ -348,13 +356,13 @@ export const kindDefinitions = {
 /** Defines a kind of record that the netbox-proxbox plugin adds to NetBox. */
 function record(
   path: string,
-  noun: string,
+  displayName: string,
   keyFields: readonly string[],
   { readFields, requiredFields = [] }: Pick<KindDefinition, 'readFields' | 'requiredFields'>,
 ): KindDefinition & { readonly keyFields: readonly string[] } {
   return {
     path: `/plugins/proxbox${path}`,
-    noun,
+    displayName,
     keyFields,
     requiredFields,
     readFields: [...keyFields, ...readFields],
@@ -386,9 +394,9 @@ export const netBoxKinds = Object.keys(kindDefinitions) as NetBoxKind[];
 export const pluginKinds = netBoxKinds.filter((kind) => 'keyFields' in kindDefinitions[kind]);
 
 /** The kinds whose removals run first, in this order, because they can block their replacements or other removals. */
-export const firstRemovedKinds: readonly NetBoxKind[] = ['guestAddress', 'guestInterface'];
+export const kindsRemovedFirst: readonly NetBoxKind[] = ['guestAddress', 'guestInterface'];
 
 /** Returns a kind's position in the write order. */
-export function writeRankOf(kind: NetBoxKind): number {
+export function writeOrderOf(kind: NetBoxKind): number {
   return netBoxKinds.indexOf(kind);
 }

@@ -233,7 +233,7 @@ export class Matching implements MatchResults {
           state: 'blocked',
           reason: netboxFindingMessages.customFieldNotAssigned.message({
             name: String(name?.value),
-            types: missingTypes.map((objectType) => objectTypeNouns[objectType] ?? objectType).join(', '),
+            types: missingTypes.map((objectType) => objectTypeLabels[objectType] ?? objectType).join(', '),
           }),
         };
   }
@@ -258,7 +258,7 @@ export class Matching implements MatchResults {
 }
 
 /** Display names of the object types that have the sync's custom fields. */
-const objectTypeNouns: Readonly<Record<string, string>> = {
+const objectTypeLabels: Readonly<Record<string, string>> = {
   'virtualization.cluster': 'clusters',
   'dcim.device': 'devices',
   'virtualization.virtualmachine': 'virtual machines',

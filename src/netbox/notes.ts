@@ -36,7 +36,7 @@ export function notesOf(notes: string | null): { readonly title: string; readonl
 }
 
 /** Description of a guest without notes. */
-export function descriptionWithoutNotes(node: string | null): string {
+export function placeholderDescription(node: string | null): string {
   return `Synced from Proxmox node ${node ?? '?'}`;
 }
 

@@ -13,10 +13,10 @@ import {
   type DesiredObject,
   type DesiredObjects,
   isRef,
-  type SyncFinding,
   type SourceInfo,
+  type SyncFinding,
 } from './desired.ts';
-import { hasOwnershipRecord, objectTypes, writeRankOf } from './kinds.ts';
+import { hasOwnershipRecord, objectTypes, writeOrderOf } from './kinds.ts';
 import { isWritable, nameOfKey, willBeCreated } from './match.ts';
 import type { Matching } from './matching.ts';
 import { isReassigned } from './movedAddresses.ts';
@@ -33,7 +33,7 @@ type Values = Readonly<Record<string, unknown>>;
 
 /** Computes the field changes that an object's ownership allows, together with its new ownership record. */
 export class ObjectDiff {
-  readonly remarks: SyncFinding[] = [];
+  readonly notes: SyncFinding[] = [];
   readonly #desired: DesiredObjects;
   readonly #actual: ActualObjects;
   readonly #matching: Matching;
@@ -185,7 +185,7 @@ export class ObjectDiff {
         });
       });
     if (differences.length > 0)
-      this.remarks.push({
+      this.notes.push({
         cluster,
         label,
         ...netboxFindingMessages.manualValuesPreserved.message({
@@ -239,7 +239,7 @@ export class ObjectDiff {
       const match = this.#matching.get(`ipAddress:${host}@${key}`);
       return match.state === 'missing' && match.rejectionNote !== undefined;
     });
-    return [...new Set([...before, ...current])].slice(-maxAttempts);
+    return [...new Set([...before, ...current])].slice(-maxAttemptedHosts);
   }
 
   #recordValue({ kind }: DesiredObject, record: Ownership): Values {
@@ -278,7 +278,7 @@ export class ObjectDiff {
         types.includes(objectTypes[kind])
       )
         return true;
-      this.remarks.push({
+      this.notes.push({
         cluster,
         label,
         ...netboxFindingMessages.tagRestricted.message({ tag: textOf(tag, 'name') }),
@@ -333,7 +333,7 @@ export class ObjectDiff {
       before: before === undefined ? null : valueText(before, field, this.#actual),
       after,
       afterText: target?.kind === 'macAddress' ? macText(target) : valueText(after, field, this.#actual),
-      isDeferred: target !== undefined && writeRankOf(target.kind) > writeRankOf(object.kind),
+      isDeferred: target !== undefined && writeOrderOf(target.kind) > writeOrderOf(object.kind),
     };
   }
 }
@@ -343,19 +343,19 @@ function macText({ fields }: DesiredObject): string {
 }
 
 /** Limits the size of the ownership record of an interface that keeps getting duplicate addresses. */
-const maxAttempts = 256;
+const maxAttemptedHosts = 256;
 
 /** Compares JSON values, ignoring key order and time zones, both of which NetBox changes. */
 function isSame(a: unknown, b: unknown): boolean {
   if (Array.isArray(a) && Array.isArray(b))
     return a.length === b.length && a.every((value, index) => isSame(value, b[index]));
-  if (isTime(a) && isTime(b)) return Date.parse(a) === Date.parse(b);
+  if (isTimestamp(a) && isTimestamp(b)) return Date.parse(a) === Date.parse(b);
   if (!isRecord(a) || !isRecord(b)) return a === b;
   const keys = Object.keys(a);
   return keys.length === Object.keys(b).length && keys.every((key) => isSame(a[key], b[key]));
 }
 
-function isTime(value: unknown): value is string {
+function isTimestamp(value: unknown): value is string {
   return (
     typeof value === 'string' &&
     /^\d{4}-\d\d-\d\dT[\d:.]+(?:Z|[+-]\d\d:\d\d)$/.test(value) &&

@@ -24,7 +24,7 @@ export function findObsoleteAgentRecords(
   const isComparable = (['vmInterface', 'ipAddress', 'guestInterface'] as const).every(
     (kind) => !actual.readErrors.has(kind),
   );
-  const reportingOwner = (nic: ActualObject | undefined): Owner | undefined => {
+  const ownerIfFullyReported = (nic: ActualObject | undefined): Owner | undefined => {
     const key = nic === undefined ? null : matching.keyOf('vm', Number(fieldOf(nic, 'virtual_machine')));
     const vm = desired.get(key ?? '');
     const isComplete =
@@ -37,11 +37,11 @@ export function findObsoleteAgentRecords(
   return [
     ...findUnmatched('guestAddress').flatMap((link) => {
       const owner =
-        released.get(fieldOf(link, 'ip_address')) ?? reportingOwner(guestInterfaceOf(link, actual));
+        released.get(fieldOf(link, 'ip_address')) ?? ownerIfFullyReported(guestInterfaceOf(link, actual));
       return owner === undefined ? [] : [removalOf(link, owner, netboxChangeMessages.notReported())];
     }),
     ...findUnmatched('guestInterface').flatMap((nic) => {
-      const owner = reportingOwner(nic);
+      const owner = ownerIfFullyReported(nic);
       return owner === undefined ? [] : [removalOf(nic, owner, netboxChangeMessages.notReported())];
     }),
   ];

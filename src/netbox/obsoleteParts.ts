@@ -19,7 +19,7 @@ type PartKind = keyof typeof partDefinitions;
 export interface ObsoleteParts {
   readonly removals: readonly Change[];
   /** Notes about parts that are kept although Proxmox does not have them. */
-  readonly remarks: readonly SyncFinding[];
+  readonly notes: readonly SyncFinding[];
 }
 
 /**
@@ -32,7 +32,7 @@ export function findObsoleteParts(
   matching: MatchResults,
 ): ObsoleteParts {
   const removals: Change[] = [];
-  const remarks: SyncFinding[] = [];
+  const notes: SyncFinding[] = [];
   const addresses = addressesByInterface(actual);
   for (const kind of ['ipAddress', 'disk', 'vmInterface'] as const)
     for (const object of actual.all(kind)) {
@@ -43,7 +43,7 @@ export function findObsoleteParts(
       const { cluster } = owner;
       if (matching.ownership(object).origin !== 'created') {
         if (kind === 'disk')
-          remarks.push({
+          notes.push({
             cluster,
             label,
             ...netboxFindingMessages.diskNotInProxmox.message(),
@@ -55,7 +55,7 @@ export function findObsoleteParts(
         ...(kind === 'vmInterface' ? attachedData(object, addresses.get(object.id), actual, matching) : []),
       ];
       if (userData.length > 0)
-        remarks.push({
+        notes.push({
           cluster,
           label,
           ...netboxFindingMessages.preservedForUserData.message({ userData: userData.join(', ') }),
@@ -76,7 +76,7 @@ export function findObsoleteParts(
           fields: [],
         });
     }
-  return { removals, remarks };
+  return { removals, notes };
 }
 
 /** Groups the addresses of VM interfaces by interface ID. */

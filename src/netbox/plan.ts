@@ -106,7 +106,7 @@ export interface NetBoxPlan {
   /** Objects that cannot be compared or written, and why. */
   readonly problems: readonly SyncFinding[];
   /** Informational findings that need no action. */
-  readonly remarks: readonly SyncFinding[];
+  readonly notes: readonly SyncFinding[];
   /** NetBox IDs of the existing objects by key, for resolving references. */
   readonly ids: ReadonlyMap<string, number>;
   /** The number of objects that are up to date. */

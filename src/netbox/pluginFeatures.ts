@@ -30,7 +30,7 @@ export interface PluginFeatures {
  * Unsupported settings, each with the value that matches the aggregator's behavior and a description of that
  * behavior.
  */
-const fixedSettings: Readonly<Record<string, readonly [value: unknown, behavior: string]>> = {
+const unsupportedSettings: Readonly<Record<string, readonly [value: unknown, behavior: string]>> = {
   vm_interface_sync_strategy: ['guest_os_model', pluginSettingMessages.interfaceNames()],
   ignore_ipv6_link_local_addresses: [true, pluginSettingMessages.linkLocal()],
   primary_ip_preference: ['ipv4', pluginSettingMessages.primaryIp()],
@@ -88,7 +88,7 @@ export const endpointFeatureFields: readonly string[] = [
   'enable_tenant_tag_assignment',
   'enable_tenant_from_cluster',
   ...modes,
-  ...Object.keys(fixedSettings).filter((name) => /^(sync_mode|overwrite)_/.test(name)),
+  ...Object.keys(unsupportedSettings).filter((name) => /^(sync_mode|overwrite)_/.test(name)),
 ];
 
 /** Fields of the plugin's settings that {@link featuresOf} reads. */
@@ -97,7 +97,7 @@ export const featureFields: readonly string[] = [
   'parse_description_metadata',
   'hardware_discovery_enabled',
   'hardware_discovery_sync_nic_macs',
-  ...Object.keys(fixedSettings),
+  ...Object.keys(unsupportedSettings),
   ...Object.keys(tuningDefaults),
 ];
 
@@ -133,7 +133,7 @@ export function featuresOf(endpoint: Row, globalSettings: Row): PluginFeatures {
     discoversHardware: setting('hardware_discovery_enabled') === true,
     discoversMacs: setting('hardware_discovery_sync_nic_macs') === true,
     unsupported: [
-      ...Object.entries(fixedSettings).flatMap(([name, [defaultValue, behavior]]) =>
+      ...Object.entries(unsupportedSettings).flatMap(([name, [defaultValue, behavior]]) =>
         differs(name, defaultValue) ? pluginSettingMessages.unsupported.message({ name, behavior }) : [],
       ),
       ...modes

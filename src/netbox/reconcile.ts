@@ -18,7 +18,7 @@ import { findOrphanedVms, reportOrphanedDevices } from './orphans.ts';
 import { ownsField } from './ownership.ts';
 import type { Change, FieldChange, NetBoxPlan, PossibleMatch } from './plan.ts';
 import { matchRenumbered } from './renumbering.ts';
-import { detachReplacedObjects, duplicateProblems } from './replacedObjects.ts';
+import { detachReplacedObjects, reportDuplicates } from './replacedObjects.ts';
 import { withDependencies } from './selection.ts';
 import { findStaleRecords } from './staleRecords.ts';
 import { withRecordedColors, withSyncedColor } from './tagColors.ts';
@@ -30,7 +30,7 @@ export function reconcile(desired: DesiredObjects, actual: ActualObjects, option
   if (plan.possibleMatches.length === 0) return plan;
   const adoptingReconciler = new Reconciler(desired, actual, {
     ...options,
-    shouldAdopt: (key, isPrompted) => isPrompted || options.shouldAdopt(key, false),
+    shouldAdopt: (key, isSuggested) => isSuggested || options.shouldAdopt(key, false),
   });
   const { changes } = adoptingReconciler.plan();
   const unconfirmed = adoptingReconciler.adoptedMatches.filter(({ key }) => !options.shouldAdopt(key, true));
@@ -48,7 +48,7 @@ class Reconciler {
   readonly #changes: Change[] = [];
   readonly #possibleMatches = new Map<string, PossibleMatch>();
   readonly #problems: SyncFinding[];
-  readonly #remarks: SyncFinding[];
+  readonly #notes: SyncFinding[];
   #unchanged = 0;
 
   constructor(desired: DesiredObjects, actual: ActualObjects, options: MatchOptions) {
@@ -57,13 +57,13 @@ class Reconciler {
     this.#matching = new Matching(desired, actual, options);
     this.#nameResolver = new NameResolver(actual, this.#matching);
     this.#vlans = new VlanMatching(desired, actual, this.#matching);
-    this.#remarks = [...desired.remarks];
+    this.#notes = [...desired.notes];
     this.#problems = [...desired.problems];
     for (const [kind, reason] of actual.readErrors)
       if ((kindDefinitions[kind] as KindDefinition).isOptional !== true)
         this.#problems.push({
           cluster: null,
-          label: netboxFindingMessages.allObjectsOfKind({ kind: kindDefinitions[kind].noun }),
+          label: netboxFindingMessages.allObjectsOfKind({ kind: kindDefinitions[kind].displayName }),
           ...netboxFindingMessages.kindSkipped.message({ reason }),
         });
   }
@@ -76,7 +76,7 @@ class Reconciler {
         this.#matching.find(object, kind === 'vlan' ? (vlan) => this.#vlans.search(vlan) : undefined);
       if (kind === 'ipAddress') matchRenumbered(this.#desired, this.#actual, this.#matching);
     }
-    const { removals: obsoleteParts, remarks } = findObsoleteParts(
+    const { removals: obsoleteParts, notes: obsoletePartNotes } = findObsoleteParts(
       this.#desired,
       this.#actual,
       this.#matching,
@@ -102,11 +102,11 @@ class Reconciler {
       primaryIpsToClear: findPrimaryIpsToClear(this.#desired, this.#actual, this.#matching, changes),
       possibleMatches: [...this.#possibleMatches.values()],
       orphans: findOrphanedVms(this.#actual, this.#matching),
-      problems: [...this.#problems, ...duplicateProblems(this.#matching)],
-      remarks: [
-        ...this.#remarks,
-        ...diff.remarks,
-        ...remarks,
+      problems: [...this.#problems, ...reportDuplicates(this.#matching)],
+      notes: [
+        ...this.#notes,
+        ...diff.notes,
+        ...obsoletePartNotes,
         ...reportOrphanedDevices(this.#actual, this.#matching),
       ],
       ids: new Map(
@@ -128,7 +128,7 @@ class Reconciler {
       this.#create(this.#resolveObject(desired, null), match.rejectionNote, diff);
     else if (match.state === 'blocked') this.#addProblem(desired, match.reason);
     else if (match.state === 'skipped')
-      this.#remarks.push({ cluster: desired.cluster, label: desired.label, ...match.reason });
+      this.#notes.push({ cluster: desired.cluster, label: desired.label, ...match.reason });
     else if (match.state === 'deferred') this.#countDeferred(desired);
     else this.#possibleMatches.set(desired.key, toPossibleMatch(desired, match.object, match.reason));
   }
@@ -145,7 +145,7 @@ class Reconciler {
           desired.kind === 'cluster' ? withRecordedColors(desired, actual, this.#desired) : desired;
         const object = withPlacement(recorded, actual, this.#desired, this.#matching);
         const { name, reason } = this.#nameResolver.nameFor({ ...object, kind: desired.kind }, actual);
-        if (reason !== null) this.#remarks.push({ cluster: object.cluster, label: object.label, ...reason });
+        if (reason !== null) this.#notes.push({ cluster: object.cluster, label: object.label, ...reason });
         const field = object.fields.name;
         return field === undefined
           ? object

@@ -44,29 +44,29 @@ export function detachReplacedObjects(actual: ActualObjects, matching: Matching)
         kind: object.kind,
         key: `${object.kind}#${object.id}`,
         id: object.id,
-        fields: [clearingChange('custom_fields', custom)],
+        fields: [clearFieldChange('custom_fields', custom)],
       },
       ...links.map(({ kind, id }) => ({
         ...common,
         kind,
         key: `${kind}#${id}`,
         id,
-        fields: [clearingChange('proxmox_vm_id', null)],
+        fields: [clearFieldChange('proxmox_vm_id', null)],
       })),
     ];
   });
 }
 
-function clearingChange(field: string, after: ValueToWrite): FieldChange {
+function clearFieldChange(field: string, after: ValueToWrite): FieldChange {
   return { field, before: null, after, afterText: netboxChangeMessages.noValue(), isDeferred: false };
 }
 
 /** Reports duplicate records of a cluster, node or guest. Only a user can decide which to keep. */
-export function duplicateProblems(matching: Matching): SyncFinding[] {
+export function reportDuplicates(matching: Matching): SyncFinding[] {
   return matching.subjects.displaced().flatMap(({ object, desired, isReplaced }) => {
     const synced = matching.objectOf(desired.key);
     if (isReplaced || synced === null) return [];
-    const { noun } = kindDefinitions[object.kind];
+    const { displayName: noun } = kindDefinitions[object.kind];
     return {
       cluster: desired.cluster,
       label: desired.label,

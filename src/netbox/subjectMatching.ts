@@ -173,7 +173,7 @@ export class SubjectMatching {
       tracked.some((candidate) => sourceInfoOf(candidate)?.adopted)
     )
       return null;
-    const params = { kind: kindDefinitions[kind].noun, target: JSON.stringify(target) };
+    const params = { kind: kindDefinitions[kind].displayName, target: JSON.stringify(target) };
     if (object === undefined)
       return { state: 'blocked', reason: netboxFindingMessages.mappingNotFound.message(params) };
     if (other !== undefined)
@@ -279,7 +279,7 @@ export class SubjectMatching {
     return {
       state: 'blocked',
       reason: netboxFindingMessages.ownerHidden.message({
-        kind: kindDefinitions[owner.kind].noun,
+        kind: kindDefinitions[owner.kind].displayName,
         name: owner.name,
         id: owner.id,
       }),

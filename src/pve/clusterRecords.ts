@@ -1,5 +1,12 @@
 import * as z from 'zod';
-import { parsePveRows, pveFlag, pveKeyNumber, pveNumber, pveSwitch, pveText } from './values.ts';
+import {
+  parsePveRows,
+  pveFlag,
+  pveFlagDefaultFalse,
+  pveNumber,
+  pvePositiveInteger,
+  pveText,
+} from './values.ts';
 
 /*
  * Parsers for Proxmox storages, backups, tasks and jobs. Each takes the `data` of one API path and returns `null` if
@@ -29,8 +36,8 @@ const storageSchema = z
     format: pveText,
     'prune-backups': pveText,
     'max-protected-backups': pveNumber,
-    shared: pveSwitch,
-    disable: pveSwitch,
+    shared: pveFlagDefaultFalse,
+    disable: pveFlagDefaultFalse,
   })
   .transform(({ storage, ...rest }) => ({ name: storage, ...rest }));
 /** A storage as configured (`/storage`). */
@@ -39,7 +46,7 @@ export type StorageRecord = z.infer<typeof storageSchema>;
 /** A backup on a storage (`/nodes/{node}/storage/{storage}/content?content=backup`). */
 const backupSchema = z.object({
   volid: z.string().min(1),
-  vmid: pveKeyNumber,
+  vmid: pvePositiveInteger,
   /** Epoch seconds. */
   ctime: pveNumber,
   /** Bytes. */
@@ -58,7 +65,7 @@ const taskSchema = z.object({
   id: pveText,
   user: pveText,
   /** Epoch seconds. */
-  starttime: pveKeyNumber,
+  starttime: pvePositiveInteger,
   /** Epoch seconds; `null` while it runs. */
   endtime: pveNumber,
   status: pveText,
@@ -67,14 +74,14 @@ const taskSchema = z.object({
 /** A replication job (`/cluster/replication`). */
 const replicationSchema = z.object({
   id: z.string().min(1),
-  guest: pveKeyNumber,
+  guest: pvePositiveInteger,
   jobnum: pveNumber,
   target: z.string().min(1),
   source: pveText,
   schedule: pveText,
   rate: pveNumber,
   comment: pveText,
-  disable: pveSwitch,
+  disable: pveFlagDefaultFalse,
   /** Set while the job is being removed. */
   remove_job: pveText,
 });
@@ -82,10 +89,10 @@ const replicationSchema = z.object({
 /** The status of a replication job (`/nodes/{node}/replication`). Times are epoch seconds. */
 const replicationStateSchema = z.object({
   id: z.string().min(1),
-  guest: pveKeyNumber,
+  guest: pvePositiveInteger,
   target: z.string().min(1),
   schedule: pveText,
-  disable: pveSwitch,
+  disable: pveFlagDefaultFalse,
   /** Zero before the first sync. */
   last_sync: pveNumber,
   last_try: pveNumber,
@@ -107,7 +114,7 @@ const backupJobSchema = z.object({
   node: pveText,
   /** Comma-separated VMIDs. `null` if the job selects all guests or a pool. */
   vmid: pveText,
-  all: pveSwitch,
+  all: pveFlagDefaultFalse,
   /** VMIDs excluded from `all`. */
   exclude: pveText,
   pool: pveText,

@@ -5,9 +5,9 @@ import {
   type PveRows,
   type RawRow,
   readFlag,
-  readKeyNumber,
-  readKeyText,
+  readNonEmptyText,
   readNumber,
+  readPositiveInteger,
   readText,
 } from './values.ts';
 
@@ -35,7 +35,7 @@ export interface PveGuestRow {
 
 function parseGuestValues(row: RowValues): PveGuestRow | null {
   const type = row[column.type];
-  const vmid = readKeyNumber(row[column.vmid]);
+  const vmid = readPositiveInteger(row[column.vmid]);
   if ((type !== 'qemu' && type !== 'lxc') || vmid === null) return null;
   return {
     type,
@@ -122,7 +122,7 @@ export interface PveNodeRow {
 }
 
 function parseNodeValues(row: RowValues): PveNodeRow | null {
-  const node = readKeyText(row[column.node]);
+  const node = readNonEmptyText(row[column.node]);
   if (node === null) return null;
   return {
     node,
@@ -161,8 +161,8 @@ export interface PveStorageRow {
 }
 
 function parseStorageValues(row: RowValues): PveStorageRow | null {
-  const storage = readKeyText(row[column.storage]);
-  const node = readKeyText(row[column.node]);
+  const storage = readNonEmptyText(row[column.storage]);
+  const node = readNonEmptyText(row[column.node]);
   if (storage === null || node === null) return null;
   const used = readNumber(row[column.disk]);
   const max = readNumber(row[column.maxdisk]);

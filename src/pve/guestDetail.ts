@@ -1,13 +1,13 @@
 import * as z from 'zod';
 import { redactFreeText, redactSettings } from '../base/redactFreeText.ts';
 import { isSecretName } from '../base/secretNames.ts';
-import { pveFlag, pveKeyNumber, pveNumber, pveText } from './values.ts';
+import { pveFlag, pveNumber, pvePositiveInteger, pveText } from './values.ts';
 
 /** Parses a guest's status, metrics and configuration. */
 
 /** A point of `/nodes/{node}/{type}/{vmid}/rrddata`. A gap has no values. */
 export const pveRrdPoint = z.object({
-  time: pveKeyNumber,
+  time: pvePositiveInteger,
   cpu: pveNumber,
   mem: pveNumber,
   maxmem: pveNumber,

@@ -3,12 +3,12 @@ import { compareNatural } from '../base/text.ts';
 import { pveMessages } from './pveMessages.ts';
 import { fieldIndexes, type RowValues, valuesOf } from './rowValues.ts';
 import {
+  pveFlagDefaultFalse,
   pveNumber,
-  pveSwitch,
   pveText,
   type RawRow,
   readFlag,
-  readKeyText,
+  readNonEmptyText,
   readNumber,
   readSetting,
   readText,
@@ -47,7 +47,7 @@ export const haResourceFields: readonly string[] = Object.keys(allFields);
 const column = fieldIndexes(allFields);
 
 export function parseHaResourceValues(row: RowValues): PveHaResource | null {
-  const sid = readKeyText(row[column.sid]);
+  const sid = readNonEmptyText(row[column.sid]);
   if (sid === null) return null;
   return {
     sid,
@@ -86,8 +86,8 @@ export function pveHaResource(row: RawRow): PveHaResource | null {
 export const pveHaGroup = z.object({
   group: z.string().min(1),
   nodes: pveText,
-  restricted: pveSwitch,
-  nofailback: pveSwitch,
+  restricted: pveFlagDefaultFalse,
+  nofailback: pveFlagDefaultFalse,
   comment: pveText,
   digest: pveText,
 });
@@ -123,8 +123,8 @@ export const pveHaRule = z.object({
   affinity: pveText,
   nodes: pveText,
   resources: pveText,
-  strict: pveSwitch,
-  disable: pveSwitch,
+  strict: pveFlagDefaultFalse,
+  disable: pveFlagDefaultFalse,
   comment: pveText,
   order: pveNumber,
   digest: pveText,

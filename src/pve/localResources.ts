@@ -5,8 +5,8 @@ import { isJsonObject, type RawRow, readNumber, readText } from './values.ts';
 /** Finds the storages, devices and paths in a guest's configuration that bind it to a node. */
 
 /** The ways a guest can use a storage, from least to most restrictive. */
-const uses = ['file', 'cloudInit', 'disk'] as const;
-type VolumeUse = (typeof uses)[number];
+const volumeUses = ['file', 'cloudInit', 'disk'] as const;
+type VolumeUse = (typeof volumeUses)[number];
 
 /** The resources in a guest's configuration that may not exist on every node. */
 export interface ConfiguredLocalResources {
@@ -219,7 +219,7 @@ class LocalResourceList {
   addStorage(name: string, use: VolumeUse, markedShared: boolean): MutableStorageUse {
     const storage = this.#storages.get(name) ?? { name, use, markedShared };
     this.#storages.set(name, storage);
-    if (uses.indexOf(use) > uses.indexOf(storage.use)) storage.use = use;
+    if (volumeUses.indexOf(use) > volumeUses.indexOf(storage.use)) storage.use = use;
     storage.markedShared &&= markedShared;
     return storage;
   }

@@ -1,15 +1,15 @@
 import * as z from 'zod';
-import { pveFlag, pveKeyNumber, pveNumber, pveSwitch, pveText } from './values.ts';
+import { pveFlag, pveFlagDefaultFalse, pveNumber, pvePositiveInteger, pveText } from './values.ts';
 
 /** Schemas for the responses behind the node page and the update status. */
 
 const name = z.string().min(1);
 
-function group<Shape extends z.ZodRawShape>(shape: Shape) {
+function optionalObject<Shape extends z.ZodRawShape>(shape: Shape) {
   return z.object(shape).nullable().catch(null).default(null);
 }
 
-const numbers = z
+const numberList = z
   .array(pveNumber)
   .catch([])
   .default([])
@@ -22,16 +22,16 @@ export const pveNodeStatus = z.object({
   /** `Linux 6.17.2-1-pve #1 SMP …`. */
   kversion: pveText,
   uptime: pveNumber,
-  'boot-info': group({ mode: pveText, secureboot: pveFlag }),
-  cpuinfo: group({ model: pveText, sockets: pveNumber }),
-  loadavg: numbers,
-  swap: group({ used: pveNumber, total: pveNumber }),
-  ksm: group({ shared: pveNumber }),
+  'boot-info': optionalObject({ mode: pveText, secureboot: pveFlag }),
+  cpuinfo: optionalObject({ model: pveText, sockets: pveNumber }),
+  loadavg: numberList,
+  swap: optionalObject({ used: pveNumber, total: pveNumber }),
+  ksm: optionalObject({ shared: pveNumber }),
 });
 
 /** Row of `/nodes/{node}/rrddata`. */
 export const pveNodeRrdPoint = z.object({
-  time: pveKeyNumber,
+  time: pvePositiveInteger,
   cpu: pveNumber,
   iowait: pveNumber,
   memused: pveNumber,
@@ -45,7 +45,7 @@ export const pveDiskLayout = z.object({
   type: pveText,
   size: pveNumber,
   used: pveText,
-  'osdid-list': numbers,
+  'osdid-list': numberList,
   /** -1 without an OSD. */
   osdid: pveNumber,
 });
@@ -54,8 +54,8 @@ export const pveDiskLayout = z.object({
 export const pveInterfaceRow = z.object({
   iface: name,
   type: pveText,
-  active: pveSwitch,
-  autostart: pveSwitch,
+  active: pveFlagDefaultFalse,
+  autostart: pveFlagDefaultFalse,
   method: pveText,
   method6: pveText,
   cidr: pveText,
@@ -68,7 +68,7 @@ export const pveInterfaceRow = z.object({
   ovs_bonds: pveText,
   'vlan-raw-device': pveText,
   bond_mode: pveText,
-  bridge_vlan_aware: pveSwitch,
+  bridge_vlan_aware: pveFlagDefaultFalse,
   mtu: pveNumber,
   comments: pveText,
 });

@@ -11,7 +11,7 @@ const zfsPoolSchema = z.object({ name: z.string().min(1), health: pveText });
 export type ZfsPoolRow = z.infer<typeof zfsPoolSchema>;
 
 /** A device of a ZFS pool that is not working properly. */
-export interface FailedZfsMember {
+export interface FailedZfsDevice {
   readonly name: string;
   readonly state: string;
 }
@@ -24,7 +24,7 @@ const vdevSchema = z.object({
 });
 
 /** A device is `DEGRADED` after too many errors. Unused and active spares are `AVAIL` and `INUSE`. */
-const failedMemberStates: ReadonlySet<string> = new Set([
+const failedDeviceStates: ReadonlySet<string> = new Set([
   'DEGRADED',
   'FAULTED',
   'OFFLINE',
@@ -50,19 +50,19 @@ export function readZfsPools(data: unknown): readonly ZfsPoolRow[] | null {
 }
 
 /** Returns the failed devices in the tree of a pool (`/nodes/{node}/disks/zfs/{name}`). Invalid entries are skipped. */
-export function readFailedZfsMembers(data: unknown): FailedZfsMember[] {
+export function readFailedZfsDevices(data: unknown): FailedZfsDevice[] {
   const childrenOf = (rows: readonly unknown[]) => parsePveRows(vdevSchema, rows).rows;
-  const findFailedMembers = ({ children }: z.infer<typeof vdevSchema>): FailedZfsMember[] =>
+  const findFailedDevices = ({ children }: z.infer<typeof vdevSchema>): FailedZfsDevice[] =>
     childrenOf(children).flatMap((vdev) => {
       const { name, state, msg } = vdev;
-      if (vdev.children.length > 0) return findFailedMembers(vdev);
+      if (vdev.children.length > 0) return findFailedDevices(vdev);
       // ZFS lists a missing device by its GUID, followed by "was /dev/…".
-      return state !== null && failedMemberStates.has(state)
+      return state !== null && failedDeviceStates.has(state)
         ? { name: /\bwas (\/\S+)/.exec(msg ?? '')?.[1] ?? name, state }
         : [];
     });
   // The top level has the pool itself and sections such as `logs`, but no devices.
-  return childrenOf(childrenOf([data])[0]?.children ?? []).flatMap(findFailedMembers);
+  return childrenOf(childrenOf([data])[0]?.children ?? []).flatMap(findFailedDevices);
 }
 
 export function readDisks(data: unknown): readonly DiskRow[] | null {
@@ -73,7 +73,7 @@ export function readDisks(data: unknown): readonly DiskRow[] | null {
  * Classifies the verdict of `smartctl`. ATA and NVMe disks report `PASSED` or `FAILED!`. SCSI disks report `OK`, or
  * describe the failure together with its sense code.
  */
-export function smartVerdict(health: string | null): 'passed' | 'failed' | 'unknown' {
+export function smartStatus(health: string | null): 'passed' | 'failed' | 'unknown' {
   if (/^(PASSED|OK)\b/i.test(health ?? '')) return 'passed';
   return /FAIL|THRESHOLD EXCEEDED|\[asc=/i.test(health ?? '') ? 'failed' : 'unknown';
 }

@@ -99,7 +99,7 @@ export async function connectToConsole(
   const messages = new MessageBuffer(socket);
   if (proxy === 'termproxy') {
     socket.send(`${user}:${ticket}\n`);
-    const received = await messages.first(greeting.length);
+    const received = await messages.readBytes(greeting.length);
     if (received?.toString('latin1') !== greeting) {
       socket.terminate();
       throw user.includes('!')
@@ -134,7 +134,7 @@ class MessageBuffer {
   }
 
   /** Reads the first bytes. Returns `null` if the socket closes or times out first. */
-  async first(length: number): Promise<Buffer | null> {
+  async readBytes(length: number): Promise<Buffer | null> {
     const signal = AbortSignal.any([AbortSignal.timeout(connectTimeoutMs), closeSignal(this.#socket)]);
     while (this.#buffer.length < length) {
       if (signal.aborted) return null;

@@ -38,7 +38,7 @@ export function readSetting<T>(read: Reader<T>, value: unknown): T | null | unde
 }
 
 /** A flag that defaults to false. It is `null` if its value is invalid. */
-export const pveSwitch = z
+export const pveFlagDefaultFalse = z
   .unknown()
   .optional()
   .transform((value): boolean | null => {
@@ -47,16 +47,16 @@ export const pveSwitch = z
   });
 
 /** A positive integer that identifies a row (vmid, time). Unlike with {@link pveNumber}, a row without it is dropped. */
-export const pveKeyNumber = pveNumber.pipe(z.number().int().positive());
+export const pvePositiveInteger = pveNumber.pipe(z.number().int().positive());
 
-/** Like {@link pveKeyNumber}, for rows that are parsed without a schema. Returns `null` if the value is invalid. */
-export function readKeyNumber(value: unknown): number | null {
+/** Like {@link pvePositiveInteger}, for rows that are parsed without a schema. Returns `null` if the value is invalid. */
+export function readPositiveInteger(value: unknown): number | null {
   const number = readNumber(value);
   return number !== null && Number.isSafeInteger(number) && number > 0 ? number : null;
 }
 
 /** Parses a required name. Returns `null` if it is missing or empty. */
-export function readKeyText(value: unknown): string | null {
+export function readNonEmptyText(value: unknown): string | null {
   return typeof value === 'string' && value !== '' ? value : null;
 }
 

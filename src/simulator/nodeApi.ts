@@ -4,7 +4,7 @@ import { plainText } from '../base/text.ts';
 import type { AccessControl, Identity } from './auth.ts';
 import { corruptTypes, htmlPage } from './faults/corruptResponse.ts';
 import type { Fault } from './faults/fault.ts';
-import { checkCall, type Params } from './parameters.ts';
+import { checkParamsWithVmid, type Params } from './parameters.ts';
 import { PveError, parameterError } from './pveError.ts';
 import { isDaemonPath } from './routes/daemonPaths.ts';
 import { queryRules } from './routes/queryRules.ts';
@@ -14,7 +14,7 @@ import { ClusterView } from './world/clusterView.ts';
 import type { SimNode } from './world/model.ts';
 import type { LiveCluster } from './world/world.ts';
 import { runWrite } from './writes/runWrite.ts';
-import { matchWrite } from './writes/writeTable.ts';
+import { matchWrite } from './writes/writeRoutes.ts';
 
 /** Handles the API calls to one simulated node, as pvedaemon does. */
 
@@ -111,7 +111,11 @@ export class NodeApi {
     }
     const isProxied = view.node !== this.node || isDaemonPath(route.template);
     const query = new URLSearchParams(
-      checkCall(parameters.vmid, Object.fromEntries(target.searchParams), queryRules(route.template)),
+      checkParamsWithVmid(
+        parameters.vmid,
+        Object.fromEntries(target.searchParams),
+        queryRules(route.template),
+      ),
     );
     const compute = (): RouteReply =>
       route.handle({

@@ -87,7 +87,11 @@ export function checkParams(provided: Params, rules: Rules): Record<string, stri
 }
 
 /** Validates the parameters together with the VMID from the path. */
-export function checkCall(vmid: string | undefined, provided: Params, rules: Rules): Record<string, string> {
+export function checkParamsWithVmid(
+  vmid: string | undefined,
+  provided: Params,
+  rules: Rules,
+): Record<string, string> {
   if (vmid === undefined) return checkParams(provided, rules);
   const { vmid: _, ...checked } = checkParams({ ...provided, vmid }, { ...rules, vmid: vmidRule });
   return checked;

@@ -16,7 +16,7 @@ import { type ApiResponse, type ApiServices, NodeApi } from './nodeApi.ts';
 import type { RequestLog } from './requestLog.ts';
 import { matchRoute } from './routes/routeTable.ts';
 import type { SimNode } from './world/model.ts';
-import { matchWrite } from './writes/writeTable.ts';
+import { matchWrite } from './writes/writeRoutes.ts';
 
 /** The HTTP listener of a simulated node, the equivalent of pveproxy. */
 

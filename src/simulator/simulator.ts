@@ -210,7 +210,7 @@ export async function startSimulator(options: SimulatorOptions = {}): Promise<Si
           token,
           fingerprint: endpoints[0]?.fingerprint ?? null,
           endpoints,
-          authority: cluster.authority === '' ? null : cluster.authority,
+          authority: cluster.caCertificatePem === '' ? null : cluster.caCertificatePem,
           username: userName,
           password,
           version: cluster.release.name,
@@ -219,8 +219,8 @@ export async function startSimulator(options: SimulatorOptions = {}): Promise<Si
       }),
       admin: { url: admin.url, token: adminToken },
       world,
-      requests: new Map([...clusterServices].map(([name, part]) => [name, part.requests])),
-      faults: new Map([...clusterServices].map(([name, part]) => [name, part.faults])),
+      requests: new Map([...clusterServices].map(([name, entry]) => [name, entry.requests])),
+      faults: new Map([...clusterServices].map(([name, entry]) => [name, entry.faults])),
       updateListeners,
       async close() {
         world.dispose();
@@ -247,7 +247,7 @@ async function issueCertificates(
     node.fingerprint = randomBytes(32).toString('hex').toUpperCase().match(/../g)?.join(':') ?? '';
   if (listeningNodes.length === 0) return new Map();
   const authority = await createAuthority(randomUUID());
-  cluster.authority = authority.cert;
+  cluster.caCertificatePem = authority.cert;
   const created = listeningNodes.map(async (node): Promise<[string, Certificate]> => {
     const hosts = host === undefined ? [node.ip] : [node.ip, host];
     const certificate = await createNodeCertificate(authority, node.name, hosts);
@@ -278,11 +278,11 @@ async function listen(
 function specsFor(options: SimulatorOptions): readonly ClusterSpec[] {
   const selected = selectSpecs(options);
   const specs = options.healthy === true ? selected.map(withoutFaults) : selected;
-  return options.ownAddresses === true ? specs.map(withOwnAddresses) : specs;
+  return options.ownAddresses === true ? specs.map(withLoopbackAddresses) : specs;
 }
 
 /** Assigns each node a loopback address of the form `127.<1 and up>.<cluster>.<node>`. */
-function withOwnAddresses(spec: ClusterSpec, index: number): ClusterSpec {
+function withLoopbackAddresses(spec: ClusterSpec, index: number): ClusterSpec {
   const network = `127.${1 + Math.floor(index / 250)}.${index % 250}`;
   return {
     ...spec,

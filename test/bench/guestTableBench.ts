@@ -6,7 +6,7 @@ import { guestColumns } from '../../src/ui/guestTable/guestColumns.ts';
 import { GuestExport } from '../../src/ui/guestTable/guestExport.ts';
 import { openGuestsPage } from '../../src/ui/guestTable/guestsPage.ts';
 import { PageDiffer } from '../../src/ui/pages/pageDiffer.ts';
-import { searchInSteps } from '../../src/ui/search/search.ts';
+import { searchIncrementally } from '../../src/ui/search/search.ts';
 import { SearchRunner } from '../../src/ui/search/searchRunner.ts';
 import { openPage, type PageHarness } from '../webview/support/pageHarness.ts';
 import { watchEventLoop } from './eventLoopWatch.ts';
@@ -99,7 +99,7 @@ async function measure(
   await input('preset', 'topCpu');
   for (let round = 0; round < 3; round += 1) await changeLoad();
   await new Promise((resolve) =>
-    new SearchRunner(systemClock).start(searchInSteps(model, 'is:guest', Date.now()), resolve),
+    new SearchRunner(systemClock).start(searchIncrementally(model, 'is:guest', Date.now()), resolve),
   );
   const { delayMs, cpuMs } = stopWatching();
   const grid = page.build(Date.now()).blocks.find((block) => block.kind === 'grid');

@@ -5,7 +5,7 @@ import { storageLabel } from '../../src/domain/text/labels.ts';
 import { runPageAction } from '../../src/extension/commands/pageAction.ts';
 import type { TestAccess } from '../../src/extension/extension.ts';
 import { capacityMessages } from '../../src/ui/capacity/capacityMessages.ts';
-import { changeLabel } from '../../src/ui/changes/planText.ts';
+import { formatGuestLabel } from '../../src/ui/changes/planText.ts';
 import { taskLogTextMessages } from '../../src/ui/changes/taskLogTextMessages.ts';
 import { clusterPageMessages } from '../../src/ui/cluster/clusterPageMessages.ts';
 import { guestPageMessages } from '../../src/ui/guest/guestPageMessages.ts';
@@ -91,7 +91,7 @@ describe('pages and searching in a real extension host', () => {
 
   const guestTab = (id: string): string =>
     guestPageMessages.tab({
-      guest: changeLabel(parts.services.model.guest(id) ?? assert.fail(id)),
+      guest: formatGuestLabel(parts.services.model.guest(id) ?? assert.fail(id)),
       cluster: 'lab',
     });
 

@@ -11,7 +11,7 @@ import { ruleFor } from '../../src/simulator/parameters.ts';
 import { isManaged } from '../../src/simulator/world/ha/isManaged.ts';
 import type { ReceivedWrite } from '../../src/simulator/world/world.ts';
 import { configRules } from '../../src/simulator/writes/configRules.ts';
-import { writeRoutes } from '../../src/simulator/writes/writeTable.ts';
+import { writeRoutes } from '../../src/simulator/writes/writeRoutes.ts';
 import { putBackup, putGuest } from '../support/putGuest.ts';
 import { FakeCluster } from '../unit/aggregator/changes/fakeCluster.ts';
 import { type AuditedCall, auditedCalls, missingParameters } from './auditedCalls.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import type { GuestOperationDeclaration } from '../../src/contract/operate/guest/guestOperationDeclaration.ts';
 import { guestOperationNames, guestOperations } from '../../src/contract/operate/guest/guestOperations.ts';
 import { ruleFor } from '../../src/simulator/parameters.ts';
-import { matchWrite } from '../../src/simulator/writes/writeTable.ts';
+import { matchWrite } from '../../src/simulator/writes/writeRoutes.ts';
 
 const kinds = ['qemu', 'lxc'] as const;
 

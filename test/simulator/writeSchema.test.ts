@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { ruleFor } from '../../src/simulator/parameters.ts';
 import { configRules } from '../../src/simulator/writes/configRules.ts';
-import { matchWrite } from '../../src/simulator/writes/writeTable.ts';
+import { matchWrite } from '../../src/simulator/writes/writeRoutes.ts';
 import { itWith, referenceData } from '../support/proxboxApiData.ts';
 
 const folder = referenceData('pve-ha/');

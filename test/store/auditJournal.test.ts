@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { sql } from 'kysely';
 import { auditJournalMessages } from '../../src/aggregator/audit/auditJournalMessages.ts';
 import { AuditUnavailableError } from '../../src/aggregator/audit/auditUnavailableError.ts';
-import { ChangeRejectedError } from '../../src/aggregator/audit/changeRejectedError.ts';
+import { StoreChangeRejectedError } from '../../src/aggregator/audit/storeChangeRejectedError.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { describeOnEngines } from './support/engines.ts';
 import { undoMigrations } from './support/undoMigrations.ts';
@@ -131,7 +131,7 @@ describeOnEngines('audit journal', (stores) => {
         if (error !== null) throw error;
       });
     await assert.rejects(change(new Error('disk full')), /disk full/);
-    await assert.rejects(change(new ChangeRejectedError('Not that colour.')), /Not that colour/);
+    await assert.rejects(change(new StoreChangeRejectedError('Not that colour.')), /Not that colour/);
     assert.deepEqual(await db.selectFrom('settings').selectAll().execute(), []);
     await change(null);
     assert.deepEqual(

@@ -5,7 +5,7 @@ import { cliMessages } from '../../src/aggregator/cli/cliMessages.ts';
 import { UsageError } from '../../src/aggregator/cli/commandLine.ts';
 import { readKeysCommand } from '../../src/aggregator/cli/keysCommand.ts';
 import { apiKeyMessages } from '../../src/aggregator/identity/apiKeyMessages.ts';
-import { issuersOf } from '../../src/aggregator/identity/keyIssuers.ts';
+import { traceIssuers } from '../../src/aggregator/identity/keyIssuers.ts';
 import { intentValidationMessages } from '../../src/contract/intent/intentValidationMessages.ts';
 import { enableWritesPhrase } from '../../src/contract/intent/settings.ts';
 import { messagePattern } from '../support/messagePattern.ts';
@@ -139,7 +139,7 @@ describeOnEngines('identity', (stores) => {
     stores.clock.set(-3_600_000);
     const bob = await make('bob', 'zed');
     stores.clock.set(3_600_000);
-    assert.deepEqual(issuersOf(bob, await keys.list()), ['zed', 'max']);
+    assert.deepEqual(traceIssuers(bob, await keys.list()), ['zed', 'max']);
   });
 
   it('expires with its key', async () => {

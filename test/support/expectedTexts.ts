@@ -1,5 +1,5 @@
 import { quorumStateMessages } from '../../src/domain/states/quorumStateMessages.ts';
-import { changeLabel } from '../../src/ui/changes/planText.ts';
+import { formatGuestLabel } from '../../src/ui/changes/planText.ts';
 import { patternSequence } from './patternSequence.ts';
 
 /** Builds the composite texts and patterns that the editor and browser tests look for. */
@@ -28,5 +28,5 @@ export function quorateText(votes: number, margin?: number): string {
 
 /** Returns the label of a VM in plans, runs and notifications. */
 export function vmLabel(vmid: number, name: string): string {
-  return changeLabel({ kind: 'qemu', vmid, name });
+  return formatGuestLabel({ kind: 'qemu', vmid, name });
 }

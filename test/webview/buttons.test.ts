@@ -14,9 +14,9 @@ describe('buttons and links on a page', () => {
   const button = (
     label: string,
     disabledReason: string | null = null,
-    isReasonShown = false,
+    isReasonShownElsewhere = false,
   ): ActionButton => ({
-    ...{ label, disabledReason, isReasonShown },
+    ...{ label, disabledReason, isReasonShownElsewhere: isReasonShownElsewhere },
     action: { kind: 'input', name: label, value: '' },
   });
   const page = (buttons: readonly ActionButton[]): PageContent => ({

@@ -26,7 +26,7 @@ let rfb: RFB | null = null;
 let channel: HostChannel | null = null;
 /** The reason for a failed login. It takes precedence over the generic disconnect that follows. */
 let loginError: string | null = null;
-let fitsWindow = host.getState()?.isFitted ?? true;
+let shouldFitToWindow = host.getState()?.isFitted ?? true;
 
 const button = (label: string, onClick: () => void): HTMLButtonElement => {
   const element = document.createElement('button');
@@ -39,8 +39,8 @@ const ctrlAltDelButton = button('Ctrl+Alt+Del', () => {
   rfb?.focus();
 });
 const fitButton = button(screenMessages.fitToWindow(), () => {
-  fitsWindow = !fitsWindow;
-  host.setState({ isFitted: fitsWindow });
+  shouldFitToWindow = !shouldFitToWindow;
+  host.setState({ isFitted: shouldFitToWindow });
   applyScaling();
   rfb?.focus();
 });
@@ -50,8 +50,8 @@ bar.append(title, status, ctrlAltDelButton, fitButton, terminalButton, reconnect
 main.append(bar, screen);
 
 function applyScaling(): void {
-  fitButton.setAttribute('aria-pressed', String(fitsWindow));
-  if (rfb !== null) rfb.scaleViewport = fitsWindow;
+  fitButton.setAttribute('aria-pressed', String(shouldFitToWindow));
+  if (rfb !== null) rfb.scaleViewport = shouldFitToWindow;
 }
 
 /** Updates the status text and the buttons. The text is empty while the screen is connected. */

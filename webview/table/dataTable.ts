@@ -8,11 +8,11 @@ import { type FrameActions, shortTableRows, tableFrame } from './tableFrame.ts';
 import {
   defaultLayout,
   hasTextChanged,
-  type Item,
   itemId,
   type OrderedRows,
   orderedRows,
   sortedIds,
+  type TableItem,
   type TableLayout,
   visibleItems,
 } from './tableItems.ts';
@@ -54,7 +54,7 @@ export class DataTable {
   #isInteracting = false;
   #isWide = false;
   #active: string | null = null;
-  #items: readonly Item[] = [];
+  #items: readonly TableItem[] = [];
   readonly #window = new RowWindow(() => this.#root.querySelector<HTMLElement>('.scroller'));
   readonly #slots = new RowSlots();
   readonly #widths: ColumnWidths;
@@ -171,7 +171,7 @@ export class DataTable {
 
   #drawItems(
     columns: TableModel['columns'],
-    items: readonly Item[],
+    items: readonly TableItem[],
     offset: number,
     isScrollOnly: boolean,
   ): TemplateResult {
@@ -179,7 +179,7 @@ export class DataTable {
     const focused = this.#root.querySelector('tbody :focus')?.closest<HTMLElement>('tr')?.dataset.id ?? null;
     const ids = items.map((item) => itemId(item));
     const slots = this.#slots.assign(ids, focused, isScrollOnly);
-    const slotOf = (item: Item): number | undefined => slots.get(itemId(item));
+    const slotOf = (item: TableItem): number | undefined => slots.get(itemId(item));
     return html`${repeat(items, slotOf, (item, visibleIndex) => {
       const index = offset + visibleIndex;
       const isTabStop = tabStopId === null ? index === 0 : itemId(item) === tabStopId;
@@ -294,7 +294,7 @@ export class DataTable {
   }
 
   /** Returns whether a row or group is expanded, or `null` if it has no children. */
-  #isOpen(item: Item | undefined): boolean | null {
+  #isOpen(item: TableItem | undefined): boolean | null {
     if (item === undefined) return null;
     return item.kind === 'row' ? item.isExpanded : !this.#toggled.has(itemId(item) ?? '');
   }

@@ -1,7 +1,7 @@
 import { html, nothing, type TemplateResult } from 'lit';
 import type { TableModel } from '../../src/contract/panels.ts';
 import { webviewMessages } from '../webviewMessages.ts';
-import type { Item, OrderedRows, TableLayout } from './tableItems.ts';
+import type { OrderedRows, TableItem, TableLayout } from './tableItems.ts';
 
 /** Renders a table's title, controls and column headers. */
 
@@ -13,7 +13,7 @@ export interface FrameState {
   /** Includes child rows. */
   readonly rowCount: number;
   readonly ordered: OrderedRows;
-  readonly items: readonly Item[];
+  readonly items: readonly TableItem[];
   readonly layout: TableLayout;
   /** Whether only the visible rows are rendered. */
   readonly virtual: boolean;

@@ -34,12 +34,12 @@ export interface RowItem {
   readonly isExpanded: boolean | null;
 }
 /** A line of the table: a group header or a row. */
-export type Item = GroupItem | RowItem;
+export type TableItem = GroupItem | RowItem;
 
 /** Returns an item's ID, or `null` if there is no item. */
-export function itemId(item: Item): string;
-export function itemId(item: Item | undefined): string | null;
-export function itemId(item: Item | undefined): string | null {
+export function itemId(item: TableItem): string;
+export function itemId(item: TableItem | undefined): string | null;
+export function itemId(item: TableItem | undefined): string | null {
   if (item === undefined) return null;
   return item.kind === 'row' ? item.row.id : `group ${item.key}`;
 }
@@ -73,7 +73,7 @@ export function visibleItems(
   { rows, childrenByParent, problems }: OrderedRows,
   layout: TableLayout,
   toggled: ReadonlySet<string>,
-): readonly Item[] {
+): readonly TableItem[] {
   const terms = layout.filter
     .toLowerCase()
     .split(/\s+/)
@@ -82,7 +82,7 @@ export function visibleItems(
   const matches = (row: TableRow): boolean => terms.every((term) => row.searchText.includes(term));
   const hasMatch = (row: TableRow): boolean =>
     matches(row) || (childrenByParent.get(row.id)?.some(hasMatch) ?? false);
-  const items: Item[] = [];
+  const items: TableItem[] = [];
   const add = (row: TableRow, depth: number): void => {
     const children = childrenByParent.get(row.id);
     if (children === undefined) {

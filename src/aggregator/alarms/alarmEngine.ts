@@ -61,8 +61,8 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
   readonly #clusters = new Map<string, ClusterAlarmState>();
   /** Caches the fleet ID of each cluster by key, because every evaluation needs all of them. */
   readonly #clusterIds = new Map<string, string>();
-  readonly #ownAlarms = new ServerAlarmState();
-  #storedStarts: ReadonlyMap<string, number> = new Map();
+  readonly #serverAlarms = new ServerAlarmState();
+  #storedStartTimes: ReadonlyMap<string, number> = new Map();
   #sortedAlarms: readonly FleetAlarm[] | null = null;
   /** `null` while the collector is idle. */
   #session: PollingSession | null = null;
@@ -82,7 +82,7 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
     this.model = disposables.add(new FleetModel(clock, backgroundBudget));
     this.#predictions = disposables.add(new PredictionMonitor(this.model, clock));
     this.#findings = disposables.add(new FindingsMonitor(this.model, clock, () => disarmedLimitMs));
-    this.model.alarms.setOngoing((id) => this.#storedStarts.has(withoutConnection(id, ownConnectionId)));
+    this.model.alarms.setOngoing((id) => this.#storedStartTimes.has(withoutConnection(id, ownConnectionId)));
     disposables.add(this.model.onDidChangeNow(() => this.#scheduleEvaluation()));
     disposables.add(this.#predictions.onDidFinish(() => this.#scheduleEvaluation()));
     disposables.add(
@@ -101,13 +101,13 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
   all(): readonly FleetAlarm[] {
     this.#sortedAlarms ??= sortBySeverity([
       ...[...this.#clusters.values()].flatMap(({ alarms }) => alarms),
-      ...this.#ownAlarms.alarms,
+      ...this.#serverAlarms.alarms,
     ]);
     return this.#sortedAlarms;
   }
 
   updates(): AlarmUpdate[] {
-    return [...[...this.#clusters.values()].map(({ update }) => update), this.#ownAlarms.update].filter(
+    return [...[...this.#clusters.values()].map(({ update }) => update), this.#serverAlarms.update].filter(
       (update) => update !== null,
     );
   }
@@ -118,7 +118,7 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
     if (entry === undefined || this.#session === null) return false;
     // A pending evaluation of this cluster may be about to raise the alarm.
     const isEvaluated = this.#clusters.get(alarm.cluster)?.isBasedOn(this.model.alarms.cached(entry.id));
-    return isEvaluated === true && this.#hasEvidence(entry, alarm);
+    return isEvaluated === true && this.#hasDataToEvaluate(entry, alarm);
   }
 
   statusReadAtMs(cluster: string): number | null {
@@ -130,22 +130,22 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
   }
 
   setOwnAlarms(component: string, alarms: readonly FleetAlarm[]): void {
-    this.#ownAlarms.alarmsByComponent.set(component, alarms);
-    this.#evaluateOwn();
+    this.#serverAlarms.alarmsByComponent.set(component, alarms);
+    this.#evaluateServerAlarms();
   }
 
   /** Replaces the acknowledgements of the alarms about the aggregator. */
   setOwnAcknowledgements(acknowledgements: readonly SharedAcknowledgement[]): void {
-    this.#ownAlarms.acknowledgements = acknowledgements;
-    this.#evaluateOwn();
+    this.#serverAlarms.acknowledgements = acknowledgements;
+    this.#evaluateServerAlarms();
   }
 
   /**
    * Sets the start times of the alarms that are open in the store, by alarm id. They cap the start times that the
    * engine reports.
    */
-  setStoredStarts(starts: ReadonlyMap<string, number>): void {
-    this.#storedStarts = starts;
+  setStoredStartTimes(starts: ReadonlyMap<string, number>): void {
+    this.#storedStartTimes = starts;
     this.#scheduleEvaluation();
   }
 
@@ -196,14 +196,14 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
   async read(clusterKey?: string): Promise<readonly FleetAlarm[]> {
     await this.ensureCurrent(clusterKey);
     const sinceMs = this.#session?.startedMs ?? this.#options.clock.now();
-    const notReadAlarms = this.#entries().flatMap((entry) => {
+    const dataPendingAlarms = this.#entries().flatMap((entry) => {
       if (this.#isAwaitingFirstPoll(entry)) return dataPendingAlarm(entry.record, 'cluster', sinceMs);
       const nodes = [...this.model.index(entry.id).ids.node].flatMap((id) => this.model.node(id) ?? []);
       const part = pendingPart(entry.record, nodes, this.#session?.isStarting === true);
       return part === null ? [] : dataPendingAlarm(entry.record, part, sinceMs);
     });
     const alarms =
-      notReadAlarms.length === 0 ? this.all() : sortBySeverity([...this.all(), ...notReadAlarms]);
+      dataPendingAlarms.length === 0 ? this.all() : sortBySeverity([...this.all(), ...dataPendingAlarms]);
     return clusterKey === undefined ? alarms : alarms.filter(({ cluster }) => cluster === clusterKey);
   }
 
@@ -279,8 +279,8 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
     this.#changed.fire();
   }
 
-  #evaluateOwn(): void {
-    const update = this.#ownAlarms.evaluate(this.#options.clock.now());
+  #evaluateServerAlarms(): void {
+    const update = this.#serverAlarms.evaluate(this.#options.clock.now());
     if (update === null) return;
     this.#sortedAlarms = null;
     this.#updated.fire(update);
@@ -300,15 +300,15 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
     const hasChanged = state.apply({
       entry,
       ruleAlarms: this.model.alarms.forCluster(entry.id),
-      storedStarts: this.#storedStarts,
-      hasEnded: (alarm) => this.#hasEvidence(entry, alarm),
+      storedStartTimes: this.#storedStartTimes,
+      hasEnded: (alarm) => this.#hasDataToEvaluate(entry, alarm),
       nowMs: this.#options.clock.now(),
     });
     return hasChanged ? state.update : null;
   }
 
   /** Whether the cluster's current data would raise the alarm if it still applied. */
-  #hasEvidence({ id: clusterId, record: cluster }: ClusterEntry, alarm: AlarmReference): boolean {
+  #hasDataToEvaluate({ id: clusterId, record: cluster }: ClusterEntry, alarm: AlarmReference): boolean {
     if (this.model.alarms.isDelayed(clusterId, toFleetId(ownConnectionId, alarm.id ?? ''))) return false;
     const [, recordId, topic] = alarm.id?.split(' ') ?? [];
     return hasRuleInputs(

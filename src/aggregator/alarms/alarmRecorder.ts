@@ -13,7 +13,7 @@ import type { RuleStates } from './ruleStates.ts';
 export interface AlarmRecorderOptions {
   readonly engine: Pick<
     AlarmEngine,
-    'all' | 'canConfirmEnd' | 'observedAtMs' | 'onDidChange' | 'setStoredStarts'
+    'all' | 'canConfirmEnd' | 'observedAtMs' | 'onDidChange' | 'setStoredStartTimes'
   >;
   readonly store: AlarmStore;
   readonly ruleStates: Pick<RuleStates, 'save'>;
@@ -51,7 +51,7 @@ export class AlarmRecorder {
   readonly #raisedRows = new Set<number>();
   /** When this aggregator first saw each open row's alarm as inactive. */
   readonly #absentSince = new Map<number, number>();
-  #starts: ReadonlyMap<string, number> = new Map();
+  #startTimes: ReadonlyMap<string, number> = new Map();
   /** When each periodic task last ran, on the monotonic clock. */
   readonly #lastRunMs = new Map<'refresh' | 'ruleState' | 'prune', number>();
   #timer: Disposable | null = null;
@@ -135,7 +135,7 @@ export class AlarmRecorder {
     const rows = new Set(open.map(({ row }) => row));
     for (const trackedRows of [this.#raisedRows, this.#absentSince])
       for (const row of trackedRows.keys()) if (!rows.has(row)) trackedRows.delete(row);
-    this.#publishStarts();
+    this.#publishStartTimes();
   }
 
   /** Compares the current alarms with the open occurrences, and returns the writes that reconcile them. */
@@ -148,7 +148,7 @@ export class AlarmRecorder {
         currentIds.has(open.alarm.id) ? [] : this.#writesForAbsent(open),
       ),
     ];
-    this.#publishStarts();
+    this.#publishStartTimes();
     return writes;
   }
 
@@ -195,12 +195,13 @@ export class AlarmRecorder {
       );
   }
 
-  #publishStarts(): void {
+  #publishStartTimes(): void {
     const ongoing = [...this.#openOccurrences.values()].filter(({ row }) => !this.#absentSince.has(row));
-    const isPublished = ({ alarm }: AlarmOccurrence): boolean => this.#starts.get(alarm.id) === alarm.sinceMs;
-    if (ongoing.length === this.#starts.size && ongoing.every(isPublished)) return;
-    this.#starts = new Map(ongoing.map(({ alarm }) => [alarm.id, alarm.sinceMs]));
-    this.#options.engine.setStoredStarts(this.#starts);
+    const isPublished = ({ alarm }: AlarmOccurrence): boolean =>
+      this.#startTimes.get(alarm.id) === alarm.sinceMs;
+    if (ongoing.length === this.#startTimes.size && ongoing.every(isPublished)) return;
+    this.#startTimes = new Map(ongoing.map(({ alarm }) => [alarm.id, alarm.sinceMs]));
+    this.#options.engine.setStoredStartTimes(this.#startTimes);
   }
 
   /** Returns whether a periodic task is due, and if so, counts it as run. */

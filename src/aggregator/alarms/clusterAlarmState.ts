@@ -8,7 +8,7 @@ import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
 import { toAlarmDisplay, toFleetAlarm, withoutConnection } from '../../domain/alarms/fleetAlarms.ts';
 import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
 import { isLoadingCeph } from '../../domain/prediction/predictionMonitor.ts';
-import { ownStorages } from '../../domain/states/cephStates.ts';
+import { internalCephStorages } from '../../domain/states/cephStates.ts';
 
 /** Holds the current alarms of one cluster, with their start times. */
 
@@ -17,7 +17,7 @@ export interface ClusterEvaluation {
   /** The alarms that the rules raised. The same array instance is passed until the cluster changes. */
   readonly ruleAlarms: readonly Alarm[];
   /** The start times in the store, by alarm id. The map is replaced when one of them changes. */
-  readonly storedStarts: ReadonlyMap<string, number>;
+  readonly storedStartTimes: ReadonlyMap<string, number>;
   /** Returns whether an alarm that was not found has ended. */
   readonly hasEnded: (alarm: FleetAlarm) => boolean;
   readonly nowMs: number;
@@ -29,7 +29,7 @@ function isLoadingImpactData({ sections, mode, ceph }: Cluster): boolean {
   const votes = mode === 'cluster' ? [configNodes, qdevice] : [];
   return (
     [resources, haResources, haRules, haGroups, ...votes].some(({ state }) => state === 'never') ||
-    (ceph !== null && ownStorages(ceph).length > 0 && isLoadingCeph(ceph))
+    (ceph !== null && internalCephStorages(ceph).length > 0 && isLoadingCeph(ceph))
   );
 }
 
@@ -41,7 +41,7 @@ export class ClusterAlarmState {
   isIncomplete = false;
   #alarms: readonly FleetAlarm[] = [];
   #update: AlarmUpdate | null = null;
-  #inputs: Pick<ClusterEvaluation, 'ruleAlarms' | 'storedStarts'> | null = null;
+  #inputs: Pick<ClusterEvaluation, 'ruleAlarms' | 'storedStartTimes'> | null = null;
   /** The last version of each alarm that has not ended, including those that cannot be evaluated now. */
   readonly #openAlarms = new Map<string, FleetAlarm>();
   #firstEvaluationMs: number | null = null;
@@ -61,14 +61,14 @@ export class ClusterAlarmState {
   }
 
   /** Applies an evaluation, and returns whether the alarms changed. */
-  apply({ entry, ruleAlarms, storedStarts, hasEnded, nowMs }: ClusterEvaluation): boolean {
+  apply({ entry, ruleAlarms, storedStartTimes, hasEnded, nowMs }: ClusterEvaluation): boolean {
     this.statusReadAtMs = entry.record.sections.status.readAtMs;
     this.isIncomplete = isLoadingImpactData(entry.record);
     const previousInputs = this.#inputs;
-    this.#inputs = { ruleAlarms, storedStarts };
+    this.#inputs = { ruleAlarms, storedStartTimes };
     if (
       ruleAlarms === previousInputs?.ruleAlarms &&
-      this.#haveSameStarts(previousInputs.storedStarts, storedStarts)
+      this.#haveSameStartTimes(previousInputs.storedStartTimes, storedStartTimes)
     )
       return false;
     this.#firstEvaluationMs ??= nowMs;
@@ -78,7 +78,7 @@ export class ClusterAlarmState {
       // The system clock may have been set back, so no start is later than now.
       const firstSeenMs = Math.min(
         this.#openAlarms.get(id)?.sinceMs ?? nowMs,
-        storedStarts.get(id) ?? nowMs,
+        storedStartTimes.get(id) ?? nowMs,
         nowMs,
       );
       const isStartRestored =
@@ -104,7 +104,10 @@ export class ClusterAlarmState {
   }
 
   /** The start times cover the whole fleet, so most of their changes concern other clusters. */
-  #haveSameStarts(a: ClusterEvaluation['storedStarts'], b: ClusterEvaluation['storedStarts']): boolean {
+  #haveSameStartTimes(
+    a: ClusterEvaluation['storedStartTimes'],
+    b: ClusterEvaluation['storedStartTimes'],
+  ): boolean {
     return a === b || this.#alarms.every(({ id }) => a.get(id) === b.get(id));
   }
 }

@@ -2,7 +2,7 @@ import type { Ceph } from '../../contract/model/ceph.ts';
 import type { Cluster } from '../../contract/model/cluster.ts';
 import type { FleetAlarm } from '../../contract/model/fleetAlarm.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
-import { ownStorages } from '../../domain/states/cephStates.ts';
+import { internalCephStorages } from '../../domain/states/cephStates.ts';
 import { alarmEngineMessages as messages } from './alarmEngineMessages.ts';
 
 /** Builds the alarm for a cluster whose data has not been loaded yet. */
@@ -33,7 +33,7 @@ export function pendingPart(
 
 function isCephPending(ceph: Ceph, isStarting: boolean): boolean {
   const isLoading = ceph.state === 'never' || ceph.state === 'pending';
-  return isLoading && (isStarting || ceph.status === null) && ownStorages(ceph).length > 0;
+  return isLoading && (isStarting || ceph.status === null) && internalCephStorages(ceph).length > 0;
 }
 
 function areDisksPending({ online, diskHealth }: ClusterNode): boolean {

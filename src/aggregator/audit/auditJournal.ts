@@ -9,9 +9,9 @@ import { pick, seconds } from '../database/rowMapping.ts';
 import type { AuditPhase, AuditRow, StoreSchema } from '../database/schema.ts';
 import { auditJournalMessages } from './auditJournalMessages.ts';
 import { AuditUnavailableError } from './auditUnavailableError.ts';
-import { ChangeRejectedError } from './changeRejectedError.ts';
 import { genesisHash, hashRow } from './hashChain.ts';
 import { scrub, scrubText } from './scrub.ts';
+import { StoreChangeRejectedError } from './storeChangeRejectedError.ts';
 
 /** The append-only, hash-chained audit log. */
 
@@ -124,7 +124,7 @@ export class AuditJournal {
     } catch (error) {
       await this.complete(
         entryId,
-        error instanceof ChangeRejectedError
+        error instanceof StoreChangeRejectedError
           ? { result: 'blocked', message: error.message }
           : { result: 'failed', message: auditJournalMessages.storeRejected() },
       );

@@ -19,7 +19,7 @@ export interface CleanupSchedulerOptions {
   readonly requests: ApprovalService;
   readonly executor: RequestExecutor;
   readonly recovery: RecoverRunOptions;
-  readonly renewClock: () => Promise<void>;
+  readonly syncClock: () => Promise<void>;
   /** Delay between rounds. */
   readonly intervalMs: number;
 }
@@ -46,9 +46,9 @@ export class CleanupScheduler implements Disposable {
 
   /** Starts all work that is due. Never rejects. */
   async runOnce(): Promise<void> {
-    const { store, journal, clock, requests, executor, recovery, renewClock, logger } = this.#options;
+    const { store, journal, clock, requests, executor, recovery, syncClock, logger } = this.#options;
     try {
-      await renewClock();
+      await syncClock();
     } catch (error) {
       // Without a reliable clock, no lease may be treated as expired.
       return logger.error('could not read the time from the store', { error });

@@ -39,7 +39,7 @@ export interface IntentServiceOptions {
   /** The clock shared by all processes that use the store. */
   readonly clock: Clock;
   /** Synchronizes that clock with the store. It is called before any lease is checked. */
-  readonly renewClock?: () => Promise<void>;
+  readonly syncClock?: () => Promise<void>;
   readonly logger: Logger;
   /** Identifies this process among those that share the store. */
   readonly owner: string;
@@ -136,7 +136,7 @@ export class IntentService {
         continuationOf: (run, cluster) => this.operate.continuationOf(run, cluster),
         runs: this.runs,
       },
-      renewClock: options.renewClock ?? (() => Promise.resolve()),
+      syncClock: options.syncClock ?? (() => Promise.resolve()),
       intervalMs: cleanupIntervalMs,
     });
   }

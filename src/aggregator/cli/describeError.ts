@@ -1,5 +1,5 @@
 import { redactText } from '../../base/redact.ts';
-import { ChangeRejectedError } from '../audit/changeRejectedError.ts';
+import { StoreChangeRejectedError } from '../audit/storeChangeRejectedError.ts';
 import { ConfigError } from '../config.ts';
 import { StoreError } from '../store/storeError.ts';
 import { cliMessages } from './cliMessages.ts';
@@ -10,7 +10,11 @@ export function describeError(error: unknown): { readonly lines: string[]; reado
   if (error instanceof ConfigError)
     return { lines: error.problems.map((problem) => `config: ${problem}`), isExpected: true };
   if (error instanceof StoreError) return { lines: [`store: ${error.message}`], isExpected: true };
-  if (error instanceof UsageError || error instanceof CommandError || error instanceof ChangeRejectedError)
+  if (
+    error instanceof UsageError ||
+    error instanceof CommandError ||
+    error instanceof StoreChangeRejectedError
+  )
     return { lines: [error.message], isExpected: true };
   return { lines: [cliMessages.unexpectedError({ cause: redactText(String(error)) })], isExpected: false };
 }

@@ -66,13 +66,13 @@ function toNodeAddress(
   member: PveClusterStatusRow,
   joinInfo: { readonly pve_addr: string | null; readonly pve_fp: string | null } | undefined,
   certificate: ParsedCertificate | null,
-  isReplaced: boolean,
+  isCustomCertificate: boolean,
   authority: ParsedCertificate | null,
 ): NodeAddress {
   return {
     name: member.name ?? '',
     address: member.ip ?? joinInfo?.pve_addr ?? null,
-    names: isReplaced ? [...(certificate?.names ?? [])] : [],
+    names: isCustomCertificate ? [...(certificate?.names ?? [])] : [],
     online: member.online,
     answered: member.local === true,
     fingerprint256: certificate?.details.fingerprint256 ?? joinInfo?.pve_fp ?? null,

@@ -48,7 +48,7 @@ export interface PveClusterReaderOptions {
   readonly endpoints: EndpointSet;
   readonly clock: Clock;
   /** The request timeout. Lists that are typically slow get a longer one. */
-  readonly callDeadlineMs: number;
+  readonly requestTimeoutMs: number;
 }
 
 /** The result of one list request. */
@@ -93,7 +93,7 @@ export class PveClusterReader implements ClusterReader {
     this.queue = new SerialQueue(queueWaitMs, options.clock);
     this.#clock = options.clock;
     this.#singleFlight = new SingleFlight();
-    this.#timings = new ListTimings(options.clock, options.callDeadlineMs);
+    this.#timings = new ListTimings(options.clock, options.requestTimeoutMs);
   }
 
   /** The failure that affects the whole cluster rather than one list. Any response clears it. */

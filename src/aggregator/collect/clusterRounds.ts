@@ -20,7 +20,7 @@ import { dueSections } from './dueSections.ts';
 import { FreshnessTracker } from './freshnessTracker.ts';
 import { LoadBalancerDetector } from './loadBalancerDetector.ts';
 import { PartitionFilter } from './partitionFilter.ts';
-import { membershipOf, reportedQuorum } from './reportedQuorum.ts';
+import { membershipSignature, reportedQuorum } from './reportedQuorum.ts';
 import { quorumSections, RoundReads } from './roundReads.ts';
 import { ShutdownDetector } from './shutdownDetector.ts';
 
@@ -77,7 +77,7 @@ export class ClusterRounds {
   readonly shutdowns = new ShutdownDetector();
   readonly #reader: PveClusterReader;
   readonly #clock: Clock;
-  readonly #owner: ClusterRoundsDelegate;
+  readonly #delegate: ClusterRoundsDelegate;
   readonly #loadBalancer: LoadBalancerDetector;
   readonly #partitions: PartitionFilter;
   readonly #clockJumps: ClockJumpDetector;
@@ -92,10 +92,15 @@ export class ClusterRounds {
   /** The endpoint that reported the version. */
   #versionSource: string | null = null;
 
-  constructor(reader: PveClusterReader, clock: Clock, intervalMs: () => number, host: ClusterRoundsDelegate) {
+  constructor(
+    reader: PveClusterReader,
+    clock: Clock,
+    intervalMs: () => number,
+    delegate: ClusterRoundsDelegate,
+  ) {
     this.#reader = reader;
     this.#clock = clock;
-    this.#owner = host;
+    this.#delegate = delegate;
     this.freshness = new FreshnessTracker(clock);
     this.#loadBalancer = new LoadBalancerDetector(clock);
     this.#partitions = new PartitionFilter(clock, intervalMs);
@@ -130,7 +135,8 @@ export class ClusterRounds {
   async hasStatusChanged(): Promise<boolean> {
     const result = await this.#reader.queue.run(() => this.#reader.read('status'));
     return (
-      result.state !== 'read' || membershipOf(result.parsed.rows) !== membershipOf(this.#parts.status ?? [])
+      result.state !== 'read' ||
+      membershipSignature(result.parsed.rows) !== membershipSignature(this.#parts.status ?? [])
     );
   }
 
@@ -156,7 +162,7 @@ export class ClusterRounds {
     const isFullRound = this.#round % fullRoundInterval === 0 || hasEndpointChanged;
     const due = dueSections({
       parts: this.#parts,
-      records: this.#owner.records(),
+      records: this.#delegate.records(),
       lateSections: this.#lateSections,
       pveVersion: this.#pveVersion,
       isFullRound,
@@ -172,7 +178,7 @@ export class ClusterRounds {
     const tasks = this.#hasNodeLeftUnexpectedly(reads.results)
       ? waitWithTimeout(this.#reader.read('tasks'), this.#clock, taskListTimeoutMs)
       : null;
-    const privileges = this.#owner.readMetadata();
+    const privileges = this.#delegate.readMetadata();
     // The first round waits for the privileges, because an empty list is ambiguous without them.
     await waitWithTimeout(
       Promise.all([reads.all, version, isFirst ? privileges : null]),
@@ -182,7 +188,7 @@ export class ClusterRounds {
     if (tasks !== null) await tasks;
     if (reads.pending.size > 0) {
       this.#applyResults(reads);
-      this.#owner.publish();
+      this.#delegate.publish();
       await waitWithTimeout(reads.all, this.#clock, lateAfterMs);
     }
     this.#round += 1;
@@ -192,7 +198,7 @@ export class ClusterRounds {
     if (this.freshness.error !== null) {
       // Rebuild, so that the records never show an error with a failure count of zero.
       this.freshness.countFailure();
-      this.#owner.listsChanged();
+      this.#delegate.listsChanged();
     }
     reads.onLate((name) => this.#applyLateResult(reads, name));
     this.#settled = Promise.all([this.#settled, reads.all]).then(() => undefined);
@@ -237,7 +243,7 @@ export class ClusterRounds {
     return status.parsed.rows.some(
       ({ name, online }) =>
         online === false &&
-        this.#owner.records().nodes.some((node) => node.name === name && node.online === true) &&
+        this.#delegate.records().nodes.some((node) => node.name === name && node.online === true) &&
         this.shutdowns.sinceMs(name ?? '') === null,
     );
   }
@@ -265,7 +271,7 @@ export class ClusterRounds {
     if (results.status?.state === 'read') this.shutdowns.recordMembers(this.#parts, nowMs);
     this.#loadBalancer.recordGuests(this.#parts.guests ?? []);
     const outcome = this.#evaluate(nowMs, reads.pending);
-    this.#owner.listsChanged();
+    this.#delegate.listsChanged();
     return outcome;
   }
 
@@ -276,18 +282,18 @@ export class ClusterRounds {
     const shift = shiftBy(-jumpMs);
     this.#parts = { ...this.#parts, sections: shiftSections(this.#parts.sections, shift) };
     this.freshness.shift(-jumpMs);
-    this.#owner.onClockSetBack(jumpMs);
+    this.#delegate.onClockSetBack(jumpMs);
   }
 
   #applyLateResult(reads: RoundReads, name: SectionName): void {
     try {
       this.#lateSections.delete(name);
       this.#applyResults(reads);
-      this.#owner.lateListApplied();
+      this.#delegate.lateListApplied();
     } catch (error) {
-      this.#owner.internalError(error);
+      this.#delegate.internalError(error);
     }
-    this.#owner.publish();
+    this.#delegate.publish();
   }
 
   async #readVersion(): Promise<void> {

@@ -8,10 +8,10 @@ import { readStorages, readThinPoolLocations, readThinPools } from '../../pve/cl
 import {
   type DiskRow,
   readDisks,
-  readFailedZfsMembers,
+  readFailedZfsDevices,
   readZfsCache,
   readZfsPools,
-  smartVerdict,
+  smartStatus,
   type ZfsPoolRow,
   zfsCachePath,
 } from '../../pve/nodeDisks.ts';
@@ -74,7 +74,7 @@ export class DiskHealthTracker {
     const withFailedMembers = async (node: string, pool: ZfsPoolRow): Promise<PoolHealth> => {
       if (!['degraded', 'failed'].includes(zfsPoolCondition(pool.health))) return pool;
       const path = disksPath(node, `zfs/${encodeURIComponent(pool.name)}`);
-      const failedMembers = await get(path, poolDevicesTimeoutMs).then(readFailedZfsMembers, () => []);
+      const failedMembers = await get(path, poolDevicesTimeoutMs).then(readFailedZfsDevices, () => []);
       return failedMembers.length === 0 ? pool : { ...pool, failedMembers };
     };
     this.#locations = new KeyedPoller({
@@ -238,13 +238,13 @@ function summarizeDisks(rows: readonly DiskRow[]): NonNullable<DiskHealth['disks
     path: devpath,
     model,
     serial,
-    smartFailure: smartVerdict(health) === 'failed' ? health : null,
+    smartFailure: smartStatus(health) === 'failed' ? health : null,
     lifeLeftPercent: wearout === null ? null : Math.min(100, Math.max(0, wearout)),
   }));
   const lifeLeftPercents = disks.flatMap(({ lifeLeftPercent }) => lifeLeftPercent ?? []);
   return {
     count: rows.length,
-    unknownCount: rows.filter(({ health }) => smartVerdict(health) === 'unknown').length,
+    unknownCount: rows.filter(({ health }) => smartStatus(health) === 'unknown').length,
     minLifeLeftPercent: lifeLeftPercents.length === 0 ? null : Math.min(...lifeLeftPercents),
     flagged: disks.filter(
       ({ smartFailure, lifeLeftPercent }) =>

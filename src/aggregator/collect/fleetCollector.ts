@@ -259,7 +259,7 @@ export function createFleetCollector(options: FleetCollectorOptions): MutableFle
     active.guestConfigs = isActive;
     for (const { collector } of members) collector.setBackgroundReadsEnabled(isActive);
   });
-  const finish = ({ collector, loop, cachedReader }: Member): void => {
+  const disposeMember = ({ collector, loop, cachedReader }: Member): void => {
     loop.dispose();
     cachedReader.dispose();
     collector.dispose();
@@ -294,7 +294,7 @@ export function createFleetCollector(options: FleetCollectorOptions): MutableFle
       if (member === undefined) return;
       members.splice(members.indexOf(member), 1);
       readers.splice(readers.indexOf(member.cachedReader), 1);
-      finish(member);
+      disposeMember(member);
       emitDelta(member.publishedRecords, emptyRecords());
       markDuplicates(null);
     },
@@ -405,7 +405,7 @@ export function createFleetCollector(options: FleetCollectorOptions): MutableFle
       disposed = true;
       loops.dispose();
       guestConfigs.dispose();
-      for (const member of members) finish(member);
+      for (const member of members) disposeMember(member);
       changed.dispose();
     },
   };

@@ -43,7 +43,7 @@ export interface ListOutcome {
 /** Tracks the response times and timeouts of one cluster's lists. */
 export class ListTimings {
   readonly #clock: Clock;
-  readonly #callDeadlineMs: number;
+  readonly #requestTimeoutMs: number;
   readonly #typicalMs = new Map<PveListName, number>();
   /** When each in-flight request was sent, on the monotonic clock. */
   readonly #inFlight = new Map<PveListName, number>();
@@ -53,10 +53,10 @@ export class ListTimings {
   /** Consecutive timeouts during which no list got a response. */
   readonly #timeoutCounts = new Map<PveListName, number>();
 
-  /** @param callDeadlineMs the configured timeout. */
-  constructor(clock: Clock, callDeadlineMs: number) {
+  /** @param requestTimeoutMs the configured timeout. */
+  constructor(clock: Clock, requestTimeoutMs: number) {
     this.#clock = clock;
-    this.#callDeadlineMs = callDeadlineMs;
+    this.#requestTimeoutMs = requestTimeoutMs;
   }
 
   /** Whether any request is in flight. */
@@ -66,7 +66,7 @@ export class ListTimings {
 
   /** Returns the current timeout for a list: the configured one, or more if the list is typically slow. */
   timeoutMs(list: PveListName): number {
-    return this.#extendedTimeouts.get(list) ?? this.#callDeadlineMs;
+    return this.#extendedTimeouts.get(list) ?? this.#requestTimeoutMs;
   }
 
   /** @param clusterFailure the failure of the whole cluster, which also applies to lists that were not requested yet. */
@@ -116,8 +116,8 @@ export class ListTimings {
 
   #extend(list: PveListName, desiredMs: number, maxFactor: number): void {
     // Timers require whole milliseconds.
-    const timeoutMs = Math.ceil(Math.min(desiredMs, maxFactor * this.#callDeadlineMs, maxTimeoutMs));
-    if (timeoutMs > this.#callDeadlineMs) this.#extendedTimeouts.set(list, timeoutMs);
+    const timeoutMs = Math.ceil(Math.min(desiredMs, maxFactor * this.#requestTimeoutMs, maxTimeoutMs));
+    if (timeoutMs > this.#requestTimeoutMs) this.#extendedTimeouts.set(list, timeoutMs);
     else this.#extendedTimeouts.delete(list);
   }
 }

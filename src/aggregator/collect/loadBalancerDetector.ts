@@ -1,5 +1,5 @@
 import type { Clock } from '../../base/clock.ts';
-import { haveSameGuests } from '../../contract/model/clusterFingerprint.ts';
+import { mostGuestsMatch } from '../../contract/model/clusterFingerprint.ts';
 import { fleetError } from '../../contract/model/createFleetError.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { Guest } from '../../contract/model/guest.ts';
@@ -67,5 +67,5 @@ export class LoadBalancerDetector {
 function mayBeSameCluster(first: GuestNames, second: GuestNames): boolean {
   const unnamed = new Set([...first, ...second].filter(({ name }) => name === null).map(({ vmid }) => vmid));
   const withoutUnnamed = (guests: GuestNames): GuestNames => guests.filter(({ vmid }) => !unnamed.has(vmid));
-  return haveSameGuests(withoutUnnamed(first), withoutUnnamed(second));
+  return mostGuestsMatch(withoutUnnamed(first), withoutUnnamed(second));
 }

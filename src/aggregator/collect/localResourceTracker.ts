@@ -220,7 +220,7 @@ export class LocalResourceTracker implements Disposable {
     if (this.#isRestored || this.#archive === null || this.#haGuests.length === 0) return;
     this.#isRestored = true;
     const hadUnsavedValues = this.#hasUnsavedValues;
-    const { guests, nodes } = this.#archive.take(
+    const { guests, nodes } = this.#archive.takeRestoredValues(
       this.#haGuests,
       this.#records.nodes.map(({ name }) => name),
     );

@@ -12,7 +12,7 @@ import type {
 } from '../../contract/model/replication.ts';
 import { type ReplicationState, readReplicationStates, readReplications } from '../../pve/clusterRecords.ts';
 import { collectMessages } from './collectMessages.ts';
-import { isFailing, lateReplication, summarizeTargets, toSyncMs } from './replicationState.ts';
+import { detectReplicationDelay, isFailing, summarizeTargets, toSyncMs } from './replicationState.ts';
 import { toFleetError } from './toFleetError.ts';
 
 /** Polls the replication jobs of a cluster and their states. */
@@ -67,7 +67,7 @@ interface Report {
 /**
  * Returns the key of a replica. The job ID is unsuitable, because a job's target changes when the guest migrates there.
  */
-function copyKey(vmid: number, target: string): string {
+function replicaKey(vmid: number, target: string): string {
   return `${vmid} ${target}`;
 }
 
@@ -122,7 +122,7 @@ export class ReplicationPoller implements Disposable {
 
   /** Sets the sync times from before a restart. They apply to jobs whose source node has not responded since. */
   restore(syncs: readonly LastSync[]): void {
-    this.#restored = new Map(syncs.map((sync) => [copyKey(sync.vmid, sync.target), sync]));
+    this.#restored = new Map(syncs.map((sync) => [replicaKey(sync.vmid, sync.target), sync]));
     if (this.#jobs !== null) this.#publish(this.#known.error);
   }
 
@@ -189,12 +189,12 @@ export class ReplicationPoller implements Disposable {
     const states = await this.#get(`/nodes/${encodeURIComponent(node)}/replication`, readReplicationStates);
     if (typeof states === 'string')
       return this.#publish(collectMessages.nodeFailed({ node, reason: states }));
-    const byCopy = new Map(states.map((state) => [copyKey(state.guest, state.target), state]));
+    const statesByReplica = new Map(states.map((state) => [replicaKey(state.guest, state.target), state]));
     const readAtMs = this.#options.clock.now();
     for (const { guest, target } of this.#jobs ?? []) {
-      const key = copyKey(guest, target);
+      const key = replicaKey(guest, target);
       if (this.#sources.get(guest) === node)
-        this.#reports.set(key, { state: byCopy.get(key) ?? null, readAtMs });
+        this.#reports.set(key, { state: statesByReplica.get(key) ?? null, readAtMs });
     }
     this.#publish(this.#known.error);
   }
@@ -220,7 +220,7 @@ export class ReplicationPoller implements Disposable {
     const late: DelayedReplication[] = [];
     let isComplete = true;
     for (const { id, guest: vmid, target, disable } of jobs) {
-      const key = copyKey(vmid, target);
+      const key = replicaKey(vmid, target);
       const report = this.#reports.get(key);
       const state = report?.state ?? null;
       const restoredMs = report === undefined ? (this.#restored.get(key)?.lastSyncMs ?? null) : null;
@@ -240,7 +240,7 @@ export class ReplicationPoller implements Disposable {
       else if (isEnabled) isComplete = false;
       if (report === undefined || state === null || !isEnabled) continue;
       if (isFailing(state)) failed.push({ id, vmid, target, error: state.error, lastSyncMs });
-      const problem = lateReplication(state, report.readAtMs);
+      const problem = detectReplicationDelay(state, report.readAtMs);
       if (problem !== null) late.push(problem);
     }
     this.#reports = reports;

@@ -38,7 +38,7 @@ export function isFailing({ fail_count, disable }: ReplicationState): boolean {
  *
  * @param nowMs when the state was read.
  */
-export function lateReplication(state: ReplicationState, nowMs: number): DelayedReplication | null {
+export function detectReplicationDelay(state: ReplicationState, nowMs: number): DelayedReplication | null {
   const { id, guest, target, pid, last_try, last_sync, next_sync, duration, disable } = state;
   if (disable === true || last_sync === null) return null;
   const lastSyncMs = toSyncMs(last_sync);

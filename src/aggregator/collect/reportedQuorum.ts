@@ -22,7 +22,7 @@ export function reportedQuorum({ haStatus, status }: RoundResults): QuorumReport
 }
 
 /** Returns a signature of the quorum state and the members. It does not depend on which node responded. */
-export function membershipOf(rows: readonly PveClusterStatusRow[]): string {
+export function membershipSignature(rows: readonly PveClusterStatusRow[]): string {
   return rows
     .map(({ type, name, online, quorate, version }) => JSON.stringify([type, name, online, quorate, version]))
     .sort()

@@ -7,7 +7,7 @@ import { type ReplicationState, readReplicationStates } from '../../pve/clusterR
 import { agentOsName, parseGuestHardware } from '../../pve/guestHardware.ts';
 import type { ClusterApiClient } from '../clusterApiClient.ts';
 import { collectMessages } from '../collect/collectMessages.ts';
-import { lateReplication } from '../collect/replicationState.ts';
+import { detectReplicationDelay } from '../collect/replicationState.ts';
 import { toFleetError } from '../collect/toFleetError.ts';
 import { detailReadMessages } from './detailReadMessages.ts';
 import { allInterfaces, readGuestRuntimeInfo, readHostName } from './guestRuntimeInfo.ts';
@@ -15,7 +15,7 @@ import { allInterfaces, readGuestRuntimeInfo, readHostName } from './guestRuntim
 /** Reads the runtime details of one guest on demand: addresses, guest agent data and replication state. */
 
 type RuntimeInfo = Pick<GuestFacts, 'nics' | 'agent' | 'hostName' | 'osName' | 'insideError'>;
-type Replications = Pick<GuestFacts, 'replications' | 'replicationError'>;
+type ReplicationInfo = Pick<GuestFacts, 'replications' | 'replicationError'>;
 
 /** Reads the IP addresses, guest agent data and replication state of one guest. Each part can fail independently. */
 export async function readGuestFacts(
@@ -90,7 +90,7 @@ async function readReplication(
   vmid: number,
   get: ClusterApiClient['get'],
   clock: Clock,
-): Promise<Replications> {
+): Promise<ReplicationInfo> {
   try {
     const states = readReplicationStates(await get(path));
     if (states === null) return { replications: null, replicationError: malformedResponse };
@@ -114,7 +114,7 @@ function toReplication(state: ReplicationState, nowMs: number): GuestReplication
     lastSyncS: last_sync === 0 ? null : last_sync,
     nextSyncS: next_sync === 0 ? null : next_sync,
     failures: fail_count,
-    problem: lateReplication(state, nowMs)?.problem ?? null,
+    problem: detectReplicationDelay(state, nowMs)?.problem ?? null,
     error,
   };
 }

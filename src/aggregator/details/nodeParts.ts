@@ -12,7 +12,7 @@ import {
   pvePackageRow,
   pveServiceRow,
 } from '../../pve/nodeDetail.ts';
-import { diskSchema, smartVerdict } from '../../pve/nodeDisks.ts';
+import { diskSchema, smartStatus } from '../../pve/nodeDisks.ts';
 import { parsePveRows } from '../../pve/values.ts';
 
 /** Defines the Proxmox request and the response parser for each section of a node's details. */
@@ -117,7 +117,7 @@ export const nodeParts: { readonly [Name in NodePartName]: NodePart<NodePartData
       sizeBytes: row.size,
       usage: truncate(row.used),
       osds: [...new Set([...row['osdid-list'], row.osdid ?? -1])].filter((id) => id >= 0).slice(0, maxPorts),
-      smart: smartVerdict(row.health),
+      smart: smartStatus(row.health),
       smartText: truncate(row.health),
       lifeLeftPercent: row.wearout === null ? null : Math.max(0, row.wearout),
     })),

@@ -56,7 +56,7 @@ const listsByPrefix: ReadonlyMap<string, WatchedList> = new Map([
   ['vm:', 'services'],
   ['ct:', 'services'],
 ]);
-const kinds: Readonly<Record<WatchedList, FleetEventKind>> = {
+const eventKindsByList: Readonly<Record<WatchedList, FleetEventKind>> = {
   nodes: 'node',
   guests: 'guest',
   services: 'service',
@@ -161,7 +161,7 @@ function findRemovals(
     return [
       {
         subject,
-        kind: kinds[list],
+        kind: eventKindsByList[list],
         state: 'removed',
         node: null,
         atMs,

@@ -40,14 +40,17 @@ export function completenessOf(cluster: Cluster): Completeness {
     nodes: isQuorate === null || hasManagerFailed ? 'none' : combine('status', nodeStates),
     guests: ifQuorate(combine('resources')),
     // States come from the status rows, but only the configuration proves that a missing resource was removed.
-    services: ifQuorate(withConfiguration(combine('haStatus'), combine('haResources'))),
+    services: ifQuorate(downgradeIfConfigIncomplete(combine('haStatus'), combine('haResources'))),
     rules: ifQuorate(combine('haRules')),
     groups: ifQuorate(combine('haGroups')),
   };
 }
 
 /** Downgrades complete status rows to partial if the resource configuration is incomplete. */
-function withConfiguration(rows: ListCompleteness, configuration: ListCompleteness): ListCompleteness {
+function downgradeIfConfigIncomplete(
+  rows: ListCompleteness,
+  configuration: ListCompleteness,
+): ListCompleteness {
   return rows === 'complete' && configuration !== 'complete' ? 'partial' : rows;
 }
 

@@ -83,7 +83,7 @@ export function createMemoryHistory(maxRows: number, clock: Pick<Clock, 'now'> =
           seenAtMs,
           seq,
         });
-        if (action === 'event') insert(eventOf(cluster, change, known, seq));
+        if (action === 'event') insert(toEvent(cluster, change, known, seq));
       }
       return Promise.resolve(changes.flatMap(({ subject }) => lastStates.get(subject) ?? []));
     },
@@ -102,7 +102,7 @@ export function createMemoryHistory(maxRows: number, clock: Pick<Clock, 'now'> =
       return Promise.resolve();
     },
 
-    page: (filter, before, limit) => Promise.resolve(pageOf(rows, filter, before, limit)),
+    page: (filter, before, limit) => Promise.resolve(readPage(rows, filter, before, limit)),
 
     listRecordedSince: () =>
       Promise.resolve(
@@ -135,7 +135,7 @@ function laterTimestamp(knownMs: number | null, atMs: number): number {
   return knownMs === null || knownMs > atMs + clockSkewMs ? atMs : Math.max(atMs, knownMs);
 }
 
-function eventOf(
+function toEvent(
   cluster: string,
   change: StateChange,
   known: LastState | undefined,
@@ -160,7 +160,7 @@ function eventOf(
   };
 }
 
-function pageOf(
+function readPage(
   rows: readonly Row[],
   filter: HistoryFilter,
   before: HistoryPosition | null,

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import type { Disposable } from '../../base/lifecycle.ts';
-import { digestOf, matchesDigest } from './keyFormat.ts';
+import { hashKey, matchesDigest } from './keyFormat.ts';
 
 /**
  * The secret that is required to register the first API key over HTTP. It is written to a file that only the owner of
@@ -20,7 +20,7 @@ export class BootstrapSecret implements Disposable {
    */
   constructor(folder: string = process.env.RUNTIME_DIRECTORY || tmpdir()) {
     const secret = randomBytes(32).toString('base64url');
-    this.#digest = digestOf(secret);
+    this.#digest = hashKey(secret);
     this.file = path.join(mkdtempSync(path.join(folder, 'proxbox-first-key-')), 'secret');
     writeFileSync(this.file, `${secret}\n`, { mode: 0o600, flag: 'wx' });
   }

@@ -28,7 +28,7 @@ export function keyIdOf(presented: string): string {
  * Returns the digest that is stored in place of a key. Keys are long and random, so a single SHA-256 cannot be
  * reversed. A slow hash would add 250ms per request without any benefit.
  */
-export function digestOf(key: string): string {
+export function hashKey(key: string): string {
   return sha256(key).toString('hex');
 }
 

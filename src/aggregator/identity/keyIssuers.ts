@@ -12,7 +12,7 @@ export function issuerOf({ rotatedBy, createdBy }: StoredKey): string {
  * Returns everyone who could have obtained a key: its issuer, the issuers of the admin keys that this person held at
  * the time, and so on.
  */
-export function issuersOf(key: StoredKey, all: Iterable<StoredKey>): string[] {
+export function traceIssuers(key: StoredKey, all: Iterable<StoredKey>): string[] {
   const adminKeys = new Map<string, StoredKey[]>();
   for (const other of all) {
     if (!other.permissions.includes('admin')) continue;

@@ -5,11 +5,11 @@ import type { ClusterLimit } from '../../contract/clusterLimit.ts';
 import { type Permission, permissionSchema } from '../../contract/intent/permissions.ts';
 import { parseRows } from '../../contract/lenient.ts';
 import type { AuditJournal } from '../audit/auditJournal.ts';
-import { ChangeRejectedError } from '../audit/changeRejectedError.ts';
+import { StoreChangeRejectedError } from '../audit/storeChangeRejectedError.ts';
 import type { Dialect } from '../database/dialect.ts';
 import type { KeyRow, StoreSchema } from '../database/schema.ts';
 import { apiKeyMessages } from './apiKeyMessages.ts';
-import { digestOf, generateApiKey, keyIdOf } from './keyFormat.ts';
+import { generateApiKey, hashKey, keyIdOf } from './keyFormat.ts';
 
 /** Creates, rotates and revokes the API keys in the store. */
 
@@ -50,7 +50,7 @@ export interface AuditActor {
 }
 
 /** A rejected key change. `code` is stable, and the message is for the user. */
-export class KeyChangeError extends ChangeRejectedError {
+export class KeyChangeError extends StoreChangeRejectedError {
   readonly code: 'unknown_key' | 'already_revoked' | 'last_active_api_key_required' | 'bootstrap_consumed';
 
   constructor(code: KeyChangeError['code'], message: string) {
@@ -101,7 +101,7 @@ export class KeyRepository {
       ...auditActor,
       action: 'key_create',
       target: `key:${id}`,
-      details: auditDetailsOf(spec),
+      details: toAuditDetails(spec),
     };
     return this.#options.audit.change(action, async (db) => ({
       key,
@@ -125,7 +125,7 @@ export class KeyRepository {
       ...auditActor,
       action: 'key_bootstrap',
       target: `key:${generated.id}`,
-      details: auditDetailsOf(spec),
+      details: toAuditDetails(spec),
     };
     return this.#options.audit.change(action, async (db) => {
       await this.#lockKeys(db);
@@ -157,7 +157,7 @@ export class KeyRepository {
       const row = await db
         .updateTable('keys')
         .set({
-          digest: digestOf(key),
+          digest: hashKey(key),
           rotated_at_ms: await this.#changeTimestamp(db),
           rotated_by: auditActor.actor,
           earlier_rotations_json: JSON.stringify(rotationsOf(before)),
@@ -220,7 +220,7 @@ export class KeyRepository {
         label: spec.label,
         permissions_json: JSON.stringify(spec.permissions),
         clusters_json: spec.clusters == null ? null : JSON.stringify(spec.clusters),
-        digest: digestOf(key),
+        digest: hashKey(key),
         created_at_ms: await this.#changeTimestamp(db),
         created_by: auditActor.actor,
         expires_at_ms: spec.expiresAtMs,
@@ -297,7 +297,7 @@ function requireActive(row: KeyRow | undefined): KeyRow {
   return row;
 }
 
-function auditDetailsOf(spec: NewKey): Readonly<Record<string, unknown>> {
+function toAuditDetails(spec: NewKey): Readonly<Record<string, unknown>> {
   return {
     for_actor: spec.actor,
     label: spec.label,

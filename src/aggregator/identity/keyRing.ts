@@ -5,7 +5,7 @@ import type { Logger } from '../../base/logger.ts';
 import { Poller } from '../../base/poller.ts';
 import type { ApiKeyVerifier, KeyIdentity } from './apiKeys.ts';
 import { keyIdOf, matchesDigest } from './keyFormat.ts';
-import { issuerOf, issuersOf } from './keyIssuers.ts';
+import { issuerOf, traceIssuers } from './keyIssuers.ts';
 import { isUsable, type KeyRepository, type StoredKey } from './keyRepository.ts';
 
 /** An in-memory cache of the stored API keys, which authenticates requests. */
@@ -85,7 +85,7 @@ export class KeyRing implements ApiKeyVerifier, Disposable {
       clusters,
       issuedBy: issuerOf(stored),
       get issuers() {
-        return issuersOf(stored, all.values());
+        return traceIssuers(stored, all.values());
       },
     };
   }

@@ -29,12 +29,13 @@ export function buildRecords(
     guests,
   };
   const { state, droppedRows } = parts.sections.resources;
-  if (state === 'read' && droppedRows === 0) cluster.missingRights = missingPrivilegesOf(records, previous);
+  if (state === 'read' && droppedRows === 0)
+    cluster.missingRights = combineMissingPrivileges(records, previous);
   return records;
 }
 
 /** Combines the missing privileges that Proxmox reports with those inferred from the lists. */
-function missingPrivilegesOf(records: FleetRecords, previous: FleetRecords): MissingPrivilege[] | null {
+function combineMissingPrivileges(records: FleetRecords, previous: FleetRecords): MissingPrivilege[] | null {
   const reported = records.clusters[0]?.missingRights ?? null;
   if (reported === null) return privilegesFromHiddenGuests(records.resources, records.guests);
   const inferred = inferMissingPrivileges(records, previous);

@@ -156,10 +156,10 @@ function buildStorage(storage: CephInput['storages'][number], input: CephInput):
 function isExternal({ monitorHosts }: PveCephStorage, { values, nodes }: CephInput): boolean {
   const monitors = values.status?.monitors ?? values.monitors ?? [];
   const ownHosts = new Set(monitors.flatMap(({ address }) => (address ? hostOfAddress(address) : [])));
-  const isOwn = (host: string): boolean =>
+  const isClusterHost = (host: string): boolean =>
     ownHosts.has(host) ||
     (monitors.length > 0 && (nodes.some(({ ip }) => ip === host) || findNodeByHost(nodes, host) !== null));
-  return monitorHosts.length > 0 && !monitorHosts.some(isOwn);
+  return monitorHosts.length > 0 && !monitorHosts.some(isClusterHost);
 }
 
 function buildStatus(

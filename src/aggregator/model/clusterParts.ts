@@ -190,10 +190,12 @@ function mergeResources(
   const droppedRows = guests.dropped + nodes.dropped + storages.dropped + untypedCount;
   const usableCount = guests.rows.length + nodes.rows.length + storages.rows.length + otherCount;
   // A row without a type could be of either kind.
-  const reasonOf = ({ rows, dropped }: PveRows<unknown>): string | null =>
+  const unusableReasonFor = ({ rows, dropped }: PveRows<unknown>): string | null =>
     unusableReason(rows.length, dropped + untypedCount, true);
-  const reason = unusableReason(usableCount, droppedRows, false) ?? reasonOf(guests) ?? reasonOf(nodes);
-  const hasUsableRows = (rows: PveRows<unknown>): boolean => usableCount > 0 && reasonOf(rows) === null;
+  const reason =
+    unusableReason(usableCount, droppedRows, false) ?? unusableReasonFor(guests) ?? unusableReasonFor(nodes);
+  const hasUsableRows = (rows: PveRows<unknown>): boolean =>
+    usableCount > 0 && unusableReasonFor(rows) === null;
   if (hasUsableRows(guests)) parts.guests = guests.rows;
   if (hasUsableRows(nodes)) parts.nodeRows = nodes.rows;
   // Malformed storages do not fail the list or affect the other kinds.

@@ -3,7 +3,7 @@ import {
   type ClusterFingerprint,
   clusterFingerprint,
   fingerprintsMatch,
-  haveSameGuests,
+  mostGuestsMatch,
 } from '../../contract/model/clusterFingerprint.ts';
 import type { FleetRecords } from '../../contract/model/fleet.ts';
 
@@ -75,6 +75,6 @@ function identifiersOf({ urls, fingerprint: { authority, nodes } }: Fingerprinte
 
 function isSameCluster(first: FingerprintedCluster, other: FingerprintedCluster): boolean {
   return first.urls.some((url) => other.urls.includes(url))
-    ? haveSameGuests(first.fingerprint.guests, other.fingerprint.guests)
+    ? mostGuestsMatch(first.fingerprint.guests, other.fingerprint.guests)
     : fingerprintsMatch(first.fingerprint, other.fingerprint);
 }

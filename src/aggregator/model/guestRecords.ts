@@ -228,7 +228,7 @@ export function buildGuests(
             cluster: context.key,
             vmid: row.vmid,
             kind: row.type,
-            name: nameOf(row, known),
+            name: resolveGuestName(row, known),
             node: row.node,
             status: row.status,
             haManaged,
@@ -265,7 +265,7 @@ function matchesRow(known: Guest, row: PveGuestRow): boolean {
     known.kind === row.type &&
     known.node === row.node &&
     known.status === row.status &&
-    known.name === nameOf(row, known) &&
+    known.name === resolveGuestName(row, known) &&
     known.haState === (row.hastate ?? null) &&
     known.template === (row.template ?? false) &&
     known.lock === row.lock &&
@@ -280,7 +280,7 @@ function matchesRow(known: Guest, row: PveGuestRow): boolean {
 }
 
 /** Keeps the last known name of a guest on an unresponsive node, for which Proxmox omits it. */
-function nameOf(row: PveGuestRow, known: Guest | undefined): string | null {
+function resolveGuestName(row: PveGuestRow, known: Guest | undefined): string | null {
   return row.name ?? (row.status === 'unknown' ? (known?.name ?? null) : null);
 }
 

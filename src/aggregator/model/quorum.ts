@@ -31,7 +31,7 @@ export interface QuorumInput {
  * different times.
  */
 export function computeQuorum(input: QuorumInput): Quorum {
-  const device = deviceOf(input);
+  const device = buildQuorumDevice(input);
   const votes = countVotes(input, device);
   return {
     state: stateOf(input),
@@ -66,7 +66,7 @@ function stateOf(input: QuorumInput): Quorum['state'] {
   return flags.includes(true) ? 'quorate' : 'unknown';
 }
 
-function deviceOf(input: QuorumInput): Quorum['device'] {
+function buildQuorumDevice(input: QuorumInput): Quorum['device'] {
   const { device } = input;
   if (device === null) return { state: 'unknown', votes: null, algorithm: null, host: null, rawState: null };
   if (!device.present) return { state: 'none', votes: 0, algorithm: null, host: null, rawState: null };

@@ -47,7 +47,7 @@ export class ChangeSyncTrigger implements Disposable {
    * changed.
    */
   readonly #changed = new Set<string>();
-  readonly #ownChanges = new Set<string>();
+  readonly #changedByAggregator = new Set<string>();
   #isFullSyncDue = false;
   #syncTimer: Disposable | null = null;
   #fullSyncTimer: Disposable | null = null;
@@ -81,7 +81,7 @@ export class ChangeSyncTrigger implements Disposable {
     const { followChanges, followOwnChanges } = this.#options.config;
     // Proxmox's lists show some changes only after ten seconds, but its configurations show them immediately.
     if (!(followChanges || followOwnChanges) || subjects.length === 0) return;
-    for (const subject of subjects) this.#ownChanges.add(subject);
+    for (const subject of subjects) this.#changedByAggregator.add(subject);
     this.#scheduleSync();
   }
 
@@ -115,7 +115,7 @@ export class ChangeSyncTrigger implements Disposable {
 
   #startSync(): boolean {
     const { config, collector, startSync } = this.#options;
-    const changed = [...new Set([...this.#changed, ...this.#ownChanges])];
+    const changed = [...new Set([...this.#changed, ...this.#changedByAggregator])];
     const isIncremental = !this.#isFullSyncDue && changed.length <= maxIncrementalChanges;
     const isPolled = collector
       .snapshot()
@@ -123,12 +123,12 @@ export class ChangeSyncTrigger implements Disposable {
     const hasStarted = config.followChanges
       ? startSync(
           { ...(isIncremental ? { changed } : {}), startedBy: 'a change in Proxmox' },
-          isPolled && this.#ownChanges.size === 0,
+          isPolled && this.#changedByAggregator.size === 0,
         )
       : startSync({ subjects: changed, startedBy: 'a change by this server' }, false);
     if (!hasStarted) return false;
     this.#changed.clear();
-    this.#ownChanges.clear();
+    this.#changedByAggregator.clear();
     this.#isFullSyncDue = false;
     if (config.followChanges && isIncremental) this.#scheduleFullSync();
     return true;

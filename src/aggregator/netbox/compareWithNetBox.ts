@@ -17,9 +17,9 @@ import {
   readClusterMembers,
   readClusters,
   readDeletionCascade,
-  readFilters,
   readGuests,
   readMatchCandidates,
+  readTagsAndCustomFields,
 } from './readNetBox.ts';
 import { readTenants } from './readTenants.ts';
 import type { ResolvedNetBox } from './resolveNetBox.ts';
@@ -98,7 +98,7 @@ export async function compareWithNetBox(options: ComparisonOptions): Promise<Com
     fleet.refresh(),
     readPluginEndpoints(client, actual, config.readsSyncOptions === true),
     readTenants(client, config.tenants ?? {}),
-    readFilters(client, actual, changed !== null),
+    readTagsAndCustomFields(client, actual, changed !== null),
   ]);
   const changedSubjects = canFilterByGuest(actual) ? changed : null;
   const records = changedSubjects === null ? allRecords : selectRecords(allRecords, changedSubjects);

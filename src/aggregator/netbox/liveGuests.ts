@@ -44,7 +44,7 @@ export function withLiveValues(guest: Guest, row: PveGuestRow | undefined): Gues
   if (row === undefined) return guest;
   return {
     ...guest,
-    status: statusOf(guest.status, row.status),
+    status: resolveStatus(guest.status, row.status),
     name: row.name ?? guest.name,
     maxCpu: row.maxcpu ?? guest.maxCpu,
     maxMemoryBytes: row.maxmem ?? guest.maxMemoryBytes,
@@ -53,7 +53,7 @@ export function withLiveValues(guest: Guest, row: PveGuestRow | undefined): Gues
 }
 
 /** Nodes report a paused VM as running, so the cluster's list takes precedence in that case. */
-function statusOf(recorded: string | null, live: string | null): string | null {
+function resolveStatus(recorded: string | null, live: string | null): string | null {
   const isPaused = live === 'running' && recorded !== null && !/^(?:stopped|unknown)$/.test(recorded);
   return live === null || isPaused ? recorded : live;
 }

@@ -156,7 +156,7 @@ export class NetBoxClient implements Disposable {
         method,
         path: `${this.#base}${path}`,
         headers: {
-          authorization: authorizationOf(this.#options.token),
+          authorization: authorizationHeader(this.#options.token),
           ...(this.#branch === null ? {} : { 'x-netbox-branch': this.#branch }),
           // A reused connection stays with one NetBox worker, while a new one usually goes to an idle worker.
           ...(body === undefined ? {} : { 'content-type': 'application/json', connection: 'close' }),
@@ -231,7 +231,7 @@ function queryText(query: Query): string {
 }
 
 /** Version 2 tokens have the prefix `nbt_` and use another authorization scheme. */
-function authorizationOf(token: string): string {
+function authorizationHeader(token: string): string {
   return token.startsWith('nbt_') ? `Bearer ${token}` : `Token ${token}`;
 }
 

@@ -16,7 +16,7 @@ import {
 } from './compareWithNetBox.ts';
 import type { NetBoxClient } from './netboxClient.ts';
 import { netboxSyncMessages } from './netboxSyncMessages.ts';
-import { confirmOrphans, sweepCodeOf } from './orphanConfirmation.ts';
+import { computeSweepCode, confirmOrphans } from './orphanConfirmation.ts';
 import { toReport } from './report.ts';
 import type { ResolvedNetBox } from './resolveNetBox.ts';
 import { useBranch } from './useBranch.ts';
@@ -110,7 +110,7 @@ export async function runNetBoxSync(options: RunOptions): Promise<NetBoxReport> 
 /** Returns the part of a plan that the request selects. */
 function planFor({ sweep, subjects }: RunRequest, plan: NetBoxPlan): NetBoxPlan {
   if (sweep === null) return subjects === null ? plan : selectChanges(plan, new Set(subjects));
-  if (sweepCodeOf(plan.orphans) !== sweep.code)
+  if (computeSweepCode(plan.orphans) !== sweep.code)
     throw new SweepRejectedError(netboxSyncMessages.sweepCodeOutdated());
   return sweepPlan(plan.orphans, sweep.shouldDelete, plan);
 }

@@ -14,14 +14,14 @@ export function openNetBox(config: ResolvedNetBox, readCaFile: (path: string) =>
   return new NetBoxClient({
     url: config.url,
     token: config.token,
-    trust: trustOf(config, readCaFile),
+    trust: resolveTlsTrust(config, readCaFile),
     timeoutMs: config.callDeadlineMs,
     maxConcurrency: config.maxRequestsAtOnce,
   });
 }
 
 /** Returns the TLS trust mode. A pinned fingerprint takes precedence, because it is the strictest option. */
-function trustOf(config: ResolvedNetBox, readCaFile: (path: string) => Uint8Array): TlsTrust {
+function resolveTlsTrust(config: ResolvedNetBox, readCaFile: (path: string) => Uint8Array): TlsTrust {
   if (config.fingerprint !== undefined)
     return { mode: 'pinned', fingerprint: normalizeFingerprint(config.fingerprint) };
   if (!config.verifyTls) return { mode: 'notVerified' };

@@ -27,7 +27,7 @@ export async function confirmOrphans(
  * Returns the code with which a user confirms a sweep (marking or deleting orphaned VMs). It identifies exactly these
  * orphans, their state and their deletion previews. `null` if there are none.
  */
-export function sweepCodeOf(orphans: readonly OrphanedVm[]): string | null {
+export function computeSweepCode(orphans: readonly OrphanedVm[]): string | null {
   if (orphans.length === 0) return null;
   const previewed = orphans.map(({ id, cluster, vmid, isMarked, deletion }) => [
     id,

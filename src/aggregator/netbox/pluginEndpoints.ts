@@ -13,7 +13,7 @@ import {
   readPluginSettings,
 } from './pluginDefaults.ts';
 import { syncOptionFields, syncOptionsOf } from './pluginSyncOptions.ts';
-import { readRecords } from './readNetBox.ts';
+import { readPluginRecordsOnce } from './readNetBox.ts';
 
 /** Reads the Proxmox endpoints of the NetBox plugin, and matches them to clusters. */
 
@@ -44,7 +44,7 @@ export async function readPluginEndpoints(
   if (rows.length === 0 && !withSyncOptions) return [];
   const [settings, nodes] = await allSettledOrThrow([
     readPluginSettings(client, [...new Set([...fields, ...featureFields, 'delete_orphans'])]),
-    readRecords(client, actual, 'pluginNode'),
+    readPluginRecordsOnce(client, actual, 'pluginNode'),
   ]);
   const isRejected = settings instanceof NetBoxRejectionError;
   if (isRejected && withSyncOptions)
@@ -102,7 +102,7 @@ export async function matchClusterEndpoints(
   const found = new Map<string, PluginEndpoint>();
   if (registered.length === 0) return found;
   const byName = async (name: string): Promise<RegisteredEndpoint[]> => {
-    const records = (await readRecords(client, actual, 'pluginCluster')).filter(
+    const records = (await readPluginRecordsOnce(client, actual, 'pluginCluster')).filter(
       (record) => textOf(record, 'name') === name,
     );
     return registered.filter(({ id }) => records.some((record) => fieldOf(record, 'endpoint') === id));

@@ -95,7 +95,7 @@ async function readNode(
     const interfaces = nodeInterfaces(await get(`/nodes/${encodeURIComponent(name)}/network`));
     return interfaces ?? { readError: netboxSyncMessages.unexpectedResponse() };
   } catch (error) {
-    return { readError: reasonOf(error) };
+    return { readError: describeError(error) };
   }
 }
 
@@ -110,7 +110,7 @@ async function readGuest(
   try {
     hardware = parseGuestHardware(kind, await get(`${path}/config?current=1`));
   } catch (error) {
-    return { readError: reasonOf(error) };
+    return { readError: describeError(error) };
   }
   if (hardware === null) return { readError: netboxSyncMessages.unexpectedConfig() };
   const agentData = await readGuestRuntimeInfo(kind, path, hardware, guest.status === 'running', get);
@@ -123,6 +123,6 @@ async function readGuest(
   };
 }
 
-function reasonOf(error: unknown): string {
+function describeError(error: unknown): string {
   return plainText(redactText(error instanceof Error ? error.message : netboxSyncMessages.unexpectedError()));
 }

@@ -59,7 +59,10 @@ class ObjectReader {
       const reason = netboxSyncMessages.listFailed({ reason: error.message });
       if (isEssential(kind))
         throw new Error(
-          netboxSyncMessages.requiredListFailed({ kind: kindDefinitions[kind].noun, reason: error.message }),
+          netboxSyncMessages.requiredListFailed({
+            kind: kindDefinitions[kind].displayName,
+            reason: error.message,
+          }),
         );
       this.#actual.readErrors.set(kind, reason);
     }
@@ -78,7 +81,7 @@ class ObjectReader {
   }
 
   /** Reads any disks and interfaces of these VMs and devices that the earlier queries by tag and cluster missed. */
-  async readParts(owners: Parameters<typeof ownersOfUnloadedParts>[1]): Promise<void> {
+  async readDisksAndInterfaces(owners: Parameters<typeof ownersOfUnloadedParts>[1]): Promise<void> {
     await Promise.all(
       (['disk', 'vmInterface', 'deviceInterface'] as const).map((kind) =>
         this.readByValues(
@@ -145,7 +148,7 @@ class ObjectReader {
 }
 
 /** Returns the plugin's cluster or node records, reading them at most once. */
-export async function readRecords(
+export async function readPluginRecordsOnce(
   client: NetBoxClient,
   actual: ActualObjects,
   kind: 'pluginCluster' | 'pluginNode',
@@ -168,7 +171,7 @@ export async function readClusters(client: NetBoxClient): Promise<ActualObjects>
  *
  * @param forSingleGuests whether guests will be queried by VMID
  */
-export async function readFilters(
+export async function readTagsAndCustomFields(
   client: NetBoxClient,
   actual: ActualObjects,
   forSingleGuests: boolean,
@@ -198,7 +201,7 @@ export async function readClusterMembers(
   const reader = new ObjectReader(client, actual);
   // The plugin's records may link a Proxmox cluster to a NetBox cluster with a different name.
   if (desired.listByKind('pluginCluster').length > 0 && findUntracked('cluster', desired, actual).length > 0)
-    await readRecords(client, actual, 'pluginCluster');
+    await readPluginRecordsOnce(client, actual, 'pluginCluster');
   const clusters = clusterIds(desired, actual);
   const syncTags = isSyncTagKnown(actual) ? [syncTagSlug] : [];
   // The slowest requests start first, so that none is left running alone at the end.
@@ -365,7 +368,7 @@ export async function readMatchCandidates(
   }
   await Promise.all([
     reader.readPluginRecords(desired),
-    reader.readParts({
+    reader.readDisksAndInterfaces({
       vm: matchedIds('vm', desired, subjects),
       device: matchedIds('device', desired, subjects),
     }),
@@ -387,7 +390,7 @@ export async function readDeletionCascade(
 ): Promise<boolean> {
   const reader = new ObjectReader(client, actual);
   await Promise.all([
-    reader.readParts({ vm: vms, device: [] }),
+    reader.readDisksAndInterfaces({ vm: vms, device: [] }),
     reader.readByValues('ipAddress', 'virtual_machine_id', vms),
   ]);
   const changes = [

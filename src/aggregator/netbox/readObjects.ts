@@ -40,16 +40,16 @@ function toObject(object: ActualObject, url: string): NetBoxObject {
     subject: `${kind}:${sourceInfoOf(object)?.id}`,
     netboxId: id,
     url: objectUrl(url, kind, id),
-    name: nameOf(row.name),
-    status: nameOf(row.status),
-    site: nameOf(row.site ?? row.scope),
-    tenant: nameOf(row.tenant),
-    role: nameOf(row.role),
+    name: displayText(row.name),
+    status: displayText(row.status),
+    site: displayText(row.site ?? row.scope),
+    tenant: displayText(row.tenant),
+    role: displayText(row.role),
   };
 }
 
 /** Returns the display text of a string, a choice or a related object. */
-function nameOf(value: unknown): string | null {
+function displayText(value: unknown): string | null {
   if (typeof value === 'string') return value;
   if (!isRecord(value)) return null;
   const name = value.label ?? value.display ?? value.name;

@@ -6,7 +6,7 @@ import type { Change } from '../../netbox/plan.ts';
 import { ownershipField, sourceInfoField } from '../../netbox/sharedObjects.ts';
 import type { Comparison } from './compareWithNetBox.ts';
 import { nameOfKey } from './nameOfKey.ts';
-import { sweepCodeOf } from './orphanConfirmation.ts';
+import { computeSweepCode } from './orphanConfirmation.ts';
 import { syncReportMessages } from './syncReportMessages.ts';
 import type { WriteOutcome } from './writePlan.ts';
 
@@ -34,7 +34,7 @@ export function toReport({ comparison, outcome, url, ...run }: RunResult): NetBo
     failed: [
       ...plan.problems.map(({ label, cluster, text }) => ({ object: label, cluster, why: text })),
       ...(outcome?.failed ?? []).map(({ change, message: reason }) => ({
-        object: `${kindDefinitions[change.kind].noun} ${change.label}`,
+        object: `${kindDefinitions[change.kind].displayName} ${change.label}`,
         cluster: change.cluster,
         why: reason,
       })),
@@ -67,10 +67,10 @@ export function toReport({ comparison, outcome, url, ...run }: RunResult): NetBo
           }
         : {}),
     })),
-    sweepCode: sweepCodeOf(plan.orphans),
+    sweepCode: computeSweepCode(plan.orphans),
     unreadClusters: unavailableClusters.map(({ cluster, reason }) => ({ cluster, why: reason })),
     remarks: [
-      ...plan.remarks.map(({ label, text }) => `${label}: ${text}`),
+      ...plan.notes.map(({ label, text }) => `${label}: ${text}`),
       ...(outcome?.rejectedDuplicates ?? []).map(({ label, rejectionNote }) => `${label}: ${rejectionNote}`),
     ],
   };
@@ -79,7 +79,7 @@ export function toReport({ comparison, outcome, url, ...run }: RunResult): NetBo
 function toChange(change: Change, url: string): NetBoxChange {
   return {
     action: change.action,
-    kind: kindDefinitions[change.kind].noun,
+    kind: kindDefinitions[change.kind].displayName,
     object: change.label,
     cluster: change.cluster,
     subject: change.subject,

@@ -1,5 +1,5 @@
 import { isRef } from '../../netbox/desired.ts';
-import { type NetBoxKind, netBoxKinds, writeRankOf } from '../../netbox/kinds.ts';
+import { type NetBoxKind, netBoxKinds, writeOrderOf } from '../../netbox/kinds.ts';
 import type { Change } from '../../netbox/plan.ts';
 import { allSettledOrThrow } from './allSettledOrThrow.ts';
 
@@ -31,7 +31,7 @@ const steps: readonly (readonly NetBoxKind[])[] = [
  * Maps each kind of plugin record that does not depend on guests to its only prerequisite. These kinds are written
  * early, while NetBox has spare capacity.
  */
-const earlyRecords: Partial<Record<NetBoxKind, NetBoxKind>> = {
+const earlyKindPrerequisites: Partial<Record<NetBoxKind, NetBoxKind>> = {
   pluginCluster: 'cluster',
   clusterState: 'cluster',
   pluginStorage: 'cluster',
@@ -41,11 +41,11 @@ const earlyRecords: Partial<Record<NetBoxKind, NetBoxKind>> = {
 
 /** Whether most later kinds wait for this one, so its batches should use all of NetBox's capacity. */
 export function isWrittenExclusively(kind: NetBoxKind): boolean {
-  return writeRankOf(kind) <= writeRankOf('vmInterface');
+  return writeOrderOf(kind) <= writeOrderOf('vmInterface');
 }
 
 function prerequisiteKinds(kind: NetBoxKind): readonly NetBoxKind[] {
-  const early = earlyRecords[kind];
+  const early = earlyKindPrerequisites[kind];
   if (early !== undefined) return [early];
   const stepIndex = steps.findIndex((step) => step.includes(kind));
   return steps[(stepIndex < 0 ? steps.length : stepIndex) - 1] ?? [];

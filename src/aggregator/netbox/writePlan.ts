@@ -2,9 +2,9 @@ import type { Clock } from '../../base/clock.ts';
 import { isRecord } from '../../netbox/actual.ts';
 import { isRef } from '../../netbox/desired.ts';
 import {
-  firstRemovedKinds,
   type KindDefinition,
   kindDefinitions,
+  kindsRemovedFirst,
   type NetBoxKind,
   netBoxKinds,
 } from '../../netbox/kinds.ts';
@@ -80,13 +80,13 @@ class PlanWriter {
       await this.#batches.send(
         'PATCH',
         kindDefinitions[kind].path,
-        matching.map(({ id, field }) => this.#body({ id, [field]: null })),
+        matching.map(({ id, field }) => this.#withChangelogMessage({ id, [field]: null })),
       );
     }
     const changesOfKind = (kind: NetBoxKind): Change[] => changes.filter((change) => change.kind === kind);
     const remove = (kind: NetBoxKind): Promise<void> =>
       this.#remove(changesOfKind(kind).filter(({ action }) => action === 'remove'));
-    for (const kind of firstRemovedKinds) await remove(kind);
+    for (const kind of kindsRemovedFirst) await remove(kind);
     await forEachInWriteOrder(changes, async (kind) => {
       const matching = changesOfKind(kind);
       const created = matching.filter(({ action }) => action === 'create');
@@ -108,7 +108,7 @@ class PlanWriter {
     await allSettledOrThrow(
       netBoxKinds.map((kind) => this.#write(changesOfKind(kind).map(deferredPart).filter(hasFields), true)),
     );
-    for (const kind of [...netBoxKinds].reverse()) if (!firstRemovedKinds.includes(kind)) await remove(kind);
+    for (const kind of [...netBoxKinds].reverse()) if (!kindsRemovedFirst.includes(kind)) await remove(kind);
     return {
       written: changes.filter((change) => this.#done.has(change) && !this.#failed.has(change)),
       failed: changes.flatMap((change) => {
@@ -126,7 +126,7 @@ class PlanWriter {
     if (first === undefined) return;
     const isCreation = !isDeferred && first.change.action === 'create';
     const sendable = parts.flatMap((part) => {
-      const body = this.#bodyOf(part, isCreation);
+      const body = this.#buildRequestBody(part, isCreation);
       return body === null ? [] : [{ part, body }];
     });
     const { kind } = first.change;
@@ -173,7 +173,7 @@ class PlanWriter {
     const outcome = await this.#batches.send(
       'DELETE',
       kindDefinitions[first.kind].path,
-      changes.map(({ id }) => this.#body({ id })),
+      changes.map(({ id }) => this.#withChangelogMessage({ id })),
     );
     for (const [index, change] of changes.entries()) {
       const response = outcome[index];
@@ -194,7 +194,7 @@ class PlanWriter {
   }
 
   /** Returns the request body, or `null` if an object that it depends on was not written. */
-  #bodyOf({ change, fields }: Part, isCreation: boolean): Record<string, unknown> | null {
+  #buildRequestBody({ change, fields }: Part, isCreation: boolean): Record<string, unknown> | null {
     const body: Record<string, unknown> = {};
     if (!isCreation) {
       const id = this.#ids.get(change.key) ?? change.id;
@@ -234,7 +234,7 @@ class PlanWriter {
         return null;
       }
     }
-    return Object.keys(body).some((name) => name !== 'id') ? this.#body(body) : null;
+    return Object.keys(body).some((name) => name !== 'id') ? this.#withChangelogMessage(body) : null;
   }
 
   /** Omits the custom fields that could not be created. Returns `null` if the source info field is among them. */
@@ -250,7 +250,7 @@ class PlanWriter {
     return null;
   }
 
-  #body(fields: Record<string, unknown>): Record<string, unknown> {
+  #withChangelogMessage(fields: Record<string, unknown>): Record<string, unknown> {
     return { ...fields, changelog_message: this.#options.message };
   }
 

@@ -50,7 +50,7 @@ interface ObservedOutage {
  * How long a new sender waits for fresh data before it reports an outage anyway. This also limits the delay that a
  * wrong clock can cause.
  */
-const maxOutdatedWaitMs = 60_000;
+const freshDataTimeoutMs = 60_000;
 
 /** Runs one channel: it turns alarms into events and sends them, for as long as this process holds the lease. */
 export class ChannelWorker {
@@ -162,7 +162,7 @@ export class ChannelWorker {
    */
   #currentAlarms(ledger: ChannelLedger): readonly FleetAlarm[] {
     const { view, clock } = this.#options;
-    if (clock.monotonicMs() - this.#takeoverAtMs > maxOutdatedWaitMs) return view.all();
+    if (clock.monotonicMs() - this.#takeoverAtMs > freshDataTimeoutMs) return view.all();
     const isOutdated = (alarm: FleetAlarm): boolean =>
       isOutage(alarm) &&
       !ledger.incidents.has(incidentKey(alarm)) &&

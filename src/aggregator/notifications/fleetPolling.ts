@@ -8,7 +8,7 @@ import type { FleetPolling } from './notificationService.ts';
 const maxOverdueMs = 120_000;
 
 /** Describes a collector's polling to the notification service. */
-export function fleetPolling(
+export function createFleetPolling(
   collector: FleetCollector,
   clock: Clock,
   pollIntervalMs: () => number,

@@ -98,7 +98,7 @@ export class IncidentTracker {
     const events: IncidentEvent[] = [];
     for (const [key, current] of activeByKey) {
       // The node failure itself was suppressed as a flap, so send this alarm as critical instead.
-      const alarm: FleetAlarm = this.#outages.revealsCrash(current)
+      const alarm: FleetAlarm = this.#outages.isCrashDuringFlap(current)
         ? { ...current, severity: 'critical' }
         : current;
       const incident = this.#ledger.incidents.get(key);
@@ -112,7 +112,8 @@ export class IncidentTracker {
     }
     for (const incident of open) {
       const { key, alarm } = incident;
-      if (activeByKey.has(key) || this.#outages.replaces(alarm) || isGuestStillDown(alarm, alarms)) continue;
+      if (activeByKey.has(key) || this.#outages.supersedes(alarm) || isGuestStillDown(alarm, alarms))
+        continue;
       const isConfirmed = this.#view.canConfirmEnd(alarm);
       if (!isConfirmed && before.get(key)?.state !== 'resolved') continue;
       if (this.#hasEnded(markPending(key, 'resolved'), nowMs) && isConfirmed)
@@ -150,9 +151,9 @@ export class IncidentTracker {
     if (state === 'reminder') return nowMs - sinceMs >= reminderSettleMs;
     if (alarm.cluster !== null && this.#view.isIncomplete(alarm.cluster) && nowMs - sinceMs < maxLoadWaitMs)
       return false;
-    if (this.#outages.revealsCrash(alarm)) return true;
+    if (this.#outages.isCrashDuringFlap(alarm)) return true;
     if (this.#outages.isFlap(alarm) || this.#outages.explains(alarm, sinceMs, nowMs)) return false;
-    if (this.#outages.isUnconfirmed(alarm))
+    if (this.#outages.isUnconfirmedPartition(alarm))
       return nowMs - sinceMs >= partitionSettleMs + 2 * this.#view.pollIntervalMs();
     return hasSettled(
       alarm.kind,
@@ -189,7 +190,7 @@ export class IncidentTracker {
     this.#ledger.setIncident(incident.key, null);
     const remaining = (isPartOfOutage(incident.alarm) ? alarms : [])
       .filter((alarm) => alarm.cluster === incident.alarm.cluster)
-      .filter(precludesAllClear)
+      .filter(blocksAllClear)
       .map((alarm) => ({
         summary: alarm.summary,
         isAnnounced: this.#pending.get(incidentKey(alarm))?.state !== 'started',
@@ -199,7 +200,7 @@ export class IncidentTracker {
 }
 
 /** Whether the message about the end of an outage must name an alarm that remains in its cluster. */
-function precludesAllClear(alarm: FleetAlarm): boolean {
+function blocksAllClear(alarm: FleetAlarm): boolean {
   const { severity, kind } = alarm;
   return severity === 'critical' || kind === 'guestsStarting' || isOutage(alarm) || isFlappingWarning(alarm);
 }

@@ -35,7 +35,7 @@ export class MessageBatcher {
     let waitMs = windowMs;
     for (const status of statuses) {
       const ready = readyEntries(outbox, status);
-      const groups = new Set(ready.map(({ event }) => groupOf(event)));
+      const groups = new Set(ready.map(({ event }) => groupKeyOf(event)));
       const [firstGroup] = groups;
       if (firstGroup === undefined) continue;
       const recent = this.#recent.filter((message) => message.status === status);
@@ -47,7 +47,7 @@ export class MessageBatcher {
       }
       const isDigest = groups.size > Math.max(1, burstSize - recent.length);
       this.#recent = [...this.#recent, { status, atMs: nowMs, isDigest }];
-      const entries = isDigest ? ready : ready.filter(({ event }) => groupOf(event) === firstGroup);
+      const entries = isDigest ? ready : ready.filter(({ event }) => groupKeyOf(event) === firstGroup);
       return { entries: entries.slice(0, maxEventsPerMessage) };
     }
     return { waitMs };
@@ -65,13 +65,13 @@ function readyEntries(outbox: readonly OutboxEntry[], status: Notification['stat
 }
 
 /** Returns the grouping key of an event. Events with the same key are always sent in one message. */
-function groupOf({ incident: { key, alarm } }: IncidentEvent): string {
+function groupKeyOf({ incident: { key, alarm } }: IncidentEvent): string {
   return isPartOfOutage(alarm) ? `outage ${alarm.cluster}` : key;
 }
 
 /** Whether a message covers several unrelated incidents. */
 export function isDigest({ events }: Notification): boolean {
-  return new Set(events.map(groupOf)).size > 1;
+  return new Set(events.map(groupKeyOf)).size > 1;
 }
 
 function compareEvents(

@@ -1,5 +1,5 @@
 import type { FleetAlarm } from '../../contract/model/fleetAlarm.ts';
-import { alarmKind, isAlarmKind, settleMsOf } from '../../domain/alarms/alarmKinds.ts';
+import { alarmKind, channelSettleTimeMs, isAlarmKind } from '../../domain/alarms/alarmKinds.ts';
 
 /** Decides when an alarm is sent through a channel. */
 
@@ -21,7 +21,7 @@ const minObservedMs = 5_000;
  * @param ageMs how long it has lasted according to the alarm.
  */
 export function hasSettled(kind: string, observedMs: number, ageMs: number): boolean {
-  const settleMs = kind === approvalKind ? 0 : settleMsOf(kind);
+  const settleMs = kind === approvalKind ? 0 : channelSettleTimeMs(kind);
   return observedMs >= settleMs || (observedMs >= minObservedMs && ageMs >= settleMs);
 }
 

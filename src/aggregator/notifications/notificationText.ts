@@ -26,14 +26,14 @@ export function notificationText(notification: Notification): NotificationText {
   const { events, status } = notification;
   const [first, ...others] = events;
   if (!isDigest(notification))
-    return toText(headlineOf(first), [
+    return toText(formatHeadline(first), [
       ...detailLines(first),
-      ...others.flatMap((event) => ['', headlineOf(event), ...detailLines(event)]),
+      ...others.flatMap((event) => ['', formatHeadline(event), ...detailLines(event)]),
       ...remainingLines(events.at(-1) ?? first),
     ]);
   const title = status === 'firing' ? messages.firingDigest : messages.resolvedDigest;
   const omittedCount = events.length - maxDigestLines;
-  return toText(title({ count: events.length, headline: headlineOf(first) }), [
+  return toText(title({ count: events.length, headline: formatHeadline(first) }), [
     ...(status === 'firing' ? [...detailLines(first), ''] : []),
     ...events.slice(0, maxDigestLines).map((event) => `- ${digestLine(event)}`),
     ...(omittedCount > 0 ? [messages.moreAlarms({ count: omittedCount })] : []),
@@ -65,7 +65,7 @@ function toText(title: string, lines: readonly string[]): NotificationText {
   };
 }
 
-function headlineOf({ change, incident: { alarm } }: IncidentEvent): string {
+function formatHeadline({ change, incident: { alarm } }: IncidentEvent): string {
   const { cluster, summary } = alarm;
   const severity = messages[alarm.severity]();
   const label = {
@@ -83,7 +83,7 @@ function digestLine(event: IncidentEvent): string {
   const { alarm } = event.incident;
   const shouldListGuests = event.change !== 'resolved' && alarm.guests.length > 0;
   return [
-    `${headlineOf(event)}.`,
+    `${formatHeadline(event)}.`,
     ...(shouldListGuests ? [messages.guests({ guests: guestList(alarm, 5) })] : remainingLines(event)),
   ].join(' ');
 }

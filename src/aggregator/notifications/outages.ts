@@ -149,15 +149,15 @@ export class Outages {
   }
 
   /** Whether an alarm shows that an outage that was suppressed as a flap actually took the node's guests down. */
-  revealsCrash(alarm: FleetAlarm): boolean {
+  isCrashDuringFlap(alarm: FleetAlarm): boolean {
     return (
       alarm.kind === 'guestsStarting' &&
-      this.#outagesOf(alarm).some((outage) => outage.isFlap && concernsNode(alarm, outage.alarm))
+      this.#outagesOf(alarm).some((outage) => outage.isFlap && isAboutOutageNode(alarm, outage.alarm))
     );
   }
 
   /** Whether an alarm reports a partition although no node is offline. It may be the start of a loss of quorum. */
-  isUnconfirmed(alarm: FleetAlarm): boolean {
+  isUnconfirmedPartition(alarm: FleetAlarm): boolean {
     return (
       alarm.kind === 'splitView' &&
       !this.#outagesOf(alarm).some(
@@ -167,7 +167,7 @@ export class Outages {
   }
 
   /** Whether an alarm may have disappeared only because an outage has replaced it. It is not resolved then. */
-  replaces(alarm: FleetAlarm): boolean {
+  supersedes(alarm: FleetAlarm): boolean {
     return this.#outagesOf(alarm).some(({ alarm: outage, absentSinceMs }) => {
       if (absentSinceMs !== null) return false;
       if (alarm.kind === 'nodeLost') return false;
@@ -175,7 +175,7 @@ export class Outages {
       if (alarm.kind === 'splitView') return outage.kind !== 'plannedOutage';
       if (alarm.kind === 'quorumLost' || alarm.kind === 'unreachable')
         return clusterOutageKinds.has(outage.kind);
-      if (isPartOfOutage(alarm)) return concernsNode(alarm, outage);
+      if (isPartOfOutage(alarm)) return isAboutOutageNode(alarm, outage);
       return hasGuestsDown(alarm) && alarm.guests.some(({ vmid }) => includesGuest(outage, vmid));
     });
   }
@@ -201,7 +201,7 @@ function isConsequence(alarm: FleetAlarm, outage: Outage, firstSeenMs: number, n
   }
   const isTransient = transientEffectKinds.has(alarm.kind);
   if (!isTransient && !nodeKinds.has(alarm.kind) && !sideEffectKinds.has(alarm.kind)) return false;
-  if (concernsNode(alarm, cause)) return true;
+  if (isAboutOutageNode(alarm, cause)) return true;
   if (nodeKinds.has(alarm.kind) && nodeOutageKinds.has(cause.kind) && alarm.id.includes(' node:'))
     return false;
   if ((isTransient || alarm.severity === 'critical') && !isFailingOver) return false;
@@ -235,7 +235,7 @@ function isSameOutage(
 }
 
 /** Whether an alarm is about the node of an outage, or about a storage on it. Ids look like `kind node:prod/pve1`. */
-function concernsNode({ id }: FleetAlarm, outage: FleetAlarm): boolean {
+function isAboutOutageNode({ id }: FleetAlarm, outage: FleetAlarm): boolean {
   return nodeOutageKinds.has(outage.kind) && id.split(' ')[1]?.split('/')[1] === outage.subject;
 }
 

@@ -16,7 +16,7 @@ const maxAgeMs = 7 * 24 * 3_600_000;
 /** An unchanged value is written again after this long, so that it does not expire. */
 const rewriteAfterMs = 24 * 3_600_000;
 
-const names = z.array(z.string()).exactOptional();
+const optionalNames = z.array(z.string()).exactOptional();
 const flag = z.boolean().exactOptional();
 const resourcesSchema: z.ZodType<ConfiguredLocalResources> = z.object({
   storages: z.array(
@@ -34,11 +34,11 @@ const resourcesSchema: z.ZodType<ConfiguredLocalResources> = z.object({
   hostPaths: z.array(z.string()),
   isLinkedClone: z.boolean(),
   hasSnapshot: z.boolean(),
-  bridges: names,
+  bridges: optionalNames,
   vcpus: z.number().exactOptional(),
   cpuType: z.string().exactOptional(),
-  unusedStorages: names,
-  unmigratableKeys: names,
+  unusedStorages: optionalNames,
+  unmigratableKeys: optionalNames,
 });
 const guestRowSchema = z.object({ identity: z.array(z.unknown()), resources: z.looseObject({}) });
 
@@ -81,7 +81,7 @@ export class PlacementArchive {
   }
 
   /** Returns the stored values of the nodes and of the guests that appear unchanged. Later calls return empty maps. */
-  take(
+  takeRestoredValues(
     guests: readonly Guest[],
     nodes: readonly string[],
   ): { guests: Map<number, GuestValue>; nodes: Map<string, NodeCapabilities> } {

@@ -1,4 +1,4 @@
-import { pluginProxmoxSchema } from '../../contract/plugin/pluginEndpoints.ts';
+import { pluginProxmoxEndpointSchema } from '../../contract/plugin/pluginEndpoints.ts';
 import type { ClusterSet } from '../clusterSet.ts';
 import type { ResolvedCluster } from '../config.ts';
 import type { PluginRecord } from '../store/pluginRecord.ts';
@@ -36,7 +36,7 @@ export class AddedClusters {
     const desired = records.filter(
       (record) =>
         isActiveAddedCluster(record) &&
-        clusterOf(record, clusters) === record.cluster &&
+        resolveClusterKey(record, clusters) === record.cluster &&
         !clusters.configuredKeys.has(record.cluster ?? ''),
     );
     for (const key of this.#stateByCluster.keys())
@@ -51,7 +51,7 @@ export class AddedClusters {
     const state = JSON.stringify([record.sealed, record.fields]);
     if (this.#stateByCluster.get(key) === state) return;
     this.close(key);
-    const secrets = secretsOf(record, vault);
+    const secrets = decryptSecrets(record, vault);
     for (const secret of [secrets?.password, secrets?.token_value]) if (secret) onSecret(secret);
     clusters.add(toCluster(record, secrets));
     this.#stateByCluster.set(key, state);
@@ -63,7 +63,7 @@ export class AddedClusters {
 }
 
 /** Returns a record's credentials, or `null` if it has none or they were encrypted with another key. */
-export function secretsOf(record: PluginRecord, vault: CredentialVault | null): EndpointSecrets | null {
+export function decryptSecrets(record: PluginRecord, vault: CredentialVault | null): EndpointSecrets | null {
   const text =
     record.sealed === null ? null : (vault?.open(record.sealed, credentialScopeOf(record.fields)) ?? null);
   return text === null ? null : (JSON.parse(text) as EndpointSecrets);
@@ -71,7 +71,7 @@ export function secretsOf(record: PluginRecord, vault: CredentialVault | null): 
 
 /** Returns the user and address that credentials are bound to, so that they are never sent to another server. */
 export function credentialScopeOf(fields: PluginRecord['fields']): string {
-  const { port, username, ...address } = pluginProxmoxSchema.parse(fields);
+  const { port, username, ...address } = pluginProxmoxEndpointSchema.parse(fields);
   return `${username} ${hostOf({ ...address, port })}:${port}`;
 }
 
@@ -79,9 +79,12 @@ export function credentialScopeOf(fields: PluginRecord['fields']): string {
  * Returns the key of a record's cluster, or `null` if it cannot be determined. The configuration may since have added
  * the same cluster under any name, or a different cluster under this name.
  */
-export function clusterOf({ cluster, isAdded, fields }: PluginRecord, clusters: ClusterSet): string | null {
+export function resolveClusterKey(
+  { cluster, isAdded, fields }: PluginRecord,
+  clusters: ClusterSet,
+): string | null {
   if (!isAdded) return cluster;
-  const address = pluginProxmoxSchema.parse(fields);
+  const address = pluginProxmoxEndpointSchema.parse(fields);
   const configured = clusters.findConfiguredCluster(hostOf(address), address.port);
   return configured ?? (cluster !== null && clusters.configuredKeys.has(cluster) ? null : cluster);
 }
@@ -96,7 +99,7 @@ export function toCluster(
   { cluster, fields }: PluginRecord,
   secrets: EndpointSecrets | null,
 ): ResolvedCluster {
-  const endpoint = pluginProxmoxSchema.parse(fields);
+  const endpoint = pluginProxmoxEndpointSchema.parse(fields);
   return {
     name: cluster ?? endpoint.name,
     endpoints: [

@@ -1,11 +1,14 @@
 import type { Clock } from '../../base/clock.ts';
 import { deepEqual } from '../../base/deepEqual.ts';
 import { waitWithTimeout } from '../../base/waitWithTimeout.ts';
-import { type PluginProxmox, pluginProxmoxSchema } from '../../contract/plugin/pluginEndpoints.ts';
+import {
+  type PluginProxmoxEndpoint,
+  pluginProxmoxEndpointSchema,
+} from '../../contract/plugin/pluginEndpoints.ts';
 import type { ClusterSet } from '../clusterSet.ts';
 import type { FleetCollector } from '../collector.ts';
 import type { PluginRecord, PluginRepository, RegistrationActor } from '../store/pluginRecord.ts';
-import { type AddedClusters, clusterOf, credentialScopeOf, secretsOf } from './addedClusters.ts';
+import { type AddedClusters, credentialScopeOf, decryptSecrets, resolveClusterKey } from './addedClusters.ts';
 import type { EndpointRegistration } from './changes/clusterLinks.ts';
 import type { CredentialVault } from './credentialVault.ts';
 import { hostOf } from './endpointAddress.ts';
@@ -66,7 +69,7 @@ export class PluginEndpoints {
   async registrations(): Promise<EndpointRegistration[]> {
     return (await this.list()).flatMap((record) => {
       const { id, fields } = record;
-      const cluster = clusterOf(record, this.#options.clusters);
+      const cluster = resolveClusterKey(record, this.#options.clusters);
       return cluster === null
         ? []
         : { id, netboxId: netboxIdOf(String(fields.name)), cluster, isEnabled: fields.enabled !== false };
@@ -76,11 +79,13 @@ export class PluginEndpoints {
   /** Whether the credentials of all endpoints can be decrypted with the configured key. */
   async canDecryptAll(): Promise<boolean> {
     const { vault } = this.#options;
-    return (await this.list()).every((record) => record.sealed === null || secretsOf(record, vault) !== null);
+    return (await this.list()).every(
+      (record) => record.sealed === null || decryptSecrets(record, vault) !== null,
+    );
   }
 
   /** Registers an endpoint, or updates the existing one with the same name or NetBox ID. */
-  create(submitted: PluginProxmox, registrant: RegistrationActor): Promise<PluginRecord> {
+  create(submitted: PluginProxmoxEndpoint, registrant: RegistrationActor): Promise<PluginRecord> {
     return this.#enqueue(async () => {
       const netboxId = netboxIdOf(submitted.name);
       const isSame = ({ fields }: PluginRecord): boolean =>
@@ -92,7 +97,7 @@ export class PluginEndpoints {
   /** @throws RegistrationError `unknown` when there is no such endpoint */
   update(
     id: number,
-    submitted: Partial<PluginProxmox>,
+    submitted: Partial<PluginProxmoxEndpoint>,
     registrant: RegistrationActor,
   ): Promise<PluginRecord> {
     return this.#enqueue(async () => {
@@ -113,11 +118,11 @@ export class PluginEndpoints {
 
   async #save(
     existing: PluginRecord | null,
-    submitted: Partial<PluginProxmox>,
+    submitted: Partial<PluginProxmoxEndpoint>,
     registrant: RegistrationActor,
   ): Promise<PluginRecord> {
     const { password, token_name, token_value, ...rest } = submitted;
-    const fields = pluginProxmoxSchema.parse({ ...existing?.fields, ...rest });
+    const fields = pluginProxmoxEndpointSchema.parse({ ...existing?.fields, ...rest });
     if (hostOf(fields) === null)
       throw new RegistrationError(pluginBackendMessages.invalidAddress({ name: fields.name }));
     const record =
@@ -134,7 +139,7 @@ export class PluginEndpoints {
   /** Returns the record for an endpoint whose cluster is already polled, or `null` if there is no such cluster. */
   async #recordForKnownCluster(
     existing: PluginRecord | null,
-    fields: PluginProxmox,
+    fields: PluginProxmoxEndpoint,
   ): Promise<PluginRecord | null> {
     const { clusters, collector } = this.#options;
     const toRecord = (cluster: string): PluginRecord => ({
@@ -152,7 +157,7 @@ export class PluginEndpoints {
       credentialScopeOf(existing.fields) === credentialScopeOf(fields);
     if (isUnchanged) return toRecord(existing.cluster ?? '');
     const ownKey = this.#addedClusterKey(existing);
-    const original = ownKey === null ? null : this.#originalOf(ownKey);
+    const original = ownKey === null ? null : this.#findOriginalCluster(ownKey);
     if (original !== null) return toRecord(original);
     const host = hostOf(fields);
     const others = clusters.readers.filter(({ key }) => key !== ownKey);
@@ -170,7 +175,7 @@ export class PluginEndpoints {
     // Identically configured sites can use the same private addresses.
     const [member, duplicate] = others.filter(
       ({ key, addresses }) =>
-        this.#originalOf(key) === null &&
+        this.#findOriginalCluster(key) === null &&
         addresses.some(({ port }) => port === fields.port) &&
         collector.records(key)?.nodes.some(({ ip }) => ip === host) === true,
     );
@@ -180,13 +185,13 @@ export class PluginEndpoints {
   /** Returns the record for an endpoint that adds a new cluster. */
   async #recordForNewCluster(
     existing: PluginRecord | null,
-    fields: PluginProxmox,
+    fields: PluginProxmoxEndpoint,
     provided: EndpointSecrets,
   ): Promise<PluginRecord> {
     const { vault, addedClusters, collector, clock } = this.#options;
     const isSameAddress =
       existing !== null && credentialScopeOf(existing.fields) === credentialScopeOf(fields);
-    const before = isSameAddress ? secretsOf(existing, vault) : null;
+    const before = isSameAddress ? decryptSecrets(existing, vault) : null;
     const isNew = credentialOf(fields.username, provided) !== null;
     const secrets = isNew ? provided : before;
     if (vault === null)
@@ -218,11 +223,11 @@ export class PluginEndpoints {
     addedClusters.probingKey = key;
     addedClusters.open(record);
     const compare = async (): Promise<void> => {
-      for (let round = 0; round < identificationPolls && this.#originalOf(key) === null; round += 1)
+      for (let round = 0; round < identificationPolls && this.#findOriginalCluster(key) === null; round += 1)
         await collector.refresh();
     };
     await waitWithTimeout(compare(), clock, waitMs);
-    const original = this.#originalOf(key);
+    const original = this.#findOriginalCluster(key);
     return original === null ? record : { ...record, cluster: original, isAdded: false, sealed: null };
   }
 
@@ -233,7 +238,7 @@ export class PluginEndpoints {
   }
 
   /** Returns the key of the cluster that this one duplicates, if any. */
-  #originalOf(key: string | null): string | null {
+  #findOriginalCluster(key: string | null): string | null {
     return this.#options.collector.records(key ?? '')?.clusters[0]?.duplicateOf ?? null;
   }
 

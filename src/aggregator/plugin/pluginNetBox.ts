@@ -1,6 +1,9 @@
 import { deepEqual } from '../../base/deepEqual.ts';
 import { netboxConfigSchema } from '../../contract/netboxConfig.ts';
-import { type PluginNetBox, pluginNetBoxSchema } from '../../contract/plugin/pluginEndpoints.ts';
+import {
+  type PluginNetBoxEndpoint,
+  pluginNetBoxEndpointSchema,
+} from '../../contract/plugin/pluginEndpoints.ts';
 import { type ResolvedNetBox, resolveNetBox } from '../netbox/resolveNetBox.ts';
 import type { PluginRecord, PluginRepository, RegistrationActor } from '../store/pluginRecord.ts';
 import type { CredentialVault } from './credentialVault.ts';
@@ -42,15 +45,16 @@ export class PluginNetBoxRegistration {
   }
 
   /** Saves the fields that the plugin sends, and keeps the others. */
-  async save(submitted: Partial<PluginNetBox>, registrant: RegistrationActor): Promise<PluginRecord> {
+  async save(submitted: Partial<PluginNetBoxEndpoint>, registrant: RegistrationActor): Promise<PluginRecord> {
     const { store, vault } = this.#options;
     const existing = await this.find();
     const { token, token_key: tokenKey, ...rest } = submitted;
-    const fields = pluginNetBoxSchema.safeParse({ ...existing?.fields, ...rest }).data;
+    const fields = pluginNetBoxEndpointSchema.safeParse({ ...existing?.fields, ...rest }).data;
     if (fields === undefined) throw new RegistrationError(pluginBackendMessages.netboxNotFound(), 'unknown');
     const url = urlOf(fields);
-    const before = existing === null ? null : this.#tokenOf(existing);
-    const isSameAddress = existing !== null && urlOf(pluginNetBoxSchema.parse(existing.fields)) === url;
+    const before = existing === null ? null : this.#decryptToken(existing);
+    const isSameAddress =
+      existing !== null && urlOf(pluginNetBoxEndpointSchema.parse(existing.fields)) === url;
     const provided = tokenText(token, tokenKey) ?? (isSameAddress ? before : null);
     const record = { kind: 'netbox', id: singletonId, cluster: null, isAdded: false, fields } as const;
     const save = async (sealed: string | null): Promise<PluginRecord> => {
@@ -67,18 +71,18 @@ export class PluginNetBoxRegistration {
   /** Whether its token can be decrypted with the configured key. */
   async canDecrypt(): Promise<boolean> {
     const record = await this.find();
-    return record === null || record.sealed === null || this.#tokenOf(record) !== null;
+    return record === null || record.sealed === null || this.#decryptToken(record) !== null;
   }
 
   /** Returns the registered NetBox, or `null` if there is none or it is disabled. */
   async getRegistered(): Promise<RegisteredNetBox | null> {
     const record = await this.find();
     if (record === null || record.fields.enabled === false) return null;
-    const fields = pluginNetBoxSchema.parse(record.fields);
+    const fields = pluginNetBoxEndpointSchema.parse(record.fields);
     const url = urlOf(fields);
     const configured = this.#findConfigured(url);
     if (configured !== null) return { config: configured, error: null };
-    const token = this.#tokenOf(record);
+    const token = this.#decryptToken(record);
     if (token !== null) this.#options.onSecret(token);
     const config = netboxConfigSchema.parse({
       url,
@@ -103,9 +107,11 @@ export class PluginNetBoxRegistration {
     return netbox.config;
   }
 
-  #tokenOf({ sealed, fields }: PluginRecord): string | null {
+  #decryptToken({ sealed, fields }: PluginRecord): string | null {
     const { vault } = this.#options;
-    return sealed === null ? null : (vault?.open(sealed, urlOf(pluginNetBoxSchema.parse(fields))) ?? null);
+    return sealed === null
+      ? null
+      : (vault?.open(sealed, urlOf(pluginNetBoxEndpointSchema.parse(fields))) ?? null);
   }
 
   #findConfigured(url: string): ResolvedNetBox | null {
@@ -118,7 +124,7 @@ export class PluginNetBoxRegistration {
  * Returns NetBox's URL. The plugin has no HTTPS setting for this endpoint. It derives the scheme from the port and from
  * `verify_ssl`.
  */
-function urlOf(fields: PluginNetBox): string {
+function urlOf(fields: PluginNetBoxEndpoint): string {
   const host = hostOf(fields);
   if (host === null) throw new RegistrationError(pluginBackendMessages.invalidAddress({ name: fields.name }));
   const isSecure = fields.port === 443 || fields.verify_ssl !== false;

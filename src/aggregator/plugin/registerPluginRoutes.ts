@@ -2,11 +2,14 @@ import type { FastifyRequest } from 'fastify';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import type {
-  PluginNetBox,
+  PluginNetBoxEndpoint,
   PluginNetBoxRow,
   PluginProxmoxRow,
 } from '../../contract/plugin/pluginEndpoints.ts';
-import { pluginNetBoxSchema, pluginProxmoxSchema } from '../../contract/plugin/pluginEndpoints.ts';
+import {
+  pluginNetBoxEndpointSchema,
+  pluginProxmoxEndpointSchema,
+} from '../../contract/plugin/pluginEndpoints.ts';
 import { pluginRoutes } from '../../contract/plugin/pluginRoutes.ts';
 import type { SelectorQuery } from '../../contract/routes.ts';
 import { clusterMode } from '../../pve/clusterStatus.ts';
@@ -38,7 +41,7 @@ export function registerPluginRoutes(
   const toRows = async (records: readonly PluginRecord[]): Promise<PluginProxmoxRow[]> => {
     const { netbox_to_proxmox_enabled: isEnabled, endpoints: endpointSettings } = await settings.read();
     return records.map(({ id, cluster, fields }) => ({
-      ...pluginProxmoxSchema.parse(fields),
+      ...pluginProxmoxEndpointSchema.parse(fields),
       id,
       enabled: fields.enabled !== false,
       allow_writes:
@@ -69,7 +72,10 @@ export function registerPluginRoutes(
   });
   // Every sync job starts with this request. Discard cached NetBox data, because the plugin writes its own records
   // before the first stage.
-  const saveNetBox = ({ body }: { readonly body: Partial<PluginNetBox> }, request: FastifyRequest) => {
+  const saveNetBox = (
+    { body }: { readonly body: Partial<PluginNetBoxEndpoint> },
+    request: FastifyRequest,
+  ) => {
     plugin.stages.startNewJob();
     return mapRegistrationErrors(async () => toNetBoxRow(await netbox.save(body, auditActorOf(request))));
   };
@@ -153,7 +159,7 @@ export function registerPluginRoutes(
 }
 
 function toNetBoxRow({ id, fields }: PluginRecord): PluginNetBoxRow {
-  return { ...pluginNetBoxSchema.parse(fields), id, enabled: fields.enabled !== false };
+  return { ...pluginNetBoxEndpointSchema.parse(fields), id, enabled: fields.enabled !== false };
 }
 
 async function mapRegistrationErrors<T>(attempt: () => Promise<T>): Promise<T> {

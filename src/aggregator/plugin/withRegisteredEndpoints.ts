@@ -1,6 +1,6 @@
 import type { ResolvedConfig } from '../config.ts';
 import type { PluginRepository } from '../store/pluginRecord.ts';
-import { isActiveAddedCluster, secretsOf, toCluster } from './addedClusters.ts';
+import { decryptSecrets, isActiveAddedCluster, toCluster } from './addedClusters.ts';
 import type { CredentialVault } from './credentialVault.ts';
 import { PluginNetBoxRegistration } from './pluginNetBox.ts';
 
@@ -21,7 +21,7 @@ export async function withRegisteredEndpoints(
   );
   const added = (await store.list('proxmox'))
     .filter(isActiveAddedCluster)
-    .map((record) => toCluster(record, secretsOf(record, vault)))
+    .map((record) => toCluster(record, decryptSecrets(record, vault)))
     .filter(
       ({ name, endpoints }) => !names.has(name) && !endpoints.some(({ url }) => hosts.has(new URL(url).host)),
     );

@@ -6,7 +6,7 @@ import type { RollingRecord } from '../store/rollingRepository.ts';
 import { pauseRun } from './advanceRun.ts';
 import { rollingMessages } from './rollingMessages.ts';
 import { parseRunState } from './rollingState.ts';
-import { toStoppedRollingUpdate } from './rollingView.ts';
+import { toBlockedRollingUpdate } from './rollingView.ts';
 import { RollingWorker, type RollingWorkerOptions } from './rollingWorker.ts';
 
 /** Runs one worker per rolling update across all aggregator processes, using leases. */
@@ -81,7 +81,7 @@ export class RollingScheduler {
     }
     for (const { key } of collector.readers) {
       const record = records.find(({ cluster }) => cluster === key);
-      collector.setBlockedRollingUpdate(key, record && toStoppedRollingUpdate(record, clock.now()));
+      collector.setBlockedRollingUpdate(key, record && toBlockedRollingUpdate(record, clock.now()));
     }
     return records.length > 0;
   }

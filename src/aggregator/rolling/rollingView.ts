@@ -50,7 +50,7 @@ export function toWireRollingUpdate(record: RollingRecord): RollingUpdate {
 }
 
 /** Returns the summary of a run that is paused or has been waiting for a long time, and otherwise `undefined`. */
-export function toStoppedRollingUpdate(
+export function toBlockedRollingUpdate(
   record: RollingRecord,
   nowMs: number,
 ): Cluster['blockedRollingUpdate'] {

@@ -2,7 +2,7 @@ import type { FastifyRequest } from 'fastify';
 import { type AcknowledgeRequest, acknowledgementRoutes } from '../../contract/acknowledgementRoutes.ts';
 import type { SharedAcknowledgement } from '../../contract/model/acknowledgement.ts';
 import { baseAlarmId } from '../../contract/model/suppressionScope.ts';
-import { acknowledgementLimits, retentionMs, withinLimits } from '../silences/acknowledgementLimits.ts';
+import { acknowledgementLimits, retentionMs, trimToLimits } from '../silences/acknowledgementLimits.ts';
 import { apiErrorMessages } from './apiErrorMessages.ts';
 import { auditActorOf } from './identityRoutes.ts';
 import { ReplyError } from './replyError.ts';
@@ -54,12 +54,14 @@ async function acknowledge(
   const note = readNote(body, clock.now());
   const { alarm } = body;
   const scope =
-    cluster === null ? ownAlarmScopeOf(options, alarm) : await acknowledgedScopeOf(options, cluster, body);
+    cluster === null
+      ? getServerAlarmScope(options, alarm)
+      : await resolveAcknowledgedScope(options, cluster, body);
   const acknowledgement = { alarm, by: auditActorOf(request).actor, atMs: clock.now(), ...scope, ...note };
   const replaced = current.filter((existing) => baseAlarmId(existing.alarm) === baseAlarmId(alarm));
   const all = [...current.filter((existing) => !replaced.includes(existing)), acknowledgement];
   // No limit applies to the aggregator's own alarms, because there are few and each must exist to be acknowledged.
-  if (cluster !== null && withinLimits(all).length < all.length) throw limitReached(cluster);
+  if (cluster !== null && trimToLimits(all).length < all.length) throw limitReached(cluster);
   const details = { guests: scope.guests.length, comment: note.comment, expires_at_ms: note.expiresAtMs };
   const action = { action: 'alarm_acknowledge', cluster, target: alarm, details };
   await applyWithAuditEntry(options, request, action, async () => {
@@ -95,7 +97,7 @@ type AcknowledgedScope = Pick<SharedAcknowledgement, 'severity' | 'guests'>;
  * Returns the severity and guests to acknowledge for an alarm about the aggregator itself. The alarm must be active,
  * because clients never compute such alarms.
  */
-function ownAlarmScopeOf({ alarms }: SuppressionRoutesOptions, id: string): AcknowledgedScope {
+function getServerAlarmScope({ alarms }: SuppressionRoutesOptions, id: string): AcknowledgedScope {
   const alarm = alarms.all().find((candidate) => candidate.id === id && candidate.cluster === null);
   if (alarm === undefined)
     throw ReplyError.rejection(404, 'unknown_alarm', silenceMessages.unknownInternalAlarm());
@@ -106,7 +108,7 @@ function ownAlarmScopeOf({ alarms }: SuppressionRoutesOptions, id: string): Ackn
  * Returns the severity and the guests that an acknowledgement covers. A request that lists guests may refer to an
  * alarm that only the client has evaluated.
  */
-async function acknowledgedScopeOf(
+async function resolveAcknowledgedScope(
   { alarms, collector }: SuppressionRoutesOptions,
   cluster: string,
   { alarm: id, guests }: AcknowledgeRequest,

@@ -108,7 +108,7 @@ function registerRoutesFor(
         await intent.operate
           .start(cluster, actor, {
             runUuid: uuid,
-            steps: [{ verb: operation, vmid, options: optionsOf(operation, body ?? {}) }],
+            steps: [{ verb: operation, vmid, options: toOperationOptions(operation, body ?? {}) }],
             concurrency: 1,
           })
           .catch((error: unknown) => {
@@ -171,7 +171,7 @@ function registerRoutesFor(
 }
 
 /** Maps a proxbox-api request body to operation options. Options that the operation does not accept are dropped. */
-function optionsOf(
+function toOperationOptions(
   operation: GuestOperation,
   body: Readonly<Record<string, unknown>>,
 ): Record<string, unknown> {

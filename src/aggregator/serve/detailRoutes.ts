@@ -14,7 +14,7 @@ import { readNodeTasks, type TaskFilter } from '../details/nodeTasks.ts';
 import { readGuestSnapshot } from '../details/snapshotConfig.ts';
 import { readStorageDetail } from '../details/storageDetail.ts';
 import type { UpdateStatusReader } from '../updates/updateStatusReader.ts';
-import { ensureVisibleFresh, visibleClusters } from './access/limitedFleet.ts';
+import { ensureVisibleClustersFresh, visibleClusters } from './access/limitedFleet.ts';
 import { apiErrorMessages } from './apiErrorMessages.ts';
 import { identityOf } from './identityRoutes.ts';
 import { ReplyError, unknownCluster } from './replyError.ts';
@@ -52,7 +52,7 @@ export function registerDetailRoutes(registrar: RouteRegistrar, options: DetailR
   /** Returns the given cluster, or else all clusters of the request's key, after reading them if necessary. */
   const loadClusterKeys = async (request: FastifyRequest, cluster: string | undefined): Promise<string[]> => {
     if (cluster !== undefined) return [(await loadCluster(cluster)).client.key];
-    await ensureVisibleFresh(collector, identityOf(request), options);
+    await ensureVisibleClustersFresh(collector, identityOf(request), options);
     return visibleClusters(collector, identityOf(request));
   };
 

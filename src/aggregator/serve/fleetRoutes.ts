@@ -7,7 +7,7 @@ import { explainPlacement } from '../../ha/prediction/explainPlacement.ts';
 import { maintenanceReadiness } from '../../ha/prediction/maintenance.ts';
 import type { AlarmEngine } from '../alarms/alarmEngine.ts';
 import type { FleetCollector } from '../collector.ts';
-import { ensureVisibleFresh, visibleClusters } from './access/limitedFleet.ts';
+import { ensureVisibleClustersFresh, visibleClusters } from './access/limitedFleet.ts';
 import { apiErrorMessages } from './apiErrorMessages.ts';
 import { identityOf } from './identityRoutes.ts';
 import { readPredictionSnapshot } from './readPredictionSnapshot.ts';
@@ -36,7 +36,7 @@ export interface FleetRoutesOptions {
 export function registerFleetRoutes(registrar: RouteRegistrar, options: FleetRoutesOptions): void {
   const { collector, views, alarms, maxAgeMs, waitMs } = options;
 
-  const snapshotOf = async (
+  const loadSnapshot = async (
     key: string,
     lostNodes: readonly string[],
     isAffected?: (guest: Guest) => boolean,
@@ -54,7 +54,7 @@ export function registerFleetRoutes(registrar: RouteRegistrar, options: FleetRou
 
   registrar.route(routes.fleet, async (_input, request, reply) => {
     const identity = identityOf(request);
-    await ensureVisibleFresh(collector, identity, options);
+    await ensureVisibleClustersFresh(collector, identity, options);
     return sendJsonChunks(request, reply, serializeSnapshot(views.viewFor(identity).collector.snapshot()));
   });
 
@@ -85,17 +85,17 @@ export function registerFleetRoutes(registrar: RouteRegistrar, options: FleetRou
   });
 
   registrar.route(routes.whatIf, async ({ body }) => {
-    const snapshot = await snapshotOf(body.cluster, body.nodes);
+    const snapshot = await loadSnapshot(body.cluster, body.nodes);
     return predictFailure(snapshot, body.nodes, await readDownVmids(alarms, snapshot));
   });
 
   registrar.route(routes.maintenanceReadiness, async ({ body }) =>
-    maintenanceReadiness(await snapshotOf(body.cluster, [body.node]), body.node),
+    maintenanceReadiness(await loadSnapshot(body.cluster, [body.node]), body.node),
   );
 
   registrar.route(routes.explainPlacement, async ({ body }) =>
     explainPlacement(
-      await snapshotOf(body.cluster, [], ({ vmid }) => body.sid.endsWith(`:${vmid}`)),
+      await loadSnapshot(body.cluster, [], ({ vmid }) => body.sid.endsWith(`:${vmid}`)),
       body.sid,
     ),
   );

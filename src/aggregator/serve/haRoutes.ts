@@ -57,14 +57,14 @@ export function registerHaRoutes(registrar: RouteRegistrar): void {
   registrar.proxboxApiRoute(
     routes.haResourceByVm,
     ['haStatus', 'haResources'],
-    (responses, { vmid }) => findOrNull(responses, 'haResources', (response) => resourceOf(response, vmid)),
-    (responses, { vmid }) => isMatchFinal(responses, (response) => resourceOf(response, vmid)),
+    (responses, { vmid }) => findOrNull(responses, 'haResources', (response) => findResource(response, vmid)),
+    (responses, { vmid }) => isMatchFinal(responses, (response) => findResource(response, vmid)),
   );
   registrar.proxboxApiRoute(
     routes.haGroup,
     ['haGroups'],
-    (responses, { group }) => findOrNull(responses, 'haGroups', (response) => groupOf(response, group)),
-    (responses, { group }) => isMatchFinal(responses, (response) => groupOf(response, group)),
+    (responses, { group }) => findOrNull(responses, 'haGroups', (response) => findGroup(response, group)),
+    (responses, { group }) => isMatchFinal(responses, (response) => findGroup(response, group)),
   );
 }
 
@@ -111,7 +111,7 @@ function sectionErrors({ clusterName, results }: HaResponse<keyof typeof section
 }
 
 /** Finds the HA resource of a VMID. A VM takes precedence over a container with the same ID, as in proxbox-api. */
-function resourceOf(
+function findResource(
   response: HaResponse<'haStatus' | 'haResources'>,
   vmid: number,
 ): HaWireResource | undefined {
@@ -124,7 +124,7 @@ function resourceOf(
   return toHaWireResource(response.clusterName, row, runtimeOf(runtime, row));
 }
 
-function groupOf(response: HaResponse<'haGroups'>, group: string): HaWireGroup | undefined {
+function findGroup(response: HaResponse<'haGroups'>, group: string): HaWireGroup | undefined {
   const row = rowsOf(response.results.haGroups).find((candidate) => candidate.group === group);
   return row === undefined ? undefined : toHaWireGroup(response.clusterName, row);
 }

@@ -25,7 +25,7 @@ export function registerHistoryRoutes(registrar: RouteRegistrar, options: Histor
   const { recorder, clusters, clock } = options;
   const { store, config } = recorder;
 
-  const filterOf = (query: EventsFilter, clusterScope: ClusterLimit): HistoryFilter => {
+  const toHistoryFilter = (query: EventsFilter, clusterScope: ClusterLimit): HistoryFilter => {
     if (query.cluster !== undefined && !clusters.some(({ key }) => key === query.cluster))
       throw unknownCluster();
     return {
@@ -40,7 +40,7 @@ export function registerHistoryRoutes(registrar: RouteRegistrar, options: Histor
   };
 
   registrar.route(routes.fleetEvents, async ({ query }, request) => {
-    const filter = filterOf(query, identityOf(request));
+    const filter = toHistoryFilter(query, identityOf(request));
     await recorder.flush();
     const { events, next } = await store.page(filter, toPosition(query.before), query.limit ?? defaultLimit);
     const isInMemory = store.backend === 'memory';
@@ -62,7 +62,7 @@ export function registerHistoryRoutes(registrar: RouteRegistrar, options: Histor
   registrar.route(routes.fleetEventsExport, async ({ query }, request, reply) => {
     const { format } = query;
     await recorder.flush();
-    const file = exportEvents(store, filterOf(query, identityOf(request)), format);
+    const file = exportEvents(store, toHistoryFilter(query, identityOf(request)), format);
     // Read the first page before sending anything, so that a store failure becomes a proper error response.
     const first = await file.next();
     const all = async function* () {

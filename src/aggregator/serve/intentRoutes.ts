@@ -85,7 +85,7 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
       : undefined;
   const findRequest = (id: number, request: FastifyRequest): Promise<ApprovalRequestRecord> =>
     intent.approvals.find(id, identityOf(request));
-  const diffsOf = ({ diffs }: { readonly diffs: readonly IntentDiff[] }, request: FastifyRequest) =>
+  const normalizedDiffs = ({ diffs }: { readonly diffs: readonly IntentDiff[] }, request: FastifyRequest) =>
     isPluginKey(identityOf(request)) ? diffs.map(normalizeNetBoxDiff) : diffs;
   const toWire = async (record: ApprovalRequestRecord, actor: IntentActor): Promise<ApprovalRequest> =>
     toWireApprovalRequest(record, await intent.store.approvalRequests.history(record.id), {
@@ -99,13 +99,13 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
     translateErrors(
       async ({ body }, request) =>
         pluginFor(body, request)?.plan(body.diffs, body.branch_id ?? null, actorOf(request)) ??
-        intent.plan(clusterOf(body, request), actorOf(request), diffsOf(body, request)),
+        intent.plan(clusterOf(body, request), actorOf(request), normalizedDiffs(body, request)),
     ),
   );
 
   registrar.route(intentRoutes.apply, async (input, request, reply) => {
     const { body, query } = input;
-    const diffs = diffsOf(body, request);
+    const diffs = normalizedDiffs(body, request);
     // The NetBox plugin sends the changes of a branch one at a time, all with the ID of its job.
     const runUuid = isPluginKey(identityOf(request))
       ? `${body.run_uuid}.${diffsHash('', diffs).slice(0, 12)}`

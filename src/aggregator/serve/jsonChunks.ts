@@ -18,7 +18,7 @@ const maxListDepth = 3;
  */
 export function* jsonChunks(value: unknown): Generator<string, void> {
   let text = '';
-  for (const part of partsOf(value, 0)) {
+  for (const part of serializeValue(value, 0)) {
     text += part;
     if (text.length < minChunkLength) continue;
     yield text;
@@ -27,21 +27,21 @@ export function* jsonChunks(value: unknown): Generator<string, void> {
   if (text !== '') yield text;
 }
 
-function* partsOf(value: unknown, depth: number): Generator<string, void> {
-  if (Array.isArray(value) && value.length > 0) yield* listParts(value, depth);
+function* serializeValue(value: unknown, depth: number): Generator<string, void> {
+  if (Array.isArray(value) && value.length > 0) yield* serializeArray(value, depth);
   else if (isJsonObject(value) && depth < maxListDepth && hasList(value)) {
     let separator = '{';
     for (const [name, field] of Object.entries(value)) {
       if (field === undefined) continue;
       yield `${separator}${JSON.stringify(name)}:`;
-      yield* partsOf(field, depth + 1);
+      yield* serializeValue(field, depth + 1);
       separator = ',';
     }
     yield '}';
   } else yield JSON.stringify(value) ?? 'null';
 }
 
-function* listParts(list: readonly unknown[], depth: number): Generator<string, void> {
+function* serializeArray(list: readonly unknown[], depth: number): Generator<string, void> {
   const [first] = list;
   // Items that contain lists, such as clusters, are few but large, so they are split further.
   const isFlat =
@@ -49,7 +49,7 @@ function* listParts(list: readonly unknown[], depth: number): Generator<string, 
   for (let index = 0; index < list.length; index += isFlat ? rowsPerBatch : 1) {
     yield index === 0 ? '[' : ',';
     if (isFlat) yield JSON.stringify(list.slice(index, index + rowsPerBatch)).slice(1, -1);
-    else yield* partsOf(list[index], depth + 1);
+    else yield* serializeValue(list[index], depth + 1);
   }
   yield ']';
 }

@@ -52,7 +52,7 @@ interface Level {
  * @throws JsonError
  */
 export function parseUntrustedJson(text: string, limits: SizeLimits = defaultLimits): unknown {
-  check(text, limits);
+  checkStructure(text, limits);
   try {
     return JSON.parse(text);
   } catch {
@@ -62,7 +62,7 @@ export function parseUntrustedJson(text: string, limits: SizeLimits = defaultLim
 }
 
 /** Checks only brackets and keys. `JSON.parse` rejects invalid syntax afterward. */
-function check(text: string, limits: SizeLimits): void {
+function checkStructure(text: string, limits: SizeLimits): void {
   const levels: Level[] = [];
   const tooLargeError = (message: string): JsonError =>
     new JsonError(
@@ -79,7 +79,7 @@ function check(text: string, limits: SizeLimits): void {
       case '"': {
         const end = endOfString(text, at);
         if (level?.isKeyNext === true && level.keys !== null) {
-          const key = keyOf(text.slice(at, end + 1));
+          const key = unquoteKey(text.slice(at, end + 1));
           if (key.length > maxKeyLength)
             throw tooLargeError(apiErrorMessages.fieldNameTooLong({ max: maxKeyLength }));
           if (level.keys.size >= defaultMaxEntries)
@@ -152,7 +152,7 @@ function endOfString(text: string, from: number): number {
   return text.length;
 }
 
-function keyOf(quoted: string): string {
+function unquoteKey(quoted: string): string {
   if (!quoted.includes('\\')) return quoted.slice(1, -1);
   try {
     return String(JSON.parse(quoted));

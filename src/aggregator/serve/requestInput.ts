@@ -70,7 +70,7 @@ function pathOf(location: PathNode | null): (string | number)[] {
 }
 
 /** Keeps only the keys that a schema defines, because proxbox-api ignores unknown query parameters. */
-export function knownKeysOf(
+export function pickKnownKeys(
   schema: { readonly shape: Readonly<Record<string, unknown>> },
   input: Readonly<Record<string, unknown>>,
 ): Record<string, unknown> {

@@ -11,7 +11,7 @@ import { requireNamedClusters } from './access/clusterScope.ts';
 import { JsonError, parseUntrustedJson } from './parseUntrustedJson.ts';
 import { type ClusterResponse, failureOf, queryClusters } from './queryClusters.ts';
 import { ReplyError } from './replyError.ts';
-import { keepLastValues, knownKeysOf, readInput } from './requestInput.ts';
+import { keepLastValues, pickKnownKeys, readInput } from './requestInput.ts';
 import { selectReaders } from './selectors.ts';
 import { sendJson } from './sendJson.ts';
 
@@ -108,7 +108,10 @@ export class RouteRegistrar {
     const { clock, stragglerGraceMs, maxWaitMs } = this.#options;
     this.#add(route, async (request) => {
       const params = readParams(route.params, request);
-      const knownParams = knownKeysOf(route.query, keepLastValues(request.query as Record<string, unknown>));
+      const knownParams = pickKnownKeys(
+        route.query,
+        keepLastValues(request.query as Record<string, unknown>),
+      );
       const query = readInput(route.query, 'query', knownParams) as z.output<Query>;
       const selected = await this.select(request, query);
       const responses = await queryClusters(selected, lists, {

@@ -33,7 +33,7 @@ export function warmUpPrediction(
     subscription.dispose();
     const full = toClusterSnapshot(collector.records(first.cluster));
     if (full === null) return;
-    const snapshot = sampleOf(full);
+    const snapshot = sampleSnapshot(full);
     const nodes = [...new Set(snapshot.resources.flatMap(({ node }) => node ?? []))];
     const run = (count: number): void => {
       const node = nodes[count % nodes.length];
@@ -51,7 +51,7 @@ export function warmUpPrediction(
   };
 }
 
-function sampleOf(snapshot: ClusterSnapshot): ClusterSnapshot {
+function sampleSnapshot(snapshot: ClusterSnapshot): ClusterSnapshot {
   const resources = snapshot.resources.slice(0, sampleSize);
   const sids = new Set(resources.map(({ sid }) => sid));
   return { ...snapshot, resources, guests: snapshot.guests.filter((guest) => sids.has(sidOf(guest))) };

@@ -8,7 +8,7 @@ import { isCoveredByAcknowledgement } from '../../domain/alarms/acknowledgement.
 import { alarmKind, alarmKinds } from '../../domain/alarms/alarmKinds.ts';
 import type { AlarmFeed } from '../alarms/alarmFeed.ts';
 import type { Store } from '../store/store.ts';
-import { keyOf, type SuppressionPublisher } from './suppressionPublisher.ts';
+import { acknowledgementKey, type SuppressionPublisher } from './suppressionPublisher.ts';
 
 /** Deletes acknowledgments that have expired, or whose alarm has ended or become worse. */
 
@@ -34,7 +34,7 @@ const absenceGraceMs = 30_000;
  * The grace period for the aggregator's own alarms. After a restart, they are raised again only once several attempts
  * have timed out again.
  */
-const ownAbsenceGraceMs = 120_000;
+const serverAlarmGraceMs = 120_000;
 const retryDelayMs = 5_000;
 
 /** What this process has observed about an acknowledged alarm. */
@@ -80,7 +80,7 @@ export class AcknowledgementCleaner implements Disposable {
     );
     for (const [cluster, acknowledgements] of publisher.storedAcknowledgements)
       for (const acknowledgement of acknowledgements) {
-        const key = keyOf(cluster, acknowledgement);
+        const key = acknowledgementKey(cluster, acknowledgement);
         const observation = previous.get(key) ?? {
           wasCovered: false,
           absentSinceMs: null,
@@ -127,7 +127,7 @@ export class AcknowledgementCleaner implements Disposable {
     }
     observation.absentSinceMs ??= clock.monotonicMs();
     const isCertain = observation.wasCovered && (kind === undefined || alarmKind(kind).isRisk !== true);
-    const graceMs = cluster === null ? ownAbsenceGraceMs : absenceGraceMs;
+    const graceMs = cluster === null ? serverAlarmGraceMs : absenceGraceMs;
     return isCertain || clock.monotonicMs() - observation.absentSinceMs >= graceMs ? 'alarm_ended' : null;
   }
 

@@ -6,7 +6,7 @@ import type { SharedAcknowledgement } from '../../contract/model/acknowledgement
 export const acknowledgementLimits = { alarms: 200, guests: 20_000 } as const;
 
 /** Returns the newest acknowledgements that fit the limits. Both lists are oldest first. */
-export function withinLimits(all: readonly SharedAcknowledgement[]): readonly SharedAcknowledgement[] {
+export function trimToLimits(all: readonly SharedAcknowledgement[]): readonly SharedAcknowledgement[] {
   const newest = all.slice(-acknowledgementLimits.alarms);
   let guests = newest.reduce((sum, entry) => sum + entry.guests.length, 0);
   while (guests > acknowledgementLimits.guests) guests -= newest.shift()?.guests.length ?? guests;

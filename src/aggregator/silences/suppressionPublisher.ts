@@ -12,7 +12,7 @@ import type {
 import { hasExpired } from '../../contract/model/suppressionScope.ts';
 import type { FleetCollector } from '../collector.ts';
 import type { Store } from '../store/store.ts';
-import { retentionMs, withinLimits } from './acknowledgementLimits.ts';
+import { retentionMs, trimToLimits } from './acknowledgementLimits.ts';
 
 /** Publishes acknowledgments, silences and "intentionally off" marks in the cluster records. */
 
@@ -41,7 +41,7 @@ const reloadIntervalMs = 2_000;
 export class SuppressionPublisher implements Disposable {
   readonly #publishEmitter = new Emitter<readonly SharedAcknowledgement[]>();
   /** Fires with the acknowledgements of the alarms about the aggregator, which belong to no cluster record. */
-  readonly onDidPublishOwn = this.#publishEmitter.event;
+  readonly onDidPublishServerAcknowledgements = this.#publishEmitter.event;
   readonly #options: SuppressionPublisherOptions;
   readonly #subscription: Disposable;
   #configured: readonly ConfiguredCluster[];
@@ -71,10 +71,10 @@ export class SuppressionPublisher implements Disposable {
     const isConfigured = ({ type, name }: IntentionallyOffMark): boolean =>
       configured.some((mark) => mark.type === type && mark.name === name);
     const acknowledgements = current(this.#acknowledgements.get(cluster)).filter(
-      (item) => !this.#withdrawn.has(keyOf(cluster, item)),
+      (item) => !this.#withdrawn.has(acknowledgementKey(cluster, item)),
     );
     return {
-      acknowledgements: [...withinLimits(acknowledgements)],
+      acknowledgements: [...trimToLimits(acknowledgements)],
       silences: current(this.#silences.get(cluster)),
       intentionallyOff: [
         ...configured,
@@ -105,7 +105,7 @@ export class SuppressionPublisher implements Disposable {
 
   /** Stops publishing an acknowledgement immediately, so that it covers no new alarm while it is being deleted. */
   withdraw(cluster: string | null, acknowledgement: SharedAcknowledgement): void {
-    this.#withdrawn.add(keyOf(cluster, acknowledgement));
+    this.#withdrawn.add(acknowledgementKey(cluster, acknowledgement));
     this.#publishFor(cluster);
   }
 
@@ -127,7 +127,9 @@ export class SuppressionPublisher implements Disposable {
     this.#silences = await store.silences.listSilences();
     this.#marks = await store.silences.listMarks();
     const stored = new Set(
-      [...this.#acknowledgements].flatMap(([cluster, items]) => items.map((item) => keyOf(cluster, item))),
+      [...this.#acknowledgements].flatMap(([cluster, items]) =>
+        items.map((item) => acknowledgementKey(cluster, item)),
+      ),
     );
     for (const key of this.#withdrawn) if (!stored.has(key)) this.#withdrawn.delete(key);
   }
@@ -152,7 +154,7 @@ export class SuppressionPublisher implements Disposable {
 }
 
 /** Returns a unique key for an acknowledgement, from its cluster, timestamp and alarm. */
-export function keyOf(cluster: string | null, { alarm, atMs }: SharedAcknowledgement): string {
+export function acknowledgementKey(cluster: string | null, { alarm, atMs }: SharedAcknowledgement): string {
   return `${cluster ?? ''} ${atMs} ${alarm}`;
 }
 

@@ -87,7 +87,7 @@ export function historyRepository(db: Kysely<StoreSchema>, clock: Pick<Clock, 'n
     },
 
     async saveTasks(cluster, tasks) {
-      const beforeMs = await prunedBefore(db);
+      const beforeMs = await readPruneCutoff(db);
       await db.transaction().execute(async (tx) => {
         const rows = tasks.map((task) => taskRow(cluster, task)).filter(({ at_ms }) => at_ms >= beforeMs);
         rows.sort((a, b) => (a.lane < b.lane ? -1 : 1));
@@ -142,7 +142,7 @@ export function historyRepository(db: Kysely<StoreSchema>, clock: Pick<Clock, 'n
         .where('lane', '=', 'began')
         .orderBy('cluster')
         .execute();
-      const beforeMs = await prunedBefore(db);
+      const beforeMs = await readPruneCutoff(db);
       return rows.map(({ cluster, at_ms }) => ({ cluster, sinceMs: Math.max(at_ms, beforeMs) }));
     },
 
@@ -279,7 +279,7 @@ async function writeEvents(db: Transaction<StoreSchema>, events: readonly NewEve
     await db.insertInto('timeline_events').values(chunk).execute();
 }
 
-async function prunedBefore(db: Kysely<StoreSchema>): Promise<number> {
+async function readPruneCutoff(db: Kysely<StoreSchema>): Promise<number> {
   const row = await db
     .selectFrom('timeline_lanes')
     .select('at_ms')

@@ -29,7 +29,7 @@ import { StoreError } from './storeError.ts';
 import { storeMessages } from './storeMessages.ts';
 
 /** The schema migrations, applied in name order. Never edit a released migration. Add a new one instead. */
-function migrationsOf(dialect: Dialect): Record<string, Migration> {
+function createMigrations(dialect: Dialect): Record<string, Migration> {
   return {
     '001FirstTables': { up: (db) => firstTables(db, dialect) },
     '002Timeline': { up: (db) => timelineTables(db, dialect) },
@@ -64,7 +64,7 @@ function migrationsOf(dialect: Dialect): Record<string, Migration> {
  * @throws StoreError if a migration fails or a newer version has already migrated the store.
  */
 export async function migrate(db: Kysely<StoreSchema>, dialect: Dialect): Promise<void> {
-  const migrations = migrationsOf(dialect);
+  const migrations = createMigrations(dialect);
   const run = async (connection: Kysely<StoreSchema>): Promise<void> => {
     const { error } = await new Migrator({
       db: connection,
@@ -86,7 +86,7 @@ export type SchemaState = 'older' | 'current' | 'newer';
 
 /** Compares the applied migrations with the known ones. @throws if the store has no migration table. */
 export async function schemaStateOf(db: Kysely<StoreSchema>, dialect: Dialect): Promise<SchemaState> {
-  const known = migrationsOf(dialect);
+  const known = createMigrations(dialect);
   const { rows } = await sql<{ name: string }>`select name from kysely_migration`.execute(db);
   if (rows.some(({ name }) => !(name in known))) return 'newer';
   return rows.length < Object.keys(known).length ? 'older' : 'current';

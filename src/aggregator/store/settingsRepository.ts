@@ -3,7 +3,7 @@ import * as z from 'zod';
 import type { Clock } from '../../base/clock.ts';
 import { enableWritesPhrase, type IntentSettingsPatch } from '../../contract/intent/settings.ts';
 import type { AuditJournal } from '../audit/auditJournal.ts';
-import { ChangeRejectedError } from '../audit/changeRejectedError.ts';
+import { StoreChangeRejectedError } from '../audit/storeChangeRejectedError.ts';
 import type { EndpointSettingRow, StoreSchema } from '../database/schema.ts';
 import { parseStoredJson } from './storedJson.ts';
 import { storeMessages } from './storeMessages.ts';
@@ -23,7 +23,7 @@ type StoredSettings = z.infer<typeof storedSchema>;
 export type Settings = Awaited<ReturnType<typeof readSettings>>;
 
 /** A rejected settings change. `code` is stable. */
-export class SettingsChangeError extends ChangeRejectedError {
+export class SettingsChangeError extends StoreChangeRejectedError {
   readonly code: 'typed_confirmation_missing' | 'self_approval_forbidden';
 
   constructor(code: SettingsChangeError['code'], message: string) {
@@ -68,7 +68,7 @@ export function settingsRepository(
         ...auditActor,
         action: 'settings_change',
         target: 'settings:intent',
-        cluster: onlyClusterOf(changes),
+        cluster: findSingleAffectedCluster(changes),
         details,
       };
       return audit.change(action, async (tx) => {
@@ -138,7 +138,10 @@ async function write(
  * Returns the cluster if a patch affects exactly one and has no global settings. The journal entry is then visible to
  * API keys that are limited to that cluster.
  */
-function onlyClusterOf({ endpoints = [], ...globalSettings }: IntentSettingsPatch): string | null {
+function findSingleAffectedCluster({
+  endpoints = [],
+  ...globalSettings
+}: IntentSettingsPatch): string | null {
   const [first, ...others] = endpoints;
   return others.length === 0 && Object.keys(globalSettings).length === 0 ? (first?.cluster ?? null) : null;
 }

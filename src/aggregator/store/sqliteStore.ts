@@ -16,7 +16,7 @@ import {
   type SqliteStatement,
 } from 'kysely';
 import type { StoreSchema } from '../database/schema.ts';
-import { makeFolder } from './makeFolder.ts';
+import { ensureDirectory } from './ensureDirectory.ts';
 import { StoreError } from './storeError.ts';
 import { storeMessages } from './storeMessages.ts';
 
@@ -41,7 +41,7 @@ export async function openSqlite(file: string): Promise<Kysely<StoreSchema>> {
   const absolute = path.resolve(file);
   let database: DatabaseSync | null = null;
   try {
-    makeFolder(path.dirname(absolute));
+    ensureDirectory(path.dirname(absolute));
     // SQLite creates its -wal and -shm files with the mode of the main file.
     closeSync(openSync(absolute, 'a', 0o600));
     chmodSync(absolute, 0o600);

@@ -100,7 +100,7 @@ export class UpdateStatusReader {
       cluster: key,
       error,
       isLoading: cache.loading !== null,
-      differences: differencesOf(nodes),
+      differences: findVersionDifferences(nodes),
       nodes,
     };
   }
@@ -132,7 +132,7 @@ function offlineError({ name, online, lostSinceMs }: ClusterNode): FleetError | 
     : null;
 }
 
-function differencesOf(nodes: readonly NodeUpdates[]): ClusterUpdates['differences'] {
+function findVersionDifferences(nodes: readonly NodeUpdates[]): ClusterUpdates['differences'] {
   const versionsOf = (field: 'managerVersion' | 'runningKernel'): string[] =>
     [...new Set(nodes.flatMap((node) => node[field] ?? []))].sort((a, b) => compareNatural(b, a));
   return [

@@ -42,7 +42,7 @@ const volumeId = oneLine.regex(
 );
 
 /** Value of one option of a device. Options are joined as `k=v,…`. */
-const propertyPart = z.union([oneLine, z.number(), z.boolean()]);
+const deviceOptionValue = z.union([oneLine, z.number(), z.boolean()]);
 
 /** Maximum disk size in GiB (1 PiB). It catches a size mistakenly given in bytes before it reaches Proxmox. */
 export const maxDiskGib = 1024 * 1024;
@@ -68,7 +68,7 @@ export const deviceSchema = z
       .optional()
       .describe('Complete value in Proxmox syntax, such as `local-lvm:32` or `virtio,bridge=vmbr0`.'),
   })
-  .catchall(propertyPart);
+  .catchall(deviceOptionValue);
 export type DevicePayload = z.infer<typeof deviceSchema>;
 
 /** Cloud-init settings. Passwords are rejected, because any user who can view the guest could read them in Proxmox. */

@@ -41,11 +41,11 @@ export function fingerprintsMatch(first: ClusterFingerprint, second: ClusterFing
   if (certificateMatches.length > 0 ? !certificateMatches.includes(true) : !bothHaveCa) return false;
   // A site that was just cloned from the image has no guests yet.
   if ((first.guests.length === 0) !== (second.guests.length === 0)) return false;
-  return haveSameGuests(first.guests, second.guests);
+  return mostGuestsMatch(first.guests, second.guests);
 }
 
 /** Returns whether most guests match. An empty list matches any other. */
-export function haveSameGuests(
+export function mostGuestsMatch(
   first: ClusterFingerprint['guests'],
   second: ClusterFingerprint['guests'],
 ): boolean {

@@ -15,7 +15,7 @@ const port = z.number().int().min(1).max(65_535);
 const address = { ip_address: optionalText, domain: optionalText };
 
 /** A Proxmox endpoint in NetBox. The name ends in `(nb:ID)`, which the plugin uses to recognize its endpoints. */
-export const pluginProxmoxSchema = z.object({
+export const pluginProxmoxEndpointSchema = z.object({
   name: text.min(1),
   ...address,
   port,
@@ -39,12 +39,12 @@ export const pluginProxmoxSchema = z.object({
   tenant_slug: optionalText,
   tenant_name: optionalText,
 });
-export type PluginProxmox = z.infer<typeof pluginProxmoxSchema>;
+export type PluginProxmoxEndpoint = z.infer<typeof pluginProxmoxEndpointSchema>;
 /** A partial update. For a disabled endpoint, the plugin sends little more than `enabled`. */
-export const pluginProxmoxChangeSchema = pluginProxmoxSchema.partial();
+export const pluginProxmoxChangeSchema = pluginProxmoxEndpointSchema.partial();
 
 /** NetBox's own address and token. */
-export const pluginNetBoxSchema = z.object({
+export const pluginNetBoxEndpointSchema = z.object({
   name: text.min(1),
   ...address,
   port,
@@ -56,12 +56,12 @@ export const pluginNetBoxSchema = z.object({
   /** The public part of a v2 token. */
   token_key: optionalText,
 });
-export type PluginNetBox = z.infer<typeof pluginNetBoxSchema>;
-export const pluginNetBoxChangeSchema = pluginNetBoxSchema.partial();
+export type PluginNetBoxEndpoint = z.infer<typeof pluginNetBoxEndpointSchema>;
+export const pluginNetBoxChangeSchema = pluginNetBoxEndpointSchema.partial();
 
 /** An endpoint in a response: without secrets, and with the ID that the plugin uses for it from then on. */
 export const pluginProxmoxRowSchema = z.object({
-  ...pluginProxmoxSchema.omit({ password: true, token_name: true, token_value: true }).shape,
+  ...pluginProxmoxEndpointSchema.omit({ password: true, token_name: true, token_value: true }).shape,
   id: z.number().int(),
   enabled: z.boolean(),
   /** Whether the aggregator's settings allow changes to the cluster. */
@@ -70,7 +70,7 @@ export const pluginProxmoxRowSchema = z.object({
 export type PluginProxmoxRow = z.infer<typeof pluginProxmoxRowSchema>;
 
 export const pluginNetBoxRowSchema = z.object({
-  ...pluginNetBoxSchema.omit({ token: true, token_key: true }).shape,
+  ...pluginNetBoxEndpointSchema.omit({ token: true, token_key: true }).shape,
   id: z.number().int(),
   enabled: z.boolean(),
 });

@@ -3,18 +3,18 @@ import { confirmedTargetSchema } from '../intent/approvalRequest.ts';
 import { noParams, route, selectorQuery } from '../routes.ts';
 import {
   pluginNetBoxChangeSchema,
+  pluginNetBoxEndpointSchema,
   pluginNetBoxRowSchema,
-  pluginNetBoxSchema,
   pluginProxmoxChangeSchema,
+  pluginProxmoxEndpointSchema,
   pluginProxmoxRowSchema,
-  pluginProxmoxSchema,
 } from './pluginEndpoints.ts';
 
 /** Route definitions for the backend API that the NetBox plugin calls. */
 
 /** Ignores the extra query parameters that the plugin sends. */
 const anyQuery = z.object({});
-const row = z.strictObject({ id: z.coerce.number().int().min(0) });
+const endpointIdParams = z.strictObject({ id: z.coerce.number().int().min(0) });
 
 /** All of these routes require the NetBox plugin's key. */
 const pluginRouteDefaults = { isPublic: false, permission: 'netbox_plugin' } as const;
@@ -42,7 +42,7 @@ export const pluginRoutes = {
     path: '/proxmox/endpoints/{id}',
     ...pluginRouteDefaults,
     summary: 'Returns one registered Proxmox endpoint',
-    params: row,
+    params: endpointIdParams,
     query: anyQuery,
     reply: pluginProxmoxRowSchema,
   }),
@@ -53,7 +53,7 @@ export const pluginRoutes = {
     summary: 'Registers a Proxmox endpoint from NetBox under a permanent ID',
     params: noParams,
     query: anyQuery,
-    body: pluginProxmoxSchema,
+    body: pluginProxmoxEndpointSchema,
     reply: pluginProxmoxRowSchema,
   }),
   changeEndpoint: route({
@@ -61,7 +61,7 @@ export const pluginRoutes = {
     path: '/proxmox/endpoints/{id}',
     ...pluginRouteDefaults,
     summary: 'Updates the given fields of a Proxmox endpoint',
-    params: row,
+    params: endpointIdParams,
     query: anyQuery,
     body: pluginProxmoxChangeSchema,
     reply: pluginProxmoxRowSchema,
@@ -82,7 +82,7 @@ export const pluginRoutes = {
     summary: 'Registers the address and token of NetBox, replacing any earlier registration',
     params: noParams,
     query: anyQuery,
-    body: pluginNetBoxSchema,
+    body: pluginNetBoxEndpointSchema,
     reply: pluginNetBoxRowSchema,
   }),
   changeNetBox: route({
@@ -90,7 +90,7 @@ export const pluginRoutes = {
     path: '/netbox/endpoint/{id}',
     ...pluginRouteDefaults,
     summary: 'Updates the given fields of the registered NetBox',
-    params: row,
+    params: endpointIdParams,
     query: anyQuery,
     body: pluginNetBoxChangeSchema,
     reply: pluginNetBoxRowSchema,

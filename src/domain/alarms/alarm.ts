@@ -3,7 +3,7 @@ import type { AlarmSeverity } from '../../contract/model/alarmSeverity.ts';
 import type { ActionButton } from '../../contract/panels.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import type { TimedText } from '../../contract/timedText.ts';
-import type { ClusterEntry } from '../model/connectedRecords.ts';
+import type { ClusterEntry } from '../model/fleetRecordLookup.ts';
 import { type StateLabel, toMessage } from '../states/states.ts';
 import type { Acknowledgement } from './acknowledgement.ts';
 import { type AlarmKind, alarmKind } from './alarmKinds.ts';

@@ -1,5 +1,5 @@
 import type { ClusterContext } from '../model/clusterContext.ts';
-import type { ClusterEntry } from '../model/connectedRecords.ts';
+import type { ClusterEntry } from '../model/fleetRecordLookup.ts';
 import type { AlarmSource } from './alarmSource.ts';
 
 /** The input of an alarm rule: one cluster at one point in time. */

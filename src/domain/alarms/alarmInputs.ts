@@ -5,7 +5,7 @@ import { blockedState, degradedState } from '../states/cephStates.ts';
 import { isProblemTone } from '../states/states.ts';
 import { type AlarmKind, alarmKind, isAlarmKind } from './alarmKinds.ts';
 import type { AlarmSource } from './alarmSource.ts';
-import { failedNodes, isNextFailureRelevant } from './failedNodes.ts';
+import { failedNodes, shouldReportFailureTolerance } from './failedNodes.ts';
 
 /** Checks that an alarm rule had all of its input data, so that missing data is not mistaken for a resolved alarm. */
 
@@ -187,7 +187,7 @@ const inputsByKind: Partial<Record<AlarmKind, AlarmInputs>> = {
     sections: placementSections,
     isKnown: (context) => {
       const { source, clusterId, cluster, isPredictionPending } = context;
-      if (isPredictionPending || !isNextFailureRelevant(source, clusterId)) return false;
+      if (isPredictionPending || !shouldReportFailureTolerance(source, clusterId)) return false;
       if (cluster.fencing.state === 'disarmed' || cluster.fencing.state === 'disarming') return false;
       const tolerance = source.failureTolerance(clusterId);
       // A warning about Ceph may have replaced the alarm.
@@ -219,7 +219,7 @@ export function hasRuleInputs(
   const { source, clusterId, cluster } = context;
   const inputs = isAlarmKind(kind) ? inputsByKind[kind] : undefined;
   const { sections, worksWithoutQuorum, coversOfflineNodes, isKnown } = inputs ?? defaultInputs;
-  if (source.errors.firstOf(clusterId) !== null) return false;
+  if (source.errors.firstErrorMessage(clusterId) !== null) return false;
   const staleReason = source.staleReason(clusterId);
   if (staleReason !== null && !(staleReason === 'noQuorum' && worksWithoutQuorum === true)) return false;
   if (sections.some((name) => ['failed', 'never', 'unknown'].includes(cluster.sections[name].state)))

@@ -54,7 +54,7 @@ export interface AlarmKindDefinition {
   /** The alarm turns the status bar yellow even if it is only a warning. */
   readonly isUrgentWarning?: boolean;
   /** The severity by which the alarm is sorted. Default: its own. */
-  readonly ranksAs?: AlarmSeverity;
+  readonly sortSeverity?: AlarmSeverity;
   /** The alarm's guests are down. */
   readonly hasGuestsDown?: boolean;
   /** `cluster`: it affects every guest. `guests`: it applies to each of its guests separately. Default: its subject only. */
@@ -212,7 +212,7 @@ const definitions = {
   noSpare: { isRisk: true, isPersistent: true, isInformational: true },
   // A failed connection can last until its settings are fixed, and must not hide new problems elsewhere.
   connection: {
-    ranksAs: 'warning',
+    sortSeverity: 'warning',
     isRisk: true,
     isUrgentWarning: true,
     scope: 'cluster',
@@ -247,7 +247,7 @@ const defaultSettleMs = 15_000;
  * Returns how long an alarm must last before channels are notified. It accepts any kind, because the aggregator also
  * raises alarms about itself.
  */
-export function settleMsOf(kind: string): number {
+export function channelSettleTimeMs(kind: string): number {
   const definition = isAlarmKind(kind) ? alarmKind(kind) : {};
   return definition.channelSettleMs ?? definition.notification?.settleMs ?? defaultSettleMs;
 }

@@ -9,7 +9,7 @@ const kindRanks = new Map(alarmKinds.map((kind, index) => [kind, index]));
 
 /** Ranks an alarm by its severity and then its kind. A lower rank is more urgent. */
 function rankOf(alarm: Alarm): number {
-  const severity = alarmKind(alarm.kind).ranksAs ?? severityOf(alarm);
+  const severity = alarmKind(alarm.kind).sortSeverity ?? severityOf(alarm);
   return alarmSeverities.indexOf(severity) * alarmKinds.length + (kindRanks.get(alarm.kind) ?? 0);
 }
 

@@ -13,7 +13,7 @@ export function needsAttention(alarm: Alarm): boolean {
 }
 
 /** Returns the color of an alarm. Informational alarms never have the color of a problem. */
-export function toneOfAlarm(alarm: Alarm): Tone {
+export function alarmTone(alarm: Alarm): Tone {
   if (severityOf(alarm) !== 'info') return alarm.tone;
   return needsAttention(alarm) ? 'held' : 'neutral';
 }

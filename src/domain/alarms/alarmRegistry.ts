@@ -1,7 +1,7 @@
 import type { Clock } from '../../base/clock.ts';
 import { formatNameList } from '../../base/format.ts';
-import type { ClusterEntry } from '../model/connectedRecords.ts';
 import { toFleetId } from '../model/fleetIds.ts';
+import type { ClusterEntry } from '../model/fleetRecordLookup.ts';
 import type { ModelChange } from '../model/modelChange.ts';
 import { Acknowledgements } from './acknowledgements.ts';
 import { type Alarm, isRisk } from './alarm.ts';

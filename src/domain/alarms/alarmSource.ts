@@ -2,13 +2,13 @@ import type { Finding, StaleReason } from '../../ha/checks/finding.ts';
 import type { ClusterContext } from '../model/clusterContext.ts';
 import type { EvaluationErrors } from '../model/evaluationErrors.ts';
 import type { Health } from '../model/health.ts';
-import type { JoinedRecords } from '../model/joinedRecords.ts';
 import type { NodeDepartures } from '../model/nodeDepartures.ts';
 import type { NodeOutage, NodeShutdown } from '../model/nodeOutages.ts';
+import type { RelatedRecordLookup } from '../model/relatedRecordLookup.ts';
 import type { FailureTolerance } from '../states/failureTolerance.ts';
 
 /** The part of the fleet model that the alarm rules read. */
-export interface AlarmSource extends JoinedRecords {
+export interface AlarmSource extends RelatedRecordLookup {
   readonly errors: EvaluationErrors;
   clusterIdOf(id: string): string | undefined;
   context(clusterId: string, nowMs?: number): ClusterContext | undefined;

@@ -8,8 +8,8 @@ import { type Alarm, type AlarmGuest, clusterAlarm } from './alarm.ts';
 import type { AlarmContext } from './alarmContext.ts';
 import { alarmMessages } from './alarmMessages.ts';
 import { backupButton } from './backupJobAlarms.ts';
-import { namesOf } from './guestNames.ts';
 import { dataProtectionAlarmMessages as messages } from './dataProtectionAlarmMessages.ts';
+import { namesOf } from './guestNames.ts';
 
 /** The alarm rules for failed backups and expiring certificates. */
 

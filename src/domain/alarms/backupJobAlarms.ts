@@ -8,8 +8,8 @@ import { type Alarm, type AlarmGuest, clusterAlarm } from './alarm.ts';
 import type { AlarmContext } from './alarmContext.ts';
 import { alarmMessages } from './alarmMessages.ts';
 import { backupAlarmMessages as messages } from './backupAlarmMessages.ts';
-import { guestsWithVmids } from './guestNames.ts';
 import { dataProtectionAlarmMessages } from './dataProtectionAlarmMessages.ts';
+import { guestsWithVmids } from './guestNames.ts';
 
 /** Returns alarms for backups that hang, miss their schedule, are missing or are too old, and lists the guests in no job. */
 export function backupJobAlarms(input: AlarmContext): Alarm[] {
@@ -17,9 +17,12 @@ export function backupJobAlarms(input: AlarmContext): Alarm[] {
   if (backups === null) return [];
   return [
     ...backups.stalled.map((task) => stalledAlarm(input, task)),
-    ...(backups.jobs ?? []).flatMap((job) => [...missedAlarms(input, job), ...missingAlarms(input, job)]),
-    ...tooOldAlarms(input, backups),
-    ...uncoveredAlarms(input, backups),
+    ...(backups.jobs ?? []).flatMap((job) => [
+      ...missedRunAlarms(input, job),
+      ...missingBackupAlarms(input, job),
+    ]),
+    ...backupAgeAlarms(input, backups),
+    ...noBackupJobAlarms(input, backups),
   ];
 }
 
@@ -33,7 +36,10 @@ function stalledAlarm(input: AlarmContext, { upid, node, startMs, vmids }: Stall
     recordId: source.nodeId(entry.id, node),
     subject: dataProtectionAlarmMessages.backupOnNode({ node: nameText(node) }),
     condition: messages.stalled,
-    impact: guests.length === 0 ? null : dataProtectionAlarmMessages.maxNotBackedUp.message({ count: guests.length }),
+    impact:
+      guests.length === 0
+        ? null
+        : dataProtectionAlarmMessages.maxNotBackedUp.message({ count: guests.length }),
     explanation: messages.stalledExplanation({ time: timeText(input, startMs) }),
     nextStep: messages.stalledNextStep(),
     guests,
@@ -41,7 +47,7 @@ function stalledAlarm(input: AlarmContext, { upid, node, startMs, vmids }: Stall
   });
 }
 
-function missedAlarms(
+function missedRunAlarms(
   input: AlarmContext,
   { id, schedule, lastRunMs, missedAtMs, missedVmids }: BackupJob,
 ): Alarm[] {
@@ -68,7 +74,7 @@ function missedAlarms(
   ];
 }
 
-function missingAlarms(input: AlarmContext, { id, storage, missingVmids }: BackupJob): Alarm[] {
+function missingBackupAlarms(input: AlarmContext, { id, storage, missingVmids }: BackupJob): Alarm[] {
   const guests = guestsWithVmids(input, missingVmids);
   const count = guests.length;
   if (count === 0) return [];
@@ -89,7 +95,7 @@ function missingAlarms(input: AlarmContext, { id, storage, missingVmids }: Backu
   ];
 }
 
-function tooOldAlarms(input: AlarmContext, { tooOldVmids }: BackupStatus): Alarm[] {
+function backupAgeAlarms(input: AlarmContext, { tooOldVmids }: BackupStatus): Alarm[] {
   const hours = input.entry.record.thresholds.backupAgeHours;
   const guests = guestsWithVmids(input, tooOldVmids);
   if (hours === null || guests.length === 0) return [];
@@ -109,7 +115,7 @@ function tooOldAlarms(input: AlarmContext, { tooOldVmids }: BackupStatus): Alarm
   ];
 }
 
-function uncoveredAlarms(
+function noBackupJobAlarms(
   input: AlarmContext,
   { uncoveredCount: count, uncoveredVmids }: BackupStatus,
 ): Alarm[] {

@@ -1,7 +1,7 @@
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { ActionButton, Banner } from '../../contract/panels.ts';
 import type { Tone } from '../../contract/stateView.ts';
-import type { ClusterEntry, ModelConnection } from '../model/connectedRecords.ts';
+import type { ClusterEntry, ModelConnection } from '../model/fleetRecordLookup.ts';
 import { explainFleetError } from '../text/errorText.ts';
 import { alarmMessages } from './alarmMessages.ts';
 import { connectivityAlarmMessages } from './connectivityAlarmMessages.ts';

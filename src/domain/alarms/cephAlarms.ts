@@ -7,14 +7,14 @@ import { cephIoOf } from '../../ha/ceph/cephIo.ts';
 import { isBlockExpected } from '../../ha/ceph/ioVerdict.ts';
 import { countPgs } from '../../ha/ceph/pgStates.ts';
 import { formatNames } from '../../ha/checks/formatNames.ts';
-import { isStarting } from '../model/nodeReturn.ts';
+import { isStarting } from '../model/nodeRejoin.ts';
 import { cephStateMessages as messages } from '../states/cephStateMessages.ts';
 import {
   blockedState,
   checkState,
   degradedState,
   externalState,
-  ownStorages,
+  internalCephStorages,
   unknownState,
 } from '../states/cephStates.ts';
 import { inactiveStatusOf } from '../states/guestStates.ts';
@@ -46,7 +46,7 @@ export function cephAlarms(input: AlarmContext): Alarm[] {
     ...degradedAlarms(input, ceph),
     ...(blocked === null ? noRedundancyAlarms(input, ceph) : []),
     ...checkAlarms(input, ceph, blocked !== null),
-    ...unknownAlarms(input, ceph),
+    ...unknownHealthAlarms(input, ceph),
     ...ceph.storages
       .filter(({ isExternal }) => isExternal === true)
       .map((storage) => cephAlarm(input, 'cephNotice', externalState(storage), `external:${storage.name}`)),
@@ -96,8 +96,8 @@ function degradedAlarms(input: AlarmContext, ceph: Ceph): Alarm[] {
   const { state, hosts } = degraded;
   const nodes = [...source.index(entry.id).ids.node].flatMap((id) => source.node(id) ?? []);
   const isPlanned = (id: string): boolean => {
-    const returned = source.recentRejoin(id);
-    return source.nodeShutdown(id) !== undefined || (returned !== undefined && isStarting(returned, nowMs));
+    const rejoin = source.recentRejoin(id);
+    return source.nodeShutdown(id) !== undefined || (rejoin !== undefined && isStarting(rejoin, nowMs));
   };
   const planned = nodes
     .filter((node) => isPlanned(source.nodeId(entry.id, node.name)) || isAboutToLeave(node))
@@ -119,7 +119,7 @@ function degradedAlarms(input: AlarmContext, ceph: Ceph): Alarm[] {
   if ((isExplained || isExpected) && canLoseAnotherNode === true) return [];
   return [
     cephAlarm(input, isExpected ? 'cephNotice' : 'cephDegraded', state, isExpected ? 'degraded' : null, {
-      ...guestsAtRiskDetails(input, ownStorages(ceph)),
+      ...guestsAtRiskDetails(input, internalCephStorages(ceph)),
       explanation: joinSentences(
         state.explanation,
         requiredNodes.length === 0
@@ -143,7 +143,7 @@ function noRedundancyAlarms(input: AlarmContext, ceph: Ceph): Alarm[] {
     .filter((name) => io.dependsOnNodes([name]))
     .sort();
   if (nodes.length === 0 || degradedState(ceph, []) !== null) return [];
-  const blocks = ownStorages(ceph).flatMap((storage) => {
+  const blocks = internalCephStorages(ceph).flatMap((storage) => {
     const verdict = nodes.map((name) => io.afterFailure(storage, new Set([name]))).find(isBlockExpected);
     return verdict === undefined ? [] : { storage, reason: verdict.why };
   });
@@ -191,7 +191,7 @@ function checkAlarms(input: AlarmContext, ceph: Ceph, isBlocked: boolean): Alarm
       return [];
     const state = checkState(check);
     if (state.tone === 'neutral') return cephAlarm(input, 'cephNotice', state, check.code);
-    const affected = ownStorages(ceph).filter(
+    const affected = internalCephStorages(ceph).filter(
       ({ pools }) => check.pools.length === 0 || (pools?.some((pool) => check.pools.includes(pool)) ?? true),
     );
     const kind = state.tone === 'fail' ? 'cephError' : 'cephWarning';
@@ -199,8 +199,8 @@ function checkAlarms(input: AlarmContext, ceph: Ceph, isBlocked: boolean): Alarm
   });
 }
 
-function unknownAlarms(input: AlarmContext, ceph: Ceph): Alarm[] {
-  const storages = ownStorages(ceph);
+function unknownHealthAlarms(input: AlarmContext, ceph: Ceph): Alarm[] {
+  const storages = internalCephStorages(ceph);
   const state = unknownState(ceph);
   if (state === null || ceph.state === 'never' || (storages.length === 0 && ceph.status === null)) return [];
   // Ceph raises a check of its own if placement groups stay in transition.

@@ -1,5 +1,5 @@
 import { plainText } from '../../base/text.ts';
-import type { ClusterEntry } from '../model/connectedRecords.ts';
+import type { ClusterEntry } from '../model/fleetRecordLookup.ts';
 import { type Alarm, clusterAlarm } from './alarm.ts';
 import type { AlarmContext } from './alarmContext.ts';
 import { alarmMessages } from './alarmMessages.ts';
@@ -17,8 +17,8 @@ import { missingDataAlarms } from './missingDataAlarms.ts';
 import { flappingAlarms, nodeAlarms } from './nodeAlarms.ts';
 import { plannedOutageAlarms } from './plannedOutageAlarms.ts';
 import { quorumAlarms, voteAlarms } from './quorumAlarms.ts';
+import { rejoinedNodeAlarms } from './rejoinedNodeAlarms.ts';
 import { replicationAlarms } from './replicationAlarms.ts';
-import { returnedNodeAlarms } from './returnedNodeAlarms.ts';
 import { riskAlarms } from './riskAlarms.ts';
 import { rollingUpdateAlarms } from './rollingUpdateAlarms.ts';
 
@@ -28,7 +28,7 @@ import { rollingUpdateAlarms } from './rollingUpdateAlarms.ts';
 const currentDataRules = [
   nodeAlarms,
   plannedOutageAlarms,
-  returnedNodeAlarms,
+  rejoinedNodeAlarms,
   unhealthyNodeAlarms,
   guestAlarms,
   storageAlarms,
@@ -66,11 +66,11 @@ export function clusterAlarms(source: AlarmSource, clusterId: string, nowMs: num
       : rules.flatMap(
           (rule, index) => source.errors.attempt(clusterId, `rule ${index}`, () => rule(input)) ?? [],
         );
-  return [...withoutRepeatedRisk(source, clusterId, alarms), ...evaluationAlarms(source, entry)];
+  return [...dropRedundantToleranceAlarm(source, clusterId, alarms), ...evaluationAlarms(source, entry)];
 }
 
 /** Drops the `noSpare` alarm if Ceph is its cause and a Ceph alarm already reports the same risk. */
-function withoutRepeatedRisk(source: AlarmSource, clusterId: string, alarms: Alarm[]): Alarm[] {
+function dropRedundantToleranceAlarm(source: AlarmSource, clusterId: string, alarms: Alarm[]): Alarm[] {
   const isRepeated =
     alarms.some(({ kind }) => kind === 'cephNoRedundancy' || kind === 'cephDegraded') &&
     source.failureTolerance(clusterId)?.cause === 'ceph';
@@ -91,7 +91,7 @@ function ruleInput(source: AlarmSource, entry: ClusterEntry, nowMs: number): Ala
 }
 
 function evaluationAlarms(source: AlarmSource, entry: ClusterEntry): Alarm[] {
-  const error = source.errors.firstOf(entry.id);
+  const error = source.errors.firstErrorMessage(entry.id);
   if (error === null) return [];
   return [
     clusterAlarm(entry, {

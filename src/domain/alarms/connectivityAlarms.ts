@@ -2,7 +2,7 @@ import { formatTime } from '../../base/formatTime.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { ActionButton } from '../../contract/panels.ts';
 import { defaultTimedText, timedText } from '../../contract/timedText.ts';
-import type { ModelConnection } from '../model/connectedRecords.ts';
+import type { ModelConnection } from '../model/fleetRecordLookup.ts';
 import { plannedOutageMs } from '../model/nodeOutages.ts';
 import { failureState } from '../states/failureStates.ts';
 import { connectionStateView, isRejection } from '../states/freshnessStates.ts';

@@ -45,7 +45,7 @@ function poolAlarms(
       : messages.failedMembers({ count: members.length, members: formatNameList(members, 4) }),
     state.explanation,
   );
-  const affected = affectedGuests(input, node.name, storages, explanation);
+  const affected = affectedGuestFields(input, node.name, storages, explanation);
   const count = affected.guests?.length ?? 0;
   return [
     clusterAlarm(input.entry, {
@@ -71,7 +71,7 @@ function metadataAlarms(input: AlarmContext): Alarm[] {
     return clusterAlarm(entry, {
       kind: 'thinMetadataFull',
       ...fieldsFromState(state),
-      ...affectedGuests(input, storage.node, [storage.name], state.explanation),
+      ...affectedGuestFields(input, storage.node, [storage.name], state.explanation),
       recordId: id,
       subject: capacityAlarmMessages.storage({ storage: storageLabel(storage) }),
       condition: messages.metadataFull.message({ percent: formatPercent(storage.metadataRatio ?? 0) }),
@@ -81,7 +81,7 @@ function metadataAlarms(input: AlarmContext): Alarm[] {
 }
 
 /** Returns the fields of an alarm that describe the running guests with disks on these storages of a node. */
-function affectedGuests(
+function affectedGuestFields(
   input: AlarmContext,
   node: string,
   storages: readonly string[],

@@ -39,7 +39,7 @@ export function expectedGuests(
     selectGuests(input, nodes),
   );
   const excluded = [...selection.stopped].flatMap(([node, ids]) => {
-    const isStoppedByNode = createStoppedByNodeTest(input, node);
+    const isStoppedByNode = createStoppedByNodePredicate(input, node);
     return ids.filter((id) => !isExpectedToRun(input, id, isStoppedByNode));
   });
   if (selection.last === null || !deepEqual(excluded, selection.last.excluded)) {
@@ -89,7 +89,7 @@ function isExpectedToRun(
 }
 
 /** Returns a test for whether a node's shutdown or outage has stopped one of its guests. */
-function createStoppedByNodeTest(
+function createStoppedByNodePredicate(
   { source, entry }: Pick<AlarmContext, 'source' | 'entry'>,
   node: string,
 ): (id: string) => boolean {
@@ -97,7 +97,7 @@ function createStoppedByNodeTest(
   if (source.nodeShutdown(nodeId) !== undefined) return () => true;
   // Use the time of the last guest list, so that the rejoin does not expire while the list cannot be read.
   const { readAtMs } = entry.record.sections.resources;
-  const returned = source.recentRejoin(nodeId, source.toLocalTime(entry.connection.id, readAtMs ?? 0));
-  const affected = source.outageOf(nodeId)?.runningGuests ?? returned?.affectedGuests;
+  const rejoin = source.recentRejoin(nodeId, source.toLocalTime(entry.connection.id, readAtMs ?? 0));
+  const affected = source.outageOf(nodeId)?.runningGuests ?? rejoin?.affectedGuests;
   return (id) => affected?.has(id) === true;
 }

@@ -14,7 +14,7 @@ export function failedNodes(source: AlarmSource, clusterId: string): string[] {
  * which has its own alarm. An empty node that was already offline when monitoring started does not count as an outage,
  * provided that the quorum has a spare vote.
  */
-export function isNextFailureRelevant(source: AlarmSource, clusterId: string): boolean {
+export function shouldReportFailureTolerance(source: AlarmSource, clusterId: string): boolean {
   const index = source.index(clusterId);
   const hasSpareVote = (source.cluster(clusterId)?.quorum.margin ?? 0) > 0;
   return failedNodes(source, clusterId).every((name) => {

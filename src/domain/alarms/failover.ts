@@ -4,7 +4,7 @@ import {
   recoveryTimeAfterTakeoverSeconds,
   recoveryTimeSeconds,
 } from '../../ha/prediction/haTimings.ts';
-import type { ClusterEntry } from '../model/connectedRecords.ts';
+import type { ClusterEntry } from '../model/fleetRecordLookup.ts';
 import { isRecoverable } from '../states/haResourceStates.ts';
 import { isMaintenanceRequested, isNodeOffline, isOutageStartKnown } from '../states/nodeStates.ts';
 import type { AlarmSource } from './alarmSource.ts';
@@ -34,7 +34,7 @@ const maxOverdueMs = 60_000;
  * Seconds from a clean shutdown to the restart of the node's guests. The node has released its locks, so the HA manager
  * waits only until it has been offline for a minute. The target node's LRM then takes one 10s cycle to start them.
  */
-const recoveryAfterShutdownS = fenceTimeSeconds + 10;
+const recoveryAfterShutdownSeconds = fenceTimeSeconds + 10;
 
 /**
  * Returns the failover of an offline node, or `null` if none is in progress: the outage is expected, HA is disarmed,
@@ -61,8 +61,8 @@ export function failoverOf(model: AlarmSource, entry: ClusterEntry, nodeId: stri
   const isStartKnown = isOutageStartKnown(node);
   const certainty = isStartKnown ? 'approximate' : 'atMost';
   const common = { nodeId, node: node.name, sinceMs, isStartKnown, resources };
-  if (model.shutdownOf(entry.id, node.name) === 'failover') {
-    const atMs = sinceMs + recoveryAfterShutdownS * 1000;
+  if (model.shutdownMode(entry.id, node.name) === 'failover') {
+    const atMs = sinceMs + recoveryAfterShutdownSeconds * 1000;
     return {
       ...common,
       fence: null,

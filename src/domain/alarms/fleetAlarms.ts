@@ -1,7 +1,7 @@
 import type { AlarmDisplay } from '../../contract/model/alarmUpdate.ts';
 import type { FleetAlarm } from '../../contract/model/fleetAlarm.ts';
 import type { PageAction } from '../../contract/panels.ts';
-import type { ClusterEntry } from '../model/connectedRecords.ts';
+import type { ClusterEntry } from '../model/fleetRecordLookup.ts';
 import { type Alarm, severityOf } from './alarm.ts';
 import { staticHeadline } from './alarmText.ts';
 import { vmidOf } from './guestNames.ts';

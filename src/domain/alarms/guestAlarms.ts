@@ -14,7 +14,7 @@ import { alarmMessages } from './alarmMessages.ts';
 import { guestAlarmMessages as messages } from './guestAlarmMessages.ts';
 import { byVmid, namesOf, resourceNames } from './guestNames.ts';
 import { describeGuestStorages } from './guestStorages.ts';
-import { guestsAwaitingStart } from './returnedNodeAlarms.ts';
+import { guestsAwaitingStart } from './rejoinedNodeAlarms.ts';
 
 /** The alarm rules for guests that should be running but are not. */
 
@@ -142,7 +142,7 @@ function problemOf(
     if (source.isOffline(entry.id, resource.node)) return null;
     if (resource.state === 'error') return inError;
     if (resource.state === 'recovery') return noEligibleNode;
-    if (source.shutdownOf(entry.id, resource.node) !== null && shouldBeRunning(resource)) return null;
+    if (source.shutdownMode(entry.id, resource.node) !== null && shouldBeRunning(resource)) return null;
     const guestId = source.guestId(entry.id, resource.vmid ?? 0);
     if (source.guest(guestId)?.status !== 'stopped' || requestedStateOf(resource) !== 'started') return null;
     if (starting.has(guestId) || mayBeTransient(source.transitionOf(guestId), nowMs)) return null;
@@ -185,7 +185,7 @@ function toAffectedGuest(
 }
 
 /** Returns the buttons that get the guests running again. */
-function remedyButtons(
+function remediationButtons(
   input: AlarmContext,
   problem: GuestProblem,
   affected: readonly AffectedGuest[],
@@ -256,7 +256,7 @@ function groupAlarm(input: AlarmContext, problem: GuestProblem, affected: readon
       ...(isSingleGuest && first !== undefined
         ? [{ label: alarmMessages.openGuest(), action: { kind: 'open', id: first.id } } as const]
         : []),
-      ...remedyButtons(input, problem, affected),
+      ...remediationButtons(input, problem, affected),
     ],
   });
 }

@@ -1,7 +1,7 @@
 import type { Section, SectionName } from '../../contract/model/cluster.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
 import { describeMissingSections } from '../model/missingSections.ts';
-import { isStarting } from '../model/nodeReturn.ts';
+import { isStarting } from '../model/nodeRejoin.ts';
 import { type Alarm, type AlarmDetails, type AlarmGuest, clusterAlarm } from './alarm.ts';
 import type { AlarmContext } from './alarmContext.ts';
 import { refreshButton } from './bannerParts.ts';

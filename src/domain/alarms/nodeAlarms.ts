@@ -18,7 +18,7 @@ import { nodeAlarmMessages as messages } from './nodeAlarmMessages.ts';
 import {
   affectedGuests,
   describeGuestsDown,
-  isHarmlessOutage,
+  isIntentionalOutage,
   offlineNodeGuests,
 } from './offlineNodeGuests.ts';
 import { describeRecovery } from './recoveryText.ts';
@@ -33,7 +33,7 @@ export function nodeAlarms(input: AlarmContext): Alarm[] {
     const node = source.node(id);
     const outage = source.outageOf(id);
     if (node === undefined || outage === undefined || isNodeOffline(node) !== true) return [];
-    return isRemoved(input, node) || isHarmlessOutage(input, node.name) || isOutagePlanned(outage, nowMs)
+    return isRemoved(input, node) || isIntentionalOutage(input, node.name) || isOutagePlanned(outage, nowMs)
       ? []
       : [offlineNodeAlarm(input, id, node, outage)];
   });

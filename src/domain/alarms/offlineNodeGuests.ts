@@ -1,6 +1,6 @@
 import type { ClusterNode } from '../../contract/model/node.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
-import type { ClusterEntry } from '../model/connectedRecords.ts';
+import type { ClusterEntry } from '../model/fleetRecordLookup.ts';
 import { intentionallyOffMarkOf } from '../model/intentionallyOff.ts';
 import type { NodeOutage } from '../model/nodeOutages.ts';
 import { RevisionCache } from '../model/revisionCache.ts';
@@ -31,7 +31,7 @@ export interface OfflineNodeGuests extends RecoveryStatus {
 }
 
 /** Whether an offline node is marked as intentionally off, and none of its guests is known to be down. */
-export function isHarmlessOutage(input: AlarmContext, name: string): boolean {
+export function isIntentionalOutage(input: AlarmContext, name: string): boolean {
   return (
     intentionallyOffMarkOf(input.entry.record, 'node', name) !== undefined &&
     offlineNodeGuests(input, [name]).down.length === 0

@@ -23,11 +23,11 @@ import { nodeAlarmMessages as messages } from './nodeAlarmMessages.ts';
 import {
   affectedGuests,
   describeGuestsDown,
-  isHarmlessOutage,
+  isIntentionalOutage,
   offlineNodeGuests,
 } from './offlineNodeGuests.ts';
 import { describeRecovery } from './recoveryText.ts';
-import { guestsAwaitingStart } from './returnedNodeAlarms.ts';
+import { guestsAwaitingStart } from './rejoinedNodeAlarms.ts';
 
 /** The alarm rules for nodes that are shutting down, rebooting or powered off for maintenance. */
 
@@ -61,7 +61,8 @@ export function plannedOutageAlarms(input: AlarmContext): Alarm[] {
 function phaseDetails(input: AlarmContext, id: string, node: ClusterNode): PhaseDetails | null {
   const { source, nowMs } = input;
   const [outage, shutdown] = [source.outageOf(id), source.nodeShutdown(id)];
-  if (outage !== undefined && isHarmlessOutage(input, node.name)) return intentionallyOffDetails(input, node);
+  if (outage !== undefined && isIntentionalOutage(input, node.name))
+    return intentionallyOffDetails(input, node);
   if (outage !== undefined)
     return isOutagePlanned(outage, nowMs) && node.haState !== 'gone'
       ? offlineDetails(input, id, node, outage)
@@ -125,7 +126,7 @@ function offlineDetails(
   const { source, entry, nowMs } = input;
   const mode = isMaintenanceRequested(node)
     ? 'failover'
-    : (source.shutdownOf(entry.id, node.name) ?? 'freeze');
+    : (source.shutdownMode(entry.id, node.name) ?? 'freeze');
   const affected = offlineNodeGuests(input, [node.name]);
   const { down, unknown, outcomes, moved } = affected;
   const { icon, nextStep } = plannedOfflineState(mode, null);

@@ -6,8 +6,8 @@ import { nameText } from '../text/labels.ts';
 import { type Alarm, clusterAlarm } from './alarm.ts';
 import type { AlarmContext } from './alarmContext.ts';
 import type { AlarmKind } from './alarmKinds.ts';
-import { guestsWithVmids } from './guestNames.ts';
 import { dataProtectionAlarmMessages as messages } from './dataProtectionAlarmMessages.ts';
+import { guestsWithVmids } from './guestNames.ts';
 
 /** The alarm rules for storage replication jobs. */
 

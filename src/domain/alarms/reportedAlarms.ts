@@ -2,8 +2,8 @@ import { formatUtcOffset, utcOffsetMinutes } from '../../base/formatTime.ts';
 import { joinSentences } from '../../base/text.ts';
 import type { AlarmDisplay, AlarmUpdate, StreamedAlarm } from '../../contract/model/alarmUpdate.ts';
 import type { ActionButton } from '../../contract/panels.ts';
-import type { ClusterEntry, ModelConnection } from '../model/connectedRecords.ts';
 import { toFleetId } from '../model/fleetIds.ts';
+import type { ClusterEntry, ModelConnection } from '../model/fleetRecordLookup.ts';
 import { nameText } from '../text/labels.ts';
 import { type Alarm, type AlarmGuest, alarmTextFields } from './alarm.ts';
 import { alarmKind, isAlarmKind } from './alarmKinds.ts';
@@ -53,16 +53,16 @@ export function reportedAlarmId(
   connectionId: string,
   { id, cluster }: Pick<StreamedAlarm, 'id' | 'cluster'>,
 ): string {
-  return cluster === null ? `${ownAlarmPrefix(connectionId)}${id}` : toFleetId(connectionId, id);
+  return cluster === null ? `${serverAlarmPrefix(connectionId)}${id}` : toFleetId(connectionId, id);
 }
 
 /** Returns the server's id of an alarm about that server, or `null` for any other alarm. */
 export function serverAlarmId({ id, connectionId }: Pick<Alarm, 'id' | 'connectionId'>): string | null {
-  const prefix = ownAlarmPrefix(connectionId);
+  const prefix = serverAlarmPrefix(connectionId);
   return id.startsWith(prefix) ? id.slice(prefix.length) : null;
 }
 
-function ownAlarmPrefix(connectionId: string): string {
+function serverAlarmPrefix(connectionId: string): string {
   return `aggregator connection:${connectionId} `;
 }
 

@@ -8,7 +8,7 @@ import { operationButton } from '../text/operationButtons.ts';
 import { type Alarm, type AlarmGuest, clusterAlarm, fieldsFromState } from './alarm.ts';
 import type { AlarmContext } from './alarmContext.ts';
 import { alarmMessages } from './alarmMessages.ts';
-import { isNextFailureRelevant } from './failedNodes.ts';
+import { shouldReportFailureTolerance } from './failedNodes.ts';
 import { resourceNames } from './guestNames.ts';
 import { haAlarmMessages } from './haAlarmMessages.ts';
 
@@ -132,7 +132,11 @@ const placementFindings: ReadonlySet<FindingCode> = new Set([
 /** Returns the alarm for a cluster that cannot tolerate a node failure. It is suppressed during a node outage. */
 function failureToleranceAlarms({ source, entry }: AlarmContext): Alarm[] {
   const tolerance = source.failureTolerance(entry.id);
-  if (tolerance === undefined || !isProblemTone(tolerance.tone) || !isNextFailureRelevant(source, entry.id))
+  if (
+    tolerance === undefined ||
+    !isProblemTone(tolerance.tone) ||
+    !shouldReportFailureTolerance(source, entry.id)
+  )
     return [];
   if (entry.record.fencing.state === 'disarmed' || entry.record.fencing.state === 'disarming') return [];
   return [

@@ -1,6 +1,6 @@
 import type { SharedAcknowledgement } from '../../contract/model/acknowledgement.ts';
-import type { ClusterEntry, ConnectedRecords } from '../model/connectedRecords.ts';
 import { toFleetId } from '../model/fleetIds.ts';
+import type { ClusterEntry, FleetRecordLookup } from '../model/fleetRecordLookup.ts';
 import { actorName } from '../text/actorName.ts';
 import type { StoredAcknowledgement } from './acknowledgements.ts';
 import type { Alarm } from './alarm.ts';
@@ -10,7 +10,7 @@ import { serverAlarmId } from './reportedAlarms.ts';
 
 /** Returns the acknowledgements stored on a cluster's server, converted to local ids and the local clock. */
 export function sharedAcknowledgements(
-  source: ConnectedRecords,
+  source: FleetRecordLookup,
   { id, record, connection }: ClusterEntry,
 ): StoredAcknowledgement[] {
   return record.acknowledgements.map(({ alarm, by, atMs, guests, severity, comment, expiresAtMs }) => ({

@@ -1,6 +1,6 @@
 import type { Silence } from '../../contract/model/acknowledgement.ts';
 import { hasExpired } from '../../contract/model/suppressionScope.ts';
-import type { ClusterEntry, ConnectedRecords } from '../model/connectedRecords.ts';
+import type { ClusterEntry, FleetRecordLookup } from '../model/fleetRecordLookup.ts';
 import { actorName } from '../text/actorName.ts';
 import type { Acknowledgement } from './acknowledgement.ts';
 import type { Alarm } from './alarm.ts';
@@ -16,7 +16,7 @@ type Target = Pick<Silence, 'node' | 'vmid' | 'storage'>;
  * several guests is covered only if each of them is.
  */
 export function findSilence(
-  source: ConnectedRecords,
+  source: FleetRecordLookup,
   { record, connection }: ClusterEntry,
   alarm: Alarm,
   nowMs: number,
@@ -52,7 +52,7 @@ function matches(silence: Silence, target: Target): boolean {
   );
 }
 
-function subjectTarget(source: ConnectedRecords, { recordId }: Alarm): Target {
+function subjectTarget(source: FleetRecordLookup, { recordId }: Alarm): Target {
   const storage = source.storage(recordId);
   return {
     node: source.node(recordId)?.name ?? storage?.node ?? null,
@@ -62,7 +62,7 @@ function subjectTarget(source: ConnectedRecords, { recordId }: Alarm): Target {
 }
 
 /** Returns the guests that an alarm is about. Silencing a guest must not hide the failure of its node or storage. */
-function guestTargets(source: ConnectedRecords, { kind, recordId, guests }: Alarm): Target[] {
+function guestTargets(source: FleetRecordLookup, { kind, recordId, guests }: Alarm): Target[] {
   const { scope, notification } = alarmKind(kind);
   const concernsGuests =
     scope === 'guests' || notification?.kind === 'backup' || /^(guest|ha):/.test(recordId);

@@ -8,9 +8,9 @@ import { AlarmRegistry } from '../alarms/alarmRegistry.ts';
 import { AffectedRecords } from '../model/affectedRecords.ts';
 import { BackgroundQueue, type TimeBudget } from '../model/backgroundQueue.ts';
 import { ChangeEvents } from '../model/changeEvents.ts';
-import type { ClusterEntry, ModelConnection, OpenConnection } from '../model/connectedRecords.ts';
 import { EvaluatedRecords } from '../model/evaluatedRecords.ts';
 import { toFleetId } from '../model/fleetIds.ts';
+import type { ClusterEntry, ModelConnection, OpenConnection } from '../model/fleetRecordLookup.ts';
 import { isSameForIndex } from '../model/indexedFields.ts';
 import { type ModelChange, type MutableChange, newChange } from '../model/modelChange.ts';
 import type { NetBoxStatus } from '../model/netboxStatus.ts';
@@ -21,8 +21,8 @@ import type { StoreChange } from '../store/fleetStore.ts';
 
 /** The fleet model: the records of all connections with their health, alarms and background results. */
 
-export type { ClusterEntry, ConnectionKind, ModelConnection } from '../model/connectedRecords.ts';
 export { parseFleetId, toFleetId } from '../model/fleetIds.ts';
+export type { ClusterEntry, ConnectionKind, ModelConnection } from '../model/fleetRecordLookup.ts';
 export type { ModelChange } from '../model/modelChange.ts';
 
 const tickMs = 5_000;
@@ -111,12 +111,12 @@ export class FleetModel extends EvaluatedRecords implements Disposable {
   }
 
   /** Stores the predicted outcomes for the offline nodes; `null` if no node is offline. */
-  setRecoveryPrediction(clusterId: string, reported: RecoveryPrediction | null): void {
+  setRecoveryPrediction(clusterId: string, prediction: RecoveryPrediction | null): void {
     if (this.clusterEntry(clusterId) === undefined) return;
     const before = this.results.recoveryPrediction(clusterId);
-    if (!this.results.setRecoveryPrediction(clusterId, reported)) return;
+    if (!this.results.setRecoveryPrediction(clusterId, prediction)) return;
     const affected = new AffectedRecords();
-    for (const outcomes of [before?.outcomes, reported?.outcomes])
+    for (const outcomes of [before?.outcomes, prediction?.outcomes])
       for (const sid of outcomes?.keys() ?? []) {
         const id = this.resourceId(clusterId, sid);
         affected.others.add(id);
@@ -147,9 +147,9 @@ export class FleetModel extends EvaluatedRecords implements Disposable {
   }
 
   /** Stores the findings of a cluster. They are valid until {@link staleReason} changes. */
-  setFindings(clusterId: string, reported: readonly Finding[]): void {
+  setFindings(clusterId: string, findings: readonly Finding[]): void {
     if (this.clusterEntry(clusterId) === undefined) return;
-    if (this.results.setFindings(clusterId, reported, this.staleReason(clusterId)))
+    if (this.results.setFindings(clusterId, findings, this.staleReason(clusterId)))
       this.#publishChanged([clusterId]);
   }
 
@@ -172,12 +172,12 @@ export class FleetModel extends EvaluatedRecords implements Disposable {
 
   /** Runs a background computation for a cluster, and returns whether it succeeded. A failure raises an alarm. */
   attempt(clusterId: string, part: string, work: () => void): boolean {
-    const before = this.errors.firstOf(clusterId);
+    const before = this.errors.firstErrorMessage(clusterId);
     const hasSucceeded = this.errors.attempt(clusterId, part, () => {
       work();
       return true;
     });
-    if (this.errors.firstOf(clusterId) !== before) this.#publishChanged([clusterId]);
+    if (this.errors.firstErrorMessage(clusterId) !== before) this.#publishChanged([clusterId]);
     return hasSucceeded === true;
   }
 

@@ -1,6 +1,6 @@
 import type { IndexedFields } from './clusterIndex.ts';
 import type { MemberKind } from './health.ts';
-import type { JoinedRecords } from './joinedRecords.ts';
+import type { RelatedRecordLookup } from './relatedRecordLookup.ts';
 
 /** Collects the records whose health or text depends on a change. */
 export class AffectedRecords {
@@ -24,7 +24,7 @@ export class AffectedRecords {
 
   /** Adds a record that was added, changed or removed, together with its current and previous related records. */
   addWithRelated(
-    model: JoinedRecords,
+    model: RelatedRecordLookup,
     id: string,
     clusterId: string,
     before: IndexedFields | undefined,
@@ -34,7 +34,7 @@ export class AffectedRecords {
     if (after !== undefined) this.add(id, kind);
     const moved =
       before?.node !== after?.node ||
-      before?.isBusy !== after?.isBusy ||
+      before?.blocksDrain !== after?.blocksDrain ||
       before?.haManaged !== after?.haManaged ||
       (before === undefined) !== (after === undefined);
     if (moved && (kind === 'ha' || kind === 'guest')) {
@@ -61,7 +61,7 @@ export class AffectedRecords {
    * Adds the guests and HA resources of a node and all storages, because their states depend on whether the node is
    * online.
    */
-  addNodeMembers(model: JoinedRecords, nodeId: string, clusterId: string): void {
+  addNodeMembers(model: RelatedRecordLookup, nodeId: string, clusterId: string): void {
     const name = nodeId.slice(nodeId.lastIndexOf('/') + 1);
     const index = model.index(clusterId);
     for (const id of [...index.guestsOn(name), ...index.resourcesOn(name), ...index.ids.storage])

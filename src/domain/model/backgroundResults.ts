@@ -15,7 +15,7 @@ export class BackgroundResults {
   readonly #failureTolerance = new Map<string, FailureTolerance>();
   readonly #findings = new Map<
     string,
-    { readonly reported: readonly Finding[]; readonly staleReason: StaleReason | null }
+    { readonly findings: readonly Finding[]; readonly staleReason: StaleReason | null }
   >();
   readonly #drains = new Map<string, DrainProgress>();
   readonly #recoveryPredictions = new Map<string, RecoveryPrediction>();
@@ -42,7 +42,7 @@ export class BackgroundResults {
    * Discards a "tolerated" result, which may no longer hold after a node has gone offline. Other results are kept until
    * they are recomputed.
    */
-  discardPositiveTolerance(clusterId: string): void {
+  discardToleratedResult(clusterId: string): void {
     const state = this.#failureTolerance.get(clusterId);
     if (state !== undefined && toneRank[state.tone] < toneRank.warn) this.#failureTolerance.delete(clusterId);
   }
@@ -50,14 +50,14 @@ export class BackgroundResults {
   /** Returns a cluster's findings, or `undefined` if its stale reason has changed since they were computed. */
   findings(clusterId: string, staleReason: StaleReason | null): readonly Finding[] | undefined {
     const found = this.#findings.get(clusterId);
-    return found?.staleReason === staleReason ? found.reported : undefined;
+    return found?.staleReason === staleReason ? found.findings : undefined;
   }
 
   /** Stores the findings of a cluster, and returns whether they changed. */
-  setFindings(clusterId: string, reported: readonly Finding[], staleReason: StaleReason | null): boolean {
+  setFindings(clusterId: string, findings: readonly Finding[], staleReason: StaleReason | null): boolean {
     const before = this.findings(clusterId, staleReason);
-    if (before !== undefined && JSON.stringify(before) === JSON.stringify(reported)) return false;
-    this.#findings.set(clusterId, { reported, staleReason });
+    if (before !== undefined && JSON.stringify(before) === JSON.stringify(findings)) return false;
+    this.#findings.set(clusterId, { findings, staleReason });
     return true;
   }
 
@@ -66,12 +66,12 @@ export class BackgroundResults {
   }
 
   /** Stores the predicted outcomes for a cluster's offline nodes, and returns whether they changed. */
-  setRecoveryPrediction(clusterId: string, reported: RecoveryPrediction | null): boolean {
+  setRecoveryPrediction(clusterId: string, newPrediction: RecoveryPrediction | null): boolean {
     const serialize = (prediction: RecoveryPrediction | null | undefined): string =>
       prediction == null ? '' : JSON.stringify([prediction.offlineNodes, ...prediction.outcomes.values()]);
-    if (serialize(this.#recoveryPredictions.get(clusterId)) === serialize(reported)) return false;
-    if (reported === null) this.#recoveryPredictions.delete(clusterId);
-    else this.#recoveryPredictions.set(clusterId, reported);
+    if (serialize(this.#recoveryPredictions.get(clusterId)) === serialize(newPrediction)) return false;
+    if (newPrediction === null) this.#recoveryPredictions.delete(clusterId);
+    else this.#recoveryPredictions.set(clusterId, newPrediction);
     return true;
   }
 

@@ -16,7 +16,7 @@ export interface IndexedFields {
   /** The pool of a guest. */
   readonly pool: string | null;
   /** HA resources only: whether a drain of its node must wait for it; `null` if not reported. */
-  readonly isBusy: boolean | null;
+  readonly blocksDrain: boolean | null;
   /** Guests only: whether HA manages it. */
   readonly haManaged: 'managed' | 'notManaged' | 'unknown' | null;
   readonly template: boolean;
@@ -88,8 +88,8 @@ export class ClusterIndex {
   /** Counts the HA resources that a drain of the node must wait for; `null` if the state of any was not reported. */
   pendingResourcesOn(node: string): number | null {
     const resources = [...this.resourcesOn(node)].map((id) => this.#fields.get(id));
-    if (resources.some((fields) => fields?.isBusy === null)) return null;
-    return resources.filter((fields) => fields?.isBusy === true).length;
+    if (resources.some((fields) => fields?.blocksDrain === null)) return null;
+    return resources.filter((fields) => fields?.blocksDrain === true).length;
   }
 
   guestsOn(node: string): ReadonlySet<string> {
@@ -178,8 +178,8 @@ export class ClusterIndex {
   }
 
   #groupsBy(kind: GuestGroupKind): Map<string, Set<string>> {
-    const known = this.#guestGroups.get(kind);
-    if (known !== undefined) return known;
+    const existing = this.#guestGroups.get(kind);
+    if (existing !== undefined) return existing;
     const groups = new Map<string, Set<string>>();
     for (const id of this.ids.guest) addTo(groups, this.guestGroupKey(kind, id) ?? '', id);
     this.#guestGroups.set(kind, groups);
@@ -192,18 +192,18 @@ export class ClusterIndex {
    */
   #sharedFields(fields: IndexedFields): IndexedFields {
     const recent = this.#recentFields.get(fields.node) ?? [];
-    const known = recent.find((other) => haveSameFields(other, fields));
-    if (known === undefined)
+    const existing = recent.find((other) => haveSameFields(other, fields));
+    if (existing === undefined)
       this.#recentFields.set(fields.node, [fields, ...recent.slice(0, maxRecentFields)]);
-    return known ?? fields;
+    return existing ?? fields;
   }
 
   #internHealth(health: Health): Health {
     const { icon, explanation, sinceMs } = health.state;
     if (sinceMs !== null || !isNormalHealth(health)) return health;
     const key = `${icon} ${explanation}`;
-    const known = this.#sharedHealth.get(key);
-    if (known !== undefined && deepEqual(known, health)) return known;
+    const existing = this.#sharedHealth.get(key);
+    if (existing !== undefined && deepEqual(existing, health)) return existing;
     this.#sharedHealth.set(key, health);
     return health;
   }
@@ -234,7 +234,7 @@ function haveSameFields(a: IndexedFields, b: IndexedFields): boolean {
     a.status === b.status &&
     a.pool === b.pool &&
     a.node === b.node &&
-    a.isBusy === b.isBusy &&
+    a.blocksDrain === b.blocksDrain &&
     a.template === b.template &&
     a.inactiveStatus === b.inactiveStatus &&
     deepEqual(a.sids, b.sids)

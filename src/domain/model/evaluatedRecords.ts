@@ -11,24 +11,24 @@ import { isProblemTone, lastKnownState } from '../states/states.ts';
 import { BackgroundResults } from './backgroundResults.ts';
 import { type ClusterContext, clusterContext } from './clusterContext.ts';
 import type { ClusterIndex } from './clusterIndex.ts';
-import { type ClusterEntry, ConnectedRecords } from './connectedRecords.ts';
 import { EvaluationErrors } from './evaluationErrors.ts';
 import { parseFleetId } from './fleetIds.ts';
 import { FleetIndexer } from './fleetIndexer.ts';
+import { type ClusterEntry, FleetRecordLookup } from './fleetRecordLookup.ts';
 import type { GuestTransition } from './guestTransitions.ts';
 import type { Health, MemberKind } from './health.ts';
-import type { JoinedRecords } from './joinedRecords.ts';
-import { staleRecordsOf } from './missingSections.ts';
+import { staleRecordScope } from './missingSections.ts';
 import type { NetBoxStatus } from './netboxStatus.ts';
 import type { NodeDepartures } from './nodeDepartures.ts';
 import type { NodeOutage, NodeShutdown } from './nodeOutages.ts';
-import type { NodeReturn } from './nodeReturn.ts';
+import type { NodeRejoin } from './nodeRejoin.ts';
 import type { RecoveryPrediction } from './recoveryPrediction.ts';
+import type { RelatedRecordLookup } from './relatedRecordLookup.ts';
 import { type RestoredNodeState, type SavedNodeState, saveNodeState } from './savedNodeState.ts';
 import type { WritePermissions } from './writePermissions.ts';
 
 /** Provides the records of all connections with their health, their relationships and the results computed for them. */
-export class EvaluatedRecords extends ConnectedRecords implements JoinedRecords {
+export class EvaluatedRecords extends FleetRecordLookup implements RelatedRecordLookup {
   /** The exceptions in the evaluation of each cluster. They are reported as alarms. */
   readonly errors = new EvaluationErrors();
   protected readonly clock: Clock;
@@ -73,9 +73,9 @@ export class EvaluatedRecords extends ConnectedRecords implements JoinedRecords 
    */
   recoveryPrediction(clusterId: string): RecoveryPrediction | undefined {
     const offline = this.offlineNodes(clusterId);
-    const reported = this.results.recoveryPrediction(clusterId);
-    return reported !== undefined && reported.offlineNodes.join('\n') === offline.join('\n')
-      ? reported
+    const prediction = this.results.recoveryPrediction(clusterId);
+    return prediction !== undefined && prediction.offlineNodes.join('\n') === offline.join('\n')
+      ? prediction
       : undefined;
   }
 
@@ -151,7 +151,7 @@ export class EvaluatedRecords extends ConnectedRecords implements JoinedRecords 
     const cluster = clusterId === undefined ? undefined : this.cluster(clusterId);
     if (clusterId === undefined || cluster === undefined) return false;
     if (this.staleReason(clusterId) !== null || this.#isOutdated(id)) return true;
-    const staleRecords = staleRecordsOf(parseFleetId(id)?.kind as MemberKind, cluster);
+    const staleRecords = staleRecordScope(parseFleetId(id)?.kind as MemberKind, cluster);
     return staleRecords === 'healthy'
       ? !isProblemTone(this.health(id)?.state.tone ?? 'unknown')
       : staleRecords === 'all';
@@ -199,7 +199,7 @@ export class EvaluatedRecords extends ConnectedRecords implements JoinedRecords 
   }
 
   /** Returns the mode of a node's clean shutdown or reboot; `null` if none is in progress or it has timed out. */
-  shutdownOf(clusterId: string, node: string | null): ShutdownMode | null {
+  shutdownMode(clusterId: string, node: string | null): ShutdownMode | null {
     return node === null ? null : (this.nodeShutdown(this.nodeId(clusterId, node))?.mode ?? null);
   }
 
@@ -209,7 +209,7 @@ export class EvaluatedRecords extends ConnectedRecords implements JoinedRecords 
   }
 
   /** Returns a node's recent return from a reboot or an outage. */
-  recentRejoin(nodeId: string, asOfMs = this.clock.now()): NodeReturn | undefined {
+  recentRejoin(nodeId: string, asOfMs = this.clock.now()): NodeRejoin | undefined {
     return this.indexer.outages.recentRejoin(nodeId, asOfMs);
   }
 

@@ -36,7 +36,7 @@ export class EvaluationErrors {
   }
 
   /** Returns the message of a cluster's oldest error; `null` if it has none. */
-  firstOf(clusterId: string): string | null {
+  firstErrorMessage(clusterId: string): string | null {
     return this.#messages.get(clusterId)?.values().next().value ?? null;
   }
 

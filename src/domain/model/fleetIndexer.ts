@@ -13,17 +13,17 @@ import { parseFleetId, toFleetId } from './fleetIds.ts';
 import { GuestTransitionTracker } from './guestTransitions.ts';
 import type { MemberKind } from './health.ts';
 import { indexedFieldsOf } from './indexedFields.ts';
-import type { JoinedRecords } from './joinedRecords.ts';
 import type { MutableChange } from './modelChange.ts';
 import { hasLeftCluster, NodeDepartureTracker } from './nodeDepartures.ts';
 import { captureNodeState, NodeOutageTracker } from './nodeOutages.ts';
 import { clockOffsetOf, nodeHealth, recordHealth } from './recordHealth.ts';
+import type { RelatedRecordLookup } from './relatedRecordLookup.ts';
 import { type RestoredNodeState, restoreNodeState } from './savedNodeState.ts';
 
 /** Updates the cluster indexes and the health of records when the fleet changes. */
 
 /** The part of the fleet model that the indexer reads. */
-interface IndexedModel extends JoinedRecords {
+interface IndexedModel extends RelatedRecordLookup {
   readonly errors: EvaluationErrors;
   context(clusterId: string): ClusterContext | undefined;
 }
@@ -197,7 +197,7 @@ export class FleetIndexer {
     const health = nodeHealth(model, id, clusterId, node, this.outages.get(id), nowMs);
     if (this.index(clusterId).setHealth(id, health)) change.changed.add(id);
     if (!hasMembershipChanged) return;
-    if (this.outages.has(id)) this.#results.discardPositiveTolerance(clusterId);
+    if (this.outages.has(id)) this.#results.discardToleratedResult(clusterId);
     else this.#results.setFailureTolerance(clusterId, null);
     affected.addNodeMembers(model, id, clusterId);
   }

@@ -40,9 +40,9 @@ export class GuestTransitionTracker {
       return;
     }
     if (status === 'unknown' && previous !== 'none') return;
-    const known = this.#transitions.get(id);
+    const existing = this.#transitions.get(id);
     const isLocked = lock !== null;
-    if (known?.status !== status) {
+    if (existing?.status !== status) {
       const sinceMs = previous === 'none' ? null : nowMs;
       this.#transitions.set(id, {
         status,
@@ -51,9 +51,9 @@ export class GuestTransitionTracker {
         unlockedMs: null,
         isPersistent: previous !== 'current',
       });
-    } else if (known.isLocked !== isLocked) {
-      const isPersistent = !mayBeTransient(known, nowMs);
-      this.#transitions.set(id, { ...known, isLocked, unlockedMs: isLocked ? null : nowMs, isPersistent });
+    } else if (existing.isLocked !== isLocked) {
+      const isPersistent = !mayBeTransient(existing, nowMs);
+      this.#transitions.set(id, { ...existing, isLocked, unlockedMs: isLocked ? null : nowMs, isPersistent });
     }
   }
 

@@ -13,7 +13,7 @@ import type { MemberKind } from './health.ts';
 /** Extracts the fields of a record that the cluster index uses. */
 
 /** Maps each kind of record to the store list that holds it. */
-export const listOfKind: Readonly<Record<string, FleetListName | undefined>> = {
+export const listNameByKind: Readonly<Record<string, FleetListName | undefined>> = {
   cluster: 'clusters',
   node: 'nodes',
   group: 'groups',
@@ -36,7 +36,7 @@ export function indexedFieldsOf(kind: MemberKind, record: FleetRecord): IndexedF
         : (guest?.node ?? null),
     sids: kind === 'rule' ? (record as HaRule).resources : noSids,
     pool: guest?.pool ?? null,
-    isBusy: kind === 'ha' ? isActive(record as HaResource) : false,
+    blocksDrain: kind === 'ha' ? isActive(record as HaResource) : false,
     haManaged: guest?.haManaged ?? null,
     template: guest?.template ?? false,
     status: guest?.status ?? null,

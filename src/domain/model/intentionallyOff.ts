@@ -3,8 +3,8 @@ import type { Cluster } from '../../contract/model/cluster.ts';
 import type { ClusterStorage } from '../../contract/model/storage.ts';
 import { inactiveStatusOf } from '../states/guestStates.ts';
 import { isRecoverable } from '../states/haResourceStates.ts';
-import type { JoinedRecords } from './joinedRecords.ts';
 import type { NodeOutage } from './nodeOutages.ts';
+import type { RelatedRecordLookup } from './relatedRecordLookup.ts';
 
 /** Decides whether an "intentionally off" mark applies. It never does while the outage affects guests. */
 
@@ -19,7 +19,7 @@ export function intentionallyOffMarkOf(
 
 /** Whether an offline node is marked as intentionally off and has no guests that should be running. */
 export function isNodeIntentionallyOff(
-  model: JoinedRecords,
+  model: RelatedRecordLookup,
   clusterId: string,
   name: string,
   outage: NodeOutage | undefined,
@@ -37,8 +37,8 @@ export function isNodeIntentionallyOff(
  * Whether a storage is marked as intentionally off. The mark is ignored if an online node cannot reach the storage and
  * runs a guest with a disk on it.
  */
-export function isStorageMarkedOff(
-  model: JoinedRecords,
+export function isStorageIntentionallyOff(
+  model: RelatedRecordLookup,
   clusterId: string,
   storage: ClusterStorage,
 ): boolean {

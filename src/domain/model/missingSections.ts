@@ -46,7 +46,7 @@ const sectionsByKind: Readonly<
  * Returns which records of a kind are stale because a section failed to load. `healthy` means only the healthy ones,
  * because a problem that the other section still reports is current.
  */
-export function staleRecordsOf(kind: MemberKind, { sections }: Cluster): 'all' | 'healthy' | 'none' {
+export function staleRecordScope(kind: MemberKind, { sections }: Cluster): 'all' | 'healthy' | 'none' {
   const { primary, secondary } = sectionsByKind[kind];
   if (sections[primary].state === 'failed') return 'all';
   return secondary !== undefined && sections[secondary].state === 'failed' ? 'healthy' : 'none';

@@ -28,18 +28,18 @@ export class NodeDepartureTracker {
 
   /** Returns `undefined` for a node that is stable. */
   get(id: string, nowMs: number): TrackedDepartures | undefined {
-    const known = this.#departures.get(id);
-    return nowMs - (known?.returnedMs ?? nowMs) < stableAfterMs ? known : undefined;
+    const existing = this.#departures.get(id);
+    return nowMs - (existing?.returnedMs ?? nowMs) < stableAfterMs ? existing : undefined;
   }
 
   /** @param hasLeft whether the node has left without a clean shutdown; `null` if that is unknown. */
   observe(id: string, hasLeft: boolean | null, nowMs: number): void {
-    const known = this.#departures.get(id);
-    if (hasLeft === null || hasLeft === (known?.returnedMs === null)) return;
+    const existing = this.#departures.get(id);
+    if (hasLeft === null || hasLeft === (existing?.returnedMs === null)) return;
     if (hasLeft) {
       const { count = 0, firstMs = nowMs } = this.get(id, nowMs) ?? {};
       this.#departures.set(id, { count: count + 1, firstMs, lastMs: nowMs, returnedMs: null });
-    } else if (known !== undefined) this.#departures.set(id, { ...known, returnedMs: nowMs });
+    } else if (existing !== undefined) this.#departures.set(id, { ...existing, returnedMs: nowMs });
   }
 
   /** Restores an earlier result of {@link get}. */

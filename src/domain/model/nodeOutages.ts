@@ -6,8 +6,8 @@ import {
   isOutageStartKnown,
   type ShutdownMode,
 } from '../states/nodeStates.ts';
-import type { JoinedRecords } from './joinedRecords.ts';
-import { isStarting, type NodeReturn } from './nodeReturn.ts';
+import { isStarting, type NodeRejoin } from './nodeRejoin.ts';
+import type { RelatedRecordLookup } from './relatedRecordLookup.ts';
 
 /** Tracks the shutdown, outage and return of each node. */
 
@@ -51,7 +51,7 @@ type WithArrays<T> = {
 export interface SavedOutageState {
   readonly outage: WithArrays<NodeOutage> | null;
   readonly shutdown: NodeShutdown | null;
-  readonly returned: (WithArrays<NodeReturn> & { readonly lrmReportS: number | null }) | null;
+  readonly returned: (WithArrays<NodeRejoin> & { readonly lrmReportS: number | null }) | null;
 }
 
 /** One observation of a node. */
@@ -69,7 +69,7 @@ export const plannedOutageMs = 5 * 60_000;
 /** How long a node in maintenance mode may stay offline if no guest is down. */
 export const maintenanceOutageMs = 15 * 60_000;
 /** How long a rejoin is tracked. A node may take this long to start its guests. */
-const returnRetentionMs = 10 * 60_000;
+const rejoinRetentionMs = 10 * 60_000;
 /** A node stops its non-HA guests before its LRM announces the shutdown, and waits this long for each by default. */
 const guestShutdownMs = 3 * 60_000;
 /**
@@ -84,7 +84,7 @@ const roundToleranceMs = 2_000;
 export class NodeOutageTracker {
   readonly #outages = new Map<string, TrackedOutage>();
   readonly #shutdowns = new Map<string, NodeShutdown>();
-  readonly #returns = new Map<string, NodeReturn & { readonly lrmReportS: number | null }>();
+  readonly #rejoins = new Map<string, NodeRejoin & { readonly lrmReportS: number | null }>();
   /** The last reported uptime of each online node in seconds, and the start of its shutdown at that time. */
   readonly #lastSeen = new Map<
     string,
@@ -105,9 +105,9 @@ export class NodeOutageTracker {
   }
 
   /** Returns the node's return, unless it was more than ten minutes before `nowMs`. */
-  recentRejoin(id: string, nowMs: number): NodeReturn | undefined {
-    const known = this.#returns.get(id);
-    return known !== undefined && nowMs - known.atMs < returnRetentionMs ? known : undefined;
+  recentRejoin(id: string, nowMs: number): NodeRejoin | undefined {
+    const known = this.#rejoins.get(id);
+    return known !== undefined && nowMs - known.atMs < rejoinRetentionMs ? known : undefined;
   }
 
   /** Records the current state of a node, and returns whether it has just gone offline or come back. */
@@ -137,7 +137,7 @@ export class NodeOutageTracker {
   /** Returns the state of a node for saving. */
   save(id: string, nowMs: number): SavedOutageState {
     const outage = this.#outages.get(id);
-    const returned = this.recentRejoin(id, nowMs) && this.#returns.get(id);
+    const returned = this.recentRejoin(id, nowMs) && this.#rejoins.get(id);
     return {
       outage:
         outage === undefined
@@ -158,11 +158,11 @@ export class NodeOutageTracker {
       });
     if (shutdown !== null) this.#shutdowns.set(id, shutdown);
     if (returned !== null)
-      this.#returns.set(id, { ...returned, affectedGuests: new Set(returned.affectedGuests) });
+      this.#rejoins.set(id, { ...returned, affectedGuests: new Set(returned.affectedGuests) });
   }
 
   delete(id: string): void {
-    for (const map of [this.#outages, this.#shutdowns, this.#returns, this.#lastSeen]) map.delete(id);
+    for (const map of [this.#outages, this.#shutdowns, this.#rejoins, this.#lastSeen]) map.delete(id);
   }
 
   #observeOnline(id: string, observation: NodeObservation): void {
@@ -172,12 +172,12 @@ export class NodeOutageTracker {
     const before = this.#lastSeen.get(id);
     const { uptimeS } = node;
     const hasRebooted =
-      uptimeS !== null && uptimeS < Math.min(before?.uptimeS ?? 0, returnRetentionMs / 1000);
+      uptimeS !== null && uptimeS < Math.min(before?.uptimeS ?? 0, rejoinRetentionMs / 1000);
     if (uptimeS !== null)
       this.#lastSeen.set(id, { uptimeS, shutdownStartMs: this.#shutdownStartMs(id, observation) });
     if (outage === undefined && (!hasRebooted || isStarting(this.recentRejoin(id, nowMs), nowMs))) return;
     const { runningGuests } = outage ?? capture(before?.shutdownStartMs ?? nowMs - roundToleranceMs);
-    this.#returns.set(id, {
+    this.#rejoins.set(id, {
       atMs: nowMs,
       affectedGuests: runningGuests,
       lrmReportS: node.lrm?.timestampS ?? null,
@@ -210,7 +210,7 @@ export class NodeOutageTracker {
       seenMs: nowMs,
       plannedUntilMs: limitMs === null ? null : offlineSinceMs(observation) + limitMs,
     });
-    this.#returns.delete(id);
+    this.#rejoins.delete(id);
   }
 
   /** Returns the earliest time at which the node may have started to shut down; `null` without a sign of that. */
@@ -229,7 +229,7 @@ export class NodeOutageTracker {
     if (outage !== undefined)
       return isOutagePlanned(outage, nowMs) ? (announced ?? previous ?? 'freeze') : null;
     // After a fast reboot, Proxmox still shows the LRM's last report from before it.
-    if (node.lrm?.timestampS != null && node.lrm.timestampS === this.#returns.get(id)?.lrmReportS)
+    if (node.lrm?.timestampS != null && node.lrm.timestampS === this.#rejoins.get(id)?.lrmReportS)
       return null;
     // In a slow shutdown, the LRM's last report expires while the node is still online. The LRM also reports `restart`
     // during package updates, so that mode is kept only if a shutdown task was seen.
@@ -259,7 +259,7 @@ function offlineSinceMs({ node, nowMs, clockOffsetMs }: NodeObservation): number
 
 /** Returns the fleet ids of the guests on a node that have stopped since a given time. */
 export function guestsStoppedSince(
-  model: JoinedRecords,
+  model: RelatedRecordLookup,
   clusterId: string,
   node: string,
   stoppedSinceMs: number,
@@ -272,7 +272,7 @@ export function guestsStoppedSince(
 
 /** Captures the guests and HA resources of a node that has just gone offline, and whether it was the master. */
 export function captureNodeState(
-  model: JoinedRecords,
+  model: RelatedRecordLookup,
   clusterId: string,
   node: string,
   stoppedSinceMs: number,

@@ -18,16 +18,16 @@ import {
   evaluateStorage,
   type Health,
 } from './health.ts';
-import { isNodeIntentionallyOff, isStorageMarkedOff } from './intentionallyOff.ts';
-import type { JoinedRecords } from './joinedRecords.ts';
+import { isNodeIntentionallyOff, isStorageIntentionallyOff } from './intentionallyOff.ts';
 import type { NodeOutage } from './nodeOutages.ts';
-import { isStarting } from './nodeReturn.ts';
+import { isStarting } from './nodeRejoin.ts';
+import type { RelatedRecordLookup } from './relatedRecordLookup.ts';
 
 /** Gathers the related records that are needed to evaluate a record's health. */
 
 /** Gathers the related records of a node from the model and evaluates its health. */
 export function nodeHealth(
-  model: JoinedRecords,
+  model: RelatedRecordLookup,
   id: string,
   clusterId: string,
   node: ClusterNode,
@@ -44,7 +44,7 @@ export function nodeHealth(
       isInMaintenance(node) === true ? model.index(clusterId).pendingResourcesOn(node.name) : null,
     isIntentionallyOff: isNodeIntentionallyOff(model, clusterId, node.name, outage),
     drain: model.drain(id) ?? null,
-    shutdown: model.shutdownOf(clusterId, node.name),
+    shutdown: model.shutdownMode(clusterId, node.name),
     isStarting: isStarting(model.recentRejoin(id), nowMs),
     unmanaged:
       outage === undefined
@@ -62,7 +62,11 @@ export function nodeHealth(
  * drift. It is computed only for a node in maintenance mode, because Proxmox itself flags outdated reports of other
  * nodes.
  */
-export function latestReportS(model: JoinedRecords, clusterId: string, { lrm }: ClusterNode): number | null {
+export function latestReportS(
+  model: RelatedRecordLookup,
+  clusterId: string,
+  { lrm }: ClusterNode,
+): number | null {
   if (lrm?.state !== 'maintenance') return null;
   const reports = [...model.index(clusterId).ids.node].flatMap((id) => model.node(id)?.lrm ?? []);
   const times = [...reports, model.cluster(clusterId)?.master].flatMap((report) =>
@@ -72,11 +76,11 @@ export function latestReportS(model: JoinedRecords, clusterId: string, { lrm }: 
 }
 
 /** The uptime after which a node that has not reported a storage is considered unable to reach it. */
-const storageGraceS = 10 * 60;
+const storageGraceSeconds = 10 * 60;
 
 /** Gathers the related records of any other record and evaluates its health. Returns `undefined` if it was removed. */
 export function recordHealth(
-  model: JoinedRecords,
+  model: RelatedRecordLookup,
   id: string,
   clusterId: string,
   nowMs: number,
@@ -93,7 +97,7 @@ export function recordHealth(
       nowMs,
       clockOffsetMs: clockOffsetOf(model, id),
       isNodeOffline,
-      nodeShutdown: model.shutdownOf(clusterId, resource.node),
+      nodeShutdown: model.shutdownMode(clusterId, resource.node),
       inactiveStatus: inactiveStatusOf(model.guestOf(id)),
       wasDown: isDownState(model.index(clusterId).health(id)?.state),
       noNodeReason: outcome?.fate === 'stuck' ? outcome.why : null,
@@ -115,11 +119,11 @@ export function recordHealth(
       offlineNodes: nodesWhere(
         (node, name) => model.isOffline(clusterId, name) || node?.status === 'unknown',
       ),
-      startingNodes: nodesWhere((node) => node?.uptimeS == null || node.uptimeS < storageGraceS),
+      startingNodes: nodesWhere((node) => node?.uptimeS == null || node.uptimeS < storageGraceSeconds),
       thresholds: model.cluster(clusterId)?.thresholds ?? defaultThresholds,
       isBlocked: blockedStorageNames(model.cluster(clusterId) ?? { ceph: null }).includes(storage.name),
-      isMarkedOff: isStorageMarkedOff(model, clusterId, storage),
-      areNodesOff:
+      isIntentionallyOff: isStorageIntentionallyOff(model, clusterId, storage),
+      areNodesIntentionallyOff:
         storage.nodes.length > 0 &&
         storage.nodes.every((name) =>
           isIntentionallyOffState(model.index(clusterId).health(model.nodeId(clusterId, name))?.state),
@@ -138,6 +142,6 @@ export function recordHealth(
 }
 
 /** Returns the clock offset of the server that reports a record. */
-export function clockOffsetOf(model: JoinedRecords, id: string): number {
+export function clockOffsetOf(model: RelatedRecordLookup, id: string): number {
   return model.clockOffsetMs(parseFleetId(id)?.connectionId ?? '');
 }

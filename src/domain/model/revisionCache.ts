@@ -4,10 +4,10 @@ import type { ClusterIndex } from './clusterIndex.ts';
 export class RevisionCache<Value> {
   /** Returns the cached value for a key, and computes it if there is none. */
   get(index: ClusterIndex, key: string, compute: () => Value): Value {
-    const known = index.caches.get(this);
+    const cached = index.caches.get(this);
     // Only this cache writes its entry.
-    const values = (known?.revision === index.revision ? known.values : new Map()) as Map<string, Value>;
-    if (values !== known?.values) index.caches.set(this, { revision: index.revision, values });
+    const values = (cached?.revision === index.revision ? cached.values : new Map()) as Map<string, Value>;
+    if (values !== cached?.values) index.caches.set(this, { revision: index.revision, values });
     const value = values.get(key) ?? compute();
     values.set(key, value);
     return value;

@@ -10,7 +10,10 @@ const pollMs = 1_000;
 /**
  * The transitions that report a recovery. Their notifications are dismissed after a delay, because no alarm ends them.
  */
-export const recoveries: ReadonlySet<Notification['transition']> = new Set(['quorumRegained', 'nodeFenced']);
+export const recoveryTransitions: ReadonlySet<Notification['transition']> = new Set([
+  'quorumRegained',
+  'nodeFenced',
+]);
 
 /**
  * Resolves when a notification should be dismissed. One about a problem stays for as long as it applies. One about a
@@ -26,6 +29,6 @@ export async function waitForDismissal(
   let readMs = 0;
   while (isRelevant() && readMs < readingTimeMs) {
     await delay(clock, pollMs);
-    if (recoveries.has(transition) && isUserActive()) readMs += pollMs;
+    if (recoveryTransitions.has(transition) && isUserActive()) readMs += pollMs;
   }
 }

@@ -179,14 +179,14 @@ export class NotificationMonitor implements Disposable {
   }
 
   #recordReport(clusterId: string, due: DueTransition, atMs: number): void {
-    this.#reported.push({ transition: due.transition, clusterId, subject: subjectOf(due), atMs });
+    this.#reported.push({ transition: due.transition, clusterId, subject: deduplicationKey(due), atMs });
   }
 
   #findReport(clusterId: string, due: DueTransition): ReportedTransition | undefined {
     return this.#reported.find(
       (reported) =>
         reported.transition === due.transition &&
-        reported.subject === subjectOf(due) &&
+        reported.subject === deduplicationKey(due) &&
         isSameCluster(this.#options.model, reported.clusterId, clusterId),
     );
   }
@@ -273,6 +273,6 @@ export class NotificationMonitor implements Disposable {
 }
 
 /** Returns the subject of a transition in a form that is the same for all connections. */
-function subjectOf({ subject, alarm }: DueTransition): string {
+function deduplicationKey({ subject, alarm }: DueTransition): string {
   return subject.startsWith('guest:') ? subject.slice(subject.lastIndexOf('/') + 1) : (alarm.subject ?? '');
 }

@@ -6,10 +6,10 @@ import { alarmMessages } from '../alarms/alarmMessages.ts';
 import { combinedImpact, headlineWithAge, staticHeadline } from '../alarms/alarmText.ts';
 import { allClusters, clusterDisplayName } from '../fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../fleet/fleetModel.ts';
-import { taskAddressOf } from '../model/taskAddress.ts';
+import { toTaskReference } from '../model/taskReference.ts';
 import { marginText } from '../states/quorumStates.ts';
 import type { DueTransition } from './clusterTransitions.ts';
-import { recoveries } from './notificationDismissal.ts';
+import { recoveryTransitions } from './notificationDismissal.ts';
 import { notificationMessages as messages } from './notificationMessages.ts';
 import type { Notification, NotificationButton, TransitionName } from './notificationTypes.ts';
 
@@ -37,7 +37,7 @@ export function notificationSeverity(
   transition: TransitionName,
   transitions: readonly DueTransition[],
 ): Pick<Notification, 'severity'> {
-  if (recoveries.has(transition)) return {};
+  if (recoveryTransitions.has(transition)) return {};
   const severities = transitions.map(({ alarm }) => severityOf(alarm));
   const severity = (['critical', 'warning'] as const).find((candidate) => severities.includes(candidate));
   return severity === undefined ? {} : { severity };
@@ -146,19 +146,19 @@ export function notificationButtons({
       { label: alarmMessages.openGuest(), command: 'proxbox.guest.open', argument: first.subject },
       ...status,
     ];
-  const actions = first.alarm.actions.flatMap(({ label, action }) => buttonOf(label, action));
+  const actions = first.alarm.actions.flatMap(({ label, action }) => toNotificationButtons(label, action));
   return rest.length === 0 || first.transition === 'unreachable'
     ? [...status, ...actions.slice(0, 1)]
     : status;
 }
 
-function buttonOf(label: string, action: PageAction): NotificationButton[] {
+function toNotificationButtons(label: string, action: PageAction): NotificationButton[] {
   if (action.kind === 'whatIf') return [{ label, command: 'proxbox.cluster.whatIf', argument: action.id }];
   if (action.kind === 'rollingUpdate')
     return [{ label, command: 'proxbox.rollingUpdate.open', argument: action.id }];
   if (action.kind === 'open' && action.id.startsWith('storage:'))
     return [{ label, command: 'proxbox.cluster.capacity', argument: action.id }];
-  const task = action.kind === 'taskLog' ? taskAddressOf(action.id, action.upid) : null;
+  const task = action.kind === 'taskLog' ? toTaskReference(action.id, action.upid) : null;
   if (task !== null) return [{ label, command: 'proxbox.intent.openTaskLog', argument: task }];
   if (action.kind === 'connection' && action.verb === 'test')
     return [{ label, command: 'proxbox.connection.test', argument: action.connectionId }];

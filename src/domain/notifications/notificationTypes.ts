@@ -6,7 +6,7 @@ import {
   type NotifyingAlarmKind,
   notificationRuleOf,
 } from '../alarms/alarmKinds.ts';
-import type { TaskAddress } from '../model/taskAddress.ts';
+import type { TaskReference } from '../model/taskReference.ts';
 
 /** The types of the editor's alarm notifications, and the rule for each alarm transition. */
 
@@ -59,7 +59,7 @@ export interface NotificationSettings {
 export interface NotificationButton {
   readonly label: string;
   readonly command: string;
-  readonly argument: string | TaskAddress;
+  readonly argument: string | TaskReference;
 }
 
 /** A notification that is ready to be shown. */

@@ -4,7 +4,7 @@ import { drainProgress } from '../../ha/prediction/drainProgress.ts';
 import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
 
 /** Returns the progress of each drain in a cluster, by node name. */
-export function drainsOf(snapshot: ClusterSnapshot): ReadonlyMap<string, DrainProgress> {
+export function drainProgressByNode(snapshot: ClusterSnapshot): ReadonlyMap<string, DrainProgress> {
   return new Map(
     snapshot.nodes
       .filter((node) => isInMaintenance(node) === true)

@@ -9,7 +9,7 @@ import { createFailurePredictor, whatIf } from '../../ha/prediction/whatIf.ts';
 import type { FleetModel } from '../fleet/fleetModel.ts';
 import type { RecoveryPrediction } from '../model/recoveryPrediction.ts';
 import { evaluateFailureTolerance, loadingTolerance, nodesToSimulate } from '../states/failureTolerance.ts';
-import { drainsOf } from './drains.ts';
+import { drainProgressByNode } from './drains.ts';
 import { clusterSnapshotOf } from './modelSnapshot.ts';
 import { PredictionChangeDetector } from './predictionChangeDetector.ts';
 
@@ -120,7 +120,7 @@ export class PredictionMonitor implements Disposable {
     const offlineNodes = this.#model.offlineNodes(clusterId);
     if (offlineNodes.length === 0) return;
     const snapshot = clusterSnapshotOf(this.#model, clusterId);
-    if (snapshot === null || this.#model.errors.firstOf(clusterId) !== null) return;
+    if (snapshot === null || this.#model.errors.firstErrorMessage(clusterId) !== null) return;
     this.#model.attempt(clusterId, 'prediction', () =>
       this.#model.setRecoveryPrediction(clusterId, predictRecovery(snapshot, offlineNodes)),
     );
@@ -131,7 +131,7 @@ export class PredictionMonitor implements Disposable {
     if (!this.isPending(clusterId)) return Promise.resolve();
     if (this.#delayed.delete(clusterId) || !this.#steps.has(clusterId)) {
       this.#steps.get(clusterId)?.dispose();
-      this.#enqueue(clusterId, 0, () => this.#evaluate(clusterId), this.#isStarting(clusterId));
+      this.#enqueue(clusterId, 0, () => this.#evaluate(clusterId), this.#isInStartupPhase(clusterId));
     }
     return new Promise((resolve) => {
       const subscription = this.onDidFinish((id) => {
@@ -159,22 +159,22 @@ export class PredictionMonitor implements Disposable {
     } else if (this.#steps.has(clusterId)) this.#outdated.add(clusterId);
     else {
       this.#delayed.add(clusterId);
-      const isStarting = this.#isStarting(clusterId);
-      const startupDelayMs = this.#isStartingLargeCluster(clusterId) ? loadingDebounceMs : debounceMs;
+      const isStarting = this.#isInStartupPhase(clusterId);
+      const startupDelayMs = this.#isLargeClusterAtStartup(clusterId) ? loadingDebounceMs : debounceMs;
       const delayMs = isStarting ? startupDelayMs : (this.#delays.get(clusterId) ?? debounceMs);
       this.#enqueue(clusterId, delayMs, () => this.#evaluate(clusterId), isStarting);
     }
   }
 
-  #isStarting(clusterId: string): boolean {
+  #isInStartupPhase(clusterId: string): boolean {
     return (
       this.#remainingStartupSimulations.get(clusterId) !== 0 &&
       this.#model.clusterIds().length <= smallFleetSize
     );
   }
 
-  #isStartingLargeCluster(clusterId: string): boolean {
-    return this.#isStarting(clusterId) && this.#model.index(clusterId).ids.ha.size > largeClusterSize;
+  #isLargeClusterAtStartup(clusterId: string): boolean {
+    return this.#isInStartupPhase(clusterId) && this.#model.index(clusterId).ids.ha.size > largeClusterSize;
   }
 
   #enqueue(clusterId: string, delayMs: number, step: () => void, isUrgent = false): void {
@@ -203,7 +203,7 @@ export class PredictionMonitor implements Disposable {
       return;
     }
     this.#records.track(clusterId);
-    this.#model.setDrains(clusterId, drainsOf(snapshot));
+    this.#model.setDrains(clusterId, drainProgressByNode(snapshot));
     this.#model.setRecoveryPrediction(
       clusterId,
       predictRecovery(snapshot, this.#model.offlineNodes(clusterId)),
@@ -225,7 +225,7 @@ export class PredictionMonitor implements Disposable {
     const nodes = nodesToSimulate(snapshot);
     const predictions: WhatIf[] = [];
     const startedMs = this.#clock.monotonicMs();
-    const sliceMs = this.#isStartingLargeCluster(clusterId) ? startupSliceMs : 0;
+    const sliceMs = this.#isLargeClusterAtStartup(clusterId) ? startupSliceMs : 0;
     let predict: ReturnType<typeof createFailurePredictor> | null = null;
     const step = (): void => {
       if (predictions.length === nodes.length) {

@@ -23,7 +23,7 @@ const hiddenStorage: CephStorage = {
 };
 
 /** Returns the storages of the cluster's own Ceph. */
-export function ownStorages({ storages }: Ceph): CephStorage[] {
+export function internalCephStorages({ storages }: Ceph): CephStorage[] {
   return storages.filter(({ isExternal }) => isExternal !== true);
 }
 
@@ -135,7 +135,7 @@ export function degradedState(
 /** Whether Ceph is known to keep serving I/O if any one more node stops. */
 function canLoseNode(ceph: Ceph, offline: readonly string[]): boolean {
   const { monitors, osds, metadataServers } = ceph;
-  const storages = ownStorages(ceph);
+  const storages = internalCephStorages(ceph);
   return (
     osds !== null &&
     storages.length > 0 &&
@@ -199,7 +199,8 @@ export function externalState({ name }: CephStorage): StateView {
  */
 export function cephState(ceph: Ceph, offline: readonly string[], storage?: CephStorage): StateView {
   const [first] = ceph.storages;
-  const external = storage ?? (ceph.status === null && ownStorages(ceph).length === 0 ? first : undefined);
+  const external =
+    storage ?? (ceph.status === null && internalCephStorages(ceph).length === 0 ? first : undefined);
   if (external?.isExternal === true) return externalState(external);
   const blocked = blockedState(ceph, offline, storage === undefined ? undefined : [storage]);
   const [worst, ...others] = [

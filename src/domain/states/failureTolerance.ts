@@ -2,7 +2,7 @@ import { plainText } from '../../base/text.ts';
 import type { Cluster } from '../../contract/model/cluster.ts';
 import type { ResourceOutcome, WhatIf } from '../../contract/model/whatIf.ts';
 import type { StateView } from '../../contract/stateView.ts';
-import { expectedBlocks, reasonsFor } from '../../ha/ceph/ioVerdict.ts';
+import { expectedBlockReasons, reasonsFor } from '../../ha/ceph/ioVerdict.ts';
 import type { ClusterSnapshot } from '../../ha/prediction/clusterSnapshot.ts';
 import { hasMemoryShortage } from '../../ha/prediction/memoryShortage.ts';
 import { failureToleranceMessages as messages } from './failureToleranceMessages.ts';
@@ -91,7 +91,7 @@ export function evaluateFailureTolerance(
       ({ fate: outcome }) => outcome === 'fails' || outcome === 'down' || outcome === 'stuck',
     );
     const { ceph, frozen } = prediction;
-    const reasons = expectedBlocks(ceph);
+    const reasons = expectedBlockReasons(ceph);
     if (reasons.length > 0) {
       const downCount = down.length + frozen.length;
       return [

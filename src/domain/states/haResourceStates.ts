@@ -36,7 +36,7 @@ const startGraceMs = 30_000;
 const startLimitMs = 2 * 60_000;
 
 /** States that describe activity on the node itself. All others are decisions of the HA manager. */
-const reportedByNode: ReadonlySet<string> = new Set([
+const nodeReportedStates: ReadonlySet<string> = new Set([
   'started',
   'request_start',
   'starting',
@@ -72,7 +72,7 @@ export function haResourceState(resource: HaResource, context: ResourceContext):
   // HA only checks the process, which keeps running while the guest is paused or its disk has failed.
   if (resource.state === 'started' && !context.isNodeOffline && context.inactiveStatus != null)
     return guestState({ status: context.inactiveStatus, template: false }, { isNodeOffline: false });
-  return context.isNodeOffline && reportedByNode.has(resource.state)
+  return context.isNodeOffline && nodeReportedStates.has(resource.state)
     ? lastSeenState(reported.label)
     : reported;
 }

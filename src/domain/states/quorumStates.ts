@@ -8,7 +8,7 @@ import { lastKnownState, stateView } from './states.ts';
 /** Maps a cluster's quorum and its quorum device to display states, and formats vote counts. */
 
 /** The part of a cluster that shows whether it has ever been loaded. */
-interface LoadHistory {
+interface ClusterWithFreshness {
   readonly freshness: Pick<Cluster['freshness'], 'lastSuccessMs' | 'consecutiveFailures'>;
 }
 
@@ -45,7 +45,7 @@ export function formatVoteCounts({ votes, expectedVotes, neededVotes }: Quorum):
  * Returns the quorum state of a cluster. Only the flag that Proxmox reports decides whether the cluster is quorate. The
  * calculated votes can add a warning to a quorate cluster, but never make a cluster count as quorate.
  */
-export function quorumState(quorum: Quorum, { freshness }: LoadHistory): StateView {
+export function quorumState(quorum: Quorum, { freshness }: ClusterWithFreshness): StateView {
   switch (quorum.state) {
     case 'quorate': {
       const state = withVotes(quorateState(quorum), quorum);
@@ -140,7 +140,7 @@ function quorateState({ margin, votes, expectedVotes }: Quorum): StateView {
 }
 
 /** Returns the last known quorum state, with the votes but without the margin. Its tone is never healthy. */
-export function lastQuorumState(quorum: Quorum, cluster: LoadHistory): StateView {
+export function lastQuorumState(quorum: Quorum, cluster: ClusterWithFreshness): StateView {
   // The vote counts are meaningless if the cluster has never been loaded.
   if (cluster.freshness.lastSuccessMs === null) return quorumState({ ...quorum, state: 'unknown' }, cluster);
   const state = quorumState(quorum, cluster);

@@ -22,25 +22,32 @@ export interface StorageContext {
   readonly startingNodes: ReadonlySet<string>;
   readonly thresholds: Thresholds;
   /** Whether the storage is marked as intentionally off, and no running guest depends on it. */
-  readonly isMarkedOff?: boolean;
+  readonly isIntentionallyOff?: boolean;
   /** Whether all of its nodes are intentionally off. */
-  readonly areNodesOff?: boolean;
+  readonly areNodesIntentionallyOff?: boolean;
   /** Whether it is on a Ceph pool whose I/O hangs. */
   readonly isBlocked?: boolean;
 }
 
 /** Returns the state of a storage: its usage, whether its nodes can reach it, and the health of its pool. */
 export function storageState(storage: ClusterStorage, context: StorageContext): StateView {
-  const { offlineNodes, thresholds, isMarkedOff = false, areNodesOff = false, isBlocked = false } = context;
+  const {
+    offlineNodes,
+    thresholds,
+    isIntentionallyOff = false,
+    areNodesIntentionallyOff = false,
+    isBlocked = false,
+  } = context;
   const { nodes, silentNodes, usedRatio } = storage;
-  if (areNodesOff) return intentionallyOffState(intentionallyOffMessages.storageNodesExplanation());
+  if (areNodesIntentionallyOff)
+    return intentionallyOffState(intentionallyOffMessages.storageNodesExplanation());
   if (nodes.length > 0 && nodes.every((node) => offlineNodes.has(node)))
     return notReportedState(messages.nodesOffline({ count: nodes.length }));
   const full = fullState(storage, thresholds);
   if (full !== null && !isPreallocated(storage)) return full;
   if (isBlocked) return blockedStorageState;
   const unreported = silentNodes.filter((node) => !offlineNodes.has(node));
-  if (isMarkedOff && unreported.length > 0)
+  if (isIntentionallyOff && unreported.length > 0)
     return intentionallyOffState(intentionallyOffMessages.storageExplanation());
   const problem = unavailableState(storage, context) ?? poolState(storage, thresholds) ?? full;
   if (problem !== null) return problem;
@@ -65,7 +72,7 @@ export interface StorageProblems {
 
 /** Returns whether a storage is nearly full, and whether it is unavailable on a node that should have it. */
 export function storageProblems(storage: ClusterStorage, context: StorageContext): StorageProblems {
-  const isExplained = context.isBlocked === true || context.isMarkedOff === true;
+  const isExplained = context.isBlocked === true || context.isIntentionallyOff === true;
   return {
     full: fullState(storage, context.thresholds),
     unavailable: isExplained ? null : unavailableState(storage, context),

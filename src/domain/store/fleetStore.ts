@@ -12,7 +12,7 @@ import {
   type FleetSnapshot,
 } from '../../contract/model/fleet.ts';
 import { type FleetListName, fleetListNames, type MemberListName } from '../../contract/model/fleetLists.ts';
-import { RetainedRecords, wasRead, withRetainedData } from './retainedRecords.ts';
+import { hasBeenLoaded, RetainedRecords, withRetainedData } from './retainedRecords.ts';
 
 /** Holds the last known records of one server, and applies its snapshots and deltas. */
 
@@ -264,7 +264,7 @@ export class FleetStore {
     this.#retained.clear();
     for (const cluster of clusters) {
       const stored = this.#maps.clusters.get(cluster.id);
-      if (wasRead(cluster) || stored === undefined || !wasRead(stored)) continue;
+      if (hasBeenLoaded(cluster) || stored === undefined || !hasBeenLoaded(stored)) continue;
       const lists = this.#byCluster.get(cluster.key);
       const members = memberLists.flatMap((list) =>
         [...(lists?.[list] ?? [])].map((id): [string, MemberListName] => [id, list]),
@@ -287,7 +287,7 @@ export class FleetStore {
   }
 
   #isRetainedCluster(reported: FleetRecord): reported is Cluster {
-    return 'freshness' in reported && !wasRead(reported) && this.#retained.has(reported.key);
+    return 'freshness' in reported && !hasBeenLoaded(reported) && this.#retained.has(reported.key);
   }
 
   #remove(id: string): boolean {

@@ -4,7 +4,7 @@ import type { MemberListName } from '../../contract/model/fleetLists.ts';
 /** Keeps a server's records after it restarts, until it has loaded each cluster again. */
 
 /** The section that provides the records of each list. */
-const sectionOf: Readonly<Record<MemberListName, SectionName>> = {
+const sectionByList: Readonly<Record<MemberListName, SectionName>> = {
   nodes: 'status',
   groups: 'haGroups',
   rules: 'haRules',
@@ -41,10 +41,10 @@ export class RetainedRecords {
   /** Returns the retained ids that no longer exist, based on the sections that the restarted server has loaded. */
   release(cluster: Cluster): string[] {
     const members = this.#members.get(cluster.key);
-    if (members === undefined || !wasRead(cluster)) return [];
+    if (members === undefined || !hasBeenLoaded(cluster)) return [];
     const removed: string[] = [];
     for (const [id, list] of members) {
-      const section = cluster.sections[sectionOf[list]];
+      const section = cluster.sections[sectionByList[list]];
       if (section.state === 'failed' && section.readAtMs === null) continue;
       members.delete(id);
       removed.push(id);
@@ -55,7 +55,7 @@ export class RetainedRecords {
 }
 
 /** Whether the server has loaded the cluster at least once. */
-export function wasRead(cluster: Cluster): boolean {
+export function hasBeenLoaded(cluster: Cluster): boolean {
   return cluster.freshness.lastSuccessMs !== null;
 }
 

@@ -60,12 +60,12 @@ interface ErrorTemplate {
 /** Describes an error for notifications, banners and tooltips. */
 export function explainFleetError(error: FleetError, context: ErrorContext): ErrorText {
   const template = templateFor(error, context);
-  const owner = plainText(context.clusterName ?? context.connectionName, 60);
+  const sourceName = plainText(context.clusterName ?? context.connectionName, 60);
   const endpoint =
     template.includesEndpoint && error.endpoint !== null ? plainText(error.endpoint, 80) : null;
   // A connection that has no name yet is named after its host, which must not appear twice.
-  const isOwnerTheHost = endpoint !== null && endpoint.replace(/:\d+$/, '') === owner;
-  const source = endpoint === null ? owner : isOwnerTheHost ? endpoint : `${owner}/${endpoint}`;
+  const isNamedAfterHost = endpoint !== null && endpoint.replace(/:\d+$/, '') === sourceName;
+  const source = endpoint === null ? sourceName : isNamedAfterHost ? endpoint : `${sourceName}/${endpoint}`;
   const { connectionId } = context;
   const buttons: ActionButton[] =
     connectionId === undefined

@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import * as z from 'zod';
 import { clusterNameByKey } from '../../domain/fleet/clusterNames.ts';
-import type { TaskAddress } from '../../domain/model/taskAddress.ts';
+import type { TaskReference } from '../../domain/model/taskReference.ts';
 import { formatIntentError } from '../../ui/changes/intentErrors.ts';
 import { taskLogText, taskTitle } from '../../ui/changes/taskLogText.ts';
 import { taskLogScheme } from '../documentSchemes.ts';
@@ -17,7 +17,7 @@ export const taskAddressSchema = z.object({
 });
 
 /** Returns the URI of a task's log. */
-export function taskLogUri(address: TaskAddress): vscode.Uri {
+export function taskLogUri(address: TaskReference): vscode.Uri {
   const { connectionId, cluster, upid } = address;
   return vscode.Uri.from({
     scheme: taskLogScheme,
@@ -42,7 +42,7 @@ export async function readTaskLog(services: Services, { query }: vscode.Uri): Pr
   }
 }
 
-function parseAddress(query: string): TaskAddress | null {
+function parseAddress(query: string): TaskReference | null {
   try {
     return taskAddressSchema.parse(JSON.parse(query));
   } catch {

@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import { plainText } from '../../base/text.ts';
 import type { PageInput } from '../../contract/page.ts';
 import type { PageAction } from '../../contract/panels.ts';
-import { taskAddressOf } from '../../domain/model/taskAddress.ts';
+import { toTaskReference } from '../../domain/model/taskReference.ts';
 import { operationLabels } from '../../domain/text/operationLabels.ts';
 import { guestEdits } from '../../ui/drafts/editActions.ts';
 import { tlsPromptMessages } from '../connections/tlsPromptMessages.ts';
@@ -68,7 +68,7 @@ const commands = {
 } as const satisfies Partial<Record<PageAction['kind'], string>>;
 
 async function openTaskLog({ id, upid }: Extract<PageAction, { kind: 'taskLog' }>): Promise<void> {
-  const address = taskAddressOf(id, upid);
+  const address = toTaskReference(id, upid);
   if (address !== null) await vscode.commands.executeCommand('proxbox.intent.openTaskLog', address);
 }
 

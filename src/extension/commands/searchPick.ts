@@ -5,7 +5,7 @@ import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { type OperationCommand, pickerRejection } from '../../ui/operations/availability.ts';
 import type { OperationRejection } from '../../ui/operations/operationChecks.ts';
 import { AddressSearch } from '../../ui/search/addressSearch.ts';
-import { type SearchHit, type SearchResult, searchInSteps } from '../../ui/search/search.ts';
+import { type SearchHit, type SearchResult, searchIncrementally } from '../../ui/search/search.ts';
 import { acceptedHit, activeIdAfterRefresh, sameHits } from '../../ui/search/searchRefresh.ts';
 import { SearchRunner } from '../../ui/search/searchRunner.ts';
 
@@ -103,7 +103,13 @@ class SearchPick implements Disposable {
     const operation = this.#operation;
     const rejectionFor = (id: string): OperationRejection | null =>
       operation === undefined ? null : pickerRejection(this.#model, id, operation);
-    const steps = searchInSteps(this.#model, query, systemClock.now(), this.#addresses.matches, rejectionFor);
+    const steps = searchIncrementally(
+      this.#model,
+      query,
+      systemClock.now(),
+      this.#addresses.matches,
+      rejectionFor,
+    );
     this.#runner.start(steps, (result) => onResult({ ...result, hint: this.#addresses.hint ?? result.hint }));
   }
 

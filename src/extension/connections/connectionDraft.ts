@@ -1,4 +1,4 @@
-import { pveTokenText } from '../../contract/pveToken.ts';
+import { formatPveToken } from '../../contract/pveToken.ts';
 import type { ConnectionSetting, ProxmoxEndpointSetting } from '../settings/connectionSettings.ts';
 import type { ConnectionSecret } from '../storage/connectionSecrets.ts';
 import { connectionSetupMessages } from './connectionSetupMessages.ts';
@@ -127,7 +127,7 @@ export function draftToSecret(draft: ConnectionDraft): ConnectionSecret | null {
     case 'proxmox':
       return {
         kind: 'proxmox',
-        tokens: { [draft.clusterName]: pveTokenText({ id: draft.tokenId, secret: draft.secret }) },
+        tokens: { [draft.clusterName]: formatPveToken({ id: draft.tokenId, secret: draft.secret }) },
       };
   }
 }

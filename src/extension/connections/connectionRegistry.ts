@@ -152,7 +152,7 @@ export class ConnectionRegistry implements Disposable {
     for (const [id, { setting, opened }] of [...this.#active]) {
       if (desired.get(id)?.kind === setting.kind) continue;
       this.#close(id);
-      opened.end();
+      opened.stopDetachedProcesses();
     }
     for (const [id, setting] of desired) {
       if (this.#active.has(id) && before.get(id) === JSON.stringify(setting)) continue;

@@ -36,7 +36,7 @@ export interface OpenedConnection extends Disposable {
   /** Reconnects with the current secret and keeps the cached data. */
   readonly reloadCredentials: () => void;
   /** Stops the processes that would outlive the window. Call it when the connection is removed or disabled. */
-  readonly end: () => void;
+  readonly stopDetachedProcesses: () => void;
   readonly simulatorAdmin: () => Promise<{ readonly url: string; readonly token: string } | null>;
   /** The users of an embedded aggregator. `null` for a remote one, and before it starts. */
   readonly identities: () => Promise<Identities | null>;
@@ -96,7 +96,7 @@ export function openConnection(setting: ConnectionSetting, options: OpenConnecti
       client.reloadCredentials();
       connection.reconnect();
     },
-    end() {
+    stopDetachedProcesses() {
       if (setting.kind !== 'demo') return;
       import('../demo/sharedDemo.ts')
         .then(({ endDemo }) => endDemo(addressOfDemo(setting, options)))

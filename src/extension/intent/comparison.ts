@@ -47,5 +47,5 @@ export function comparisonText(
   const verdict = session?.plan?.plan_hash === hash ? session?.verdict(Number(index)) : undefined;
   if (session === undefined || verdict === undefined) return `# ${virtualDocumentMessages.planExpired()}\n`;
   const diff = planDiff(verdict, session.plannedClusterName() ?? '');
-  return name?.endsWith(' now.conf') === true ? diff.now : diff.after;
+  return name?.endsWith(' now.conf') === true ? diff.before : diff.after;
 }

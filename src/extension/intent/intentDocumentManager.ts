@@ -139,7 +139,7 @@ export class IntentDocumentManager implements Disposable {
       }
     return {
       document: (address) => this.#acquireForPage(address),
-      port: (connectionId) => createIntentPort(this.#services, connectionId),
+      getIntentPort: (connectionId) => createIntentPort(this.#services, connectionId),
     };
   }
 
@@ -154,7 +154,7 @@ export class IntentDocumentManager implements Disposable {
     return {
       session: intentDocument.session,
       actions: intentDocument.draft?.actions ?? [],
-      compare: (index) => openComparison(intentDocument, index),
+      openDiff: (index) => openComparison(intentDocument, index),
       revealChange: (index) => goToChange(intentDocument, index),
       release: () => {
         this.#keysWithPage.delete(documentKey);

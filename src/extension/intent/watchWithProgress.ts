@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import { systemClock } from '../../base/clock.ts';
 import type { Event } from '../../base/event.ts';
 import { formatDuration } from '../../base/format.ts';
-import type { TaskAddress } from '../../domain/model/taskAddress.ts';
+import type { TaskReference } from '../../domain/model/taskReference.ts';
 import { runStateMessages } from '../../ui/changes/runStateMessages.ts';
 import {
   promptAfterMs,
@@ -19,7 +19,7 @@ export interface WatchedTask {
   readonly label: string;
   readonly ended: Promise<unknown>;
   /** Returns the current Proxmox task, if known. */
-  readonly task: () => TaskAddress | null;
+  readonly task: () => TaskReference | null;
   readonly progress: {
     readonly read: () => { readonly message: string; readonly percent: number };
     readonly onDidChange: Event<void>;

@@ -14,7 +14,7 @@ export const netboxSecretId = '@netbox';
  * Returns the NetBox configuration for a connection's aggregator, or `null` if it should not sync. NetBox objects are
  * matched by cluster name, so if two connections share a cluster name, only the first one syncs.
  */
-export async function netboxInputOf(
+export async function buildNetBoxConfig(
   setting: ProxmoxSetting,
   others: readonly ConnectionSetting[],
   { secrets, logger }: { readonly secrets: ConnectionSecrets; readonly logger: Logger },

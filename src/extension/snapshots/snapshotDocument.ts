@@ -3,7 +3,11 @@ import * as z from 'zod';
 import { toFleetError } from '../../client/clientError.ts';
 import { routes } from '../../contract/routes.ts';
 import { formatFleetError } from '../../domain/text/errorText.ts';
-import { type ComparisonSide, sideName, sideText } from '../../ui/guest/snapshotComparison.ts';
+import {
+  type ComparisonSide,
+  formatConfigForDiff,
+  snapshotDisplayName,
+} from '../../ui/guest/snapshotComparison.ts';
 import type { ActiveConnection } from '../connections/connectionRegistry.ts';
 import { snapshotScheme } from '../documentSchemes.ts';
 import type { Services } from '../services.ts';
@@ -23,7 +27,7 @@ export function snapshotUri(side: ComparisonSide): vscode.Uri {
   const { connectionId, cluster, vmid, snapshot } = side;
   return vscode.Uri.from({
     scheme: snapshotScheme,
-    path: `/${vmid} ${sideName(side).replaceAll('/', ' ')}.conf`,
+    path: `/${vmid} ${snapshotDisplayName(side).replaceAll('/', ' ')}.conf`,
     query: JSON.stringify({ connectionId, cluster, vmid, snapshot }),
   });
 }
@@ -38,7 +42,7 @@ export async function readSnapshotDocument(services: Services, { query }: vscode
   const connectionName = active.setting.name;
   try {
     const { config, error } = await readSide(active, side);
-    if (config !== null) return sideText(config);
+    if (config !== null) return formatConfigForDiff(config);
     return `# ${error === null ? virtualDocumentMessages.configNotReported() : formatFleetError(error, { connectionName })}\n`;
   } catch (error) {
     return `# ${formatFleetError(toFleetError(error), { connectionName })}\n`;

@@ -51,7 +51,7 @@ export class FleetTreeView implements Disposable {
    */
   async reveal(recordId: string): Promise<void> {
     const id = this.#tree.rowOf(recordId);
-    this.#tree.include(id);
+    this.#tree.pinRow(id);
     for (let attempt = 1; attempt <= revealAttempts && this.#tree.row(id) !== undefined; attempt += 1) {
       await this.#view.reveal(this.#provider.element(id), { select: true, focus: true, expand: true });
       if (await this.#waitForSelection(id)) return;

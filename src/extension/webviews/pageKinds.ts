@@ -72,11 +72,11 @@ export const pageKinds = {
     return (pageKey, pageServices) => openUpdatesPage(pageKey, pageServices, poller);
   },
   'proxbox.rollingUpdate': async (sources: PageSources): Promise<OpenPage> => {
-    const [{ openRollingUpdatePage }, port] = await Promise.all([
+    const [{ openRollingUpdatePage }, host] = await Promise.all([
       import('../../ui/rolling/rollingUpdatePage.ts'),
       sources.rolling(),
     ]);
-    return (pageKey, pageServices) => openRollingUpdatePage(pageKey, pageServices, port);
+    return (pageKey, pageServices) => openRollingUpdatePage(pageKey, pageServices, host);
   },
   'proxbox.overview': async (): Promise<OpenPage> =>
     (await import('../../ui/overview/overviewPage.ts')).openOverviewPage,

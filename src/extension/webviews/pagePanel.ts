@@ -18,11 +18,11 @@ import { tabIcon } from './tabIcon.ts';
 /** Connects a page to the webview panel that displays it. */
 
 /** The state that a webview saves. `about` is the page key. */
-const restoredSchema = z.object({ about: z.string().max(2_000) });
+const savedStateSchema = z.object({ about: z.string().max(2_000) });
 
 /** Returns the page key from a restored webview's state, or an empty string if the state is invalid. */
 export function restoredPageKey(state: unknown): string {
-  return restoredSchema.safeParse(state).data?.about ?? '';
+  return savedStateSchema.safeParse(state).data?.about ?? '';
 }
 
 /**

@@ -84,7 +84,7 @@ export class CephIo {
   /** Like {@link afterFailure}, but ignores health checks that this version cannot interpret. */
   redundancyAfterFailure(storage: CephStorage, lost: ReadonlySet<string>): IoVerdict {
     if (storage.isExternal === true) return { io: 'continues', why: externalCaveat(storage) };
-    const bestCase = this.#verdictWithout(storage, (node) => node !== null && lost.has(node));
+    const bestCase = this.#verdictAfterLoss(storage, (node) => node !== null && lost.has(node));
     const { monitors, osds, metadataServers } = this.#ceph;
     const hasUnknownHost = [monitors, osds, metadataServers].some((daemons) =>
       daemons?.some(({ node }) => node === null),
@@ -92,7 +92,7 @@ export class CephIo {
     if (bestCase.io !== 'continues') return bestCase;
     if (
       hasUnknownHost &&
-      this.#verdictWithout(storage, (node) => node === null || lost.has(node)).io !== 'continues'
+      this.#verdictAfterLoss(storage, (node) => node === null || lost.has(node)).io !== 'continues'
     )
       return unknownVerdict(cephMessages.hostsUnknown());
     return ioContinues;
@@ -120,13 +120,13 @@ export class CephIo {
     return status.health !== 'ok' || isUnclean || [...nodes].some((node) => this.dependsOnNodes([node]));
   }
 
-  #verdictWithout(storage: CephStorage, isLost: HostLossPredicate): IoVerdict {
+  #verdictAfterLoss(storage: CephStorage, isLost: HostLossPredicate): IoVerdict {
     const missingStatusReason = explainMissingStatus(this.#ceph);
     return worstVerdict([
       ...(missingStatusReason === null ? [] : [unknownVerdict(missingStatusReason)]),
-      this.#monitorsWithout(isLost),
+      this.#monitorVerdict(isLost),
       this.#storageVerdict(storage, (pools, pool) => pools.afterFailure(pool, isLost)),
-      storage.type === 'cephfs' ? this.#metadataServersWithout(isLost) : ioContinues,
+      storage.type === 'cephfs' ? this.#metadataServerVerdict(isLost) : ioContinues,
     ]);
   }
 
@@ -139,7 +139,7 @@ export class CephIo {
     if (pools === null) return unknownVerdict(cephMessages.notLoaded());
     if (storage.type === 'cephfs' && this.#isFilesystemDown(storage))
       return blockingVerdict(cephMessages.filesystemDown());
-    if (ceph.pools === null) return this.#withoutPoolList(storage, pools);
+    if (ceph.pools === null) return this.#verdictFromStatusOnly(storage, pools);
     if (storage.pools !== null)
       return worstVerdict(
         storage.pools.map((name) => {
@@ -164,7 +164,7 @@ export class CephIo {
   }
 
   /** The status alone can show that a storage blocks, but not that it is safe. */
-  #withoutPoolList(storage: CephStorage, pools: PoolIo): IoVerdict {
+  #verdictFromStatusOnly(storage: CephStorage, pools: PoolIo): IoVerdict {
     const { status } = this.#ceph;
     const hasStates = status !== null && countPgs(status) !== null;
     return worstVerdict([
@@ -199,7 +199,7 @@ export class CephIo {
     };
   }
 
-  #monitorsWithout(isLost: HostLossPredicate): IoVerdict {
+  #monitorVerdict(isLost: HostLossPredicate): IoVerdict {
     const counts = this.#countMonitors(isLost);
     if (counts.total > 0 && counts.left < counts.needed)
       return blockingVerdict(cephMessages.monitorsLoseQuorum(counts));
@@ -208,7 +208,7 @@ export class CephIo {
       : ioContinues;
   }
 
-  #metadataServersWithout(isLost: HostLossPredicate): IoVerdict {
+  #metadataServerVerdict(isLost: HostLossPredicate): IoVerdict {
     const servers = this.#ceph.metadataServers;
     if (servers === null)
       return missingDataVerdict(this.#ceph, 'metadataServers', cephMessages.metadataServersMissing());

@@ -56,7 +56,7 @@ export function isBlockExpected({ io, blockChance }: IoVerdict): boolean {
 }
 
 /** Returns the distinct reasons of the storages whose I/O will block or will probably block, the certain ones first. */
-export function expectedBlocks(ceph: CephPrediction | null): string[] {
+export function expectedBlockReasons(ceph: CephPrediction | null): string[] {
   const expected = ceph && { ...ceph, storages: ceph.storages.filter(isBlockExpected) };
   return [...reasonsFor(expected, 'blocks'), ...reasonsFor(expected, 'unsafe')];
 }
@@ -71,8 +71,10 @@ export function missingDataVerdict(
   part: Ceph['readErrors'][number]['part'],
   reason: string,
 ): IoVerdict {
-  const gap = readErrors.find((candidate) => candidate.part === part);
-  return unknownVerdict(gap === undefined ? reason : `${reason} ${cephMessages.requestFailed(gap)}`);
+  const readError = readErrors.find((candidate) => candidate.part === part);
+  return unknownVerdict(
+    readError === undefined ? reason : `${reason} ${cephMessages.requestFailed(readError)}`,
+  );
 }
 
 const ranks: Readonly<Record<IoVerdict['io'], number>> = { continues: 0, unknown: 1, unsafe: 2, blocks: 3 };

@@ -108,7 +108,7 @@ export class PoolIo {
       return now < 1 ? Math.max(0, (after - now) / (1 - now)) : 1;
     };
     if (left >= minSize)
-      return left === minSize ? this.#withoutSpareCopy(pool, () => chanceOfTooFew(size - 1)) : ioContinues;
+      return left === minSize ? this.#verdictAtMinSize(pool, () => chanceOfTooFew(size - 1)) : ioContinues;
     if (this.#status.isStretchMode && left > 0)
       return unknownVerdict(cephMessages.stretchMode({ pool: name }));
     return verdictForChance(chanceOfTooFew(size), formatTooFew({ pool: name, left, size, needed: minSize }));
@@ -119,14 +119,14 @@ export class PoolIo {
    *
    * @param chanceIfUndersized returns the chance that a group that lacks a copy will have too few.
    */
-  #withoutSpareCopy(pool: CephPool, chanceIfUndersized: () => number): IoVerdict {
+  #verdictAtMinSize(pool: CephPool, chanceIfUndersized: () => number): IoVerdict {
     const pgs = this.#pgs;
     if (pgs === null || pgs.degraded === 0) return ioContinues;
     const check = this.#check('PG_DEGRADED');
     if (check !== undefined && check.listedPgs >= pgs.degraded && !appliesToPool(check, pool))
       return ioContinues;
     // Ignore degraded groups that are explained by down OSDs, because the count of surviving copies covers them.
-    const expectedDegraded = this.#pgsOfPools((candidate, copies) => copies < (candidate.size ?? 0));
+    const expectedDegraded = this.#countPgsInPools((candidate, copies) => copies < (candidate.size ?? 0));
     if (pgs.recovering === 0 && expectedDegraded >= pgs.degraded) return ioContinues;
     const params = { pool: sanitizeName(pool.name) };
     // An outdated copy still counts toward min_size. A copy that is being backfilled does not.
@@ -152,11 +152,13 @@ export class PoolIo {
     const isBelowMinSize = (candidate: CephPool, copies: number): boolean =>
       copies < (candidate.minSize ?? 0);
     const copies = this.#currentCopies.get(pool) ?? null;
-    return copies === null || isBelowMinSize(pool, copies) || this.#pgsOfPools(isBelowMinSize) < inactive;
+    return (
+      copies === null || isBelowMinSize(pool, copies) || this.#countPgsInPools(isBelowMinSize) < inactive
+    );
   }
 
   /** Counts the placement groups of the pools whose current number of copies matches. */
-  #pgsOfPools(matches: (pool: CephPool, copies: number) => boolean): number {
+  #countPgsInPools(matches: (pool: CephPool, copies: number) => boolean): number {
     let count = 0;
     for (const [pool, copies] of this.#currentCopies)
       if (copies !== null && matches(pool, copies)) count += pool.pgCount ?? Number.POSITIVE_INFINITY;

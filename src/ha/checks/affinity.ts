@@ -13,7 +13,7 @@ import { type RuleAnalysis, ruleLabel } from './ruleAnalysis.ts';
 const maxListedNodes = 4;
 
 /** Finds resources that violate a resource affinity rule: together when they must be apart, or the reverse. */
-export function affinityViolations(
+export function findAffinityViolations(
   snapshot: ClusterSnapshot,
   analysis: RuleAnalysis,
   { settled, moving }: ResourceActivity,

@@ -21,7 +21,7 @@ export const minStableMs = 60_000;
  * Finds resources that are not on their preferred node although failback is enabled. Runs only once the cluster has
  * been stable for a while, because HA may still be about to move them.
  */
-export function findNotOnBestNode(
+export function findMisplacedResources(
   { snapshot, nowMs, stableSinceMs }: FindingsInput,
   analysis: RuleAnalysis,
   { settled, moving }: ResourceActivity,

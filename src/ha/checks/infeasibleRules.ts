@@ -25,7 +25,7 @@ const conflictTexts = (check: RuleCheck): ConflictTexts => ({
  * Finds rules that conflict with each other or with the cluster, using the checks of Proxmox VE 9 and the errors that
  * Proxmox reports.
  */
-export function infeasibleRules(snapshot: ClusterSnapshot, { conflicts }: RuleAnalysis): Finding[] {
+export function reportInfeasibleRules(snapshot: ClusterSnapshot, { conflicts }: RuleAnalysis): Finding[] {
   const proxmoxErrors = new Map(
     snapshot.rules
       .filter(isRejected)

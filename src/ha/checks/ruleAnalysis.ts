@@ -1,5 +1,5 @@
 import { type ClusterSnapshot, configOf, isRejected, sectionsOf } from '../prediction/clusterSnapshot.ts';
-import { avoidanceCaveat, avoidsNodes } from '../prediction/nodeChoiceCaveats.ts';
+import { isNegativeNodeAffinityRule, negativeNodeAffinityCaveat } from '../prediction/nodeChoiceCaveats.ts';
 import {
   connectedResources,
   type UninterpretableRule,
@@ -67,8 +67,8 @@ export function analyzeRules(snapshot: ClusterSnapshot): RuleAnalysis {
 
 function negativeNodeAffinityRules({ rules }: ClusterSnapshot): UninterpretableRule[] {
   return rules
-    .filter(avoidsNodes)
-    .map((rule) => ({ id: rule.name, sids: rule.resources, reasons: [avoidanceCaveat(rule)] }));
+    .filter(isNegativeNodeAffinityRule)
+    .map((rule) => ({ id: rule.name, sids: rule.resources, reasons: [negativeNodeAffinityCaveat(rule)] }));
 }
 
 /** Returns the rule with this ID as a finding subject, or the group if the rule represents one. */

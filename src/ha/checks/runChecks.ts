@@ -1,17 +1,17 @@
 import type { SectionName } from '../../contract/model/cluster.ts';
 import type { HiddenDataKind } from '../../contract/model/missingPrivilege.ts';
-import { affinityViolations } from './affinity.ts';
-import { findNotOnBestNode } from './bestNode.ts';
+import { findAffinityViolations } from './affinity.ts';
+import { findMisplacedResources } from './bestNode.ts';
 import { checkDisarmedTooLong, checkTwoVotes } from './clusterChecks.ts';
 import type { CheckResult, Finding, FindingSeverity, FindingsInput } from './finding.ts';
-import { infeasibleRules } from './infeasibleRules.ts';
+import { reportInfeasibleRules } from './infeasibleRules.ts';
 import { explainHiddenData } from './missingPrivileges.ts';
 import { explainMissingSection, notCheckedFinding, staleReasonMessages } from './notChecked.ts';
 import { findUnknownGroups, findUnknownGuests, findUnknownNodes } from './references.ts';
 import { classifyResources } from './resourceActivity.ts';
 import { analyzeRules } from './ruleAnalysis.ts';
-import { findSingleNodeRestrictions, outsideStrictNodes } from './strictNodes.ts';
-import { unmanagedGuests } from './unmanagedGuests.ts';
+import { findSingleNodeRestrictions, findStrictRuleViolations } from './strictNodes.ts';
+import { findUnmanagedGuests } from './unmanagedGuests.ts';
 
 /** The entry point of the HA configuration checks. */
 
@@ -63,12 +63,12 @@ function checkGroups(input: FindingsInput): CheckGroup[] {
       find: () => {
         const analysis = analyzeRules(snapshot);
         const activity = classifyResources(snapshot);
-        const bestNodeResult = findNotOnBestNode(input, analysis, activity);
+        const bestNodeResult = findMisplacedResources(input, analysis, activity);
         return {
           findings: [
-            ...infeasibleRules(snapshot, analysis),
-            ...outsideStrictNodes(snapshot, analysis, activity),
-            ...affinityViolations(snapshot, analysis, activity),
+            ...reportInfeasibleRules(snapshot, analysis),
+            ...findStrictRuleViolations(snapshot, analysis, activity),
+            ...findAffinityViolations(snapshot, analysis, activity),
             ...bestNodeResult.findings,
             ...findSingleNodeRestrictions(snapshot, analysis),
           ],
@@ -90,7 +90,7 @@ function checkGroups(input: FindingsInput): CheckGroup[] {
     {
       requiredSections: ['resources', 'haResources', 'haStatus'],
       requiredVisibleData: ['guests'],
-      find: () => unmanagedGuests(snapshot),
+      find: () => findUnmanagedGuests(snapshot),
     },
   ];
 }

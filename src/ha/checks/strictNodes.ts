@@ -8,7 +8,7 @@ import type { ResourceActivity } from './resourceActivity.ts';
 import { type RuleAnalysis, ruleLabel, ruleSubject } from './ruleAnalysis.ts';
 
 /** Finds running resources on nodes that their strict rule or restricted group does not allow. */
-export function outsideStrictNodes(
+export function findStrictRuleViolations(
   snapshot: ClusterSnapshot,
   analysis: RuleAnalysis,
   { settled }: ResourceActivity,

@@ -6,7 +6,7 @@ import { formatNames } from './formatNames.ts';
 import { missingDataMessages } from './missingDataMessages.ts';
 
 /** Finds running guests that are not managed by HA, on clusters that use HA for other guests. */
-export function unmanagedGuests(snapshot: ClusterSnapshot): CheckResult {
+export function findUnmanagedGuests(snapshot: ClusterSnapshot): CheckResult {
   const emptyResult: CheckResult = { findings: [], unknowns: [] };
   const usesHa = snapshot.resources.some(
     ({ configured, requestState }) => configured !== false && requestState !== 'ignored',

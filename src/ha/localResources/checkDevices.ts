@@ -3,7 +3,7 @@ import { mappingId } from '../../contract/model/nodeCapabilities.ts';
 import { localResourceMessages as messages } from './localResourceMessages.ts';
 import {
   finding,
-  isVisible,
+  isVisibleToToken,
   type PlacementFinding,
   type PlacementNode,
   type PlacementQuery,
@@ -58,7 +58,7 @@ function checkMapped(key: string, mapping: string, query: PlacementQuery): Place
       findings.push(finding('blocker', 'device', messages.mappingBlocksLiveMigration(params)));
   }
   if (entryOf(target) !== undefined) return findings;
-  return target.mappings != null && isVisible(query, (node) => entryOf(node) !== undefined)
+  return target.mappings != null && isVisibleToToken(query, (node) => entryOf(node) !== undefined)
     ? [...findings, finding('blocker', 'mapping', messages.mappingAbsent(params))]
     : [...findings, finding('unknown', 'mapping', messages.mappingMayBeAbsent(params))];
 }

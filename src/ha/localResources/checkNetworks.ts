@@ -1,7 +1,7 @@
 import { localResourceMessages as messages } from './localResourceMessages.ts';
 import {
   finding,
-  isVisible,
+  isVisibleToToken,
   type PlacementFinding,
   type PlacementNode,
   type PlacementQuery,
@@ -21,7 +21,10 @@ export function checkNetworks(query: PlacementQuery): PlacementFinding[] {
     if (target.bridges === null) return finding('unknown', 'bridge', messages.bridgesMissing(params));
     if (target.inactiveBridges?.includes(bridge) === true)
       return mode === 'create' ? [] : finding('unknown', 'bridge', messages.bridgeInactive(params));
-    return isVisible(query, (node) => isActive(node) || node.inactiveBridges?.includes(bridge) === true)
+    return isVisibleToToken(
+      query,
+      (node) => isActive(node) || node.inactiveBridges?.includes(bridge) === true,
+    )
       ? finding('blocker', 'bridge', messages.bridgeAbsent(params))
       : finding('unknown', 'bridge', messages.bridgeHidden(params));
   });

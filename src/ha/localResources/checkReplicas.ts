@@ -16,7 +16,7 @@ export function checkReplicas(query: PlacementQuery): PlacementFinding[] {
   if (query.mode !== 'recover') return [];
   const local = (query.guest.requirements?.storages ?? []).filter(isLocalDisk);
   if (local.length === 0) return [];
-  const problems = local.flatMap((storage) => checkCopy(storage, query) ?? []);
+  const problems = local.flatMap((storage) => checkStorageReplica(storage, query) ?? []);
   if (problems.length > 0) return problems;
   const storages = local.map(({ name }) => name).join(', ');
   const lossMs = dataLossMs(query);
@@ -46,7 +46,7 @@ export function isLocalDisk({ shared, use }: GuestStorage): boolean {
 
 /** Returns whether the target has a completed copy of all of the guest's disks on a storage. */
 export function isReplicatedTo(storage: GuestStorage, query: PlacementQuery): boolean {
-  return checkCopy(storage, query) === null;
+  return checkStorageReplica(storage, query) === null;
 }
 
 /** Returns the guest's replication job to the target. Proxmox allows only one. */
@@ -55,7 +55,10 @@ export function replicaOnTarget({ guest, target }: PlacementQuery) {
 }
 
 /** Returns why the target may lack a copy of the guest's disks on a storage, or `null` if it has one. */
-function checkCopy({ name, skipsReplication }: GuestStorage, query: PlacementQuery): PlacementFinding | null {
+function checkStorageReplica(
+  { name, skipsReplication }: GuestStorage,
+  query: PlacementQuery,
+): PlacementFinding | null {
   const { guest, source, target } = query;
   const targetParams = { storage: name, node: target.name };
   const sourceParams = { storage: name, node: source?.name ?? messages.unknownSourceNode() };

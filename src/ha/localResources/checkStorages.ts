@@ -4,7 +4,7 @@ import { isLocalDisk, isReplicatedTo } from './checkReplicas.ts';
 import { localResourceMessages as messages } from './localResourceMessages.ts';
 import {
   finding,
-  isVisible,
+  isVisibleToToken,
   type PlacementFinding,
   type PlacementNode,
   type PlacementQuery,
@@ -76,7 +76,7 @@ function missingStorageFinding(
 ): PlacementFinding {
   const params = { storage: name, node: query.target.name };
   if (query.target.storages == null) return finding('unknown', 'storage', messages.storagesMissing(params));
-  return isVisible(query, (node) => storageOf(node, name) !== undefined)
+  return isVisibleToToken(query, (node) => storageOf(node, name) !== undefined)
     ? finding('blocker', 'storage', storageAbsentMessages[use](params))
     : finding('unknown', 'storage', messages.storageHidden(params));
 }

@@ -124,7 +124,7 @@ export function finding(
  * these lists by privileges that are the same on all nodes. Always `true` in `create` mode, where a hidden object is as
  * unusable as a missing one.
  */
-export function isVisible(
+export function isVisibleToToken(
   { mode, nodes }: PlacementQuery,
   isListed: (node: PlacementNode) => boolean,
 ): boolean {

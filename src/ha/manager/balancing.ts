@@ -40,7 +40,7 @@ export class LoadBalancer {
       this.#imbalancedRounds = 0;
       return;
     }
-    const imbalance = scheduler.imbalanceOf(scheduler.loadsForBalance());
+    const imbalance = scheduler.imbalanceOf(scheduler.loadsForRebalancing());
     if (imbalance <= settings.threshold) {
       this.#imbalancedRounds = 0;
       return;
@@ -67,8 +67,8 @@ function chooseCandidate(round: Round, scheduler: LoadScheduler): Candidate | nu
   const choose = methods.get(round.settings.method);
   if (choose === undefined) return null;
   const candidates: Candidate[] = [];
-  for (const bundle of bundlesOf(round)) {
-    const loads = bundle.members.map((sid) => scheduler.liveLoadOn(sid, bundle.source));
+  for (const bundle of buildBundles(round)) {
+    const loads = bundle.members.map((sid) => scheduler.currentLoadOn(sid, bundle.source));
     const knownLoads = loads.filter((load) => load !== null);
     if (knownLoads.length !== loads.length) {
       round.env.warn();
@@ -109,7 +109,7 @@ function isBetter(a: Candidate, b: Candidate): boolean {
 }
 
 function evaluateMove(scheduler: LoadScheduler, bundle: Bundle, target: string, load: Load): Candidate {
-  const loads = scheduler.loadsForBalance();
+  const loads = scheduler.loadsForRebalancing();
   const sourceLoad = loads.get(bundle.source) ?? { cpu: 0, mem: 0 };
   loads.set(bundle.source, {
     cpu: Math.max(0, sourceLoad.cpu - load.cpu),
@@ -124,7 +124,7 @@ function evaluateMove(scheduler: LoadScheduler, bundle: Bundle, target: string, 
   };
 }
 
-function bundlesOf(round: Round): Bundle[] {
+function buildBundles(round: Round): Bundle[] {
   const { records, rules, usage } = round;
   const bundles = new Map<string, Bundle>();
   for (const sid of round.sids) {

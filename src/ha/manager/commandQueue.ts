@@ -2,7 +2,7 @@ import type { Round } from './managerState.ts';
 
 /** Processes the queued CRM commands: moves, stops, maintenance and disarming. */
 export function processQueue(round: Round): void {
-  for (const text of round.env.takeQueue()) processCommand(round, text);
+  for (const text of round.env.takeQueuedCommands()) processCommand(round, text);
 }
 
 function processCommand(round: Round, text: string): void {

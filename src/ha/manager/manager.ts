@@ -59,7 +59,7 @@ export class Manager {
     const online = env.onlineNodes();
     const hasNodeSetChanged =
       sortedKeys(record.node_status).join(' ') !== [...online.keys()].sort(compareCodeUnits).join(' ');
-    const { modes, results } = this.#readLocalManagers();
+    const { modes, results } = this.#readLrmRecords();
     updateNodeStatuses(env, record, online, modes, this.#lastSeen);
     const ownStatus = record.node_status[env.node];
     if (ownStatus !== 'online' && ownStatus !== 'maintenance') return;
@@ -109,7 +109,7 @@ export class Manager {
     this.#env.writeManager(this.#record);
   }
 
-  #readLocalManagers(): {
+  #readLrmRecords(): {
     readonly modes: ReadonlyMap<string, LrmMode>;
     readonly results: ReadonlyMap<string, JobResult>;
   } {

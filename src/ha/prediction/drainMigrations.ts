@@ -45,7 +45,9 @@ export class DrainMigrations {
       if (topic === 'cpu') this.risks.push(readinessMessages.migrationRisk({ sid, risk: text }));
     const predicted = predictMigration(outcome, to, verdict, blockedOutcome);
     const hasProblem = verdict.isPossible !== true || verdict.warnings.length > 0;
-    return !hasProblem || blockedOutcome === 'stays' ? predicted : this.withOtherNodes(predicted, round, to);
+    return !hasProblem || blockedOutcome === 'stays'
+      ? predicted
+      : this.withAlternativeTargets(predicted, round, to);
   }
 
   /**
@@ -53,7 +55,11 @@ export class DrainMigrations {
    *
    * @param selected the node that HA selects, if there is one.
    */
-  withOtherNodes(outcome: ResourceOutcome, round: SimulatedRound, selected?: string): ResourceOutcome {
+  withAlternativeTargets(
+    outcome: ResourceOutcome,
+    round: SimulatedRound,
+    selected?: string,
+  ): ResourceOutcome {
     const { sid, fate, why: reason } = outcome;
     const others = round.usableNodes.filter(
       (node) => node !== selected && this.#canMigrate(sid, node, round),

@@ -34,8 +34,8 @@ export function explainPlacement(reportedSnapshot: ClusterSnapshot, sid: string)
     resources: reportedSnapshot.resources.filter(({ configured }) => configured !== false),
   };
   const { cluster } = snapshot;
-  const gaps = missingOrStaleInputs(snapshot);
-  const unknowns = [...gaps, ...nodeChoiceCaveats(snapshot)];
+  const inputCaveats = missingOrStaleInputs(snapshot);
+  const unknowns = [...inputCaveats, ...nodeChoiceCaveats(snapshot)];
   const resource = snapshot.resources.find((candidate) => candidate.sid === sid);
   const round = new SimulatedRound(reportedServices(snapshot), availableNodes(snapshot));
   const nodeCandidates = findCandidates(round, sid);
@@ -87,11 +87,11 @@ export function explainPlacement(reportedSnapshot: ClusterSnapshot, sid: string)
   const best = bestNode(facts);
   if (best.isUnknown)
     unknowns.push(explanationMessages.bestNodeUnknown({ nodes: nodeCandidates.candidates.join(', ') }));
-  const { answer, movement, outlook } = movementOf(facts);
+  const { answer, movement, outlook } = predictMovement(facts);
   return {
     ...base,
     // Missing data could prevent or require a move, so the movement is unknown.
-    ...(gaps.length > 0
+    ...(inputCaveats.length > 0
       ? {
           answer: explanationMessages.basedOnPartialData({ explanation: answer }),
           movement: 'unknown',
@@ -135,7 +135,7 @@ function bestNode({ snapshot, round, resource: { sid }, nodeCandidates }: Placem
 
 type Movement = Pick<PlacementExplanation, 'answer' | 'movement' | 'outlook'>;
 
-function movementOf(facts: PlacementFacts): Movement {
+function predictMovement(facts: PlacementFacts): Movement {
   const { snapshot, resource } = facts;
   const { sid, node, crmState } = resource;
   const params = { sid, node: node ?? '' };

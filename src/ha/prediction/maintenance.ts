@@ -32,17 +32,17 @@ export function maintenanceReadiness(reportedSnapshot: ClusterSnapshot, node: st
     ...reportedSnapshot,
     resources: reportedSnapshot.resources.filter(({ configured }) => configured !== false),
   };
-  const gaps = [
+  const inputCaveats = [
     ...nodeCaveats(snapshot, node),
     ...missingOrStaleInputs(snapshot),
     ...guestCaveats(snapshot.guests.filter((guest) => guest.node === node)),
   ];
   const localResources = new LocalResourceChecker(snapshot);
   const migrations = new DrainMigrations(localResources, snapshot);
-  const { outcomes, isStable, ignoredRules } = outcomesOf(snapshot, node, migrations);
-  if (!isStable) gaps.push(predictionMessages.endlessMoves());
+  const { outcomes, isStable, ignoredRules } = predictOutcomes(snapshot, node, migrations);
+  if (!isStable) inputCaveats.push(predictionMessages.endlessMoves());
   const quorum = quorumAfter(snapshot, new Set([node]));
-  if (quorum.holds === null) gaps.push(missingDataMessages.votesIncomplete());
+  if (quorum.holds === null) inputCaveats.push(missingDataMessages.votesIncomplete());
   const remainingGuests = findRemainingGuests(snapshot, node, outcomes);
   // A drain also migrates the guests that HA leaves behind.
   const departingGuests = [
@@ -54,8 +54,8 @@ export function maintenanceReadiness(reportedSnapshot: ClusterSnapshot, node: st
   );
   const outage = createOutagePredictor(snapshot)([node], migrated);
   const unknowns = [
-    ...gaps,
-    ...outage.unknowns,
+    ...inputCaveats,
+    ...outage.caveats,
     ...nodeChoiceCaveats(snapshot),
     ...startCaveats(outcomes, localResources),
   ];
@@ -78,7 +78,7 @@ export function maintenanceReadiness(reportedSnapshot: ClusterSnapshot, node: st
       ? []
       : violatedRules(snapshot, outcomes, ignoredRules),
   };
-  return { ...facts, ...evaluateReadiness(facts, snapshot, gaps.length === 0, migrations) };
+  return { ...facts, ...evaluateReadiness(facts, snapshot, inputCaveats.length === 0, migrations) };
 }
 
 function nodeCaveats({ nodes, cluster }: ClusterSnapshot, name: string): string[] {
@@ -90,7 +90,7 @@ function nodeCaveats({ nodes, cluster }: ClusterSnapshot, name: string): string[
 }
 
 /** Returns the outcome for every HA resource, ordered by ID. */
-function outcomesOf(
+function predictOutcomes(
   snapshot: ClusterSnapshot,
   node: string,
   migrations: DrainMigrations,
@@ -131,7 +131,7 @@ function outcomesOf(
       const to = round.records[sid]?.node ?? null;
       if (to === from || to === null)
         return isOnNode && round.records[sid]?.state === 'started' && isRequestedToRun(resource)
-          ? migrations.withOtherNodes(
+          ? migrations.withAlternativeTargets(
               { ...base, fate: 'stuck', why: explainNoEligibleNode(snapshot, sid, round) },
               round,
             )

@@ -13,7 +13,7 @@ export function nodeChoiceCaveats(snapshot: ClusterSnapshot): string[] {
   return [
     ...loadCaveats(snapshot),
     ...failbackCaveats(snapshot),
-    ...snapshot.rules.filter(avoidsNodes).map(avoidanceCaveat),
+    ...snapshot.rules.filter(isNegativeNodeAffinityRule).map(negativeNodeAffinityCaveat),
   ];
 }
 
@@ -21,11 +21,11 @@ export function nodeChoiceCaveats(snapshot: ClusterSnapshot): string[] {
  * Returns whether this is an enabled negative node affinity rule (Proxmox VE 9.2). Such rules are parsed, but their
  * effect is not fully modeled.
  */
-export function avoidsNodes({ disabled, kind, affinity }: HaRule): boolean {
+export function isNegativeNodeAffinityRule({ disabled, kind, affinity }: HaRule): boolean {
   return disabled !== true && kind === 'nodeAffinity' && affinity === 'negative';
 }
 
 /** Returns the caveat for a negative node affinity rule. */
-export function avoidanceCaveat({ name }: HaRule): string {
+export function negativeNodeAffinityCaveat({ name }: HaRule): string {
   return missingDataMessages.avoidanceUnsupported({ rule: sanitizeName(name) });
 }

@@ -111,9 +111,9 @@ function outcomeOf(
     return isIgnored(resource)
       ? { ...base, fate: 'stays', why: null }
       : { ...base, fate: 'unknown', why: predictionMessages.stateMissing() };
-  const isLost = node !== null && failedNodes.has(node);
+  const isOnFailedNode = node !== null && failedNodes.has(node);
   if (record.state === 'recovery') {
-    if (!isLost) return { ...base, fate: 'stays', why: predictionMessages.alreadyInRecovery() };
+    if (!isOnFailedNode) return { ...base, fate: 'stays', why: predictionMessages.alreadyInRecovery() };
     if (isExpectedToRun(resource) === false)
       return { ...base, fate: 'stays', why: predictionMessages.stoppedNotReassigned() };
     return { ...base, fate: 'stuck', why: explainNoEligibleNode(snapshot, sid, round) };
@@ -125,7 +125,7 @@ function outcomeOf(
       ? { ...base, fate: 'recovers', to, why: null }
       : { ...base, fate: 'takenOver', to, why: predictionMessages.reassignedStopped() };
   }
-  if (isLost)
+  if (isOnFailedNode)
     return { ...base, fate: 'stays', why: predictionMessages.notMovedInState({ state: record.state }) };
   if (record.node === node) return { ...base, fate: 'stays', why: null };
   const isOnMaintenanceNode = snapshot.nodes.some(

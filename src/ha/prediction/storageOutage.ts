@@ -17,10 +17,10 @@ export interface StorageOutage {
   readonly ceph: CephPrediction | null;
   readonly frozen: FrozenGuest[];
   /** One sentence for each missing input. */
-  readonly unknowns: readonly string[];
+  readonly caveats: readonly string[];
 }
 
-const noOutage: StorageOutage = { ceph: null, frozen: [], unknowns: [] };
+const noOutage: StorageOutage = { ceph: null, frozen: [], caveats: [] };
 
 type Snapshot = Pick<ClusterSnapshot, 'cluster' | 'nodes' | 'guests'>;
 
@@ -69,7 +69,7 @@ export function createOutagePredictor({
         storages: verdicts.map(({ storage, ...verdict }) => ({ name: storage.name, ...verdict })),
       },
       frozen: guestsFrozenBy(blockedStorages),
-      unknowns: [
+      caveats: [
         ...new Set(verdicts.flatMap(({ io, why }) => (io === 'blocks' ? [] : (why ?? [])))),
         ...describeFrozen(guestsFrozenBy(likelyBlockedStorages), storageOutageMessages.guestsProbablyFreeze),
         ...(uncertainCount === 0

@@ -74,7 +74,7 @@ export function timelineOf({
   const fencedNodes = failedNodes.filter((name) => outcomesOnFailedNodes.some(({ from }) => from === name));
   if (fencedNodes.length === 0)
     return [...initialEvents, { atS: 0, text: failoverStepMessages.timelineNothingToRecover() }, ...takeover];
-  const recoveryAtS = isMasterLost ? recoveryTimeAfterTakeoverSeconds : recoveryTimeSeconds;
+  const recoveryAtSeconds = isMasterLost ? recoveryTimeAfterTakeoverSeconds : recoveryTimeSeconds;
   return [
     ...initialEvents,
     ...takeover,
@@ -84,7 +84,7 @@ export function timelineOf({
     },
     ...outcomeSummaries.flatMap(({ applies, format }) => {
       const count = outcomesOnFailedNodes.filter(applies).length;
-      return count === 0 ? [] : [{ atS: recoveryAtS, text: format({ count }) }];
+      return count === 0 ? [] : [{ atS: recoveryAtSeconds, text: format({ count }) }];
     }),
   ];
 }

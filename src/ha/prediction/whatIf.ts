@@ -37,10 +37,10 @@ export function createFailurePredictor(
   reportedSnapshot: ClusterSnapshot,
 ): (failedNodes: readonly string[]) => WhatIf {
   const { cluster } = reportedSnapshot;
-  const isSplit = isQuoratePartition(reportedSnapshot);
+  const isPartitioned = isQuoratePartition(reportedSnapshot);
   const snapshot: ClusterSnapshot = {
     ...reportedSnapshot,
-    cluster: isSplit ? { ...cluster, quorum: { ...cluster.quorum, state: 'quorate' } } : cluster,
+    cluster: isPartitioned ? { ...cluster, quorum: { ...cluster.quorum, state: 'quorate' } } : cluster,
     // HA does not recover a resource that is being removed.
     resources: reportedSnapshot.resources.filter(({ configured }) => configured !== false),
   };
@@ -51,7 +51,7 @@ export function createFailurePredictor(
     services,
     localResources: new LocalResourceChecker(snapshot),
     inputCaveats: [
-      ...(isSplit ? [predictionMessages.networkSplit()] : []),
+      ...(isPartitioned ? [predictionMessages.networkSplit()] : []),
       ...missingInputs(snapshot),
       ...(snapshot.resources.length > 0 && snapshot.cluster.master.state === 'unknown'
         ? [missingDataMessages.masterMissing()]
@@ -122,7 +122,7 @@ function predict(prepared: PreparedSnapshot, nodeNames: readonly string[]): What
     .filter(({ fate }) => fate !== 'stays')
     .map((outcome) => applyOutage(outcome, localResources.guestOf(outcome.sid), outage));
   const affected = new Set([...outcomes, ...outage.frozen].map(({ sid }) => sid));
-  unknowns.push(...outage.unknowns, ...(recovery?.caveats ?? []), ...startCaveats(outcomes, localResources));
+  unknowns.push(...outage.caveats, ...(recovery?.caveats ?? []), ...startCaveats(outcomes, localResources));
   return {
     cluster: snapshot.cluster.key,
     lost: failedNodes,

@@ -68,11 +68,11 @@ export function rulesOfGroups(
 }
 
 /** Groups positive rules that share a service. Each rule joins the earliest group that it overlaps. */
-export function groupPositives(rules: readonly ResourceAffinityRule[]): ResourceAffinityRule[][] {
-  const smallest = (rule: ResourceAffinityRule): string =>
+export function groupPositiveRules(rules: readonly ResourceAffinityRule[]): ResourceAffinityRule[][] {
+  const firstSid = (rule: ResourceAffinityRule): string =>
     [...rule.resources].sort(compareCodeUnits)[0] ?? '';
   const ordered = [...rules].sort(
-    (a, b) => compareCodeUnits(smallest(a), smallest(b)) || compareCodeUnits(a.id, b.id),
+    (a, b) => compareCodeUnits(firstSid(a), firstSid(b)) || compareCodeUnits(a.id, b.id),
   );
   const groups: ResourceAffinityRule[][] = [];
   /** The index of the first group that contains each resource. */

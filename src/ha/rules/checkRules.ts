@@ -1,6 +1,6 @@
 import {
   type AffinityRule,
-  groupPositives,
+  groupPositiveRules,
   isNegative,
   isPositive,
   type NodeAffinityRule,
@@ -48,7 +48,7 @@ export function findConflicts(rules: readonly AffinityRule[], nodeCount: number)
     ...new Set([...resources].flatMap((sid) => rulesByResource.get(sid) ?? [])),
   ];
   const hasNodeRule = (sid: string): boolean => rulesByResource.has(sid);
-  const conflicts = severalNodeRules(rulesByResource);
+  const conflicts = findOverlappingNodeRules(rulesByResource);
 
   for (const rule of rules) {
     if (rule.kind !== 'resource') continue;
@@ -67,7 +67,7 @@ export function findConflicts(rules: readonly AffinityRule[], nodeCount: number)
 
   const negatives = rules.filter(isNegative);
   const negativesByResource = byResource(negatives);
-  for (const group of groupPositives(rules.filter(isPositive))) {
+  for (const group of groupPositiveRules(rules.filter(isPositive))) {
     const union = new Set(group.flatMap(({ resources }) => [...resources]));
     for (const negative of new Set([...union].flatMap((sid) => negativesByResource.get(sid) ?? []))) {
       const sharedSids = [...negative.resources].filter((sid) => union.has(sid));
@@ -105,7 +105,9 @@ function byResource<Rule extends AffinityRule>(rules: readonly Rule[]): Map<stri
 }
 
 /** Returns one conflict per set of overlapping rules, regardless of how many services they share. */
-function severalNodeRules(rulesByResource: ReadonlyMap<string, readonly NodeAffinityRule[]>): RuleConflict[] {
+function findOverlappingNodeRules(
+  rulesByResource: ReadonlyMap<string, readonly NodeAffinityRule[]>,
+): RuleConflict[] {
   const ruleIndexes = new Map<NodeAffinityRule, number>();
   const bySet = new Map<string, { rules: readonly NodeAffinityRule[]; resources: string[] }>();
   for (const [sid, rules] of rulesByResource) {

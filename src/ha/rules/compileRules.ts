@@ -1,7 +1,7 @@
 import type { ServiceConfig } from '../haRecords.ts';
 import {
   type AffinityRule,
-  groupPositives,
+  groupPositiveRules,
   intersects,
   isNegative,
   isPositive,
@@ -71,7 +71,7 @@ export function compileFeasible(feasible: readonly AffinityRule[], nodes: readon
 }
 
 function mergePositives(rules: readonly ResourceAffinityRule[]): ResourceAffinityRule[] {
-  return groupPositives(rules).map(
+  return groupPositiveRules(rules).map(
     (group): ResourceAffinityRule => ({
       kind: 'resource',
       id: group.map(({ id }) => id).join('+'),

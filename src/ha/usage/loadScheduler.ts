@@ -137,7 +137,7 @@ export class LoadScheduler implements Scheduler {
   }
 
   /** Returns the node loads that automatic rebalancing uses. */
-  loadsForBalance(): Map<string, Load> {
+  loadsForRebalancing(): Map<string, Load> {
     return this.mode === 'static' ? this.#loadsForPlacement() : new Map(this.#base);
   }
 
@@ -152,7 +152,7 @@ export class LoadScheduler implements Scheduler {
   }
 
   /** Returns a service's current usage, or `null` if it is not on this node or is moving. */
-  liveLoadOn(sid: string, node: string): Load | null {
+  currentLoadOn(sid: string, node: string): Load | null {
     const entry = this.#entries.get(sid);
     if (entry === undefined || entry.nodes.length > 1 || entry.nodes[0] !== node) return null;
     return entry.metrics.currentUsage;

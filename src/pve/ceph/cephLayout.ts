@@ -1,4 +1,4 @@
-import { isJsonObject, readFlag, readKeyText, readNumber, readText } from '../values.ts';
+import { isJsonObject, readFlag, readNonEmptyText, readNumber, readText } from '../values.ts';
 import { parseEveryRow } from './cephStatus.ts';
 
 /** Parsers for the lists below `/nodes/{node}/ceph`. Each returns `null` if the response is malformed. */
@@ -31,10 +31,14 @@ function parseChildren(children: unknown, buckets: readonly CrushBucket[]): PveO
   const osds: PveOsd[] = [];
   for (const child of children) {
     if (!isJsonObject(child)) return null;
-    const [id, name, type] = [readNumber(child.id), readKeyText(child.name), readKeyText(child.type)];
+    const [id, name, type] = [
+      readNumber(child.id),
+      readNonEmptyText(child.name),
+      readNonEmptyText(child.type),
+    ];
     if (id === null || name === null || type === null) return null;
     if (type === 'osd') {
-      const status = readKeyText(child.status);
+      const status = readNonEmptyText(child.status);
       if (status === null) return null;
       osds.push({
         id,
@@ -43,7 +47,7 @@ function parseChildren(children: unknown, buckets: readonly CrushBucket[]): PveO
           readFlag(child.in) !== false &&
           readNumber(child.reweight) !== 0 &&
           readNumber(child.crush_weight) !== 0,
-        deviceClass: readKeyText(child.device_class),
+        deviceClass: readNonEmptyText(child.device_class),
         buckets,
       });
       continue;
@@ -69,7 +73,7 @@ export interface PveCephPool {
 /** Parses `GET /nodes/{node}/ceph/pool`. */
 export function parseCephPools(data: unknown): PveCephPool[] | null {
   return parseEveryRow(data, (row): PveCephPool | null => {
-    const name = readKeyText(row.pool_name);
+    const name = readNonEmptyText(row.pool_name);
     if (name === null) return null;
     return {
       id: readNumber(row.pool),
@@ -81,7 +85,7 @@ export function parseCephPools(data: unknown): PveCephPool[] | null {
       applications: isJsonObject(row.application_metadata)
         ? Object.keys(row.application_metadata).sort()
         : [],
-      ruleName: readKeyText(row.crush_rule_name),
+      ruleName: readNonEmptyText(row.crush_rule_name),
     };
   });
 }
@@ -98,10 +102,10 @@ export interface PveCephDaemon {
 /** Parses `GET /nodes/{node}/ceph/mon` and `…/mds`. Proxmox lists the monitors even if they have no quorum. */
 export function parseCephDaemons(data: unknown): PveCephDaemon[] | null {
   return parseEveryRow(data, (row) => {
-    const name = readKeyText(row.name);
+    const name = readNonEmptyText(row.name);
     return name === null
       ? null
-      : { name, host: readKeyText(row.host), address: readText(row.addr), state: readText(row.state) };
+      : { name, host: readNonEmptyText(row.host), address: readText(row.addr), state: readText(row.state) };
   });
 }
 
@@ -113,9 +117,9 @@ export interface PveCephFilesystem {
 /** Parses `GET /nodes/{node}/ceph/fs`. Proxmox VE 8 lists only the first data pool. */
 export function parseCephFilesystems(data: unknown): PveCephFilesystem[] | null {
   return parseEveryRow(data, (row) => {
-    const name = readKeyText(row.name);
+    const name = readNonEmptyText(row.name);
     const dataPools: unknown[] = Array.isArray(row.data_pools) ? row.data_pools : [row.data_pool];
-    const pools = [row.metadata_pool, ...dataPools].map(readKeyText);
+    const pools = [row.metadata_pool, ...dataPools].map(readNonEmptyText);
     return name !== null && pools.every((pool) => pool !== null) ? { name, pools } : null;
   });
 }
@@ -125,7 +129,7 @@ export function parseOsdHosts(data: unknown): ReadonlyMap<number, string> | null
   if (!isJsonObject(data) || !Array.isArray(data.osd)) return null;
   return new Map(
     data.osd.filter(isJsonObject).flatMap((row) => {
-      const [id, host] = [readNumber(row.id), readKeyText(row.hostname)];
+      const [id, host] = [readNumber(row.id), readNonEmptyText(row.hostname)];
       return id === null || host === null ? [] : [[id, host] as const];
     }),
   );
@@ -145,17 +149,17 @@ export interface PveCephStorage {
 export function parseCephStorages(data: unknown): PveCephStorage[] | null {
   if (!Array.isArray(data)) return null;
   return data.filter(isJsonObject).flatMap((row) => {
-    const name = readKeyText(row.storage);
+    const name = readNonEmptyText(row.storage);
     if (name === null || (row.type !== 'rbd' && row.type !== 'cephfs')) return [];
-    const dataPool = readKeyText(row['data-pool']);
+    const dataPool = readNonEmptyText(row['data-pool']);
     return {
       name,
       monitorHosts: (readText(row.monhost) ?? '')
         .split(/[\s,;]+/)
         .filter((host) => host !== '')
         .map(hostOfAddress),
-      pools: [readKeyText(row.pool) ?? 'rbd', ...(dataPool === null ? [] : [dataPool])],
-      filesystem: readKeyText(row['fs-name']),
+      pools: [readNonEmptyText(row.pool) ?? 'rbd', ...(dataPool === null ? [] : [dataPool])],
+      filesystem: readNonEmptyText(row['fs-name']),
     };
   });
 }

@@ -1,5 +1,5 @@
 import { plainText } from '../../base/text.ts';
-import { isJsonObject, type RawRow, readFlag, readKeyText, readNumber, readText } from '../values.ts';
+import { isJsonObject, type RawRow, readFlag, readNonEmptyText, readNumber, readText } from '../values.ts';
 
 /** Parses `GET /cluster/ceph/status`: Ceph's `status`, with `health detail`, `mon dump` and `mgr dump` merged in. */
 
@@ -55,7 +55,7 @@ export function parseCephStatus(data: unknown): PveCephStatus | null {
     osdsUp: readNumber(osdmap.num_up_osds),
     osdsIn: readNumber(osdmap.num_in_osds),
     monitors: parseEveryRow(monmap.mons, (row) => {
-      const name = readKeyText(row.name);
+      const name = readNonEmptyText(row.name);
       return name === null ? null : { name, address: readText(row.public_addr ?? row.addr) };
     }),
     quorumNames: Array.isArray(data.quorum_names) ? data.quorum_names.map(String) : null,
@@ -92,7 +92,7 @@ function parsePgStates(pgmap: RawRow): PveCephStatus['pgs'] {
   // Ceph omits the list if there are no pools.
   if (readNumber(pgmap.num_pgs) === 0) return [];
   const states = parseEveryRow(pgmap.pgs_by_state, (row) => {
-    const [state, count] = [readKeyText(row.state_name), readNumber(row.count)];
+    const [state, count] = [readNonEmptyText(row.state_name), readNumber(row.count)];
     return state === null || count === null ? null : { state: plainText(state, 200), count };
   });
   return states?.length === 0 ? null : states;

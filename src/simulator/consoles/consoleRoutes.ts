@@ -1,7 +1,7 @@
 import { allowedValues, flag, integer, type Rules, text } from '../parameters.ts';
 import { PveError } from '../pveError.ts';
 import { guestFromPath, nodeFromPath } from '../routes/route.ts';
-import { forBothTypes, type WriteContext, type WriteRoute } from '../writes/writeContext.ts';
+import { forBothGuestTypes, type WriteContext, type WriteRoute } from '../writes/writeContext.ts';
 import type { ConsoleKind } from './consoleTickets.ts';
 
 const vncRules: Rules = {
@@ -20,7 +20,7 @@ const shellRules: Rules = {
  * for the WebSocket and connects to the other node itself.
  */
 export const consoleRoutes: readonly WriteRoute[] = [
-  ...forBothTypes((type) => {
+  ...forBothGuestTypes((type) => {
     const common = { method: 'POST', isHandledLocally: true } as const;
     const privileges = [{ path: '/vms/{vmid}', privileges: ['VM.Console'] }];
     const template = `/nodes/{node}/${type}/{vmid}`;
@@ -92,6 +92,6 @@ function openConsole(
     ticket,
     port: String(port),
     upid: task.upid,
-    ...(kind === 'screen' ? { password, cert: view.cluster.authority } : {}),
+    ...(kind === 'screen' ? { password, cert: view.cluster.caCertificatePem } : {}),
   };
 }

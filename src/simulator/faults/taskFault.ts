@@ -45,7 +45,7 @@ export const taskFaultSchema = z.strictObject({
 export type TaskFault = z.infer<typeof taskFaultSchema>;
 
 /** The fraction of a task's duration after which a fault ends it. */
-export const failureProgress = 0.5;
+export const failAtFraction = 0.5;
 
 /**
  * Returns the exit status of a task that a fault ended.

@@ -7,7 +7,7 @@ export const certificateRoutes: readonly Route[] = [
   get('/nodes/{node}/certificates/info', null, (context) =>
     reply(
       [
-        certificateRow('pve-root-ca.pem', context.view.cluster.authority),
+        certificateRow('pve-root-ca.pem', context.view.cluster.caCertificatePem),
         certificateRow('pve-ssl.pem', nodeFromPath(context).certificate),
       ].filter((row) => row !== null),
     ),

@@ -132,7 +132,7 @@ function networkRows({ view, hasPrivilege }: RouteContext): Row[] {
   if (!hasPrivilege('/sdn/zones/localnetwork', 'SDN.Audit')) return [];
   return view.nodes.map((node) => {
     const status = view.hasStatsFor(node) ? 'ok' : 'unknown';
-    return view.cluster.release.networkRows
+    return view.cluster.release.hasNetworkResources
       ? {
           id: `network/${node.name}/zone/localnetwork`,
           type: 'network',

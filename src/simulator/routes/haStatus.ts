@@ -19,7 +19,7 @@ export const haStatusRoutes: readonly Route[] = [
     reply([
       { name: 'current' },
       { name: 'manager_status' },
-      ...(view.cluster.release.fencingRow ? [{ name: 'disarm-ha' }, { name: 'arm-ha' }] : []),
+      ...(view.cluster.release.hasFencingStatus ? [{ name: 'disarm-ha' }, { name: 'arm-ha' }] : []),
     ]),
   ),
   get('/cluster/ha/status/current', audit, ({ view }) => reply(currentRows(view))),
@@ -50,7 +50,7 @@ function currentRows(view: ClusterView): Row[] {
       timestamp: manager.timestamp,
     });
   }
-  if (view.cluster.release.fencingRow) rows.push(fencingRow(view));
+  if (view.cluster.release.hasFencingStatus) rows.push(fencingRow(view));
   for (const node of Object.keys(manager?.node_status ?? {}).sort()) {
     const lrm = lrmStatus.get(node);
     const row: Row = { id: `lrm:${node}`, type: 'lrm', node };

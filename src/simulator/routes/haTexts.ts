@@ -46,7 +46,7 @@ export function masterText(view: ClusterView, manager: ManagerStatus): string {
 export function lrmText(view: ClusterView, node: string, lrm: LrmStatus): string {
   const age = ageStatus(view, lrm.timestamp);
   const parts = [lrmState(view, node, lrm, age)];
-  if (view.cluster.release.fencingRow) parts.push(watchdogState(lrm, age));
+  if (view.cluster.release.hasFencingStatus) parts.push(watchdogState(lrm, age));
   parts.push(localTimeText(lrm.timestamp, view.cluster.utcOffsetMinutes));
   return `${node} (${parts.join(', ')})`;
 }

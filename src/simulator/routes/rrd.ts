@@ -25,7 +25,7 @@ export function guestSeries(
   timeframe: Timeframe,
   view: ClusterView,
 ): Record<string, number>[] {
-  return timesOf(timeframe, view).map((time) => pointAt(guest, time, view));
+  return sampleTimes(timeframe, view).map((time) => pointAt(guest, time, view));
 }
 
 /**
@@ -33,7 +33,7 @@ export function guestSeries(
  * it went offline have only a time.
  */
 export function nodeSeries(node: SimNode, timeframe: Timeframe, view: ClusterView): Record<string, number>[] {
-  return timesOf(timeframe, view).map((time) => {
+  return sampleTimes(timeframe, view).map((time) => {
     if (time * 1000 < node.bootedAtMs || time * 1000 > (node.lostAtMs ?? view.nowMs)) return { time };
     const factor = 0.8 + 0.4 * smoothNoise(node.loadSeed, time * 1000, 1_800_000);
     const point: Record<string, number> = {
@@ -67,7 +67,7 @@ export function storageSeries(
   timeframe: Timeframe,
   view: ClusterView,
 ): Record<string, number>[] {
-  const times = timesOf(timeframe, view);
+  const times = sampleTimes(timeframe, view);
   return times.map((time, index) => ({
     time,
     total,
@@ -76,7 +76,7 @@ export function storageSeries(
 }
 
 /** Returns the sample times of a timeframe in epoch seconds, oldest first. */
-function timesOf(timeframe: Timeframe, view: ClusterView): number[] {
+function sampleTimes(timeframe: Timeframe, view: ClusterView): number[] {
   const [seconds, points] = archives[view.cluster.release.memhost ? 'new' : 'old'][timeframe];
   const last = Math.floor(view.nowMs / 1000 / seconds) * seconds;
   return Array.from({ length: points }, (_, index) => last - (points - 1 - index) * seconds);

@@ -24,7 +24,7 @@ export const storageRoutes: readonly Route[] = [
         )
         .filter((storage) => content?.every((kind) => storage.content.split(',').includes(kind)) ?? true)
         .map((storage) => {
-          const row = stateRow(storage, node);
+          const row = statusRow(storage, node);
           return { storage: storage.storage, ...row, used_fraction: row.used / storage.totalBytes };
         }),
     );
@@ -34,10 +34,10 @@ export const storageRoutes: readonly Route[] = [
     return reply(['content', 'status', 'rrddata', 'upload'].map((subdir) => ({ subdir })));
   }),
   get('/nodes/{node}/storage/{storage}/status', null, (context) =>
-    reply(stateRow(storageFromPath(context), nodeFromPath(context).name)),
+    reply(statusRow(storageFromPath(context), nodeFromPath(context).name)),
   ),
   get('/nodes/{node}/storage/{storage}/rrddata', null, (context) => {
-    const { total, used } = stateRow(storageFromPath(context), nodeFromPath(context).name);
+    const { total, used } = statusRow(storageFromPath(context), nodeFromPath(context).name);
     const timeframe = enumParameter(context.query, 'timeframe', timeframes) ?? 'hour';
     return reply(storageSeries(used, total, timeframe, context.view));
   }),
@@ -105,7 +105,7 @@ function storageFromPath(context: RouteContext): SimStorage {
   return storage;
 }
 
-function stateRow(
+function statusRow(
   storage: SimStorage,
   node: string,
 ): Row & { readonly used: number; readonly total: number } {

@@ -21,7 +21,7 @@ interface ActiveScenario {
   readonly id: ScenarioId;
   readonly cluster: string;
   readonly steps: Generator<WaitCondition, void, void>;
-  readonly said: { atMs: number; text: string }[];
+  readonly messages: { atMs: number; text: string }[];
   wait: WaitCondition | null;
   waitSinceMs: number;
   isOver: boolean;
@@ -39,7 +39,7 @@ export class ScenarioRunner {
 
   get state(): ScenarioState | null {
     if (this.#active === null) return null;
-    const { id, cluster, said, isOver } = this.#active;
+    const { id, cluster, messages: said, isOver } = this.#active;
     return { id, cluster, said, isOver };
   }
 
@@ -62,17 +62,17 @@ export class ScenarioRunner {
           ? scenarioMessages.noSuitableCluster({ id })
           : scenarioMessages.unsuitableCluster({ cluster: clusterName, id }),
       );
-    const said: ActiveScenario['said'] = [];
+    const messages: ActiveScenario['messages'] = [];
     const steps = scenario.run({
       cluster,
-      report: (text) => void said.push({ atMs: this.#world.nowMs, text }),
+      report: (text) => void messages.push({ atMs: this.#world.nowMs, text }),
       runCommand: (action) => this.#world.command(cluster.name, action),
     });
     this.#active = {
       id,
       cluster: cluster.name,
       steps,
-      said,
+      messages,
       wait: null,
       waitSinceMs: this.#world.nowMs,
       isOver: false,

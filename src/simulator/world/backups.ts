@@ -24,17 +24,17 @@ export function storeBackup({ volumes }: SimCluster, backup: NewBackup): Volume 
   const storageConfig = volumes.storage(storage);
   const isVm = guest.type === 'qemu';
   const isBackupServer = storageConfig?.type === 'pbs';
-  const plainFormat = isVm ? 'vma.zst' : 'tar.zst';
+  const archiveFormat = isVm ? 'vma.zst' : 'tar.zst';
   const time = logTimestamp(startedMs);
   const name = isBackupServer
     ? `${isVm ? 'vm' : 'ct'}/${guest.vmid}/${time.replace(' ', 'T')}Z`
-    : `vzdump-${guest.type}-${guest.vmid}-${time.replaceAll('-', '_').replace(' ', '-').replaceAll(':', '_')}.${plainFormat}`;
+    : `vzdump-${guest.type}-${guest.vmid}-${time.replaceAll('-', '_').replace(' ', '-').replaceAll(':', '_')}.${archiveFormat}`;
   const volume: Volume = {
     volid: `${storage}:backup/${name}`,
     storage,
     node: storageConfig?.shared === true ? '' : node,
     content: 'backup',
-    format: isBackupServer ? `pbs-${isVm ? 'vm' : 'ct'}` : plainFormat,
+    format: isBackupServer ? `pbs-${isVm ? 'vm' : 'ct'}` : archiveFormat,
     vmid: guest.vmid,
     ctime: Math.floor(startedMs / 1000),
     parent: null,

@@ -78,7 +78,7 @@ export function buildCluster(spec: ClusterSpec, random: Random, nowMs: number, s
     standalone: spec.standalone === true,
     configVersion: spec.configVersion ?? spec.nodes.length,
     utcOffsetMinutes: spec.utcOffsetMinutes ?? 0,
-    authority: '',
+    caCertificatePem: '',
     scheduler: spec.scheduler ?? 'basic',
     shutdownPolicy: spec.shutdownPolicy ?? 'conditional',
     tagColors: spec.tagColors ?? {},

@@ -1,5 +1,5 @@
 import type { ClusterSpec } from './clusterSpec.ts';
-import { installFiles } from './defaultWorld/commonSpecs.ts';
+import { installMedia } from './defaultWorld/commonSpecs.ts';
 import type { GuestSpec } from './guestSpec.ts';
 import type { HaGroup, HaRule } from './model.ts';
 import type { ReleaseName } from './release.ts';
@@ -7,7 +7,7 @@ import type { ReleaseName } from './release.ts';
 /** Generates clusters of a given size, for benchmarks and for trying large fleets. */
 
 /** The size of a generated fleet. All counts are per cluster. */
-export interface WorldSize {
+export interface GeneratedFleetSize {
   readonly clusterNames: readonly string[];
   readonly nodes: number;
   readonly guests: number;
@@ -19,7 +19,7 @@ export interface WorldSize {
 
 const roles = ['web', 'db', 'app', 'cache', 'mail', 'dns', 'ci-runner', 'queue', 'search', 'backup'];
 
-export function generateClusterSpecs(size: WorldSize): ClusterSpec[] {
+export function generateClusterSpecs(size: GeneratedFleetSize): ClusterSpec[] {
   return size.clusterNames.map((name, index) =>
     generateClusterSpec(name, index, size, size.releases[index % size.releases.length] ?? '9.2'),
   );
@@ -28,7 +28,7 @@ export function generateClusterSpecs(size: WorldSize): ClusterSpec[] {
 function generateClusterSpec(
   name: string,
   index: number,
-  size: WorldSize,
+  size: GeneratedFleetSize,
   release: ReleaseName,
 ): ClusterSpec {
   const nodes = Array.from({ length: size.nodes }, (_, position) => ({
@@ -82,7 +82,7 @@ function generateClusterSpec(
         type: 'dir',
         content: 'iso,vztmpl,backup',
         totalGib: 94,
-        files: installFiles,
+        files: installMedia,
         configuration: { path: '/var/lib/vz' },
       },
       {

@@ -1,4 +1,4 @@
-import { failureProgress, failureStatus, type TaskFaults } from '../faults/taskFault.ts';
+import { failAtFraction, failureStatus, type TaskFaults } from '../faults/taskFault.ts';
 import { applyPending } from './guestConfig.ts';
 import { clearGuestLoad, refreshGuest } from './load.ts';
 import { missingBridge } from './migration.ts';
@@ -83,7 +83,7 @@ export class GuestJobs {
     const effectiveMs =
       durationMs *
       (slowFault === null ? 1 : (slowFault.factor ?? 10)) *
-      (failure === null ? 1 : failureProgress);
+      (failure === null ? 1 : failAtFraction);
     if (target !== null) {
       guest.lock = 'migrate';
       const ip = this.#cluster.nodes.get(target)?.ip ?? '';

@@ -67,16 +67,16 @@ export function setConfig(
 ): void {
   guest.config.clear();
   for (const [key, value] of entries) {
-    if (!setFlagKey(guest, key, value)) guest.config.set(key, value);
+    if (!setFieldBackedKey(guest, key, value)) guest.config.set(key, value);
   }
   refreshDerivedFields(guest, cluster.nodes.get(node)?.cores ?? 1);
 }
 
 /** Configuration keys that are stored as fields of `SimGuest` instead of in its `config`. */
-export const flagKeys: ReadonlySet<string> = new Set(['lock', 'template']);
+export const fieldBackedKeys: ReadonlySet<string> = new Set(['lock', 'template']);
 
-/** Sets one of {@link flagKeys}. Returns false for any other key. */
-export function setFlagKey(guest: SimGuest, key: string, value: string | null): boolean {
+/** Sets one of {@link fieldBackedKeys}. Returns false for any other key. */
+export function setFieldBackedKey(guest: SimGuest, key: string, value: string | null): boolean {
   if (key === 'lock') guest.lock = value;
   else if (key === 'template') guest.template = value === '1';
   else return false;

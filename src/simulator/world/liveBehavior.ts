@@ -224,7 +224,7 @@ class LiveBehavior implements WorldBehavior {
   }
 
   #requireDisarmSupport(): void {
-    if (!this.#cluster.release.fencingRow) {
+    if (!this.#cluster.release.hasFencingStatus) {
       throw new WorldCommandError(`Proxmox VE ${this.#cluster.release.name} cannot disarm HA.`);
     }
     this.#requireQuorum();

@@ -291,7 +291,7 @@ export interface SimCluster {
   /** The nodes' offset from UTC. Status texts use local time; timestamps do not. */
   readonly utcOffsetMinutes: number;
   /** PEM of the authority that signs the certificates of its nodes; empty over plain HTTP. */
-  authority: string;
+  caCertificatePem: string;
   /** Cluster resource scheduler: `basic`, `static` or `dynamic`. */
   readonly scheduler: 'basic' | 'static' | 'dynamic';
   /** What HA does with its resources when their node shuts down. */

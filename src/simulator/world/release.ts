@@ -15,11 +15,11 @@ export interface Release {
   /** Whether it has HA rules (Proxmox VE 9) instead of HA groups (Proxmox VE 8). */
   readonly haRules: boolean;
   /** HA manager 5.1.3 and later report the fencing status and each LRM's watchdog, and can be disarmed. */
-  readonly fencingRow: boolean;
+  readonly hasFencingStatus: boolean;
   /** Whether guests report their host memory usage and pressure stall values (Proxmox VE 9). */
   readonly memhost: boolean;
   /** Rows of type `network` in the cluster resources (9.1); older ones call them `sdn`. */
-  readonly networkRows: boolean;
+  readonly hasNetworkResources: boolean;
   /**
    * The terminals that accept an API token: node shells since pve-manager 9.0.13, and guest consoles since 8.4.19 and
    * 9.1.9.
@@ -36,9 +36,9 @@ const releases: Readonly<Record<ReleaseName, Release>> = {
     repoid: 'c1689ccb1065a83b',
     messageInBody: false,
     haRules: false,
-    fencingRow: false,
+    hasFencingStatus: false,
     memhost: false,
-    networkRows: false,
+    hasNetworkResources: false,
     tokenTerminals: [],
     kernel: '6.8.12-4-pve',
     qemu: '9.0.2',
@@ -49,9 +49,9 @@ const releases: Readonly<Record<ReleaseName, Release>> = {
     repoid: 'b502d23c55afcba1',
     messageInBody: true,
     haRules: false,
-    fencingRow: false,
+    hasFencingStatus: false,
     memhost: false,
-    networkRows: false,
+    hasNetworkResources: false,
     tokenTerminals: ['guest'],
     kernel: '6.8.12-15-pve',
     qemu: '9.2.0',
@@ -62,9 +62,9 @@ const releases: Readonly<Record<ReleaseName, Release>> = {
     repoid: '42db4a6cf33dac83',
     messageInBody: true,
     haRules: true,
-    fencingRow: false,
+    hasFencingStatus: false,
     memhost: true,
-    networkRows: true,
+    hasNetworkResources: true,
     tokenTerminals: ['node'],
     kernel: '6.17.2-1-pve',
     qemu: '10.1.2',
@@ -75,9 +75,9 @@ const releases: Readonly<Record<ReleaseName, Release>> = {
     repoid: '7e1c4ad2b9f05c63',
     messageInBody: true,
     haRules: true,
-    fencingRow: true,
+    hasFencingStatus: true,
     memhost: true,
-    networkRows: true,
+    hasNetworkResources: true,
     tokenTerminals: ['node', 'guest'],
     kernel: '6.17.13-4-pve',
     qemu: '10.2.1',

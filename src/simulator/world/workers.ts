@@ -1,5 +1,5 @@
 import {
-  failureProgress,
+  failAtFraction,
   failureStatus,
   type TaskFault,
   type TaskFaults,
@@ -135,7 +135,7 @@ export class Workers {
   }
 
   /** Tries to lock the task's guests, and fails the task after the lock timeout. */
-  #acquireGuests(job: RunningTask, nowMs: number): boolean {
+  #tryLockGuests(job: RunningTask, nowMs: number): boolean {
     if (job.lockDeadlineMs === null) return true;
     const busyVmid = job.lockedVmids.find((lockedVmid) => this.isLocked(lockedVmid));
     if (busyVmid === undefined) {
@@ -161,10 +161,10 @@ export class Workers {
       this.#end(job, nowMs, 'unexpected status');
       return;
     }
-    if (!this.#acquireGuests(job, nowMs)) return;
+    if (!this.#tryLockGuests(job, nowMs)) return;
     const fraction = this.#progressOf(job, nowMs);
     for (const stage of job.stages.slice(job.completedStages)) {
-      if (job.fault !== null && stage.fraction > failureProgress) break;
+      if (job.fault !== null && stage.fraction > failAtFraction) break;
       if (stage.fraction > fraction) return;
       // The cluster file system is read-only without quorum.
       if (job.isLocal !== true && (!node.member || !this.#cluster.quorate)) {
@@ -181,7 +181,7 @@ export class Workers {
         return;
       }
     }
-    if (job.fault !== null && fraction >= failureProgress) {
+    if (job.fault !== null && fraction >= failAtFraction) {
       const failure = failureStatus(job.fault, job.interruptedStatus ?? interruptedStatus);
       if (job.fault.kind === 'die') this.#end(job, nowMs, failure);
       else this.#fail(job, nowMs, failure);

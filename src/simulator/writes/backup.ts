@@ -271,7 +271,7 @@ class GuestBackup {
       storage: this.#storage,
       startedMs: this.#startedMs,
       sizeBytes: Math.max(1024 ** 2, Math.round(this.#writtenBytes * compressionRatio)),
-      notes: notesOf(params['notes-template'], guest, node, view.cluster.name),
+      notes: renderNotes(params['notes-template'], guest, node, view.cluster.name),
       isProtected: params.protected === '1',
     });
     task.log.push(`INFO: creating vzdump archive '${volid}'`);
@@ -334,7 +334,7 @@ class GuestBackup {
   }
 }
 
-function notesOf(
+function renderNotes(
   template: string | undefined,
   guest: SimGuest,
   node: string,

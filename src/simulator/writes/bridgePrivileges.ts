@@ -9,7 +9,7 @@ import { requirePrivileges, type WriteContext } from './writeContext.ts';
  * Throws 403 unless the caller may use each NIC's bridge. Since Proxmox VE 8, this needs SDN.Use on the bridge, or on
  * the VLAN for a tagged NIC.
  */
-export function requireBridges(
+export function requireBridgeAccess(
   context: Pick<WriteContext, 'hasPrivilege' | 'parameters'>,
   entries: Iterable<readonly [key: string, value: string]>,
 ): void {
@@ -29,7 +29,10 @@ export function requireBridges(
  * Rejects a container NIC whose MTU exceeds the default MTU of the simulated bridges. A VM's MTU is checked when it
  * starts.
  */
-export function requireMtu(type: GuestType, entries: Iterable<readonly [key: string, value: string]>): void {
+export function requireValidMtu(
+  type: GuestType,
+  entries: Iterable<readonly [key: string, value: string]>,
+): void {
   for (const [key, value] of type === 'lxc' ? entries : []) {
     const mtu = /^net\d+$/.test(key) ? Number(parseOptions(value, 'name').get('mtu')) : 0;
     if (mtu > bridgeMtu)

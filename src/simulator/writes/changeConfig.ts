@@ -4,7 +4,7 @@ import { guestFromPath } from '../routes/route.ts';
 import { digestOfGuest } from '../world/guestConfig.ts';
 import type { GuestType } from '../world/guestType.ts';
 import type { SimGuest } from '../world/model.ts';
-import { requireBridges, requireMtu } from './bridgePrivileges.ts';
+import { requireBridgeAccess, requireValidMtu } from './bridgePrivileges.ts';
 import { applyChange, type ConfigChange } from './configChange.ts';
 import { configPrivileges, requireConfigPrivileges } from './configPrivileges.ts';
 import { configRules } from './configRules.ts';
@@ -133,9 +133,9 @@ function checkChange(context: WriteContext, guest: SimGuest): ConfigChange {
     ...settings,
   ]);
   checkDisks(context, type, settings);
-  requireBridges(context, settings);
+  requireBridgeAccess(context, settings);
   checkLockAndDigest(context, guest);
-  requireMtu(type, settings);
+  requireValidMtu(type, settings);
   const memory = Number(params.memory ?? guest.pending.get('memory') ?? guest.config.get('memory') ?? 512);
   const balloon = Number(params.balloon ?? guest.pending.get('balloon') ?? guest.config.get('balloon') ?? 0);
   if ((params.memory !== undefined || params.balloon !== undefined) && balloon > memory)

@@ -8,15 +8,15 @@ import { moveGuest, type SimGuest } from '../world/model.ts';
 import { formatPropertyString, formatSize, parseOptions } from '../world/propertyString.ts';
 import type { Task } from '../world/tasks.ts';
 import { storageOf, type Volume } from '../world/volumes.ts';
-import { requireBridges } from './bridgePrivileges.ts';
+import { requireBridgeAccess } from './bridgePrivileges.ts';
 import { progressStages } from './copyProgress.ts';
 import { freeVolumes, requireDiskStorage, requireStorage } from './diskWrites.ts';
 import { name, nodeName, poolId, storageId } from './formats.ts';
 import { withNewMac } from './storedValues.ts';
 import {
-  forBothTypes,
+  forBothGuestTypes,
   guestTypeLabel,
-  requireAllocate,
+  requireAllocatePrivilege,
   requireFreeVmid,
   requireIdle,
   requirePool,
@@ -42,7 +42,7 @@ const rules: Readonly<Record<GuestType, Rules>> = {
 };
 
 /** `POST /nodes/{node}/qemu/{vmid}/clone` and the same for containers. */
-export const cloneRoutes = forBothTypes((type) => [
+export const cloneRoutes = forBothGuestTypes((type) => [
   {
     method: 'POST',
     template: `/nodes/{node}/${type}/{vmid}/clone`,
@@ -143,7 +143,7 @@ function checkClone(context: WriteContext): ClonePlan {
   const node = view.nodeOf(source);
   const { storage, pool } = params;
   const target = params.target === undefined || params.target === 'localhost' ? node : params.target;
-  requireAllocate(context, newid, pool);
+  requireAllocatePrivilege(context, newid, pool);
   requirePool(context, pool);
   if (!view.cluster.nodes.has(target)) throw new PveError(500, `no such cluster node '${target}'\n`);
   if (storage !== undefined) {
@@ -179,7 +179,7 @@ function checkClone(context: WriteContext): ClonePlan {
           : `Linked clone feature for '${volid}' is not available\n`,
       );
   }
-  requireBridges(context, config);
+  requireBridgeAccess(context, config);
   if (type === 'lxc' && full && snapname === undefined && source.startedAtMs !== null)
     throw new PveError(
       500,

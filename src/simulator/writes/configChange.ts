@@ -1,7 +1,7 @@
 import { PveError, parameterError } from '../pveError.ts';
 import { applyPending, refreshDerivedFields } from '../world/guestConfig.ts';
 import { diskDefaultKey, isCdrom, isDiskKey, markUnused, parseDisk, volumeOf } from '../world/guestDisks.ts';
-import { flagKeys, setFlagKey } from '../world/guestLifecycle.ts';
+import { fieldBackedKeys, setFieldBackedKey } from '../world/guestLifecycle.ts';
 import type { GuestType } from '../world/guestType.ts';
 import type { SimGuest } from '../world/model.ts';
 import { createDisks } from './diskWrites.ts';
@@ -43,7 +43,7 @@ export function applyChange(
     // Any change to a stopped VM applies all its pending changes. A container applies only the settings of this call.
     if (guest.startedAtMs === null && guest.type === 'qemu') applyPending(guest);
     for (const key of change.deletions) deleteKey(context, guest, node, key, log);
-    const stored = storeSettings(context, guest, node, nowMs, change.settings);
+    const stored = toStoredSettings(context, guest, node, nowMs, change.settings);
     const rejected = rejectedSetting(context, guest, stored);
     if (rejected !== null && guest.type === 'lxc') throw rejected.error;
     for (const [key, value] of stored) if (key !== rejected?.key) applySetting(guest, key, value);
@@ -66,7 +66,7 @@ function staysPending(guest: SimGuest, key: string, value: string): boolean {
 }
 
 function deleteKey({ view }: WriteContext, guest: SimGuest, node: string, key: string, log: string[]): void {
-  if (setFlagKey(guest, key, null)) return;
+  if (setFieldBackedKey(guest, key, null)) return;
   if (guest.type === 'lxc') {
     if (requiredContainerKeys.has(key))
       throw new PveError(500, `unable to delete required option '${key}'\n`);
@@ -126,7 +126,7 @@ function dropFromBootOrder(guest: SimGuest, key: string): void {
 }
 
 /** Converts settings to their stored form, creating new volumes. */
-function storeSettings(
+function toStoredSettings(
   context: WriteContext,
   guest: SimGuest,
   node: string,
@@ -135,7 +135,7 @@ function storeSettings(
 ): ReadonlyMap<string, string> {
   const stored = new Map<string, string>();
   for (const [key, value] of settings) {
-    if (flagKeys.has(key)) {
+    if (fieldBackedKeys.has(key)) {
       stored.set(key, value);
       continue;
     }
@@ -173,7 +173,7 @@ function markPending(guest: SimGuest, key: string, stored: string): void {
 }
 
 function applySetting(guest: SimGuest, key: string, stored: string): void {
-  if (setFlagKey(guest, key, stored)) return;
+  if (setFieldBackedKey(guest, key, stored)) return;
   if (staysPending(guest, key, stored)) {
     markPending(guest, key, stored);
     return;

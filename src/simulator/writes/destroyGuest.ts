@@ -7,8 +7,8 @@ import { removeGuest } from '../world/guestLifecycle.ts';
 import type { GuestType } from '../world/guestType.ts';
 import { type SimGuest, sidOf } from '../world/model.ts';
 import type { Task } from '../world/tasks.ts';
-import { removeFromHa } from './haSections.ts';
-import { forBothTypes, guestTypeLabel, requireUnlocked, type WriteContext } from './writeContext.ts';
+import { removeFromHa } from './haConfigWrites.ts';
+import { forBothGuestTypes, guestTypeLabel, requireUnlocked, type WriteContext } from './writeContext.ts';
 
 const rules: Readonly<Record<GuestType, Rules>> = {
   qemu: { purge: flag, 'destroy-unreferenced-disks': flag, skiplock: flag },
@@ -16,7 +16,7 @@ const rules: Readonly<Record<GuestType, Rules>> = {
 };
 
 /** `DELETE /nodes/{node}/qemu/{vmid}` and the same for containers. */
-export const destroyRoutes = forBothTypes((type) => [
+export const destroyRoutes = forBothGuestTypes((type) => [
   {
     method: 'DELETE',
     template: `/nodes/{node}/${type}/{vmid}`,

@@ -5,14 +5,14 @@ import type { GuestType } from '../world/guestType.ts';
 import type { SimGuest } from '../world/model.ts';
 import type { Task } from '../world/tasks.ts';
 import type { Volume } from '../world/volumes.ts';
-import { requireBridges, requireMtu } from './bridgePrivileges.ts';
+import { requireBridgeAccess, requireValidMtu } from './bridgePrivileges.ts';
 import { requireConfigPrivileges } from './configPrivileges.ts';
 import { type CreatedDisks, checkDisks, createDisks, freeVolumes } from './diskWrites.ts';
 import { poolId, storageId } from './formats.ts';
-import { addToHa } from './haSections.ts';
+import { addToHa } from './haConfigWrites.ts';
 import {
   guestTypeLabel,
-  requireAllocate,
+  requireAllocatePrivilege,
   requirePool,
   requirePrivileges,
   type WriteContext,
@@ -37,7 +37,7 @@ export function checkCreation(context: WriteContext, vmid: number): void {
   const { params } = context;
   requirePool(context, params.pool);
   if (params['ha-managed'] === '1') requirePrivileges(context, { path: '/', privileges: ['Sys.Console'] });
-  requireAllocate(context, vmid, params.pool);
+  requireAllocatePrivilege(context, vmid, params.pool);
 }
 
 /** Checks the privileges, storages and bridges that the configuration needs. */
@@ -49,8 +49,8 @@ export function checkSettings(
 ): void {
   checkDisks(context, type, settings);
   requireConfigPrivileges(context, type, vmid, context.params.pool ?? null, settings);
-  requireBridges(context, settings);
-  requireMtu(type, settings);
+  requireBridgeAccess(context, settings);
+  requireValidMtu(type, settings);
 }
 
 /** A validated creation request. */

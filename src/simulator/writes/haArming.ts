@@ -1,6 +1,6 @@
 import { allowedValues, required } from '../parameters.ts';
 import { PveError } from '../pveError.ts';
-import { requireHaLock } from './haSections.ts';
+import { requireHaLock } from './haConfigWrites.ts';
 import type { WriteContext, WriteRoute } from './writeContext.ts';
 
 const privileges = [{ path: '/', privileges: ['Sys.Console'] }];
@@ -31,7 +31,7 @@ export const haArmingRoutes: readonly WriteRoute[] = [
 ];
 
 function requireArmingSupport(context: WriteContext): void {
-  if (!context.view.cluster.release.fencingRow)
+  if (!context.view.cluster.release.hasFencingStatus)
     throw new PveError(501, "Method 'POST /cluster/ha/status' not implemented");
   requireHaLock(context, '');
 }

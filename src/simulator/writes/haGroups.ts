@@ -4,7 +4,7 @@ import { PveError } from '../pveError.ts';
 import { digestOfSections } from '../routes/haConfig.ts';
 import type { HaGroup } from '../world/model.ts';
 import { configIdList } from './formats.ts';
-import { requireHaLock } from './haSections.ts';
+import { requireHaLock } from './haConfigWrites.ts';
 import { requireQuorum, type WriteContext, type WriteRoute } from './writeContext.ts';
 
 const settings: Rules = {
@@ -53,7 +53,7 @@ function createGroup(context: WriteContext): null {
   requireQuorum(context);
   const { group = '' } = params;
   if (groups.has(group)) throw new PveError(500, `${prefix}group ID '${group}' already defined\n`);
-  groups.set(group, groupOf(context, group, params, prefix));
+  groups.set(group, parseGroup(context, group, params, prefix));
   return null;
 }
 
@@ -80,7 +80,7 @@ function changeGroup(context: WriteContext): null {
     ...changes,
   };
   for (const key of deletedKeys.split(/[;,\s]+/)) delete fields[key];
-  groups.set(id, groupOf(context, id, fields, prefix));
+  groups.set(id, parseGroup(context, id, fields, prefix));
   return null;
 }
 
@@ -97,7 +97,7 @@ function removeGroup(context: WriteContext): null {
   return null;
 }
 
-function groupOf({ view }: WriteContext, group: string, fields: Params, prefix: string): HaGroup {
+function parseGroup({ view }: WriteContext, group: string, fields: Params, prefix: string): HaGroup {
   const nodes = parseNodePriorities(fields.nodes);
   const unknownNode = [...nodes.keys()].find((node) => !view.cluster.nodes.has(node));
   if (unknownNode !== undefined) throw new PveError(500, `${prefix}no such cluster node '${unknownNode}'\n`);

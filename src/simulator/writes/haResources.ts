@@ -5,7 +5,7 @@ import { isManagedSid } from '../world/ha/isManaged.ts';
 import { moveEffects } from '../world/ha/moveEffects.ts';
 import { guestOfSid, type HaResource, type RequestState, requestStates, sidOf } from '../world/model.ts';
 import { configIdList, haSid, nodeName } from './formats.ts';
-import { removeFromHa, requireHaLock } from './haSections.ts';
+import { removeFromHa, requireHaLock } from './haConfigWrites.ts';
 import { requireQuorum, type WriteContext, type WriteRoute } from './writeContext.ts';
 
 const settings: Rules = {

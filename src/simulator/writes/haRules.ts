@@ -5,7 +5,7 @@ import { ruleOfSection, sectionOfRule } from '../world/ha/configSections.ts';
 import type { HaRule } from '../world/model.ts';
 import { ruleErrors } from '../world/ruleErrors.ts';
 import { configIdList } from './formats.ts';
-import { requireHaLock } from './haSections.ts';
+import { requireHaLock } from './haConfigWrites.ts';
 import { requireQuorum, type WriteContext, type WriteRoute } from './writeContext.ts';
 
 const privileges = [{ path: '/', privileges: ['Sys.Console'] }];

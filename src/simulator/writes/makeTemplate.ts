@@ -4,7 +4,7 @@ import { guestFromPath } from '../routes/route.ts';
 import { disksOf } from '../world/guestDisks.ts';
 import type { SimGuest } from '../world/model.ts';
 import {
-  forBothTypes,
+  forBothGuestTypes,
   guestTypeLabel,
   requireUnlocked,
   requireWritableConfig,
@@ -14,7 +14,7 @@ import {
 const rules: Rules = { disk: text() };
 
 /** `POST …/template`: starts a task for VMs, and is synchronous for containers. */
-export const templateRoutes = forBothTypes((type) => [
+export const templateRoutes = forBothGuestTypes((type) => [
   {
     method: 'POST',
     template: `/nodes/{node}/${type}/{vmid}/template`,

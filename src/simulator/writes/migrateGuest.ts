@@ -21,7 +21,7 @@ import { requireDiskStorage } from './diskWrites.ts';
 import { nodeName } from './formats.ts';
 import { requestHaMove } from './haRequests.ts';
 import {
-  forBothTypes,
+  forBothGuestTypes,
   guestTypeLabel,
   requireQuorum,
   requireUnlocked,
@@ -58,7 +58,7 @@ const rules: Readonly<Record<GuestType, Rules>> = {
  * `POST …/migrate`: migrates a guest, directly or through HA. Like Proxmox, it does not check free space on the
  * target before starting the task.
  */
-export const migrateRoutes = forBothTypes((type) => [
+export const migrateRoutes = forBothGuestTypes((type) => [
   {
     method: 'POST',
     template: `/nodes/{node}/${type}/{vmid}/migrate`,

@@ -17,7 +17,7 @@ import { defaultFormat, storageOf, type Volume } from '../world/volumes.ts';
 import { progressStages } from './copyProgress.ts';
 import { freeVolumes, requireDiskStorage } from './diskWrites.ts';
 import { storageId } from './formats.ts';
-import { forBothTypes, requireUnlocked, type WriteContext } from './writeContext.ts';
+import { forBothGuestTypes, requireUnlocked, type WriteContext } from './writeContext.ts';
 
 const gib = 1024 ** 3;
 const common: Rules = { delete: flag, digest: text({ maxLength: 40 }), 'target-vmid': vmidRule };
@@ -42,7 +42,7 @@ const rules: Readonly<Record<GuestType, Rules>> = {
 };
 
 /** `POST …/qemu/{vmid}/move_disk` and `…/lxc/{vmid}/move_volume`: moves a disk to another storage. */
-export const moveDiskRoutes = forBothTypes((type) => [
+export const moveDiskRoutes = forBothGuestTypes((type) => [
   {
     method: 'POST',
     template: `/nodes/{node}/${type}/{vmid}/${type === 'qemu' ? 'move_disk' : 'move_volume'}`,

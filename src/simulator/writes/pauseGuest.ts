@@ -4,7 +4,7 @@ import { guestFromPath } from '../routes/route.ts';
 import { startGuest, stopGuest } from '../world/guestJobs.ts';
 import type { SimGuest } from '../world/model.ts';
 import type { Stage } from '../world/workers.ts';
-import { forBothTypes, guestTypeLabel, requireUnlocked, type WriteContext } from './writeContext.ts';
+import { forBothGuestTypes, guestTypeLabel, requireUnlocked, type WriteContext } from './writeContext.ts';
 
 type Action = 'suspend' | 'resume';
 
@@ -18,7 +18,7 @@ const rules: Readonly<Record<'qemu' | 'lxc', Readonly<Record<Action, Rules>>>> =
 };
 
 /** `POST …/status/suspend` and `resume`. Containers need CRIU for this, which simulated nodes lack. */
-export const pauseRoutes = forBothTypes((type) =>
+export const pauseRoutes = forBothGuestTypes((type) =>
   (['suspend', 'resume'] as const).map((action) => ({
     method: 'POST' as const,
     template: `/nodes/{node}/${type}/{vmid}/status/${action}`,

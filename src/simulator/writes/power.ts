@@ -10,7 +10,7 @@ import { parseOptions } from '../world/propertyString.ts';
 import type { Task } from '../world/tasks.ts';
 import { requestHaStart, requestHaStop } from './haRequests.ts';
 import {
-  forBothTypes,
+  forBothGuestTypes,
   guestTypeLabel,
   requireQuorum,
   requireUnlocked,
@@ -47,7 +47,7 @@ const defaultTimeoutSeconds = 60;
  * `POST …/status/start`, `stop`, `shutdown`, `reboot` and, for VMs, `reset`. HA starts and stops the guests that it
  * manages.
  */
-export const powerRoutes = forBothTypes((type) =>
+export const powerRoutes = forBothGuestTypes((type) =>
   actions[type].map((action) => ({
     method: 'POST' as const,
     template: `/nodes/{node}/${type}/{vmid}/status/${action}`,

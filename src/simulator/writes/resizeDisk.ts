@@ -6,12 +6,12 @@ import { diskDefaultKey, isCdrom, isDiskKey, parseDisk } from '../world/guestDis
 import type { SimGuest } from '../world/model.ts';
 import { formatPropertyString, formatSize, parseSize } from '../world/propertyString.ts';
 import { storageOf, type Volume } from '../world/volumes.ts';
-import { forBothTypes, requirePrivileges, requireUnlocked, type WriteContext } from './writeContext.ts';
+import { forBothGuestTypes, requirePrivileges, requireUnlocked, type WriteContext } from './writeContext.ts';
 
 const size: Rule = text({ pattern: /^\+?\d+(?:\.\d+)?[KMGT]?$/ });
 
 /** `PUT /nodes/{node}/qemu/{vmid}/resize` and the same for containers. Disks can only grow. */
-export const resizeRoutes = forBothTypes((type) => [
+export const resizeRoutes = forBothGuestTypes((type) => [
   {
     method: 'PUT',
     template: `/nodes/{node}/${type}/{vmid}/resize`,

@@ -6,14 +6,14 @@ import type { GuestType } from '../world/guestType.ts';
 import type { SimGuest } from '../world/model.ts';
 import { formatPropertyString } from '../world/propertyString.ts';
 import { storageOf, type Volume } from '../world/volumes.ts';
-import { requireBridges } from './bridgePrivileges.ts';
+import { requireBridgeAccess } from './bridgePrivileges.ts';
 import { requireConfigPrivileges } from './configPrivileges.ts';
 import { progressStages } from './copyProgress.ts';
 import { freeVolumes, requireDiskStorage } from './diskWrites.ts';
 import { withHwaddr, withMac, withNewMac } from './storedValues.ts';
 import {
   guestTypeLabel,
-  requireAllocate,
+  requireAllocatePrivilege,
   requireFreeVmid,
   requirePrivileges,
   requireQuorum,
@@ -45,7 +45,7 @@ export function restoreGuest(
     params.force === '1' && found?.type === type && view.nodeOf(found) === node ? found : undefined;
   requireQuorum(context);
   if (existing === undefined || !context.hasPrivilege(`/vms/${vmid}`, 'VM.Backup'))
-    requireAllocate(context, vmid, undefined);
+    requireAllocatePrivilege(context, vmid, undefined);
   const storage = params.storage ?? (type === 'lxc' ? 'local' : null);
   if (storage !== null) requireDiskStorage(context, type, storage);
   const settings = overrides.filter(([key]) => key !== 'unprivileged');
@@ -136,7 +136,7 @@ class Restore {
     const { params, random, view } = context;
     const { type } = this.#guest;
     const config = parseSavedConfig(extractConfig(view.cluster, this.#node, volid));
-    requireBridges(context, config);
+    requireBridgeAccess(context, config);
     const wasPrivileged = existing !== undefined && existing.config.get('unprivileged') !== '1';
     if (
       type === 'lxc' &&

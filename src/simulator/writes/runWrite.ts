@@ -1,5 +1,5 @@
 import type { Identity } from '../auth.ts';
-import { checkCall, type Params } from '../parameters.ts';
+import { checkParamsWithVmid, type Params } from '../parameters.ts';
 import { PveError, parameterError } from '../pveError.ts';
 import type { RouteMatch } from '../routes/routeTable.ts';
 import type { ClusterView } from '../world/clusterView.ts';
@@ -44,7 +44,7 @@ export function runWrite({ match, view, live, identity, rawParams: provided }: W
   if (rejection !== null)
     throw new PveError(rejection.status ?? 500, `${rejection.error ?? 'got timeout'}\n`);
   for (const check of route.privileges ?? []) requirePrivileges(context, check);
-  const params = checkCall(parameters.vmid, provided, route.rulesFor?.(provided) ?? route.rules);
+  const params = checkParamsWithVmid(parameters.vmid, provided, route.rulesFor?.(provided) ?? route.rules);
   if (params.skiplock === '1' && identity.user !== 'root@pam')
     throw parameterError({ skiplock: 'Only root may use this option.' });
   try {

@@ -9,7 +9,7 @@ import { canSnapshot, createSnapshot } from '../world/snapshots.ts';
 import { storageOf } from '../world/volumes.ts';
 import { runPowerAction } from './power.ts';
 import {
-  forBothTypes,
+  forBothGuestTypes,
   requirePrivileges,
   requireUnlocked,
   type WriteContext,
@@ -23,9 +23,9 @@ const snapshotName: Rule = {
 const createRules: Rules = { snapname: required(snapshotName), description: text() };
 
 /** Routes that create, delete and roll back snapshots, each as a task. */
-export const snapshotRoutes = forBothTypes((type): readonly WriteRoute[] => {
+export const snapshotRoutes = forBothGuestTypes((type): readonly WriteRoute[] => {
   const path = `/nodes/{node}/${type}/{vmid}/snapshot`;
-  const any = { path: '/vms/{vmid}', any: true };
+  const anyGuestPrivilege = { path: '/vms/{vmid}', anyGuestPrivilege: true };
   return [
     {
       method: 'POST',
@@ -45,7 +45,7 @@ export const snapshotRoutes = forBothTypes((type): readonly WriteRoute[] => {
       method: 'POST',
       template: `${path}/{snapname}/rollback`,
       rules: { start: flag },
-      privileges: [{ ...any, privileges: ['VM.Snapshot', 'VM.Snapshot.Rollback'] }],
+      privileges: [{ ...anyGuestPrivilege, privileges: ['VM.Snapshot', 'VM.Snapshot.Rollback'] }],
       handle: rollBack,
     },
     {

@@ -40,7 +40,7 @@ export interface PrivilegeCheck {
 }
 
 /** Defines routes for both guest types. The handler receives the type in `parameters.type`. */
-export function forBothTypes(createRoutes: (type: GuestType) => readonly WriteRoute[]): WriteRoute[] {
+export function forBothGuestTypes(createRoutes: (type: GuestType) => readonly WriteRoute[]): WriteRoute[] {
   return (['qemu', 'lxc'] as const).flatMap((type) =>
     createRoutes(type).map((route) => ({
       ...route,
@@ -109,7 +109,11 @@ export function requirePool({ view }: WriteContext, pool: string | undefined): v
 }
 
 /** Throws 403 without VM.Allocate on the guest or on its pool. */
-export function requireAllocate(context: WriteContext, vmid: number, pool: string | undefined): void {
+export function requireAllocatePrivilege(
+  context: WriteContext,
+  vmid: number,
+  pool: string | undefined,
+): void {
   if (context.hasPrivilege(`/vms/${vmid}`, 'VM.Allocate')) return;
   if (pool !== undefined && context.hasPrivilege(`/pool/${pool}`, 'VM.Allocate')) return;
   throw new PveError(403, 'Permission check failed\n');

@@ -2,7 +2,7 @@ import { formatAge, formatDuration } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { AuditEntry } from '../../contract/intent/audit.ts';
 import type { IntentRun } from '../../contract/intent/run.ts';
-import type { TaskAddress } from '../../domain/model/taskAddress.ts';
+import type { TaskReference } from '../../domain/model/taskReference.ts';
 import { stateView } from '../../domain/states/states.ts';
 import { actorName } from '../../domain/text/actorName.ts';
 import type { ChangesSnapshot } from '../changes/changesPoller.ts';
@@ -12,7 +12,7 @@ import { itemLabel, operationName, runTitle } from '../changes/operationText.ts'
 import { runState } from '../changes/runStates.ts';
 import { taskOfRequest, taskOfRun } from '../changes/taskLogText.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { fittedTexts, joinFacts } from '../tree/rowDescription.ts';
+import { descriptionAndTooltip, joinFacts } from '../tree/rowDescription.ts';
 import { stateFact } from '../tree/shortLabels.ts';
 import { activityMessages } from './activityMessages.ts';
 import { journalActionLabel, journalState, taskOfEntry } from './journalStates.ts';
@@ -92,7 +92,7 @@ function runRow(snapshot: ChangesSnapshot, run: IntentRun, nowMs: number): ListR
   return {
     id: `run/${connectionId}/${run.run_uuid}`,
     label,
-    ...fittedTexts(label, [stateFact(state), ...facts], state.explanation),
+    ...descriptionAndTooltip(label, [stateFact(state), ...facts], state.explanation),
     state,
     accessibleLabel: `${label}, ${joinFacts([state.label, ...facts])}`,
     contextValue: run.state === 'done' ? 'run' : run.is_paused ? 'run+paused' : 'run+active',
@@ -107,7 +107,7 @@ function runRow(snapshot: ChangesSnapshot, run: IntentRun, nowMs: number): ListR
       return {
         id: `item/${connectionId}/${run.run_uuid}/${item.index}`,
         label: name.trim(),
-        ...fittedTexts(
+        ...descriptionAndTooltip(
           name.trim(),
           [stateFact(itemState), itemMessage],
           itemMessage === '' ? itemState.explanation : '',
@@ -160,7 +160,7 @@ function journalRow(
       return {
         id: `entry/${connectionId}/${entry.entry_id}`,
         label,
-        ...fittedTexts(
+        ...descriptionAndTooltip(
           label,
           [stateFact(state), ...facts],
           plainText(entry.message ?? state.explanation, 300),
@@ -177,6 +177,6 @@ function journalRow(
   };
 }
 
-function openLogCommand(task: TaskAddress | null): ListRow['open'] {
+function openLogCommand(task: TaskReference | null): ListRow['open'] {
   return task === null ? null : { command: 'proxbox.intent.openTaskLog', argument: task };
 }

@@ -3,7 +3,7 @@ import { plainText } from '../../base/text.ts';
 import { requestActions } from '../../contract/intent/approvalRequest.ts';
 import { type AuditEntry, auditedChangeSchema } from '../../contract/intent/audit.ts';
 import type { StateView } from '../../contract/stateView.ts';
-import type { TaskAddress } from '../../domain/model/taskAddress.ts';
+import type { TaskReference } from '../../domain/model/taskReference.ts';
 import { notReportedState, stateView } from '../../domain/states/states.ts';
 import { outcomeState } from '../changes/runStates.ts';
 import { taskOfRequest } from '../changes/taskLogText.ts';
@@ -36,7 +36,7 @@ export function journalActionLabel({ action, target, cluster, details }: AuditEn
 }
 
 /** Returns the Proxmox task that an action started, or `null` if it started none. */
-export function taskOfEntry(connectionId: string, { cluster, outcome }: AuditEntry): TaskAddress | null {
+export function taskOfEntry(connectionId: string, { cluster, outcome }: AuditEntry): TaskReference | null {
   return taskOfRequest(connectionId, { cluster, upid: auditedChangeSchema.parse(outcome).upid });
 }
 

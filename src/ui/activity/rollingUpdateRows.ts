@@ -7,7 +7,7 @@ import type { ListRow } from '../changes/listRow.ts';
 import { runPageKey } from '../rolling/rollingPageKey.ts';
 import { currentStepText, rollingUpdateState } from '../rolling/rollingStates.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { fittedTexts, joinFacts } from '../tree/rowDescription.ts';
+import { descriptionAndTooltip, joinFacts } from '../tree/rowDescription.ts';
 import { stateFact } from '../tree/shortLabels.ts';
 import { activityMessages } from './activityMessages.ts';
 
@@ -27,7 +27,7 @@ export function rollingUpdateRow(
   return {
     id: `rolling/${connectionId}/${run.run_uuid}`,
     label,
-    ...fittedTexts(
+    ...descriptionAndTooltip(
       label,
       [stateFact(state), ...facts],
       run.reason === null ? state.explanation : messageText(run.reason),

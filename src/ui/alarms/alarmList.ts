@@ -2,7 +2,7 @@ import { baseAlarmId } from '../../contract/model/suppressionScope.ts';
 import type { Block, Line, ListBlock, ListRow, PageInput, Span } from '../../contract/page.ts';
 import type { ActionButton } from '../../contract/panels.ts';
 import { type Alarm, severityOf } from '../../domain/alarms/alarm.ts';
-import { toneOfAlarm } from '../../domain/alarms/alarmProminence.ts';
+import { alarmTone } from '../../domain/alarms/alarmProminence.ts';
 import { staticHeadline } from '../../domain/alarms/alarmText.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { alarmSourceName, headlineWithCluster } from '../../domain/notifications/clusterHeadline.ts';
@@ -87,7 +87,7 @@ export class AlarmList {
     return {
       id,
       // An acknowledged alarm keeps its severity, but its row is no longer highlighted.
-      ...(acknowledged === null ? { tone: toneOfAlarm(alarm) } : {}),
+      ...(acknowledged === null ? { tone: alarmTone(alarm) } : {}),
       expander,
       cells: [
         [severitySpan(severityOf(alarm))],
@@ -130,7 +130,11 @@ function ageCell(alarm: Alarm): Line {
 
 function acknowledgmentSpan({ id, acknowledged }: Alarm, title: string): Span {
   if (acknowledged === null)
-    return { link: commonMessages.acknowledge(), subject: title, action: { kind: 'acknowledge', id } };
+    return {
+      link: commonMessages.acknowledge(),
+      accessibleLabel: title,
+      action: { kind: 'acknowledge', id },
+    };
   const format = acknowledged.silenceId === undefined ? messages.acknowledgedBy : messages.silencedBy;
   return {
     coloredText: format({ user: acknowledged.by }),

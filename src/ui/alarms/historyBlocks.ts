@@ -2,7 +2,7 @@ import { formatDuration } from '../../base/format.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
 import type { Line, LineFact, ListRow, PageBlock } from '../../contract/page.ts';
 import { type Alarm, severityOf } from '../../domain/alarms/alarm.ts';
-import { needsAttention, toneOfAlarm } from '../../domain/alarms/alarmProminence.ts';
+import { alarmTone, needsAttention } from '../../domain/alarms/alarmProminence.ts';
 import { staticHeadline } from '../../domain/alarms/alarmText.ts';
 import { namesOf } from '../../domain/alarms/guestNames.ts';
 import { reportedAlarmId } from '../../domain/alarms/reportedAlarms.ts';
@@ -127,7 +127,7 @@ function historyRow(model: FleetModel, entry: HistoryEntry, expanded: ExpandedRo
   const { state, note } = outcomeOf(model, entry, clusterId);
   return {
     id,
-    ...(active !== undefined && needsAttention(active) ? { tone: toneOfAlarm(active) } : {}),
+    ...(active !== undefined && needsAttention(active) ? { tone: alarmTone(active) } : {}),
     expander: expanded.expander(id, summary, () => [
       { kind: 'facts', facts: historyFacts(model, entry, clusterId) },
     ]),

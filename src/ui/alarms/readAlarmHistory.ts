@@ -4,7 +4,7 @@ import { alarmRoutes } from '../../contract/alarmRoutes.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import { allClusters } from '../../domain/fleet/clusterNames.ts';
 import type { FleetModel, ModelConnection } from '../../domain/fleet/fleetModel.ts';
-import { fleetConnectionOf } from '../fleetConnectionOf.ts';
+import { asFleetConnection } from '../asFleetConnection.ts';
 import type { AlarmFilter } from './alarmFilter.ts';
 
 /** Loads the alarm history from the servers. */
@@ -51,7 +51,7 @@ async function readPages(
   filters: Readonly<Record<string, string>>,
   pageCount: number,
 ): Promise<HistoryReply> {
-  const page = await fleetConnectionOf(connection).read(alarmRoutes.alarmHistory, {}, filters);
+  const page = await asFleetConnection(connection).read(alarmRoutes.alarmHistory, {}, filters);
   if (page.next === null || pageCount <= 1) return page;
   const older = await readPages(connection, { ...filters, before: page.next }, pageCount - 1);
   return { ...older, alarms: [...page.alarms, ...older.alarms] };

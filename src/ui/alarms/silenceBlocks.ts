@@ -41,7 +41,7 @@ function silenceRow({ id, label, description, detail, target }: SuppressionRow):
       label,
       description,
       detail,
-      isConfigured ? '' : [{ link: messages.remove(), subject: label, action }],
+      isConfigured ? '' : [{ link: messages.remove(), accessibleLabel: label, action }],
     ],
   };
 }

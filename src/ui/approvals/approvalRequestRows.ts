@@ -7,10 +7,10 @@ import { actorName } from '../../domain/text/actorName.ts';
 import { approvalRequestState, needsMyApproval, permissionFor } from '../changes/approvalRequestStates.ts';
 import type { ChangesSnapshot } from '../changes/changesPoller.ts';
 import { type ListRow, messageRow } from '../changes/listRow.ts';
-import { changeLabel } from '../changes/planText.ts';
+import { formatGuestLabel } from '../changes/planText.ts';
 import { actionMessagesOf, withSnapshot } from '../changes/requestActions.ts';
 import { taskOfRequest } from '../changes/taskLogText.ts';
-import { fittedTexts } from '../tree/rowDescription.ts';
+import { descriptionAndTooltip } from '../tree/rowDescription.ts';
 import { stateFact } from '../tree/shortLabels.ts';
 import { approvalViewMessages } from './approvalViewMessages.ts';
 
@@ -251,11 +251,11 @@ function requestRow({ snapshot, request }: GroupedRequest, nowMs: number): ListR
   return {
     id: `request/${snapshot.connectionId}/${request.id}`,
     label: guest,
-    ...fittedTexts(guest, facts, details),
+    ...descriptionAndTooltip(guest, facts, details),
     state,
     accessibleLabel: [
       messages.title({ id: request.id }),
-      changeLabel(request),
+      formatGuestLabel(request),
       request.action === 'destroy' ? null : withSnapshot(messages.name(), request),
       approvalViewMessages.onCluster({ cluster }),
       state.label,

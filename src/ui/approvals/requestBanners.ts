@@ -29,7 +29,7 @@ export function requestBanners(
         ]),
     ...outcomeBanners(request),
     ...(offlineNode === null
-      ? unreadableBanners(request, comparison)
+      ? unreadableGuestBanners(request, comparison)
       : [offlineNodeBanner(nameText(offlineNode))]),
     ...(['succeeded', 'rejected'].includes(request.state) ? [] : comparisonBanners(comparison)),
   ];
@@ -56,7 +56,7 @@ function offlineNodeBanner(node: string): Banner {
 }
 
 /** Returns a banner if a request cannot be approved because the server cannot read its guest. */
-function unreadableBanners({ state }: ApprovalRequest, result: ComparisonResult): Banner[] {
+function unreadableGuestBanners({ state }: ApprovalRequest, result: ComparisonResult): Banner[] {
   if (state !== 'pending' || result.kind !== 'read' || result.comparison.live !== 'unknown') return [];
   const { message } = result.comparison;
   const reason = message === null ? null : plainText(message, 300);

@@ -112,7 +112,7 @@ export function requestContent(input: RequestPageInput): PageContent {
         'details',
         section(
           'lost',
-          lossTitle(request),
+          dataLossTitle(request),
           lines([...dataLossLines(request, serverNowMs), ...sideEffectLines(comparison)]),
         ),
         ...(request.action === 'destroy'
@@ -153,7 +153,7 @@ function haTitle({ state }: ApprovalRequest): string {
     : requestPageMessages.haTitleAtRequest();
 }
 
-function lossTitle({ state, outcome }: ApprovalRequest): string {
+function dataLossTitle({ state, outcome }: ApprovalRequest): string {
   if (state === 'succeeded' || outcome === 'partly_done') return requestPageMessages.lostTitle();
   return state === 'failed'
     ? requestPageMessages.possiblyLostTitle()
@@ -192,7 +192,7 @@ function decisionButtons(
   ): ActionButton => {
     const denial = disabledReason(permissionFor(request, name));
     // A banner already explains the blocker, so the button only needs to explain a missing permission.
-    return { ...pageButton(name, label, denial ?? blocker), isReasonShown: denial === null };
+    return { ...pageButton(name, label, denial ?? blocker), isReasonShownElsewhere: denial === null };
   };
   const approve = button(
     'approve',
@@ -211,11 +211,11 @@ function decisionButtons(
     isOpen(request) ? button('reject', requestPageMessages.reject(), null) : null,
     {
       ...pageButton('compare', requestPageMessages.compare(), offlineReason),
-      isReasonShown: isOpen(request),
+      isReasonShownElsewhere: isOpen(request),
     },
     isOpen(request)
       ? // A banner already says that a pending request is waiting for approval.
-        { ...execute, isDanger: true, ...(isPending ? { isReasonShown: true } : {}) }
+        { ...execute, isDestructive: true, ...(isPending ? { isReasonShownElsewhere: true } : {}) }
       : null,
   ];
 }

@@ -3,7 +3,7 @@ import { parsePropertyString } from '../../base/propertyString.ts';
 import { plainText } from '../../base/text.ts';
 import type { ApprovalRequest, RequestComparison } from '../../contract/intent/approvalRequest.ts';
 import type { HaConsequence } from '../../contract/intent/plan.ts';
-import { disksOf, disksText, sizeOf } from '../changes/disksText.ts';
+import { disksOf, disksText, parseDiskSizeBytes } from '../changes/disksText.ts';
 import { haChanges, haConsequenceText } from '../changes/planText.ts';
 import { backupTargetLine } from '../changes/restoreImpact.ts';
 import type { ComparisonResult } from './requestComparison.ts';
@@ -34,7 +34,7 @@ export function dataLossLines(request: ApprovalRequest, serverNowMs: number): st
 
 function diskLine(key: string, value: string): string {
   const { head } = parsePropertyString(value);
-  const bytes = sizeOf(value);
+  const bytes = parseDiskSizeBytes(value);
   return head === null || bytes === null
     ? `${key}: ${plainText(value, 160)}`
     : requestPageMessages.disk({ key, size: formatBytes(bytes), volume: plainText(head, 160) });

@@ -83,13 +83,13 @@ export class RequestNotifier {
     return [
       ...(first === undefined
         ? []
-        : [toNotification(requestedText(withClusterName(first), others.length), first)]),
-      ...decided.map((request) => toNotification(decidedText(withClusterName(request)), request)),
+        : [toNotification(newRequestText(withClusterName(first), others.length), first)]),
+      ...decided.map((request) => toNotification(decisionText(withClusterName(request)), request)),
     ];
   }
 }
 
-function requestedText(request: ApprovalRequest, otherCount: number): string {
+function newRequestText(request: ApprovalRequest, otherCount: number): string {
   const guest = withSnapshot(requestGuestLabel(request), request);
   return [
     actionMessagesOf(request).requested({ requester: actorName(request.requested_by), guest }),
@@ -102,7 +102,7 @@ function requestedText(request: ApprovalRequest, otherCount: number): string {
   ].join(' ');
 }
 
-function decidedText(request: ApprovalRequest): string {
+function decisionText(request: ApprovalRequest): string {
   const subject = { id: request.id, guest: requestGuestLabel(request) };
   if (request.state === 'rejected' && request.reject_reason === 'TTL')
     return approvalViewMessages.yourRequestExpired(subject);

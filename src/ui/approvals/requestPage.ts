@@ -4,7 +4,7 @@ import type { PageInput } from '../../contract/page.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ChangesPoller } from '../changes/changesPoller.ts';
 import { formatIntentError } from '../changes/intentErrors.ts';
-import { changeLabel } from '../changes/planText.ts';
+import { formatGuestLabel } from '../changes/planText.ts';
 import { withClusterDisplayName } from '../changes/requestGuestLabel.ts';
 import { taskOfRequest } from '../changes/taskLogText.ts';
 import { checkAvailability } from '../operations/availability.ts';
@@ -107,7 +107,7 @@ class RequestPage extends BasePage implements PageController {
         { label: clusterDisplayName(model, entry), action: { kind: 'open', id: entry.id } },
         ...(guest === undefined
           ? []
-          : [{ label: changeLabel(guest), action: { kind: 'open', id } as const }]),
+          : [{ label: formatGuestLabel(guest), action: { kind: 'open', id } as const }]),
       ],
     };
   }

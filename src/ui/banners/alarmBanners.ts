@@ -2,7 +2,7 @@ import type { Banner } from '../../contract/panels.ts';
 import { timedText } from '../../contract/timedText.ts';
 import { type Alarm, severityOf } from '../../domain/alarms/alarm.ts';
 import { type AlarmKind, alarmKind } from '../../domain/alarms/alarmKinds.ts';
-import { needsAttention, toneOfAlarm } from '../../domain/alarms/alarmProminence.ts';
+import { alarmTone, needsAttention } from '../../domain/alarms/alarmProminence.ts';
 import { headlineWithAge, staticHeadline } from '../../domain/alarms/alarmText.ts';
 import { allClusters } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
@@ -20,30 +20,36 @@ import { bannerMessages } from './bannerMessages.ts';
  * @param recordId for the page of a node, guest or storage: limits the line to alarms that affect it, and omits the
  * all-clear.
  * @param isFleetPage includes the servers that have not reported any cluster.
- * @param tabKinds the alarms that concern the selected tab, which take precedence within their severity.
+ * @param preferredAlarmKinds the alarms that concern the selected tab, which take precedence within their severity.
  */
 export function alarmBanners(
   model: FleetModel,
   clusters: readonly ClusterEntry[],
   recordId: string | null = null,
   isFleetPage = false,
-  tabKinds: readonly AlarmKind[] = [],
+  preferredAlarmKinds: readonly AlarmKind[] = [],
 ): Banner[] {
   const [entry] = clusters;
   const scope = isFleetPage || clusters.length > 1 ? allClusters : entry?.id;
   if (scope === undefined) return [];
   if (recordId !== null && entry !== undefined) {
     const alarms = alarmsOfRecord(model, entry, recordId);
-    return alarmLine(model, alarms, model.record(recordId) === undefined ? entry.id : recordId, tabKinds);
+    return alarmLine(
+      model,
+      alarms,
+      model.record(recordId) === undefined ? entry.id : recordId,
+      preferredAlarmKinds,
+    );
   }
   const alarms = alarmsInScope(model, scope);
   // Having no spare quorum votes is only an informational alarm, but it still rules out the all-clear.
   const isAllClear = alarms.every((alarm) => !needsAttention(alarm) && alarm.kind !== 'marginGone');
-  if (!isAllClear || !isFullyLoaded(model, scope)) return alarmLine(model, alarms, scope, tabKinds);
+  if (!isAllClear || !isFullyLoaded(model, scope))
+    return alarmLine(model, alarms, scope, preferredAlarmKinds);
   const { tone, icon, label } = allClearState(model, scope, alarms);
   return [
     {
-      ...lineFields(alarms, scope),
+      ...commonBannerFields(alarms, scope),
       id: 'allClear',
       tone,
       icon,
@@ -71,13 +77,18 @@ export function alarmAnnouncement(model: FleetModel, clusters: readonly ClusterE
 }
 
 /** Returns the alarm to show. A cluster-wide outage takes precedence on every tab, because it blocks other fixes. */
-function primaryAlarm(alarms: readonly Alarm[], tabKinds: readonly AlarmKind[]): Alarm | undefined {
+function primaryAlarm(
+  alarms: readonly Alarm[],
+  preferredAlarmKinds: readonly AlarmKind[],
+): Alarm | undefined {
   const urgent = alarms.filter(needsAttention);
   const [worst] = urgent;
   if (worst === undefined) return alarms[0];
   if (worst.tone !== 'warn' && alarmKind(worst.kind).scope === 'cluster') return worst;
   return (
-    urgent.find((alarm) => tabKinds.includes(alarm.kind) && severityOf(alarm) === severityOf(worst)) ?? worst
+    urgent.find(
+      (alarm) => preferredAlarmKinds.includes(alarm.kind) && severityOf(alarm) === severityOf(worst),
+    ) ?? worst
   );
 }
 
@@ -85,9 +96,9 @@ function alarmLine(
   model: FleetModel,
   alarms: readonly Alarm[],
   scope: string,
-  tabKinds: readonly AlarmKind[],
+  preferredAlarmKinds: readonly AlarmKind[],
 ): Banner[] {
-  const alarm = primaryAlarm(alarms, tabKinds);
+  const alarm = primaryAlarm(alarms, preferredAlarmKinds);
   if (alarm === undefined) return [];
   const { id, icon, sinceMs, explanation, nextStep, subject } = alarm;
   const others = alarms.filter((other) => other !== alarm).map(severityOf);
@@ -102,9 +113,9 @@ function alarmLine(
   };
   return [
     {
-      ...lineFields(alarms, scope),
+      ...commonBannerFields(alarms, scope),
       id,
-      tone: toneOfAlarm(alarm),
+      tone: alarmTone(alarm),
       icon: needsAttention(alarm) ? icon : 'info',
       summary: addContext(staticHeadline(alarm)),
       ...(sinceMs === null
@@ -117,7 +128,7 @@ function alarmLine(
   ];
 }
 
-function lineFields(
+function commonBannerFields(
   alarms: readonly Alarm[],
   scope: string,
 ): Pick<Banner, 'nextStep' | 'buttons' | 'isOneLine'> {

@@ -18,7 +18,7 @@ import { groupMigrationBanners } from './groupMigrationBanners.ts';
  *
  * @param guestId the guest that the page shows; alarms of other guests are then omitted.
  * @param isFleetPage whether the page shows all clusters.
- * @param tabKinds the alarms that concern the selected tab, which take precedence within their severity.
+ * @param preferredAlarmKinds the alarms that concern the selected tab, which take precedence within their severity.
  */
 export function pageBanners(
   model: FleetModel,
@@ -26,10 +26,10 @@ export function pageBanners(
   nowMs: number,
   guestId: string | null = null,
   isFleetPage = false,
-  tabKinds: readonly AlarmKind[] = [],
+  preferredAlarmKinds: readonly AlarmKind[] = [],
 ): Banner[] {
   return [
-    ...alarmBanners(model, clusters, guestId, isFleetPage, tabKinds).filter(
+    ...alarmBanners(model, clusters, guestId, isFleetPage, preferredAlarmKinds).filter(
       ({ id }) => !clusters.some((entry) => isMissingPrivilegeAlarm(entry, id)),
     ),
     ...noticeBanners(model, clusters, nowMs),

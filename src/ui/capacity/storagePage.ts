@@ -12,9 +12,9 @@ import { notReportedState, stateView } from '../../domain/states/states.ts';
 import { explainFleetError, proxmoxErrorContext } from '../../domain/text/errorText.ts';
 import { nameText, storageLabel } from '../../domain/text/labels.ts';
 import { operationButton } from '../../domain/text/operationButtons.ts';
+import { asFleetConnection } from '../asFleetConnection.ts';
 import { alarmBanners } from '../banners/alarmBanners.ts';
-import { changeLabel } from '../changes/planText.ts';
-import { fleetConnectionOf } from '../fleetConnectionOf.ts';
+import { formatGuestLabel } from '../changes/planText.ts';
 import { cephStorageFacts } from '../haStatus/cephCard.ts';
 import { readOnlyServerReason } from '../operations/availability.ts';
 import { BasePage } from '../pages/basePage.ts';
@@ -125,7 +125,7 @@ class StoragePage extends BasePage implements PageController {
     if (storage === undefined || entry === undefined) throw new Error(capacityMessages.storageNotFound());
     const query = { timeframe: this.#timeframe, ...(storage.node === null ? {} : { node: storage.node }) };
     const params = { cluster: entry.record.key, storage: storage.name };
-    return fleetConnectionOf(entry.connection).read(routes.storageDetail, params, query);
+    return asFleetConnection(entry.connection).read(routes.storageDetail, params, query);
   }
 
   #facts(detail: StorageDetail | null): Fact[] {
@@ -184,7 +184,7 @@ class StoragePage extends BasePage implements PageController {
             rows: rows.map(({ vmid, sizeBytes }) => {
               const id = model.guestId(clusterId, vmid);
               const guest = model.guest(id);
-              const label = guest === undefined ? String(vmid) : changeLabel(guest);
+              const label = guest === undefined ? String(vmid) : formatGuestLabel(guest);
               return {
                 cells: [
                   [{ link: label, action: { kind: 'open', id } }],

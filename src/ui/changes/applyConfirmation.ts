@@ -4,10 +4,10 @@ import type { PlanReply, PlanVerdict } from '../../contract/intent/plan.ts';
 import { enableWritesPhrase } from '../../contract/intent/settings.ts';
 import { changeTextMessages } from './changeTextMessages.ts';
 import {
-  changeLabel,
   countChanges,
   countsSummary,
   countVerdicts,
+  formatGuestLabel,
   haChanges,
   haConsequenceText,
   shortId,
@@ -133,7 +133,7 @@ const changeFormats = {
 } as const;
 
 function changeLine(verdict: PlanVerdict): string {
-  const change = changeFormats[verdict.op]({ guest: changeLabel(verdict) });
+  const change = changeFormats[verdict.op]({ guest: formatGuestLabel(verdict) });
   return verdict.node === null
     ? change
     : changeTextMessages.changeOnNode({ change, node: plainText(verdict.node, 60) });

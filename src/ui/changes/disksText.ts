@@ -14,7 +14,7 @@ export function disksOf({ config }: GuestSnapshot): [key: string, value: string]
 
 /** Formats the number and total size of disks: "4 disks, 220 GiB". Disks without a `size` option are not in the total. */
 export function disksText(disks: readonly [key: string, value: string][]): string {
-  const sizes = disks.map(([, value]) => sizeOf(value));
+  const sizes = disks.map(([, value]) => parseDiskSizeBytes(value));
   const known = sizes.filter((size) => size !== null);
   const sum = known.reduce((total, size) => total + size, 0);
   const count = disks.length;
@@ -25,7 +25,7 @@ export function disksText(disks: readonly [key: string, value: string][]): strin
 }
 
 /** Parses the `size=32G` option of a disk into bytes. */
-export function sizeOf(value: string): number | null {
+export function parseDiskSizeBytes(value: string): number | null {
   const [, number, unit = ''] = /(?:^|,)size=(\d+(?:\.\d+)?)([KMGT]?)(?:,|$)/.exec(value) ?? [];
   return number === undefined ? null : Number(number) * 1024 ** ['', 'K', 'M', 'G', 'T'].indexOf(unit);
 }

@@ -1,5 +1,5 @@
 import type { StateView } from '../../contract/stateView.ts';
-import type { TaskAddress } from '../../domain/model/taskAddress.ts';
+import type { TaskReference } from '../../domain/model/taskReference.ts';
 
 /** A fully formatted row of a list view, such as Approvals, Activity or NetBox. */
 export interface ListRow {
@@ -17,7 +17,7 @@ export interface ListRow {
   readonly isExpanded: boolean;
   readonly open: { readonly command: string; readonly argument: unknown } | null;
   /** The Proxmox task whose log can be opened from the row. */
-  readonly task?: TaskAddress | null;
+  readonly task?: TaskReference | null;
 }
 
 /** Creates a row that shows a message and has no actions. */

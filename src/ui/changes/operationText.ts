@@ -3,7 +3,7 @@ import type { IntentRun, RunItem } from '../../contract/intent/run.ts';
 import { isOperationName } from '../../contract/operate/operationNames.ts';
 import { operationLabels } from '../../domain/text/operationLabels.ts';
 import { changeTextMessages } from './changeTextMessages.ts';
-import { changeLabel } from './planText.ts';
+import { formatGuestLabel } from './planText.ts';
 import { runStateMessages } from './runStateMessages.ts';
 import { isItemFinished, isItemSuccessful, runItemState } from './runStates.ts';
 
@@ -58,7 +58,7 @@ export function itemLabel(item: ItemSubject): string {
   if (target !== undefined) return changeTextMessages[target]({ name: plainText(item.name ?? '', 100) });
   return isNodeItem(item)
     ? changeTextMessages.node({ name: plainText(item.node ?? '', 63) })
-    : changeLabel(item);
+    : formatGuestLabel(item);
 }
 
 /**

@@ -13,7 +13,7 @@ const guestFormats = {
 } as const;
 
 /** Formats the guest that a change applies to: "VM 140 (web-4)", "CT 201". */
-export function changeLabel({
+export function formatGuestLabel({
   kind,
   vmid,
   name,

@@ -3,11 +3,11 @@ import type { ApprovalRequest } from '../../contract/intent/approvalRequest.ts';
 import { clusterNameByKey } from '../../domain/fleet/clusterNames.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { changeTextMessages } from './changeTextMessages.ts';
-import { changeLabel } from './planText.ts';
+import { formatGuestLabel } from './planText.ts';
 
 /** Formats the guest of an approval request: "VM 105 (db-01) on prod". */
 export function requestGuestLabel(request: ApprovalRequest): string {
-  const guest = changeLabel(request);
+  const guest = formatGuestLabel(request);
   return request.cluster === null
     ? guest
     : changeTextMessages.guestOnCluster({ guest, cluster: plainText(request.cluster, 60) });

@@ -3,7 +3,7 @@ import type { IntentRun, RunItem } from '../../contract/intent/run.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { timedText } from '../../contract/timedText.ts';
 import { notReportedState, stateView } from '../../domain/states/states.ts';
-import { changeLabel } from './planText.ts';
+import { formatGuestLabel } from './planText.ts';
 import { runStateMessages } from './runStateMessages.ts';
 
 /** Maps runs and their items to display states. */
@@ -165,7 +165,7 @@ export function runState(run: IntentRun, sinceMs: number | null = null): StateVi
         ? runStateMessages.drainGuestsUnknown({ node })
         : runStateMessages.drainGuestsRemain({
             node,
-            guests: run.remaining_guests.map(changeLabel).join(', '),
+            guests: run.remaining_guests.map(formatGuestLabel).join(', '),
           });
     return stateView(
       runStateMessages.drainIncomplete,

@@ -2,9 +2,9 @@ import { plainText } from '../../base/text.ts';
 import type { ApprovalRequest } from '../../contract/intent/approvalRequest.ts';
 import type { IntentRun } from '../../contract/intent/run.ts';
 import type { TaskLog } from '../../contract/intent/taskLog.ts';
-import type { TaskAddress } from '../../domain/model/taskAddress.ts';
+import type { TaskReference } from '../../domain/model/taskReference.ts';
 import { operationName } from './operationText.ts';
-import { changeLabel } from './planText.ts';
+import { formatGuestLabel } from './planText.ts';
 import { actionMessagesOf } from './requestActions.ts';
 import { requestGuestLabel } from './requestGuestLabel.ts';
 import { isItemSuccessful } from './runStates.ts';
@@ -15,14 +15,14 @@ import { taskLogTextMessages } from './taskLogTextMessages.ts';
 /** An entry of the task picker. */
 export interface TaskPickItem {
   readonly label: string;
-  readonly address: TaskAddress;
+  readonly address: TaskReference;
 }
 
 /** Returns the address of a request's task; `null` if it has none. */
 export function taskOfRequest(
   connectionId: string,
   { cluster, upid }: Pick<ApprovalRequest, 'cluster' | 'upid'>,
-): TaskAddress | null {
+): TaskReference | null {
   return cluster === null || upid === null ? null : { connectionId, cluster, upid };
 }
 
@@ -30,7 +30,7 @@ export function taskOfRequest(
  * Returns the most relevant task of a run: the running one, else the first with a problem, else the latest. Returns
  * `null` if the run has started no task.
  */
-export function taskOfRun(connectionId: string, run: IntentRun | null): TaskAddress | null {
+export function taskOfRun(connectionId: string, run: IntentRun | null): TaskReference | null {
   const started = (run?.results ?? []).filter(({ proxmox_upid: upid }) => upid !== null);
   const item =
     started.find(({ status }) => status === 'running') ??
@@ -63,7 +63,7 @@ export function taskPickItems(snapshot: {
             {
               label: taskLogTextMessages.pickerLabel({
                 operation: operationName(item.op),
-                guest: changeLabel(item),
+                guest: formatGuestLabel(item),
                 cluster: plainText(clusterNameOf(cluster), 60),
               }),
               address: { connectionId, cluster, upid: item.proxmox_upid },

@@ -8,7 +8,7 @@ import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts'
 import { nameText } from '../../domain/text/labels.ts';
 import { operationButton } from '../../domain/text/operationButtons.ts';
 import { alarmViewMessages } from '../alarms/alarmViewMessages.ts';
-import { changeLabel } from '../changes/planText.ts';
+import { formatGuestLabel } from '../changes/planText.ts';
 import { checkAvailability } from '../operations/availability.ts';
 import { menuTags } from '../operations/hiddenOperations.ts';
 import { type BackupRemedy, backupRemedies } from '../text/backupRemedies.ts';
@@ -55,7 +55,9 @@ export function backupProblemTable(model: FleetModel, entry: ClusterEntry | unde
       { id: 'log', title: messages.log(), priority: 1 },
     ],
     rows:
-      entry === undefined ? [] : problemsOf(entry.record).map((problem) => problemRow(model, entry, problem)),
+      entry === undefined
+        ? []
+        : listBackupProblems(entry.record).map((problem) => problemRow(model, entry, problem)),
     emptyText: messages.noBackupProblems(),
     notice: areBackupsKnown(model, entry) ? null : messages.backupProblemsIncomplete(),
     groupings: [{ key: 'problem', label: messages.problem() }],
@@ -63,7 +65,7 @@ export function backupProblemTable(model: FleetModel, entry: ClusterEntry | unde
 }
 
 /** Returns the known backup problems of a cluster. */
-export function problemsOf({ failedBackups, backups }: Cluster): BackupProblem[] {
+export function listBackupProblems({ failedBackups, backups }: Cluster): BackupProblem[] {
   return [
     ...(failedBackups ?? []).flatMap(({ upid, node, vmid, endMs, status, hasFailed, warnings, guests }) => {
       const label = hasFailed ? messages.backupFailed() : messages.backupWarnings();
@@ -118,7 +120,7 @@ export function problemsOf({ failedBackups, backups }: Cluster): BackupProblem[]
 
 /** Returns the button that backs up the guests with a backup problem; `null` if there are none. */
 export function retryButton(model: FleetModel, { id, record }: ClusterEntry): ActionButton | null {
-  const guests = problemsOf(record).flatMap(({ vmid, needsBackup }) =>
+  const guests = listBackupProblems(record).flatMap(({ vmid, needsBackup }) =>
     vmid === null || !needsBackup ? [] : model.guestId(id, vmid),
   );
   const ids = [...new Set(guests)].filter((guest) => model.guest(guest) !== undefined).slice(0, maxSteps);
@@ -134,7 +136,9 @@ function problemRow(model: FleetModel, entry: ClusterEntry, problem: BackupProbl
   const guestId = vmid === null ? '' : model.guestId(entry.id, vmid);
   const guest = model.guest(guestId);
   const subject =
-    guest === undefined ? String(vmid ?? messages.jobOnNode({ node: nameText(node) })) : changeLabel(guest);
+    guest === undefined
+      ? String(vmid ?? messages.jobOnNode({ node: nameText(node) }))
+      : formatGuestLabel(guest);
   const details = plainText(problem.details ?? '', 300);
   const guestPage: PageAction | undefined = guest === undefined ? undefined : { kind: 'open', id: guestId };
   const open: PageAction | undefined =

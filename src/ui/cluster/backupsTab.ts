@@ -14,7 +14,12 @@ import type { PageServices } from '../pages/pageController.ts';
 import { DiffedTable } from '../table/diffedTable.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { hasLostQuorum } from '../text/quorumLoss.ts';
-import { areBackupsKnown, backupProblemTable, problemsOf, retryButton } from './backupProblemTable.ts';
+import {
+  areBackupsKnown,
+  backupProblemTable,
+  listBackupProblems,
+  retryButton,
+} from './backupProblemTable.ts';
 import { clusterPageMessages as messages } from './clusterPageMessages.ts';
 import type { ClusterTabView, ClusterView } from './clusterTabView.ts';
 import { guestLink } from './recordLinks.ts';
@@ -56,7 +61,7 @@ export function backupsTab({ model, run }: PageServices, clusterId: string): Clu
         liveTable('backupJobs', clusterId, jobs),
       ];
       const problemTable = liveTable('backupProblems', clusterId, problems);
-      if (problemsOf(view.entry.record).length > 0) {
+      if (listBackupProblems(view.entry.record).length > 0) {
         const retry = retryButton(model, view.entry);
         return [problemTable, ...(retry === null ? [] : [{ id: 'retry', ...buttons(retry) }]), ...overview];
       }

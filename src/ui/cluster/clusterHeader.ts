@@ -22,12 +22,12 @@ import type { ClusterTab } from './clusterPageKey.ts';
 import { clusterPageMessages as messages } from './clusterPageMessages.ts';
 import type { ClusterView } from './clusterTabView.ts';
 import { clusterTiles } from './clusterTiles.ts';
-import { bannerKinds, clusterTabTones } from './tabTones.ts';
+import { alarmKindsForBanner, clusterTabTones } from './tabTones.ts';
 
 /** Builds the header of the cluster page, which is shown above every tab. */
 
 /** The command for each control in the header. Each takes the cluster as its argument. */
-export const headCommands: ReadonlyMap<string, string> = new Map([
+export const headerCommands: ReadonlyMap<string, string> = new Map([
   ['overview', 'proxbox.showOverview'],
   ['refresh', 'proxbox.view.refresh'],
   ['capacity', 'proxbox.cluster.capacity'],
@@ -55,7 +55,7 @@ const healthLabels: Readonly<Partial<Record<Tone, string>>> = {
 const breadcrumb = [pageButton('overview', messages.overview())];
 
 /** Builds the title, actions, banners, summary strip and tabs. */
-export function clusterHead(
+export function clusterHeader(
   model: FleetModel,
   view: ClusterView,
   tab: ClusterTab,
@@ -85,7 +85,7 @@ export function clusterHead(
       { label: messages.timeline(), action: { kind: 'timeline', id } },
     ],
     menus: menusOf(entry, permissions),
-    banners: pageBanners(model, [entry], nowMs, null, false, bannerKinds(tab)),
+    banners: pageBanners(model, [entry], nowMs, null, false, alarmKindsForBanner(tab)),
     tiles: clusterTiles(model, view),
     tabs: tabs(tab, tabLabels, clusterTabTones(model, view)),
     record: id,
@@ -95,7 +95,7 @@ export function clusterHead(
 }
 
 /** Builds the head for a cluster that is not loaded, as after a window reload. */
-export function missingClusterHead(model: FleetModel, clusterId: string): PageHead {
+export function missingClusterHeader(model: FleetModel, clusterId: string): PageHead {
   return {
     tab: commonMessages.cluster(),
     breadcrumb,

@@ -7,7 +7,7 @@ import { BasePage } from '../pages/basePage.ts';
 import { tabInput, text } from '../pages/blocks.ts';
 import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
 import { backupsTab } from './backupsTab.ts';
-import { clusterHead, headCommands, missingClusterHead } from './clusterHeader.ts';
+import { clusterHeader, headerCommands, missingClusterHeader } from './clusterHeader.ts';
 import {
   type ClusterPageParams,
   type ClusterTab,
@@ -110,13 +110,13 @@ class ClusterPage extends BasePage implements PageController {
     const context = model.context(clusterId, nowMs);
     if (entry === undefined || context === undefined)
       return {
-        ...missingClusterHead(model, clusterId),
+        ...missingClusterHeader(model, clusterId),
         blocks: [{ id: 'missing', ...text(clusterPageMessages.notLoaded()) }],
         ...connectingContent(model, clusterId, nowMs),
       };
     const view = { entry, context, nowMs };
     return {
-      ...clusterHead(model, view, tab, this.#permissions?.snapshot(entry.connection.id)),
+      ...clusterHeader(model, view, tab, this.#permissions?.snapshot(entry.connection.id)),
       blocks: this.#openTab().blocks(view),
     };
   }
@@ -125,7 +125,7 @@ class ClusterPage extends BasePage implements PageController {
     const { name, value } = input;
     const { clusterId, tab } = this.#params;
     if (name === 'refresh') this.#tabs.get(tab)?.refresh?.();
-    const command = headCommands.get(name);
+    const command = headerCommands.get(name);
     if (command !== undefined) return this.#services.run(command, clusterId);
     if (name === tabInput) this.navigateTo(clusterPageKey({ clusterId, tab: parseClusterTab(value) ?? tab }));
     else if (name === 'cluster') this.navigateTo(clusterPageKey({ clusterId: value, tab }));

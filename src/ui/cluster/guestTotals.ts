@@ -68,7 +68,7 @@ function groupByNode(model: FleetModel, index: ClusterIndex): Map<string | null,
     if (fields.status !== 'running') continue;
     const resourceId = model.resourceIdOf(id);
     if (fields.haManaged === 'notManaged') guests.unmanaged += 1;
-    else if (resourceId !== undefined && index.fields(resourceId)?.isBusy === false)
+    else if (resourceId !== undefined && index.fields(resourceId)?.blocksDrain === false)
       guests.inactiveResources.push(resourceId);
   }
   return byNode;

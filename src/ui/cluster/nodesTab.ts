@@ -107,7 +107,14 @@ function nodeRow(model: FleetModel, entry: ClusterEntry, id: string): TableRow[]
   const cells: Record<string, Cell> = {
     ...row.cells,
     ...(isNodeOffline(node) === true
-      ? { ...downCells(model, entry, id), cpu: none, memory: none, allocated: none, disk: none, uptime: none }
+      ? {
+          ...downGuestCells(model, entry, id),
+          cpu: none,
+          memory: none,
+          allocated: none,
+          disk: none,
+          uptime: none,
+        }
       : onlineCells(model, entry, node)),
     ...outageCells(model, entry, node),
   };
@@ -116,7 +123,7 @@ function nodeRow(model: FleetModel, entry: ClusterEntry, id: string): TableRow[]
 }
 
 /** For an offline node, shows how many guests its alarms report as down instead of an unknown guest count. */
-function downCells(model: FleetModel, entry: ClusterEntry, nodeId: string): Record<string, Cell> {
+function downGuestCells(model: FleetModel, entry: ClusterEntry, nodeId: string): Record<string, Cell> {
   const alarms = model.alarms.forCluster(entry.id).filter(({ recordId }) => recordId === nodeId);
   const count = guestsDownByCluster(alarms).get(entry.id)?.size ?? 0;
   return count === 0 ? {} : { guests: { text: messages.guestsDown({ count }), sort: count } };

@@ -1,7 +1,7 @@
 import type { Span } from '../../contract/page.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { nameText } from '../../domain/text/labels.ts';
-import { changeLabel } from '../changes/planText.ts';
+import { formatGuestLabel } from '../changes/planText.ts';
 import { linkTo } from '../pages/blocks.ts';
 
 /** Links to the nodes and guests of a cluster. A node or guest that is not loaded is shown as plain text. */
@@ -16,5 +16,5 @@ export function nodeLink(model: FleetModel, clusterId: string, name: string): Sp
 export function guestLink(model: FleetModel, clusterId: string, vmid: number): Span {
   const id = model.guestId(clusterId, vmid);
   const guest = model.guest(id);
-  return guest === undefined ? String(vmid) : linkTo(id, changeLabel(guest));
+  return guest === undefined ? String(vmid) : linkTo(id, formatGuestLabel(guest));
 }

@@ -14,7 +14,7 @@ import { guestLink, nodeLink } from './recordLinks.ts';
 
 /** Builds the replication section of the Storage tab. */
 
-const lateLabels: Readonly<Record<DelayedReplication['problem'], string>> = {
+const delayLabels: Readonly<Record<DelayedReplication['problem'], string>> = {
   stale: messages.syncStale(),
   stalled: messages.syncStalled(),
   neverCompleted: messages.syncNeverCompleted(),
@@ -35,7 +35,7 @@ export function replicationSection(model: FleetModel, { entry, nowMs }: ClusterV
   const isComplete = failed !== null && late !== null && replicationError === null;
   const jobs = [
     ...(failed ?? []).map((job) => ({ ...job, label: messages.syncFailed() })),
-    ...(late ?? []).map((job) => ({ ...job, label: lateLabels[job.problem], error: null })),
+    ...(late ?? []).map((job) => ({ ...job, label: delayLabels[job.problem], error: null })),
   ].sort((a, b) => compareNatural(a.id, b.id));
   const ageText = (atMs: number | null): string =>
     atMs === null || atMs === 0

@@ -1,7 +1,7 @@
 import { type Tone, toneRank } from '../../contract/stateView.ts';
 import type { Alarm } from '../../domain/alarms/alarm.ts';
 import { type AlarmKind, alarmKind } from '../../domain/alarms/alarmKinds.ts';
-import { toneOfAlarm } from '../../domain/alarms/alarmProminence.ts';
+import { alarmTone } from '../../domain/alarms/alarmProminence.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { isProblemTone } from '../../domain/states/states.ts';
 import { cephCards } from '../haStatus/cephCard.ts';
@@ -13,7 +13,7 @@ import type { ClusterView } from './clusterTabView.ts';
 /** Determines the severity marker on each tab of the cluster page. */
 
 /** The alarm kinds that belong to each tab. */
-const clusterTabKinds: Readonly<Record<ClusterTab, readonly AlarmKind[]>> = {
+const alarmKindsByTab: Readonly<Record<ClusterTab, readonly AlarmKind[]>> = {
   nodes: ['nodeLost', 'nodeFailing', 'nodeFlapping', 'nodeExhausted', 'nodeSilent', 'plannedOutage'],
   guests: ['guestHalted', 'guestOff'],
   ha: [
@@ -55,14 +55,14 @@ const clusterTabKinds: Readonly<Record<ClusterTab, readonly AlarmKind[]>> = {
  */
 export function clusterTabTones(model: FleetModel, { entry }: ClusterView): Partial<Record<string, Tone>> {
   const alarms = model.alarms.forCluster(entry.id);
-  const tones = tabTones(alarms, clusterTabKinds);
+  const tones = tabTones(alarms, alarmKindsByTab);
   const mark = (tab: ClusterTab, tone: Tone): void => {
     if (isProblemTone(tone) && toneRank[tone] > toneRank[tones[tab] ?? 'neutral']) tones[tab] = tone;
   };
   for (const { state } of cephCards(model, entry.id)) mark('storage', state.tone);
   for (const alarm of alarms)
     if (alarmKind(alarm.kind).hasGuestsDown === true && alarm.guests.length > 0)
-      mark('guests', toneOfAlarm(alarm));
+      mark('guests', alarmTone(alarm));
   for (const { tone } of outagesWithoutQuorum(model, entry.id).values()) mark('guests', tone);
   mark('nodes', countNodesWithoutQuorum(model, entry.id)?.worst ?? 'neutral');
   return tones;
@@ -77,7 +77,7 @@ export function tabTones(
     Object.entries(kindsByTab).flatMap(([tab, kinds]) =>
       alarms
         .filter(({ kind }) => kinds.includes(kind))
-        .map(toneOfAlarm)
+        .map(alarmTone)
         .filter(isProblemTone)
         .sort((a, b) => toneRank[b] - toneRank[a])
         .slice(0, 1)
@@ -87,6 +87,6 @@ export function tabTones(
 }
 
 /** Returns the alarm kinds that take precedence in a tab's banner. The Guests and HA tabs include node alarms. */
-export function bannerKinds(tab: ClusterTab): readonly AlarmKind[] {
-  return [...clusterTabKinds[tab], ...(tab === 'guests' || tab === 'ha' ? clusterTabKinds.nodes : [])];
+export function alarmKindsForBanner(tab: ClusterTab): readonly AlarmKind[] {
+  return [...alarmKindsByTab[tab], ...(tab === 'guests' || tab === 'ha' ? alarmKindsByTab.nodes : [])];
 }

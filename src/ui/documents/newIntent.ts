@@ -105,7 +105,7 @@ guests:
  *
  * @param config the guest's configuration; `null` if it could not be loaded
  */
-export function changeGuestText(guest: Guest, config: Readonly<Record<string, string>> | null): string {
+export function updateIntentText(guest: Guest, config: Readonly<Record<string, string>> | null): string {
   const { cluster, kind, vmid, name, maxMemoryBytes } = guest;
   const memory = maxMemoryBytes === null ? null : Math.round(maxMemoryBytes / 1024 ** 2);
   const cores = /^\d+$/.test(config?.cores ?? '') ? config?.cores : null;

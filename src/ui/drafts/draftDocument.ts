@@ -16,7 +16,7 @@ export function draftText(cluster: string, guests: readonly DocumentGuest[]): st
  *
  * @param hasPassword whether the draft's plan has a root password, which is never part of a document
  */
-export function savedText({ cluster, guests }: IntentDocument, hasPassword: boolean): string | null {
+export function draftTextForSaving({ cluster, guests }: IntentDocument, hasPassword: boolean): string | null {
   const notes = guests.map((guest) => (guest.op === 'delete' ? '' : (guest.description ?? '')));
   if (notes.some((text) => redactFreeText(text) !== text)) return null;
   const comments = [draftMessages.savedComment(), ...(hasPassword ? [draftMessages.passwordOmitted()] : [])];

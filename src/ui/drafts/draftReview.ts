@@ -1,7 +1,7 @@
 import { plainText } from '../../base/text.ts';
 import type { PlanReply, PlanVerdict } from '../../contract/intent/plan.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
-import { changeLabel } from '../changes/planText.ts';
+import { formatGuestLabel } from '../changes/planText.ts';
 import type { IntentSession } from '../plans/intentSession.ts';
 import { draftMessages as messages } from './draftMessages.ts';
 
@@ -56,7 +56,7 @@ export function reviewDetail(
 ): string {
   const changes = plans.flatMap(({ cluster, plan }) =>
     effectiveChanges(plan).map((verdict) => {
-      const guest = changeLabel(verdict);
+      const guest = formatGuestLabel(verdict);
       return {
         verdict,
         guest:

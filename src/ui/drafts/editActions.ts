@@ -5,7 +5,7 @@ import { editMessages as messages } from './editMessages.ts';
 /** Links and buttons for editing a guest's settings. */
 
 /** A setting that has an edit command. */
-export type EditedSetting = Extract<PageAction, { kind: 'editGuest' }>['setting'];
+export type EditableSetting = Extract<PageAction, { kind: 'editGuest' }>['setting'];
 
 /** The command and the title of each edit, in menu order. */
 export const guestEdits = {
@@ -16,11 +16,11 @@ export const guestEdits = {
   cpu: { command: 'proxbox.guest.editCpu', title: messages.cpuTitle() },
   memory: { command: 'proxbox.guest.editMemory', title: messages.memoryTitle() },
   disk: { command: 'proxbox.guest.resizeDisk', title: messages.diskTitle() },
-} as const satisfies Record<EditedSetting, { readonly command: string; readonly title: string }>;
+} as const satisfies Record<EditableSetting, { readonly command: string; readonly title: string }>;
 
 /** Returns the button that edits a setting of guests. Only tags can be edited for more than one. */
 export function editButton(
-  setting: EditedSetting,
+  setting: EditableSetting,
   ids: readonly string[],
   disabledReason: string | null = null,
 ): ActionButton {
@@ -28,7 +28,7 @@ export function editButton(
     label: messages.titleWithEllipsis({ title: guestEdits[setting].title }),
     action: { kind: 'editGuest', setting, ids: [...ids] },
     disabledReason,
-    isReasonShown: true,
+    isReasonShownElsewhere: true,
   };
 }
 
@@ -45,12 +45,12 @@ export function tagsLink(id: string): Span {
  */
 export function editLink(
   id: string,
-  edit: { readonly setting: EditedSetting; readonly disk?: string },
+  edit: { readonly setting: EditableSetting; readonly disk?: string },
   device: string,
 ): Span {
   return {
     link: edit.setting === 'disk' ? messages.resizeLink() : messages.editLink(),
-    subject: device,
+    accessibleLabel: device,
     action: { kind: 'editGuest', ids: [id], ...edit },
   };
 }

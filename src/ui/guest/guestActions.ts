@@ -27,12 +27,12 @@ export function buttonsFor(
     .flatMap((verb) =>
       all.filter(({ action }) => (action.kind === 'operate' ? action.verb : action.kind) === verb),
     )
-    .map((button) => ({ ...button, isReasonShown: true }));
+    .map((button) => ({ ...button, isReasonShownElsewhere: true }));
 }
 
 /** Returns a page button for an action that modifies the guest. It is disabled on a read-only server. */
-export function changeButton(actions: GuestActions | null, name: string, label: string): ActionButton {
-  return { ...pageButton(name, label, actions?.readOnlyReason), isReasonShown: true };
+export function writeActionButton(actions: GuestActions | null, name: string, label: string): ActionButton {
+  return { ...pageButton(name, label, actions?.readOnlyReason), isReasonShownElsewhere: true };
 }
 
 /** The operations on an HA resource, in display order. */
@@ -50,7 +50,7 @@ export const haOperationOrder = [
  *
  * @param generalButtons the entries at the end of the More menu
  */
-export function headActions(
+export function headerActions(
   actions: GuestActions,
   generalButtons: readonly ActionButton[],
 ): Pick<PageHead, 'buttons' | 'menus'> {
@@ -72,7 +72,7 @@ export function headActions(
     groups: [
       buttonsFor(actions, 'snapshot', 'backup', ...(guest.template ? [] : ['clone'])),
       buttonsFor(actions, ...haOperationOrder),
-      guest.lock === null ? [] : [changeButton(actions, 'unlock', messages.unlock())],
+      guest.lock === null ? [] : [writeActionButton(actions, 'unlock', messages.unlock())],
       generalButtons,
     ],
   };
@@ -82,7 +82,7 @@ export function headActions(
       {
         ...pageButton('console', messages.openConsole(), consoleUnavailableReason),
         isPrimary,
-        isReasonShown: true,
+        isReasonShownElsewhere: true,
       },
       ...buttonsFor(actions, 'migrate'),
       ...(main === undefined ? [] : [{ ...main, isPrimary: true }]),

@@ -3,7 +3,7 @@ import { tagsLink } from '../drafts/editActions.ts';
 import { pageButton, tabs } from '../pages/blocks.ts';
 import type { ContentBlock, PageContent } from '../pages/pageController.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { type GuestActions, headActions } from './guestActions.ts';
+import { type GuestActions, headerActions } from './guestActions.ts';
 import type { GuestPageModel } from './guestModel.ts';
 import { guestPageMessages as messages } from './guestPageMessages.ts';
 import { summaryTab } from './guestSummaryTab.ts';
@@ -53,7 +53,7 @@ export function guestPageHeader(
     title: header.title,
     subtitle: '',
     state: stateLine(guest, actions?.readOnlyReason === null),
-    ...(actions === null ? { buttons: [refresh] } : headActions(actions, [...proxmoxButtons, refresh])),
+    ...(actions === null ? { buttons: [refresh] } : headerActions(actions, [...proxmoxButtons, refresh])),
     banners: header.banners,
     tabs: tabs(tab, {
       summary: messages.summaryTitle(),

@@ -27,7 +27,7 @@ import { guestPageMessages } from './guestPageMessages.ts';
 /** Builds the load, snapshot, task and configuration sections of the guest page. */
 
 /** An older data point is not shown as the current value. Proxmox's finest resolution is one minute. */
-const currentPointMaxAgeS = 300;
+const maxCurrentPointAgeSeconds = 300;
 
 /** Returns the load over a timeframe, in local time. */
 export function guestLoadPart(input: GuestPageInput, timeframe: LoadTimeframe): GuestPageModel['load'] {
@@ -39,13 +39,13 @@ export function guestLoadPart(input: GuestPageInput, timeframe: LoadTimeframe): 
       ...empty,
       notice: empty.isLoading ? guestPageMessages.loadingTimeframe({ timeframe }) : loadingNotice(result),
     };
-  const offsetS = clockOffsetMs(input) / 1000;
-  const points = detail.load.map((point) => ({ ...point, timeS: point.timeS + offsetS }));
+  const offsetSeconds = clockOffsetMs(input) / 1000;
+  const points = detail.load.map((point) => ({ ...point, timeS: point.timeS + offsetSeconds }));
   const latest = points.findLast(({ cpuRatio }) => cpuRatio !== null);
   const isCurrent =
     latest !== undefined &&
     cachedAt(result, 'load') === null &&
-    nowMs / 1000 - latest.timeS <= currentPointMaxAgeS;
+    nowMs / 1000 - latest.timeS <= maxCurrentPointAgeSeconds;
   return {
     timeframe,
     points,
@@ -62,10 +62,10 @@ export function guestLoadPart(input: GuestPageInput, timeframe: LoadTimeframe): 
 /** Returns the snapshots, newest first, in local time. */
 export function guestSnapshotsPart(input: GuestPageInput): GuestPageModel['snapshots'] {
   const snapshots = input.detail?.snapshots ?? null;
-  const offsetS = clockOffsetMs(input) / 1000;
+  const offsetSeconds = clockOffsetMs(input) / 1000;
   const rows = [...(snapshots ?? [])]
     .reverse()
-    .map((row) => ({ ...row, takenS: row.takenS === null ? null : row.takenS + offsetS }));
+    .map((row) => ({ ...row, takenS: row.takenS === null ? null : row.takenS + offsetSeconds }));
   const emptyText =
     snapshots === null ? guestPageMessages.snapshotsNotReported() : guestPageMessages.noSnapshots();
   return {

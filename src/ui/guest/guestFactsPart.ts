@@ -256,7 +256,12 @@ function replicationState(job: GuestReplication, formatAgo: (seconds: number) =>
       guestPageMessages.replicationStalledExplanation(),
     );
   if (lastSyncS === null)
-    return stateView(guestPageMessages.neverSynced, 'warn', 'warning', dataProtectionAlarmMessages.noReplicaRisk());
+    return stateView(
+      guestPageMessages.neverSynced,
+      'warn',
+      'warning',
+      dataProtectionAlarmMessages.noReplicaRisk(),
+    );
   if (problem === 'stale')
     return stateView(
       guestPageMessages.replicationStale.message({ lastSync }),

@@ -6,7 +6,7 @@ import type { StateView } from '../../contract/stateView.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { ClusterContext } from '../../domain/model/clusterContext.ts';
-import { describeMissingSections, staleRecordsOf } from '../../domain/model/missingSections.ts';
+import { describeMissingSections, staleRecordScope } from '../../domain/model/missingSections.ts';
 import { inactiveStatusOf } from '../../domain/states/guestStates.ts';
 import { crmState, haResourceState, requestedStateOf } from '../../domain/states/haResourceStates.ts';
 import { describeRule, ruleState } from '../../domain/states/placementStates.ts';
@@ -57,7 +57,9 @@ export function guestHaPart(
   const clusterName =
     entry === undefined ? guestPageMessages.unnamedCluster() : clusterDisplayName(model, entry);
   const isStale =
-    context === undefined || context.staleReason !== null || staleRecordsOf('ha', context.cluster) !== 'none';
+    context === undefined ||
+    context.staleReason !== null ||
+    staleRecordScope('ha', context.cluster) !== 'none';
   if (resource !== null) {
     const management = (isStale ? guestPageMessages.wasManagedOnCluster : guestPageMessages.managedOnCluster)(
       {
@@ -203,7 +205,7 @@ function resourceFacts(
   const markStale = (state: StateView): StateView =>
     isStale ? lastKnownState(state) : withHealthyTone(state);
   const isNodeOffline = entry !== undefined && model.isOffline(entry.id, resource.node);
-  const nodeShutdown = entry === undefined ? null : model.shutdownOf(entry.id, resource.node);
+  const nodeShutdown = entry === undefined ? null : model.shutdownMode(entry.id, resource.node);
   const inactiveStatus = inactiveStatusOf(input.guest);
   const reported = markStale(
     haResourceState(resource, {

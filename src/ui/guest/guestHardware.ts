@@ -2,8 +2,8 @@ import { formatBytes } from '../../base/format.ts';
 import { type PropertyString, parsePropertyString } from '../../base/propertyString.ts';
 import { compareNatural, plainText } from '../../base/text.ts';
 import type { Guest } from '../../contract/model/guest.ts';
-import { sizeOf } from '../changes/disksText.ts';
-import type { EditedSetting } from '../drafts/editActions.ts';
+import { parseDiskSizeBytes } from '../changes/disksText.ts';
+import type { EditableSetting } from '../drafts/editActions.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { hardwareMessages as messages } from './hardwareMessages.ts';
 
@@ -23,7 +23,7 @@ export interface HardwareRow {
   /** A warning badge, such as for a disk that is excluded from backups. */
   readonly warning?: string;
   /** The setting that the row's edit link opens. For a disk, `disk` is its configuration key. */
-  readonly edit?: { readonly setting: EditedSetting; readonly disk?: string };
+  readonly edit?: { readonly setting: EditableSetting; readonly disk?: string };
 }
 
 /** Proxmox's default for the memory of VMs and containers, and for the swap of containers. */
@@ -168,7 +168,7 @@ function diskRow(device: string, disk: PropertyString, isBackedUp = true): Hardw
   const volume = volumeOf(disk);
   // A path is a physical disk or a bind mount, and can itself contain colons.
   const [, storage = volume, name = ''] = /^([^/:]+):(.*)$/s.exec(volume) ?? [];
-  const bytes = sizeOf(`size=${disk.pairs.get('size')}`);
+  const bytes = parseDiskSizeBytes(`size=${disk.pairs.get('size')}`);
   const options = otherOptions(
     { ...disk, head: null },
     'file',
@@ -189,7 +189,7 @@ function driveRow(drive: PropertyString): HardwareRow {
   const volume = volumeOf(drive);
   if (/[:/](vm-\d+-)?cloudinit(\.\w+)?$/.test(volume)) return diskRow(messages.cloudInitDrive(), drive);
   if (drive.pairs.get('media') !== 'cdrom')
-    return diskRow(messages.hardDisk(), drive, flagOf(drive.pairs.get('backup')) ?? true);
+    return diskRow(messages.hardDisk(), drive, parseFlag(drive.pairs.get('backup')) ?? true);
   return {
     icon: 'record',
     device: messages.cdDrive(),
@@ -200,7 +200,7 @@ function driveRow(drive: PropertyString): HardwareRow {
 
 /** Backups include a mount point only if it opts in, and never a bind mount. */
 function mountPointRow(disk: PropertyString): HardwareRow {
-  const isBackedUp = flagOf(disk.pairs.get('backup')) === true && !volumeOf(disk).startsWith('/');
+  const isBackedUp = parseFlag(disk.pairs.get('backup')) === true && !volumeOf(disk).startsWith('/');
   return diskRow(messages.mountPoint(), disk, isBackedUp);
 }
 
@@ -212,7 +212,7 @@ function networkRow(nic: PropertyString): HardwareRow {
     device: messages.networkDevice(),
     value: tag === undefined ? bridge : messages.bridgeWithVlan({ bridge, tag }),
     details: otherOptions(nic, 'bridge', 'tag', 'link_down'),
-    ...(flagOf(nic.pairs.get('link_down')) === true ? { warning: messages.disconnected() } : {}),
+    ...(parseFlag(nic.pairs.get('link_down')) === true ? { warning: messages.disconnected() } : {}),
   };
 }
 
@@ -221,7 +221,7 @@ function plainRow(device: () => string): DeviceFormatter {
 }
 
 /** Parses a boolean in any spelling that Proxmox accepts. */
-function flagOf(value: string | undefined): boolean | null {
+function parseFlag(value: string | undefined): boolean | null {
   return value === undefined ? null : /^(1|on|yes|true)$/i.test(value);
 }
 
@@ -251,7 +251,7 @@ function mibText(mib: string): string {
 /** Returns the options that decide how a guest starts and whether it can be deleted. */
 export function optionFacts(config: Config, kind: Guest['kind']): { label: string; value: string }[] {
   const flag = (key: string): string =>
-    flagOf(config[key]) === true ? commonMessages.yes() : commonMessages.no();
+    parseFlag(config[key]) === true ? commonMessages.yes() : commonMessages.no();
   const bootOrder = parsePropertyString(config.boot ?? '').pairs.get('order');
   return [
     { label: messages.startAtBoot(), value: flag('onboot') },

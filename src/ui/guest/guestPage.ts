@@ -5,10 +5,10 @@ import { type LoadTimeframe, loadTimeframes } from '../../contract/model/loadTim
 import type { PageInput } from '../../contract/page.ts';
 import { type Route, routes } from '../../contract/routes.ts';
 import type { ModelConnection } from '../../domain/fleet/fleetModel.ts';
+import { asFleetConnection } from '../asFleetConnection.ts';
 import { connectingContent } from '../banners/connectingContent.ts';
 import type { ChangesPoller } from '../changes/changesPoller.ts';
 import { consoleRejection, consoleTarget } from '../consoles/consoleTarget.ts';
-import { fleetConnectionOf } from '../fleetConnectionOf.ts';
 import { readOnlyServerReason } from '../operations/availability.ts';
 import { menuTags } from '../operations/hiddenOperations.ts';
 import { guestButtons, guestHaButtons } from '../operations/operationButtons.ts';
@@ -180,7 +180,7 @@ class GuestPage extends BasePage implements PageController {
     const { address } = this.#view;
     const entry = this.#connection;
     if (address === null || entry === undefined) throw new Error(guestPageMessages.connectionRemoved());
-    return { ...address, connection: fleetConnectionOf(entry) };
+    return { ...address, connection: asFleetConnection(entry) };
   }
 
   /** Reloads the details when a run progresses, because it may have changed tasks, snapshots or pending changes. */

@@ -1,6 +1,6 @@
 import { formatAge, formatBytes, formatPercent } from '../../base/format.ts';
 import { formatTime } from '../../base/formatTime.ts';
-import { staleRecordsOf } from '../../domain/model/missingSections.ts';
+import { staleRecordScope } from '../../domain/model/missingSections.ts';
 import { guestState, lockState } from '../../domain/states/guestStates.ts';
 import { lastKnownState, notReportedState, stateView } from '../../domain/states/states.ts';
 import { nameText } from '../../domain/text/labels.ts';
@@ -50,7 +50,7 @@ export function guestStatusPart(input: GuestPageInput): GuestPageModel['guest'] 
   const isStale =
     context === undefined ||
     context.staleReason !== null ||
-    staleRecordsOf('guest', context.cluster) !== 'none';
+    staleRecordScope('guest', context.cluster) !== 'none';
   const isNodeOffline = entry !== undefined && model.isOffline(entry.id, guest.node);
   const lock = lockState(guest.lock);
   // The title shows a lock next to the power state, not in its place.

@@ -9,7 +9,7 @@ import { buttons, columns, pageButton, section, text } from '../pages/blocks.ts'
 import { placementBlock } from '../prediction/placementBlock.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import type { BackupAdvice } from './backupAdvice.ts';
-import { buttonsFor, changeButton, type GuestActions, haOperationOrder } from './guestActions.ts';
+import { buttonsFor, type GuestActions, haOperationOrder, writeActionButton } from './guestActions.ts';
 import { verificationState } from './guestFactsPart.ts';
 import type { GuestPageModel } from './guestModel.ts';
 import { guestPageMessages as messages } from './guestPageMessages.ts';
@@ -106,7 +106,7 @@ export function snapshotsTab({ snapshots }: GuestPageModel, actions: GuestAction
   const compareLink = (name: string): Line => [
     {
       link: messages.compareWithCurrent(),
-      subject: plainText(name, 40),
+      accessibleLabel: plainText(name, 40),
       action: { kind: 'input', name: 'compare', value: name },
     },
   ];
@@ -116,7 +116,7 @@ export function snapshotsTab({ snapshots }: GuestPageModel, actions: GuestAction
       ...(rows.length === 0
         ? []
         : [
-            changeButton(actions, 'rollBack', messages.rollBack()),
+            writeActionButton(actions, 'rollBack', messages.rollBack()),
             ...buttonsFor(actions, 'delete_snapshot'),
           ]),
       ...(rows.length > 1 ? [pageButton('compare', messages.compareSnapshots())] : []),
@@ -153,7 +153,7 @@ export function backupsTab(page: GuestPageModel, actions: GuestActions | null): 
     ...toolbar([
       ...(advice?.taskLog == null ? [] : [advice.taskLog]),
       ...buttonsFor(actions, 'backup'),
-      ...(rows.length === 0 ? [] : [changeButton(actions, 'restore', messages.restoreBackup())]),
+      ...(rows.length === 0 ? [] : [writeActionButton(actions, 'restore', messages.restoreBackup())]),
     ]),
     columns('facts', { kind: 'facts', facts: page.dataProtection }),
     ...noticeBlocks('notice', notice),
@@ -177,7 +177,7 @@ export function backupsTab(page: GuestPageModel, actions: GuestActions | null): 
             : [
                 {
                   link: messages.restore(),
-                  subject: takenS === null ? nameText(storage) : formatDayAndTime(takenS * 1000),
+                  accessibleLabel: takenS === null ? nameText(storage) : formatDayAndTime(takenS * 1000),
                   action: { kind: 'input', name: 'restore', value: `${storage}/${takenS}` },
                 },
               ],

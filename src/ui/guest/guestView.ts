@@ -14,7 +14,7 @@ import { lastKnownState, notReportedState, withLabel } from '../../domain/states
 import { nameText } from '../../domain/text/labels.ts';
 import { pageBanners, sortBanners } from '../banners/pageBanners.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
-import { changeLabel } from '../changes/planText.ts';
+import { formatGuestLabel } from '../changes/planText.ts';
 import { readOnlyState } from '../pages/readOnlyState.ts';
 import { PlacementCache } from '../prediction/placementCache.ts';
 import { hasWebInterface } from '../proxmoxUrl.ts';
@@ -82,7 +82,7 @@ export class GuestView {
     const guest = this.#model.guest(this.id);
     return guest === undefined
       ? changeTextMessages.guest({ vmid: this.address?.vmid ?? '' }).trim()
-      : changeLabel(guest);
+      : formatGuestLabel(guest);
   }
 
   /** Whether a model change can affect this page. */
@@ -116,7 +116,7 @@ export class GuestView {
     const clockOffsetMs = entry === undefined ? 0 : this.#model.clockOffsetMs(entry.connection.id);
     const status = guestStatusPart(input);
     const ha = guestHaPart(input, clusterId, this.#model.resourceIdOf(this.id));
-    const markFacts = (facts: readonly Fact[], error: FleetError | null): Fact[] =>
+    const withFreshness = (facts: readonly Fact[], error: FleetError | null): Fact[] =>
       status.isLastKnown
         ? facts.map(asLastKnown).map(withoutCause)
         : facts.map(error === null ? asCurrent : asLastKnown);
@@ -128,7 +128,7 @@ export class GuestView {
           ? this.title
           : guestPageMessages.tab({ guest: this.title, cluster: clusterDisplayName(this.#model, entry) }),
       header: {
-        title: guest === null ? this.title : changeLabel(guest),
+        title: guest === null ? this.title : formatGuestLabel(guest),
         freshness: context?.freshness ?? notReportedState(guestPageMessages.unknownCluster()),
         banners: banners(input, ha.failover),
       },
@@ -140,8 +140,8 @@ export class GuestView {
         placement: shouldExplainPlacement ? this.#placementExplanation(clusterId) : null,
       },
       guest: status,
-      network: markFacts(networkFacts(extraFacts), extraFacts.facts.error),
-      dataProtection: markFacts(
+      network: withFreshness(networkFacts(extraFacts), extraFacts.facts.error),
+      dataProtection: withFreshness(
         dataProtectionFacts(extraFacts, nowMs, clockOffsetMs),
         extraFacts.backups.error ?? extraFacts.facts.error,
       ),

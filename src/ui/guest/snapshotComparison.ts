@@ -19,12 +19,12 @@ const snapshotMetadataKeys: ReadonlySet<string> = new Set([
 ]);
 
 /** Returns the snapshot's name, or a label for the current configuration. */
-export function sideName({ snapshot }: Pick<ComparisonSide, 'snapshot'>): string {
+export function snapshotDisplayName({ snapshot }: Pick<ComparisonSide, 'snapshot'>): string {
   return snapshot === null ? guestPageMessages.currentConfig() : plainText(snapshot, 40);
 }
 
 /** Formats a configuration with one setting per line, in a stable order. */
-export function sideText(config: Readonly<Record<string, string>>): string {
+export function formatConfigForDiff(config: Readonly<Record<string, string>>): string {
   const lines = Object.keys(config)
     .filter((key) => !snapshotMetadataKeys.has(key))
     .sort(compareNatural)

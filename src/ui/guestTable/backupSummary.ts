@@ -45,7 +45,7 @@ export function toBackupSummaries(
   const toLocal = (timeMs: number | null): number | null => (timeMs === null ? null : timeMs + clockOffsetMs);
   return new Map(
     guests.map((guest) => {
-      const { backup, backupReason } = backupOf(guest, hiddenStoragesReason, problem);
+      const { backup, backupReason } = backupAvailability(guest, hiddenStoragesReason, problem);
       const oldest = guest.snapshots?.find(({ takenAtMs }) => takenAtMs !== null) ?? guest.snapshots?.[0];
       const backupSummary: BackupSummary = {
         backup,
@@ -64,7 +64,7 @@ export function toBackupSummaries(
   );
 }
 
-function backupOf(
+function backupAvailability(
   { storages, lastSuccessMs }: GuestCoverage,
   hiddenStoragesReason: string | null,
   problem: string | null,

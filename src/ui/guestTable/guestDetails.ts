@@ -2,7 +2,7 @@ import type { Disposable } from '../../base/lifecycle.ts';
 import { routes } from '../../contract/routes.ts';
 import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
-import { fleetConnectionOf } from '../fleetConnectionOf.ts';
+import { asFleetConnection } from '../asFleetConnection.ts';
 import type { PageServices } from '../pages/pageController.ts';
 import { type BackupSummary, toBackupSummaries } from './backupSummary.ts';
 import { ClusterPoller } from './clusterPoller.ts';
@@ -32,7 +32,7 @@ export class GuestDetails implements Disposable {
       maxConcurrency: 2,
       read: async ({ id, connection, record }) =>
         toBackupSummaries(
-          await fleetConnectionOf(connection).read(routes.fleetBackups, {}, { cluster: record.key }),
+          await asFleetConnection(connection).read(routes.fleetBackups, {}, { cluster: record.key }),
           explainHiddenData(model.cluster(id) ?? record, 'storages'),
           model.clockOffsetMs(connection.id),
         ),
@@ -45,7 +45,7 @@ export class GuestDetails implements Disposable {
       maxConcurrency: 1,
       read: async ({ connection, record }) =>
         toAddressLists(
-          await fleetConnectionOf(connection).read(routes.guestAddresses, { cluster: record.key }),
+          await asFleetConnection(connection).read(routes.guestAddresses, { cluster: record.key }),
         ),
       intervalMs: (value, previous, cluster) => this.#intervalMs(cluster, value.size, previous?.size ?? null),
     });

@@ -1,14 +1,14 @@
 import { compareNatural } from '../../base/text.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel, ModelChange } from '../../domain/fleet/fleetModel.ts';
-import { staleRecordsOf } from '../../domain/model/missingSections.ts';
+import { staleRecordScope } from '../../domain/model/missingSections.ts';
 import { clusterTerms } from '../search/search.ts';
 import { downGuests } from '../text/downGuests.ts';
 import { changedOutages, outagesWithoutQuorum } from '../text/quorumLoss.ts';
 import { pairedIds } from '../tree/guestPairs.ts';
 import type { GuestDetails } from './guestDetails.ts';
 import { ClusterColumns, GuestFilter } from './guestFilter.ts';
-import { type GuestRow, GuestRowFactory, type RowCluster } from './guestRow.ts';
+import { type ClusterRowContext, type GuestRow, GuestRowFactory } from './guestRow.ts';
 
 /** Maintains the unfiltered rows of the guest table as the fleet changes. */
 
@@ -19,7 +19,7 @@ export interface GuestScope {
   readonly node?: string | undefined;
 }
 
-interface ClusterRows extends RowCluster {
+interface ClusterRows extends ClusterRowContext {
   readonly byId: Map<string, GuestRow>;
   /** The rows by VMID; `null` after a row was added or removed, or a searchable property has changed. */
   columns: ClusterColumns | null;
@@ -138,8 +138,8 @@ export class GuestIndex {
       signature: [
         ...clusterTerms(entry),
         model.staleReason(id),
-        staleRecordsOf('guest', record),
-        staleRecordsOf('ha', record),
+        staleRecordScope('guest', record),
+        staleRecordScope('ha', record),
       ].join('\n'),
     };
     const existing = previousClusters.get(id);

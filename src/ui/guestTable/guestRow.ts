@@ -17,7 +17,7 @@ import type { AddressList } from './guestAddresses.ts';
 export const oldSnapshotDays = 30;
 
 /** What the rows of one cluster have in common. */
-export interface RowCluster {
+export interface ClusterRowContext {
   entry: ClusterEntry;
   name: string;
   /** The position among the clusters, by name. */
@@ -38,7 +38,7 @@ export interface RowCluster {
  */
 export interface GuestRow {
   readonly id: string;
-  readonly owner: RowCluster;
+  readonly owner: ClusterRowContext;
   readonly guest: Guest;
   readonly state: StateView;
   /** The state of the HA resource, or else whether HA manages the guest. */
@@ -71,7 +71,7 @@ export class GuestRowFactory {
     this.#model = model;
   }
 
-  create(id: string, guest: Guest, owner: RowCluster, nowMs: number): GuestRow {
+  create(id: string, guest: Guest, owner: ClusterRowContext, nowMs: number): GuestRow {
     const model = this.#model;
     const { entry } = owner;
     const reported = model.state(id) ?? notReportedState();

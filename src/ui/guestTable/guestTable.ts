@@ -155,7 +155,7 @@ export class GuestTable implements Disposable {
           label: messages.exportButton(),
           action: input('export'),
           disabledReason: rows.all.length === 0 ? messages.nothingToExport() : null,
-          isReasonShown: true,
+          isReasonShownElsewhere: true,
         },
       ],
     };

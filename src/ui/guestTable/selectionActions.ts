@@ -63,7 +63,7 @@ export function selectionActions(
     const ids = guests.filter(({ check }) => check(operation)?.remedy !== null).map(({ id }) => id);
     const disabledReason =
       ids.length > 0 ? null : (guests[0]?.check(operation)?.text ?? invalidSelectionReason);
-    const button = { ...operationButton(operation, ids, disabledReason), isReasonShown: true };
+    const button = { ...operationButton(operation, ids, disabledReason), isReasonShownElsewhere: true };
     if (ids.length === 0 || ids.length === guests.length) return button;
     const { title } = operationLabels[operation];
     const partial = messages.partialOperation({ operation: title, count: ids.length, total: guests.length });

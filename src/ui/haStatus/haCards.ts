@@ -255,10 +255,10 @@ function outageText(model: FleetModel, clusterId: string): string | null {
 
 /** Formats the node count: "5 (1 offline)". Without quorum, it reflects what the connected node can reach. */
 export function nodesText(model: FleetModel, clusterId: string, context: ClusterContext): string {
-  const minority = countNodesWithoutQuorum(model, clusterId);
-  return minority === null
+  const tallyWithoutQuorum = countNodesWithoutQuorum(model, clusterId);
+  return tallyWithoutQuorum === null
     ? tallyText(displayedTally(model, clusterId, 'node'), context)
-    : tallyText(minority, { staleReason: null });
+    : tallyText(tallyWithoutQuorum, { staleReason: null });
 }
 
 /** Formats a total with its notable states: "48 (1 in error state, 2 migrating)". Stale data shows only the total. */

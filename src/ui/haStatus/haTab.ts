@@ -1,6 +1,6 @@
 import type { FleetModel, ModelChange } from '../../domain/fleet/fleetModel.ts';
 import type { ClusterContext } from '../../domain/model/clusterContext.ts';
-import type { ClusterEntry } from '../../domain/model/connectedRecords.ts';
+import type { ClusterEntry } from '../../domain/model/fleetRecordLookup.ts';
 import { columns, liveTable } from '../pages/blocks.ts';
 import type { ContentBlock } from '../pages/pageController.ts';
 import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';

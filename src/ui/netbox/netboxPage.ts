@@ -13,7 +13,7 @@ import { type ClusterDrift, type DriftEntry, driftByCluster, driftCount } from '
 import { netboxFactMessages } from './netboxFactMessages.ts';
 import type { NetBoxPoller } from './netboxPoller.ts';
 import { clusterDriftState, hostOf, netboxStatus } from './netboxRows.ts';
-import { recordOfSubject } from './netboxSubjects.ts';
+import { recordIdForSubject } from './netboxSubjects.ts';
 import { netboxViewMessages } from './netboxViewMessages.ts';
 import { adoptionText, deletionText } from './previewText.ts';
 import { subjectLabel } from './subjectLabel.ts';
@@ -231,7 +231,7 @@ class NetBoxPage extends BasePage implements PageController {
   #entryRow({ subject, differences, isNew, url }: DriftEntry): ListRow {
     const label = this.#label(subject);
     const isSelected = this.#selected.includes(subject);
-    const id = recordOfSubject(this.pageKey, subject);
+    const id = recordIdForSubject(this.pageKey, subject);
     const omittedCount = differences.length - maxDifferences;
     const list = differences.slice(0, maxDifferences).join(' · ');
     return {

@@ -131,7 +131,7 @@ export class NetBoxPoller extends ServerPoller<NetBoxConnection, NetBoxSnapshot>
     const history = this.#historyOf(id);
     const nowMs = this.clock.now();
     // After a write to NetBox, the previous comparison is obsolete.
-    const isUpdated = previous !== undefined && lastWriteOf(previous.state) !== lastWriteOf(state);
+    const isUpdated = previous !== undefined && lastWriteMarker(previous.state) !== lastWriteMarker(state);
     const isDue =
       previous === undefined ||
       previous.failure !== history.comparisonFailure ||
@@ -173,7 +173,7 @@ export class NetBoxPoller extends ServerPoller<NetBoxConnection, NetBoxSnapshot>
 }
 
 /** Returns a value that changes whenever the server writes to NetBox. */
-function lastWriteOf({ lastUpdate, pluginWroteAtMs }: NetBoxState): string {
+function lastWriteMarker({ lastUpdate, pluginWroteAtMs }: NetBoxState): string {
   return `${lastUpdate?.run} ${pluginWroteAtMs ?? null}`;
 }
 

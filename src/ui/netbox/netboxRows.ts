@@ -36,7 +36,7 @@ export function netboxRows(snapshots: readonly NetBoxSnapshot[], labels: NetBoxL
  * Parses a row ID into its connection and subject. A server's row has no subject. The subject of an orphan (`gone/8`)
  * cannot be passed to an update.
  */
-export function targetOfRow(
+export function parseRowId(
   id: string,
 ): { readonly connectionId: string; readonly subject: string | undefined } | null {
   const [, connectionId, subject] =

@@ -2,7 +2,7 @@ import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { NetBoxStatus } from '../../domain/model/netboxStatus.ts';
 import { changesBySubject, describeDrift } from './driftText.ts';
 import type { NetBoxSnapshot } from './netboxPoller.ts';
-import { recordOfSubject } from './netboxSubjects.ts';
+import { recordIdForSubject } from './netboxSubjects.ts';
 
 /**
  * Stores the NetBox object and differences of each cluster, node and guest in the model, for the tree, pages and
@@ -19,11 +19,11 @@ function statusesOf(snapshot: NetBoxSnapshot | undefined): ReadonlyMap<string, N
   if (snapshot === undefined) return statuses;
   const { connectionId, objects, driftReport } = snapshot;
   for (const object of objects) {
-    const id = recordOfSubject(connectionId, object.subject);
+    const id = recordIdForSubject(connectionId, object.subject);
     if (id !== null) statuses.set(id, { object, drift: [] });
   }
   for (const [subject, changes] of driftReport === null ? [] : changesBySubject(driftReport)) {
-    const id = subject === null ? null : recordOfSubject(connectionId, subject);
+    const id = subject === null ? null : recordIdForSubject(connectionId, subject);
     if (id === null) continue;
     statuses.set(id, { object: statuses.get(id)?.object ?? null, drift: changes.flatMap(describeDrift) });
   }

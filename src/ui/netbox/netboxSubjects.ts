@@ -6,7 +6,7 @@ import { toFleetId } from '../../domain/model/fleetIds.ts';
 const recordKinds: Readonly<Record<string, string>> = { cluster: 'cluster', device: 'node', vm: 'guest' };
 
 /** Converts a report subject such as `vm:prod/105` to a record ID; `null` if it is not a cluster, node or guest. */
-export function recordOfSubject(connectionId: string, subject: string): string | null {
+export function recordIdForSubject(connectionId: string, subject: string): string | null {
   const colon = subject.indexOf(':');
   const kind = recordKinds[subject.slice(0, colon)];
   return kind === undefined ? null : toFleetId(connectionId, `${kind}:${subject.slice(colon + 1)}`);

@@ -1,11 +1,11 @@
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { guestLabel, nameText } from '../../domain/text/labels.ts';
-import { recordOfSubject } from './netboxSubjects.ts';
+import { recordIdForSubject } from './netboxSubjects.ts';
 
 /** Returns the display name for a subject of a NetBox report, such as "105 web-1" for `vm:prod/105`. */
 export function subjectLabel(model: FleetModel, connectionId: string, subject: string): string {
-  const id = recordOfSubject(connectionId, subject) ?? '';
+  const id = recordIdForSubject(connectionId, subject) ?? '';
   const guest = model.guest(id);
   if (guest !== undefined) return guestLabel(guest);
   const cluster = model.clusterEntry(id);

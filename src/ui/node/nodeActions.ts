@@ -64,7 +64,7 @@ export function nodeActions(
   return {
     buttons: [{ ...shell, isPrimary: !isOffline }, ...(isCluster ? [drain] : [])].map((button) => ({
       ...button,
-      isReasonShown: true,
+      isReasonShownElsewhere: true,
     })),
     menus: [
       { label: messages.power(), isPrimary: isOffline, groups: [power] },

@@ -172,7 +172,7 @@ function storageList(context: NodeContext): Block {
         nameText(storage.type ?? ''),
         storage.node === null ? messages.shared() : messages.local(),
         storage.content.map(nameText).join(', '),
-        withProblem(context, id, storageUsage(context, storage)),
+        appendProblemState(context, id, storageUsage(context, storage)),
       ],
     })),
   };
@@ -186,7 +186,7 @@ const usageCodes: ReadonlySet<string> = new Set([
   storageStateMessages.unavailableOnNodes.code,
 ]);
 
-function withProblem({ model }: NodeContext, id: string, usage: Line): Line {
+function appendProblemState({ model }: NodeContext, id: string, usage: Line): Line {
   const state = displayedState(model, id);
   if (state === undefined || toneRank[state.tone] < toneRank.warn) return usage;
   if (usageCodes.has(state.code) || model.isStale(id)) return usage;

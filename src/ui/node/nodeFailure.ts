@@ -10,7 +10,7 @@ import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
 import { failingOutcomes } from '../../ha/prediction/failingOutcomes.ts';
 import { hasMemoryShortage } from '../../ha/prediction/memoryShortage.ts';
 import { lowMemoryWarning } from '../../ha/prediction/targetLoads.ts';
-import { changeLabel } from '../changes/planText.ts';
+import { formatGuestLabel } from '../changes/planText.ts';
 import { linkTo, section, text } from '../pages/blocks.ts';
 import { warningNotice } from '../pages/dataNotices.ts';
 import { nodeListParams } from '../prediction/offlineNodeNotes.ts';
@@ -116,7 +116,7 @@ function targetsLine({ model, entry }: NodeContext, recovered: readonly Resource
     const guest = model.guest(id);
     return guest === undefined || to === null
       ? []
-      : [linkTo(id, messages.guestOnNode({ guest: changeLabel(guest), node: nameText(to) }))];
+      : [linkTo(id, messages.guestOnNode({ guest: formatGuestLabel(guest), node: nameText(to) }))];
   });
   if (guestLinks.length === recovered.length && guestLinks.length <= maxNames) return withCommas(guestLinks);
   const targets = [...new Set(recovered.flatMap(({ to }) => to ?? []))].sort(compareNatural);
@@ -132,7 +132,7 @@ function guestsLine({ model, entry }: NodeContext, vmids: readonly number[], ton
   const links = vmids.slice(0, maxNames).map((vmid) => {
     const id = model.guestId(entry.id, vmid);
     const guest = model.guest(id);
-    return guest === undefined ? String(vmid) : linkTo(id, changeLabel(guest));
+    return guest === undefined ? String(vmid) : linkTo(id, formatGuestLabel(guest));
   });
   const omittedCount = vmids.length - links.length;
   return [

@@ -9,7 +9,7 @@ import {
   type NodePartName,
 } from '../../contract/model/nodeDetail.ts';
 import { routes } from '../../contract/routes.ts';
-import { fleetConnectionOf } from '../fleetConnectionOf.ts';
+import { asFleetConnection } from '../asFleetConnection.ts';
 import { requestErrorText } from '../pages/dataNotices.ts';
 import type { PageServices } from '../pages/pageController.ts';
 import { PagePoller } from '../pages/pagePoller.ts';
@@ -103,7 +103,7 @@ export class NodeReader implements Disposable {
     const node = model.node(this.#nodeId);
     if (entry === undefined || node === undefined) return {};
     const query = { parts: parts.join(), timeframe: this.#timeframe, lines: String(maxNodeRows) };
-    const reply = await fleetConnectionOf(entry.connection)
+    const reply = await asFleetConnection(entry.connection)
       .read(routes.nodeDetail, { cluster: entry.record.key, node: node.name }, query)
       .catch((error: unknown) => requestErrorText(toFleetError(error), entry.connection));
     const toPartResult = (name: NodePartName): PartResult<unknown> => {

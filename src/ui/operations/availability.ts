@@ -6,7 +6,6 @@ import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { WritePermissions } from '../../domain/model/writePermissions.ts';
 import { isNodeOffline } from '../../domain/states/nodeStates.ts';
 import { availabilityMessages } from './availabilityMessages.ts';
-import { missingGuest } from './missingGuest.ts';
 import {
   checkGuestPreconditions,
   checkHaAvailable,
@@ -18,6 +17,7 @@ import {
   type OperationRejection,
   rejection,
 } from './operationChecks.ts';
+import { placeholderGuest } from './placeholderGuest.ts';
 
 /** Determines which commands are currently available for a record. */
 
@@ -42,7 +42,7 @@ export function availabilityOf(model: FleetModel, id: string): AvailabilityCheck
   const haRejection = checkWriteAccess(permissions, record.key, 'manage_ha') ?? checkHaAvailable(record);
   const resource = model.resource(id) ?? model.resource(model.resourceIdOf(id) ?? '');
   const guest =
-    model.guest(id) ?? model.guestOf(id) ?? (resource === undefined ? null : missingGuest(resource));
+    model.guest(id) ?? model.guestOf(id) ?? (resource === undefined ? null : placeholderGuest(resource));
   if (guest === null) return () => haRejection;
   const accessRejection = checkWriteAccess(permissions, record.key);
   const { quorum, fencing, missingPrivileges } = record;

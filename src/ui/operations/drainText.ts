@@ -3,7 +3,7 @@ import type { IntentRun } from '../../contract/intent/run.ts';
 import type { DrainPlan, DrainStep } from '../../contract/operate/drain.ts';
 import type { OperateStep } from '../../contract/operate/operateRoutes.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
-import { changeLabel } from '../changes/planText.ts';
+import { formatGuestLabel } from '../changes/planText.ts';
 import { isItemSuccessful } from '../changes/runStates.ts';
 import { nodeImpactMessages } from './nodeImpactMessages.ts';
 
@@ -30,7 +30,7 @@ export function drainLines({ steps, stopped, warnings }: Omit<DrainPlan, 'node'>
     ...(unchecked.length === 0 ? [] : [nodeImpactMessages.targetUnchecked(), ...withReasons(unchecked)]),
     ...(migrating.length === 0
       ? []
-      : [nodeImpactMessages.alreadyMigrating({ guests: migrating.map(changeLabel).join(', ') })]),
+      : [nodeImpactMessages.alreadyMigrating({ guests: migrating.map(formatGuestLabel).join(', ') })]),
     ...(haManagedCount === 0 ? [] : [nodeImpactMessages.movedByHa({ count: haManagedCount })]),
     ...(shutDown.length === 0
       ? []
@@ -45,13 +45,13 @@ export function drainLines({ steps, stopped, warnings }: Omit<DrainPlan, 'node'>
 function withReasons(steps: readonly DrainStep[]): string[] {
   return listSteps(
     steps,
-    (step) => `${changeLabel(step)}: ${plainText(step.reason ?? nodeImpactMessages.noReason(), 200)}`,
+    (step) => `${formatGuestLabel(step)}: ${plainText(step.reason ?? nodeImpactMessages.noReason(), 200)}`,
   );
 }
 
 function withTargets(steps: readonly DrainStep[]): string[] {
   return listSteps(steps, (step) =>
-    nodeImpactMessages.guestToNode({ guest: changeLabel(step), node: plainText(step.target ?? '', 63) }),
+    nodeImpactMessages.guestToNode({ guest: formatGuestLabel(step), node: plainText(step.target ?? '', 63) }),
   );
 }
 
@@ -125,7 +125,7 @@ export function remainingGuestLines(plan: DrainPlan, run: DrainRun): string[] {
   };
   return [
     ...remainingGuests(plan, run).map(
-      (guest) => `${changeLabel(guest)}: ${plainText(reasonFor(guest.vmid), 200)}`,
+      (guest) => `${formatGuestLabel(guest)}: ${plainText(reasonFor(guest.vmid), 200)}`,
     ),
     ...(run.drain_node != null && run.remaining_guests == null
       ? [nodeImpactMessages.remainingUnknown()]

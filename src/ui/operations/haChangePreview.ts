@@ -100,11 +100,16 @@ export function formatPrediction(
   ];
 }
 
-function moveLine({ resource, to, isTargetUncertain: isOneOfSeveral, blocker }: PredictedMove): string {
+function moveLine({
+  resource,
+  to,
+  isTargetUncertain: hasAlternativeTargets,
+  blocker,
+}: PredictedMove): string {
   const move = {
     resource: resourceLabel(resource),
     from: resource.node === null ? haImpactMessages.currentNode() : nameText(resource.node),
-    to: isOneOfSeveral ? haImpactMessages.nodeOrAnother({ node: nameText(to) }) : nameText(to),
+    to: hasAlternativeTargets ? haImpactMessages.nodeOrAnother({ node: nameText(to) }) : nameText(to),
   };
   if (blocker !== null) return haImpactMessages.moveFails({ ...move, reason: plainText(blocker, 200) });
   return resource.kind === 'ct'

@@ -8,8 +8,8 @@ import type { OperationName } from '../../contract/operate/operationNames.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { isNodeOffline } from '../../domain/states/nodeStates.ts';
 import { disabledTags } from './disabledOperations.ts';
-import { missingGuest } from './missingGuest.ts';
 import { inapplicableReason } from './operationChecks.ts';
+import { placeholderGuest } from './placeholderGuest.ts';
 
 /** Lists the operations that menus hide because they do not apply to a record. Blocked operations stay visible but disabled. */
 
@@ -23,7 +23,7 @@ export function hiddenGuestOperations(guest: Guest): OperationName[] {
  * listed.
  */
 export function hiddenResourceOperations(resource: HaResource, guest: Guest | undefined): OperationName[] {
-  const resolved = guest ?? missingGuest(resource);
+  const resolved = guest ?? placeholderGuest(resource);
   return resolved === null ? [...guestOperationNames] : hiddenGuestOperations(resolved);
 }
 
@@ -61,17 +61,17 @@ function hiddenOperationTags(model: FleetModel, id: string): string {
   if (cluster !== undefined) return hiddenClusterOperations(cluster).join(' ');
   if (node !== undefined) return hiddenNodeOperations(node).join(' ');
   const guest =
-    model.guest(id) ?? model.guestOf(id) ?? (resource === undefined ? null : missingGuest(resource));
+    model.guest(id) ?? model.guestOf(id) ?? (resource === undefined ? null : placeholderGuest(resource));
   return guest === null
     ? ''
-    : hiddenOnGuestPage(guest, resource ?? model.resource(model.resourceIdOf(id) ?? ''));
+    : hiddenGuestMenuTags(guest, resource ?? model.resource(model.resourceIdOf(id) ?? ''));
 }
 
 /**
  * Returns the hidden operations for a guest's context menu on a page. The tree has separate tags for HA, errors and
  * locks.
  */
-export function hiddenOnGuestPage(guest: Guest, resource: HaResource | undefined): string {
+export function hiddenGuestMenuTags(guest: Guest, resource: HaResource | undefined): string {
   return [
     ...hiddenGuestOperations(guest),
     ...haResourceOperationNames.filter((operation) => inapplicableReason(operation, guest) !== null),

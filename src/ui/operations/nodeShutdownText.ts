@@ -3,7 +3,7 @@ import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { clusterSnapshotOf } from '../../domain/prediction/modelSnapshot.ts';
 import { requestedStateOf } from '../../domain/states/haResourceStates.ts';
 import { nameText } from '../../domain/text/labels.ts';
-import { expectedBlocks } from '../../ha/ceph/ioVerdict.ts';
+import { expectedBlockReasons } from '../../ha/ceph/ioVerdict.ts';
 import { quorumAfter } from '../../ha/prediction/quorumAfter.ts';
 import { createOutagePredictor, powerOffWarnings } from '../../ha/prediction/storageOutage.ts';
 import { quorumLoss } from '../../ha/prediction/withoutQuorum.ts';
@@ -36,7 +36,7 @@ export function nodeShutdownLines(
   const ceph = snapshot === null ? null : createOutagePredictor(snapshot)([node]).ceph;
   const cephWarnings = snapshot === null ? [] : powerOffWarnings(snapshot, node);
   const canFailOver =
-    expectedBlocks(ceph).length === 0 &&
+    expectedBlockReasons(ceph).length === 0 &&
     quorum?.holds !== false &&
     quorum !== null &&
     fencing !== 'disarmed' &&
@@ -86,7 +86,7 @@ function predictQuorum(
     : { holds: null, votesAfter: null, neededVotes: null };
   if (holds === null) return { holds, text: nodeImpactMessages.quorumUnknown() };
   if (holds) return { holds, text: nodeImpactMessages.keepsQuorum() };
-  const resets =
+  const selfFencingNames =
     snapshot === null
       ? []
       : [...quorumLoss(snapshot, offlineNodes).selfFencingNodes].map((name) => nameText(name));
@@ -94,6 +94,8 @@ function predictQuorum(
   return {
     holds,
     text:
-      resets.length === 0 ? loss : `${loss} ${nodeImpactMessages.selfFence({ nodes: resets.join(', ') })}`,
+      selfFencingNames.length === 0
+        ? loss
+        : `${loss} ${nodeImpactMessages.selfFence({ nodes: selfFencingNames.join(', ') })}`,
   };
 }

@@ -2,7 +2,7 @@ import type { Guest } from '../../contract/model/guest.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
 import { declarationOf, guestOperationNames } from '../../contract/operate/guest/guestOperations.ts';
 import type { ActionButton } from '../../contract/panels.ts';
-import type { ClusterEntry } from '../../domain/model/connectedRecords.ts';
+import type { ClusterEntry } from '../../domain/model/fleetRecordLookup.ts';
 import { operationButton, recoverButton } from '../../domain/text/operationButtons.ts';
 import type { ChangesSnapshot } from '../changes/changesPoller.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';

@@ -3,7 +3,7 @@ import type { Guest } from '../../contract/model/guest.ts';
 import { operationLabels } from '../../domain/text/operationLabels.ts';
 import type { Confirmation, ProtectionLevel } from '../changes/applyConfirmation.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
-import { changeLabel } from '../changes/planText.ts';
+import { formatGuestLabel } from '../changes/planText.ts';
 import { runStateMessages } from '../changes/runStateMessages.ts';
 import { haImpactMessages } from './haImpactMessages.ts';
 import type { GuestRowOperation } from './operationChecks.ts';
@@ -27,11 +27,11 @@ export function operationConfirmation(
   const [firstGuest] = guests;
   const subject =
     guests.length === 1 && firstGuest !== undefined
-      ? changeLabel(firstGuest)
+      ? formatGuestLabel(firstGuest)
       : runStateMessages.guestCount({ count: guests.length });
   const lines = [downtime, ...impliedEffects(operation, guests), ...sideEffects];
   if (guests.length > 1) {
-    lines.push('', ...guests.slice(0, maxListed).map((guest) => changeLabel(guest)));
+    lines.push('', ...guests.slice(0, maxListed).map((guest) => formatGuestLabel(guest)));
     if (guests.length > maxListed)
       lines.push(changeTextMessages.andMore({ count: guests.length - maxListed }));
   }

@@ -15,14 +15,14 @@ const maxLogLines = 5;
 const maxListedGuests = 8;
 
 /** These tasks only pass a request to HA. They fail because of the error state, so they are never its cause. */
-const haRequests: ReadonlySet<string> = new Set(['hastart', 'hastop', 'hamigrate']);
+const haRequestTaskTypes: ReadonlySet<string> = new Set(['hastart', 'hastop', 'hamigrate']);
 
 /** Returns a guest's latest failed task, which is the likely cause of the error state; `null` if there is none. */
 export function failedTask(tasks: readonly GuestTask[]): GuestTask | null {
   return (
     [...tasks]
       .sort((a, b) => (b.startS ?? 0) - (a.startS ?? 0))
-      .filter(({ type }) => !haRequests.has(type))
+      .filter(({ type }) => !haRequestTaskTypes.has(type))
       .find(({ status }) => status !== null && status !== 'OK' && !status.startsWith('WARNINGS')) ?? null
   );
 }
@@ -56,7 +56,7 @@ export interface FailedResource {
  *
  * @param offsetMs add this to a server time to get the local time
  */
-export function recoverLines(failed: readonly FailedResource[], offsetMs: number): string[] {
+export function recoveryLines(failed: readonly FailedResource[], offsetMs: number): string[] {
   const running = failed.filter(({ isRunning }) => isRunning).length;
   const isSingle = failed.length === 1;
   return [
@@ -100,7 +100,7 @@ function logLines(log: TaskLog | null): string[] {
 }
 
 /** Returns the steps that disable a resource, which clears its error, and then restore its requested state. */
-export function recoverSteps(
+export function recoverySteps(
   { requestState }: Pick<HaResource, 'requestState'>,
   { vmid, name }: { readonly vmid: number; readonly name: string | null },
 ): OperateStep[] {

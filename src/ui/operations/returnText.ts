@@ -4,7 +4,7 @@ import type { Guest } from '../../contract/model/guest.ts';
 import type { OperateStep } from '../../contract/operate/operateRoutes.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
-import { changeLabel } from '../changes/planText.ts';
+import { formatGuestLabel } from '../changes/planText.ts';
 import { nodeImpactMessages } from './nodeImpactMessages.ts';
 
 /** Describes the effects of moving guests back to a node after a drain. */
@@ -30,7 +30,11 @@ export function returnLines(steps: readonly OperateStep[], colocatedGuests: read
     ...moved,
     ...(colocatedGuests.length === 0
       ? []
-      : [nodeImpactMessages.colocatedGuestsMove({ guests: colocatedGuests.map(changeLabel).join(', ') })]),
+      : [
+          nodeImpactMessages.colocatedGuestsMove({
+            guests: colocatedGuests.map(formatGuestLabel).join(', '),
+          }),
+        ]),
     ...(moved.length === 0 ? [] : [nodeImpactMessages.migrationDowntime()]),
     ...summarize(namesOf('start'), nodeImpactMessages.willStart),
   ];

@@ -82,7 +82,7 @@ export function clusterStats(model: FleetModel, entry: ClusterEntry, context: Cl
     hasResources && missingPrivilegeFor(record, 'guests') === null
       ? guestCounts(model, id, downGuestTones)
       : null;
-  const isNoneDown =
+  const isDownCountKnown =
     guests !== null &&
     record.sections.haStatus.state !== 'failed' &&
     model.index(id).tallies.guest.count('unknown') === 0;
@@ -100,7 +100,7 @@ export function clusterStats(model: FleetModel, entry: ClusterEntry, context: Cl
     alarms,
     nodes,
     guests,
-    downCount: downGuestTones.size > 0 || isNoneDown ? downGuestTones.size : null,
+    downCount: downGuestTones.size > 0 || isDownCountKnown ? downGuestTones.size : null,
     mayBeDownCount,
     uncounted: {
       nodes: nodes === null ? index.ids.node.size : 0,
@@ -176,13 +176,13 @@ function guestCounts(
   downGuestTones: ReadonlyMap<string, Tone>,
 ): GuestCounts {
   const index = model.index(clusterId);
-  const countWithout = (runState: string): number =>
+  const countExcludingDown = (runState: string): number =>
     index.tallies.guest.countRunState(runState) -
     [...downGuestTones.keys()].filter((id) => index.health(id)?.runState === runState).length;
   return {
     total: index.tallies.guest.total - index.guestCounts.templates,
-    running: countWithout(guestStateMessages.running()),
-    stopped: countWithout(guestStateMessages.stopped()),
+    running: countExcludingDown(guestStateMessages.running()),
+    stopped: countExcludingDown(guestStateMessages.stopped()),
   };
 }
 

@@ -20,10 +20,10 @@ function bannerText({ summary, reason, nextStep }: Banner): string {
 
 /** Renders a line as plain text. */
 export function lineText(line: Line): string {
-  return typeof line === 'string' ? line : line.map(segmentText).join('');
+  return typeof line === 'string' ? line : line.map(spanText).join('');
 }
 
-function segmentText(segment: Span): string {
+function spanText(segment: Span): string {
   if (typeof segment === 'string') return segment;
   if ('strong' in segment) return segment.strong;
   if ('muted' in segment) return segment.muted;

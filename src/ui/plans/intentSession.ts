@@ -6,7 +6,7 @@ import { documentToDiffs, type IntentDocument } from '../../contract/intent/inte
 import type { PlanReply, PlanVerdict } from '../../contract/intent/plan.ts';
 import { clusterDisplayName, clusterNameByKey } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
-import type { IntentPort } from '../changes/intentPort.ts';
+import type { IntentApi } from '../changes/intentApi.ts';
 import type { PolledRequests } from '../changes/itemStatus.ts';
 import type { IntentLanguage } from '../documents/intentFile.ts';
 import { type IntentDiagnostic, type ParsedIntent, parseIntent } from '../documents/parseIntent.ts';
@@ -159,7 +159,7 @@ export class IntentSession implements Disposable {
       this.candidates().length === 0 &&
       this.#options.model.clusters().length > 0
     )
-      diagnostics.push(this.#target.unknownCluster(this.#parsed));
+      diagnostics.push(this.#target.unknownClusterDiagnostic(this.#parsed));
     if (storedPlan === null || storedPlan.applyState !== 'none') return diagnostics;
     return [
       ...diagnostics,
@@ -184,7 +184,7 @@ export class IntentSession implements Disposable {
       if (!this.#options.isTrusted()) throw new PlanError(applyBlockerMessages.restrictedModeText());
       if (document === null) throw new PlanError(this.#documentErrorText());
       if (this.#isRunning) throw new PlanError(applyBlockerMessages.runInProgressText());
-      const { entry, port } = this.#target.server(this.#parsed);
+      const { entry, port } = this.#target.resolveServer(this.#parsed);
       this.#planningSinceMs = this.#options.clock.now();
       this.#changed.fire();
       const plan = await port.plan(document.cluster, this.#diffsOf(document));
@@ -249,7 +249,7 @@ export class IntentSession implements Disposable {
     const storedPlan = this.#storedPlan;
     if (blocker !== undefined || storedPlan?.plan.plan_hash == null)
       throw new PlanError(blocker?.text ?? applyBlockerMessages.notPlannedText());
-    const { entry, port } = this.#target.server(this.#parsed, storedPlan.clusterId);
+    const { entry, port } = this.#target.resolveServer(this.#parsed, storedPlan.clusterId);
     const location = { connectionId: entry.connection.id, runUuid: this.#options.newUuid() };
     const { runUuid } = location;
     const request = {
@@ -363,8 +363,8 @@ export class IntentSession implements Disposable {
   #startFollowing(
     location: RunLocation,
     cluster: string,
-    port: IntentPort,
-    initialRun: Awaited<ReturnType<IntentPort['apply']>> | null,
+    port: IntentApi,
+    initialRun: Awaited<ReturnType<IntentApi['apply']>> | null,
   ): RunFollower {
     this.#follower?.dispose();
     const follower = new RunFollower({

@@ -1,6 +1,6 @@
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { nameText } from '../../domain/text/labels.ts';
-import type { IntentPort } from '../changes/intentPort.ts';
+import type { IntentApi } from '../changes/intentApi.ts';
 import { readOnlyMessages } from '../changes/readOnlyMessages.ts';
 import type { IntentDiagnostic, ParsedIntent } from '../documents/parseIntent.ts';
 import { applyBlockerMessages } from './applyBlockerMessages.ts';
@@ -11,7 +11,7 @@ import { PlanError } from './planError.ts';
 export interface IntentTargetOptions {
   readonly model: FleetModel;
   /** Returns the server API of a connection; `null` if the connection is disabled. */
-  readonly getIntentPort: (connectionId: string) => IntentPort | null;
+  readonly getIntentPort: (connectionId: string) => IntentApi | null;
 }
 
 /** Resolves the cluster key of an intent document to one of the connected clusters. */
@@ -42,13 +42,13 @@ export class IntentTarget {
   }
 
   /** Returns the given cluster, or else the document's, with its server API. Throws if it cannot be planned for. */
-  server(
+  resolveServer(
     parsed: ParsedIntent,
     clusterId?: string,
-  ): { readonly entry: ClusterEntry; readonly port: IntentPort } {
+  ): { readonly entry: ClusterEntry; readonly port: IntentApi } {
     const entry = clusterId === undefined ? this.entry(parsed) : this.#options.model.clusterEntry(clusterId);
     const port = entry == null ? null : this.#options.getIntentPort(entry.connection.id);
-    if (entry == null || port === null) throw new PlanError(this.unknownCluster(parsed).message);
+    if (entry == null || port === null) throw new PlanError(this.unknownClusterDiagnostic(parsed).message);
     // proxbox-api has routes with the same paths, but with a different format.
     if (entry.connection.connection.capabilities?.fleet === false)
       throw new PlanError(readOnlyMessages.serverIsReadOnly({ connection: nameText(entry.connection.name) }));
@@ -56,7 +56,7 @@ export class IntentTarget {
   }
 
   /** Returns the diagnostic for a cluster key that matches no cluster or several. */
-  unknownCluster(parsed: ParsedIntent): IntentDiagnostic {
+  unknownClusterDiagnostic(parsed: ParsedIntent): IntentDiagnostic {
     const { model } = this.#options;
     const key = parsed.cluster ?? '';
     const clusterKeys = [...new Set(model.clusters().map(({ record }) => record.key))];

@@ -43,10 +43,10 @@ export function planContent(view: PlanView): PageContent {
 }
 
 function toButtons(name: string, button: PlanButton | null): ActionButton[] {
-  // `isReasonShown` is set because the page already explains why the button is disabled.
+  // `isReasonShownElsewhere` is set because the page already explains why the button is disabled.
   return button === null
     ? []
-    : [{ ...pageButton(name, button.label, button.disabledReason), isReasonShown: true }];
+    : [{ ...pageButton(name, button.label, button.disabledReason), isReasonShownElsewhere: true }];
 }
 
 function runBlock({ title, state, done, total, resultText, cancel, report }: RunSection): PageBlock {

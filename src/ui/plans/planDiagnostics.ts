@@ -30,7 +30,7 @@ export function locateGuests(
   for (const [plannedIndex, guest] of planned.entries()) {
     const index = byVmid.get(guest.vmid);
     if (index !== undefined)
-      locations.set(plannedIndex, { index, isUnchanged: isSameData(guest, guests[index]) });
+      locations.set(plannedIndex, { index, isUnchanged: isJsonEqual(guest, guests[index]) });
   }
   return locations;
 }
@@ -55,7 +55,7 @@ export function planDiagnostics({ plan, guests }: PlannedGuests, source: SourceT
         origin: 'semantic',
         ...(finding.suggestion == null || path.length < 3
           ? {}
-          : { fix: fixOf(String(path.at(-1)), plainText(finding.suggestion, 63)) }),
+          : { fix: createQuickFix(String(path.at(-1)), plainText(finding.suggestion, 63)) }),
       });
     }
   }
@@ -71,7 +71,7 @@ export function planDiagnostics({ plan, guests }: PlannedGuests, source: SourceT
   return findings;
 }
 
-function fixOf(field: string, text: string): NonNullable<IntentDiagnostic['fix']> {
+function createQuickFix(field: string, text: string): NonNullable<IntentDiagnostic['fix']> {
   return { title: planPageMessages.quickFix({ field, value: text }), text };
 }
 
@@ -117,7 +117,7 @@ function guestList(value: unknown): readonly unknown[] {
 }
 
 /** Compares two JSON values, ignoring the order of keys. */
-export function isSameData(left: unknown, right: unknown): boolean {
+export function isJsonEqual(left: unknown, right: unknown): boolean {
   return canonical(left) === canonical(right);
 }
 

@@ -1,14 +1,14 @@
 import { plainText } from '../../base/text.ts';
 import type { PlanVerdict } from '../../contract/intent/plan.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
-import { changeLabel, haChanges, haConsequenceText } from '../changes/planText.ts';
+import { formatGuestLabel, haChanges, haConsequenceText } from '../changes/planText.ts';
 import { runStateMessages } from '../changes/runStateMessages.ts';
 import { planPageMessages } from './planPageMessages.ts';
 
 /** The before and after texts of a planned change, for the diff editor. */
 export interface PlanDiff {
   readonly title: string;
-  readonly now: string;
+  readonly before: string;
   readonly after: string;
 }
 
@@ -17,20 +17,21 @@ export interface PlanDiff {
  * keys. The HA consequences follow as comments on the right side.
  */
 export function planDiff(verdict: PlanVerdict, cluster: string): PlanDiff {
-  const label = changeLabel(verdict);
+  const label = formatGuestLabel(verdict);
   const node = verdict.node === null ? '' : `/${plainText(verdict.node, 60)}`;
   const header = `# ${changeTextMessages.guestOnCluster({ guest: label, cluster: plainText(cluster, 60) })}${node}`;
-  const keys = [...verdict.changes].sort((a, b) => (a.key < b.key ? -1 : 1));
+  const sortedChanges = [...verdict.changes].sort((a, b) => (a.key < b.key ? -1 : 1));
   const side = (value: 'before' | 'after'): string[] =>
-    keys.flatMap((change) => {
+    sortedChanges.flatMap((change) => {
       const text = change[value];
       return text === null ? [] : [propertyLine(change.key, text)];
     });
-  const now = [
+  const before = [
     header,
     ...(verdict.op === 'create' ? [`# ${planPageMessages.diffNewGuest()}`] : side('before')),
   ];
-  if (verdict.op !== 'create' && keys.length === 0) now.push(`# ${planPageMessages.diffConfigNotReported()}`);
+  if (verdict.op !== 'create' && sortedChanges.length === 0)
+    before.push(`# ${planPageMessages.diffConfigNotReported()}`);
   const after = [header];
   if (verdict.op === 'delete') after.push(`# ${planPageMessages.diffDeletion()}`);
   else if (verdict.no_change) after.push(`# ${runStateMessages.noChange()}`);
@@ -41,7 +42,7 @@ export function planDiff(verdict: PlanVerdict, cluster: string): PlanDiff {
   if (consequences.length > 0) after.push('', ...consequences);
   return {
     title: planPageMessages.diffTitle({ guest: label }),
-    now: `${now.join('\n')}\n`,
+    before: `${before.join('\n')}\n`,
     after: `${after.join('\n')}\n`,
   };
 }

@@ -5,9 +5,9 @@ import type { IntentRun } from '../../contract/intent/run.ts';
 import type { PageInput } from '../../contract/page.ts';
 import { clusterNameByKey } from '../../domain/fleet/clusterNames.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
-import type { TaskAddress } from '../../domain/model/taskAddress.ts';
+import type { TaskReference } from '../../domain/model/taskReference.ts';
 import type { ChangesPoller } from '../changes/changesPoller.ts';
-import type { IntentPort } from '../changes/intentPort.ts';
+import type { IntentApi } from '../changes/intentApi.ts';
 import { itemStatus, type PolledRequests } from '../changes/itemStatus.ts';
 import { pageButton } from '../pages/blocks.ts';
 import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
@@ -33,7 +33,7 @@ export interface OpenIntentDocument {
   readonly session: IntentSession;
   readonly actions?: readonly PlanAction[];
   /** Opens the diff of the change at an index of the plan. */
-  compare(index: number): Promise<void>;
+  openDiff(index: number): Promise<void>;
   /** Reveals the source line of a change. */
   revealChange(index: number): Promise<void>;
   /** Called when the page is closed. */
@@ -43,7 +43,7 @@ export interface OpenIntentDocument {
 export interface PlanSources {
   /** @param pageKey the URI of the document */
   document(pageKey: string): OpenIntentDocument | null;
-  port(connectionId: string): IntentPort | null;
+  getIntentPort(connectionId: string): IntentApi | null;
 }
 
 /** Provides the approval requests that a run has created. */
@@ -175,7 +175,7 @@ class PlanPage implements PageController {
             connectionId,
             cluster: currentRun.cluster,
             upid,
-          } satisfies TaskAddress);
+          } satisfies TaskReference);
         return;
       default:
         await this.#source.handle(input);
@@ -215,7 +215,7 @@ function planSource(pageKey: string, { run }: PageServices, document: OpenIntent
       await actions.find((action) => action.name === name)?.run();
       if (name === 'planAgain') await run('proxbox.intent.plan', pageKey);
       if (name === 'apply' || name === 'cancelRest') await run(`proxbox.intent.${name}`, pageKey);
-      if (name === 'openDiff') await document.compare(Number(value));
+      if (name === 'openDiff') await document.openDiff(Number(value));
       if (name === 'goToLine') await document.revealChange(Number(value));
     },
     dispose: () => document.release(),
@@ -228,7 +228,7 @@ function runSource(
   sources: PlanSources,
 ): PageSource {
   const changed = new Emitter<void>();
-  const port = sources.port(connectionId);
+  const port = sources.getIntentPort(connectionId);
   const clockOffsetMs = model.clockOffsetMs(connectionId);
   const follower =
     port === null

@@ -2,7 +2,7 @@ import type { Clock } from '../../base/clock.ts';
 import { Emitter, type Event } from '../../base/event.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import type { IntentRun, RunItem } from '../../contract/intent/run.ts';
-import type { IntentPort } from '../changes/intentPort.ts';
+import type { IntentApi } from '../changes/intentApi.ts';
 import { planPageMessages } from './planPageMessages.ts';
 import type { RunSnapshot } from './runSection.ts';
 
@@ -12,7 +12,7 @@ export interface RunFollowerOptions {
   readonly uuid: string;
   /** The display name of the cluster. */
   readonly cluster: string;
-  readonly port: IntentPort;
+  readonly port: IntentApi;
   readonly clock: Clock;
   /** Add this to a server time to get the local time. */
   readonly clockOffsetMs: number;

@@ -5,7 +5,7 @@ import type { IntentRun, RunItem } from '../../contract/intent/run.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { lastKnownState, notReportedState, stateText, withLabel } from '../../domain/states/states.ts';
 import { itemStatus, type PolledRequests } from '../changes/itemStatus.ts';
-import { changeLabel, shortId } from '../changes/planText.ts';
+import { formatGuestLabel, shortId } from '../changes/planText.ts';
 import { runStateMessages } from '../changes/runStateMessages.ts';
 import { isItemFinished, isItemSuccessful, runItemState, runState } from '../changes/runStates.ts';
 import { planPageMessages } from './planPageMessages.ts';
@@ -134,7 +134,7 @@ export function itemResult(
 export function itemRow(item: RunItem, snapshot: RunSnapshot, requests: PolledRequests | null): PlanRow {
   return {
     index: item.index,
-    label: changeLabel(item),
+    label: formatGuestLabel(item),
     sign: operationSign(item.op),
     verdict: verdictState('permitted'),
     node: item.node === null ? '' : plainText(item.node, 60),
@@ -162,7 +162,10 @@ function withDuration(state: StateView, item: RunItem): StateView {
 }
 
 function itemResultText(item: RunItem): string {
-  const result = planPageMessages.itemResult({ guest: changeLabel(item), state: runItemState(item).label });
+  const result = planPageMessages.itemResult({
+    guest: formatGuestLabel(item),
+    state: runItemState(item).label,
+  });
   return item.message === null || item.message === ''
     ? result
     : `${result} ${withPeriod(plainText(item.message))}`;
@@ -205,7 +208,13 @@ function runReport(snapshot: RunSnapshot, requests: PolledRequests | null): stri
     '| --- | --- | --- | --- | --- |',
     ...run.results.map((item) => {
       const { state, message, upid } = itemStatus(item, requests);
-      const cells = [changeLabel(item), operationSign(item.op).label, state.label, message ?? '', upid ?? ''];
+      const cells = [
+        formatGuestLabel(item),
+        operationSign(item.op).label,
+        state.label,
+        message ?? '',
+        upid ?? '',
+      ];
       return `| ${cells.map(escapeTableCell).join(' | ')} |`;
     }),
   ];

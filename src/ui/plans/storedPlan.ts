@@ -2,7 +2,7 @@ import type { IntentDocument } from '../../contract/intent/intentDocument.ts';
 import type { PlanReply } from '../../contract/intent/plan.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { captureGuestStates, describeStateChange, type GuestStates } from './guestStateChanges.ts';
-import { isSameData } from './planDiagnostics.ts';
+import { isJsonEqual } from './planDiagnostics.ts';
 import type { PlanStatus } from './planStates.ts';
 
 /** Stores a plan with its inputs, and determines whether it is still valid. */
@@ -71,7 +71,7 @@ export function planStatus(input: PlanStatusInput): PlanStatus {
   if (storedPlan === null) return failure === null ? { kind: 'none' } : { kind: 'failed', message: failure };
   if (storedPlan.applyState !== 'none') return { kind: storedPlan.applyState };
   if (document === null) return { kind: 'documentErrors' };
-  if (!isSameData(document, storedPlan.document)) return { kind: 'documentChanged' };
+  if (!isJsonEqual(document, storedPlan.document)) return { kind: 'documentChanged' };
   if (storedPlan.expiresAtMs !== null && nowMs >= storedPlan.expiresAtMs)
     return { kind: 'expired', sinceMs: storedPlan.expiresAtMs };
   return storedPlan.stateChange === null

@@ -1,5 +1,5 @@
 import type { IntentRun } from '../../contract/intent/run.ts';
-import { type ApplyRequest, type IntentPort, IntentRejectedError } from '../changes/intentPort.ts';
+import { type ApplyRequest, type IntentApi, IntentRejectedError } from '../changes/intentApi.ts';
 import { applyBlockerMessages } from './applyBlockerMessages.ts';
 import { messageOf, PlanError } from './planError.ts';
 
@@ -19,7 +19,7 @@ export type SubmitResult =
  * twice.
  */
 export async function submitApply(
-  port: IntentPort,
+  port: IntentApi,
   cluster: string,
   request: ApplyRequest,
 ): Promise<SubmitResult> {
@@ -36,7 +36,7 @@ export async function submitApply(
 }
 
 /** Whether the server confirms that it does not know the run. A failed request confirms nothing. */
-async function isUnknownToServer(port: IntentPort, runUuid: string): Promise<boolean> {
+async function isUnknownToServer(port: IntentApi, runUuid: string): Promise<boolean> {
   try {
     return (await port.run(runUuid)) === null;
   } catch {

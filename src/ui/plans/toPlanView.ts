@@ -2,10 +2,10 @@ import { plainText } from '../../base/text.ts';
 import type { PlanReply, PlanVerdict } from '../../contract/intent/plan.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import {
-  changeLabel,
   countChanges,
   countsText,
   countVerdicts,
+  formatGuestLabel,
   haChanges,
   haConsequenceText,
   isAlreadyRequested,
@@ -148,7 +148,7 @@ function planRow(verdict: PlanVerdict, { lineOf }: PlanViewInput): PlanRow {
   ];
   return {
     index: verdict.index,
-    label: changeLabel(verdict),
+    label: formatGuestLabel(verdict),
     sign: verdict.no_change && !isAlreadyRequested(verdict) ? noChangeSign : operationSign(verdict.op),
     verdict: verdictState(verdict.verdict),
     node: verdict.node === null ? '' : plainText(verdict.node, 60),

@@ -3,7 +3,7 @@ import type { Quorum } from '../../contract/model/cluster.ts';
 import type { ResourceOutcome, WhatIf } from '../../contract/model/whatIf.ts';
 import { degradedState } from '../../domain/states/cephStates.ts';
 import { stateMessages } from '../../domain/states/stateMessages.ts';
-import { expectedBlocks, reasonsFor } from '../../ha/ceph/ioVerdict.ts';
+import { expectedBlockReasons, reasonsFor } from '../../ha/ceph/ioVerdict.ts';
 import { type ClusterSnapshot, offlineNodeNames } from '../../ha/prediction/clusterSnapshot.ts';
 import { isFailingOutcome } from '../../ha/prediction/failingOutcomes.ts';
 import { nodeListParams } from './offlineNodeNotes.ts';
@@ -26,7 +26,7 @@ export function blockedCause(
   { quorum, ceph, resources }: Pick<WhatIf, 'quorum' | 'ceph' | 'resources'>,
 ): BlockedCause | null {
   if (quorum.holds === false) return quorumCause(snapshot, quorum.votesAfter);
-  const [reason] = expectedBlocks(ceph);
+  const [reason] = expectedBlockReasons(ceph);
   if (reason !== undefined) return cephCause(snapshot, plainText(reason, 300), ceph?.io === 'blocks');
   const [risk] = reasonsFor(ceph, 'unsafe');
   if (risk !== undefined)

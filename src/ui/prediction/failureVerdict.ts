@@ -1,7 +1,7 @@
 import { joinSentences } from '../../base/text.ts';
 import type { WhatIf } from '../../contract/model/whatIf.ts';
 import type { Tone } from '../../contract/stateView.ts';
-import { expectedBlocks } from '../../ha/ceph/ioVerdict.ts';
+import { expectedBlockReasons } from '../../ha/ceph/ioVerdict.ts';
 import { type FailingOutcome, failingOutcomes } from '../../ha/prediction/failingOutcomes.ts';
 import { hasMemoryShortage } from '../../ha/prediction/memoryShortage.ts';
 import type { BlockedCause } from './blockedCause.ts';
@@ -60,7 +60,7 @@ export function failureVerdict(
   const shouldSuggestRestore =
     offline.length > 0 &&
     !isQuorumLost &&
-    expectedBlocks(prediction.ceph).length === 0 &&
+    expectedBlockReasons(prediction.ceph).length === 0 &&
     (tone !== 'ok' || hasNoSpareVote(quorum));
   const nextStepText = joinSentences(
     shouldSuggestRestore ? blockedCauseMessages.bringBackOnline(nodeListParams(offline)) : null,
@@ -109,7 +109,8 @@ function worstConsequence(prediction: WhatIf, downCount: number, isComplete: boo
     [countAlreadyDown(prediction), messages.includesAlreadyDown],
     [frozen.length, messages.guestsWillFreeze],
   ]);
-  if (ceph?.io === 'unsafe' && expectedBlocks(ceph).length > 0) losses.push(messages.cephProbablyBlocks());
+  if (ceph?.io === 'unsafe' && expectedBlockReasons(ceph).length > 0)
+    losses.push(messages.cephProbablyBlocks());
   if (losses.length > 0) return ['fail', losses.join(' ')];
   if (quorum.holds === null) return ['unknown', messages.quorumUnknown()];
   if (!isComplete || ceph?.io === 'unknown') return ['unknown', messages.outcomeUnknown()];

@@ -64,13 +64,13 @@ function fingerprintOf(model: FleetModel, clusterId: string, sid: string): strin
     cluster?.fencing.state,
     cluster?.master.scheduler,
     guest === undefined ? null : guestPlacementFields(guest),
-    isLoadBased ? sizesOf(model, clusterId) : null,
+    isLoadBased ? guestResourceLimits(model, clusterId) : null,
     cluster?.freshness.consecutiveFailures,
     Object.values(cluster?.sections ?? {}).map(({ state }) => state),
   ]);
 }
 
-function sizesOf(model: FleetModel, clusterId: string): unknown[] {
+function guestResourceLimits(model: FleetModel, clusterId: string): unknown[] {
   return [...model.index(clusterId).ids.guest].map((id) => {
     const guest = model.guest(id);
     return [guest?.maxCpu, guest?.maxMemoryBytes];

@@ -21,7 +21,7 @@ export function placementView(snapshot: ClusterSnapshot, sid: string): Placement
     summary: sanitize(prediction.answer),
     movement: movementState(prediction),
     moveConditions: prediction.outlook.map(sanitize),
-    facts: factsOf(prediction),
+    facts: placementFacts(prediction),
     rules: prediction.rules.map((rule) => ({
       name: (rule.kind === 'group' ? placementViewMessages.groupName : placementViewMessages.ruleName)({
         name: plainText(rule.name, 60),
@@ -68,7 +68,14 @@ function movementState({ movement, isExact }: PlacementExplanation): StateView {
   }
 }
 
-function factsOf({ node, best, scheduler, failback, movement, isExact }: PlacementExplanation): Fact[] {
+function placementFacts({
+  node,
+  best,
+  scheduler,
+  failback,
+  movement,
+  isExact,
+}: PlacementExplanation): Fact[] {
   const currentNode = node === null ? commonMessages.notReported() : plainText(node, 60);
   const bestNode =
     best === null

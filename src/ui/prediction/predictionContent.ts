@@ -5,7 +5,7 @@ import type { ActionButton } from '../../contract/panels.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { notReportedState, withLabel } from '../../domain/states/states.ts';
 import { nameText } from '../../domain/text/labels.ts';
-import { changeLabel } from '../changes/planText.ts';
+import { formatGuestLabel } from '../changes/planText.ts';
 import {
   bannerBlock,
   lines,
@@ -182,7 +182,9 @@ function guestList(outcomes: readonly GuestOutcome[], { guestId }: PredictionCon
   if (outcomes.length === 0) return text(messages.noGuestsAffected());
   const guestLink = ({ id, name }: GuestOutcome): Line => {
     const vmid = Number(id.slice(id.indexOf(':') + 1));
-    return [linkTo(guestId(vmid), changeLabel({ kind: id.startsWith('ct:') ? 'lxc' : 'qemu', vmid, name }))];
+    return [
+      linkTo(guestId(vmid), formatGuestLabel({ kind: id.startsWith('ct:') ? 'lxc' : 'qemu', vmid, name })),
+    ];
   };
   return {
     kind: 'list',

@@ -1,6 +1,6 @@
 import type { StateView } from '../../contract/stateView.ts';
 import { toneRank } from '../../contract/stateView.ts';
-import { needsAttention, toneOfAlarm } from '../../domain/alarms/alarmProminence.ts';
+import { alarmTone, needsAttention } from '../../domain/alarms/alarmProminence.ts';
 import { staticHeadline } from '../../domain/alarms/alarmText.ts';
 import { hasCephStorage } from '../../domain/fleet/cephStorage.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
@@ -23,8 +23,8 @@ export function clusterState(model: FleetModel, context: ClusterContext, cluster
   if (alarm !== undefined)
     return {
       ...base,
-      tone: toneOfAlarm(alarm),
-      icon: rollUpIcon(toneOfAlarm(alarm)) ?? alarm.icon,
+      tone: alarmTone(alarm),
+      icon: rollUpIcon(alarmTone(alarm)) ?? alarm.icon,
       explanation: `${staticHeadline(alarm)}. ${alarm.explanation}${missingDataText === undefined ? '' : ` ${missingDataText}`}`,
       nextStep: alarm.nextStep,
     };

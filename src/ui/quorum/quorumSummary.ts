@@ -65,7 +65,8 @@ export function summarizeQuorum(
   const alarms = model.alarms.all();
   const prominentAlarms = model.alarms.prominentAlarms();
   const statusLabel =
-    alarmLabel(model, prominentAlarms, nowMs) ?? withRisks(healthyLabel(model, nowMs), prominentAlarms);
+    alarmLabel(model, prominentAlarms, nowMs) ??
+    appendAlarmCounts(healthyLabel(model, nowMs), prominentAlarms);
   return {
     ...statusLabel,
     tooltipMarkdown: tooltip(model, alarms, nowMs, link),
@@ -145,7 +146,7 @@ function backgroundOf(alarms: readonly Alarm[]): QuorumSummary['background'] {
 }
 
 /** Replaces the check mark with a warning icon and appends the alarm counts, if any alarm needs attention. */
-function withRisks(label: Label, alarms: readonly Alarm[]): Label {
+function appendAlarmCounts(label: Label, alarms: readonly Alarm[]): Label {
   if (!alarms.some(needsAttention)) return label;
   const counts = severityCountsText(alarms);
   return {

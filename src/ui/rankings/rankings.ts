@@ -77,7 +77,9 @@ export class Rankings {
     const title = messages[name]();
     const rows = rankers[name](this.#model, entries).map((record) => this.#row(record));
     const link: Span[] =
-      showAll === undefined ? [] : [' ', { link: messages.showAll(), subject: title, action: showAll }];
+      showAll === undefined
+        ? []
+        : [' ', { link: messages.showAll(), accessibleLabel: title, action: showAll }];
     const list: Block = {
       kind: 'list',
       caption: title,

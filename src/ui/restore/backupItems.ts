@@ -1,7 +1,7 @@
 import { formatAge, formatBytes } from '../../base/format.ts';
 import { formatDayAndTime } from '../../base/formatTime.ts';
 import type { BackupList, ListedBackup } from '../../contract/operate/restore.ts';
-import { changeLabel } from '../changes/planText.ts';
+import { formatGuestLabel } from '../changes/planText.ts';
 import { escapeIcons } from '../text/markdown.ts';
 import { restoreViewMessages as messages } from './restoreViewMessages.ts';
 
@@ -52,7 +52,7 @@ export function backupRows(list: BackupList, guestOf: GuestLookup, nowMs: number
         backup.notes,
       ];
       return {
-        label: `${isCorrupt ? '$(error) ' : ''}${escapeIcons(changeLabel({ kind, vmid, name: exists ? guest.name : null }))}`,
+        label: `${isCorrupt ? '$(error) ' : ''}${escapeIcons(formatGuestLabel({ kind, vmid, name: exists ? guest.name : null }))}`,
         description: joinParts(description),
         detail: joinParts(detail),
         value: { backup },

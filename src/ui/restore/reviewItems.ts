@@ -1,6 +1,6 @@
 import type { PlanFinding } from '../../contract/intent/plan.ts';
 import type { ListedBackup, RestorePreview } from '../../contract/operate/restore.ts';
-import { changeLabel } from '../changes/planText.ts';
+import { formatGuestLabel } from '../changes/planText.ts';
 import { escapeIcons } from '../text/markdown.ts';
 import type { PickRow } from './backupItems.ts';
 import { restoreViewMessages as messages } from './restoreViewMessages.ts';
@@ -53,7 +53,7 @@ export function reviewRows(
     value,
   });
   const confirmation: PickRow<ReviewChoice> = {
-    label: `$(check) ${escapeIcons(messages.restoreAs({ guest: changeLabel({ kind, vmid, name }) }))}`,
+    label: `$(check) ${escapeIcons(messages.restoreAs({ guest: formatGuestLabel({ kind, vmid, name }) }))}`,
     detail: flags.shouldStart ? messages.willStart() : messages.staysStopped(),
     value: 'restore',
   };

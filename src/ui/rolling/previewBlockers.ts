@@ -31,19 +31,19 @@ export function summarizeBlockers(blockers: readonly RollingMessage[]): {
     const params = { nodes: nodeNames(offline), count: offline.length };
     const others = first === null ? [] : [first, ...rest];
     return {
-      reason: withCount(messages.nodesOffline(params), others),
+      reason: appendBlockerCount(messages.nodesOffline(params), others),
       nextStep: messages.bringBackOnline(params),
       others,
     };
   }
   return {
-    reason: first === null ? null : withCount(messageText(first), rest),
+    reason: first === null ? null : appendBlockerCount(messageText(first), rest),
     nextStep: nextSteps.get(first?.code ?? '')?.() ?? messages.resolveBlockers({ count: rest.length + 1 }),
     others: rest,
   };
 }
 
-function withCount(cause: string, { length: count }: readonly RollingMessage[]): string {
+function appendBlockerCount(cause: string, { length: count }: readonly RollingMessage[]): string {
   return joinSentences(cause, count === 0 ? null : messages.moreBlockers({ count }));
 }
 

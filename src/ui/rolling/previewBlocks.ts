@@ -79,7 +79,7 @@ function verdict(preview: RollingPreview): Banner {
   }
   const manualSteps = nodes.flatMap(({ steps }) => steps).filter((step) => step.is_manual);
   const steps = [...new Set(manualSteps.map(({ kind }) => stepLabels[kind]()))].join(', ');
-  const isClear =
+  const hasNoWarnings =
     warnings.length + guestsWithDowntime(preview).length === 0 &&
     nodes.every(({ quorum, ceph }) => quorum.holds === true && (ceph === 'available' || ceph === 'not_used'));
   const reason = joinSentences(
@@ -89,7 +89,7 @@ function verdict(preview: RollingPreview): Banner {
   );
   return verdictBanner(
     'verdict',
-    isClear ? { tone: 'ok', icon: 'pass' } : { tone: 'warn', icon: 'warning' },
+    hasNoWarnings ? { tone: 'ok', icon: 'pass' } : { tone: 'warn', icon: 'warning' },
     summary,
     reason,
   );

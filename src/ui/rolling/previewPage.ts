@@ -29,7 +29,7 @@ import type { RollingUpdateHost } from './rollingUpdateHost.ts';
 /** The preview of a rolling update. It is computed when the page opens and when the user changes or refreshes it. */
 export class PreviewPage extends BasePage implements PageController {
   readonly #services: PageServices;
-  readonly #port: RollingUpdateHost;
+  readonly #host: RollingUpdateHost;
   readonly #clusterId: string;
   readonly #onRun: (address: RunAddress) => void;
   readonly #expanded = new Map<string, boolean>();
@@ -46,12 +46,12 @@ export class PreviewPage extends BasePage implements PageController {
   constructor(
     address: PreviewAddress,
     services: PageServices,
-    port: RollingUpdateHost,
+    host: RollingUpdateHost,
     onRun: (address: RunAddress) => void,
   ) {
     super();
     this.#services = services;
-    this.#port = port;
+    this.#host = host;
     this.#clusterId = address.clusterId;
     this.#choice = address.choice;
     this.#onRun = onRun;
@@ -91,7 +91,7 @@ export class PreviewPage extends BasePage implements PageController {
         {
           ...pageButton('start', messages.start(), this.#startRejection()),
           isPrimary: true,
-          isReasonShown: true,
+          isReasonShownElsewhere: true,
         },
         pageButton('refresh', commonMessages.refresh()),
       ],
@@ -183,7 +183,7 @@ export class PreviewPage extends BasePage implements PageController {
 
   async #load(): Promise<void> {
     const entry = this.#entry;
-    const connection = entry === undefined ? undefined : this.#port.poller.connection(entry.connection.id);
+    const connection = entry === undefined ? undefined : this.#host.poller.connection(entry.connection.id);
     if (entry === undefined || connection === undefined) return;
     const generation = ++this.#generation;
     const nodes =
@@ -212,7 +212,7 @@ export class PreviewPage extends BasePage implements PageController {
     this.#isStarting = true;
     this.changed.fire();
     try {
-      const run = await this.#port.start(this.#clusterId, preview);
+      const run = await this.#host.start(this.#clusterId, preview);
       if (run !== null) this.#onRun({ connectionId: connection.id, runUuid: run.run_uuid });
     } catch (error) {
       // Reload the preview. It shows what has changed, or the active run if only the response was lost.

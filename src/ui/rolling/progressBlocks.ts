@@ -43,7 +43,7 @@ export function progressBlocks(scope: ProgressScope, run: RollingUpdate): PageBl
     ...(scope.isStale ? [] : [bannerBlock(statusBanner(scope, run))]),
     ...(manualStep === null ? [] : [manualStepSection(scope, manualStep)]),
     ...messageLines('warning', run.warnings),
-    ...(run.leftovers.length === 0 ? [] : [leftoverSection(scope, run.leftovers)]),
+    ...(run.leftovers.length === 0 ? [] : [unrevertedChangesSection(scope, run.leftovers)]),
     section('nodes', commonMessages.nodes(), nodeList(scope, run)),
   ];
 }
@@ -58,7 +58,7 @@ function stepButton(
   return {
     label,
     disabledReason: scope.controlRejection,
-    isReasonShown: true,
+    isReasonShownElsewhere: true,
     action: { kind: 'input', name, value: stepKey(step) },
   };
 }
@@ -109,7 +109,7 @@ function manualStepSection(scope: ProgressScope, step: ManualStep): PageBlock {
   };
 }
 
-function leftoverSection(scope: PageScope, leftovers: readonly Leftover[]): PageBlock {
+function unrevertedChangesSection(scope: PageScope, leftovers: readonly Leftover[]): PageBlock {
   const caption = rollingLabelMessages.changesNotReverted();
   const hasCommands = leftovers.some(({ command }) => command !== null);
   const rows = leftovers.map(({ message, vmid, command }): ListRow => {

@@ -20,8 +20,8 @@ import { expandInput } from './rollingBlocks.ts';
 import { formatRollingError } from './rollingErrors.ts';
 import { type RunAddress, runPageKey } from './rollingPageKey.ts';
 import { rollingPageMessages as messages } from './rollingPageMessages.ts';
-import type { RollingUpdateHost } from './rollingUpdateHost.ts';
 import { currentStepText, progressText, rollingUpdateState, stepKey } from './rollingStates.ts';
+import type { RollingUpdateHost } from './rollingUpdateHost.ts';
 
 const activeIntervalMs = 2_000;
 const endedIntervalMs = 60_000;
@@ -33,18 +33,18 @@ export class ProgressPage extends BasePage implements PageController {
   readonly pageKey: string;
   readonly #address: RunAddress;
   readonly #services: PageServices;
-  readonly #port: RollingUpdateHost;
+  readonly #host: RollingUpdateHost;
   readonly #poller: PagePoller<PolledRun>;
   readonly #expanded = new Map<string, boolean>();
   /** Why the last read failed. */
   #failure: string | null = null;
 
-  constructor(address: RunAddress, services: PageServices, port: RollingUpdateHost) {
+  constructor(address: RunAddress, services: PageServices, host: RollingUpdateHost) {
     super();
     this.pageKey = runPageKey(address);
     this.#address = address;
     this.#services = services;
-    this.#port = port;
+    this.#host = host;
     this.#poller = this.disposables.add(
       new PagePoller({
         clock: services.clock,
@@ -116,7 +116,7 @@ export class ProgressPage extends BasePage implements PageController {
       case 'ssh':
       case 'console':
         if (manualStep === null || clusterId === undefined) return;
-        return this.#port.openShell({
+        return this.#host.openShell({
           clusterId,
           node: manualStep.node,
           command: manualStep.command,
@@ -125,13 +125,13 @@ export class ProgressPage extends BasePage implements PageController {
       case 'pause':
       case 'resume':
       case 'cancel':
-        if (name === 'cancel' && !(await this.#port.confirm(name, run, cluster))) return;
+        if (name === 'cancel' && !(await this.#host.confirm(name, run, cluster))) return;
         return this.#send((client) => client.control(id, name));
       case 'confirm':
       case 'skip': {
         if (current === null || current.step === 'unknown' || stepKey(current) !== value) return;
         const step = { node: current.node, step: current.step };
-        if (name === 'skip' && !(await this.#port.confirm(name, run, cluster))) return;
+        if (name === 'skip' && !(await this.#host.confirm(name, run, cluster))) return;
         return this.#send((client) => client.endStep(id, name, step));
       }
     }
@@ -151,7 +151,7 @@ export class ProgressPage extends BasePage implements PageController {
 
   /** A run can be paused and canceled on a read-only cluster, so only a missing permission disables the buttons. */
   #controlRejection({ cluster }: RollingUpdate): string | null {
-    const snapshot = this.#port.poller.snapshot(this.#address.connectionId);
+    const snapshot = this.#host.poller.snapshot(this.#address.connectionId);
     const rejection = checkWriteAccess(snapshot, cluster, 'operate_nodes');
     return rejection?.reason !== 'notPermitted' || snapshot?.me?.permissions.includes('admin') === true
       ? null
@@ -160,7 +160,7 @@ export class ProgressPage extends BasePage implements PageController {
 
   /** Rejects with an error whose message can be shown to the user. */
   async #call<T>(request: (client: RollingClient) => Promise<T>): Promise<T> {
-    const connection = this.#port.poller.connection(this.#address.connectionId);
+    const connection = this.#host.poller.connection(this.#address.connectionId);
     if (connection === undefined) throw new Error(messages.connectionUnavailable());
     return request(connection.intent.rolling).catch((error: unknown) => {
       throw new Error(formatRollingError(error, connection.name), { cause: error });
@@ -173,7 +173,7 @@ export class ProgressPage extends BasePage implements PageController {
       throw error;
     });
     // Refresh the shared poller too, because the Activity view and the manual step prompts depend on it.
-    if (this.#poller.value?.run.state !== run.state) void this.#port.poller.refresh();
+    if (this.#poller.value?.run.state !== run.state) void this.#host.poller.refresh();
     return { run, atMs: this.#services.clock.now() };
   }
 

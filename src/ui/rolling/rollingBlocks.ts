@@ -2,7 +2,7 @@ import type { Block, Line, ListBlock, ListColumn, PageBlock, Span } from '../../
 import type { PlannedGuest, RollingMessage } from '../../contract/rolling/rollingPreview.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { downtimeLabels, guestActionText, messageText } from '../../domain/text/rollingLabels.ts';
-import { changeLabel } from '../changes/planText.ts';
+import { formatGuestLabel } from '../changes/planText.ts';
 import { linkTo, text } from '../pages/blocks.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { rollingPageMessages as messages } from './rollingPageMessages.ts';
@@ -70,7 +70,7 @@ export function guestList<Guest extends PlannedGuest>(
     ],
     rows: guests.map((guest) => ({
       cells: [
-        [recordLink(scope, guest.vmid, changeLabel(guest))],
+        [recordLink(scope, guest.vmid, formatGuestLabel(guest))],
         guestActionText(guest),
         guest.downtime === 'none'
           ? [{ muted: downtimeLabels.none() }]

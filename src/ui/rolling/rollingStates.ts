@@ -38,11 +38,11 @@ export function rollingUpdateState({ state, leftovers, warnings }: RollingUpdate
       messages.completedWithWarningsExplanation(),
     );
   const [tone, icon, explanation] = runStyles[state];
-  const hasLeftovers = state === 'cancelled' && leftovers.length > 0;
+  const hasUnrevertedChanges = state === 'cancelled' && leftovers.length > 0;
   return stateView(
     runStateLabels[state],
-    hasLeftovers ? 'warn' : tone,
-    hasLeftovers ? 'warning' : icon,
+    hasUnrevertedChanges ? 'warn' : tone,
+    hasUnrevertedChanges ? 'warning' : icon,
     explanation(),
   );
 }

@@ -10,13 +10,13 @@ import type { RollingUpdateHost } from './rollingUpdateHost.ts';
 export function openRollingUpdatePage(
   pageKey: string,
   services: PageServices,
-  port: RollingUpdateHost,
+  host: RollingUpdateHost,
 ): PageController | null {
   const address = parseRollingPageKey(pageKey);
   if (address === null) return null;
   return 'runUuid' in address
-    ? new ProgressPage(address, services, port)
-    : new StartPage(address, services, port);
+    ? new ProgressPage(address, services, host)
+    : new StartPage(address, services, host);
 }
 
 /** Shows a preview, and replaces it with the progress of the run once that has started. */
@@ -24,12 +24,12 @@ class StartPage extends BasePage implements PageController {
   #page: PageController;
   #isVisible = false;
 
-  constructor(address: PreviewAddress, services: PageServices, port: RollingUpdateHost) {
+  constructor(address: PreviewAddress, services: PageServices, host: RollingUpdateHost) {
     super();
     this.#page = this.#attach(
-      new PreviewPage(address, services, port, (run) => {
+      new PreviewPage(address, services, host, (run) => {
         this.#page.dispose();
-        this.#page = this.#attach(new ProgressPage(run, services, port));
+        this.#page = this.#attach(new ProgressPage(run, services, host));
         this.#page.setVisible?.(this.#isVisible);
         this.changed.fire();
       }),

@@ -3,7 +3,7 @@ import type { Disposable } from '../../base/lifecycle.ts';
 import type { GuestSearch } from '../../contract/model/guestSearch.ts';
 import { routes } from '../../contract/routes.ts';
 import type { FleetModel, ModelConnection } from '../../domain/fleet/fleetModel.ts';
-import { fleetConnectionOf } from '../fleetConnectionOf.ts';
+import { asFleetConnection } from '../asFleetConnection.ts';
 import { searchMessages } from './searchMessages.ts';
 import { parseQuery } from './searchTerms.ts';
 
@@ -106,7 +106,7 @@ export class AddressSearch implements Disposable {
         const query = this.#queryFor(connection, target);
         if (query === null) return;
         // Ignore errors: older servers lack this route, and unreachable ones are reported elsewhere.
-        const response = await fleetConnectionOf(connection)
+        const response = await asFleetConnection(connection)
           .read(routes.guestSearch, {}, query)
           .catch(() => null);
         if (response !== null && this.#target === target) this.#responses.set(connection.id, response);

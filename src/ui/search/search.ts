@@ -56,7 +56,7 @@ const filterExamples = 'state: cluster: node: tag: pool: is:ha is:problem is:dow
  * @param rejectionFor returns why an object cannot be selected. Such objects are listed last, and disabled unless the
  * rejection has a remedy. Those that the operation does not apply to are listed only if the query has words.
  */
-export function* searchInSteps(
+export function* searchIncrementally(
   model: FleetModel,
   query: string,
   nowMs: number,
@@ -64,7 +64,7 @@ export function* searchInSteps(
   rejectionFor: (id: string) => OperationRejection | null = () => null,
 ): SearchSteps {
   const terms = parseQuery(query);
-  const filtersByDown = terms.some(
+  const hasOutageFilter = terms.some(
     ({ key, value }) => key === 'is' && (value === 'down' || value === 'outage'),
   );
   const words = terms.filter(({ key, negated }) => key === null && !negated).map(({ value }) => value);
@@ -83,8 +83,8 @@ export function* searchInSteps(
         severity: clusterCandidate.severity,
       });
     const index = model.index(entry.id);
-    const downGuestTones = filtersByDown ? downGuests(model, entry.id) : null;
-    const outages = filtersByDown ? outagesWithoutQuorum(model, entry.id) : null;
+    const downGuestTones = hasOutageFilter ? downGuests(model, entry.id) : null;
+    const outages = hasOutageFilter ? outagesWithoutQuorum(model, entry.id) : null;
     const problems = isEmptyQuery ? problemIds(model, entry.id) : null;
     for (const kind of memberKinds) {
       for (const id of problems ?? index.ids[kind]) {
@@ -129,9 +129,9 @@ export function* searchInSteps(
 /** A search that pauses after each cluster, and yields the number of records that it has examined there. */
 export type SearchSteps = Generator<number, SearchResult>;
 
-/** Runs {@link searchInSteps} without pausing. */
-export function searchFleet(...args: Parameters<typeof searchInSteps>): SearchResult {
-  const steps = searchInSteps(...args);
+/** Runs {@link searchIncrementally} without pausing. */
+export function searchFleet(...args: Parameters<typeof searchIncrementally>): SearchResult {
+  const steps = searchIncrementally(...args);
   for (;;) {
     const step = steps.next();
     if (step.done === true) return step.value;

@@ -11,7 +11,7 @@ import { staticHeadline } from '../../domain/alarms/alarmText.ts';
 import { toSharedAlarm } from '../../domain/alarms/sharedAcknowledgements.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
-import type { ModelConnection } from '../../domain/model/connectedRecords.ts';
+import type { ModelConnection } from '../../domain/model/fleetRecordLookup.ts';
 import { headlineWithCluster } from '../../domain/notifications/clusterHeadline.ts';
 import { actorName } from '../../domain/text/actorName.ts';
 import { nameText } from '../../domain/text/labels.ts';

@@ -7,9 +7,9 @@ import type { StateView } from '../../contract/stateView.ts';
 import { allClusters, clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import { stateView } from '../../domain/states/states.ts';
 import { nameText } from '../../domain/text/labels.ts';
+import { asFleetConnection } from '../asFleetConnection.ts';
 import { headerBanners, watchBanners } from '../banners/headerBanners.ts';
 import { taskState } from '../changes/guestTasks.ts';
-import { fleetConnectionOf } from '../fleetConnectionOf.ts';
 import { BasePage } from '../pages/basePage.ts';
 import { dropdown, liveTable, pageButton } from '../pages/blocks.ts';
 import { clusterDropdown } from '../pages/clusterDropdown.ts';
@@ -171,7 +171,7 @@ class FailedTasksPage extends BasePage implements PageController {
           ...(entry === undefined ? {} : { cluster: entry.record.key }),
           ...(node === undefined ? {} : { node }),
         };
-        const response = await fleetConnectionOf(connection)
+        const response = await asFleetConnection(connection)
           .read(routes.failedTasks, {}, query)
           .catch((error: unknown) => toFleetError(error));
         return { connection, response };

@@ -7,7 +7,7 @@ import { routes } from '../../contract/routes.ts';
 import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
-import { fleetConnectionOf } from '../fleetConnectionOf.ts';
+import { asFleetConnection } from '../asFleetConnection.ts';
 import { dropdown, text } from '../pages/blocks.ts';
 import { requestErrorText, staleDataText, warningNotice } from '../pages/dataNotices.ts';
 import type { PageServices } from '../pages/pageController.ts';
@@ -132,7 +132,7 @@ export class RecentTasks implements Disposable {
     const node = model.node(this.#recordId)?.name;
     if (entry === undefined || (this.#isNode && node === undefined))
       throw new Error(messages.clusterNotLoaded());
-    const connection = fleetConnectionOf(entry.connection);
+    const connection = asFleetConnection(entry.connection);
     const query = { cluster: entry.record.key, ...(node === undefined ? {} : { node }) };
     const reply = this.#isFailedOnly
       ? await connection.read(routes.failedTasks, {}, { ...query, since: '0' })

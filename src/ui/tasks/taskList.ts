@@ -5,7 +5,7 @@ import type { Line, ListBlock, ListColumn } from '../../contract/page.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { taskName, taskState } from '../changes/guestTasks.ts';
-import { changeLabel } from '../changes/planText.ts';
+import { formatGuestLabel } from '../changes/planText.ts';
 import { linkTo, problemRowTone } from '../pages/blocks.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { withHealthyTone } from '../text/healthyState.ts';
@@ -33,7 +33,7 @@ export function taskList(
   const logLink = (task: ListedTask): Line => [
     {
       link: taskName(task.type),
-      subject: messages.openLog({ task: taskName(task.type), time: startTimeText(task) }),
+      accessibleLabel: messages.openLog({ task: taskName(task.type), time: startTimeText(task) }),
       action: { kind: 'taskLog', id: entry.id, upid: task.upid },
     },
   ];
@@ -41,7 +41,7 @@ export function taskList(
     if (vmid == null) return '';
     const id = model.guestId(entry.id, vmid);
     const guest = model.guest(id);
-    return guest === undefined ? String(vmid) : [linkTo(id, changeLabel(guest))];
+    return guest === undefined ? String(vmid) : [linkTo(id, formatGuestLabel(guest))];
   };
   const nodeLink = ({ node }: ListedTask): Line =>
     node === null ? '' : [linkTo(model.nodeId(entry.id, node), nameText(node))];

@@ -10,7 +10,7 @@ import { explainFleetError } from '../../domain/text/errorText.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
 import { taskName, taskState } from '../changes/guestTasks.ts';
-import { changeLabel } from '../changes/planText.ts';
+import { formatGuestLabel } from '../changes/planText.ts';
 import { tableNotice } from '../pages/dataNotices.ts';
 import { linkCell, stateCell } from '../table/tableCells.ts';
 import { commonMessages } from '../text/commonMessages.ts';
@@ -80,7 +80,7 @@ function taskRow(model: FleetModel, entry: ClusterEntry, task: FailedTask, nowMs
   const guestId = task.vmid === null ? null : model.guestId(entry.id, task.vmid);
   const guest = guestId === null ? undefined : model.guest(guestId);
   const subject =
-    guest === undefined ? (task.vmid === null ? '' : ` ${task.vmid}`) : ` ${changeLabel(guest)}`;
+    guest === undefined ? (task.vmid === null ? '' : ` ${task.vmid}`) : ` ${formatGuestLabel(guest)}`;
   const taskLabel = `${taskName(task.type)}${subject}`;
   const cluster = clusterDisplayName(model, entry);
   const node = nameText(task.node ?? commonMessages.notReported());

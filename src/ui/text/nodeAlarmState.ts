@@ -1,7 +1,7 @@
 import { joinSentences } from '../../base/text.ts';
 import { type StateView, toneRank } from '../../contract/stateView.ts';
 import type { Alarm } from '../../domain/alarms/alarm.ts';
-import { toneOfAlarm } from '../../domain/alarms/alarmProminence.ts';
+import { alarmTone } from '../../domain/alarms/alarmProminence.ts';
 import { staticHeadline } from '../../domain/alarms/alarmText.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { isProblemTone, withLabel } from '../../domain/states/states.ts';
@@ -17,7 +17,7 @@ function nodeProblems(model: FleetModel, nodeId: string): Alarm[] {
   return model.alarms
     .forCluster(clusterId)
     .filter(({ recordId }) => recordId === nodeId || model.storage(recordId)?.node === node.name)
-    .filter((alarm) => isProblemTone(toneOfAlarm(alarm)));
+    .filter((alarm) => isProblemTone(alarmTone(alarm)));
 }
 
 /** Adds problems such as a degraded ZFS pool to the state of a node that has none of its own: "Online, 1 warning". */

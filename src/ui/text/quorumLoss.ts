@@ -38,7 +38,7 @@ export function outagesWithoutQuorum(model: FleetModel, clusterId: string): Gues
   const cached = outagesByAlarms.get(alarms);
   if (cached !== undefined) return cached;
   const outages = new Map<string, StateView>();
-  const statesByNode = new Map<string, ReturnType<typeof statesOnNode>>();
+  const statesByNode = new Map<string, ReturnType<typeof outageStatesForNode>>();
   const isListCurrent = model.cluster(clusterId)?.sections.resources.state === 'read';
   // The alarm names the guests that should be running.
   for (const { id } of alarms.find(({ kind }) => kind === 'quorumLost')?.guests ?? []) {
@@ -51,7 +51,7 @@ export function outagesWithoutQuorum(model: FleetModel, clusterId: string): Gues
     const node = guest?.node ?? resource?.node ?? null;
     // Skip resources in the error state. They were already down, and restoring quorum will not start them.
     if (node === null || resource?.state === 'error') continue;
-    const states = statesByNode.get(node) ?? statesOnNode(model, clusterId, nameText(node));
+    const states = statesByNode.get(node) ?? outageStatesForNode(model, clusterId, nameText(node));
     statesByNode.set(node, states);
     if (model.isOffline(clusterId, node)) outages.set(id, states.mayBeDown);
     else if (isListCurrent && guest?.status === 'stopped')
@@ -61,7 +61,7 @@ export function outagesWithoutQuorum(model: FleetModel, clusterId: string): Gues
   return outages;
 }
 
-function statesOnNode(model: FleetModel, clusterId: string, node: string) {
+function outageStatesForNode(model: FleetModel, clusterId: string, node: string) {
   const { votes, expectedVotes, neededVotes } = model.cluster(clusterId)?.quorum ?? {};
   const othersMayBeQuorate =
     votes == null || expectedVotes == null || neededVotes == null || expectedVotes - votes >= neededVotes;

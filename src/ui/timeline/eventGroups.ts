@@ -42,32 +42,35 @@ const stateChangingTask =
  * @param nestGuests whether to nest the guests that went down with a node under that node's group
  */
 export function groupEvents(events: readonly FeedEvent[], nestGuests: boolean): EventGroup[] {
-  const drafts: Draft[] = [];
-  const openDrafts = new Map<string, Draft>();
+  const pendingGroups: PendingGroup[] = [];
+  const latestGroups = new Map<string, PendingGroup>();
   for (const item of events) {
     const { event } = item;
     const subjectKey = groupKeyOf(event);
     const key = `${item.connectionId}.${event.cluster}.${subjectKey}`;
-    let draft = subjectKey === null ? undefined : openDrafts.get(key);
-    if (draft === undefined || (draft.inTransition.size === 0 && event.atMs - draft.lastMs > maxGapMs)) {
-      draft = { subjectKey: key, events: [item], inTransition: new Set(), lastMs: 0 };
-      drafts.push(draft);
-      if (subjectKey !== null) openDrafts.set(key, draft);
-    } else draft.events.push(item);
-    draft.lastMs = Math.max(draft.lastMs, event.endMs ?? event.atMs);
+    let pendingGroup = subjectKey === null ? undefined : latestGroups.get(key);
+    if (
+      pendingGroup === undefined ||
+      (pendingGroup.inTransition.size === 0 && event.atMs - pendingGroup.lastMs > maxGapMs)
+    ) {
+      pendingGroup = { subjectKey: key, events: [item], inTransition: new Set(), lastMs: 0 };
+      pendingGroups.push(pendingGroup);
+      if (subjectKey !== null) latestGroups.set(key, pendingGroup);
+    } else pendingGroup.events.push(item);
+    pendingGroup.lastMs = Math.max(pendingGroup.lastMs, event.endMs ?? event.atMs);
     if (transitionalStates.has(event.to) || (event.kind === 'task' && event.endMs === null))
-      draft.inTransition.add(event.subject);
-    else draft.inTransition.delete(event.subject);
+      pendingGroup.inTransition.add(event.subject);
+    else pendingGroup.inTransition.delete(event.subject);
   }
-  const groups = drafts.flatMap(({ events: draftEvents }): EventGroup[] =>
-    draftEvents.some(({ event }) => isStateEvent(event))
-      ? [{ events: draftEvents, guests: [] }]
-      : draftEvents.map((item) => ({ events: [item], guests: [] })),
+  const groups = pendingGroups.flatMap(({ events: groupedEvents }): EventGroup[] =>
+    groupedEvents.some(({ event }) => isStateEvent(event))
+      ? [{ events: groupedEvents, guests: [] }]
+      : groupedEvents.map((item) => ({ events: [item], guests: [] })),
   );
   return nestGuests ? nestGuestGroups(groups) : groups;
 }
 
-interface Draft {
+interface PendingGroup {
   readonly subjectKey: string;
   readonly events: [FeedEvent, ...FeedEvent[]];
   /** Subjects that have not reached a stable state. */

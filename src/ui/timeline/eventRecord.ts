@@ -6,7 +6,7 @@ import { toFleetId } from '../../domain/model/fleetIds.ts';
  * Returns the ID of the record that commands on an event's row act on: its resource, guest, node, rule or group, or
  * else the cluster. Returns `null` if that record no longer exists.
  */
-export function recordOfEvent(
+export function recordIdForEvent(
   model: FleetModel,
   entry: ClusterEntry,
   { kind, subject, vmid, node }: Pick<FleetEvent, 'kind' | 'subject' | 'vmid' | 'node'>,

@@ -6,10 +6,10 @@ import { missingPrivilegeFor } from '../../ha/checks/missingPrivileges.ts';
 import { menuTags } from '../operations/hiddenOperations.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { groupEvents } from './eventGroups.ts';
-import { recordOfEvent } from './eventRecord.ts';
+import { recordIdForEvent } from './eventRecord.ts';
 import type { RowContext } from './eventRows.ts';
 import { groupRows } from './groupRows.ts';
-import { requestedStops } from './requestedStops.ts';
+import { createRequestedStopCheck } from './requestedStops.ts';
 import type { FeedEvent, FeedSnapshot } from './timelineFeed.ts';
 import { selectedClusters, type TimelineFilter } from './timelineFilter.ts';
 import { timelinePageMessages } from './timelinePageMessages.ts';
@@ -64,7 +64,7 @@ export function eventTable(input: TimelineInput): TableModel {
   const entries = selectedClusters(model, filter);
   const isSingleCluster = filter.cluster !== allClusters;
   const byKey = new Map(entries.map((entry) => [clusterKeyOf(entry), entry]));
-  const wasRequested = requestedStops(snapshot.events, nowMs);
+  const wasRequested = createRequestedStopCheck(snapshot.events, nowMs);
   /** Whether a guest stopped without a task. False if the token cannot see all tasks, because one may be hidden. */
   const isUnexpected = (item: FeedEvent, entry: ClusterEntry | undefined): boolean =>
     item.event.kind === 'guest' &&
@@ -72,7 +72,7 @@ export function eventTable(input: TimelineInput): TableModel {
     item.event.from !== null &&
     (entry === undefined || missingPrivilegeFor(entry.record, 'tasks') === null) &&
     !wasRequested(item);
-  const formerName = formerNames(snapshot.events);
+  const formerName = createFormerNameLookup(snapshot.events);
   const menus = new Map<string, string>();
   /** Cached, because many events refer to the same record. */
   const menuTagsOf = (recordId: string): string => {
@@ -83,7 +83,7 @@ export function eventTable(input: TimelineInput): TableModel {
   const contextOf = (item: FeedEvent, id: string, parentId: string | null): RowContext => {
     const { connectionId, event } = item;
     const entry = byKey.get(`${connectionId}.${event.cluster}`);
-    const recordId = entry === undefined ? null : recordOfEvent(model, entry, event);
+    const recordId = entry === undefined ? null : recordIdForEvent(model, entry, event);
     return {
       id,
       parentId,
@@ -110,7 +110,7 @@ export function eventTable(input: TimelineInput): TableModel {
     title: timelinePageMessages.eventsTitle(),
     columns: isSingleCluster ? columns : [...columns.slice(0, 1), clusterColumn, ...columns.slice(1)],
     rows,
-    emptyText: snapshot.isReading ? timelinePageMessages.loading() : emptyText,
+    emptyText: snapshot.isLoading ? timelinePageMessages.loading() : emptyText,
     notice: snapshot.hasMore ? timelinePageMessages.olderNotLoaded() : null,
     sortedBy: 'time',
     groupings: [
@@ -123,7 +123,7 @@ export function eventTable(input: TimelineInput): TableModel {
 }
 
 /** Returns a lookup for the names of guests that were destroyed after an event. Their VMIDs may have been reused. */
-function formerNames(events: readonly FeedEvent[]): (item: FeedEvent) => string | null {
+function createFormerNameLookup(events: readonly FeedEvent[]): (item: FeedEvent) => string | null {
   const keyOf = ({ connectionId, event }: FeedEvent): string =>
     `${connectionId}.${event.cluster}/${event.vmid}`;
   const guestEvents = new Map<string, FeedEvent['event'][]>();

@@ -1,7 +1,7 @@
 import type { EventsFilter } from '../../client/timelineClient.ts';
 import { allClusters } from '../../domain/fleet/clusterNames.ts';
 import type { FleetModel, ModelConnection } from '../../domain/fleet/fleetModel.ts';
-import { fleetConnectionOf } from '../fleetConnectionOf.ts';
+import { asFleetConnection } from '../asFleetConnection.ts';
 import type { FeedSource } from './timelineFeed.ts';
 import { selectedClusters, type TimelineFilter } from './timelineFilter.ts';
 
@@ -12,7 +12,7 @@ export function feedSources(model: FleetModel, filter: TimelineFilter): FeedSour
     return {
       connectionId: connection.id,
       queries: queriesOf(cluster, filter.guest),
-      read: (query) => fleetConnectionOf(connection).events(query),
+      read: (query) => asFleetConnection(connection).events(query),
       toLocalTime: (serverMs) => serverMs + offsetMs(),
       toServerTime: (localMs) => localMs - offsetMs(),
     };

@@ -5,7 +5,10 @@ import type { FeedEvent } from './timelineFeed.ts';
 /** Distinguishes requested guest stops from unexpected ones in the timeline. */
 
 /** Returns a predicate that checks whether a task among the given events requested a guest's stop. */
-export function requestedStops(events: readonly FeedEvent[], nowMs: number): (stop: FeedEvent) => boolean {
+export function createRequestedStopCheck(
+  events: readonly FeedEvent[],
+  nowMs: number,
+): (stop: FeedEvent) => boolean {
   const tasks = new Map<string, StoppingTask[]>();
   const keyOf = ({ connectionId, event }: FeedEvent, vmid: number | null): string =>
     `${connectionId}.${event.cluster}.${vmid}`;

@@ -40,7 +40,7 @@ export function stripRows(input: StripRowsInput): {
   readonly strips: Strip[];
   readonly notice: string | null;
 } {
-  const all = input.entries.flatMap((entry) => stripsOf(input, entry));
+  const all = input.entries.flatMap((entry) => buildClusterStrips(input, entry));
   const strips = all.slice(0, maxStrips);
   const omitted = all.length - strips.length;
   return {
@@ -49,7 +49,7 @@ export function stripRows(input: StripRowsInput): {
   };
 }
 
-function stripsOf(input: StripRowsInput, entry: ClusterEntry): Strip[] {
+function buildClusterStrips(input: StripRowsInput, entry: ClusterEntry): Strip[] {
   const { model, snapshot, window, vmid } = input;
   const { connection, record } = entry;
   const bySubject = new Map<string, FleetEvent[]>();
@@ -118,7 +118,7 @@ function stripsOf(input: StripRowsInput, entry: ClusterEntry): Strip[] {
   const clusterStrips = clusterSubjects(input, entry, bySubject).map((subject) =>
     toStrip(subject, subjectLabel(subject), intervalsOf(subject), null),
   );
-  const guestStrips = (vmid === null ? guestsOf(model, entry, bySubject) : [vmid]).map((guestVmid) => {
+  const guestStrips = (vmid === null ? affectedVmids(model, entry, bySubject) : [vmid]).map((guestVmid) => {
     const sid = sidOf(model, entry, guestVmid, bySubject);
     const powerIntervals = intervalsOf(`guest:${guestVmid}`);
     const name =
@@ -168,7 +168,7 @@ function clusterSubjects(
 }
 
 /** Returns the VMIDs of the guests that have events or are currently down because their node is offline. */
-function guestsOf(model: FleetModel, entry: ClusterEntry, events: EventsBySubject): number[] {
+function affectedVmids(model: FleetModel, entry: ClusterEntry, events: EventsBySubject): number[] {
   const vmidsWithEvents = [...events.keys()].flatMap((subject) => {
     const guestVmid = /^(?:vm|ct|guest):(\d+)$/.exec(subject)?.[1];
     return guestVmid === undefined ? [] : [Number(guestVmid)];

@@ -68,7 +68,7 @@ const outageStates: ReadonlySet<string> = new Set(['nodeLost', 'fence', 'recover
 export function subjectIntervals(
   input: Pick<StripInput, 'window' | 'events' | 'current' | 'gapsByNode'>,
 ): Interval[] {
-  let intervals = intervalsOf(input);
+  let intervals = eventsToIntervals(input);
   for (const [node, spans] of input.gapsByNode ?? [])
     for (const span of spans)
       intervals = overlay(
@@ -103,16 +103,16 @@ export function toSegments(
   }));
 }
 
-function intervalsOf({
+function eventsToIntervals({
   window,
   events,
   current,
 }: Pick<StripInput, 'window' | 'events' | 'current'>): Interval[] {
   const [first] = events;
-  if (first === undefined) return [{ ...window, ...intervalOf(current) }];
+  if (first === undefined) return [{ ...window, ...toIntervalState(current) }];
   const intervals: Interval[] = [];
   let atMs = window.fromMs;
-  let before = intervalOf({ ...first, state: first.from ?? 'removed', node: first.fromNode });
+  let before = toIntervalState({ ...first, state: first.from ?? 'removed', node: first.fromNode });
   for (const event of events) {
     // Between the last poll of the old state and the first poll of the new one, either may have applied.
     const sinceMs =
@@ -129,13 +129,13 @@ function intervalsOf({
         node: null,
       });
     atMs = event.atMs;
-    before = intervalOf(event.to === null ? null : { ...event, state: event.to });
+    before = toIntervalState(event.to === null ? null : { ...event, state: event.to });
   }
   intervals.push({ ...before, fromMs: atMs, toMs: window.toMs });
   return intervals.map((interval) => clip(interval, window)).filter(({ fromMs, toMs }) => toMs > fromMs);
 }
 
-function intervalOf(recorded: RecordedState | null): Omit<Interval, keyof TimeSpan> {
+function toIntervalState(recorded: RecordedState | null): Omit<Interval, keyof TimeSpan> {
   if (recorded === null) return { state: notReported, rawState: '', node: null };
   const { state, node } = recorded;
   return { state: state === 'removed' ? null : formatRecordedState(recorded), rawState: state, node };

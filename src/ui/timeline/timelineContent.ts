@@ -69,8 +69,8 @@ export function timelineContent(input: TimelineInput, events: TableSource): Page
       pageButton('refresh', commonMessages.refresh()),
     ],
     menus: [kindMenu(filter)],
-    banners: [...timelineAlarms(model, filter), ...bannersOf(input, entries)],
-    summary: snapshot.isReading && count === 0 ? subtitle : timelinePageMessages.summary({ subtitle, count }),
+    banners: [...timelineAlarms(model, filter), ...connectionBanners(input, entries)],
+    summary: snapshot.isLoading && count === 0 ? subtitle : timelinePageMessages.summary({ subtitle, count }),
     blocks: [
       section(
         'states',
@@ -96,7 +96,7 @@ export function timelineContent(input: TimelineInput, events: TableSource): Page
                 pageButton(
                   'more',
                   timelinePageMessages.loadOlder(),
-                  snapshot.isReading ? timelinePageMessages.loading() : null,
+                  snapshot.isLoading ? timelinePageMessages.loading() : null,
                 ),
               ),
             },
@@ -144,7 +144,7 @@ function freshnessOf({ model, filter, nowMs }: TimelineInput, entries: readonly 
 /** Lists the guests that have events. The selected guest stays in the list even if it has none. */
 function guestDropdown(input: TimelineInput, entries: readonly ClusterEntry[]): ChoicesBlock {
   const selected = input.filter.guest === null ? '' : String(input.filter.guest);
-  const guests = guestsOf(input, entries);
+  const guests = guestOptions(input, entries);
   const isMissing = selected !== '' && !guests.some(({ value }) => value === selected);
   return dropdown('guest', commonMessages.guest(), selected, [
     { value: '', label: timelinePageMessages.allGuests() },
@@ -187,7 +187,7 @@ function rangeDropdown({ range }: TimelineFilter): ChoicesBlock {
 }
 
 /** Returns the guests that have events, sorted by VMID. */
-function guestsOf(
+function guestOptions(
   { model, snapshot }: TimelineInput,
   entries: readonly ClusterEntry[],
 ): { readonly value: string; readonly label: string }[] {
@@ -216,7 +216,10 @@ export function timelineAlarms(model: FleetModel, { cluster, guest }: TimelineFi
   }));
 }
 
-function bannersOf({ model, snapshot }: TimelineInput, entries: readonly ClusterEntry[]): readonly Banner[] {
+function connectionBanners(
+  { model, snapshot }: TimelineInput,
+  entries: readonly ClusterEntry[],
+): readonly Banner[] {
   const connections = new Set(entries.map(({ connection }) => connection.id));
   const nameOf = (id: string): string => nameText(model.connection(id)?.name ?? id);
   const failures = [...snapshot.errors].map(([connectionId, error]): Banner => {

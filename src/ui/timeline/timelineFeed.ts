@@ -32,7 +32,7 @@ export interface FeedSnapshot {
   readonly errors: ReadonlyMap<string, FleetError>;
   readonly notices: ReadonlyMap<string, string>;
   readonly hasMore: boolean;
-  readonly isReading: boolean;
+  readonly isLoading: boolean;
 }
 
 const pageSize = 1_000;
@@ -100,7 +100,7 @@ export class TimelineFeed {
       errors: this.#errors,
       notices: this.#notices,
       hasMore: this.#events.size < maxEvents && this.#cursors.some(({ next }) => next !== null),
-      isReading: this.#running !== null,
+      isLoading: this.#running !== null,
     };
   }
 

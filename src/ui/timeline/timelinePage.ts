@@ -53,7 +53,7 @@ class TimelinePage extends BasePage implements PageController {
     this.disposables.add(
       services.model.onDidChange(() => {
         // Adding or removing a connection changes which servers to query.
-        if (this.#isVisible && this.#sources() !== this.#sourcesKey) this.#restart();
+        if (this.#isVisible && this.#computeSourcesKey() !== this.#sourcesKey) this.#restart();
       }),
     );
     const alarms = () => timelineAlarms(services.model, this.#filter);
@@ -135,11 +135,11 @@ class TimelinePage extends BasePage implements PageController {
   #newFeed(): TimelineFeed {
     const { model, clock } = this.#services;
     const { range } = this.#filter;
-    this.#sourcesKey = this.#sources();
+    this.#sourcesKey = this.#computeSourcesKey();
     return new TimelineFeed(feedSources(model, this.#filter), () => clock.now() - rangeMs[range]);
   }
 
-  #sources(): string {
+  #computeSourcesKey(): string {
     return feedSources(this.#services.model, this.#filter)
       .map(({ connectionId, queries }) => `${connectionId} ${JSON.stringify(queries)}`)
       .join('\n');

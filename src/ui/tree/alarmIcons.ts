@@ -1,7 +1,7 @@
 import { capitalize } from '../../base/text.ts';
 import { toneRank } from '../../contract/stateView.ts';
 import type { Alarm } from '../../domain/alarms/alarm.ts';
-import { needsAttention, toneOfAlarm } from '../../domain/alarms/alarmProminence.ts';
+import { alarmTone, needsAttention } from '../../domain/alarms/alarmProminence.ts';
 import { staticHeadline } from '../../domain/alarms/alarmText.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { isProblemTone } from '../../domain/states/states.ts';
@@ -40,7 +40,7 @@ export function withAlarmIcon(model: FleetModel, clusterId: string, rendered: Re
   if (isProblemTone(row.tone) || row.tone === 'unknown') return rendered;
   const alarm = alarmOfRow(model, clusterId, row.id);
   if (alarm === undefined) return rendered;
-  const tone = toneOfAlarm(alarm);
+  const tone = alarmTone(alarm);
   if (toneRank[tone] <= toneRank[row.tone]) return rendered;
   const fact = alarmRowFact(alarm, row.label);
   return {

@@ -27,8 +27,8 @@ export function branchRow(
 ): TreeRow | undefined {
   const entry = model.clusterEntry(clusterId);
   if (entry === undefined) return undefined;
-  const minority = name === 'nodes' ? countNodesWithoutQuorum(model, clusterId) : null;
-  const isStale = model.staleReason(clusterId) !== null && minority === null;
+  const tallyWithoutQuorum = name === 'nodes' ? countNodesWithoutQuorum(model, clusterId) : null;
+  const isStale = model.staleReason(clusterId) !== null && tallyWithoutQuorum === null;
   const clusterName = clusterDisplayName(model, entry);
   const { kind } = categories[name];
   if (group !== null) {
@@ -54,7 +54,7 @@ export function branchRow(
   const tally =
     kind === 'guest' || kind === 'ha'
       ? tallyOfRows(model, clusterId, rows)
-      : (minority ?? displayedTally(model, clusterId, kind));
+      : (tallyWithoutQuorum ?? displayedTally(model, clusterId, kind));
   const isPartial = rows.length > 0 && rows.length < index.ids[kind].size;
   const partialLabel = kind === 'guest' ? treeMessages.otherGuests() : treeMessages.otherHaResources();
   // Templates never run, so they are counted separately.
@@ -84,8 +84,9 @@ function tallyOfRows(model: FleetModel, clusterId: string, rows: readonly Listed
     const rowId = rowOf(model, row.rowId);
     const { guestId = rowId } = row;
     // Fast path for long lists: a healthy guest never overrides the state of its HA resource.
-    const isPlain = guestId === rowId || toneRank[index.health(guestId)?.state.tone ?? 'neutral'] === 0;
-    const primaryId = isPlain ? rowId : primaryRecord(model, rowId);
+    const canUseRowState =
+      guestId === rowId || toneRank[index.health(guestId)?.state.tone ?? 'neutral'] === 0;
+    const primaryId = canUseRowState ? rowId : primaryRecord(model, rowId);
     const health = displayedHealth(model, primaryId, index.health(primaryId));
     if (health !== undefined) tally.add(health);
   }

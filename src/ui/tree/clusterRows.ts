@@ -93,13 +93,17 @@ function screenReaderFact(text: string | null): RowFact {
  */
 function alarmFact(alarm: Alarm, mergedCount: number, total: number, nowMs: number | null): RowFact {
   const otherAlarms = { count: total - mergedCount };
-  const withOthers = (text: string): string =>
+  const appendOtherAlarmCount = (text: string): string =>
     joinFacts([text, otherAlarms.count > 0 ? treeMessages.moreAlarmsShort(otherAlarms) : null]);
   const condition = { ...alarm, impact: null };
   const displayedAlarm = alarm.kind === 'nodeLost' ? alarm : condition;
   return {
-    text: withOthers(nowMs === null ? staticHeadline(displayedAlarm) : rowHeadline(displayedAlarm, nowMs)),
-    shorterTexts: [staticHeadline(condition), ...briefAlarmTexts(alarm, mergedCount)].map(withOthers),
+    text: appendOtherAlarmCount(
+      nowMs === null ? staticHeadline(displayedAlarm) : rowHeadline(displayedAlarm, nowMs),
+    ),
+    shorterTexts: [staticHeadline(condition), ...briefAlarmTexts(alarm, mergedCount)].map(
+      appendOtherAlarmCount,
+    ),
     accessibleText: accessibleText([
       staticHeadline(alarm),
       otherAlarms.count > 0 ? treeMessages.moreAlarms(otherAlarms) : null,

@@ -23,7 +23,7 @@ import { treeTooltipMessages } from './treeTooltipMessages.ts';
  * Returns the readable id of a row's object, such as "prod/vm:105" or "prod/pve4", or `null` for rows without a
  * record.
  */
-export function copyId(model: FleetModel, id: string): string | null {
+export function idForClipboard(model: FleetModel, id: string): string | null {
   const entry = model.entryOf(id);
   if (entry === undefined) return null;
   return plainText(
@@ -32,7 +32,7 @@ export function copyId(model: FleetModel, id: string): string | null {
 }
 
 /** Returns the name of a row's object. */
-export function copyName(model: FleetModel, id: string): string | null {
+export function nameForClipboard(model: FleetModel, id: string): string | null {
   const record = model.record(id);
   const name = record === undefined ? null : (record.name ?? ('sid' in record ? record.sid : null));
   // Remove line breaks, which would run the following text as a command when pasted into a shell.
@@ -40,7 +40,7 @@ export function copyName(model: FleetModel, id: string): string | null {
 }
 
 /** Returns an object and its state as Markdown for a ticket, or `null` for rows without a record. */
-export function copyMarkdown(model: FleetModel, id: string, nowMs: number): string | null {
+export function markdownForClipboard(model: FleetModel, id: string, nowMs: number): string | null {
   const entry = model.entryOf(id);
   const context = entry === undefined ? undefined : model.context(entry.id, nowMs);
   if (entry === undefined || context === undefined) return null;
@@ -104,7 +104,7 @@ export function clusterSummary(model: FleetModel, clusterId: string, nowMs: numb
     return problemState === undefined
       ? []
       : [
-          `- ${escapeCopiedMarkdown(copyId(model, id) ?? id)}: ${escapeCopiedMarkdown(stateText(problemState, nowMs))}`,
+          `- ${escapeCopiedMarkdown(idForClipboard(model, id) ?? id)}: ${escapeCopiedMarkdown(stateText(problemState, nowMs))}`,
         ];
   });
   if (listed.length > 0) lines.push('', `${treeTooltipMessages.affectedObjects()}:`, ...listed);
@@ -119,7 +119,7 @@ export function clusterSummary(model: FleetModel, clusterId: string, nowMs: numb
  * Returns a row's record as JSON with secrets redacted, or `null` for rows without a record. An HA resource includes
  * its `guest`.
  */
-export function copyJson(model: FleetModel, id: string): string | null {
+export function jsonForClipboard(model: FleetModel, id: string): string | null {
   const record = model.record(id);
   if (record === undefined) return null;
   return JSON.stringify(redactData({ ...record, guest: model.guestOf(id) }), null, 2);

@@ -37,7 +37,7 @@ class ModelTree implements FleetTree {
   readonly #subscription: Disposable;
   readonly #rows = new Map<string, TreeRow>();
   readonly #children = new Map<string | null, readonly string[]>();
-  readonly #timedRows = new Set<string>();
+  readonly #timeDependentRows = new Set<string>();
   readonly #alarmSubjects = new Map<string, readonly string[]>();
   readonly #outages = new Map<string, GuestOutages>();
   readonly #rowsByCluster = new Map<string, Set<string>>();
@@ -45,7 +45,7 @@ class ModelTree implements FleetTree {
   readonly #members: TreeMembers;
   readonly #lists: TreeLists;
   readonly #renderer: TreeRenderer;
-  #headline: { readonly description: string; readonly badge: string };
+  #header: { readonly description: string; readonly badge: string };
 
   readonly onDidChange = this.#changed.event;
 
@@ -56,7 +56,7 @@ class ModelTree implements FleetTree {
     this.#members = new TreeMembers(model, this.#matches);
     this.#lists = new TreeLists(model, clock, this.#matches, this.#members);
     this.#renderer = new TreeRenderer(model, clock, this.#lists, this.#members);
-    this.#headline = this.#currentHeadline();
+    this.#header = this.#currentHeader();
     for (const { id } of model.clusters()) {
       this.#invalidateAlarmSubjects(id, new Set());
       if (hasLostQuorum(model, id)) this.#outages.set(id, outagesWithoutQuorum(model, id));
@@ -94,7 +94,7 @@ class ModelTree implements FleetTree {
     return this.#lists.parent(id);
   }
 
-  include(id: string): void {
+  pinRow(id: string): void {
     this.#lists.pinnedRowId = id;
     this.#emitChanges([this.parent(id)], []);
   }
@@ -145,7 +145,7 @@ class ModelTree implements FleetTree {
   #modelChanged(change: ModelChange): void {
     const rows = new Set<string>();
     const parents = new Set<string | null>();
-    if (change.ticked) for (const id of this.#timedRows) rows.add(id);
+    if (change.ticked) for (const id of this.#timeDependentRows) rows.add(id);
     for (const connectionId of change.connections) {
       rows.add(`connection:${connectionId}`);
       parents.add(null);
@@ -277,17 +277,17 @@ class ModelTree implements FleetTree {
       this.#cacheRow(id, rendered);
       if (!sameRow(before, rendered.row)) changedIds.add(id);
     }
-    const headline = this.#currentHeadline();
-    const headlineDiffers =
-      headline.description !== this.#headline.description || headline.badge !== this.#headline.badge;
-    this.#headline = headline;
-    if (changedIds.size > 0 || headlineDiffers) this.#changed.fire({ rows: [...changedIds] });
+    const header = this.#currentHeader();
+    const hasHeaderChanged =
+      header.description !== this.#header.description || header.badge !== this.#header.badge;
+    this.#header = header;
+    if (changedIds.size > 0 || hasHeaderChanged) this.#changed.fire({ rows: [...changedIds] });
   }
 
   #cacheRow(id: string, rendered: RenderedRow): void {
     this.#rows.set(id, rendered.row);
-    if (rendered.isTimeDependent) this.#timedRows.add(id);
-    else this.#timedRows.delete(id);
+    if (rendered.isTimeDependent) this.#timeDependentRows.add(id);
+    else this.#timeDependentRows.delete(id);
     const clusterId = id.startsWith('cluster:') ? id : this.#lists.clusterOfRow(id);
     if (clusterId === undefined) return;
     if (id !== clusterId) this.#members.track(clusterId);
@@ -309,12 +309,12 @@ class ModelTree implements FleetTree {
 
   #evictRow(id: string): void {
     this.#rows.delete(id);
-    this.#timedRows.delete(id);
+    this.#timeDependentRows.delete(id);
     const clusterId = id.startsWith('cluster:') ? id : this.#lists.clusterOfRow(id);
     if (clusterId !== undefined) this.#rowsByCluster.get(clusterId)?.delete(id);
   }
 
-  #currentHeadline(): { readonly description: string; readonly badge: string } {
+  #currentHeader(): { readonly description: string; readonly badge: string } {
     const { count, tooltip } = this.badge;
     return { description: this.description, badge: `${count}\n${tooltip}` };
   }

@@ -31,7 +31,7 @@ import { type RenderedRow, toRow } from './treeRowParts.ts';
 /** Renders the tree rows of HA resources, guests, storages, HA rules and HA groups. */
 
 /** The context in which a row is rendered. */
-export interface MemberLocation {
+export interface MemberRowContext {
   readonly clusterId: string;
   readonly nowMs: number;
   /** Whether guests are listed in one category. Otherwise, they are listed under their nodes. */
@@ -39,7 +39,11 @@ export interface MemberLocation {
 }
 
 /** Renders the row of a record. Returns `undefined` if the record no longer exists. */
-export function memberRow(model: FleetModel, id: string, location: MemberLocation): RenderedRow | undefined {
+export function memberRow(
+  model: FleetModel,
+  id: string,
+  location: MemberRowContext,
+): RenderedRow | undefined {
   switch (id.slice(0, id.indexOf(':'))) {
     case 'ha':
       return resourceRow(model, id, id, location);
@@ -96,7 +100,7 @@ export function commonRowParts(
   model: FleetModel,
   rowId: string,
   recordId: string,
-  { clusterId }: MemberLocation,
+  { clusterId }: MemberRowContext,
 ) {
   const state = displayedState(model, recordId);
   const entry = model.clusterEntry(clusterId);
@@ -117,7 +121,7 @@ export function commonRowParts(
 }
 
 /** Returns the context tag of a node or storage that is marked as intentionally off. */
-export function markTag(
+export function intentionallyOffTag(
   { record }: Pick<ClusterEntry, 'record'>,
   type: 'node' | 'storage',
   name: string,
@@ -137,7 +141,7 @@ function resourceRow(
   model: FleetModel,
   rowId: string,
   id: string,
-  location: MemberLocation,
+  location: MemberRowContext,
 ): RenderedRow | undefined {
   const resource = model.resource(id);
   const state = displayedState(model, id);
@@ -191,7 +195,7 @@ function resourceRow(
   };
 }
 
-function guestRow(model: FleetModel, id: string, location: MemberLocation): RenderedRow | undefined {
+function guestRow(model: FleetModel, id: string, location: MemberRowContext): RenderedRow | undefined {
   const guest = model.guest(id);
   const base = commonRowParts(model, id, id, location);
   if (guest === undefined || base === undefined) return undefined;
@@ -217,7 +221,7 @@ function guestRow(model: FleetModel, id: string, location: MemberLocation): Rend
   };
 }
 
-function storageRow(model: FleetModel, id: string, location: MemberLocation): RenderedRow | undefined {
+function storageRow(model: FleetModel, id: string, location: MemberRowContext): RenderedRow | undefined {
   const storage = model.storage(id);
   const base = commonRowParts(model, id, id, location);
   if (storage === undefined || base === undefined) return undefined;
@@ -231,7 +235,7 @@ function storageRow(model: FleetModel, id: string, location: MemberLocation): Re
         { text: '', accessibleText: formatFreeSpace(storage) ?? '' },
         storage.node === null ? treeMessages.shared() : null,
       ],
-      contextValue: `storage${markTag(base.entry, 'storage', storage.name)}${base.demoTag}`,
+      contextValue: `storage${intentionallyOffTag(base.entry, 'storage', storage.name)}${base.demoTag}`,
       kindLabel: commonMessages.storage(),
       open: { kind: 'command', command: 'proxbox.cluster.capacity', argument: id },
     }),
@@ -242,7 +246,7 @@ function nodeCountText({ nodes }: { readonly nodes: readonly unknown[] }): strin
   return treeMessages.nodeCount({ count: nodes.length });
 }
 
-function ruleRow(model: FleetModel, id: string, location: MemberLocation): RenderedRow | undefined {
+function ruleRow(model: FleetModel, id: string, location: MemberRowContext): RenderedRow | undefined {
   const rule = model.rule(id);
   const base = commonRowParts(model, id, id, location);
   if (rule === undefined || base === undefined) return undefined;
@@ -264,7 +268,7 @@ function ruleRow(model: FleetModel, id: string, location: MemberLocation): Rende
   };
 }
 
-function groupRow(model: FleetModel, id: string, location: MemberLocation): RenderedRow | undefined {
+function groupRow(model: FleetModel, id: string, location: MemberRowContext): RenderedRow | undefined {
   const group = model.group(id);
   const base = commonRowParts(model, id, id, location);
   if (group === undefined || base === undefined) return undefined;

@@ -9,7 +9,7 @@ import { commonMessages } from '../text/commonMessages.ts';
 import { badgeLetter } from '../text/rowFormatting.ts';
 import { alarmOfRow, alarmRowFact } from './alarmIcons.ts';
 import { countGuestProblems } from './guestProblems.ts';
-import { commonRowParts, type MemberLocation, markTag } from './memberRows.ts';
+import { commonRowParts, intentionallyOffTag, type MemberRowContext } from './memberRows.ts';
 import { categoryFact, stateFact } from './shortLabels.ts';
 import { treeMessages } from './treeMessages.ts';
 import { type RenderedRow, toRow } from './treeRowParts.ts';
@@ -23,7 +23,7 @@ import { type RenderedRow, toRow } from './treeRowParts.ts';
 export function nodeRow(
   model: FleetModel,
   id: string,
-  location: MemberLocation,
+  location: MemberRowContext,
   children: readonly string[],
 ): RenderedRow | undefined {
   const node = model.node(id);
@@ -58,7 +58,7 @@ export function nodeRow(
       count === 0 ? null : commonMessages.guestCount({ count }),
       isMaster && worst === undefined ? treeMessages.master() : null,
     ],
-    contextValue: `node${isOffline ? '+lost' : ''}${maintenanceTag}${markTag(entry, 'node', node.name)}${base.demoTag}${hiddenTreeTags(disabledTags(model, id))}`,
+    contextValue: `node${isOffline ? '+lost' : ''}${maintenanceTag}${intentionallyOffTag(entry, 'node', node.name)}${base.demoTag}${hiddenTreeTags(disabledTags(model, id))}`,
     collapsible: children.length === 0 ? 'none' : 'collapsed',
     kindLabel: commonMessages.node(),
     open: { kind: 'command', command: 'proxbox.openNode', argument: id },

@@ -64,7 +64,7 @@ export function fitDescription(facts: readonly RowFact[], width: number): string
 }
 
 /** Returns a list view row's fitted description, and a tooltip that starts with the full text of the row. */
-export function fittedTexts(
+export function descriptionAndTooltip(
   label: string,
   facts: readonly RowFact[],
   details: string,

@@ -68,7 +68,7 @@ export interface FleetTree extends Disposable {
   rowOf(recordId: string): string;
   parent(id: string): string | null;
   /** Shows a row that is beyond its parent's row limit, so that it can be revealed. Only one such row is shown. */
-  include(id: string): void;
+  pinRow(id: string): void;
   /** Returns a row's tooltip. The tooltip module is imported lazily to keep activation fast. */
   tooltip(id: string): Promise<RowTooltip>;
   /** Fires once per batch of changes, with only the rows whose content or children differ. */

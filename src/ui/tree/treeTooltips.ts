@@ -280,8 +280,8 @@ function nodeLines(model: FleetModel, node: ClusterNode, clusterId: string): Fac
   const failover = entry === undefined ? null : failoverOf(model, entry, model.nodeId(clusterId, node.name));
   const formatTime =
     failover?.isStartKnown === true ? treeTooltipMessages.approximateTime : treeTooltipMessages.latestTime;
-  const deadlineText = (mark: CountdownMilestone | null | undefined): string | undefined =>
-    mark == null ? undefined : formatTime({ time: formatTimeWithSeconds(mark.atMs) });
+  const deadlineText = (milestone: CountdownMilestone | null | undefined): string | undefined =>
+    milestone == null ? undefined : formatTime({ time: formatTimeWithSeconds(milestone.atMs) });
   return [
     [treeTooltipMessages.fencing(), deadlineText(failover?.fence)],
     [treeTooltipMessages.earliestRecovery(), deadlineText(failover?.recovery)],

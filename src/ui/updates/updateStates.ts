@@ -30,7 +30,7 @@ export function pendingState(node: NodeUpdates, serverNowMs: number): StateView 
     const reason =
       pendingError === null || pendingError.code === 'forbidden'
         ? messages.needsSysModify()
-        : messages.listFailed({ reason: reasonOf(pendingError) });
+        : messages.listFailed({ reason: errorReason(pendingError) });
     return count > 0
       ? stateView(messages.atLeast.message({ count }), 'neutral', 'package', reason)
       : stateView(messages.notVisible, 'unknown', 'eye-closed', reason);
@@ -94,7 +94,7 @@ export function newerVersionIn(
 export function readErrorText(error: FleetError): string {
   return error.code === 'forbidden'
     ? messages.privilegeMissing()
-    : messages.readFailed({ reason: reasonOf(error) });
+    : messages.readFailed({ reason: errorReason(error) });
 }
 
 function unknownState({ readAtMs }: NodeUpdates, error: FleetError | null, explanation = ''): StateView {
@@ -104,6 +104,6 @@ function unknownState({ readAtMs }: NodeUpdates, error: FleetError | null, expla
   return stateView(label, 'unknown', 'question', error === null ? explanation : readErrorText(error));
 }
 
-function reasonOf({ message }: FleetError): string {
+function errorReason({ message }: FleetError): string {
   return plainText(message).replace(/\.$/, '');
 }

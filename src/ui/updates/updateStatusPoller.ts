@@ -4,7 +4,7 @@ import type { ClusterUpdates, FleetUpdates } from '../../contract/model/updateSt
 import type { TextBlock } from '../../contract/page.ts';
 import { routes } from '../../contract/routes.ts';
 import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
-import { fleetConnectionOf } from '../fleetConnectionOf.ts';
+import { asFleetConnection } from '../asFleetConnection.ts';
 import { requestErrorText, warningNotice } from '../pages/dataNotices.ts';
 import type { PageServices } from '../pages/pageController.ts';
 import { PagePoller } from '../pages/pagePoller.ts';
@@ -115,7 +115,7 @@ export class UpdateStatusPoller implements Disposable {
       server.maxAgeS = maxAgesS.onPoll;
       // A connection is replaced when its settings change.
       const current = this.#services.model.connections.find(({ id }) => id === connection.id) ?? connection;
-      return fleetConnectionOf(current).read(routes.fleetUpdates, {}, query);
+      return asFleetConnection(current).read(routes.fleetUpdates, {}, query);
     };
     const server: ServerState = {
       name: connection.name,

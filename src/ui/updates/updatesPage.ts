@@ -136,11 +136,11 @@ class UpdatesPage extends BasePage implements PageController {
     const run = activeRollingUpdate(this.#changes.snapshot(connection.id), record.key);
     const action = { kind: 'input', name: run === undefined ? startInput : 'progress', value: id } as const;
     return run === undefined
-      ? [{ link: rollingPageMessages.previewLink(), subject: record.name, action }]
+      ? [{ link: rollingPageMessages.previewLink(), accessibleLabel: record.name, action }]
       : [
           { state: rollingUpdateState(run) },
           ' ',
-          { link: rollingPageMessages.showProgress(), subject: record.name, action },
+          { link: rollingPageMessages.showProgress(), accessibleLabel: record.name, action },
         ];
   }
 }

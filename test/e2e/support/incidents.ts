@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { alarmMessages } from '../../../src/domain/alarms/alarmMessages.ts';
 import { capacityAlarmMessages } from '../../../src/domain/alarms/capacityAlarmMessages.ts';
 import { connectivityAlarmMessages } from '../../../src/domain/alarms/connectivityAlarmMessages.ts';
+import { dataProtectionAlarmMessages } from '../../../src/domain/alarms/dataProtectionAlarmMessages.ts';
 import { guestAlarmMessages } from '../../../src/domain/alarms/guestAlarmMessages.ts';
 import { haAlarmMessages } from '../../../src/domain/alarms/haAlarmMessages.ts';
 import { quorumAlarmMessages } from '../../../src/domain/alarms/quorumAlarmMessages.ts';
 import { recoveryMessages } from '../../../src/domain/alarms/recoveryMessages.ts';
-import { dataProtectionAlarmMessages } from '../../../src/domain/alarms/dataProtectionAlarmMessages.ts';
 import { freshnessStateMessages } from '../../../src/domain/states/freshnessStateMessages.ts';
 import { nodeStateMessages } from '../../../src/domain/states/nodeStateMessages.ts';
 import { quorumStateMessages } from '../../../src/domain/states/quorumStateMessages.ts';
@@ -204,7 +204,10 @@ export const incidents: readonly Incident[] = [
     begin: backUp('job errors', (vmid) => `ERROR: Backup of VM ${vmid} failed - VM is locked (snapshot)`),
     brief: messagePattern(briefAlarmMessages.backupFailed),
     ...reportedAs(
-      withSubject(dataProtectionAlarmMessages.backupOnNode({ node: 'px-02' }), dataProtectionAlarmMessages.failed()),
+      withSubject(
+        dataProtectionAlarmMessages.backupOnNode({ node: 'px-02' }),
+        dataProtectionAlarmMessages.failed(),
+      ),
       messagePattern(dataProtectionAlarmMessages.notBackedUp, { count: 2 }),
     ),
     explanation: inSequence(/VM is locked/, /\d+ \S+, \d+ \S+/),

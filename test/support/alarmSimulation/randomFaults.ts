@@ -206,7 +206,8 @@ async function repair(cluster: WatchedCluster, check: () => void): Promise<void>
   for (let pass = 0; pass < 2; pass += 1) {
     restoreNodes(cluster);
     await cluster.run(60_000, check);
-    if (cluster.truth.release.fencingRow) attempt(() => cluster.command((world, now) => world.arm(now)));
+    if (cluster.truth.release.hasFencingStatus)
+      attempt(() => cluster.command((world, now) => world.arm(now)));
     for (const node of cluster.nodes)
       attempt(() => cluster.command((world, now) => world.setNodeMaintenance(node, false, now)));
     await cluster.run(90_000, check);

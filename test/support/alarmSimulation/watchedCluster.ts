@@ -8,7 +8,7 @@ import {
 } from '../../../src/aggregator/collect/fleetCollector.ts';
 import { type HistoryRecorder, recordHistory } from '../../../src/aggregator/history/historyRecorder.ts';
 import { createMemoryHistory } from '../../../src/aggregator/history/memoryHistory.ts';
-import { fleetPolling } from '../../../src/aggregator/notifications/fleetPolling.ts';
+import { createFleetPolling } from '../../../src/aggregator/notifications/fleetPolling.ts';
 import type { Notification } from '../../../src/aggregator/notifications/incident.ts';
 import { NotificationService } from '../../../src/aggregator/notifications/notificationService.ts';
 import { transientOutboxStore } from '../../../src/aggregator/notifications/outboxStore.ts';
@@ -165,7 +165,7 @@ export class WatchedCluster {
     const { clock, logger } = this;
     this.#notifier = new NotificationService({
       alarms: this.engine,
-      polling: fleetPolling(this.collector, clock, () => pollIntervalMs),
+      polling: createFleetPolling(this.collector, clock, () => pollIntervalMs),
       store: transientOutboxStore,
       listPendingRequests: async () => [],
       clock,
@@ -260,6 +260,6 @@ function createReader(endpoints: readonly InProcessEndpoint[], clock: FakeClock)
     addresses: configs.map(({ endpointId }, index) => ({ endpointId, host: `host${index}`, port: 8006 })),
     endpoints: new EndpointSet(configs, clock),
     clock,
-    callDeadlineMs: 5_000,
+    requestTimeoutMs: 5_000,
   });
 }

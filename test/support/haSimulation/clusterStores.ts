@@ -127,7 +127,7 @@ export class ClusterStores {
   }
 
   dropWatchdogs(node: string): void {
-    this.#watchdogs.drop(node);
+    this.#watchdogs.removeForNode(node);
   }
 
   expireWatchdogs(node: string, nowS: number): boolean {

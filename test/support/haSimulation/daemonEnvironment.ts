@@ -152,7 +152,7 @@ export class DaemonEnvironment implements HaEnvironment {
     this.#stores.dropGroups();
   }
 
-  takeQueue(): string[] {
+  takeQueuedCommands(): string[] {
     return this.#stores.queue.splice(0);
   }
 

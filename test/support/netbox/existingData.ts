@@ -52,7 +52,7 @@ export async function settle(
 }
 
 /** Labels of the objects that a plan remarks on, without the cluster, which has no endpoint where NetBox has the plugin. */
-export function remarkLabels({ remarks }: Update['plan']): string[] {
+export function remarkLabels({ notes: remarks }: Update['plan']): string[] {
   return remarks.map(({ label }) => label).filter((label) => label !== 'prod');
 }
 

@@ -1,4 +1,4 @@
-import { fleetPolling } from '../../../src/aggregator/notifications/fleetPolling.ts';
+import { createFleetPolling } from '../../../src/aggregator/notifications/fleetPolling.ts';
 import { NotificationService } from '../../../src/aggregator/notifications/notificationService.ts';
 import { transientOutboxStore } from '../../../src/aggregator/notifications/outboxStore.ts';
 import type { WatchedCluster } from '../alarmSimulation/watchedCluster.ts';
@@ -14,7 +14,7 @@ export async function notifyCluster({
   const channel = new RecordingChannel(clock);
   await new NotificationService({
     alarms: engine,
-    polling: fleetPolling(collector, clock, () => 5_000),
+    polling: createFleetPolling(collector, clock, () => 5_000),
     store: transientOutboxStore,
     listPendingRequests: async () => [],
     openChannel: () => channel,

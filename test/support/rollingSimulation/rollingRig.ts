@@ -3,10 +3,10 @@ import type { AuditJournal } from '../../../src/aggregator/audit/auditJournal.ts
 import type { ClusterApi } from '../../../src/aggregator/changes/clusterAccess.ts';
 import type { IntentActor } from '../../../src/aggregator/changes/intentActor.ts';
 import { IntentService } from '../../../src/aggregator/changes/intentService.ts';
-import { otherNodeBlocker } from '../../../src/aggregator/rolling/otherNodeBlocker.ts';
 import { createClusterLookup } from '../../../src/aggregator/rolling/rollingClusters.ts';
 import type { RollingControl } from '../../../src/aggregator/rolling/rollingControl.ts';
 import { RollingService } from '../../../src/aggregator/rolling/rollingService.ts';
+import { createRollingUpdateBlocker } from '../../../src/aggregator/rolling/rollingUpdateBlocker.ts';
 import { toWireRollingUpdate } from '../../../src/aggregator/rolling/rollingView.ts';
 import { readPredictionSnapshot } from '../../../src/aggregator/serve/readPredictionSnapshot.ts';
 import { createInMemoryKernelObservationStore } from '../../../src/aggregator/updates/pinnedKernel.ts';
@@ -156,7 +156,7 @@ export class RollingRig {
       },
       settings: async () => settingsWith({ writesEnabled: this.writesEnabled }),
       hasAnyPermission: async () => true,
-      conflictBlocker: otherNodeBlocker(store.rolling),
+      conflictBlocker: createRollingUpdateBlocker(store.rolling),
       taskPollMs: 2_000,
     });
     this.service = new RollingService({

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { isPveTokenId, parsePveToken, pveTokenText } from '../../../src/contract/pveToken.ts';
+import { formatPveToken, isPveTokenId, parsePveToken } from '../../../src/contract/pveToken.ts';
 
 const secret = '11111111-2222-3333-4444-555555555555';
 
@@ -23,7 +23,7 @@ describe('a Proxmox API token', () => {
       `PVEAPIToken=${token}`,
       `Authorization: PVEAPIToken=${token}`,
     ])
-      assert.equal(pveTokenText(parsePveToken(text) ?? { id: '', secret: '' }), token, text);
+      assert.equal(formatPveToken(parsePveToken(text) ?? { id: '', secret: '' }), token, text);
   });
 
   it('is rejected without a realm, name or secret', () => {

@@ -5,7 +5,7 @@ import type { FleetRecords } from '../../../src/contract/model/fleet.ts';
 import { guestOperationNames } from '../../../src/contract/operate/guest/guestOperations.ts';
 import type { FleetModel } from '../../../src/domain/fleet/fleetModel.ts';
 import { operationLabels } from '../../../src/domain/text/operationLabels.ts';
-import { hiddenOnGuestPage, menuTags } from '../../../src/ui/operations/hiddenOperations.ts';
+import { hiddenGuestMenuTags, menuTags } from '../../../src/ui/operations/hiddenOperations.ts';
 import { createFleetTree } from '../../../src/ui/tree/fleetTree.ts';
 import type { TreeRow } from '../../../src/ui/tree/treeRow.ts';
 import { rowContext } from '../../../webview/rowContext.ts';
@@ -133,7 +133,7 @@ describe('a row menu omits operations that do not apply', () => {
 
   it('on pages too', () => {
     const tagsOf = (over: object, resource?: object) =>
-      hiddenOnGuestPage(
+      hiddenGuestMenuTags(
         buildGuest(150, over),
         resource === undefined ? undefined : buildResource(150, resource),
       );

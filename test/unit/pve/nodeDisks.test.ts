@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { readFailedZfsMembers } from '../../../src/pve/nodeDisks.ts';
+import { readFailedZfsDevices } from '../../../src/pve/nodeDisks.ts';
 
 describe('the failed members of a ZFS pool', () => {
   it('are its failed devices at any depth, without groups and spares', () => {
@@ -20,7 +20,7 @@ describe('the failed members of a ZFS pool', () => {
       { name: 'logs', msg: '', children: [{ name: '/dev/sdc1', state: 'FAULTED', msg: 'too many errors' }] },
       { name: 'spares', children: [{ name: '/dev/sde1', state: 'INUSE' }] },
     ];
-    assert.deepEqual(readFailedZfsMembers({ name: 'tank', state: 'DEGRADED', children }), [
+    assert.deepEqual(readFailedZfsDevices({ name: 'tank', state: 'DEGRADED', children }), [
       { name: '/dev/sdb1', state: 'UNAVAIL' },
       { name: '/dev/sdc1', state: 'FAULTED' },
     ]);
@@ -29,13 +29,13 @@ describe('the failed members of a ZFS pool', () => {
   it('are found next to invalid entries', () => {
     const devices = [null, { state: 'FAULTED' }, { name: '/dev/sda1', state: 'REMOVED', children: 7 }];
     assert.deepEqual(
-      readFailedZfsMembers({ name: 'tank', children: [3, { name: 'tank', children: devices }] }),
+      readFailedZfsDevices({ name: 'tank', children: [3, { name: 'tank', children: devices }] }),
       [{ name: '/dev/sda1', state: 'REMOVED' }],
     );
   });
 
   it('are empty for a response without devices', () => {
     for (const data of [null, 'text', [], { name: 'tank', children: [{ name: 'tank', state: 'FAULTED' }] }])
-      assert.deepEqual(readFailedZfsMembers(data), []);
+      assert.deepEqual(readFailedZfsDevices(data), []);
   });
 });

@@ -28,7 +28,7 @@ function rowsOf(
       errors: new Map(),
       notices: new Map(),
       hasMore: false,
-      isReading: false,
+      isLoading: false,
     },
     nowMs: builtAtMs,
   }).rows;

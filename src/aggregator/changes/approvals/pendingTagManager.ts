@@ -50,7 +50,7 @@ export class PendingTagManager {
     actor: TagActor,
   ): Promise<ApprovalRequestRecord> {
     if (!actionOf(record).shouldTagGuest || record.tagged === 1) return Promise.resolve(record);
-    return this.#set(record, cluster, true, actor);
+    return this.#setTag(record, cluster, true, actor);
   }
 
   /**
@@ -72,7 +72,10 @@ export class PendingTagManager {
       // There is nothing to remove if the guest was deleted or replaced, or the tag belongs to another request.
       const updated = hasNothingToRemove
         ? ((await store.change(record, { tagged: 0 })) ?? record)
-        : await this.#set({ ...record, node: live.node }, cluster, false, { actor: 'proxbox', keyId: null });
+        : await this.#setTag({ ...record, node: live.node }, cluster, false, {
+            actor: 'proxbox',
+            keyId: null,
+          });
       if (updated.tagged === 0) this.#lastAttemptMs.delete(record.id);
       return updated;
     } catch (error) {
@@ -88,7 +91,7 @@ export class PendingTagManager {
       await this.remove(record);
   }
 
-  async #set(
+  async #setTag(
     record: ApprovalRequestRecord,
     cluster: IntentCluster,
     shouldBeTagged: boolean,

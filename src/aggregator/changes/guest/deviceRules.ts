@@ -19,15 +19,15 @@ const maxNics = 32;
 
 /** Returns whether a configuration key is a disk, such as `scsi0` or `rootfs`. */
 export function isDiskKey(kind: Kind, key: string): boolean {
-  return (kind === 'lxc' && key === 'rootfs') || isNumbered(maxDisksByBus[kind], key);
+  return (kind === 'lxc' && key === 'rootfs') || isValidNumberedKey(maxDisksByBus[kind], key);
 }
 
 /** Returns whether a configuration key is a network interface, such as `net0`. */
 export function isNicKey(key: string): boolean {
-  return isNumbered({ net: maxNics }, key);
+  return isValidNumberedKey({ net: maxNics }, key);
 }
 
-function isNumbered(counts: Readonly<Record<string, number>>, key: string): boolean {
+function isValidNumberedKey(counts: Readonly<Record<string, number>>, key: string): boolean {
   const match = /^([a-z]+)(0|[1-9]\d*)$/.exec(key);
   return (
     match !== null &&

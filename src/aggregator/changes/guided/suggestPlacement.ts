@@ -17,10 +17,10 @@ import { type CheckedTarget, isRiskOrUnknown, rankTargets } from '../operations/
 import { createBudgets } from '../plan/budgets.ts';
 import { failoverCapacityFindings } from '../plan/failoverCapacity.ts';
 import { prepareChange } from '../plan/makePlan.ts';
-import { planQuery } from '../plan/planPlacement.ts';
+import { plannedPlacementQuery } from '../plan/planPlacement.ts';
 import type { StorageFacts } from '../probe/clusterFacts.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
-import { liveNode } from '../probe/liveNodes.ts';
+import { toPlacementNode } from '../probe/toPlacementNode.ts';
 import { guidedChangeMessages } from './guidedChangeMessages.ts';
 
 /** Ranks the nodes on which a new guest could be created. */
@@ -108,7 +108,7 @@ async function checkNode(
     : [null, null];
   const memoryBytes = prepared?.size?.memoryBytes ?? null;
   const freeMemoryBytes = freeMemoryAfter(
-    planQuery(liveNode(facts, node, cacheBytes), { kind, memoryBytes, requirements: {} }),
+    plannedPlacementQuery(toPlacementNode(facts, node, cacheBytes), { kind, memoryBytes, requirements: {} }),
   );
   return {
     node,

@@ -58,7 +58,7 @@ export class LiveHaRules {
     const rule = this.#rules.find(
       ({ kind, resources }) => kind === 'node' && members.some((member) => resources.has(member)),
     );
-    const apart = [...(this.#compiled.apart.get(sid) ?? [])].flatMap((other) => {
+    const separatedGuests = [...(this.#compiled.apart.get(sid) ?? [])].flatMap((other) => {
       const guest = this.#facts.guests.get(Number(other.split(':')[1]));
       const isActive = this.#resources.has(other) && guest?.status !== 'stopped';
       const node = planned.get(other) ?? (isActive ? guest?.node : null);
@@ -72,7 +72,7 @@ export class LiveHaRules {
       ),
       priorities: this.#compiled.nodes.get(sid) ?? null,
       hasFailback: group === undefined ? resource.failback !== false : group.nofailback !== true,
-      separatedResources: new Map(apart),
+      separatedResources: new Map(separatedGuests),
     };
   }
 }

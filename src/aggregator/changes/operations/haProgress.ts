@@ -1,6 +1,6 @@
 import type { ClusterApi } from '../clusterAccess.ts';
 import type { OperationFailure } from '../tasks/haTasks.ts';
-import { findFailedHaTask, haWorkerTasks } from '../tasks/haTasks.ts';
+import { findFailedHaTask, haWorkerTaskTypes } from '../tasks/haTasks.ts';
 import type { GuestSubject } from './guestSubject.ts';
 import { readHaStatusSnapshot } from './haStatusSnapshot.ts';
 import { haStepMessages } from './haStepMessages.ts';
@@ -25,7 +25,7 @@ export function isHaInTransition(haState: string | null): boolean {
 
 /** Returns the progress of a resource in this state; `null` unless HA is working on it. */
 export function haProgress(haState: string | null): Progress | null {
-  return isHaInTransition(haState) ? { taskTypes: haWorkerTasks } : null;
+  return isHaInTransition(haState) ? { taskTypes: haWorkerTaskTypes } : null;
 }
 
 /** Reads the state that HA reports for a guest; `null` if HA does not control it now. Rejects with `HttpFailure`. */
@@ -48,7 +48,7 @@ export async function findHaFailure(
   sent: SentOperation,
 ): Promise<OperationFailure | null> {
   if (haState !== 'error') return null;
-  const task = node === null ? null : await findFailedHaTask(api, { node, vmid }, haWorkerTasks, sent);
+  const task = node === null ? null : await findFailedHaTask(api, { node, vmid }, haWorkerTaskTypes, sent);
   return {
     upid: task?.upid ?? null,
     message: [

@@ -106,7 +106,7 @@ export function reportedBlockers(
   const node = target.name;
   const rejection = check.rejections[node];
   const blocking = rejection?.['blocking-ha-resources'] ?? [];
-  const apart = blocking.filter(({ cause }) => cause !== 'node-affinity').map(({ sid }) => sid);
+  const separatedSids = blocking.filter(({ cause }) => cause !== 'node-affinity').map(({ sid }) => sid);
   const optionalBlocker = (
     names: readonly string[],
     topic: PlacementFinding['topic'],
@@ -128,8 +128,8 @@ export function reportedBlockers(
     ...optionalBlocker(rejection?.['unavailable-resources'] ?? [], 'mapping', (devices) =>
       migrationCheckMessages.targetLacksMappedDevice({ devices, node }),
     ),
-    ...optionalBlocker(apart, 'haRule', (sids) => localResourceMessages.keptApart({ sids, node })),
-    ...(blocking.length > apart.length
+    ...optionalBlocker(separatedSids, 'haRule', (sids) => localResourceMessages.keptApart({ sids, node })),
+    ...(blocking.length > separatedSids.length
       ? [finding('blocker', 'haRule', migrationCheckMessages.targetViolatesNodeAffinity({ node }))]
       : []),
   ];

@@ -11,7 +11,7 @@ import { parseLocalResources } from '../../../pve/localResources.ts';
 import { withSharedFlags } from '../../model/localResourceRecords.ts';
 import type { ClusterFacts, NodeFacts } from '../probe/clusterFacts.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
-import { liveNode } from '../probe/liveNodes.ts';
+import { toPlacementNode } from '../probe/toPlacementNode.ts';
 import type { GuestSubject } from './guestSubject.ts';
 import type { MigrationCheck } from './migrationCheck.ts';
 
@@ -45,7 +45,7 @@ export async function readMigrationQueries(
     facts.nodes.map((node) =>
       node.online !== false && (node.name === guest.node || targets.includes(node.name))
         ? readNode(probe, facts, node, requirements, node.name !== guest.node)
-        : withState(liveNode(facts, node.name), node),
+        : withState(toPlacementNode(facts, node.name), node),
     ),
   ).then((found) => found.map((node) => withMappings(node, guest, requirements, check)));
   const { memoryBytes = null, memoryUsedBytes = null, template = false } = facts.guests.get(guest.vmid) ?? {};
@@ -90,16 +90,17 @@ async function readNode(
   probe: ClusterProbe,
   facts: ClusterFacts,
   node: NodeFacts,
-  needs: GuestRequirements | null,
+  guestRequirements: GuestRequirements | null,
   isTarget: boolean,
 ): Promise<PlacementNode> {
   const { name } = node;
   const requiredStorages = facts.storages.filter(
-    (row) => isTarget && row.node === name && needs?.storages?.some((used) => used.name === row.storage),
+    (row) =>
+      isTarget && row.node === name && guestRequirements?.storages?.some((used) => used.name === row.storage),
   );
   const [bridges, cpu, cacheBytes, inactiveStorages] = await Promise.all([
-    needs?.bridges === undefined ? null : probe.bridges(name),
-    needs?.cpuType === undefined ? null : probe.cpu(name),
+    guestRequirements?.bridges === undefined ? null : probe.bridges(name),
+    guestRequirements?.cpuType === undefined ? null : probe.cpu(name),
     isTarget ? probe.zfsCacheBytes(name) : null,
     Promise.all(
       requiredStorages.map(async ({ storage, available, zfsPool }) => {
@@ -108,7 +109,7 @@ async function readNode(
       }),
     ),
   ]);
-  const live = liveNode(facts, name, cacheBytes);
+  const live = toPlacementNode(facts, name, cacheBytes);
   const storages = live.storages?.map((storage) =>
     inactiveStorages.includes(storage.name) ? { ...storage, available: false } : storage,
   );
@@ -122,13 +123,13 @@ function withState(node: PlacementNode, { online, maintenance }: NodeFacts): Pla
 function withMappings(
   node: PlacementNode,
   guest: MigratingGuest,
-  needs: GuestRequirements | null,
+  guestRequirements: GuestRequirements | null,
   check: MigrationCheck | null,
 ): PlacementNode {
   if (check === null) return node;
   const unavailable =
     node.name === guest.node ? [] : (check.rejections[node.name]?.['unavailable-resources'] ?? []);
-  const mappings = (needs?.hostDevices ?? []).flatMap(({ key, mapping }) =>
+  const mappings = (guestRequirements?.hostDevices ?? []).flatMap(({ key, mapping }) =>
     mapping === null || unavailable.includes(key)
       ? []
       : [{ id: mappingId(key, mapping), isLiveMigratable: !check.mappedDevices.includes(key) }],

@@ -1,6 +1,6 @@
 import type { ClusterApi } from '../clusterAccess.ts';
 import type { OperationFailure } from '../tasks/haTasks.ts';
-import { findFailedHaTask, migrationTasks, startTasks } from '../tasks/haTasks.ts';
+import { findFailedHaTask, migrationTaskTypes, startTaskTypes } from '../tasks/haTasks.ts';
 import { findHaFailure, isHaInTransition } from './haProgress.ts';
 import { migrationCheckMessages } from './migrationCheckMessages.ts';
 import type { SentOperation } from './operation.ts';
@@ -34,7 +34,7 @@ export async function findMoveFailure(
   const failedStart =
     node === target || isHaInTransition(haState)
       ? null
-      : await findFailedHaTask(api, { node: target, vmid }, startTasks, sent);
+      : await findFailedHaTask(api, { node: target, vmid }, startTaskTypes, sent);
   if (failedStart !== null)
     return {
       ...failedStart,
@@ -43,7 +43,7 @@ export async function findMoveFailure(
   if (haState === 'error') return findHaFailure(guest, haState, api, sent);
   return node === target || isHaInTransition(haState)
     ? null
-    : findFailedHaTask(api, { node, vmid }, migrationTasks, sent);
+    : findFailedHaTask(api, { node, vmid }, migrationTaskTypes, sent);
 }
 
 /** Returns recovery advice for a guest that a failed move left stopped, or `null`. */

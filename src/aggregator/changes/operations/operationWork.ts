@@ -47,7 +47,7 @@ export function createOperationWork(options: OperationWorkOptions): RunWork {
   const { cluster, drainNode, canContinue, wasInterrupted } = options;
   return {
     executeItem: withMigrationLock(
-      drainNode === null ? options.executeStep : skipIfLeftNode(drainNode, options),
+      drainNode === null ? options.executeStep : skipIfAlreadyMigrated(drainNode, options),
       options,
     ),
     shouldRetry: ({ reason }, hasTimedOut) =>
@@ -97,7 +97,10 @@ function withMigrationLock(
 }
 
 /** Skips the steps of a drain whose guest has left the node since the plan was made. */
-function skipIfLeftNode(node: string, { cluster, clock, executeStep }: OperationWorkOptions): ItemExecutor {
+function skipIfAlreadyMigrated(
+  node: string,
+  { cluster, clock, executeStep }: OperationWorkOptions,
+): ItemExecutor {
   return async (item, control) => {
     if (item.vmid === null) return executeStep(item, control);
     const guest = await findGuest(cluster.api, item.vmid).catch(asHttpFailure);

@@ -5,7 +5,7 @@ import type { StorageFacts } from '../probe/clusterFacts.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { guestStepMessages } from './guestStepMessages.ts';
 
-const noStorageFormats = {
+const noStorageMessages = {
   backup: guestStepMessages.noBackupStorage,
   images: guestStepMessages.noVmDiskStorage,
   rootdir: guestStepMessages.noContainerStorage,
@@ -19,7 +19,7 @@ const noStorageFormats = {
 export async function listStorages(
   api: ClusterApi,
   node: string,
-  content: keyof typeof noStorageFormats,
+  content: keyof typeof noStorageMessages,
   neededBytes: number | null = null,
 ): Promise<OptionChoices> {
   const { storages } = await new ClusterProbe(api).facts();
@@ -27,7 +27,7 @@ export async function listStorages(
     (candidate) => candidate.node === node && candidate.available && candidate.content.includes(content),
   );
   return {
-    obstacle: eligible.length === 0 ? noStorageFormats[content]({ node }) : null,
+    obstacle: eligible.length === 0 ? noStorageMessages[content]({ node }) : null,
     choices: storageChoices(eligible, neededBytes),
   };
 }

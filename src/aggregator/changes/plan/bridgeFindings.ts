@@ -9,7 +9,7 @@ import { desiredNics } from '../guest/guestParams.ts';
 import { blocked, warning } from '../preflight/findings.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
-import { planProblem, planQuery } from './planPlacement.ts';
+import { firstPlacementProblem, plannedPlacementQuery } from './planPlacement.ts';
 
 /** Checks that the bridges a guest uses exist on its node. */
 
@@ -84,7 +84,8 @@ async function readNetworks(
 
 function isBridgeMissing(target: PlacementNode, bridge: string): boolean {
   return (
-    planProblem(planQuery(target, { kind: 'unknown', requirements: { bridges: [bridge] } }))?.level ===
-    'blocker'
+    firstPlacementProblem(
+      plannedPlacementQuery(target, { kind: 'unknown', requirements: { bridges: [bridge] } }),
+    )?.level === 'blocker'
   );
 }

@@ -54,7 +54,7 @@ const effectiveFields: Readonly<Record<ParsedDiff['kind'], Readonly<Record<Chang
     },
   };
 
-const noEffectFormats = {
+const noEffectMessages = {
   qemu: {
     create: planFindingMessages.notForNewVm,
     clone: planFindingMessages.notForClonedVm,
@@ -88,7 +88,7 @@ export function fieldFindings({
     reportIgnored(field, planFindingMessages.fieldOverridden({ field, other }));
   for (const field of Object.keys(payload) as Field[])
     if (has(field) && !commonFields.includes(field) && !effectiveFields[kind][mode].includes(field))
-      reportIgnored(field, noEffectFormats[kind][mode]({ field }));
+      reportIgnored(field, noEffectMessages[kind][mode]({ field }));
 
   const checkConflict = (field: Field, other: Field): void => {
     if (has(field) && has(other) && payload[field] !== payload[other])

@@ -5,9 +5,9 @@ import type { PveParams } from '../../../pve/pveClient.ts';
 import { blocked, warning } from '../preflight/findings.ts';
 import type { ClusterFacts } from '../probe/clusterFacts.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
-import { liveNode } from '../probe/liveNodes.ts';
+import { toPlacementNode } from '../probe/toPlacementNode.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
-import { formatGib, planProblem, planQuery } from './planPlacement.ts';
+import { firstPlacementProblem, formatGib, plannedPlacementQuery } from './planPlacement.ts';
 
 /** Plan checks for the state, CPUs and memory of a node. */
 
@@ -45,9 +45,11 @@ export function nodeFindings(facts: ClusterFacts, node: string, isCreation: bool
  * @param config the configuration after the change
  */
 export function cpuFindings(facts: ClusterFacts, node: string, config: PveParams): PlanFinding[] {
-  const target = liveNode(facts, node);
+  const target = toPlacementNode(facts, node);
   const desired = Number(config.sockets ?? 1) * Number(config.cores ?? 1);
-  const problem = planProblem(planQuery(target, { kind: 'qemu', requirements: { vcpus: desired } }));
+  const problem = firstPlacementProblem(
+    plannedPlacementQuery(target, { kind: 'qemu', requirements: { vcpus: desired } }),
+  );
   return problem?.level !== 'blocker'
     ? []
     : [
@@ -67,10 +69,14 @@ export class MemoryBudget {
   readonly #reserved = new Reservations();
 
   async add(probe: ClusterProbe, node: string, memoryMib: number): Promise<PlanFinding[]> {
-    const target = liveNode(await probe.facts(), node, await probe.zfsCacheBytes(node));
+    const target = toPlacementNode(await probe.facts(), node, await probe.zfsCacheBytes(node));
     const memoryBytes = memoryMib * 1_048_576;
-    const query = planQuery(target, { kind: 'unknown', memoryBytes, requirements: {} }, this.#reserved);
-    const [problem, freeBytes] = [planProblem(query), freeMemoryAfter(query)];
+    const query = plannedPlacementQuery(
+      target,
+      { kind: 'unknown', memoryBytes, requirements: {} },
+      this.#reserved,
+    );
+    const [problem, freeBytes] = [firstPlacementProblem(query), freeMemoryAfter(query)];
     this.#reserved.addMemory(node, memoryBytes);
     if (freeBytes === null)
       return [warning('memory_unknown', planFindingMessages.memoryUnknown({ node }), 'memory_mib')];

@@ -10,7 +10,7 @@ import type { Reservations } from '../../../ha/localResources/reservations.ts';
 /** Checks whether a node meets the requirements that a planned change adds to a guest. */
 
 /** Returns the query for a guest that a plan creates or changes on a node. */
-export function planQuery(
+export function plannedPlacementQuery(
   target: PlacementNode,
   guest: PlacedGuest,
   reserved?: Reservations,
@@ -19,7 +19,7 @@ export function planQuery(
 }
 
 /** Returns the first blocker or warning of the placement check, or else its first finding of any level. */
-export function planProblem(query: PlacementQuery): PlacementFinding | undefined {
+export function firstPlacementProblem(query: PlacementQuery): PlacementFinding | undefined {
   const findings = checkPlacement(query);
   return findings.find(({ level }) => level === 'blocker' || level === 'warning') ?? findings[0];
 }

@@ -99,7 +99,10 @@ export async function prepareClone(
         'template_vmid',
       ),
     );
-  if (payload.full_clone === false && (await probe.canClone(template.node, kind, templateVmid)) === false)
+  if (
+    payload.full_clone === false &&
+    (await probe.supportsLinkedClone(template.node, kind, templateVmid)) === false
+  )
     findings.push(
       blocked(
         'linked_clone_not_supported',

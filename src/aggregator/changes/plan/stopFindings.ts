@@ -1,7 +1,7 @@
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
-import { hasHotplug } from '../guest/offlineKeys.ts';
+import { hasHotplug } from '../guest/requiresStop.ts';
 import { blocked, warning } from '../preflight/findings.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
 

@@ -7,9 +7,9 @@ import { changeServiceMessages } from '../changeServiceMessages.ts';
 import { blocked, warning } from '../preflight/findings.ts';
 import type { ClusterFacts } from '../probe/clusterFacts.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
-import { liveNode } from '../probe/liveNodes.ts';
+import { toPlacementNode } from '../probe/toPlacementNode.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
-import { formatGib, planProblem, planQuery } from './planPlacement.ts';
+import { firstPlacementProblem, formatGib, plannedPlacementQuery } from './planPlacement.ts';
 
 /** Plan checks for storage availability, free space and files. */
 
@@ -26,14 +26,18 @@ export class StorageBudget {
     sizeGib: number | null,
     field: string,
   ): PlanFinding[] {
-    const target = liveNode(facts, node);
+    const target = toPlacementNode(facts, node);
     const found = storageOf(target, storage);
     const isTooLarge = sizeGib !== null && sizeGib > maxDiskGib;
     const sizeBytes = isTooLarge ? 0 : (sizeGib ?? 0) * 1024 ** 3;
     const volume = { name: storage, shared: found?.shared ?? null, use: 'disk', sizeBytes } as const;
     const kind = content === 'images' ? 'qemu' : 'lxc';
-    const query = planQuery(target, { kind, requirements: { storages: [volume] } }, this.#reserved);
-    const problem = planProblem(query);
+    const query = plannedPlacementQuery(
+      target,
+      { kind, requirements: { storages: [volume] } },
+      this.#reserved,
+    );
+    const problem = firstPlacementProblem(query);
     if (found === undefined)
       return [blocked('storage_unknown', planFindingMessages.storageUnknown({ node, storage }), field)];
     if (found.available !== true)

@@ -58,7 +58,7 @@ export async function haConsequencesOfDeletion(
     const needed = rule.type === 'resource-affinity' ? 2 : 1;
     consequences.push(
       remaining === 0
-        ? emptyRule(rule.rule, await probe.deletesEmptyRules(node))
+        ? emptyRuleConsequence(rule.rule, await probe.deletesEmptyRules(node))
         : {
             subject: 'rule',
             id: rule.rule,
@@ -78,7 +78,7 @@ export async function haConsequencesOfDeletion(
   return consequences;
 }
 
-function emptyRule(id: string, isDeleted: boolean | null): HaConsequence {
+function emptyRuleConsequence(id: string, isDeleted: boolean | null): HaConsequence {
   if (isDeleted === false)
     return {
       subject: 'rule',

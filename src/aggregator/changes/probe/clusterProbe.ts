@@ -140,7 +140,7 @@ export class ClusterProbe {
   }
 
   /** Returns whether a guest supports linked clones; `null` when Proxmox does not report it. */
-  canClone(node: string, kind: 'qemu' | 'lxc', vmid: number): Promise<boolean | null> {
+  supportsLinkedClone(node: string, kind: 'qemu' | 'lxc', vmid: number): Promise<boolean | null> {
     return this.#memoize(`clone ${node} ${kind} ${vmid}`, () =>
       supportsFeature(this.#api, 'clone', { node, kind, vmid }),
     );

@@ -3,7 +3,7 @@ import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { blocked, note, warning } from '../preflight/findings.ts';
 import { preflightMessages } from '../preflight/preflightMessages.ts';
 import { missingPrivilegeFindings } from '../preflight/privilegeFindings.ts';
-import { type CopyOptions, newGuestCall } from './restoreCall.ts';
+import { type NewGuestOptions, newGuestCall } from './restoreCall.ts';
 import {
   haStateOf,
   isPrivileged,
@@ -15,7 +15,10 @@ import {
 import { restoreMessages } from './restoreMessages.ts';
 
 /** Checks a restore to a new VMID. Rejects with `HttpFailure`. */
-export async function newGuestFindings(check: RestoreCheck, options: CopyOptions): Promise<PlanFinding[]> {
+export async function newGuestFindings(
+  check: RestoreCheck,
+  options: NewGuestOptions,
+): Promise<PlanFinding[]> {
   const { backup, target, probe } = check;
   const { vmid } = target;
   const { listEntry, config } = backup;
@@ -35,9 +38,9 @@ export async function newGuestFindings(check: RestoreCheck, options: CopyOptions
   findings.push(...checkResults.flat(), ...spaceFindings(backup, target, facts));
 
   const keys = config.disks.flatMap(({ key, hasData }) => (hasData ? [] : [key])).join(', ');
-  const formatUnsaved =
+  const notInBackupMessage =
     listEntry.kind === 'qemu' ? restoreMessages.disksNotInBackup : restoreMessages.mountsNotInBackup;
-  if (keys !== '') findings.push(warning('disks_not_saved', formatUnsaved({ keys })));
+  if (keys !== '') findings.push(warning('disks_not_saved', notInBackupMessage({ keys })));
   if (isPrivileged(backup)) findings.push(warning('privileged_container', restoreMessages.privileged()));
 
   if (listEntry.vmid !== null && facts.guests.has(listEntry.vmid) && options.disconnect_network !== true) {

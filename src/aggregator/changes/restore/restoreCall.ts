@@ -20,7 +20,7 @@ export interface RestoreCall {
 }
 
 /** The options that apply only when a backup is restored as a new guest. */
-export type CopyOptions = Pick<RestoreOptions, 'keep_mac_addresses' | 'disconnect_network'>;
+export type NewGuestOptions = Pick<RestoreOptions, 'keep_mac_addresses' | 'disconnect_network'>;
 
 /** Returns the `storage` parameter of a restore. It is always set for a container, which would default to `local`. */
 export function targetStorageOf(
@@ -54,7 +54,7 @@ export function restoreCall(backup: InspectedBackup, target: RestoreTarget): Res
 export function newGuestCall(
   backup: InspectedBackup,
   target: RestoreTarget,
-  options: CopyOptions,
+  options: NewGuestOptions,
 ): RestoreCall {
   const { path, params } = restoreCall(backup, target);
   const { values } = backup.config;

@@ -164,14 +164,14 @@ export class RunEngine {
 
   /** Cancels the items that have not started. This works without write access, because it only prevents changes. */
   cancel(uuid: string, actor: IntentActor): Promise<RunWithItems> {
-    return this.#change(uuid, actor, 'cancel', () =>
+    return this.#runControlAction(uuid, actor, 'cancel', () =>
       this.#options.store.runs.setControlFlags(uuid, { cancel_requested: 1 }),
     );
   }
 
   /** Starts no further items until {@link resume}. Items in progress run to completion. */
   pause(uuid: string, actor: IntentActor): Promise<RunWithItems> {
-    return this.#change(uuid, actor, 'pause', () =>
+    return this.#runControlAction(uuid, actor, 'pause', () =>
       this.#options.store.runs.setControlFlags(uuid, { is_paused: 1 }),
     );
   }
@@ -179,12 +179,12 @@ export class RunEngine {
   /** Continues a run that a user or the aggregator paused. */
   resume(uuid: string, actor: IntentActor): Promise<RunWithItems> {
     const { store, clock } = this.#options;
-    return this.#change(uuid, actor, 'resume', () =>
+    return this.#runControlAction(uuid, actor, 'resume', () =>
       store.runs.setControlFlags(uuid, { is_paused: 0, pause_reason: null, active_at_ms: clock.now() }),
     );
   }
 
-  async #change(
+  async #runControlAction(
     uuid: string,
     actor: IntentActor,
     action: 'cancel' | 'pause' | 'resume',

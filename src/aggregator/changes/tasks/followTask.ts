@@ -2,7 +2,7 @@ import { type Clock, delay } from '../../../base/clock.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { pveTaskStatus } from '../../../pve/tasks.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
-import { taskProgress, withCause } from './taskLog.ts';
+import { appendCauseFromLog, taskProgress } from './taskLog.ts';
 import { taskRunnerMessages } from './taskRunnerMessages.ts';
 import { taskPath } from './upid.ts';
 
@@ -68,5 +68,5 @@ export async function readTaskResult(
   if (warnings !== null) return { state: 'ok', warnings: Number(warnings[1] ?? 1) };
   if (exitStatus === null || truncatedLogStatus.test(exitStatus))
     return { state: 'abandoned', message: taskRunnerMessages.workerDied() };
-  return { state: 'failed', message: await withCause(api, upid, exitStatus) };
+  return { state: 'failed', message: await appendCauseFromLog(api, upid, exitStatus) };
 }

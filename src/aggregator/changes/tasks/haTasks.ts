@@ -15,10 +15,10 @@ export interface OperationFailure {
 }
 
 /** Types of the tasks with which HA, or a reboot, starts a guest. */
-export const startTasks = ['qmstart', 'vzstart'];
-export const stopTasks = ['qmshutdown', 'qmstop', 'vzshutdown', 'vzstop'];
-export const migrationTasks = ['qmigrate', 'vzmigrate'];
-export const haWorkerTasks = [...startTasks, ...stopTasks, ...migrationTasks];
+export const startTaskTypes = ['qmstart', 'vzstart'];
+export const stopTaskTypes = ['qmshutdown', 'qmstop', 'vzshutdown', 'vzstop'];
+export const migrationTaskTypes = ['qmigrate', 'vzmigrate'];
+export const haWorkerTaskTypes = [...startTaskTypes, ...stopTaskTypes, ...migrationTaskTypes];
 
 /**
  * Returns the newest task of these types that started since an operation was sent, if that task failed. HA itself never

@@ -58,7 +58,7 @@ const noisePattern =
   /^(?:ERROR: |TASK ERROR: |INFO: |Requesting HA |task started by HA|trying to acquire lock|\s*(?:OK)?$)|\bFailed to (?:run|initialize|spawn)\b|\bScript exited with status\b|\bstartup for container\b/;
 
 /** Adds the cause from the log to an exit status that does not state one, such as `migration problems`. */
-export async function withCause(api: ClusterApi, upid: string, exitStatus: string): Promise<string> {
+export async function appendCauseFromLog(api: ClusterApi, upid: string, exitStatus: string): Promise<string> {
   const isSummary = summaryPattern.test(exitStatus);
   if (!isSummary && !causePrecedesPattern.test(exitStatus)) return plainText(exitStatus);
   // Migrations prefix each line with the date and time.

@@ -32,7 +32,7 @@ type Job = TaskJob<object>;
 type UnconfirmedDispatch = Extract<Dispatch, { state: 'lost' | 'interrupted' }>;
 
 /** The result of one search: the task that was attributed to the call, or the reason why finding none is inconclusive. */
-interface Adoption {
+interface TaskSearchResult {
   readonly upid: string | null;
   readonly uncertainty: string | null;
 }
@@ -180,7 +180,7 @@ export class TaskRunner {
     }
   }
 
-  #adopt(job: Job, task: TaskQuery, sent: SentCall, context: TaskContext): Promise<Adoption> {
+  #adopt(job: Job, task: TaskQuery, sent: SentCall, context: TaskContext): Promise<TaskSearchResult> {
     return this.#runExclusively(task, context, async () => {
       const search = { ...this.#options, cluster: context.cluster };
       const { upids, uncertainty } = await findTaskCandidates(task, sent, search);
@@ -194,7 +194,12 @@ export class TaskRunner {
     });
   }
 
-  #tryAdopt(job: Job, task: TaskQuery, sent: SentCall, context: TaskContext): Promise<Adoption | null> {
+  #tryAdopt(
+    job: Job,
+    task: TaskQuery,
+    sent: SentCall,
+    context: TaskContext,
+  ): Promise<TaskSearchResult | null> {
     return orNull(this.#adopt(job, task, sent, context));
   }
 

@@ -3,7 +3,7 @@ import path from 'node:path';
 import { stringify } from 'yaml';
 import type { AggregatorConfigInput } from '../../../contract/aggregatorConfig.ts';
 import { actorSchema } from '../../../contract/intent/permissions.ts';
-import { makeFolder } from '../../store/makeFolder.ts';
+import { ensureDirectory } from '../../store/ensureDirectory.ts';
 import { cliMessages } from '../cliMessages.ts';
 import { CommandError, codeOf, print } from '../commandLine.ts';
 import { loadConfig } from '../configFile.ts';
@@ -49,11 +49,11 @@ export async function initialize(options: InitOptions, prompter: Prompter | null
     files.secrets,
     ...(files.sqlite === null ? [] : [files.sqlite, `${files.sqlite}-wal`]),
   ];
-  const existing = paths.find(isTaken);
+  const existing = paths.find(pathExists);
   if (existing !== undefined) throw new CommandError(initMessages.exists({ file: existing }));
   const cluster = await setUpCluster(options, prompter);
   const channel = await setUpChannel(options, prompter);
-  const { config, secrets } = toContents(files, cluster, channel, storeUrl);
+  const { config, secrets } = buildFileContents(files, cluster, channel, storeUrl);
   const actor = options.actor?.trim() ?? actorSchema.safeParse(systemUserName()).data ?? 'admin';
 
   const created: string[] = [];
@@ -101,7 +101,7 @@ function filesOf({ config = defaultConfigFile, store }: InitOptions, usesPostgre
 }
 
 /** Whether a path names anything, even a dangling symbolic link. */
-function isTaken(file: string): boolean {
+function pathExists(file: string): boolean {
   try {
     return lstatSync(file, { throwIfNoEntry: false }) !== undefined;
   } catch (error) {
@@ -109,7 +109,7 @@ function isTaken(file: string): boolean {
   }
 }
 
-function toContents(
+function buildFileContents(
   files: NewFiles,
   { name, token, endpoints, ca }: NewCluster,
   channel: NewChannel | null,
@@ -139,7 +139,7 @@ function toContents(
 
 function createPrivateFile(file: string, text: string): void {
   try {
-    makeFolder(path.dirname(file));
+    ensureDirectory(path.dirname(file));
     writeFileSync(file, text, { flag: 'wx', mode: 0o600 });
   } catch (error) {
     throw new CommandError(cliMessages.cannotCreate({ file, code: codeOf(error) }));

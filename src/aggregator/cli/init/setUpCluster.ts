@@ -7,7 +7,7 @@ import { type EndpointConfig, endpointConfigSchema } from '../../../contract/agg
 import { clusterNameSchema } from '../../../contract/clusterLimit.ts';
 import type { ClusterAddresses } from '../../../contract/model/clusterAddresses.ts';
 import type { Certificate } from '../../../contract/model/fleetError.ts';
-import { isPveTokenId, parsePveToken, pveTokenText } from '../../../contract/pveToken.ts';
+import { formatPveToken, isPveTokenId, parsePveToken } from '../../../contract/pveToken.ts';
 import { readClusterAddresses } from '../../collect/clusterAddresses.ts';
 import type { ResolvedEndpoint } from '../../config.ts';
 import { checkPrivileges } from '../check/checkCluster.ts';
@@ -186,5 +186,5 @@ async function readToken({ tokenFile }: InitOptions, prompter: Prompter | null):
 function toToken(text: string): string {
   const token = parsePveToken(text);
   if (token === null) throw new CommandError(initMessages.invalidToken());
-  return pveTokenText(token);
+  return formatPveToken(token);
 }

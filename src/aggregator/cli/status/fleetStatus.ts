@@ -102,7 +102,11 @@ function errorOf(
 ): string | null {
   const failure = freshness.error ?? Object.values(sections).find(({ state }) => state === 'failed')?.error;
   if (failure != null) return statusMessages.unreadable({ reason: failure.message.replace(/\.$/, '') });
-  if (freshness.lastSuccessMs === null || sections.resources.state === 'never' || alarms.some(isNotRead))
+  if (
+    freshness.lastSuccessMs === null ||
+    sections.resources.state === 'never' ||
+    alarms.some(isDataPendingAlarm)
+  )
     return statusMessages.notLoaded();
   if (quorum.state === 'unknown') return statusMessages.quorumUnknown();
   const missingGuestPrivilege = missingRights?.find(
@@ -112,6 +116,6 @@ function errorOf(
 }
 
 /** Whether an alarm only says that a cluster has not been read completely since polling started. */
-export function isNotRead({ kind }: FleetAlarm): boolean {
+export function isDataPendingAlarm({ kind }: FleetAlarm): boolean {
   return kind === 'notRead';
 }

@@ -4,7 +4,7 @@ import { alarmKinds } from '../../../domain/alarms/alarmKinds.ts';
 import type { ResolvedConfig } from '../../config.ts';
 import { type OpenedAggregator, openAggregator } from '../../openAggregator.ts';
 import type { FleetData } from './fleetStatus.ts';
-import { withStoredMarks } from './storedMarks.ts';
+import { withIntentionallyOffMarks } from './intentionallyOffMarks.ts';
 
 /** Reads the clusters and evaluates their alarms for the `status` command, without a running aggregator. */
 
@@ -21,7 +21,7 @@ export async function readDirectly(config: ResolvedConfig, timeoutMs: number): P
   const aggregator = await openAggregator({
     config: {
       ...config,
-      clusters: await withStoredMarks(config),
+      clusters: await withIntentionallyOffMarks(config),
       ...{ store: null, netbox: null, pluginEncryptionKey: null },
       notifications: { channels: [], heartbeat: null },
     },

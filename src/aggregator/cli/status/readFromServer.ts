@@ -6,7 +6,7 @@ import { isJsonObject } from '../../../pve/values.ts';
 import { CommandError } from '../commandLine.ts';
 import { ServerConnection, type ServerOptions } from '../serverConnection.ts';
 import { serverConnectionMessages } from '../serverConnectionMessages.ts';
-import { type FleetData, isNotRead } from './fleetStatus.ts';
+import { type FleetData, isDataPendingAlarm } from './fleetStatus.ts';
 import { statusMessages } from './statusMessages.ts';
 
 const retryMs = 500;
@@ -33,7 +33,7 @@ export async function readFromServer(options: ServerOptions, timeoutMs: number):
   try {
     let { alarms } = await get(alarmRoutes.alarms, 'alarms');
     // An idle aggregator starts polling with the first request.
-    while (alarms.some(isNotRead) && systemClock.monotonicMs() - startedMs < timeoutMs / 2) {
+    while (alarms.some(isDataPendingAlarm) && systemClock.monotonicMs() - startedMs < timeoutMs / 2) {
       await delay(systemClock, retryMs);
       ({ alarms } = await get(alarmRoutes.alarms, 'alarms'));
     }

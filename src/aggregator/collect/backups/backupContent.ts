@@ -31,14 +31,14 @@ const maxAgeMs = 60 * minuteMs;
 export type BackupPresence = 'present' | 'missing' | 'outdated' | 'hidden' | 'unknown';
 
 /** The backups of one guest in one list. */
-interface GuestContent {
+interface GuestBackupSummary {
   readonly count: number;
   readonly newestMs: number | null;
   readonly verification: GuestBackupStorage['verification'];
 }
 
 interface ContentList {
-  readonly guests: ReadonlyMap<number, GuestContent>;
+  readonly guests: ReadonlyMap<number, GuestBackupSummary>;
   readonly durationMs: number;
   /** When the list was requested, in epoch milliseconds. */
   readonly requestedAtMs: number;
@@ -77,7 +77,7 @@ export class BackupContent {
         // Read the privileges again, because the cached ones can be minutes old.
         const permissions = await get('/access/permissions').then(parsePermissions, () => null);
         return {
-          guests: toGuestContent(backups),
+          guests: summarizeByGuest(backups),
           durationMs,
           requestedAtMs,
           covers: (vmid) => hasAllRows && permissions !== null && canSeeBackups(permissions, storage, vmid),
@@ -189,8 +189,10 @@ export class BackupContent {
   }
 }
 
-function toGuestContent(backups: NonNullable<ReturnType<typeof readBackups>>): Map<number, GuestContent> {
-  const guests = new Map<number, GuestContent>();
+function summarizeByGuest(
+  backups: NonNullable<ReturnType<typeof readBackups>>,
+): Map<number, GuestBackupSummary> {
+  const guests = new Map<number, GuestBackupSummary>();
   for (const { vmid, ctime, format, verification } of backups.toSorted(
     (a, b) => (a.ctime ?? 0) - (b.ctime ?? 0),
   )) {

@@ -114,7 +114,7 @@ export function jobsOfRun(
     const storage = storageInError(run.status);
     const candidates = enabled.filter((job) => mayBeSameStorage(job.storage, storage));
     const scheduled = candidates.filter(isOnSchedule);
-    return scheduled.length > 0 || isRunCompleted(run) ? scheduled : candidates;
+    return scheduled.length > 0 || isOkOrRunning(run) ? scheduled : candidates;
   }
   if (command.jobId !== null) return jobsOnNode.filter(({ id }) => id === command.jobId);
   const jobsForStorage = jobsOnNode.filter(({ storage }) => mayBeSameStorage(storage, command.storage));
@@ -123,7 +123,7 @@ export function jobsOfRun(
   return scheduled.length > 0 ? scheduled : identical;
 }
 
-function isRunCompleted({ status }: BackupRun): boolean {
+function isOkOrRunning({ status }: BackupRun): boolean {
   return status === 'OK' || status === '';
 }
 

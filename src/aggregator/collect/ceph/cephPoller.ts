@@ -181,7 +181,7 @@ export class CephPoller implements Disposable {
 
   /** Returns whether the record has changed. */
   #rebuild(): boolean {
-    const { values, failures, areOsdsOlder, isStatusOutdated } = this.#reads;
+    const { values, failures, isOsdListStale: areOsdsOlder, isStatusOutdated } = this.#reads;
     const isUsed = this.#isNeeded && (this.#storages.length > 0 || values.status !== undefined);
     const record = isUsed
       ? buildCeph({

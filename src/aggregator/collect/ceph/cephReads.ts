@@ -68,7 +68,7 @@ export class CephReads {
     this.#clock = clock;
   }
 
-  get areOsdsOlder(): boolean {
+  get isOsdListStale(): boolean {
     return this.#osdsSignature !== this.#statusSignature;
   }
 

@@ -11,7 +11,7 @@ import { getDiffName, getDiffVmid } from './matchVm.ts';
 /** Combines the plans and runs of several clusters into one reply to the NetBox plugin. */
 
 /** Returns the verdict for a change that was rejected before planning. */
-export function verdictOf(diff: IntentDiff, index: number, finding: PlanFinding): PlanVerdict {
+export function rejectedVerdict(diff: IntentDiff, index: number, finding: PlanFinding): PlanVerdict {
   return {
     ...commonFields(diff, index),
     vmid: getDiffVmid(diff),

@@ -33,13 +33,13 @@ export function completeCreation(
   const isClone = provided.template_vmid !== undefined;
   const payload: Payload = { ...provided, node: provided.node ?? nodeOf(vm, nodes) };
   if (provided.disk_gb === undefined)
-    Object.assign(payload, disksOf(provided, vm, kind, parts.disks, warnings));
+    Object.assign(payload, buildDiskFields(provided, vm, kind, parts.disks, warnings));
   if (
     isClone &&
     parts.interfaces.some((nic) => (nic.untagged_vlan ?? nic.primary_mac_address ?? nic.bridge) !== null)
   )
     warnings.push(branchChangeMessages.cloneInterfaces());
-  if (!isClone && parts.interfaces.length > 0) payload.nics = nicsOf(kind, parts.interfaces);
+  if (!isClone && parts.interfaces.length > 0) payload.nics = buildNics(kind, parts.interfaces);
   if (!isClone && parts.interfaces.length === 0) warnings.push(branchChangeMessages.noInterfaces());
   return { payload, warnings };
 }
@@ -52,7 +52,7 @@ function nodeOf({ name, device }: NetBoxVm, nodes: readonly string[]): string {
 }
 
 /** Returns the payload's disk fields. Despite its name, the plugin's `disk_gb` is in MB. */
-function disksOf(
+function buildDiskFields(
   provided: Readonly<Payload>,
   vm: NetBoxVm,
   kind: GuestKind,
@@ -76,12 +76,12 @@ function disksOf(
   if (invalidDiskNames.length > 0)
     warnings.push(branchChangeMessages.renameDisks({ disks: invalidDiskNames.join(', ') }));
   if (isClone && invalidDiskNames.length > 0) return { disk_gb: first.size };
-  const keys = keysFor(disks, 'scsi', (name) => isDiskKey(kind, name));
+  const keys = assignConfigKeys(disks, 'scsi', (name) => isDiskKey(kind, name));
   return { disks: disks.map(({ size }, index) => ({ key: keys[index], size_gib: mbToGib(size) })) };
 }
 
-function nicsOf(kind: GuestKind, nics: readonly NetBoxInterface[]): Payload[] {
-  const keys = keysFor(nics, 'net', isNicKey);
+function buildNics(kind: GuestKind, nics: readonly NetBoxInterface[]): Payload[] {
+  const keys = assignConfigKeys(nics, 'net', isNicKey);
   return nics.map(({ name, enabled, bridge, untagged_vlan: vlan, primary_mac_address: mac }, index) => ({
     key: keys[index],
     ...(kind === 'lxc' ? { name } : {}),
@@ -93,7 +93,7 @@ function nicsOf(kind: GuestKind, nics: readonly NetBoxInterface[]): Payload[] {
 }
 
 /** Keeps the names that are Proxmox keys, and gives the others the lowest free keys with this prefix. */
-function keysFor(
+function assignConfigKeys(
   items: readonly { readonly name: string }[],
   prefix: string,
   isKey: (name: string) => boolean,

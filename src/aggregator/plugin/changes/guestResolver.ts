@@ -66,7 +66,7 @@ export class GuestResolver implements Disposable {
   readonly #options: GuestResolverOptions;
   readonly #probes = new Map<string, ClusterProbe>();
   readonly #clients: NetBoxClient[] = [];
-  #main: Promise<NetBoxClient> | null = null;
+  #mainClientPromise: Promise<NetBoxClient> | null = null;
   #linksPromise: Promise<ClusterLinks> | null = null;
 
   constructor(options: GuestResolverOptions) {
@@ -74,14 +74,14 @@ export class GuestResolver implements Disposable {
   }
 
   /** Returns the client for NetBox's main schema. */
-  main(): Promise<NetBoxClient> {
-    this.#main ??= this.#open();
-    return this.#main;
+  mainClient(): Promise<NetBoxClient> {
+    this.#mainClientPromise ??= this.#open();
+    return this.#mainClientPromise;
   }
 
   /** Returns the main client and the links between NetBox's clusters and the aggregator's. */
   async netbox(): Promise<{ readonly client: NetBoxClient; readonly links: ClusterLinks }> {
-    return { client: await this.main(), links: await this.#links() };
+    return { client: await this.mainClient(), links: await this.#links() };
   }
 
   /** Returns the cluster's probe, which is cached for the duration of this request. */
@@ -135,7 +135,7 @@ export class GuestResolver implements Disposable {
       registration?.cluster ?? branchChangeMessages.endpointId({ id: endpointId }),
     );
     const netbox = await catchReadError(
-      this.main().then((client) => Promise.all([this.#links(), readVmsWithVmid(client, vmid)])),
+      this.mainClient().then((client) => Promise.all([this.#links(), readVmsWithVmid(client, vmid)])),
     );
     const notFound = (message: string): ChangeRejectedError =>
       new ChangeRejectedError(404, 'vm_not_found_in_cluster', message);
@@ -162,7 +162,9 @@ export class GuestResolver implements Disposable {
    */
   async clusterOfDeletion(target: ConfirmedTarget, requestId: number | null): Promise<IntentCluster> {
     const netbox = await catchReadError(
-      this.main().then((client) => Promise.all([this.#links(), readDeletedVm(client, target, requestId)])),
+      this.mainClient().then((client) =>
+        Promise.all([this.#links(), readDeletedVm(client, target, requestId)]),
+      ),
     );
     if ('readError' in netbox) return this.resolveWithoutNetBox(target, netbox.readError);
     const [links, vm] = netbox;
@@ -226,14 +228,14 @@ export class GuestResolver implements Disposable {
   }
 
   #links(): Promise<ClusterLinks> {
-    this.#linksPromise ??= this.main().then((client) =>
+    this.#linksPromise ??= this.mainClient().then((client) =>
       ClusterLinks.read(client, this.#options.registrations),
     );
     return this.#linksPromise;
   }
 
   async #readSources(diffs: readonly IntentDiff[], origin: ChangeOrigin) {
-    const main = await this.main();
+    const main = await this.mainClient();
     const [links, { changes, client }] = await Promise.all([this.#links(), this.#readBranch(origin)]);
     const idsOf = (selectedDiffs: readonly IntentDiff[]): number[] => [
       ...new Set(selectedDiffs.flatMap(({ op, netbox_id: id }) => id ?? changes?.vmIds(op) ?? [])),
@@ -265,7 +267,7 @@ export class GuestResolver implements Disposable {
   }
 
   async #readBranch({ branchId, runUuid }: ChangeOrigin) {
-    const main = await this.main();
+    const main = await this.mainClient();
     const [job] = runUuid === null ? [] : ((await readApplyJobs(main, 'run_uuid', runUuid)) ?? []);
     const id = job?.branch_id ?? branchId;
     if (id === null) return { changes: null, client: main };

@@ -16,7 +16,13 @@ import { toWireRun } from '../../changes/runs/runView.ts';
 import { isNetBoxFailure } from '../../netbox/listRows.ts';
 import { branchChangeMessages } from './branchChangeMessages.ts';
 import { type ApplyJob, readApplyJobs } from './branchChanges.ts';
-import { combinePlans, combineRuns, rejectedRun, verdictForPlugin, verdictOf } from './combinedReplies.ts';
+import {
+  combinePlans,
+  combineRuns,
+  rejectedRun,
+  rejectedVerdict,
+  verdictForPlugin,
+} from './combinedReplies.ts';
 import { type CompletedChange, completeChanges } from './completeChanges.ts';
 import {
   type ChangeOrigin,
@@ -55,7 +61,7 @@ export class PluginChanges implements Disposable {
       ...options,
       readJobs: (branchId) =>
         this.#withResolver(
-          async (resolver) => (await readApplyJobs(await resolver.main(), 'branch_id', branchId)) ?? [],
+          async (resolver) => (await readApplyJobs(await resolver.mainClient(), 'branch_id', branchId)) ?? [],
         ),
     });
   }
@@ -68,7 +74,7 @@ export class PluginChanges implements Disposable {
       const reject = (
         { diff, index }: Indexed<{ readonly diff: IntentDiff }>,
         { reason, detail }: ChangeRejectedError,
-      ) => verdicts.push(verdictOf(diff, index, blocked(reason, detail)));
+      ) => verdicts.push(rejectedVerdict(diff, index, blocked(reason, detail)));
       for (const change of rejected) reject(change, change.rejection);
       const deletions: PlannedDeletion[] = [];
       const planCluster = async (cluster: IntentCluster, changes: readonly Indexed<ResolvedChange>[]) => {
@@ -102,7 +108,7 @@ export class PluginChanges implements Disposable {
       );
       const plan = combinePlans(plans, verdicts, actor.actor);
       if (!plan.permitted || branchId === null || deletions.length === 0) return plan;
-      const jobs = await readApplyJobs(await resolver.main(), 'branch_id', branchId).catch(() => null);
+      const jobs = await readApplyJobs(await resolver.mainClient(), 'branch_id', branchId).catch(() => null);
       if (jobs !== null) this.#merges.watch(branchId, deletions, jobs);
       const warning = branchChangeMessages.applyJobsForbidden();
       return jobs === null ? { ...plan, summary: `${plan.summary} ${warning}` } : plan;

@@ -48,7 +48,7 @@ export async function readHardware(
   const errors = new Map<string, string>();
   // Try the bare command first, because the plugin's SSH forced command accepts nothing else. Then retry with sudo or
   // /usr/sbin/.
-  const output = async (command: string, prefix: string): Promise<string | null> => {
+  const runWithFallback = async (command: string, prefix: string): Promise<string | null> => {
     const plain = await run(command);
     const result = plain.isSuccess ? plain : await run(`${prefix}${command}`);
     if (result.isSuccess) return result.stdout;
@@ -62,10 +62,10 @@ export async function readHardware(
     return null;
   };
   const rootPrefix = usesSudo ? 'sudo -n ' : '/usr/sbin/';
-  const system = await output('dmidecode -t 1', rootPrefix);
-  const chassis = await output('dmidecode -t 3', rootPrefix);
+  const system = await runWithFallback('dmidecode -t 1', rootPrefix);
+  const chassis = await runWithFallback('dmidecode -t 3', rootPrefix);
   const nics: NicInfo[] = [];
-  for (const line of ((await output('ip -o link show', '/usr/sbin/')) ?? '').split('\n')) {
+  for (const line of ((await runWithFallback('ip -o link show', '/usr/sbin/')) ?? '').split('\n')) {
     const [, name, current] = linkLinePattern.exec(line.slice(0, 1_000)) ?? [];
     if (
       name === undefined ||
@@ -76,7 +76,7 @@ export async function readHardware(
       continue;
     // A member of a bond carries the bond's address and reports its own as `permaddr`.
     const mac = /\bpermaddr ((?:[\da-f]{2}:){5}[\da-f]{2})/.exec(line)?.[1] ?? current;
-    const settings = await output(`ethtool ${name}`, '/usr/sbin/');
+    const settings = await runWithFallback(`ethtool ${name}`, '/usr/sbin/');
     nics.push({ name, mac: mac.toUpperCase(), link: settings === null ? null : parseLink(settings) });
   }
   return {

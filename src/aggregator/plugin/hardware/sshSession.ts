@@ -61,7 +61,7 @@ export async function withSshSession<T>(
     // Loaded on demand: most aggregators never open an SSH connection.
     const client = new (await import('ssh2')).default.Client();
     let onAbort = (): void => undefined;
-    const ended = new Promise<never>((_resolve, reject) => {
+    const sessionFailure = new Promise<never>((_resolve, reject) => {
       onAbort = () => reject(new SshError('connection', hardwareDiscoveryMessages.timeout()));
       client.on('error', (error) => reject(toSshError(error, target)));
       client.on('close', () =>
@@ -71,8 +71,8 @@ export async function withSshSession<T>(
     signal.addEventListener('abort', onAbort);
     try {
       if (signal.aborted) onAbort();
-      await Promise.race([ended, connect(client, target, algorithms, presentedFingerprints)]);
-      return await Promise.race([ended, work((command) => exec(client, command))]);
+      await Promise.race([sessionFailure, connect(client, target, algorithms, presentedFingerprints)]);
+      return await Promise.race([sessionFailure, work((command) => exec(client, command))]);
     } catch (error) {
       if (!(error instanceof SshError) || error.code !== 'hostKey') throw error;
     } finally {

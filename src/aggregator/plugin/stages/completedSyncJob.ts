@@ -3,7 +3,7 @@ import type { Change, NetBoxPlan } from '../../../netbox/plan.ts';
 import type { WriteOutcome } from '../../netbox/writePlan.ts';
 import type { StageResult } from '../../serve/stream/stageStream.ts';
 import type { JobScope } from './stageRequest.ts';
-import { toStageResult, warningsOf } from './stageResult.ts';
+import { formatPlanWarnings, toStageResult } from './stageResult.ts';
 import { stageOf } from './stageScope.ts';
 
 /** Splits the result of a sync that was written in one pass into the stages that the NetBox plugin requests. */
@@ -55,7 +55,7 @@ export class CompletedSyncJob {
         failed: failed.filter(({ change }) => belongsToStage(change)),
         ids,
       },
-      isFirstOfCluster ? warningsOf(this.#plan, includesCluster) : [],
+      isFirstOfCluster ? formatPlanWarnings(this.#plan, includesCluster) : [],
     );
   }
 }

@@ -1,5 +1,5 @@
 import type { OrphanedVm } from '../../../netbox/plan.ts';
-import { sweepCodeOf } from '../../netbox/orphanConfirmation.ts';
+import { computeSweepCode } from '../../netbox/orphanConfirmation.ts';
 import type { StageRequest } from './stageRequest.ts';
 import { syncStageMessages } from './syncStageMessages.ts';
 
@@ -29,7 +29,7 @@ export class OrphanTracker {
   shouldMark(requester: Requester, { orphans, marksOrphans }: ClusterOrphans): boolean {
     const reported = this.#reported.get(keyOf(requester));
     if (!marksOrphans || reported === undefined || requester.jobId === null) return false;
-    return reported.job !== requester.jobId && reported.code === sweepCodeOf(unmarkedOrphans(orphans));
+    return reported.job !== requester.jobId && reported.code === computeSweepCode(unmarkedOrphans(orphans));
   }
 
   /** Returns the job log lines about the unmarked orphans, and records that they were reported. */
@@ -42,11 +42,11 @@ export class OrphanTracker {
     if (names.length > maxNamesLength)
       return [syncStageMessages.manyOrphans({ count: unmarked.length, command: `${sync} --dry-run` })];
     if (requester.jobId !== null)
-      this.#reported.set(keyOf(requester), { code: sweepCodeOf(unmarked), job: requester.jobId });
+      this.#reported.set(keyOf(requester), { code: computeSweepCode(unmarked), job: requester.jobId });
     return [
       marksOrphans && requester.jobId !== null
         ? syncStageMessages.orphansToMark({ names })
-        : syncStageMessages.orphansFound({ names, command: `${sync} --sweep ${sweepCodeOf(orphans)}` }),
+        : syncStageMessages.orphansFound({ names, command: `${sync} --sweep ${computeSweepCode(orphans)}` }),
     ];
   }
 

@@ -9,7 +9,7 @@ import type { RouteRegistrar } from '../../serve/routeRegistrar.ts';
 import { type StageResult, StageStream } from '../../serve/stream/stageStream.ts';
 import type { StageRoutesOptions } from './registerStageRoutes.ts';
 import { ClusterUnavailableError, type StageRequest } from './stageRequest.ts';
-import { mergeResults, warningsOf } from './stageResult.ts';
+import { formatPlanWarnings, mergeResults } from './stageResult.ts';
 import { stageOrder } from './stageScope.ts';
 import { stageTargets } from './stageTargets.ts';
 import { syncStageMessages } from './syncStageMessages.ts';
@@ -34,7 +34,7 @@ export function registerFullUpdate(registrar: RouteRegistrar, options: StageRout
       ? previewAll
       : runAll)(options, requests, reply, () => undefined);
     if (errors.length > 0)
-      throw ReplyError.application(502, syncStageMessages.incomplete(), summaryOf(errors));
+      throw ReplyError.application(502, syncStageMessages.incomplete(), summarizeErrors(errors));
     return {
       status: 'completed',
       created,
@@ -65,7 +65,7 @@ export function registerFullUpdate(registrar: RouteRegistrar, options: StageRout
         orphanRow(orphan),
         syncStageMessages.orphan({ label: orphan.label, cluster: orphan.cluster, vmid: orphan.vmid }),
       );
-    if (result.errors.length > 0) stream.fail(summaryOf(result.errors));
+    if (result.errors.length > 0) stream.fail(summarizeErrors(result.errors));
     else stream.complete(result, []);
   });
 }
@@ -146,7 +146,7 @@ async function previewAll(
       abort.signal.throwIfAborted();
       const preview = await runner.preview(request, abort.signal);
       for (const { key, action } of preview.plan.changes) actions.set(key, action);
-      for (const warning of warningsOf(preview.plan)) warnings.add(warning);
+      for (const warning of formatPlanWarnings(preview.plan)) warnings.add(warning);
       orphans.push(...preview.orphans);
     } catch (error) {
       errors.push(error instanceof Error ? error.message : netboxSyncMessages.unexpectedError());
@@ -174,7 +174,7 @@ function orphanRow({ id, label, cluster, vmid }: OrphanedVm) {
   return { netbox_id: id, name: label, cluster, vmid };
 }
 
-function summaryOf(errors: readonly string[]): string {
+function summarizeErrors(errors: readonly string[]): string {
   return [
     ...errors.slice(0, 5),
     ...(errors.length > 5 ? [syncStageMessages.more({ count: errors.length - 5 })] : []),

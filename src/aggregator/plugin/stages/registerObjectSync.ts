@@ -27,12 +27,12 @@ export function registerObjectSync(registrar: RouteRegistrar, plugin: Plugin): v
         cluster: `cluster:${cluster}`,
         'backup-routines': `cluster:${cluster}`,
       };
-      const object = objectKeys[kind] ?? vmKey;
+      const objectKey = objectKeys[kind] ?? vmKey;
       const changeFilters: Readonly<Record<ObjectKind, (change: Change) => boolean>> = {
-        cluster: ({ subject }) => subject === object,
-        node: ({ subject }) => subject === object,
-        vm: ({ subject }) => subject === object,
-        storage: ({ key }) => key === object,
+        cluster: ({ subject }) => subject === objectKey,
+        node: ({ subject }) => subject === objectKey,
+        vm: ({ subject }) => subject === objectKey,
+        storage: ({ key }) => key === objectKey,
         backup: (change) => change.subject === vmKey && stageOf(change) === 'vm-backups',
         snapshot: (change) => change.subject === vmKey && stageOf(change) === 'vm-snapshots',
         'task-history': (change) => change.subject === vmKey && stageOf(change) === 'task-history',
@@ -46,7 +46,7 @@ export function registerObjectSync(registrar: RouteRegistrar, plugin: Plugin): v
         stage: 'devices' as const,
         selection: {
           name: JSON.stringify([kind, requestedResource]),
-          requiredObjectKey: object,
+          requiredObjectKey: objectKey,
           isSelected: changeFilters[kind],
         },
         startedBy: identityOf(request).actor,

@@ -16,7 +16,7 @@ export function toStageResult(outcome: WriteOutcome, warnings: readonly string[]
     updated: count('update'),
     deleted: count('remove'),
     failed: outcome.failed.map(
-      ({ change, message }) => `${kindDefinitions[change.kind].noun} ${change.label}: ${message}`,
+      ({ change, message }) => `${kindDefinitions[change.kind].displayName} ${change.label}: ${message}`,
     ),
     hasFailed: hasFailed(outcome),
     warnings,
@@ -49,7 +49,7 @@ function possibleMatchText({ key, label, origin }: PossibleMatch): string {
 }
 
 /** Formats a plan's problems, possible matches and remarks for the selected clusters. `null` selects shared objects. */
-export function warningsOf(
+export function formatPlanWarnings(
   plan: NetBoxPlan,
   includesCluster: (cluster: string | null) => boolean = () => true,
 ): string[] {
@@ -58,7 +58,7 @@ export function warningsOf(
   return [
     ...filterByCluster(plan.problems).map(({ label, text }) => `${label}: ${text}`),
     ...filterByCluster(plan.possibleMatches).map(possibleMatchText),
-    ...filterByCluster(plan.remarks).map(({ label, text }) => `${label}: ${text}`),
+    ...filterByCluster(plan.notes).map(({ label, text }) => `${label}: ${text}`),
   ];
 }
 

@@ -22,7 +22,7 @@ import { type ClusterOrphans, markedOrphansText, OrphanTracker, unmarkedOrphans 
 import { fullUpdateScope, readRunningJob } from './runningJob.ts';
 import { StagedPlan } from './stagedPlan.ts';
 import { ClusterUnavailableError, type JobScope, type StageRequest } from './stageRequest.ts';
-import { mergeResults, missingReason, toStageResult, warningsOf } from './stageResult.ts';
+import { formatPlanWarnings, mergeResults, missingReason, toStageResult } from './stageResult.ts';
 import { stageOf, stageOrder } from './stageScope.ts';
 import { syncStageMessages } from './syncStageMessages.ts';
 
@@ -213,8 +213,8 @@ export class StageRunner implements Disposable {
     const fullScope = fullUpdateScope(request);
     const fullComparison = isLikelyFullUpdate ? await compare(fullScope) : null;
     const hasNoChanges = fullComparison?.planToWrite.changes.length === 0;
-    const existing = request.scope !== undefined ? request.scope : hasNoChanges ? fullScope : undefined;
-    const scope = existing === undefined ? await readRunningJob(client, request) : existing;
+    const knownScope = request.scope !== undefined ? request.scope : hasNoChanges ? fullScope : undefined;
+    const scope = knownScope === undefined ? await readRunningJob(client, request) : knownScope;
     state.scope = scope;
     if (scope === null) return;
     const job =
@@ -248,11 +248,11 @@ export class StageRunner implements Disposable {
     staged.updateIds(outcome.ids);
     comparison.completedStages.add(stage);
     if (outcome.failed.length === 0) state.comparisons.set(key, comparison);
-    const result = toStageResult(outcome, isReusable ? [] : warningsOf(plan));
-    const object = selection?.requiredObjectKey ?? null;
-    return object === null || outcome.ids.has(object)
+    const result = toStageResult(outcome, isReusable ? [] : formatPlanWarnings(plan));
+    const requiredKey = selection?.requiredObjectKey ?? null;
+    return requiredKey === null || outcome.ids.has(requiredKey)
       ? result
-      : { ...result, failed: [...result.failed, missingReason(object, plan)] };
+      : { ...result, failed: [...result.failed, missingReason(requiredKey, plan)] };
   }
 
   /** Runs hardware discovery where the plugin's settings turn it on. It follows the stage that writes the nodes' interfaces. */

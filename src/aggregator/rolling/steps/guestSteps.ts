@@ -69,7 +69,12 @@ export const stopGuests: Step = async (context) => {
   const waitReason = (await busyNodeWaitReason(cluster, node.name)) ?? (await outageWaitReason(input));
   if (waitReason !== null) return waitReason;
   const message = messages.shuttingDown.message(guestParams(guest));
-  return startOperation(context, { verb: 'shutdown', vmid: guest.vmid }, message, track(guest, 'evacuating'));
+  return startOperation(
+    context,
+    { verb: 'shutdown', vmid: guest.vmid },
+    message,
+    trackGuestOperation(guest, 'evacuating'),
+  );
 };
 
 /** Starts the guests that were shut down, then migrates the others back. HA brings its own guests back. */
@@ -83,7 +88,7 @@ export const returnGuests: Step = async (context) => {
   const isAwaitingReturn = ({ state }: GuestState): boolean =>
     state !== 'returned' && state !== 'not_returned';
   for (const guest of node.guests.filter(isAwaitingReturn))
-    guest.state = stateOnReturn(guest, active.has(guest.vmid), locationOf(guest), node.name);
+    guest.state = resolveReturnState(guest, active.has(guest.vmid), locationOf(guest), node.name);
   const rank = ({ action }: GuestState): number => ['shutdown', 'migrate', 'ha'].indexOf(action);
   const [guest] = node.guests.filter(isAwaitingReturn).sort((a, b) => rank(a) - rank(b));
   if (guest === undefined) return { kind: 'done' };
@@ -94,7 +99,7 @@ export const returnGuests: Step = async (context) => {
       context,
       { verb: 'start', vmid: guest.vmid },
       messages.starting.message(params),
-      track(guest, 'returning'),
+      trackGuestOperation(guest, 'returning'),
     );
   if (guest.action === 'ha') return waitFor(messages.haReturning.message(params));
   const findings = await checkTarget(input, guest, location, node.name);
@@ -112,7 +117,7 @@ export const returnGuests: Step = async (context) => {
  * Returns a guest's state in the return step. The run starts only the guests that it has shut down. Any other stopped
  * guest is listed as a leftover.
  */
-function stateOnReturn(
+function resolveReturnState(
   guest: GuestState,
   isActive: boolean,
   location: string | null,
@@ -213,11 +218,11 @@ function migrate(
     context,
     { verb: 'migrate', vmid: guest.vmid, options: { target } },
     message,
-    track(guest, state),
+    trackGuestOperation(guest, state),
   );
 }
 
-function track(guest: GuestState, state: GuestState['state']): (runUuid: string) => void {
+function trackGuestOperation(guest: GuestState, state: GuestState['state']): (runUuid: string) => void {
   return (runUuid) => {
     guest.state = state;
     guest.operation_run_uuid = runUuid;

@@ -16,7 +16,7 @@ export function visibleClusters(collector: Pick<FleetCollector, 'readers'>, limi
 }
 
 /** Like {@link FleetCollector.ensureFresh}, but never waits for a cluster that the key cannot access. */
-export async function ensureVisibleFresh(
+export async function ensureVisibleClustersFresh(
   collector: Pick<FleetCollector, 'readers' | 'ensureFresh'>,
   limit: ClusterLimit,
   { maxAgeMs, waitMs }: { readonly maxAgeMs: number; readonly waitMs: number },

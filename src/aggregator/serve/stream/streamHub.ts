@@ -232,18 +232,18 @@ export class StreamHub implements Disposable {
       }
       client.sentSeq = null;
     }
-    if (client.sentSeq === null) return this.#begin(client);
+    if (client.sentSeq === null) return this.#startSnapshot(client);
     const key = client.pendingClusters.shift();
     if (key === undefined) {
       if (![...this.#clients].some(({ pendingClusters }) => pendingClusters.length > 0)) this.#parts.clear();
       return this.#nextAlarms(client);
     }
-    const frames = this.#partsOf(key);
+    const frames = this.#getPartFrames(key);
     if (frames !== null) client.startFrames(frames);
     return client.nextFrame() ?? this.#nextEvent(client);
   }
 
-  #begin(client: StreamClient): Buffer | undefined {
+  #startSnapshot(client: StreamClient): Buffer | undefined {
     if (!client.acceptsParts) {
       const { frames, seq } = this.#snapshotFrames();
       client.sentSeq = seq;
@@ -276,7 +276,7 @@ export class StreamHub implements Disposable {
   }
 
   /** Returns the `part` frames for a cluster's current records. */
-  #partsOf(key: string): SharedFrames | null {
+  #getPartFrames(key: string): SharedFrames | null {
     const records = this.#collector.records(key);
     if (records === null) return null;
     const known = this.#parts.get(key);

@@ -2,7 +2,7 @@ import { systemClock } from '../../../base/clock.ts';
 import { isUnsupportedRoute } from '../../../client/contractCalls.ts';
 import { isCoveredByAcknowledgement } from '../../../domain/alarms/acknowledgement.ts';
 import { type Alarm, severityOf } from '../../../domain/alarms/alarm.ts';
-import { toneOfAlarm } from '../../../domain/alarms/alarmProminence.ts';
+import { alarmTone } from '../../../domain/alarms/alarmProminence.ts';
 import { staticHeadline } from '../../../domain/alarms/alarmText.ts';
 import { serverAlarmId } from '../../../domain/alarms/reportedAlarms.ts';
 import { toSharedAlarm } from '../../../domain/alarms/sharedAcknowledgements.ts';
@@ -80,7 +80,7 @@ function acknowledgedScopeOf(alarm: Alarm) {
 
 async function pickAlarm(model: FleetModel, alarms: readonly Alarm[]): Promise<Alarm | undefined> {
   const items = alarms.map((alarm) => ({
-    label: `$(${severityOf(alarm) === 'info' ? 'info' : toneIcons[toneOfAlarm(alarm)]}) ${escapeIcons(labelOf(model, alarm))}`,
+    label: `$(${severityOf(alarm) === 'info' ? 'info' : toneIcons[alarmTone(alarm)]}) ${escapeIcons(labelOf(model, alarm))}`,
     detail: escapeIcons(alarm.explanation),
     alarm,
   }));

@@ -3,7 +3,7 @@ import { formatFleetError } from '../../../domain/text/errorText.ts';
 import { requestPageKey } from '../../../ui/approvals/requestPage.ts';
 import { snapshotChoices } from '../../../ui/approvals/snapshotChoices.ts';
 import { formatIntentError } from '../../../ui/changes/intentErrors.ts';
-import { changeLabel } from '../../../ui/changes/planText.ts';
+import { formatGuestLabel } from '../../../ui/changes/planText.ts';
 import { requestGuestLabel } from '../../../ui/changes/requestGuestLabel.ts';
 import type { ChangeViews } from '../../changes/changeViews.ts';
 import { promptForText, showInfo } from '../../dialogs.ts';
@@ -26,7 +26,7 @@ export async function requestRollback(
     throw new UserFacingError(extensionMessages.guestConnectionDisabled());
   const { intent, setting, connection } = active;
   const { cluster, vmid, node, kind } = guest;
-  const label = approvalCommandMessages.guestOnCluster({ guest: changeLabel(guest), cluster });
+  const label = approvalCommandMessages.guestOnCluster({ guest: formatGuestLabel(guest), cluster });
   const me = await intent.me().catch((error: unknown) => {
     throw new UserFacingError(formatIntentError(error, setting.name));
   });

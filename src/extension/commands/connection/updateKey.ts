@@ -1,4 +1,4 @@
-import { type PveToken, parsePveToken, pveTokenText } from '../../../contract/pveToken.ts';
+import { formatPveToken, type PveToken, parsePveToken } from '../../../contract/pveToken.ts';
 import { connectionSetupMessages } from '../../connections/connectionSetupMessages.ts';
 import { promptForTokenId, promptForTokenSecret } from '../../connections/tokenPrompts.ts';
 import { type StepPosition, showInputStep } from '../../connections/wizardSteps.ts';
@@ -47,7 +47,7 @@ async function updateTokens(services: Services, setting: ProxmoxSetting): Promis
       previousToken?.id ?? null,
     );
     if (token === null) return;
-    tokens[name] = pveTokenText(token);
+    tokens[name] = formatPveToken(token);
   }
   await services.secrets.store(setting.id, { kind: 'proxmox', tokens });
 }

@@ -5,7 +5,8 @@ import type { CreationSource } from '../../../contract/intent/guidedChanges.ts';
 import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../../domain/fleet/fleetModel.ts';
 import { operationLabels } from '../../../domain/text/operationLabels.ts';
-import { changeLabel } from '../../../ui/changes/planText.ts';
+import { asFleetConnection } from '../../../ui/asFleetConnection.ts';
+import { formatGuestLabel } from '../../../ui/changes/planText.ts';
 import { creationMessages as messages } from '../../../ui/drafts/creationMessages.ts';
 import {
   creationSettings,
@@ -23,7 +24,6 @@ import {
   placementRequest,
 } from '../../../ui/drafts/newGuest.ts';
 import { parseName } from '../../../ui/drafts/settingInputs.ts';
-import { fleetConnectionOf } from '../../../ui/fleetConnectionOf.ts';
 import { escapeIcons } from '../../../ui/text/markdown.ts';
 import type { ChangeViews } from '../../changes/changeViews.ts';
 import { showInfo } from '../../dialogs.ts';
@@ -34,7 +34,7 @@ import { knownRecordId } from '../knownRecord.ts';
 import { type ClusterAccess, checkClusterAccess } from '../operations/clusterAccess.ts';
 import { pickClusterId } from '../pickCluster.ts';
 import { Draft, withDrafts } from './draft.ts';
-import { promptForValue, readForPrompt } from './prompts.ts';
+import { fetchWithProgress, promptForValue } from './prompts.ts';
 import { reviewDrafts } from './reviewDrafts.ts';
 
 /** The Create VM and Create Container commands. They prompt for a source and a name, then show an editable plan. */
@@ -83,7 +83,7 @@ export async function createGuest(
   if (source === undefined || name == null) return;
   const template =
     source.type === 'template'
-      ? await readForPrompt(access, messages.choosingNode({ cluster }), (client, key) =>
+      ? await fetchWithProgress(access, messages.choosingNode({ cluster }), (client, key) =>
           client.guestSettings(key, source.vmid),
         )
       : null;
@@ -96,7 +96,7 @@ async function pickSource(
   { access, cluster, title }: Target,
   kind: GuestKind,
 ): Promise<CreationSource | undefined> {
-  const { sources, problems } = await readForPrompt(
+  const { sources, problems } = await fetchWithProgress(
     access,
     messages.listingSources({ cluster }),
     (client, key) => client.creationSources(key, kind),
@@ -146,7 +146,7 @@ class CreationFlow {
           this.#draft.plan([creationEntry(placed)], placed.guest.password),
           this.#draft.showPlan(),
         ]);
-        const guest = changeLabel({ ...placed.guest, vmid: placed.vmid });
+        const guest = formatGuestLabel({ ...placed.guest, vmid: placed.vmid });
         const result = await reviewDrafts([this.#draft], {
           question: messages.question({ guest, cluster: this.#target.cluster }),
           summary: creationSummary(placed),
@@ -161,7 +161,7 @@ class CreationFlow {
 
   async #place(): Promise<PlacedGuest> {
     const { access, cluster } = this.#target;
-    const suggestion = await readForPrompt(access, messages.choosingNode({ cluster }), (client, key) =>
+    const suggestion = await fetchWithProgress(access, messages.choosingNode({ cluster }), (client, key) =>
       client.suggestPlacement(key, placementRequest(this.#guest)),
     );
     const placed = placeGuest(this.#guest, suggestion);
@@ -197,7 +197,7 @@ class CreationFlow {
     const guestId = model.guestId(entry.id, vmid);
     // A failed refresh is reported below.
     if (model.guest(guestId) === undefined)
-      await fleetConnectionOf(entry.connection)
+      await asFleetConnection(entry.connection)
         .refresh()
         .catch(() => undefined);
     if (model.guest(guestId) === undefined) return void showInfo(messages.notListedYet({ guest }));

@@ -1,7 +1,7 @@
 import { DisposableStore } from '../../../base/lifecycle.ts';
 import type { DocumentGuest } from '../../../contract/intent/intentDocument.ts';
 import type { ClusterEntry } from '../../../domain/fleet/fleetModel.ts';
-import { draftText, savedText } from '../../../ui/drafts/draftDocument.ts';
+import { draftText, draftTextForSaving } from '../../../ui/drafts/draftDocument.ts';
 import { draftMessages } from '../../../ui/drafts/draftMessages.ts';
 import type { PlanAction } from '../../../ui/plans/planPage.ts';
 import { showError } from '../../dialogs.ts';
@@ -55,7 +55,7 @@ export class Draft {
     const { document } = this.document.session.parsed;
     if (document === null) return;
     const { documents } = this.workbench;
-    const text = savedText(document, this.#password !== undefined);
+    const text = draftTextForSaving(document, this.#password !== undefined);
     if (text === null) void showError(draftMessages.secretInNotes());
     else await documents.openNew(await unusedUri(documents), text, this.#entry.connection.id);
   }

@@ -1,5 +1,5 @@
 import { plainText } from '../../../base/text.ts';
-import { changeLabel } from '../../../ui/changes/planText.ts';
+import { formatGuestLabel } from '../../../ui/changes/planText.ts';
 import { draftMessages } from '../../../ui/drafts/draftMessages.ts';
 import { guestEdits } from '../../../ui/drafts/editActions.ts';
 import { editMessages as messages } from '../../../ui/drafts/editMessages.ts';
@@ -134,7 +134,7 @@ async function promptForDiskSize(
   requested: unknown,
 ): Promise<Edit | null> {
   const { disks, kind } = settings;
-  if (disks.length === 0) throw new UserFacingError(messages.noDisks({ guest: changeLabel(guest) }));
+  if (disks.length === 0) throw new UserFacingError(messages.noDisks({ guest: formatGuestLabel(guest) }));
   const items = disks.map((disk) => ({
     ...disk,
     label: plainText(disk.key, 40),

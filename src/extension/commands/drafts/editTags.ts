@@ -1,7 +1,7 @@
 import { maxDiffs } from '../../../contract/intent/diff.ts';
 import type { Guest } from '../../../contract/model/guest.ts';
 import type { ClusterEntry } from '../../../domain/fleet/fleetModel.ts';
-import { changeLabel } from '../../../ui/changes/planText.ts';
+import { formatGuestLabel } from '../../../ui/changes/planText.ts';
 import { draftMessages } from '../../../ui/drafts/draftMessages.ts';
 import { blockedReason } from '../../../ui/drafts/draftReview.ts';
 import { editMessages as messages } from '../../../ui/drafts/editMessages.ts';
@@ -87,7 +87,7 @@ async function planWithoutBlockedGuests(
   const cluster = session.plannedClusterName() ?? '';
   return blocked.map((verdict) =>
     draftMessages.skipped({
-      subject: draftMessages.guestOnCluster({ guest: changeLabel(verdict), cluster }),
+      subject: draftMessages.guestOnCluster({ guest: formatGuestLabel(verdict), cluster }),
       reason: blockedReason(verdict),
     }),
   );

@@ -2,7 +2,7 @@ import type { GuestSettings } from '../../../contract/intent/guidedChanges.ts';
 import type { DocumentGuest } from '../../../contract/intent/intentDocument.ts';
 import type { Guest } from '../../../contract/model/guest.ts';
 import type { ClusterEntry } from '../../../domain/fleet/fleetModel.ts';
-import { changeLabel } from '../../../ui/changes/planText.ts';
+import { formatGuestLabel } from '../../../ui/changes/planText.ts';
 import { editMessages } from '../../../ui/drafts/editMessages.ts';
 import type { ChangeViews } from '../../changes/changeViews.ts';
 import { withProgressNotification } from '../../dialogs.ts';
@@ -10,7 +10,7 @@ import type { IntentWorkbench } from '../../intent/intentWorkbench.ts';
 import { intentCommandMessages } from '../intent/intentCommandMessages.ts';
 import { type ClusterAccess, checkClusterAccess } from '../operations/clusterAccess.ts';
 import { Draft, withDrafts } from './draft.ts';
-import { readForPrompt } from './prompts.ts';
+import { fetchWithProgress } from './prompts.ts';
 import { type ReviewOptions, type ReviewResult, reviewDrafts } from './reviewDrafts.ts';
 
 /** The steps that all guest edit commands share: checking access, reading the settings and submitting the change. */
@@ -53,15 +53,15 @@ export async function beginEdit(
     guest.kind === 'lxc' ? 'intent_update_lxc' : 'intent_update_vm',
   );
   if (access === null) return null;
-  const promptTitle = editMessages.titleWithSubject({ title, subject: changeLabel(guest) });
+  const promptTitle = editMessages.titleWithSubject({ title, subject: formatGuestLabel(guest) });
   return { guest, entry, access, title, promptTitle, settings: await readSettings(access, guest) };
 }
 
 /** Reads a guest's settings from its node. Rejects with a user-facing error. */
 export function readSettings(access: ClusterAccess, guest: Guest): Promise<GuestSettings> {
-  return readForPrompt(
+  return fetchWithProgress(
     access,
-    editMessages.loadingSettings({ guest: changeLabel(guest) }),
+    editMessages.loadingSettings({ guest: formatGuestLabel(guest) }),
     (client, cluster) => client.guestSettings(cluster, guest.vmid),
   );
 }

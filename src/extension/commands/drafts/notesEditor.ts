@@ -3,7 +3,7 @@ import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../../base/lifecycle.ts';
 import { redactFreeText } from '../../../base/redactFreeText.ts';
 import { maxNotesLength } from '../../../contract/intent/guestPayload.ts';
-import { changeLabel } from '../../../ui/changes/planText.ts';
+import { formatGuestLabel } from '../../../ui/changes/planText.ts';
 import { guestEdits } from '../../../ui/drafts/editActions.ts';
 import { editMessages as messages } from '../../../ui/drafts/editMessages.ts';
 import { escapeIcons } from '../../../ui/text/markdown.ts';
@@ -99,13 +99,13 @@ export class NotesEditor implements Disposable {
   async #compare(notes: OpenNotes): Promise<void> {
     const { edited, uri } = notes;
     const { description } = await readSettings(edited.access, edited.guest);
-    const title = messages.notesDiffTitle({ guest: changeLabel(edited.guest) });
+    const title = messages.notesDiffTitle({ guest: formatGuestLabel(edited.guest) });
     await vscode.commands.executeCommand('vscode.diff', this.#createFile(edited, description), uri, title);
     notes.baseline = description;
   }
 
   #createFile({ guest }: EditedGuest, text: string): vscode.Uri {
-    const name = messages.notesFile({ guest: changeLabel(guest) }).replaceAll('/', ' ');
+    const name = messages.notesFile({ guest: formatGuestLabel(guest) }).replaceAll('/', ' ');
     const uri = vscode.Uri.from({ scheme: notesScheme, path: `/${name}.md`, query: randomUUID() });
     this.#files.create(uri, text === '' ? '' : `${text}\n`);
     return uri;
@@ -116,7 +116,7 @@ export class NotesEditor implements Disposable {
     if (guest === undefined) return [];
     return [
       new vscode.CodeLens(new vscode.Range(0, 0, 0, 0), {
-        title: messages.applyNotes({ guest: escapeIcons(changeLabel(guest)) }),
+        title: messages.applyNotes({ guest: escapeIcons(formatGuestLabel(guest)) }),
         tooltip: messages.applyNotesTooltip(),
         command: guestEdits.notes.command,
         arguments: [uri],

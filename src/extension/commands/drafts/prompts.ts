@@ -28,7 +28,7 @@ export async function promptForValue<T>(
 }
 
 /** Reads from a cluster's server, with a progress notification. Rejects with a user-facing error. */
-export async function readForPrompt<T>(
+export async function fetchWithProgress<T>(
   { active, connection, cluster }: ClusterAccess,
   title: string,
   read: (client: IntentClient, cluster: string) => Promise<T>,

@@ -3,7 +3,7 @@ import { plainText } from '../../../base/text.ts';
 import type { PlanReply } from '../../../contract/intent/plan.ts';
 import type { IntentRun } from '../../../contract/intent/run.ts';
 import { applyConfirmation } from '../../../ui/changes/applyConfirmation.ts';
-import { changeLabel } from '../../../ui/changes/planText.ts';
+import { formatGuestLabel } from '../../../ui/changes/planText.ts';
 import { isItemFinished, isRunSuccessful } from '../../../ui/changes/runStates.ts';
 import { taskOfRun } from '../../../ui/changes/taskLogText.ts';
 import type { ApplyBlocker } from '../../../ui/plans/applyBlockers.ts';
@@ -134,7 +134,7 @@ function progressOf(follower: RunFollower): { readonly message: string; readonly
   const { failure, isCanceling } = follower.snapshot();
   const parts = [
     extensionMessages.progressCount({ done: finishedCount, total: items.length }),
-    current === undefined ? null : changeLabel(current),
+    current === undefined ? null : formatGuestLabel(current),
     isCanceling ? intentCommandMessages.canceling() : null,
     failure === null ? null : intentCommandMessages.progressUnavailable(),
   ];

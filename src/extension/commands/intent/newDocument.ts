@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
-import { changeGuestText, newIntentDefaults, newIntentText } from '../../../ui/documents/newIntent.ts';
-import { fleetConnectionOf } from '../../../ui/fleetConnectionOf.ts';
+import { asFleetConnection } from '../../../ui/asFleetConnection.ts';
+import { newIntentDefaults, newIntentText, updateIntentText } from '../../../ui/documents/newIntent.ts';
 import type { IntentDocumentManager } from '../../intent/intentDocumentManager.ts';
 import type { IntentWorkbench } from '../../intent/intentWorkbench.ts';
 import type { Services } from '../../services.ts';
@@ -27,12 +27,12 @@ export async function changeGuest(
   const guest = model.guest(guestId);
   if (guest === undefined) return;
   const entry = model.entryOf(guestId)?.connection;
-  const connection = entry === undefined ? undefined : fleetConnectionOf(entry);
+  const connection = entry === undefined ? undefined : asFleetConnection(entry);
   // If the request fails, the document contains example values instead.
   const detail = await connection?.guestDetail(guest.cluster, guest.vmid, 'hour').catch(() => null);
   await documents.openNew(
     await unusedUri(documents),
-    changeGuestText(guest, detail?.config ?? null),
+    updateIntentText(guest, detail?.config ?? null),
     entry?.id,
   );
 }

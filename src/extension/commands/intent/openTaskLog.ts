@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import type { TaskAddress } from '../../../domain/model/taskAddress.ts';
+import type { TaskReference } from '../../../domain/model/taskReference.ts';
 import { taskPickItems } from '../../../ui/changes/taskLogText.ts';
 import type { ChangesFeature } from '../../changes/changesFeature.ts';
 import { taskAddressSchema, taskLogUri } from '../../changes/taskLogDocument.ts';
@@ -19,7 +19,7 @@ export async function openTaskLog(changes: ChangesFeature, argument: unknown): P
   await vscode.window.showTextDocument(uri, { preview: true });
 }
 
-async function pickTask(changes: ChangesFeature): Promise<TaskAddress | undefined> {
+async function pickTask(changes: ChangesFeature): Promise<TaskReference | undefined> {
   const { poller } = await changes.load();
   const items = poller.snapshots.flatMap((snapshot) =>
     taskPickItems(snapshot).map(({ label, address }) => ({

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import type { NetBoxReport } from '../../../contract/netboxReport.ts';
 import type { NetBoxSnapshot } from '../../../ui/netbox/netboxPoller.ts';
-import { hostOf, type NetBoxTarget, targetOfRow } from '../../../ui/netbox/netboxRows.ts';
+import { hostOf, type NetBoxTarget, parseRowId } from '../../../ui/netbox/netboxRows.ts';
 import { withProgressNotification } from '../../dialogs.ts';
 import type { NetBoxViews } from '../../netbox/netboxViews.ts';
 import { showQuickPick } from '../../quickPick.ts';
@@ -15,7 +15,7 @@ const targetSchema = z.object({ connectionId: z.string().min(1), subjects: z.arr
 /** The objects that a command applies to, and the differences between Proxmox and NetBox. */
 export interface SelectedReport {
   readonly snapshot: NetBoxSnapshot;
-  readonly difference: NetBoxReport;
+  readonly report: NetBoxReport;
   /** An empty list selects all objects. */
   readonly subjects: readonly string[];
 }
@@ -39,7 +39,7 @@ export async function chooseReport(
     throw new UserFacingError(
       failure ?? netboxCommandMessages.comparisonInProgress({ host: hostOf(snapshot) }),
     );
-  return { snapshot, difference: driftReport, subjects };
+  return { snapshot, report: driftReport, subjects };
 }
 
 /** Returns the target passed by a page or by rows of the view. Otherwise prompts for a server if several use NetBox. */
@@ -54,7 +54,7 @@ export async function chooseTarget(
 function targetOf(argument: unknown, selection: unknown): NetBoxTarget | null {
   const parsedTarget = targetSchema.safeParse(argument);
   if (parsedTarget.success) return parsedTarget.data;
-  const rows = rowIdsOf(argument, selection).flatMap((id) => targetOfRow(id) ?? []);
+  const rows = rowIdsOf(argument, selection).flatMap((id) => parseRowId(id) ?? []);
   const [first] = rows;
   if (first === undefined) return null;
   const serverRows = rows.filter(({ connectionId }) => connectionId === first.connectionId);

@@ -33,8 +33,8 @@ export async function compareNetBox(views: NetBoxViews, argument: unknown): Prom
 export async function updateNetBox(views: NetBoxViews, argument: unknown, selection: unknown): Promise<void> {
   const chosen = await chooseReport(views, argument, selection);
   if (chosen === undefined) return;
-  const { snapshot, difference, subjects } = chosen;
-  const pending = driftByCluster(difference, []).flatMap(({ cluster, entries }) =>
+  const { snapshot, report, subjects } = chosen;
+  const pending = driftByCluster(report, []).flatMap(({ cluster, entries }) =>
     entries.filter(
       ({ subject }) =>
         subjects.length === 0 || subjects.includes(subject) || subjects.includes(`cluster:${cluster}`),
@@ -66,15 +66,15 @@ export async function adoptInNetBox(
 ): Promise<void> {
   const chosen = await chooseReport(views, argument, selection);
   if (chosen === undefined) return;
-  const { snapshot, difference, subjects } = chosen;
-  const selected = difference.questions.filter(
+  const { snapshot, report, subjects } = chosen;
+  const selected = report.questions.filter(
     ({ subject }) => subjects.length === 0 || subjects.includes(subject),
   );
   // Add the dependencies of the selected objects, transitively, because they must be adopted too.
   const needed = new Set<string | null | undefined>(selected.map(({ name }) => name));
   for (const name of needed)
-    needed.add(difference.questions.find((possibleMatch) => possibleMatch.name === name)?.after);
-  const possibleMatches = difference.questions.filter(({ name }) => needed.has(name));
+    needed.add(report.questions.find((possibleMatch) => possibleMatch.name === name)?.after);
+  const possibleMatches = report.questions.filter(({ name }) => needed.has(name));
   const [first, ...others] = possibleMatches;
   if (first === undefined)
     throw new UserFacingError(netboxCommandMessages.nothingToAdopt({ host: hostOf(snapshot) }));
@@ -109,8 +109,8 @@ export async function adoptInNetBox(
 export async function cleanUpNetBox(views: NetBoxViews, argument: unknown): Promise<void> {
   const chosen = await chooseReport(views, argument);
   if (chosen === undefined) return;
-  const { snapshot, difference } = chosen;
-  const { gone: orphans, sweepCode } = difference;
+  const { snapshot, report } = chosen;
+  const { gone: orphans, sweepCode } = report;
   if (sweepCode === null)
     throw new UserFacingError(netboxCommandMessages.nothingToCleanUp({ host: hostOf(snapshot) }));
   const unmarked = orphans.filter(({ isMarked }) => !isMarked);

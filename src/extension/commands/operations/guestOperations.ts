@@ -5,15 +5,15 @@ import type { Guest } from '../../../contract/model/guest.ts';
 import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
 import { operationLabels } from '../../../domain/text/operationLabels.ts';
 import { formatIntentError } from '../../../ui/changes/intentErrors.ts';
-import { changeLabel } from '../../../ui/changes/planText.ts';
+import { formatGuestLabel } from '../../../ui/changes/planText.ts';
 import { haImpact, migrationDowntime } from '../../../ui/operations/haImpact.ts';
-import { missingGuest } from '../../../ui/operations/missingGuest.ts';
 import {
   type GuestRowOperation,
   inapplicableReason,
   isHaOperation,
 } from '../../../ui/operations/operationChecks.ts';
 import { operationConfirmation } from '../../../ui/operations/operationConfirmation.ts';
+import { placeholderGuest } from '../../../ui/operations/placeholderGuest.ts';
 import { sortForRun } from '../../../ui/operations/runOrder.ts';
 import type { ChangeViews } from '../../changes/changeViews.ts';
 import { showWarning } from '../../dialogs.ts';
@@ -53,7 +53,7 @@ export async function runGuestOperation(
   for (const id of guestIds) {
     // An HA resource can outlive its guest. In that case the resource row represents the guest.
     const resource = model.resource(id);
-    const guest = model.guest(id) ?? (resource === undefined ? undefined : missingGuest(resource));
+    const guest = model.guest(id) ?? (resource === undefined ? undefined : placeholderGuest(resource));
     const clusterId = model.clusterIdOf(id);
     if (guest == null || clusterId === undefined) continue;
     const rejection = inapplicableReason(operation, guest);
@@ -61,7 +61,7 @@ export async function runGuestOperation(
       rejections.push(
         operationCommandMessages.notPossibleForGuest({
           operation: operationLabels[operation].title,
-          guest: changeLabel(guest),
+          guest: formatGuestLabel(guest),
           reason: rejection,
         }),
       );
@@ -154,7 +154,9 @@ async function runOnCluster(
     steps,
     progressTitle: operationLabels[operation].progressTitle,
     targetLabel:
-      guests.length === 1 ? changeLabel(only) : operationCommandMessages.guestCount({ count: guests.length }),
+      guests.length === 1
+        ? formatGuestLabel(only)
+        : operationCommandMessages.guestCount({ count: guests.length }),
     isCancellable: guests.length > 1 || operationLabels[operation].isCancellable === true,
   };
   await startAndTrackRun(views, {

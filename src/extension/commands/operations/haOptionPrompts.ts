@@ -10,7 +10,7 @@ import {
 import type { FleetModel } from '../../../domain/fleet/fleetModel.ts';
 import { describeGroup } from '../../../domain/states/placementStates.ts';
 import { operationLabels } from '../../../domain/text/operationLabels.ts';
-import { changeLabel } from '../../../ui/changes/planText.ts';
+import { formatGuestLabel } from '../../../ui/changes/planText.ts';
 import { requestStateDescriptions, resourceFor } from '../../../ui/operations/haImpact.ts';
 import { promptForText } from '../../dialogs.ts';
 import { showQuickPick } from '../../quickPick.ts';
@@ -197,7 +197,7 @@ async function pickGroup(
 
 function targetLabel([first, ...others]: readonly [Guest, ...Guest[]]): string {
   return others.length === 0
-    ? changeLabel(first)
+    ? formatGuestLabel(first)
     : operationCommandMessages.guestCount({ count: others.length + 1 });
 }
 

@@ -5,7 +5,7 @@ import type { NodeOperation } from '../../../contract/operate/nodeOperations.ts'
 import type { FleetModel } from '../../../domain/fleet/fleetModel.ts';
 import { operationLabels } from '../../../domain/text/operationLabels.ts';
 import { formatIntentError } from '../../../ui/changes/intentErrors.ts';
-import { changeLabel } from '../../../ui/changes/planText.ts';
+import { formatGuestLabel } from '../../../ui/changes/planText.ts';
 import {
   drainLines,
   drainSteps,
@@ -216,7 +216,7 @@ async function pickGuests(
   if (undecided.length === 0) return [];
   const chosen = await showMultiQuickPick(
     undecided.map((step) => ({
-      label: changeLabel(step),
+      label: formatGuestLabel(step),
       description: plainText(step.reason ?? '', 200),
       vmid: step.vmid,
     })),

@@ -8,7 +8,7 @@ import { haGroupOperations, haRuleOperations } from '../../../contract/operate/h
 import { haStackOperations } from '../../../contract/operate/haOperations.ts';
 import { nodeOperations } from '../../../contract/operate/nodeOperations.ts';
 import { operationLabels } from '../../../domain/text/operationLabels.ts';
-import { changeLabel } from '../../../ui/changes/planText.ts';
+import { formatGuestLabel } from '../../../ui/changes/planText.ts';
 import { isHaOperation } from '../../../ui/operations/operationChecks.ts';
 import type { ChangeViews } from '../../changes/changeViews.ts';
 import { showQuickPick } from '../../quickPick.ts';
@@ -56,7 +56,7 @@ async function narrowTargets(
     const sizeBytes = guest.maxDiskBytes ?? 0;
     const description =
       sizeBytes === 0 ? '' : operationCommandMessages.diskSize({ size: formatBytes(sizeBytes) });
-    return { id, sizeBytes, label: changeLabel(guest), description };
+    return { id, sizeBytes, label: formatGuestLabel(guest), description };
   });
   const chosen = await showQuickPick(
     rows.sort((a, b) => b.sizeBytes - a.sizeBytes),

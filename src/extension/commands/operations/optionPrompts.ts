@@ -8,12 +8,12 @@ import {
   type TextOption,
   validateText,
 } from '../../../contract/operate/optionDeclarations.ts';
-import { changeLabel } from '../../../ui/changes/planText.ts';
+import { formatGuestLabel } from '../../../ui/changes/planText.ts';
 import { type OptionRow, optionRows } from '../../../ui/operations/optionRows.ts';
 import type { ActiveConnection } from '../../connections/connectionRegistry.ts';
 import { promptForText } from '../../dialogs.ts';
+import { promptForTextWithButton } from '../../inputBoxWithButton.ts';
 import { pickName, showMultiQuickPick, showQuickPick } from '../../quickPick.ts';
-import { promptForTextWithVariant } from '../../variantPrompt.ts';
 import { UserFacingError } from '../commandRegistry.ts';
 import { operationCommandMessages } from './operationCommandMessages.ts';
 
@@ -39,7 +39,7 @@ export function createOptionsPrompt(
     const initial: Readonly<Record<string, unknown>> = {
       ...defaultOptions?.(first, new Date(systemClock.now())),
     };
-    const fullTitle = `${title}: ${guests.length === 1 ? changeLabel(first) : operationCommandMessages.guestCount({ count: guests.length })}`;
+    const fullTitle = `${title}: ${guests.length === 1 ? formatGuestLabel(first) : operationCommandMessages.guestCount({ count: guests.length })}`;
     const values: Record<string, unknown> = {};
     for (const [name, option] of Object.entries(options)) {
       if (option.isOptional === true) continue;
@@ -56,7 +56,7 @@ export function createOptionsPrompt(
         const answer = await promptWithFlagButton(option, option.flagButton, context);
         if (answer === undefined) return undefined;
         values[name] = answer.text;
-        if (answer.isVariant) values[option.flagButton.flag] = true;
+        if (answer.wasButtonClicked) values[option.flagButton.flag] = true;
       } else {
         values[name] = await promptForOption(option, context);
         if (values[name] === undefined) return undefined;
@@ -70,8 +70,8 @@ function promptWithFlagButton(
   option: TextOption,
   { prompt, icon, tooltip }: FlagButton,
   { title, initial }: PromptContext,
-): ReturnType<typeof promptForTextWithVariant> {
-  return promptForTextWithVariant({
+): ReturnType<typeof promptForTextWithButton> {
+  return promptForTextWithButton({
     title,
     prompt,
     value: initial,
@@ -162,6 +162,6 @@ async function fetchChoices(
     option,
     Object.fromEntries(texts),
   );
-  if (blocker !== null) throw new UserFacingError(`${changeLabel(guest)}: ${blocker}`);
+  if (blocker !== null) throw new UserFacingError(`${formatGuestLabel(guest)}: ${blocker}`);
   return optionRows(choices);
 }

@@ -4,16 +4,16 @@ import type { Guest } from '../../../contract/model/guest.ts';
 import type { HaResource } from '../../../contract/model/placement.ts';
 import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
 import type { FleetModel } from '../../../domain/fleet/fleetModel.ts';
-import { taskAddressOf } from '../../../domain/model/taskAddress.ts';
+import { toTaskReference } from '../../../domain/model/taskReference.ts';
 import { formatIntentError } from '../../../ui/changes/intentErrors.ts';
-import { changeLabel } from '../../../ui/changes/planText.ts';
+import { formatGuestLabel } from '../../../ui/changes/planText.ts';
 import { operationConfirmation } from '../../../ui/operations/operationConfirmation.ts';
 import {
   type FailedResource,
   failedTask,
   nothingToRecoverText,
-  recoverLines,
-  recoverSteps,
+  recoveryLines,
+  recoverySteps,
 } from '../../../ui/operations/recovery.ts';
 import type { ChangeViews } from '../../changes/changeViews.ts';
 import { showModal } from '../../dialogs.ts';
@@ -54,7 +54,7 @@ export async function recoverResources(views: ChangeViews, guestIds: readonly st
   if (access === null) return;
   const { connection, cluster } = access;
   const disableSteps = resourcesInError.flatMap(({ guest, resource }) =>
-    recoverSteps(resource, guest).slice(0, 1),
+    recoverySteps(resource, guest).slice(0, 1),
   );
   await preflightSteps(access, haCommandMessages.recover(), disableSteps);
   const failed = await fetchFailureDetails(access, resourcesInError).catch((error: unknown) => {
@@ -62,18 +62,18 @@ export async function recoverResources(views: ChangeViews, guestIds: readonly st
   });
   const targetLabel =
     resourcesInError.length === 1
-      ? changeLabel(first.guest)
+      ? formatGuestLabel(first.guest)
       : operationCommandMessages.guestCount({ count: resourcesInError.length });
   const task = failed.find((resource) => resource.task !== null)?.task ?? null;
   const [recover, openLog] = [haCommandMessages.recover(), extensionMessages.openTaskLog()];
   const choice = await showModal(
     haCommandMessages.recoverQuestion({ guests: targetLabel }),
-    recoverLines(failed, model.clockOffsetMs(connection.id)).join('\n'),
+    recoveryLines(failed, model.clockOffsetMs(connection.id)).join('\n'),
     recover,
     ...(task === null ? [] : [openLog]),
   );
   if (choice === openLog && task !== null)
-    await vscode.commands.executeCommand('proxbox.intent.openTaskLog', taskAddressOf(clusterId, task.upid));
+    await vscode.commands.executeCommand('proxbox.intent.openTaskLog', toTaskReference(clusterId, task.upid));
   if (choice !== recover || !(await confirmShutdown(views, clusterId, resourcesInError))) return;
   // Check again: recovering would shut down a guest that another user fixed while the dialog was open.
   const stillInError = resourcesInError.filter(
@@ -84,7 +84,7 @@ export async function recoverResources(views: ChangeViews, guestIds: readonly st
   await startAndTrackRun(views, {
     connection,
     cluster,
-    steps: stillInError.flatMap(({ guest, resource }) => recoverSteps(resource, guest)),
+    steps: stillInError.flatMap(({ guest, resource }) => recoverySteps(resource, guest)),
     progressTitle: haCommandMessages.recovering(),
     targetLabel,
     isCancellable: resourcesInError.length > 1,
@@ -126,7 +126,7 @@ async function fetchFailureDetails(
         ? null
         : await active.intent.taskLog(cluster, task.upid).catch(() => null);
     failed.push({
-      label: changeLabel(guest),
+      label: formatGuestLabel(guest),
       node: resource.node,
       isRunning: guest.status === 'running',
       task,

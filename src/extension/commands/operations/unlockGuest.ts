@@ -1,5 +1,5 @@
 import { plainText } from '../../../base/text.ts';
-import { changeLabel } from '../../../ui/changes/planText.ts';
+import { formatGuestLabel } from '../../../ui/changes/planText.ts';
 import { lockReason } from '../../../ui/operations/lockReason.ts';
 import { showModal } from '../../dialogs.ts';
 import type { Services } from '../../services.ts';
@@ -17,10 +17,10 @@ export async function unlockGuest({ model }: Services, guestId: string): Promise
     throw new UserFacingError(operationCommandMessages.unlockNodeUnknown());
   const { lock, kind, vmid, node } = guest;
   if (lock === null)
-    throw new UserFacingError(operationCommandMessages.notLocked({ guest: changeLabel(guest) }));
+    throw new UserFacingError(operationCommandMessages.notLocked({ guest: formatGuestLabel(guest) }));
   const button = operationCommandMessages.openTerminal();
   const chosen = await showModal(
-    operationCommandMessages.locked({ guest: changeLabel(guest), lock: plainText(lock, 40) }),
+    operationCommandMessages.locked({ guest: formatGuestLabel(guest), lock: plainText(lock, 40) }),
     `${lockReason(lock)} ${operationCommandMessages.unlockAdvice()}`,
     button,
   );

@@ -6,7 +6,7 @@ import type {
   RestorePreviewRequest,
 } from '../../../contract/operate/restore.ts';
 import { operationLabels } from '../../../domain/text/operationLabels.ts';
-import { changeLabel } from '../../../ui/changes/planText.ts';
+import { formatGuestLabel } from '../../../ui/changes/planText.ts';
 import { requestGuestLabel } from '../../../ui/changes/requestGuestLabel.ts';
 import { backupTime } from '../../../ui/restore/backupItems.ts';
 import { restoreViewMessages as messages } from '../../../ui/restore/restoreViewMessages.ts';
@@ -58,14 +58,14 @@ function preview(
 export async function reviewRestore(scope: RestoreScope, backup: ListedBackup): Promise<void> {
   const { model } = scope.views.services;
   const existing = model.guest(model.guestId(scope.clusterId, backup.vmid ?? 0));
-  const existingLabel = existing?.kind === backup.kind ? changeLabel(existing) : null;
+  const existingLabel = existing?.kind === backup.kind ? formatGuestLabel(existing) : null;
   let flags = defaultRestoreFlags;
   let choices: Choices = backup.node === null ? {} : { node: backup.node };
   for (;;) {
     const previewResult = await preview(scope, backup, choices, flags);
     const choice = await pickRow(reviewRows(backup, previewResult, flags, existingLabel), {
       title: messages.reviewTitle({
-        guest: changeLabel({ ...backup, name: previewResult.name }),
+        guest: formatGuestLabel({ ...backup, name: previewResult.name }),
         time: backupTime(backup, systemClock.now()),
       }),
       placeHolder: previewResult.findings.some(isBlocking)
@@ -100,7 +100,7 @@ async function runRestore(
   const target = {
     connection: access.connection,
     cluster: access.cluster,
-    targetLabel: changeLabel({ kind: backup.kind, vmid, name }),
+    targetLabel: formatGuestLabel({ kind: backup.kind, vmid, name }),
   };
   // The guest is started in a separate run, because the VMID may belong to another guest if the restore fails.
   const start = (): Promise<void> =>
@@ -151,7 +151,7 @@ async function requestOverwrite(scope: RestoreScope, backup: ListedBackup): Prom
   const { vmid, node, storage } = previewResult;
   const { model } = views.services;
   const name = model.guest(model.guestId(scope.clusterId, vmid))?.name ?? null;
-  const title = messages.overwriteTitle({ guest: changeLabel({ kind: backup.kind, vmid, name }) });
+  const title = messages.overwriteTitle({ guest: formatGuestLabel({ kind: backup.kind, vmid, name }) });
   const reason = await promptForText({
     title,
     prompt: messages.reasonPrompt(),

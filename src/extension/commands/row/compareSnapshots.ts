@@ -3,8 +3,8 @@ import * as z from 'zod';
 import type { Guest } from '../../../contract/model/guest.ts';
 import { parseFleetId } from '../../../domain/model/fleetIds.ts';
 import { snapshotChoices } from '../../../ui/approvals/snapshotChoices.ts';
-import { changeLabel } from '../../../ui/changes/planText.ts';
-import { sideName } from '../../../ui/guest/snapshotComparison.ts';
+import { formatGuestLabel } from '../../../ui/changes/planText.ts';
+import { snapshotDisplayName } from '../../../ui/guest/snapshotComparison.ts';
 import type { ChangesFeature } from '../../changes/changesFeature.ts';
 import type { ActiveConnection } from '../../connections/connectionRegistry.ts';
 import { extensionMessages } from '../../extensionMessages.ts';
@@ -38,7 +38,7 @@ export async function compareSnapshots(
   if (guest === undefined || active === undefined)
     throw new UserFacingError(extensionMessages.guestConnectionDisabled());
   const { cluster, vmid } = guest;
-  const guestName = changeLabel(guest);
+  const guestName = formatGuestLabel(guest);
   const sides =
     snapshotName === undefined ? await pickSides(active.connection, guest, guestName) : [snapshotName, null];
   if (sides === undefined) return;
@@ -55,7 +55,7 @@ export async function compareSnapshots(
   await vscode.commands.executeCommand(
     'vscode.diff',
     ...uris,
-    `${guestName}: ${sideName(left)} ↔ ${sideName(right)}`,
+    `${guestName}: ${snapshotDisplayName(left)} ↔ ${snapshotDisplayName(right)}`,
     { preview: true },
   );
 }

@@ -1,6 +1,12 @@
 import * as vscode from 'vscode';
 import { systemClock } from '../../../base/clock.ts';
-import { clusterSummary, copyId, copyJson, copyMarkdown, copyName } from '../../../ui/tree/copyText.ts';
+import {
+  clusterSummary,
+  idForClipboard,
+  jsonForClipboard,
+  markdownForClipboard,
+  nameForClipboard,
+} from '../../../ui/tree/copyText.ts';
 import type { Services } from '../../services.ts';
 import { rowIdsOf } from '../commandRegistry.ts';
 import { editorCommandMessages } from '../editorCommandMessages.ts';
@@ -34,12 +40,12 @@ function textOf(services: Services, format: CopyFormat, rowId: string): string |
   const { model } = services;
   switch (format) {
     case 'id':
-      return copyId(model, rowId);
+      return idForClipboard(model, rowId);
     case 'name':
-      return copyName(model, rowId);
+      return nameForClipboard(model, rowId);
     case 'markdown':
-      return copyMarkdown(model, rowId, systemClock.now());
+      return markdownForClipboard(model, rowId, systemClock.now());
     case 'json':
-      return copyJson(model, rowId);
+      return jsonForClipboard(model, rowId);
   }
 }

@@ -4,7 +4,7 @@ import { toFleetError } from '../../../client/clientError.ts';
 import type { EventsFilter } from '../../../client/timelineClient.ts';
 import { fleetEventKinds } from '../../../contract/model/fleetEvent.ts';
 import { formatFleetError } from '../../../domain/text/errorText.ts';
-import { fleetConnectionOf } from '../../../ui/fleetConnectionOf.ts';
+import { asFleetConnection } from '../../../ui/asFleetConnection.ts';
 import { selectedConnections } from '../../../ui/timeline/feedSources.ts';
 import { rangeMs, type TimelineFilter, timelineFilterSchema } from '../../../ui/timeline/timelineFilter.ts';
 import { showQuickPick } from '../../quickPick.ts';
@@ -44,7 +44,7 @@ export async function exportTimeline(services: Services, argument: unknown): Pro
     fileName: `${cluster ?? connection.id}-timeline.csv`,
     read: (format) =>
       withUserFacingErrors(connection.name, () =>
-        fleetConnectionOf(connection).exportEvents(buildEventsFilter(), format),
+        asFleetConnection(connection).exportEvents(buildEventsFilter(), format),
       ),
   });
 

@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import { toFleetError } from '../../../client/clientError.ts';
 import { explainFleetError } from '../../../domain/text/errorText.ts';
-import { fleetConnectionOf } from '../../../ui/fleetConnectionOf.ts';
+import { asFleetConnection } from '../../../ui/asFleetConnection.ts';
 import type { Services } from '../../services.ts';
 import { UserFacingError } from '../commandRegistry.ts';
 import { editorCommandMessages } from '../editorCommandMessages.ts';
@@ -12,7 +12,7 @@ export async function refreshAll(services: Services): Promise<void> {
     Promise.all(
       services.model.connections.map(async (entry) => {
         try {
-          await fleetConnectionOf(entry).refresh();
+          await asFleetConnection(entry).refresh();
           return null;
         } catch (error) {
           const text = explainFleetError(toFleetError(error), { connectionName: entry.name });

@@ -6,7 +6,7 @@ export const epyc = 'AMD EPYC 7313P 16-Core Processor';
 export const xeon = 'Intel(R) Xeon(R) Silver 4314 CPU @ 2.40GHz';
 
 /** The ISO images and container templates of the demo clusters. */
-export const installFiles: readonly FileSpec[] = [
+export const installMedia: readonly FileSpec[] = [
   { content: 'iso', name: 'debian-13.1.0-amd64-netinst.iso', mib: 783 },
   { content: 'iso', name: 'ubuntu-24.04.3-live-server-amd64.iso', mib: 3154 },
   { content: 'iso', name: 'virtio-win-0.1.271.iso', mib: 693 },
@@ -19,7 +19,7 @@ export const local: StorageSpec = {
   type: 'dir',
   content: 'iso,vztmpl,backup',
   totalGib: 94,
-  files: installFiles,
+  files: installMedia,
   configuration: { path: '/var/lib/vz' },
 };
 export const localZfs: StorageSpec = {

@@ -111,7 +111,7 @@ export class HaStack implements HaHost {
   /** Removes the daemons and watchdogs of a node that lost power. */
   onNodeLost(node: SimNode): void {
     this.#daemons.delete(node.name);
-    this.watchdogs.drop(node.name);
+    this.watchdogs.removeForNode(node.name);
   }
 
   /** Stops a node's daemons as in a clean shutdown. */

@@ -193,7 +193,7 @@ export class NodeEnvironment implements HaEnvironment {
     this.#writableStore.groups.clear();
   }
 
-  takeQueue(): string[] {
+  takeQueuedCommands(): string[] {
     return this.#host.queue.splice(0);
   }
 

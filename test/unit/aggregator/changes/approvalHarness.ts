@@ -52,7 +52,7 @@ export class ApprovalHarness {
       settings: () => Promise.resolve(this.settings),
       hasAnyPermission: () => Promise.resolve(this.areKeysValid),
       clock: this.clock,
-      renewClock,
+      syncClock: renewClock,
       logger: nullLogger,
       owner,
     });

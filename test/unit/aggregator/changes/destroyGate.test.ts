@@ -125,8 +125,8 @@ describe('the ability to destroy a guest', () => {
   it('is passed on only by the client and its endpoint selection', () => {
     for (const file of forwardingFiles) assert.ok(filesWith(destroySymbol).includes(file), file);
     // Any other route to a destroy would have to name this type or the HTTP method.
-    assert.deepEqual(filesWith(/\bPve(Destroyer|Endpoint)\b/), [
-      'aggregator/changes/intentCluster.ts',
+    assert.deepEqual(filesWith(/\bPve(DeleteClient|Endpoint)\b/), [
+      'aggregator/changes/clusterAccess.ts',
       'aggregator/changes/irreversible/destroyLxc.ts',
       'aggregator/changes/irreversible/destroyQemu.ts',
       'aggregator/collect/endpointSet.ts',
@@ -141,7 +141,7 @@ describe('the ability to destroy a guest', () => {
   it('is detected in another module, however it is imported', () => {
     for (const text of [
       `readers[0]?.endpoints[sendDestroy]('/nodes/pve1/qemu/100')`,
-      `const { [sendDestroy]: away } = clusters[0].destroyer; away('/x')`,
+      `const { [sendDestroy]: away } = clusters[0].deleteClient; away('/x')`,
       `import { sendDestroy as other } from '../pve/pveClient.ts'`,
     ])
       assert.match(text, destroySymbol);
@@ -159,7 +159,7 @@ describe('the ability to destroy a guest', () => {
       'aggregator/changes/irreversible/sendOverwrite.ts',
       'aggregator/changes/irreversible/sendRollback.ts',
     ]);
-    assert.deepEqual(filesWith(/(?<!readonly )\bdestroyer\b(?!:)/), [
+    assert.deepEqual(filesWith(/(?<!readonly )\bdeleteClient\b(?!:)/), [
       'aggregator/changes/approvals/actions/destroyGuest.ts',
       'aggregator/changes/irreversible/destroyLxc.ts',
       'aggregator/changes/irreversible/destroyQemu.ts',

@@ -160,7 +160,7 @@ export function createReader(
     reader,
   }));
   const endpointSet = new EndpointSet(slots, clock);
-  return new PveClusterReader({ key, addresses, endpoints: endpointSet, clock, callDeadlineMs: 5_000 });
+  return new PveClusterReader({ key, addresses, endpoints: endpointSet, clock, requestTimeoutMs: 5_000 });
 }
 
 /** A cluster collector whose rounds the test runs manually. */

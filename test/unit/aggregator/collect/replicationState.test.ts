@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { lateReplication } from '../../../../src/aggregator/collect/replicationState.ts';
+import { detectReplicationDelay } from '../../../../src/aggregator/collect/replicationState.ts';
 import { readReplicationStates } from '../../../../src/pve/clusterRecords.ts';
 
 /** A Monday. */
@@ -56,6 +56,6 @@ describe('late replication jobs', () => {
       const [state] =
         readReplicationStates([{ id: '101-0', guest: 101, target: 'pve2', fail_count: 0, ...fields }]) ?? [];
       assert.ok(state);
-      assert.equal(lateReplication(state, nowS * 1000)?.problem ?? null, expected);
+      assert.equal(detectReplicationDelay(state, nowS * 1000)?.problem ?? null, expected);
     });
 });

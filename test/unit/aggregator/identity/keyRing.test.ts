@@ -1,9 +1,5 @@
 import assert from 'node:assert/strict';
-import {
-  digestOf,
-  type GeneratedKey,
-  generateApiKey,
-} from '../../../../src/aggregator/identity/keyFormat.ts';
+import { type GeneratedKey, generateApiKey, hashKey } from '../../../../src/aggregator/identity/keyFormat.ts';
 import type { StoredKey } from '../../../../src/aggregator/identity/keyRepository.ts';
 import { KeyRing } from '../../../../src/aggregator/identity/keyRing.ts';
 import { nullLogger } from '../../../../src/base/logger.ts';
@@ -16,7 +12,7 @@ function storedOf({ id, key }: GeneratedKey): StoredKey {
     label: null,
     permissions: ['view'],
     clusters: null,
-    digest: digestOf(key),
+    digest: hashKey(key),
     createdAtMs: 0,
     createdBy: 'root',
     rotatedAtMs: null,

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { sweepCodeOf } from '../../../../src/aggregator/netbox/orphanConfirmation.ts';
+import { computeSweepCode } from '../../../../src/aggregator/netbox/orphanConfirmation.ts';
 import { netboxChangeMessages } from '../../../../src/netbox/netboxChangeMessages.ts';
 import {
   nicWith,
@@ -73,11 +73,11 @@ describeOnNetBox('ownership per field', (use, isReal) => {
     await netbox.change(addresses, Number(plain(primary)), { description: 'In the firewall' });
     await update(netbox, fleetOf(), { sweep: 'mark' });
     const preview = async () => (await update(netbox, fleetOf(), { isDryRun: true })).plan.orphans;
-    const code = sweepCodeOf(await preview());
+    const code = computeSweepCode(await preview());
     const parent = { parent_object_type: 'virtualization.virtualmachine', parent_object_id: id };
     await netbox.put(paths.services, { ...parent, name: 'ssh', protocol: 'tcp', ports: [22] });
     const orphans = await preview();
-    assert.notEqual(sweepCodeOf(orphans), code);
+    assert.notEqual(computeSweepCode(orphans), code);
     assert.deepEqual(
       orphans[0]?.deletion.deletedObjects.map((text) => text.replace(/ \(TCP.*/i, '')),
       [

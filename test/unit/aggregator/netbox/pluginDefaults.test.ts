@@ -101,7 +101,7 @@ describe("the plugin's global settings", () => {
     const { plan } = await update(netbox, fleet);
     assert.deepEqual([plan.changes, plan.problems], [[], []]);
     assert.match(
-      plan.remarks.map(({ text }) => text).join(),
+      plan.notes.map(({ text }) => text).join(),
       messagePattern(netboxFindingMessages.settingsUnreadable, { reason: 'No permission.' }),
     );
   });

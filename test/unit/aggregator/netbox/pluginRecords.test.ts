@@ -210,6 +210,6 @@ for (const [target, start] of placesWithPlugin())
       const { plan, outcome } = await update(netbox, withRecords());
       assert.deepEqual(outcome?.failed, []);
       assert.deepEqual(await netbox.all(`${pluginPath}/proxmox-clusters/`), []);
-      assert.ok(plan.remarks.some(({ code }) => code === netboxFindingMessages.noPluginEndpoint.code));
+      assert.ok(plan.notes.some(({ code }) => code === netboxFindingMessages.noPluginEndpoint.code));
     });
   });

@@ -206,7 +206,7 @@ for (const [target, start] of placesWithPlugin())
         const all = [...names, 'added'];
         const { plan, outcome } = await update(netbox, fleetWith(blocks, all));
         assert.deepEqual(
-          [plan.problems, outcome?.failed, plan.remarks.map(({ label }) => label)],
+          [plan.problems, outcome?.failed, plan.notes.map(({ label }) => label)],
           [[], [], ['pinned']],
         );
         assert.deepEqual(await placements(), [
@@ -260,7 +260,7 @@ for (const [target, start] of placesWithPlugin())
 
     it('report unsupported settings only once they are changed', async () => {
       const reported = async (): Promise<unknown[]> =>
-        (await update(netbox, registeredFleet({}), { isDryRun: true })).plan.remarks.map(
+        (await update(netbox, registeredFleet({}), { isDryRun: true })).plan.notes.map(
           ({ params }) => params.name,
         );
       assert.deepEqual(await reported(), []);

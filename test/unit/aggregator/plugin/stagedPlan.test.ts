@@ -43,7 +43,7 @@ const plan: NetBoxPlan = {
   possibleMatches: [],
   orphans: [],
   problems: [],
-  remarks: [],
+  notes: [],
   ids: new Map(),
   unchangedCount: 0,
 };

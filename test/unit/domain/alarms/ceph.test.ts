@@ -119,7 +119,7 @@ describe('Ceph alarms', () => {
     const risks = async () => {
       await fixture.clock.advance(3_000);
       return [
-        fixture.kinds().filter((kind) => kind === 'cephNoRedundancy'),
+        fixture.kinds().filter((kind) => kind === 'cephNoRedundancy' || kind === 'noSpare'),
         model.failureTolerance(clusterId)?.cause,
       ];
     };

@@ -3,7 +3,7 @@ import { formatVoteCounts } from '../../../../src/domain/states/quorumStates.ts'
 import { labelMessages } from '../../../../src/domain/text/labelMessages.ts';
 import { applyConfirmation } from '../../../../src/ui/changes/applyConfirmation.ts';
 import { changeTextMessages } from '../../../../src/ui/changes/changeTextMessages.ts';
-import { IntentRejectedError } from '../../../../src/ui/changes/intentPort.ts';
+import { IntentRejectedError } from '../../../../src/ui/changes/intentApi.ts';
 import { runStateMessages } from '../../../../src/ui/changes/runStateMessages.ts';
 import { applyBlockerMessages } from '../../../../src/ui/plans/applyBlockerMessages.ts';
 import { planPageMessages } from '../../../../src/ui/plans/planPageMessages.ts';

@@ -2,7 +2,11 @@ import assert from 'node:assert/strict';
 import { parse } from 'yaml';
 import { intentDocumentSchema } from '../../../../src/contract/intent/intentDocument.ts';
 import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
-import { changeGuestText, newIntentDefaults, newIntentText } from '../../../../src/ui/documents/newIntent.ts';
+import {
+  newIntentDefaults,
+  newIntentText,
+  updateIntentText,
+} from '../../../../src/ui/documents/newIntent.ts';
 import { parseIntent } from '../../../../src/ui/documents/parseIntent.ts';
 import { buildCluster, buildGuest, buildNode } from '../../../support/fleetBuilders.ts';
 import { openModel } from '../support.ts';
@@ -67,7 +71,7 @@ describe('a new intent document', () => {
 
 describe('a document that updates a guest', () => {
   it("lists the guest's disks with their current sizes", () => {
-    const text = changeGuestText(buildGuest(101), {
+    const text = updateIntentText(buildGuest(101), {
       cores: '4',
       scsi10: 'ceph:vm-101-disk-1,size=2T',
       scsi2: 'ceph:vm-101-disk-0,size=32G',
@@ -89,6 +93,6 @@ describe('a document that updates a guest', () => {
   });
 
   it('has an example disk if the configuration could not be loaded', () => {
-    assert.match(changeGuestText(buildGuest(101), null), /# {3}- \{ key: scsi0, size_gib: 64 \}/);
+    assert.match(updateIntentText(buildGuest(101), null), /# {3}- \{ key: scsi0, size_gib: 64 \}/);
   });
 });

@@ -13,7 +13,11 @@ const verdict = (overrides: object, op: 'create' | 'update' | 'delete' = 'update
 
 describe('the diff of a change', () => {
   it('shows the changed keys, followed by the HA consequences as comments', () => {
-    const { now, after, title } = planDiff(
+    const {
+      before: now,
+      after,
+      title,
+    } = planDiff(
       verdict({
         changes: [
           { key: 'memory', before: '512', after: '1024' },
@@ -35,7 +39,10 @@ describe('the diff of a change', () => {
   });
 
   it('notes that a new guest does not exist yet and that a deletion needs approval', () => {
-    assert.match(planDiff(verdict({}, 'create'), 'lab').now, messagePattern(planPageMessages.diffNewGuest));
+    assert.match(
+      planDiff(verdict({}, 'create'), 'lab').before,
+      messagePattern(planPageMessages.diffNewGuest),
+    );
     assert.match(planDiff(verdict({}, 'delete'), 'lab').after, messagePattern(planPageMessages.diffDeletion));
   });
 

@@ -44,7 +44,7 @@ describe('the page of a run that created an approval request', () => {
         run: async (command, argument) => void commands.push([command, argument]),
         copy: async () => undefined,
       },
-      { document: () => null, port: () => port },
+      { document: () => null, getIntentPort: () => port },
       {
         snapshot: () => snapshot,
         onDidChange: changed.event,

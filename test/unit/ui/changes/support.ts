@@ -2,7 +2,7 @@ import type { IntentOp } from '../../../../src/contract/intent/diff.ts';
 import { type PlanReply, planReplySchema } from '../../../../src/contract/intent/plan.ts';
 import { type IntentRun, runSchema } from '../../../../src/contract/intent/run.ts';
 import { FleetModel } from '../../../../src/domain/fleet/fleetModel.ts';
-import type { ApplyRequest, IntentPort, RunHandlers } from '../../../../src/ui/changes/intentPort.ts';
+import type { ApplyRequest, IntentApi, RunHandlers } from '../../../../src/ui/changes/intentApi.ts';
 import { IntentSession } from '../../../../src/ui/plans/intentSession.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 import {
@@ -108,7 +108,7 @@ export function buildRun(statuses: readonly string[], overrides: object = {}): I
 }
 
 /** An in-memory server that returns the configured replies and records its requests. */
-export class FakePort implements IntentPort {
+export class FakePort implements IntentApi {
   planReply: PlanReply | Error = buildPlan();
   applyReply: IntentRun | Error = buildRun(['queued', 'queued', 'queued']);
   knownRun: IntentRun | null | Error = null;

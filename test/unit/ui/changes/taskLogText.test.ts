@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { approvalRequestSchema } from '../../../../src/contract/intent/approvalRequest.ts';
 import { runSchema } from '../../../../src/contract/intent/run.ts';
 import { taskLogSchema, upidSchema } from '../../../../src/contract/intent/taskLog.ts';
-import { taskAddressOf } from '../../../../src/domain/model/taskAddress.ts';
+import { toTaskReference } from '../../../../src/domain/model/taskReference.ts';
 import { destroyRequestMessages } from '../../../../src/ui/changes/destroyRequestMessages.ts';
 import { rollbackRequestMessages } from '../../../../src/ui/changes/rollbackRequestMessages.ts';
 import { runStateMessages } from '../../../../src/ui/changes/runStateMessages.ts';
@@ -95,12 +95,12 @@ describe('the log of a task', () => {
   });
 
   it('is addressed by its cluster, whatever characters the key contains', () => {
-    assert.deepEqual(taskAddressOf('cluster:main.site/a.b', 'UPID:x'), {
+    assert.deepEqual(toTaskReference('cluster:main.site/a.b', 'UPID:x'), {
       connectionId: 'main',
       cluster: 'site/a.b',
       upid: 'UPID:x',
     });
-    assert.equal(taskAddressOf('guest:main.lab/105', 'UPID:x'), null);
+    assert.equal(toTaskReference('guest:main.lab/105', 'UPID:x'), null);
   });
 
   it("is chosen from a run's running task, or else its latest", () => {

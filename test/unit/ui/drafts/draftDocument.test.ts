@@ -1,12 +1,13 @@
 import assert from 'node:assert/strict';
 import type { DocumentGuest } from '../../../../src/contract/intent/intentDocument.ts';
 import { parseIntent } from '../../../../src/ui/documents/parseIntent.ts';
-import { draftText, savedText } from '../../../../src/ui/drafts/draftDocument.ts';
+import { draftText, draftTextForSaving } from '../../../../src/ui/drafts/draftDocument.ts';
 import { creationEntry, defaultsFor } from '../../../../src/ui/drafts/newGuest.ts';
 
 describe('the document of a guided flow', () => {
   const update = { op: 'update', kind: 'qemu', vmid: 101 } as const;
-  const save = (guest: DocumentGuest) => savedText({ version: 1, cluster: 'lab', guests: [guest] }, false);
+  const save = (guest: DocumentGuest) =>
+    draftTextForSaving({ version: 1, cluster: 'lab', guests: [guest] }, false);
   const parse = (text: string | null) => parseIntent(text ?? '', 'yaml').document;
 
   it('keeps names and notes that look like YAML as text', () => {

@@ -67,9 +67,9 @@ describe('the header of the guest page', () => {
   it('says once that the cluster is read-only, and keeps the reasons in tooltips', async () => {
     const content = await open({ isWritable: false });
     assert.equal(pageText(content).split(commonMessages.readOnly()).length, 2);
-    for (const { disabledReason, isReasonShown } of content.buttons)
+    for (const { disabledReason, isReasonShownElsewhere } of content.buttons)
       assert.deepEqual(
-        [disabledReason, isReasonShown],
+        [disabledReason, isReasonShownElsewhere],
         [availabilityMessages.clusterReadOnly({ cluster: 'prod' }), true],
       );
     assert.doesNotMatch(pageText(await open()), messagePattern(commonMessages.readOnly));

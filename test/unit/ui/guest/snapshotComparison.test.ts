@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { sideText } from '../../../../src/ui/guest/snapshotComparison.ts';
+import { formatConfigForDiff } from '../../../../src/ui/guest/snapshotComparison.ts';
 
 describe('a configuration in the snapshot diff', () => {
   it('is sorted by key and omits snapshot metadata', () => {
@@ -11,12 +11,15 @@ describe('a configuration in the snapshot diff', () => {
       digest: 'x',
       memory: '512',
     };
-    assert.equal(sideText(config), 'memory: 512\nnet2: a\nnet10: b\n');
-    assert.equal(sideText({ memory: '512', net2: 'a', net10: 'b', digest: 'y' }), sideText(config));
+    assert.equal(formatConfigForDiff(config), 'memory: 512\nnet2: a\nnet10: b\n');
+    assert.equal(
+      formatConfigForDiff({ memory: '512', net2: 'a', net10: 'b', digest: 'y' }),
+      formatConfigForDiff(config),
+    );
   });
 
   it('keeps the lines of a description and replaces invisible control characters', () => {
-    assert.equal(sideText({ description: 'one\ntwo\n' }), 'description: one\n  two\n');
-    assert.equal(sideText({ name: 'web\u202e1' }), 'name: web\ufffd1\n');
+    assert.equal(formatConfigForDiff({ description: 'one\ntwo\n' }), 'description: one\n  two\n');
+    assert.equal(formatConfigForDiff({ name: 'web\u202e1' }), 'name: web\ufffd1\n');
   });
 });

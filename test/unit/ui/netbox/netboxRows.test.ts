@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { NetBoxSnapshot } from '../../../../src/ui/netbox/netboxPoller.ts';
-import { netboxRows, targetOfRow } from '../../../../src/ui/netbox/netboxRows.ts';
+import { netboxRows, parseRowId } from '../../../../src/ui/netbox/netboxRows.ts';
 import { netboxViewMessages } from '../../../../src/ui/netbox/netboxViewMessages.ts';
 import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
@@ -53,11 +53,11 @@ describe('the rows of the NetBox view', () => {
     const { id, children } = rowsOf({ driftReport: differenceOfAllKinds });
     const prod = children.find(({ label }) => label === 'prod') ?? assert.fail();
     assert.deepEqual(
-      [id, prod.id, ...prod.children.map((row) => row.id)].map((each) => targetOfRow(each)?.subject),
+      [id, prod.id, ...prod.children.map((row) => row.id)].map((each) => parseRowId(each)?.subject),
       [undefined, 'cluster:prod', 'vm:prod/105', 'vm:prod/106', 'vm:prod/107', 'gone/8'],
     );
-    assert.equal(targetOfRow(prod.children.at(-1)?.id ?? '')?.connectionId, 'api');
-    assert.equal(targetOfRow('guest/api/105'), null);
+    assert.equal(parseRowId(prod.children.at(-1)?.id ?? '')?.connectionId, 'api');
+    assert.equal(parseRowId('guest/api/105'), null);
   });
 
   it('show NetBox as in sync only after a complete and successful comparison', () => {

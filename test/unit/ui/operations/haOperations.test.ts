@@ -19,8 +19,8 @@ import { operationConfirmation } from '../../../../src/ui/operations/operationCo
 import {
   failedTask,
   nothingToRecoverText,
-  recoverLines,
-  recoverSteps,
+  recoveryLines,
+  recoverySteps,
 } from '../../../../src/ui/operations/recovery.ts';
 import {
   buildFleet,
@@ -202,7 +202,7 @@ describe('recovery from the HA error state', () => {
       read_at: null,
       left_out: 'none',
     } as const;
-    const lines = recoverLines(
+    const lines = recoveryLines(
       [{ ...failed, log: { ...log, lines: ['looking', '', 'TASK ERROR: no such disk'] } }],
       0,
     );
@@ -214,7 +214,7 @@ describe('recovery from the HA error state', () => {
     assert.equal(lines[0], `${inError} ${cause}`);
     assert.equal(lines[1], '    looking');
     assert.equal(lines.at(-1), haImpactMessages.recoveryShutdownSingle());
-    const several = recoverLines(
+    const several = recoveryLines(
       [
         { ...failed, log: null },
         { ...failed, task: null, log: null },
@@ -237,7 +237,7 @@ describe('recovery from the HA error state', () => {
     assert.equal(failedTask([{ ...task, startS: 1 }, ended, task])?.startS, task.startS);
     assert.equal(failedTask([ended]), null);
     const states = (requestState: string) =>
-      recoverSteps({ requestState }, { vmid: 101, name: null }).map(({ options }) => options?.state);
+      recoverySteps({ requestState }, { vmid: 101, name: null }).map(({ options }) => options?.state);
     assert.deepEqual(states('started'), ['disabled', 'started']);
     assert.deepEqual(states('stopped'), ['disabled', 'stopped']);
   });

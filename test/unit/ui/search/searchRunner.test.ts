@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { type SearchResult, searchInSteps } from '../../../../src/ui/search/search.ts';
+import { type SearchResult, searchIncrementally } from '../../../../src/ui/search/search.ts';
 import { SearchRunner } from '../../../../src/ui/search/searchRunner.ts';
 import { builtAtMs, joinFleets } from '../../../support/fleetBuilders.ts';
 import { buildGuestFleet } from '../../../support/guestFleet.ts';
@@ -12,7 +12,9 @@ describe('a search of a large fleet', () => {
     const runner = new SearchRunner(clock);
     const totals: number[] = [];
     const start = (query: string): void =>
-      runner.start(searchInSteps(model, query, builtAtMs), ({ total }: SearchResult) => totals.push(total));
+      runner.start(searchIncrementally(model, query, builtAtMs), ({ total }: SearchResult) =>
+        totals.push(total),
+      );
     start('is:guest');
     start('is:stopped');
     assert.equal(runner.isRunning, true);

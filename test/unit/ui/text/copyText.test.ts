@@ -10,10 +10,10 @@ import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
 import { editorCommandLink, escapeMarkdown } from '../../../../src/ui/text/markdown.ts';
 import {
   clusterSummary,
-  copyId,
-  copyJson,
-  copyMarkdown,
-  copyName,
+  idForClipboard,
+  jsonForClipboard,
+  markdownForClipboard,
+  nameForClipboard,
 } from '../../../../src/ui/tree/copyText.ts';
 import { treeTooltipMessages } from '../../../../src/ui/tree/treeTooltipMessages.ts';
 import {
@@ -43,21 +43,21 @@ describe('the copy commands', () => {
         resources: [buildResource(105, { name: 'db\nrm -rf ~\n\u001b[2J\u202e' })],
       },
     });
-    const name = copyName(hostile.model, 'ha:demo.prod/vm:105') ?? '';
+    const name = nameForClipboard(hostile.model, 'ha:demo.prod/vm:105') ?? '';
     assert.doesNotMatch(name, /[\p{Cc}\p{Cf}]/u);
     assert.match(name, /^db\ufffdrm/);
   });
 
   it("copy the id and name of a row's object", () => {
-    assert.equal(copyId(model, 'ha:demo.prod/vm:105'), 'prod/vm:105');
-    assert.equal(copyId(model, 'cluster:demo.prod'), 'prod');
-    assert.equal(copyName(model, 'ha:demo.prod/vm:105'), 'db_[x]');
-    assert.equal(copyId(model, 'cat:demo.prod/nodes'), null);
-    assert.equal(copyJson(model, 'connection:demo'), null);
+    assert.equal(idForClipboard(model, 'ha:demo.prod/vm:105'), 'prod/vm:105');
+    assert.equal(idForClipboard(model, 'cluster:demo.prod'), 'prod');
+    assert.equal(nameForClipboard(model, 'ha:demo.prod/vm:105'), 'db_[x]');
+    assert.equal(idForClipboard(model, 'cat:demo.prod/nodes'), null);
+    assert.equal(jsonForClipboard(model, 'connection:demo'), null);
   });
 
   it('copy the state, explanation, next step and update time of an object', () => {
-    const text = copyMarkdown(model, 'ha:demo.prod/vm:105', builtAtMs) ?? '';
+    const text = markdownForClipboard(model, 'ha:demo.prod/vm:105', builtAtMs) ?? '';
     assertStartsWith(text, `**vm:105 db\\_\\[x\\]** (prod/pve2): ${haResourceStateMessages.error()}\n`);
     assertIncludes(
       text,
@@ -82,11 +82,11 @@ describe('the copy commands', () => {
       `- prod/vm:105: ${haResourceStateMessages.error()}`,
     ])
       assert.ok(text.includes(line), `${line} is missing in\n${text}`);
-    assert.equal(copyMarkdown(model, 'cluster:demo.prod', builtAtMs), text);
+    assert.equal(markdownForClipboard(model, 'cluster:demo.prod', builtAtMs), text);
   });
 
   it('copy the record as JSON', () => {
-    assert.equal(JSON.parse(copyJson(model, 'ha:demo.prod/vm:105') ?? '{}').sid, 'vm:105');
+    assert.equal(JSON.parse(jsonForClipboard(model, 'ha:demo.prod/vm:105') ?? '{}').sid, 'vm:105');
   });
 });
 

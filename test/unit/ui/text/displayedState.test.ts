@@ -32,7 +32,7 @@ import { displayedStateMessages } from '../../../../src/ui/text/displayedStateMe
 import { downGuestMessages } from '../../../../src/ui/text/downGuestMessages.ts';
 import { escapeCopiedMarkdown, escapeMarkdown } from '../../../../src/ui/text/markdown.ts';
 import { quorumLossMessages } from '../../../../src/ui/text/quorumLossMessages.ts';
-import { clusterSummary, copyId, copyMarkdown } from '../../../../src/ui/tree/copyText.ts';
+import { clusterSummary, idForClipboard, markdownForClipboard } from '../../../../src/ui/tree/copyText.ts';
 import { createFleetTree } from '../../../../src/ui/tree/fleetTree.ts';
 import { emptyFilter } from '../../../../src/ui/tree/treeFilter.ts';
 import { categoryId } from '../../../../src/ui/tree/treeIds.ts';
@@ -96,10 +96,10 @@ function assertListedAsProblem(
     { row: tone, category: tone, emptySearch: tone, problemSearch: tone },
   );
   assertIncludes(rowTooltip(model, id, tree.row(id), builtAtMs).markdown, escapeMarkdown(label));
-  assertIncludes(copyMarkdown(model, id, builtAtMs) ?? '', escapeCopiedMarkdown(label));
+  assertIncludes(markdownForClipboard(model, id, builtAtMs) ?? '', escapeCopiedMarkdown(label));
   assertIncludes(
     clusterSummary(model, clusterId, builtAtMs) ?? '',
-    `${copyId(model, id)}: ${escapeCopiedMarkdown(label)}`,
+    `${idForClipboard(model, id)}: ${escapeCopiedMarkdown(label)}`,
   );
   tree.filter = { ...emptyFilter, problemsOnly: true };
   assert.deepEqual(tree.children(categoryId(clusterId, category)), [id]);

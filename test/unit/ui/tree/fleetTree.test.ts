@@ -5,10 +5,10 @@ import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
 import type { StateView } from '../../../../src/contract/stateView.ts';
 import { alarmMessages } from '../../../../src/domain/alarms/alarmMessages.ts';
 import { connectivityAlarmMessages } from '../../../../src/domain/alarms/connectivityAlarmMessages.ts';
+import { dataProtectionAlarmMessages } from '../../../../src/domain/alarms/dataProtectionAlarmMessages.ts';
 import { nodeAlarmMessages } from '../../../../src/domain/alarms/nodeAlarmMessages.ts';
 import { quorumAlarmMessages } from '../../../../src/domain/alarms/quorumAlarmMessages.ts';
 import { recoveryMessages } from '../../../../src/domain/alarms/recoveryMessages.ts';
-import { dataProtectionAlarmMessages } from '../../../../src/domain/alarms/dataProtectionAlarmMessages.ts';
 import type { ModelConnection } from '../../../../src/domain/fleet/fleetModel.ts';
 import { failureStateMessages } from '../../../../src/domain/states/failureStateMessages.ts';
 import { failureToleranceMessages } from '../../../../src/domain/states/failureToleranceMessages.ts';
@@ -524,7 +524,7 @@ describe('clusters tree', () => {
     const more = tree.children(node).at(-1) ?? '';
     assert.equal(tree.row(more)?.label, treeMessages.moreRows({ count: 200 }));
     assert.equal(tree.parent(more), node);
-    tree.include('guest:demo.prod/2199');
+    tree.pinRow('guest:demo.prod/2199');
     assert.ok(tree.children(node).includes('guest:demo.prod/2199'));
   });
 

@@ -5,7 +5,7 @@ import { haResourceStateMessages } from '../../../../src/domain/states/haResourc
 import { rollUpCategory } from '../../../../src/domain/states/rollUpCategory.ts';
 import { haFieldMessages } from '../../../../src/ui/haStatus/haFieldMessages.ts';
 import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
-import { copyJson } from '../../../../src/ui/tree/copyText.ts';
+import { jsonForClipboard } from '../../../../src/ui/tree/copyText.ts';
 import { createFleetTree } from '../../../../src/ui/tree/fleetTree.ts';
 import { type GuestGrouping, guestGroupings } from '../../../../src/ui/tree/guestGrouping.ts';
 import { emptyFilter } from '../../../../src/ui/tree/treeFilter.ts';
@@ -83,7 +83,7 @@ describe('a guest with HA in the tree', () => {
     assert.ok(!tree.children(branch).includes(last));
     const changedIds: (string | null)[] = [];
     tree.onDidChange(({ rows }) => changedIds.push(...rows));
-    tree.include(last);
+    tree.pinRow(last);
     assert.deepEqual(changedIds, [branch]);
     assert.equal(tree.children(branch).indexOf(last), 999);
     assert.equal(more()?.label, moreRows);
@@ -104,7 +104,7 @@ describe('a guest with HA in the tree', () => {
       `${treeTooltipMessages.pool()}: web`,
     ])
       assertIncludes(markdown, `- ${line}`);
-    const copied = JSON.parse(copyJson(model, withHa) ?? '');
+    const copied = JSON.parse(jsonForClipboard(model, withHa) ?? '');
     assert.deepEqual([copied.sid, copied.guest.pool], ['vm:101', 'web']);
   });
 

@@ -8,8 +8,8 @@ import { readDeletionSideEffects } from '../deletionSideEffects.ts';
 import { replacementReason } from '../guestReplacement.ts';
 import { approvedActionMessages } from './approvedActionMessages.ts';
 import { type ActionResult, type GuardedAction, unknownResult } from './guardedAction.ts';
+import { readRemainingDisks } from './leftoverDisks.ts';
 import { checkRemainingVolumes } from './remainingVolumes.ts';
-import { readRemainingDisks } from './unremovedDisks.ts';
 
 /** The guarded action that deletes a guest. */
 

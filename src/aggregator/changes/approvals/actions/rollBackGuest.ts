@@ -10,7 +10,7 @@ import { readSnapshots } from '../../probe/guestSnapshots.ts';
 import { hasGenerationId, replacementReason } from '../guestReplacement.ts';
 import { approvedActionMessages } from './approvedActionMessages.ts';
 import { type ActionResult, type GuardedAction, unknownResult } from './guardedAction.ts';
-import { findLatestOnlyDisk } from './latestOnlyDisks.ts';
+import { findDiskBlockingRollback } from './rollbackRestrictions.ts';
 import { settingChanges } from './settingChanges.ts';
 import { notRunningText, restartWarnings, startFailurePattern } from './startAfterRollback.ts';
 
@@ -67,7 +67,7 @@ export const rollBackGuest: GuardedAction = {
         message: approvedActionMessages.snapshotIncomplete({ ...params, state: found.snapstate }),
       };
     const newer = snapshots.filter(({ snaptime }) => (snaptime ?? 0) > (found.snaptime ?? 0));
-    const blockingDisk = newer.length === 0 ? null : await findLatestOnlyDisk(subject, api);
+    const blockingDisk = newer.length === 0 ? null : await findDiskBlockingRollback(subject, api);
     if (blockingDisk !== null)
       return {
         code: 'snapshot_not_newest',

@@ -13,7 +13,7 @@ import type { TaskSuccess } from './guardedAction.ts';
 /** How long to wait for a start task to appear, in seconds. HA needs several rounds. A running task is always awaited. */
 const startTimeoutS = 180;
 
-const startTasks = ['qmstart', 'vzstart', 'hastart'];
+const startTaskTypes = ['qmstart', 'vzstart', 'hastart'];
 
 /** Errors of a rollback that completed but could not start the guest. */
 export const startFailurePattern = /^(?:(?:CT|VM) \d+ already running|cluster not ready - no quorum)/;
@@ -34,10 +34,10 @@ export async function restartWarnings(
     const { status, qmpstatus, ha } = await readGuestStatus(api, guest.node, guest.type, guest.vmid);
     const state = status === 'running' ? (qmpstatus ?? status) : status;
     if (state === 'running') return [];
-    const failed = await findFailedHaTask(api, guest, startTasks, success);
+    const failed = await findFailedHaTask(api, guest, startTaskTypes, success);
     // HA retries automatically.
     if (!hasTimedOut && (failed === null || ha === null || ha.managed === true)) return null;
-    if (failed === null && (await listRunningTasks(api, { ...guest, types: startTasks })).length > 0)
+    if (failed === null && (await listRunningTasks(api, { ...guest, types: startTaskTypes })).length > 0)
       return null;
     return [notRunningText(record, state), ...(failed === null ? [] : [failed.message])];
   } catch (error) {

@@ -36,7 +36,10 @@ const resourceOperation = {
  * Returns whether the node's LRM has finished a round since `first` was read. After the HA manager drops a resource,
  * the LRM may still execute its last command for one more round.
  */
-function hasLrmReleased({ ha, node, isNodeDown }: HaResourceSubject, first: HaResourceSubject): boolean {
+function hasLrmReleasedResource(
+  { ha, node, isNodeDown }: HaResourceSubject,
+  first: HaResourceSubject,
+): boolean {
   const lastRoundTime = ha.lrmTimes.get(node) ?? null;
   return (
     isNodeDown ||
@@ -107,7 +110,7 @@ export const removeFromHa: Operation<HaResourceSubject, HaResourceOperationOptio
   // While HA is disarmed, the resource's status row is not removed.
   isInDesiredState: ({ entry, haState, ha }) =>
     entry === null && (haState === null || disarmStateOf(ha) !== null),
-  isSettled: hasLrmReleased,
+  isSettled: hasLrmReleasedResource,
   blocker: () => null,
   call: ({ sid }) => ({ deletePath: `/cluster/ha/resources/${sid}` }),
 };
@@ -120,7 +123,7 @@ export const setHaState: Operation<HaResourceSubject, HaResourceOperationOptions
   findFailure: (resource, { state }, api, sent) =>
     // Disabling clears the error state only in the manager's next round, so `error` is not a failure here.
     state === 'disabled' ? null : findHaFailure(resource, resource.haState, api, sent),
-  isSettled: (resource, first, { state }) => state !== 'ignored' || hasLrmReleased(resource, first),
+  isSettled: (resource, first, { state }) => state !== 'ignored' || hasLrmReleasedResource(resource, first),
   isInDesiredState: (resource, { state }, api) =>
     resource.entry !== null &&
     requestedStateOf(resource.entry) === state &&

@@ -6,7 +6,7 @@ import type { ClusterApi } from '../../clusterAccess.ts';
 import { readPastNodeTime } from '../../clusterTime.ts';
 import { haSid } from '../../preflight/haConsequences.ts';
 import { readGuestConfig } from '../../probe/clusterProbe.ts';
-import { findFailedHaTask, startTasks } from '../../tasks/haTasks.ts';
+import { findFailedHaTask, startTaskTypes } from '../../tasks/haTasks.ts';
 import { listRecentTasks, listRunningTasks } from '../../tasks/listTasks.ts';
 import { applicabilityBlocker, guestOperation } from '../guestOperation.ts';
 import { guestStepMessages } from '../guestStepMessages.ts';
@@ -145,7 +145,7 @@ export const reboot = guestOperation(declarations.reboot, {
   async findFailure(guest, _options, api, sent) {
     const haState = await readHaState(guest, api);
     if (haState !== null) return findHaFailure(guest, haState, api, sent);
-    return isStopped(guest) ? findFailedHaTask(api, guest, startTasks, sent) : null;
+    return isStopped(guest) ? findFailedHaTask(api, guest, startTaskTypes, sent) : null;
   },
 });
 

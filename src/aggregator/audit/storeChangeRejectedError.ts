@@ -1,2 +1,2 @@
 /** A rejected change to the store. Its message is shown to the user and recorded in the journal. */
-export class ChangeRejectedError extends Error {}
+export class StoreChangeRejectedError extends Error {}

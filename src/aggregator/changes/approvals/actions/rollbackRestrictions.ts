@@ -15,13 +15,13 @@ const storageRow = z.object({
 });
 
 /** Storage types that support a rollback only to the latest snapshot. */
-const latestOnlyTypes: ReadonlySet<string | null> = new Set(['zfspool', 'zfs', 'lvm']);
+const latestSnapshotOnlyTypes: ReadonlySet<string | null> = new Set(['zfspool', 'zfs', 'lvm']);
 
 /**
  * Returns the first disk of a snapshot that cannot be rolled back past a newer snapshot. Returns `null` if there is
  * none or the check fails, which is safe because Proxmox also checks before it changes anything.
  */
-export async function findLatestOnlyDisk(
+export async function findDiskBlockingRollback(
   { kind, node, vmid, target }: ActionSubject,
   api: ClusterApi,
 ): Promise<GuestVolume | null> {
@@ -29,10 +29,10 @@ export async function findLatestOnlyDisk(
   try {
     const [snapshotConfig, storages] = await Promise.all([api.get(config), api.get('/storage')]);
     const { rows } = parsePveRows(storageRow, Array.isArray(storages) ? storages : []);
-    const latestOnly = rows.filter(
-      (row) => latestOnlyTypes.has(row.type) || row['snapshot-as-volume-chain'] === true,
+    const restrictedStorages = rows.filter(
+      (row) => latestSnapshotOnlyTypes.has(row.type) || row['snapshot-as-volume-chain'] === true,
     );
-    const names = new Set(latestOnly.map(({ storage }) => storage));
+    const names = new Set(restrictedStorages.map(({ storage }) => storage));
     return (
       volumesOf(kind, redactedConfig(snapshotConfig) ?? {}).find((candidate) =>
         names.has(storageOf(candidate)),

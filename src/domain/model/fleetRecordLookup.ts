@@ -9,7 +9,7 @@ import type { HaGroup, HaResource, HaRule } from '../../contract/model/placement
 import type { ClusterStorage } from '../../contract/model/storage.ts';
 import type { FleetSource } from '../store/fleetSource.ts';
 import { parseFleetId, type RecordKind, toFleetId } from './fleetIds.ts';
-import { listOfKind } from './indexedFields.ts';
+import { listNameByKind } from './indexedFields.ts';
 
 /** Looks up the records of all connections by fleet id. */
 
@@ -45,7 +45,7 @@ export interface OpenConnection {
  * Provides the records of all connections by fleet id, which includes the connection. The records stay in their
  * stores and are not copied.
  */
-export class ConnectedRecords {
+export class FleetRecordLookup {
   protected readonly openConnections = new Map<string, OpenConnection>();
   /** A cache by fleet id, because parsing an id is several times slower than this lookup. */
   protected readonly byId = new Map<string, FleetRecord>();
@@ -117,7 +117,7 @@ export class ConnectedRecords {
     const cached = this.byId.get(id);
     if (cached !== undefined) return cached;
     const parsed = parseFleetId(id);
-    const list = parsed === null ? undefined : listOfKind[parsed.kind];
+    const list = parsed === null ? undefined : listNameByKind[parsed.kind];
     if (parsed === null || list === undefined) return undefined;
     return this.openConnections
       .get(parsed.connectionId)

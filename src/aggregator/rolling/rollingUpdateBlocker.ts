@@ -7,7 +7,7 @@ import { currentStep, parseRunState } from './rollingState.ts';
  * Blocks rebooting or shutting down a node while a rolling update works on another one, because both could be down at
  * once. A paused run blocks nothing, so that the user can handle an emergency.
  */
-export function otherNodeBlocker(store: Pick<RollingStore, 'list'>): ConflictBlocker {
+export function createRollingUpdateBlocker(store: Pick<RollingStore, 'list'>): ConflictBlocker {
   return async (cluster, { verb, node }) => {
     if (verb !== 'reboot_node' && verb !== 'shut_down_node') return null;
     const [run] = await store.list({ clusters: null, cluster, isActive: true, limit: 1 });

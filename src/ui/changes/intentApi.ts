@@ -8,7 +8,7 @@ import type { OperateStep } from '../../contract/operate/operateRoutes.ts';
  * The server API for planning and applying changes. Its promises reject with errors whose messages can be shown to
  * the user.
  */
-export interface IntentPort {
+export interface IntentApi {
   plan(cluster: string, diffs: readonly IntentDiff[]): Promise<PlanReply>;
   /** Starts a run for a plan. Idempotent for the same `run_uuid`. */
   apply(cluster: string, request: ApplyRequest): Promise<IntentRun>;
@@ -25,7 +25,7 @@ export interface ApplyRequest {
 }
 
 /** The server API for plans and for operations on guests, nodes and HA. */
-export interface OperatePort extends IntentPort {
+export interface OperationsApi extends IntentApi {
   /** Starts a run. Idempotent for the same `run_uuid`. */
   operate(cluster: string, request: OperateRequest): Promise<IntentRun>;
 }

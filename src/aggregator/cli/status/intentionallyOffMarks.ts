@@ -12,7 +12,7 @@ import { statusMessages } from './statusMessages.ts';
  * Adds the "intentionally off" marks from the database to the configuration of each cluster. If the database cannot be
  * read, the marked nodes and storages raise alarms, which errs on the safe side.
  */
-export async function withStoredMarks({
+export async function withIntentionallyOffMarks({
   store,
   clusters,
 }: ResolvedConfig): Promise<readonly ResolvedCluster[]> {

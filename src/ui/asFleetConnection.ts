@@ -1,7 +1,7 @@
 import type { FleetConnection } from '../client/connection.ts';
-import type { ModelConnection } from '../domain/model/connectedRecords.ts';
+import type { ModelConnection } from '../domain/model/fleetRecordLookup.ts';
 
 /** Casts a model's connection to `FleetConnection`, the only kind that the extension adds to its model. */
-export function fleetConnectionOf({ connection }: ModelConnection): FleetConnection {
+export function asFleetConnection({ connection }: ModelConnection): FleetConnection {
   return connection as FleetConnection;
 }

@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import { setInputBoxText } from './dialogs.ts';
 
 /** An input box with an extra button that submits the text for an alternative action. */
-export interface VariantPrompt {
+export interface InputBoxWithButtonOptions {
   readonly title: string;
   readonly prompt: string;
   readonly value: string;
@@ -15,9 +15,9 @@ export interface VariantPrompt {
  * Prompts for text. Resolves to the trimmed text and whether it was submitted with the button rather than Enter, or to
  * `undefined` if the user cancels.
  */
-export function promptForTextWithVariant(
-  options: VariantPrompt,
-): Promise<{ readonly text: string; readonly isVariant: boolean } | undefined> {
+export function promptForTextWithButton(
+  options: InputBoxWithButtonOptions,
+): Promise<{ readonly text: string; readonly wasButtonClicked: boolean } | undefined> {
   const box = vscode.window.createInputBox();
   setInputBoxText(box, options);
   box.value = options.value;
@@ -29,9 +29,9 @@ export function promptForTextWithVariant(
     return problem === null;
   };
   return new Promise((resolve) => {
-    const accept = (isVariant: boolean): void => {
+    const accept = (wasButtonClicked: boolean): void => {
       if (!validate()) return;
-      resolve({ text: box.value.trim(), isVariant });
+      resolve({ text: box.value.trim(), wasButtonClicked });
       box.hide();
     };
     box.onDidChangeValue(validate);

@@ -271,7 +271,7 @@ for (const [target, start] of places())
       ]);
       const codes = [netboxFindingMessages.nameTaken.code, netboxFindingMessages.nameTruncated.code];
       assert.deepEqual(
-        plan.remarks.map(({ code }) => code).filter((code) => codes.includes(code)),
+        plan.notes.map(({ code }) => code).filter((code) => codes.includes(code)),
         codes,
       );
       assert.deepEqual((await update(netbox, fleet)).plan.changes, []);

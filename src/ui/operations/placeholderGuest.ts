@@ -2,7 +2,7 @@ import type { Guest } from '../../contract/model/guest.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
 
 /** Returns a placeholder guest for an HA resource whose guest no longer exists; `null` if the resource has no VMID. */
-export function missingGuest({ cluster, kind, vmid, name }: HaResource): Guest | null {
+export function placeholderGuest({ cluster, kind, vmid, name }: HaResource): Guest | null {
   return vmid === null
     ? null
     : {

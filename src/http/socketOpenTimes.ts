@@ -1,7 +1,7 @@
 import type { buildConnector } from 'undici';
 
 /** Tracks when sockets were opened, to find out whether a failed request was sent on a reused connection. */
-export class SocketAges {
+export class SocketOpenTimes {
   /** For each socket error, when the socket was opened (`performance.now()`). */
   readonly #openedMs = new WeakMap<Error, number>();
 

@@ -7,7 +7,7 @@ import type { ClusterFacts } from './clusterFacts.ts';
  *
  * @param zfsCacheBytes the size of the node's ZFS cache, if it is known.
  */
-export function liveNode(
+export function toPlacementNode(
   facts: ClusterFacts,
   name: string,
   zfsCacheBytes: number | null = null,

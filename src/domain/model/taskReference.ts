@@ -1,7 +1,7 @@
 import { parseFleetId } from './fleetIds.ts';
 
 /** Identifies a Proxmox task and the connection through which it is read. */
-export interface TaskAddress {
+export interface TaskReference {
   readonly connectionId: string;
   /** The key of its cluster. */
   readonly cluster: string;
@@ -9,7 +9,7 @@ export interface TaskAddress {
 }
 
 /** Returns the address of a task in a cluster; `null` if `clusterId` is not the fleet id of a cluster. */
-export function taskAddressOf(clusterId: string, upid: string): TaskAddress | null {
+export function toTaskReference(clusterId: string, upid: string): TaskReference | null {
   const { connectionId, kind, recordId } = parseFleetId(clusterId) ?? {};
   return connectionId === undefined || kind !== 'cluster' || recordId === undefined
     ? null

@@ -5,9 +5,9 @@ import path from 'node:path';
  * Creates a folder and its parents. Node's recursive `mkdir` loops forever if the parent exists but the folder cannot
  * be created, as in /proc.
  */
-export function makeFolder(folder: string): void {
+export function ensureDirectory(folder: string): void {
   if (existsSync(folder)) return;
-  makeFolder(path.dirname(folder));
+  ensureDirectory(path.dirname(folder));
   try {
     mkdirSync(folder, { mode: 0o700 });
   } catch (error) {

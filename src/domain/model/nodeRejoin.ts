@@ -1,5 +1,5 @@
 /** A node that has just rebooted or rejoined its cluster. */
-export interface NodeReturn {
+export interface NodeRejoin {
   /** Epoch milliseconds on the local clock. */
   readonly atMs: number;
   /** The fleet ids of the guests that were running before the outage. */
@@ -10,6 +10,6 @@ export interface NodeReturn {
 export const startupGraceMs = 2 * 60_000;
 
 /** Whether a node has returned so recently that its services may not have reported yet. */
-export function isStarting(returned: NodeReturn | undefined, nowMs: number): boolean {
-  return returned !== undefined && Math.abs(nowMs - returned.atMs) < startupGraceMs;
+export function isStarting(rejoin: NodeRejoin | undefined, nowMs: number): boolean {
+  return rejoin !== undefined && Math.abs(nowMs - rejoin.atMs) < startupGraceMs;
 }

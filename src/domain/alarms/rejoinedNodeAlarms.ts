@@ -1,5 +1,5 @@
 import { formatNameList } from '../../base/format.ts';
-import { isStarting } from '../model/nodeReturn.ts';
+import { isStarting } from '../model/nodeRejoin.ts';
 import { unexpectedStopReason } from '../states/guestStates.ts';
 import { isRecoverable, shouldBeRunning } from '../states/haResourceStates.ts';
 import { nameText } from '../text/labels.ts';
@@ -19,11 +19,11 @@ const staleStatusMs = 60_000;
  * Returns an alarm for each node that is back while its guests are not. It covers the time until they run or get an
  * alarm of their own.
  */
-export function returnedNodeAlarms(input: AlarmContext): Alarm[] {
+export function rejoinedNodeAlarms(input: AlarmContext): Alarm[] {
   const { source, entry } = input;
   return [...source.index(entry.id).ids.node].flatMap((id) => {
-    const [node, returned] = [source.node(id), source.recentRejoin(id)];
-    if (node === undefined || returned === undefined || source.nodeShutdown(id) !== undefined) return [];
+    const [node, rejoin] = [source.node(id), source.recentRejoin(id)];
+    if (node === undefined || rejoin === undefined || source.nodeShutdown(id) !== undefined) return [];
     const guests = toAlarmGuests(source, guestsAwaitingStart(input, id));
     const count = guests.length;
     if (count === 0) return [];
@@ -38,7 +38,7 @@ export function returnedNodeAlarms(input: AlarmContext): Alarm[] {
       recordId: id,
       subject: nameText(node.name),
       condition: messages.backOnline,
-      sinceMs: returned.atMs,
+      sinceMs: rejoin.atMs,
       impact: alarmMessages.guestsDown.message({ count }),
       explanation: messages.backOnlineExplanation({ count, names }),
       nextStep: messages.backOnlineNextStep(),
@@ -53,17 +53,17 @@ export function returnedNodeAlarms(input: AlarmContext): Alarm[] {
  * no alarm of their own yet.
  */
 export function guestsAwaitingStart({ source, entry, nowMs }: AlarmContext, nodeId: string): string[] {
-  const returned = source.recentRejoin(nodeId);
-  if (returned === undefined) return [];
-  return [...returned.affectedGuests].filter((id) => {
+  const rejoin = source.recentRejoin(nodeId);
+  if (rejoin === undefined) return [];
+  return [...rejoin.affectedGuests].filter((id) => {
     const guest = source.guest(id);
     if (guest?.status !== 'stopped' && guest?.status !== 'unknown') return false;
     // It has run and stopped again since the return.
-    if ((source.transitionOf(id)?.sinceMs ?? 0) > returned.atMs + staleStatusMs) return false;
+    if ((source.transitionOf(id)?.sinceMs ?? 0) > rejoin.atMs + staleStatusMs) return false;
     const resourceId = source.resourceIdOf(id) ?? '';
     const resource = source.resource(resourceId);
     if (resource === undefined) return unexpectedStopReason(guest, entry.record) === null;
-    const isInProgress = isStarting(returned, nowMs) || source.health(resourceId)?.state.tone === 'busy';
+    const isInProgress = isStarting(rejoin, nowMs) || source.health(resourceId)?.state.tone === 'busy';
     return isInProgress && (shouldBeRunning(resource) || isRecoverable(resource));
   });
 }
