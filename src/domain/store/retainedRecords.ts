@@ -45,7 +45,9 @@ export class RetainedRecords {
     const removed: string[] = [];
     for (const [id, list] of members) {
       const section = cluster.sections[sectionByList[list]];
-      if (section.state === 'failed' && section.readAtMs === null) continue;
+      // A slow list arrives after the first poll has been published. Groups and rules may never be requested.
+      const isPending = section.state === 'never' && list !== 'groups' && list !== 'rules';
+      if (isPending || (section.state === 'failed' && section.readAtMs === null)) continue;
       members.delete(id);
       removed.push(id);
     }

@@ -115,6 +115,17 @@ describe('fleet store', () => {
     assert.equal(store.idsOf('prod', 'guests').size, 0);
   });
 
+  it('keeps guests while the restarted server is still loading their list', () => {
+    const store = restarted();
+    const cluster = buildCluster('prod');
+    const pending = { state: 'never', readAtMs: null, error: null, droppedRows: 0 } as const;
+    const loading = { ...cluster, sections: { ...cluster.sections, resources: pending } };
+    store.applyDelta(buildDelta(1, { clusters: [loading] }, [], { epoch: 'second' }), builtAtMs);
+    assert.equal(store.idsOf('prod', 'guests').size, 3);
+    store.applyDelta(buildDelta(2, { clusters: [cluster] }, [], { epoch: 'second' }), builtAtMs);
+    assert.equal(store.idsOf('prod', 'guests').size, 0);
+  });
+
   it('drops a cluster that the restarted server does not have', () => {
     const store = known();
     store.applySnapshot(buildSnapshot({ clusters: [unread('lab')] }, { epoch: 'second', seq: 0 }), builtAtMs);
