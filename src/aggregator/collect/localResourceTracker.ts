@@ -168,8 +168,8 @@ export class LocalResourceTracker implements Disposable {
   }
 
   /**
-   * Reads what a prediction about these guests needs, if it is missing or stale. Resolves when all was attempted or the
-   * timeout expires. Responses that arrive later are still cached.
+   * Reads what a prediction about these guests needs, if it is missing or stale. Resolves when every read has succeeded
+   * or failed, or when the timeout expires. Responses that arrive later are still cached.
    */
   async ensure(vmids: Iterable<number>, timeoutMs: number): Promise<void> {
     const guests = [...vmids];

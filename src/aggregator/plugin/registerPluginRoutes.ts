@@ -88,7 +88,7 @@ export function registerPluginRoutes(
     encrypted_credentials_verified: (await endpoints.canDecryptAll()) && (await netbox.canDecrypt()),
   }));
 
-  for (const route of [pluginRoutes.setUpStatus, pluginRoutes.repairSetUp])
+  for (const route of [pluginRoutes.setupStatus, pluginRoutes.repairSetup])
     registrar.route(route, async () => {
       const error = await plugin.checkNetBox();
       return {

@@ -5,7 +5,7 @@ import type { SharedAcknowledgement } from '../../contract/model/acknowledgement
 /** Acknowledgements are part of every client's snapshot of a cluster, so their size per cluster is limited. */
 export const acknowledgementLimits = { alarms: 200, guests: 20_000 } as const;
 
-/** Returns the newest acknowledgements that fit the limits. Both lists are oldest first. */
+/** Returns the newest acknowledgements that fit the limits. The input and the result are sorted oldest first. */
 export function trimToLimits(all: readonly SharedAcknowledgement[]): readonly SharedAcknowledgement[] {
   const newest = all.slice(-acknowledgementLimits.alarms);
   let guests = newest.reduce((sum, entry) => sum + entry.guests.length, 0);

@@ -56,7 +56,7 @@ const nodePower: Requirements = { quorum: 'never', ignoredLocks: 'any' };
 
 const requirementsByOperation: Readonly<Partial<Record<OperationName, Requirements>>> = {
   add_to_ha: { ...haConfiguration, needsHa: 'always' },
-  // Whether the error state blocks it depends on the requested state.
+  // `isBlockedByHaError` is not set, because a resource in the HA error state can still be set to `disabled`.
   set_ha_state: { ...haConfiguration, needsHa: 'always' },
   change_ha_resource: { ...haConfiguration, isBlockedByHaError: true },
   migrate_with_ha: haMove,

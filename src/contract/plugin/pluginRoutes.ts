@@ -110,7 +110,7 @@ export const pluginRoutes = {
       encrypted_credentials_verified: z.boolean(),
     }),
   }),
-  setUpStatus: route({
+  setupStatus: route({
     method: 'GET',
     path: '/extras/bootstrap-status',
     ...pluginRouteDefaults,
@@ -119,7 +119,7 @@ export const pluginRoutes = {
     query: anyQuery,
     reply: setupStatusSchema,
   }),
-  repairSetUp: route({
+  repairSetup: route({
     method: 'POST',
     path: '/extras/custom-fields/reconcile',
     ...pluginRouteDefaults,
@@ -132,7 +132,7 @@ export const pluginRoutes = {
     method: 'PUT',
     path: '/intent/tag-pending-deletion',
     ...pluginRouteDefaults,
-    summary: 'Files an approval request for a deletion that was requested in NetBox, which tags the guest',
+    summary: 'Creates an approval request for a deletion requested in NetBox, and tags the guest',
     params: noParams,
     query: anyQuery,
     body: pendingDeletionSchema,
@@ -142,7 +142,7 @@ export const pluginRoutes = {
     method: 'PUT',
     path: '/intent/untag-pending-deletion',
     ...pluginRouteDefaults,
-    summary: 'Withdraws that approval request, which removes the tag',
+    summary: "Withdraws the guest's deletion request and removes its pending-deletion tag",
     params: noParams,
     query: anyQuery,
     body: pendingDeletionSchema,

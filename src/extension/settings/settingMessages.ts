@@ -8,7 +8,7 @@ export const settingMessages = defineMessages('setting', {
   invalidClusterName: 'Use at most 63 letters, digits, dots, hyphens and underscores',
   invalidPath: 'Enter a path such as /netbox',
   duplicateClusterNames: 'Cluster names must be unique',
-  duplicateClusterName: 'The name "{name}" is already used by another cluster of this connection',
+  duplicateClusterName: 'Another cluster in this connection is already named "{name}"',
   duplicateId: 'The ID "{id}" is already used by another connection',
   pinRequiresHttps:
     'A pinned certificate requires "useHttps". Without it, the certificate is not checked and the key is sent unencrypted',

@@ -23,8 +23,9 @@ const maxGraceMs = 60 * minuteMs;
 /** A job stays active for this long after its final run was due, so that a missed run is reported in any time zone. */
 const finalRunMarginMs = 48 * 60 * minuteMs;
 
-/** How many of a node's latest tasks are searched for a job's last run, and how many older ones that started on schedule. */
+/** The number of a node's most recent tasks to search for a job's last run. */
 export const maxSearchedRuns = 50;
+/** The number of older tasks to search as well. Only tasks that started at the job's scheduled time are included. */
 const maxOlderRuns = 30;
 
 /** The guest fields by which backup jobs select guests. */
@@ -96,9 +97,9 @@ export function possibleRuns(
 }
 
 /**
- * Returns the jobs that may have started a task, or none if its log has not been read. Proxmox omits the job's ID from
- * the log, so the storage and the selection identify it. The start time identifies a job that was edited since, and a
- * task that ended before it logged its command.
+ * Returns the jobs that may have started a task, or none if its log has not been read. Only some Proxmox versions log
+ * the job's ID. Without the ID, the storage and the selection identify the job. Falls back to the start time if the job
+ * was edited after the task ran, or if the task ended before it logged its command.
  */
 export function jobsOfRun(
   run: BackupRun,

@@ -23,7 +23,10 @@ export function toStageResult(outcome: WriteOutcome, warnings: readonly string[]
   };
 }
 
-/** Whether the whole stage failed, as opposed to a few objects that NetBox always rejects. */
+/**
+ * Returns whether the stage failed as a whole: nothing was written, and each failure is a permission error or concerns
+ * a kind of object for which no NetBox ID is known. A few rejected objects do not fail the stage.
+ */
 function hasFailed({ written, failed, ids }: WriteOutcome): boolean {
   const existingKinds = new Set([...ids.keys()].map((key) => key.slice(0, key.indexOf(':'))));
   return (
@@ -48,7 +51,10 @@ function possibleMatchText({ key, label, origin }: PossibleMatch): string {
   return syncStageMessages.possibleMatch({ label, name: nameOfKey(key), origin });
 }
 
-/** Formats a plan's problems, possible matches and remarks for the selected clusters. `null` selects shared objects. */
+/**
+ * Formats a plan's problems, possible matches and notes for the selected clusters. `includesCluster` is called with
+ * `null` for objects that belong to no cluster.
+ */
 export function formatPlanWarnings(
   plan: NetBoxPlan,
   includesCluster: (cluster: string | null) => boolean = () => true,

@@ -74,7 +74,7 @@ export const guestOperationMessages = defineMessages('guestOperation', {
   cloneOneAtATime: 'Only one guest can be cloned at a time because each clone needs its own name.',
   cloned: 'Cloned as {name}.',
 
-  moveDiskProgress: 'Moving a disk of',
+  moveDiskProgress: 'Moving disk for',
   diskOption: 'Disk to move.',
   diskStorageOption: 'Target storage.',
   keepOriginalOption:
