@@ -31,8 +31,9 @@ const unknownCell = (reason: string | null): GridCell => mutedCell(commonMessage
 
 /** Returns the cell of a guest that the server has not reported details for. */
 function missingCell(response: unknown): GridCell {
-  return response === undefined
-    ? mutedCell(messages.pending(), null)
+  if (response === undefined) return mutedCell(messages.pending(), null);
+  return response === null
+    ? unknownCell(messages.detailsNotLoaded())
     : mutedCell(messages.notLoadedCell(), messages.detailsNotLoaded());
 }
 
