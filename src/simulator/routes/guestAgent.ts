@@ -1,4 +1,5 @@
 import { PveError } from '../pveError.ts';
+import { hasAgent } from '../world/guestLifecycle.ts';
 import type { SimGuest } from '../world/model.ts';
 import { parseOptions } from '../world/propertyString.ts';
 import { get, guestFromPath, type Route, reply } from './route.ts';
@@ -20,8 +21,7 @@ export const guestAgentRoutes: readonly Route[] = [
         `Method 'GET /nodes/${parameters.node}/qemu/${parameters.vmid}/agent/${parameters.command}' not implemented`,
       );
     const guest = guestFromPath(context);
-    if (!/^1|enabled=1/.test(guest.config.get('agent') ?? ''))
-      throw new PveError(500, 'No QEMU guest agent configured\n');
+    if (!hasAgent(guest)) throw new PveError(500, 'No QEMU guest agent configured\n');
     if (guest.startedAtMs === null) throw new PveError(500, `VM ${guest.vmid} is not running\n`);
     return reply({ result: handler(guest, view.cluster.name) });
   }),

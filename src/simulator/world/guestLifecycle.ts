@@ -3,6 +3,7 @@ import { refreshDerivedFields } from './guestConfig.ts';
 import type { GuestType } from './guestType.ts';
 import type { SimCluster, SimGuest } from './model.ts';
 import { moveGuest } from './model.ts';
+import { parseOptions } from './propertyString.ts';
 import { hashText, type Random } from './random.ts';
 
 /** Adds, configures and removes simulated guests. */
@@ -110,4 +111,9 @@ export function uuidOf(vmid: number, label: string): string {
 
 function uuidFrom(hex: string): string {
   return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-4${hex.slice(13, 16)}-a${hex.slice(17, 20)}-${hex.slice(20, 32)}`;
+}
+
+/** Whether the guest agent is enabled in a VM's configuration. */
+export function hasAgent({ config }: SimGuest): boolean {
+  return parseOptions(config.get('agent') ?? '', 'enabled').get('enabled') === '1';
 }

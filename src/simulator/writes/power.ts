@@ -2,6 +2,7 @@ import { flag, integer, type Rules, text } from '../parameters.ts';
 import { PveError, parameterError } from '../pveError.ts';
 import { guestFromPath } from '../routes/route.ts';
 import { startFailureStatus, startGuest, stopGuest } from '../world/guestJobs.ts';
+import { hasAgent } from '../world/guestLifecycle.ts';
 import type { GuestType } from '../world/guestType.ts';
 import { isManaged } from '../world/ha/isManaged.ts';
 import { missingBridge } from '../world/migration.ts';
@@ -239,8 +240,8 @@ function shutDown(context: WriteContext, guest: SimGuest, action: 'shutdown' | '
 }
 
 /** Whether a VM reacts to a shutdown request, through its agent or ACPI. */
-function handlesShutdown({ config }: SimGuest): boolean {
-  return config.get('acpi') !== '0' || /(?:^|,)(?:enabled=)?1(?:,|$)/.test(config.get('agent') ?? '');
+function handlesShutdown(guest: SimGuest): boolean {
+  return guest.config.get('acpi') !== '0' || hasAgent(guest);
 }
 
 function startPowerTask(
