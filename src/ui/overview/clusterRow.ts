@@ -9,6 +9,7 @@ import { cpuText, freeCapacityText, ratioOf, type Usage } from '../../domain/fle
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
+import { allClearState } from '../alarms/noAlarmsLine.ts';
 import { menuTags } from '../operations/hiddenOperations.ts';
 import { linkTo } from '../pages/blocks.ts';
 import { memoryTone, usageBar, usageTone } from '../pages/usageSpans.ts';
@@ -100,7 +101,7 @@ function clusterCells(
   const isStale = context.staleReason === 'stale' || context.staleReason === 'neverLoaded';
   const runningAction: PageAction = { kind: 'input', name: guestInputs.all, value: id };
   return {
-    cluster: { line: [healthIcon(stats), ' ', linkTo(id, stats.name)], key: 0 },
+    cluster: { line: [healthIcon(model, stats), ' ', linkTo(id, stats.name)], key: 0 },
     nodes: nodesCell(model, stats),
     votes: { ...verdictCell(votesVerdict(stats)), key: isStale ? null : record.quorum.votes },
     tolerance: verdictCell(tolerance, { kind: 'whatIf', id }),
@@ -132,8 +133,11 @@ export function healthTone({ state, context }: ClusterStats): Tone {
   return context.staleReason === null ? 'ok' : 'unknown';
 }
 
-function healthIcon(stats: ClusterStats): Span {
+function healthIcon(model: FleetModel, stats: ClusterStats): Span {
   const tone = healthTone(stats);
+  const allClear = tone === 'ok' ? allClearState(model, stats.entry.id, []) : null;
+  if (allClear?.tone === 'unknown')
+    return { icon: toneIcons.unknown, tone: 'unknown', label: allClear.label };
   const label = tone === 'ok' ? messages.healthy() : `${toneLabels[tone]}: ${stats.state.explanation}`;
   return { icon: toneIcons[tone], tone, label };
 }

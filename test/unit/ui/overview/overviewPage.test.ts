@@ -59,6 +59,17 @@ function openOverview(...sites: readonly FleetRecords[]) {
 const stale: ClusterOverrides = { freshness: { lastSuccessMs: builtAtMs - 600_000 }, ceph: buildCeph() };
 
 describe('the Overview', () => {
+  it('does not mark a cluster as healthy if its server does not report storage health', () => {
+    const iconTone = (fleet: boolean) => {
+      const fixture = openModel({ c0: buildFleet() });
+      onlyConnection(fixture).capabilities = { version: '0.0.27', fleet, ha: true };
+      const lists = openListPage(openOverviewPage, fixture).lists();
+      const icon = lists.find(({ caption }) => caption === messages.clusters())?.rows[0]?.cells[0]?.[0];
+      return typeof icon === 'object' && 'icon' in icon ? icon.tone : undefined;
+    };
+    assert.deepEqual([iconTone(true), iconTone(false)], ['ok', 'unknown']);
+  });
+
   it('shows the figures of each cluster and their totals', () => {
     const failing = buildSite('b', { nodeCount: 5, guestCount: 20, hasOfflineNode: true, cpuRatio: 0.6 });
     const template = buildGuest(900, { cluster: 'a', template: true, status: 'stopped' });
@@ -236,7 +247,10 @@ describe('the Overview', () => {
     const view = openOverview(buildSite('a', { guestCount: 9 }), buildSite('b', { guestCount: 12 }));
     const monitor = new PredictionMonitor(view.model, view.clock);
     await view.clock.advance(10_000);
-    assert.deepEqual(view.column(messages.tolerance()), [commonMessages.yes(), messages.yesForHaGuests()]);
+    assert.deepEqual(view.column(messages.tolerance()), [
+      commonMessages.yes(),
+      clusterLabelMessages.yesForHaGuests(),
+    ]);
     monitor.dispose();
   });
 
