@@ -29,7 +29,7 @@ export function sparkline(values: readonly (number | null)[]): TemplateResult {
 }
 
 /**
- * Renders one square per object. Each tone has its own shape and fill, so that they can be told apart without color.
+ * Renders one square per object. Each tone has its own shape and fill, so tones are distinguishable without color.
  */
 export function statusMarkers(list: readonly StatusMarker[], label: string): TemplateResult {
   return html`<span class="squares" role="img" aria-label=${label}>${list.map(

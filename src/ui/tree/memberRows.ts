@@ -83,7 +83,7 @@ function rowTone({ tone, code }: StateView): Tone {
   return tone === 'neutral' && runningCodes.has(code) ? 'ok' : tone;
 }
 
-/** Shortens the state of a guest on an offline node, because only about two words fit next to a guest's name. */
+/** Shortens the state of a guest on an offline node, so that it fits next to the guest's name. */
 function outageFact(model: FleetModel, guestId: string, state: StateView): RowFact {
   const { code, label } = state;
   if (code === downGuestMessages.nodeOffline.code)
