@@ -24,7 +24,6 @@ export const clusterPageMessages = defineMessages('clusterPage', {
   toleratesFailure: 'Tolerates a node failure',
   toleratesAnotherFailure: 'Tolerates another node failure',
   anyOnlineNode: 'Any single node',
-  haGuestsOnly: 'Yes (HA guests)',
   exceptUnmanaged: 'Excludes {count} non-HA {count:guest|guests}',
   toleranceScope:
     'This check covers quorum, HA guests and Ceph. Guests that are not managed by HA will stay down if their node fails.',

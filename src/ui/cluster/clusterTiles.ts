@@ -141,7 +141,8 @@ function toleranceTile(model: FleetModel, { entry, context }: ClusterView): Tile
     };
   const { tone, badge, explanation } = tolerance;
   if (tone === 'ok') {
-    const value = countUnprotected(model, entry.id) === 0 ? commonMessages.yes() : messages.haGuestsOnly();
+    const value =
+      countUnprotected(model, entry.id) === 0 ? commonMessages.yes() : clusterLabelMessages.yesForHaGuests();
     return { label, value, detail: toleranceScope(model, entry.id) };
   }
   const action = { kind: 'input', name: tabInput, value: 'ha' } as const;

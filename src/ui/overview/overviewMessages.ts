@@ -78,7 +78,6 @@ export const overviewMessages = defineMessages('overview', {
   voteCounts: '{votes}/{expected}',
   checking: 'Checking…',
   probably: 'Probably',
-  yesForHaGuests: 'Yes (HA guests)',
   noBecauseQuorum: 'No (quorum)',
   noBecauseCeph: 'No (Ceph)',
   noBecauseGuests: 'No (guests)',

@@ -79,7 +79,7 @@ export function toleranceVerdict(model: FleetModel, { entry, context }: ClusterS
   const isForHaGuests =
     code === failureToleranceMessages.tolerated.code && model.index(entry.id).guestCounts.notManaged > 0;
   const toleranceLabel = cause === undefined ? toleranceLabels.get(code) : causeLabels[cause];
-  const label = isForHaGuests ? messages.yesForHaGuests() : toleranceLabel;
+  const label = isForHaGuests ? clusterLabelMessages.yesForHaGuests() : toleranceLabel;
   if (label === undefined)
     return (entry.record.configProgress === undefined ? unknown : checkingVerdict)(explanation);
   return { label, tone: tone === 'warn' ? tone : 'neutral', hint: `${badge}. ${explanation}` };

@@ -8,6 +8,7 @@ export const clusterLabelMessages = defineMessages('clusterLabel', {
   votes: 'Votes',
   quorumDevice: 'Quorum device',
   reportedBy: 'Reported by',
+  yesForHaGuests: 'Yes (HA guests)',
   toleranceUncertain: 'Uncertain',
   calculating: 'Calculating',
   whatIf: 'What If…',
